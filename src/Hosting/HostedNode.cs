@@ -80,7 +80,7 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
     // Otherwise the requests and services that wait on those streams would delay the shutdown.
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
-        if (_node is { IsCompletedSuccessfully: true } running) (await running.ConfigureAwait(false)).EndChanges();
+        if (_node is { IsCompletedSuccessfully: true } running) (await running.ConfigureAwait(false)).Runtime.Client.EndChanges();
     }
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -105,8 +105,8 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
         bool hasNewKey = settings.Identity is null && !File.Exists(IdentityFile.PathOf(settings));
         var log = ActorSystemSetup.Create(new HostLogger.Setup(loggers));
         var node = FindHostActorSystem() is { } system ? await HhsNode.StartInAsync(system, settings, _ending.Token).ConfigureAwait(false)
-            : await HhsNode.StartAsync(settings, HostLogger.Config, log, _ending.Token).ConfigureAwait(false);
-        node.UseUserIds(new LoginRecords(node.Journal).UserIdOf);
+            : await NodeStarter.StartAsync(settings, HostLogger.Config, log, _ending.Token).ConfigureAwait(false);
+        node.Runtime.Client.UserIdOf = new LoginRecords(node.Journal).UserIdOf;
         await StartRecoveryAsync(node, settings.Restored, hasNewKey).ConfigureAwait(false);
         if (settings is { DataDirectory: null, Store: null, Journal.Provider: JournalProvider.Sqlite }) LogInMemory();
         else if (settings.DataDirectory is { } folder) LogFolder(Path.GetFullPath(folder));

@@ -55,7 +55,7 @@ public sealed class EveryMessageTests : IAsyncLifetime
         await text.InsertAsync(0, "some text");
         await new SequenceHandle(TargetOf(SequenceType.Id)).InsertAsync(0, "item");
 
-        var diary = await ElsewhereAsync(() => Here.CreateAsync(new ObjectsProtocol.Create(CounterPayloads.Create("private")) { IsPrivate = true }));
+        var diary = await ElsewhereAsync(() => Here.Objects.CreateAsync(new ObjectsProtocol.Create(CounterPayloads.Create("private")) { IsPrivate = true }));
         _targets.Add(Of(diary));
 
         void Say<T>(T value) where T : notnull => _values.Add(typeof(T), value);

@@ -55,7 +55,7 @@ public partial class TableTests
     private static readonly Dictionary<string, string> Exceptions = new(StringComparer.Ordinal)
     {
         ["Device.TryOpenAsync"] = "looks up a local name, and parses nothing",
-        ["HhsNode.TryOpenInFamilyAsync"] = "looks up a name from the app's own code, and parses nothing",
+        ["NodeLogin.TryOpenInFamilyAsync"] = "looks up a name from the app's own code, and parses nothing",
         ["ServedObjects.TryOpenInFamilyAsync"] = "implements that lookup",
         ["HostCrypto.TryDecrypt"] = "is @noble/ciphers, which runs only in a page",
         ["HostCipher.TryOpen"] = "hands short boxes to what 'sealed' tests, and long ones to HostCrypto",

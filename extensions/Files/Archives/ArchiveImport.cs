@@ -117,7 +117,7 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
             var o = _objects[^1];
             try
             {
-                await node.TakeAsync(o.Id, [.. _batch], _rules, cancel).ConfigureAwait(false);
+                await node.Objects.TakeAsync(o.Id, [.. _batch], _rules, cancel).ConfigureAwait(false);
             }
             catch (HhsException missingPredecessor) when (!isComplete && missingPredecessor.Why == ObjectProtocol.Take.Early
                 && _batch.Count < DeferredEntriesMax && _deferredBytes < DeferredBytesMax)

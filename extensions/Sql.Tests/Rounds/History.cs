@@ -70,7 +70,7 @@ internal sealed class History(int seed, HhsNode ann, HhsNode bob) : IAsyncDispos
     {
         (_keeper, _id) = (ann, await _subject.CreateAsync(ann));
         foreach (var node in (HhsNode[])[ann, bob]) new LocalNames(node.Journal).Assign(_subject.Name, _id);
-        await bob.TakeAsync(_id, await (await ann.OpenAsync(_id)).LogAsync().ToListAsync(), rules: null, default);
+        await bob.Objects.TakeAsync(_id, await (await ann.OpenAsync(_id)).LogAsync().ToListAsync(), rules: null, default);
         _writer = new($"Data Source={File};Pooling=false");
         foreach (var connection in (SqliteConnection[])[_writer, _flushed, _copy]) await connection.OpenAsync();
         _writer.Execute("pragma journal_mode = wal; pragma synchronous = off; create table said (together, number, is_bad)");
@@ -165,7 +165,7 @@ internal sealed class History(int seed, HhsNode ann, HhsNode bob) : IAsyncDispos
         foreach (var (from, to) in ((HhsNode, HhsNode)[])[(ann, bob), (bob, ann)])
         {
             var missing = await (await from.OpenAsync(_id)).LogAsync().Where(entry => !to.Journal.Contains(_id, entry.Hash)).ToListAsync();
-            if (missing.Count > 0) await to.TakeAsync(_id, missing, rules: null, default);
+            if (missing.Count > 0) await to.Objects.TakeAsync(_id, missing, rules: null, default);
         }
     }
 

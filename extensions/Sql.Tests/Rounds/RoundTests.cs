@@ -224,15 +224,15 @@ public sealed class RoundTests : IAsyncLifetime
         await AddAsync("sold", counter.Id);
         var entries = await counter.Object.LogAsync().ToListAsync();
         await _node.Objects.DropAsync(counter.Id);
-        await _node.TakeAsync(counter.Id, entries[..1], rules: null, default);
+        await _node.Objects.TakeAsync(counter.Id, entries[..1], rules: null, default);
         Read("update hhs_values set value = value + 1");
         Assert.Contains("store is older", (await Assert.ThrowsAsync<HhsException>(() => _tables.RebuildAsync(default))).Message, StringComparison.Ordinal);
-        await _node.TakeAsync(counter.Id, entries, rules: null, default);
+        await _node.Objects.TakeAsync(counter.Id, entries, rules: null, default);
         await _tables.WhenCurrentAsync();
         Assert.Equal(6, await (await _node.OpenAsync<CounterHandle>(counter.Id)).ValueAsync());
 
         await _node.Objects.DropAsync(counter.Id);
-        await _node.TakeAsync(counter.Id, entries, rules: null, default);
+        await _node.Objects.TakeAsync(counter.Id, entries, rules: null, default);
         await _tables.RebuildAsync(default);
         Assert.Equal(["5"], Read("select value from hhs_values"));
     }

@@ -7,6 +7,7 @@ using Akka.Actor;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Settings;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Telemetry;
 using Hhs.Model;
@@ -34,6 +35,9 @@ internal sealed class NodeClient : IObjectHost
         _terminated.ContinueWith(_ => _stopped.Cancel(), TaskScheduler.Default);
     }
 
+    public static NodeClient Of(ActorSystem system, IActorRef node, HhsSettings settings) =>
+        new(system, node, settings.Objects.FetchTimeout) { OwnName = settings.Name, IsShared = settings.Singletons.IsShared };
+
     public ActorSystem System { get; }
 
     public IActorRef Node { get; }
@@ -56,6 +60,7 @@ internal sealed class NodeClient : IObjectHost
     public ConcurrentDictionary<PeerAddress, bool> AddedPeers { get; } = [];
 
     /// <summary>True if callers no longer wait for replies, so that the node can stop without finishing their calls.</summary>
+    /// <remarks>In a cluster, such a call may have been lost and never complete.</remarks>
     public bool AreCallsAbandoned { get; set; }
 
     /// <summary>
@@ -215,14 +220,14 @@ internal sealed class NodeClient : IObjectHost
 
     public Func<ContentHash, KeyId, string?>? UserIdOf { get; set; }
 
-    public IOwnNotes Notes => Facade!.KeyUpkeep.Notes;
+    public IOwnNotes Notes => Facade!.Device.Maintenance.Notes;
 
     // This is always the system clock, because the actors' timers use real time. The replaceable clock in HhsSettings only supplies dates.
     public TimeProvider Time => TimeProvider.System;
 
     public Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel) => Facade!.Device.InviteAsync(id, link, cancel);
 
-    public Task DeliverAsync(string invitation, CancellationToken cancel) => Facade!.InvitationPeerFinder.DeliverAsync(invitation, cancel);
+    public Task DeliverAsync(string invitation, CancellationToken cancel) => Facade!.Runtime.Addresses.Holders.DeliverAsync(invitation, cancel);
 
     public async IAsyncEnumerable<object> ChangesAsync(
         ContentHash id,

@@ -1,5 +1,7 @@
 using Akka.Actor;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
@@ -10,10 +12,10 @@ namespace Hhs.Actors.Node;
 /// <summary>Lists, names and deletes a node's objects by their ids, and creates objects without a name.</summary>
 public sealed partial class NodeObjects
 {
-    private readonly HhsNode _node;
+    private readonly NodeRuntime _node;
     private readonly NodeClient _client;
 
-    internal NodeObjects(HhsNode node, NodeClient link) => (_node, _client) = (node, link);
+    internal NodeObjects(NodeRuntime node) => (_node, _client) = (node, node.Client);
 
     /// <summary>Returns the id and entry count of each object in this node's store.</summary>
     /// <param name="cancel">Cancels the wait. It is nullable only to distinguish this method from an older overload, which has another return type.</param>
@@ -39,7 +41,7 @@ public sealed partial class NodeObjects
         string? seed = null, bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) where THandle : class
     {
         var type = TypeRegistry.BuiltIn.Describe(TypedHandles.TypeIdOf<THandle>())!;
-        var create = type.Create(new(seed ?? HhsNode.NewSeed(), null, _node.PublicKey, authority));
+        var create = type.Create(new(seed ?? HhsNode.NewSeed(), null, _node.Ready.PublicKey, authority));
         if (authority is not null && AuthorityRules.Read(create) is null) throw new ArgumentException($"{type.Title} takes no authority", nameof(authority));
         var created = await CreateAsync(create, isPrivate, null, cancel).ConfigureAwait(false);
         return await TypedHandles.OfAsync<THandle>(created, CancellationToken.None).ConfigureAwait(false);
@@ -57,7 +59,7 @@ public sealed partial class NodeObjects
     /// The type cannot be private. This applies to spaces, permissions objects and the types of the TypeScript version.
     /// </exception>
     public Task<ObjectHandle> CreateAsync(Literal.Map createPayload, bool isPrivate = false, string? original = null, CancellationToken cancel = default) =>
-        _node.CreateAsync(
+        CreateAsync(
             new ObjectsProtocol.Create(createPayload) { IsPrivate = isPrivate, Rules = original is null ? null : OriginalVersion.Find(original) }, cancel);
 
     /// <summary>
@@ -82,8 +84,8 @@ public sealed partial class NodeObjects
     public Task<ContentHash?> IdOfAsync(string name, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(name);
-        _node.ThrowIfStopped();
-        return _node.Scheduler.CallAsync(() => new LocalNames(_node.Journal).TryFind(name, out var id) ? id : (ContentHash?)null, cancel);
+        _client.ThrowIfStopped();
+        return _node.Scheduler.CallAsync(() => new LocalNames(_node.Ready.Journal).TryFind(name, out var id) ? id : (ContentHash?)null, cancel);
     }
 
     /// <summary>Deletes an object from this node, with its entries, its names and its allow list. Peers keep their copies.</summary>
@@ -103,4 +105,46 @@ public sealed partial class NodeObjects
     /// <param name="cancel">Cancels the call, as long as nothing has been deleted.</param>
     /// <exception cref="HhsException">This node may have the last copy of a change or an attachment. The message names such attachments.</exception>
     public Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default) => _node.Device.DropIfSyncedAsync(id, cancel);
+
+    internal async Task<ObjectHandle> OpenAsync(ContentHash id, string type, CancellationToken cancel)
+    {
+        var timeout = _client.FetchTimeout + NodeClient.ReplyTimeout;
+        var status = await _client.AskAsync<ObjectProtocol.Status>(new ObjectsProtocol.Open(id), timeout, cancel).ConfigureAwait(false);
+        ObjectHandle.RequireType(id, status.TypeId, type);
+        return new(_client, id) { TypeId = status.TypeId };
+    }
+
+    internal async Task<ObjectHandle> FollowAsync(ContentHash id, string type, CancellationToken cancel)
+    {
+        var handle = new ObjectHandle(_client, id) { ExpectedTypeId = type };
+        try
+        {
+            string typeId = (await handle.StatusAsync(cancel).ConfigureAwait(false)).TypeId;
+            ObjectHandle.RequireType(id, typeId, type);
+            handle.TypeId = typeId;
+        }
+        catch (ObjectNotHereException)
+        {
+            await _client.AskAsync<Status.Success>(new AwaitedActor.Await(id), cancel: cancel).ConfigureAwait(false);
+        }
+        return handle;
+    }
+
+    internal async Task<ObjectHandle> CreateAsync(ObjectsProtocol.Create create, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(create.Payload, "createPayload");
+        if (create.IsPrivate && PrivateObjects.WhyNotPrivate(create.Payload, _node.Settings.Types) is { } why) throw new HhsException(why);
+        var applied = await _client.AskAsync<ObjectProtocol.Applied>(create, cancel: cancel).ConfigureAwait(false);
+        if (create.IsPrivate) _node.Device.PrivateIndex.RequestUpdate();
+        return new(_client, applied.Entry) { TypeId = create.Payload.Text("type") ?? "" };
+    }
+
+    /// <summary>Imports entries, for example from a file, and validates them like a peer's. Returns the hash of the last entry that was stored.</summary>
+    /// <param name="id">The object's id.</param>
+    /// <param name="entries">The entries, in topological order.</param>
+    /// <param name="rules">The object's rule set, in the form of <see cref="Model.Types.Replica.StoredRuleSetName"/>, or null if it is unknown.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The first entry is refused, or cannot be stored.</exception>
+    internal async Task<ContentHash> TakeAsync(ContentHash id, IReadOnlyList<Entry> entries, string? rules, CancellationToken cancel) =>
+        (await _client.AskAsync<ObjectProtocol.Applied>(id, new ObjectProtocol.Take(entries, rules), cancel).ConfigureAwait(false)).Entry;
 }

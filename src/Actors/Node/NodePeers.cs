@@ -1,8 +1,11 @@
 using Akka.Actor;
 using Hhs.Actors.Audiences;
+using Hhs.Actors.BlindRelay;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Journal;
+using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Mesh;
+using Hhs.Actors.PeerExchange;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tracker;
@@ -93,5 +96,35 @@ public sealed class NodePeers
 
     /// <summary>Returns the objects that this node hosts as a relay. The list is empty if the node is not a relay.</summary>
     public async Task<IReadOnlyList<HostedObject>> HostedAsync(CancellationToken cancel = default) =>
-        (await _client.AskAsync<RelayProtocol.Hosted>(RelayProtocol.GetHosted.Instance, cancel: cancel).ConfigureAwait(false)).Objects;
+        (await HostingAsync(cancel).ConfigureAwait(false)).Objects;
+
+    /// <summary>
+    /// Waits up to three seconds for the peers that this node has dialled to send the addresses of further peers that sync the same objects (peer exchange).
+    /// </summary>
+    internal Task WhenIntroducedAsync(CancellationToken cancel) =>
+        _client.AskAsync<Status.Success>(new PeerExchangeActor.WaitForIntroductions(), cancel: cancel);
+
+    /// <summary>Returns the peers that were discovered on the local network.</summary>
+    internal Task<LocalDiscoveryActor.NearbyNodes> LanPeersAsync(CancellationToken cancel = default) =>
+        _client.AskAsync<LocalDiscoveryActor.NearbyNodes>(new LocalDiscoveryActor.GetNearbyNodes(), cancel: cancel);
+
+    /// <summary>
+    /// Returns the configured blind relays (servers that forward encrypted connections to this node) that do not work at the moment, each with the reason.
+    /// </summary>
+    internal Task<BlindRelayStatus[]> BlindRelayErrorsAsync(CancellationToken cancel = default) =>
+        _client.AskAsync<BlindRelayStatus[]>(new NodeProtocol.GetBlindRelayErrors(), cancel: cancel);
+
+    /// <summary>Searches the local network for peers that sync an object.</summary>
+    internal void SearchLan(ContentHash id, IReadOnlyList<KeyId> keys, bool startDiscovery)
+    {
+        _client.KnowsPeers = true;
+        _client.Node.Tell(new LocalDiscoveryActor.Seek(id, keys, startDiscovery));
+    }
+
+    /// <summary>
+    /// Returns the objects that this node stores for peers in its role as a relay.
+    /// The result also lists the keys of the peers that it refused because it was full.
+    /// </summary>
+    internal Task<RelayProtocol.Hosted> HostingAsync(CancellationToken cancel = default) =>
+        _client.AskAsync<RelayProtocol.Hosted>(RelayProtocol.GetHosted.Instance, cancel: cancel);
 }

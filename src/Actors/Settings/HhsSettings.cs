@@ -40,7 +40,7 @@ public sealed record HhsSettings
     /// <summary>Finds the app's rules for entries from peers. Null if no app hosts this node.</summary>
     internal FindCheck? Checks { get; init; }
 
-    /// <summary>Implements <c>HhsNode.TryOpenInFamilyAsync</c>. Null if no app hosts this node.</summary>
+    /// <summary>Implements <c>NodeLogin.TryOpenInFamilyAsync</c>. Null if no app hosts this node.</summary>
     internal Func<string, Task<bool>>? TryOpenInFamily { get; init; }
 
     /// <summary>Whether an app serves families of collections from this node. Their number is unbounded, so the node looks objects up on demand.</summary>

@@ -42,7 +42,7 @@ internal sealed class GenerationRouter : IObjectHost
     /// <summary>The binding whose handles use this router.</summary>
     public NameBinding Binding { get; }
 
-    public IObjectHost Runtime => _node.ObjectHost;
+    public IObjectHost Runtime => _node.Runtime.Client;
 
     public Func<ContentHash, KeyId, string?> UserIdOf => (id, key) => Runtime.UserIdOf?.Invoke(TargetOf(id), key);
 

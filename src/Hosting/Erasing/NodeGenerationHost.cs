@@ -36,7 +36,7 @@ internal sealed class NodeGenerationHost(HhsNode node, IEnumerable<ServedName> r
 
     public TimeProvider Time => TimeProvider.System;
 
-    public IObjectHost Objects => node.ObjectHost;
+    public IObjectHost Objects => node.Runtime.Client;
 
     public Task WithStoreAsync(Action work) => node.Scheduler.CallAsync(work);
 
@@ -86,7 +86,7 @@ internal sealed class NodeGenerationHost(HhsNode node, IEnumerable<ServedName> r
     public async Task DropAsync(ContentHash id)
     {
         // The node's public DropAsync would first search all other objects for references to this one.
-        await ((IDeviceHost)node).DeleteAsync(id).ConfigureAwait(false);
+        await node.Runtime.Host.DeleteAsync(id).ConfigureAwait(false);
         await StoreScheduler.ResumeAsync(node.Kept.FreeOfAsync(id, [])).ConfigureAwait(false);
         ObjectSettingsCleanup.DeleteBeforeEntries(Journal, id);   // A node of a cluster skips these settings when it drops an object.
         ObjectSettingsCleanup.DeleteAfterEntries(Journal, id);

@@ -33,7 +33,7 @@ internal sealed class FamilyFeed<T>(string family, HostedNode host, Func<string,
         var queue = new FeedQueue(family, cursors);
         // Leave the caller's thread, because a scan blocks on the store.
         var node = await host.NodeAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        using var end = CancellationTokenSource.CreateLinkedTokenSource([cancel, .. node.StreamStopTokens]);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource([cancel, .. node.Runtime.Client.PresenceStopTokens]);
         using var growth = TryWatchGrowth(node, end.Token);
         cancel.ThrowIfCancellationRequested();
         if (growth is null) yield break;
@@ -115,7 +115,7 @@ internal sealed class FamilyFeed<T>(string family, HostedNode host, Func<string,
         var cursor = FeedCursor.Parse(start);
         bool hasMissed = cursor is null ? isCopy : state.Number > 0 && cursor.ObjectId != id && from != state.PreviousEnd;
 
-        var handle = new ObjectHandle(node.ObjectHost, id);
+        var handle = new ObjectHandle(node.Runtime.Client, id);
         bool hasWrites = host.Served.Find(name) is { Rule.Reader.IsOncePerWrite: true };
         IObjectQuery query = hasWrites ? new FeedMessages.ReadWrites(start) : new FeedMessages.Read(start);
         var page = await handle.AskAsync<FeedMessages.Page>(query, null, cancel).ConfigureAwait(false);

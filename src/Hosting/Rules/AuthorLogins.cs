@@ -23,7 +23,7 @@ internal sealed class AuthorLogins(string name, ContentHash id, HhsUsers users, 
         if (_byKey.TryGetValue(key, out var cached) && cached.ChangeCount == changeCount && !cached.IsExpired) return cached.Login;
         var node = await host.NodeAsync(CancellationToken.None).ConfigureAwait(false);
         var login = await node.Scheduler.EnterAsync(() => users.PendingRightsOn(node).FindWriterAsync(name, id, key)).ConfigureAwait(false);
-        _byKey[key] = new(login, changeCount, Stopwatch.GetTimestamp(), node.IsShared);
+        _byKey[key] = new(login, changeCount, Stopwatch.GetTimestamp(), node.Runtime.IsShared);
         return login;
     }
 

@@ -57,7 +57,7 @@ public sealed class ObjectLossTests : IAsyncLifetime
     {
         var (set, missing) = (await SetThereAsync(), await SetThereAsync());
         await Here.Objects.DropAsync(missing.Id);
-        var client = new NodeClient(Here.System, Here.Actor, TimeSpan.Zero);
+        var client = new NodeClient(Here.System, Here.Runtime.Actor, TimeSpan.Zero);
         _loss.LoseNext(MessageKinds.Reads);
 
         await Task.WhenAll(
@@ -76,7 +76,7 @@ public sealed class ObjectLossTests : IAsyncLifetime
     {
         var (set, dropped) = (await SetThereAsync(), await SetThereAsync());
         var create = (Literal.Map)(await set.Object.LogAsync().FirstAsync()).Payload;
-        var client = new NodeClient(Here.System, Here.Actor, TimeSpan.Zero);
+        var client = new NodeClient(Here.System, Here.Runtime.Actor, TimeSpan.Zero);
         List<Task> calls = [];
         _loss.LoseNext(MessageKinds.Commands);
 

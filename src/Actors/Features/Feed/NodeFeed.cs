@@ -6,5 +6,5 @@ namespace Hhs.Actors.Node;
 internal static class NodeFeed
 {
     /// <summary>Subscribes to the ids of the objects that store new entries, on any node of the cluster.</summary>
-    public static GrowthSubscription WatchGrowth(this HhsNode node) => new(node.System, () => [node.Actor, .. node.OtherNodes()]);
+    public static GrowthSubscription WatchGrowth(this HhsNode node) => new(node.System, () => [node.Runtime.Actor, .. node.Runtime.OtherNodes()]);
 }

@@ -4,6 +4,7 @@ using Hhs.Actors.Parts;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
+using Hhs.Model.States;
 
 namespace Hhs.Actors.Node;
 
@@ -89,5 +90,17 @@ public sealed class NodeParts
     {
         var parts = await _client.AskAsync<ObjectsProtocol.Parts>(ObjectsProtocol.GetParts.Instance, cancel: cancel).ConfigureAwait(false);
         return [.. parts.Held.Select(held => new PartSummary(held.Id, held.Terms.Text))];
+    }
+
+    /// <summary>Returns the reason why a requested partial copy has not arrived.</summary>
+    internal Task<PartActor.Trouble> PartStatusAsync(ContentHash id, CancellationToken cancel = default) =>
+        _client.AskAsync<PartActor.Trouble>(id, PartActor.GetTrouble.Instance, cancel);
+
+    /// <summary>Returns a signed snapshot of the object's current state on this node.</summary>
+    /// <exception cref="HhsException">This node has no full copy of the object, or the object's type does not support snapshots.</exception>
+    internal async Task<StateClaim> SignSnapshotAsync(ObjectHandle handle, CancellationToken cancel = default)
+    {
+        var head = await handle.AskAsync<StateHead>(new StateMessages.GetHead(), null, cancel).ConfigureAwait(false);
+        return await _client.AskAsync<StateClaim>(new NodeProtocol.SignSnapshot(head), cancel: cancel).ConfigureAwait(false);
     }
 }

@@ -132,7 +132,7 @@ internal sealed partial class LoginEndpoint(HostedNode host, HhsUsers users, Con
         using var socket = await AcceptAsync(http, node).ConfigureAwait(false);
         // Let the server download attached files of any size, unless the app has set its own limit.
         // The device that has a file is often offline, so other devices must be able to get the file from the server.
-        if (node.FetchMax == new AttachmentSettings().FetchMax) node.Kept.SetFetchMax(PieceCodec.FileBytesMax);
+        if (node.Runtime.Settings.Attachments.FetchMax == new AttachmentSettings().FetchMax) node.Kept.SetFetchMax(PieceCodec.FileBytesMax);
         var target = new RequestTarget(DeviceVisit.Clean($"{http.Request.Host}{http.Request.PathBase}{http.Request.Path}"), http.Connection.LocalPort);
         var connection = new LoginWebSocket(socket, $"{http.Connection.RemoteIpAddress}", login, node, users.ListenOn(node)) { Target = target };
         _ = place.ReleaseAfterAsync(connection.Session.FirstOpening, () => connection.Session.IsBusy);
@@ -142,7 +142,7 @@ internal sealed partial class LoginEndpoint(HostedNode host, HhsUsers users, Con
     private static Task<WebSocket> AcceptAsync(HttpContext http, HhsNode node) => http.WebSockets.AcceptWebSocketAsync(new WebSocketAcceptContext
     {
         SubProtocol = http.WebSockets.WebSocketRequestedProtocols.Contains("hhs") ? "hhs" : null,
-        KeepAliveInterval = node.LoginKeepAlive,
+        KeepAliveInterval = node.LoginKeepAlive(),
     });
 
     private static Task RefuseAsync(HttpContext http, int status, string why) => Results.Text(why, statusCode: status).ExecuteAsync(http);

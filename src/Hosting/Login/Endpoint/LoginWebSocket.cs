@@ -28,7 +28,8 @@ internal sealed class LoginWebSocket : WebSocketConnection, ILoginConnection, IL
     private volatile IActorRef _session = ActorRefs.Nobody;   // The actor of the sync session is known after the handshake.
     private int _expectedLeaves;
 
-    public LoginWebSocket(WebSocket socket, string remote, LoginDevice login, HhsNode node, LoginServer server) : base(socket, null, remote, node.Limits)
+    public LoginWebSocket(WebSocket socket, string remote, LoginDevice login, HhsNode node, LoginServer server)
+        : base(socket, null, remote, node.Runtime.Settings.Transport)
     {
         (_node, _server) = (node, server);
         _login = new(this, login, server);
@@ -84,7 +85,7 @@ internal sealed class LoginWebSocket : WebSocketConnection, ILoginConnection, IL
 
     async Task<bool> ILoginTransport.TrySendAsync(LoginMessage message)
     {
-        using var timeout = new CancellationTokenSource(_node.Limits.RequestTimeout);
+        using var timeout = new CancellationTokenSource(_node.Runtime.Settings.Transport.RequestTimeout);
         var sent = StoreScheduler.ResumeAsync(WriteAsync(message.ToBytes(), timeout.Token).AsTask());
         await sent.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return sent.IsCompletedSuccessfully;

@@ -41,7 +41,7 @@ internal class CollectionFamily<TCollection>(string family, HostedNode host, Fun
         {
             try
             {
-                return await new ObjectHandle(node.ObjectHost, id).AskAsync<string>(new FeedMessages.GetEnd(), null, cancel).ConfigureAwait(false);
+                return await new ObjectHandle(node.Runtime.Client, id).AskAsync<string>(new FeedMessages.GetEnd(), null, cancel).ConfigureAwait(false);
             }
             catch (HhsException refused) when (refused.Why == FrozenObjects.Refusal)
             {

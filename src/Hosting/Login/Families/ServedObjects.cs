@@ -81,7 +81,7 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
     public GenerationSteps StepsOn(HhsNode node) => LazyInitializer.EnsureInitialized(ref _steps,
         () => new(new NodeGenerationHost(node, names, name => Changed?.Invoke(name)) { Recovery = () => host.Users.RecoveryOn(node) }));
 
-    /// <inheritdoc cref="HhsNode.TryOpenInFamilyAsync"/>
+    /// <inheritdoc cref="NodeLogin.TryOpenInFamilyAsync"/>
     public async Task<bool> TryOpenInFamilyAsync(string name)
     {
         if (Find(name) is not { IsFamily: true } served) return false;
@@ -101,7 +101,7 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
         var recovery = host.Users.RecoveryOn(node);
         while (!recovery.Policy.MayErase())
         {
-            using var end = CancellationTokenSource.CreateLinkedTokenSource([cancel, .. node.StreamStopTokens]);
+            using var end = CancellationTokenSource.CreateLinkedTokenSource([cancel, .. node.Runtime.Client.PresenceStopTokens]);
             await StoreScheduler.ResumeAsync(recovery.WaitForEndAsync(end.Token)).ConfigureAwait(false);
         }
         await erase().ConfigureAwait(false);
@@ -115,7 +115,7 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
         {
             var found = await steps.OpenAsync(name, mayReuse: true).ConfigureAwait(false);
             // A repeated request expects the list's order or the space's members that the former object had.
-            var completed = found.Generation.Number > 0 ? served.CompleteAsync(new(node.ObjectHost, found.Id!.Value)) : Task.CompletedTask;
+            var completed = found.Generation.Number > 0 ? served.CompleteAsync(new(node.Runtime.Client, found.Id!.Value)) : Task.CompletedTask;
             if (await TryBindAsync(node, name, completed).ConfigureAwait(false) is { } binding) return binding;
         }
     });

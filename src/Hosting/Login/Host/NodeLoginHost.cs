@@ -37,7 +37,7 @@ internal sealed class NodeLoginHost(HhsNode node, IServiceProvider services) : N
 
     public SecretKey TokenKey => field ??= StagingServer.TokenKeyFor(Staging, Identity);
 
-    public bool IsShared => Node.IsShared;
+    public bool IsShared => Node.Runtime.IsShared;
 
     public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_created);
 

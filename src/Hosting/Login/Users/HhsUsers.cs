@@ -114,7 +114,7 @@ public sealed class HhsUsers
     internal LoginServer ListenOn(HhsNode node)
     {
         var server = ServerOn(node);
-        if (Interlocked.Exchange(ref _isListening, 1) != 0 || !node.IsShared) return server;
+        if (Interlocked.Exchange(ref _isListening, 1) != 0 || !node.Runtime.IsShared) return server;
         var listener = node.System.ActorOf(Props.Create(() => new NewsActor(server)), "hhs-users");
         node.System.EventStream.Subscribe(listener, typeof(UserChanged));
         node.System.EventStream.Subscribe(listener, typeof(CheckReported));

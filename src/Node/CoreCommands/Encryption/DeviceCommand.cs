@@ -54,7 +54,7 @@ internal static class DeviceCommand
         foreach (var peer in settings.Peers) node.AddPeer(peer);
         foreach (var tracker in settings.Trackers) node.AddTracker(tracker);
         var line = new RestoreProgressLine(context.Report);
-        var devices = new OwnDevices(node, node.PrivateIndex.Home) { OnProgress = line.Update };
+        var devices = new OwnDevices(node.Runtime.Host, node.PrivateIndex.Home) { OnProgress = line.Update };
         var printing = PrintResultsAsync(context.Report, new(node.Borrow(), node.Identity), devices.AddAsync(phraseKey), line.Clear);
         for (var timeout = new SearchTimeout(node, settings, errors); await Task.WhenAny(printing, Task.Delay(PollInterval, cancel)) != printing;)
         {

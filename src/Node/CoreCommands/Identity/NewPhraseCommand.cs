@@ -73,7 +73,7 @@ internal sealed class NewPhraseCommand
         if (_node.Journal.Objects.Count > 0 && (await _node.PeersAsync(cancel)).Count > 0) await home.FindAsync();
         _names = (await home.ReadAsync()).Names;
         var line = new RestoreProgressLine(_report);
-        var change = new PhraseChange(_node, home)
+        var change = new PhraseChange(_node.Runtime.Host, home)
         {
             OnProgress = line.Update,
             ShouldAddMember = ConfirmMember,

@@ -54,7 +54,7 @@ internal static class ClaimCommand
             }
             DamageCheck.Check(context.Report, node.Journal, [id], isAccepted: claim is not null || parsed.GetValue(accept));
             if (claim is not null) return await CheckAsync(context.Report, node, handle, claim, cancel);
-            Show(context.Report, await node.SignSnapshotAsync(handle, cancel));
+            Show(context.Report, await node.Parts.SignSnapshotAsync(handle, cancel));
             return ExitCode.Ok;
         });
         return command;

@@ -48,7 +48,7 @@ internal sealed class PartialCopyDownload(HhsNode node, ContentHash id, PartTerm
     {
         try
         {
-            return await node.PartStatusAsync(id);
+            return await node.Parts.PartStatusAsync(id);
         }
         catch (HhsException)   // The download has not begun, or has already ended.
         {

@@ -17,7 +17,7 @@ internal static class RelayListCommand
         command.SetAction(async (parsed, cancel) =>
         {
             var context = new CommandContext(parsed);
-            var hosted = CommandIo.Current is { Settings.Relay.Enabled: true } running ? await running.Node.HostingAsync(cancel) : null;
+            var hosted = CommandIo.Current is { Settings.Relay.Enabled: true } running ? await running.Node.Peers.HostingAsync(cancel) : null;
             return context.Read(journal =>
             {
                 DamageCheck.WarnForAllObjects(context.Report, journal);

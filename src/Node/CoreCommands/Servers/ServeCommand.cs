@@ -72,7 +72,7 @@ internal static class ServeCommand
         await using var node = await StartAsync(context, settings);
         // In a cluster, a call to an object can get lost and never complete. So the node's shutdown must not wait for such calls.
         // Running commands still get time to finish while the control socket closes.
-        if (context.IsInCluster) node.AbandonCalls();
+        if (context.IsInCluster) node.Runtime.Client.AreCallsAbandoned = true;
         node.PrivateIndex.FetchAll();
         await using var tables = context.IsInCluster ? null : RegisteredDatabases.Start(node, context.Report.Warn);
         await using var control = ControlServer.Start(node, settings, commands, context.Report.Warn);
@@ -80,7 +80,7 @@ internal static class ServeCommand
         if (context.IsInCluster && Bootstrap.IsNeeded(node.System.Settings.Config)) await Bootstrap.StartAsync(node.System, health?.Address);
         PeerErrors.Watch(node, context.Report.Json);
         if (RecoveryPhraseNotes.Warning(node.Journal) is { } phrase) context.Report.Warn(phrase);
-        int? lanPort = settings.Lan ? (await node.LanPeersAsync(CancellationToken.None)).Port : null;
+        int? lanPort = settings.Lan ? (await node.Peers.LanPeersAsync(CancellationToken.None)).Port : null;
         context.Report.TryWrite(() => new JsonObject
         {
             ["event"] = "listening", ["keyId"] = node.KeyId.ToString(), ["addresses"] = JsonLine.Array(Addresses(node), a => a),
@@ -140,7 +140,7 @@ internal static class ServeCommand
     }
 
     private static IEnumerable<string> Addresses(HhsNode node) =>
-        node.Addresses.Select(address => address.ToString().TrimEnd('/')).Concat(node.Doors.Select(door => $"{door}"));
+        node.Runtime.Addresses.Dialable.Select(address => address.ToString().TrimEnd('/')).Concat(node.Doors.Select(door => $"{door}"));
 
     /// <summary>Shows the node's status line until the command is cancelled or the node stops.</summary>
     public static Task WatchAsync(Report report, HhsNode node, CancellationToken cancel) => WatchAsync(report, node, cancel, isInCluster: false);

@@ -65,7 +65,7 @@ internal static class TrackerCommand
         FileDescriptorLimit.Require(FileDescriptorLimit.MinForNodes);
         void Warn(string message) => Output.Failure.Warn(Console.Error, context.Report.Json, message);
         var limits = FileDescriptorLimit.CapConnections(TrackerActor.LimitsOf(settings, context.Settings.Transport), Warn);
-        var system = ActorSystem.Create("hhs-tracker", context.SystemConfig.WithFallback(HhsNode.OwnSystemConfig).WithFallback(HhsSettings.Reference));
+        var system = ActorSystem.Create("hhs-tracker", context.SystemConfig.WithFallback(NodeStarter.OwnSystemConfig).WithFallback(HhsSettings.Reference));
         try
         {
             ITransport[] transports =

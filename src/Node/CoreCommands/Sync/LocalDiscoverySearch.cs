@@ -34,10 +34,10 @@ internal sealed class LocalDiscoverySearch(HhsNode node, HhsSettings settings, P
             while (waited.Elapsed < StartDelay && !errors.WereAllTried(settings.Peers, settings.Trackers)) await Task.Delay(PollInterval, cancel);
             if ((await node.PeersAsync(cancel)).Any(peer => inviters.Contains(peer.KeyId))) return;
         }
-        node.SearchLan(id, inviters, startDiscovery: true);
+        node.Peers.SearchLan(id, inviters, startDiscovery: true);
         errors.LocalDiscoveryError = NotFoundMessage;
         await Task.Delay(ResponseTimeout, cancel);
-        bool isFound = (await node.LanPeersAsync(cancel)).Nodes.Any(near => near.Key is { } key && inviters.Contains(key));
+        bool isFound = (await node.Peers.LanPeersAsync(cancel)).Nodes.Any(near => near.Key is { } key && inviters.Contains(key));
         if (isFound) errors.LocalDiscoveryError = null;
         else if ((await node.PeersAsync(cancel)).Count == 0)
             Failure.Warn(Console.Error, json, $"{NotFoundMessage}. The search goes on for up to {settings.Objects.FetchTimeout.TotalSeconds:0} s");

@@ -53,7 +53,7 @@ internal static class ShareCommand
             PeerAddress[] others = shouldSend ? [.. peers.Where(one => one.KeyId != node.KeyId.Hash)] : [];
             bool? isSent = others.Length == 0 ? null
                 : await AccessInvitationDelivery.SendAsync(context, node, handle, others, parsed.GetValue(target)!, cancel);
-            foreach (var error in await node.BlindRelayErrorsAsync()) context.Report.Warn(Report.Visible($"{error}"));
+            foreach (var error in await node.Peers.BlindRelayErrorsAsync()) context.Report.Warn(Report.Visible($"{error}"));
             Show(context.Report, bytes, peers, peers.Count + trackers.Count == 0, parsed.GetValue(words), !parsed.GetValue(noQr),
                 access?.Note ?? (status.IsPrivate ? AccessInvitationOptions.NoAccessNote : UnencryptedNote), isSent);
             return ExitCode.Ok;

@@ -68,7 +68,7 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         await node.FlushToPeersAsync([]);
         // For a newly joined object, wait until the inviter has sent the addresses of its other peers.
         // This device needs them if the inviter is offline at the next sync.
-        if (isNew) await node.WhenIntroducedAsync(cancel);
+        if (isNew) await node.Peers.WhenIntroducedAsync(cancel);
         var ended = await EndedAccess.OfAsync(node.PrivateIndex.Home, status);
         string verdict = $"{(isSynced ? "synced" : "received")} {name}".TrimEnd();
         progressLine.End();   // End the progress line again, because the sync of another object may have written to it.

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Hhs.Actors.Node;
 using Hhs.Files;
 using Hhs.Model.Types.Text;
 

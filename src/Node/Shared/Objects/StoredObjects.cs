@@ -50,7 +50,7 @@ internal sealed class StoredObjects : IAsyncDisposable
     public PublicKey PublicKey => Identity.PublicKey;
 
     /// <summary>Gets whichever runs the objects for this command: the full node, or the lightweight <c>LoopPeer</c>.</summary>
-    public IPersonHost Host => (IPersonHost?)_node ?? _peer!;
+    public IPersonHost Host => (IPersonHost?)_node?.Runtime.Host ?? _peer!;
 
     /// <summary>
     /// Gets the user's home object. It is a private object that lists the user's other private objects, the user's devices, and the names
@@ -85,7 +85,7 @@ internal sealed class StoredObjects : IAsyncDisposable
 
     /// <summary>Creates an object.</summary>
     public Task<ObjectHandle> CreateAsync(ObjectsProtocol.Create create) =>
-        _node?.CreateAsync(create) ?? _peer!.CreateAsync(create.Payload, create.Rules, create.IsPrivate);
+        _node?.Objects.CreateAsync(create) ?? _peer!.CreateAsync(create.Payload, create.Rules, create.IsPrivate);
 
     public async ValueTask DisposeAsync()
     {

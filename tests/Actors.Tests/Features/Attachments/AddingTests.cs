@@ -75,7 +75,7 @@ public sealed class AddingTests : IDisposable
         var content = new MemoryStream();
         content.Write(Bytes(3 * PieceCodec.Bytes));
         content.Position = 0;
-        var writer = new AttachmentWriter(node, SystemRandom.Instance) { PiecesPerCommit = 1 };
+        var writer = new AttachmentWriter(node.Runtime.Host, SystemRandom.Instance) { PiecesPerCommit = 1 };
         var failure = await Record.ExceptionAsync(
             () => writer.AddAsync(content, "a.wav", type: null, preview: null, new Told(AfterFirstPieceIsStored), cancel.Token));
         if (code is null) Assert.IsAssignableFrom<OperationCanceledException>(failure);

@@ -37,7 +37,7 @@ public sealed class ReadingTests : IAsyncLifetime
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Objects = new() { FetchTimeout = Hang.Wait } });
         Assert.Equal(0, (await bob.Attachments.StatusAsync(_file)).Here);
         var opening = bob.Attachments.OpenAsync(_file);
-        await bob.TakeAsync(_file.Id, _entries[..2], rules: null, cancel: default);
+        await bob.Objects.TakeAsync(_file.Id, _entries[..2], rules: null, cancel: default);
         await using var stream = await opening;
         Assert.Equal(PieceCodec.Bytes, (await bob.Attachments.StatusAsync(_file)).Here);
 
@@ -48,7 +48,7 @@ public sealed class ReadingTests : IAsyncLifetime
         await cancel.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => givenUp);
         var reading = stream.ReadExactlyAsync(bytes).AsTask();
-        await bob.TakeAsync(_file.Id, _entries[2..], rules: null, cancel: default);
+        await bob.Objects.TakeAsync(_file.Id, _entries[2..], rules: null, cancel: default);
         await reading;
         Assert.Equal(Content[^200..], bytes);
         Assert.Equal(-1, stream.ReadByte());
@@ -62,7 +62,7 @@ public sealed class ReadingTests : IAsyncLifetime
     {
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Objects = new() { FetchTimeout = TimeSpan.FromMilliseconds(50) } });
         Assert.Equal(RejectCode.TimedOut, (await Assert.ThrowsAsync<HhsException>(() => bob.Attachments.OpenAsync(_file))).Why.Code);
-        await bob.TakeAsync(_file.Id, _entries[..2], rules: null, cancel: default);
+        await bob.Objects.TakeAsync(_file.Id, _entries[..2], rules: null, cancel: default);
         Assert.Equal(RejectCode.TimedOut, (await Assert.ThrowsAsync<HhsException>(() => bob.Attachments.SaveAsync(_file, _folder.Beside("")))).Why.Code);
         Assert.Empty(Directory.GetFileSystemEntries(_folder.Beside("")));
     }

@@ -25,7 +25,7 @@ internal static class SampleFiles
     }
 
     public static async Task<IReadOnlyList<Entry>> EntriesAsync(this HhsNode node, Attachment attachment) =>
-        (await ((IAttachmentHost)node).AskAsync<ObjectProtocol.Log>(attachment.Id, new ObjectProtocol.GetLog(0, int.MaxValue), default)).Entries;
+        (await node.Runtime.Host.AskAsync<ObjectProtocol.Log>(attachment.Id, new ObjectProtocol.GetLog(0, int.MaxValue), default)).Entries;
 
     /// <summary>Progress that is told at once, on the thread that reports it.</summary>
     public sealed class Told(Action<long> tell) : IProgress<long>

@@ -42,7 +42,7 @@ internal sealed class Devices : IAsyncDisposable
     {
         await from.PrivateIndex.UpdateAsync();
         foreach (var id in ids.Length > 0 ? ids : PrivateObjects.In(from.Journal))
-            await to.TakeAsync(id, await (await from.OpenAsync(id, Cancel)).LogAsync(Cancel).ToListAsync(Cancel), null, Cancel);
+            await to.Objects.TakeAsync(id, await (await from.OpenAsync(id, Cancel)).LogAsync(Cancel).ToListAsync(Cancel), null, Cancel);
     }
 
     public static async Task<ContentHash> TextAsync(HhsNode node, string name, string text)

@@ -87,7 +87,7 @@ public sealed class HomeTests
         // Once more does no harm. A device that is gone had something that nobody else has.
         var home = await phone.OpenAsync<RecordHandle>(phone.PrivateIndex.Home.Id!.Value, Cancel);
         await home.SetAsync($"{relay.KeyId} {relay.KeyId}", Literal.Map.Of(("name", "draft")), Cancel);
-        var impatient = new Impatient(phone);
+        var impatient = new Impatient(phone.Runtime.Host);
         var again = await new OwnDevices(impatient, new(impatient)).AddAsync(OwnDevices.ParsePhrase(words)).ToListAsync(Cancel);
         Assert.Equal(["draft"], again.Where(one => one.WhyNot == HomeFetch.NoPeerHasIt).Select(one => one.Object.Name));
         Assert.Equal(3, again.Count(one => one.WhyNot is null));

@@ -102,7 +102,7 @@ public sealed class NewRecoveryPhraseTests : IAsyncDisposable
         string words = await laptop.Devices.NewWordsAsync(Cancel);
         var copy = Assert.Single(await laptop.Devices.UseNewWordsAsync(words, move: true, cancel: Cancel)).MovedTo!.Value;
         await CarryAsync(laptop, phone);
-        Assert.True(Assert.Single(await new PhraseChange(phone, phone.PrivateIndex.Home).AnnouncedAsync()).Moves);
+        Assert.True(Assert.Single(await new PhraseChange(phone.Runtime.Host, phone.PrivateIndex.Home).AnnouncedAsync()).Moves);
 
         var outcomes = (await phone.Devices.UseNewWordsAsync(words, move: true, cancel: Cancel)).ToDictionary(one => one.Id);
         Assert.Equal((copy, 1), (outcomes[diary].MovedTo, outcomes[diary].LateChanges));
@@ -229,7 +229,7 @@ public sealed class NewRecoveryPhraseTests : IAsyncDisposable
         await CarryAsync(laptop, phone, oldHome);
         phone.Peers.Add(laptop.Address());
         await (await phone.OpenAsync(oldHome, Cancel)).WhenSyncedAsync(Cancel);
-        var patient = new Failing(phone, int.MaxValue);
+        var patient = new Failing(phone.Runtime.Host, int.MaxValue);
         Assert.Equal(copy, Assert.Single(await new PhraseChange(patient, new(patient)).RunAsync(OwnDevices.ParsePhrase(third), move: true, Cancel)).MovedTo);
     }
 
@@ -259,7 +259,7 @@ public sealed class NewRecoveryPhraseTests : IAsyncDisposable
             var diary = await TextAsync(ann, "diary", "zebras");
             var bob = await devices.MemberAsync(ann, diary);
             string words = await ann.Devices.NewWordsAsync(Cancel);
-            var failing = new Failing(ann, steps);
+            var failing = new Failing(ann.Runtime.Host, steps);
             var run = new PhraseChange(failing, new(failing)) { ShouldAddMember = (_, _) => true }.RunAsync(OwnDevices.ParsePhrase(words), move: true, Cancel);
             isCut = await Record.ExceptionAsync(() => run) is IOException;
             if (!isCut) await run;

@@ -50,7 +50,7 @@ internal sealed class OfflineDevice : IAsyncDisposable
     public async Task<ObjectHandle> HearAsync(ContentHash id, params OfflineDevice[] others)
     {
         foreach (var other in others)
-            await ((IPersonHost)Node).ImportAsync(id, await (await other.Node.OpenAsync(id, Cancel)).LogAsync(Cancel).ToListAsync(Cancel));
+            await Node.Runtime.Host.ImportAsync(id, await (await other.Node.OpenAsync(id, Cancel)).LogAsync(Cancel).ToListAsync(Cancel));
         return await Node.OpenAsync(id, Cancel);
     }
 

@@ -183,7 +183,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
         var bait = await TextAsync(stolen, "bait", "write here");
         await stolen.PrivateIndex.Home.WriteAsync([($"{bait} {phone.KeyId}", Literal.Map.Of(("name", "bait")))]);
         await CarryAsync(stolen, phone, stolen.PrivateIndex.Home.Id!.Value);
-        await new DeviceRemoval(laptop, laptop.PrivateIndex.Home, OwnDevices.ParsePhrase(words)).RunAsync(await HeardOfAsync(), Cancel);
+        await new DeviceRemoval(laptop.Runtime.Host, laptop.PrivateIndex.Home, OwnDevices.ParsePhrase(words)).RunAsync(await HeardOfAsync(), Cancel);
         await CarryAsync(laptop, phone);
         await using var holder = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] });
         await CarryAsync(stolen, holder, bait);

@@ -225,7 +225,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     private async Task<TextHandle> TextAsync(bool isPrivate = false, bool isNested = false)
     {
         var create = isNested ? RecordPayloads.Create("r") : TextPayloads.Create("t");
-        var root = await _node.CreateAsync(new ObjectsProtocol.Create(create) { IsPrivate = isPrivate });
+        var root = await _node.Objects.CreateAsync(new ObjectsProtocol.Create(create) { IsPrivate = isPrivate });
         return new(isNested ? await new RecordHandle(root).AddNestedAsync("t", TextPayloads.Create("t")) : root);
     }
 

@@ -246,7 +246,8 @@ public sealed class HistoryTests : IAsyncLifetime
         }
     }
 
-    private Task<ObjectHandle> CreateAsync(Literal.Map create, bool isPrivate) => _node.CreateAsync(new ObjectsProtocol.Create(create) { IsPrivate = isPrivate });
+    private Task<ObjectHandle> CreateAsync(Literal.Map create, bool isPrivate) =>
+        _node.Objects.CreateAsync(new ObjectsProtocol.Create(create) { IsPrivate = isPrivate });
 
     private Task<ContentHash> TypeAsync(TextHandle text, int minute, string? name, int index, string typed)
     {

@@ -286,7 +286,7 @@ public sealed class RelayTests : IAsyncLifetime
         Assert.Equal(new[] { home, sets[2], sets[4] }.Order(), (await relay.Peers.HostedAsync()).Select(o => o.Id));
         Assert.Equal(new[] { diary, sets[0], sets[1], sets[3], sets[5] }.Order(), (await NoRoom(phone)).Select(refused => refused.Id).Order());
         Assert.All(await NoRoom(phone), refused => Assert.Equal(RelayLimit.ObjectsPerKey, refused.Limit));
-        Assert.Equal((phone.KeyId, RelayLimit.ObjectsPerKey), (await relay.HostingAsync()).Refused.Select(one => (one.Key, one.Limit)).Single());
+        Assert.Equal((phone.KeyId, RelayLimit.ObjectsPerKey), (await relay.Peers.HostingAsync()).Refused.Select(one => (one.Key, one.Limit)).Single());
 
         await phone.Objects.DropAsync(sets[0]);
         await Eventually.Holds(async () => (await NoRoom(phone)).Count == 4, "a dropped object is missed no more");

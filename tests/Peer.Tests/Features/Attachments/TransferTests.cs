@@ -31,7 +31,7 @@ public sealed class TransferTests : IAsyncDisposable
         var ann = await NodeAsync(new());
         var heard = new ConcurrentQueue<DiscoveryProtocol.Carried>();
         ann.Peers.AddDiscovery(ann.System.ActorOf(Props.Create(() => new Source(heard))), priority: 1);
-        var (photo, other) = (await AddAsync(Unkept.FilesOf(ann), 3), await AddAsync(Unkept.FilesOf(ann), 2));
+        var (photo, other) = (await AddAsync(Unkept.FilesOf(ann.Runtime.Host), 3), await AddAsync(Unkept.FilesOf(ann.Runtime.Host), 2));
         var (list, unasked) = (await ann.Objects.CreateAsync<LogHandle>("list"), await ann.Objects.CreateAsync<LogHandle>("unasked"));
         var bob = await DeviceAsync(isPage, ann);
         var joins = new ConcurrentQueue<KeyId>();
@@ -109,7 +109,7 @@ public sealed class TransferTests : IAsyncDisposable
         {
             var relay = await NodeAsync(new() { Relay = new() { Enabled = true } });
             Attachment photo;
-            await using (var before = await HhsNode.StartAsync(new() { DataDirectory = folder.FullName })) photo = await AddAsync(Unkept.FilesOf(before), 1);
+            await using (var before = await HhsNode.StartAsync(new() { DataDirectory = folder.FullName })) photo = await AddAsync(Unkept.FilesOf(before.Runtime.Host), 1);
             await using var ann = await HhsNode.StartAsync(new() { DataDirectory = folder.FullName, Peers = [relay.Address()] });
             await Eventually.Holds(async () => await ann.AttachmentPeers.PersistentPeersAsync(Cancel) is [_], "Ann is connected");
             var list = await ann.Objects.CreateAsync<LogHandle>("list");   // asked for after all that was stored
@@ -153,7 +153,7 @@ public sealed class TransferTests : IAsyncDisposable
         else
         {
             var node = await NodeAsync(new() { Peers = [peer.Address()] });
-            device = new(node.KeyId, node.AttachmentPeers, Unkept.FilesOf(node), node.Journal, id => node.FollowAsync(id));
+            device = new(node.KeyId, node.AttachmentPeers, Unkept.FilesOf(node.Runtime.Host), node.Journal, id => node.FollowAsync(id));
         }
         await Eventually.Holds(async () => (await device.Peers.PersistentPeersAsync(Cancel)).Contains(peer.KeyId), "it is connected");
         await Eventually.Holds(async () => (await peer.Peers.ListAsync()).Any(one => one.KeyId == device.Key), "the peer knows so");

@@ -60,9 +60,9 @@ public sealed class BlindRelayTests
         var address = relay.Address();
         await relay.DisposeAsync();
         await using var ann = await HhsNode.StartAsync(new() { Via = [address] }, LogProbe.Config);
-        await Eventually.Holds(async () => (await ann.BlindRelayErrorsAsync()) is [{ } trouble] && trouble.Relay == address && $"{trouble}".Contains("Connection refused. It is tried again"), "Ann is told");
+        await Eventually.Holds(async () => (await ann.Peers.BlindRelayErrorsAsync()) is [{ } trouble] && trouble.Relay == address && $"{trouble}".Contains("Connection refused. It is tried again"), "Ann is told");
         await using var again = await StartRelayAsync(key, relay.Peers.Listening[0]);
-        await Eventually.Holds(async () => (await ann.BlindRelayErrorsAsync()).Length == 0, "the relay is back");
+        await Eventually.Holds(async () => (await ann.Peers.BlindRelayErrorsAsync()).Length == 0, "the relay is back");
     }
 
     [Fact]

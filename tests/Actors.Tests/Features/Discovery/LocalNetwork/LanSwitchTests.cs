@@ -15,7 +15,7 @@ public sealed class LanSwitchTests
         Assert.Throws<InvalidOperationException>(() => new LanSocket(AddressFamily.InterNetwork));
         await using var node = await HhsNode.StartAsync(new() { Lan = true }, LogProbe.Config);
         var list = await node.Objects.CreateAsync<SetHandle>();
-        node.SearchLan(list.Id, [node.KeyId], startDiscovery: true);
+        node.Peers.SearchLan(list.Id, [node.KeyId], startDiscovery: true);
         await node.Peers.ListAsync();   // the node has read what was said to it before
         await Assert.ThrowsAsync<ActorNotFoundException>(() => node.System.ActorSelection("/user/hhs/neighbours").ResolveOne(Hang.Wait));
     }
