@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Creates a setting that never changes afterwards, such as a random name. Nodes that share the store all get the same value.</summary>
+/// <summary>Gives a setting its first value, such as a random name. Nodes that share the store all get the same value.</summary>
 /// <remarks>
 /// A built-in store writes the setting conditionally. An app's own store cannot do that, so the nodes first agree on the value in rounds
 /// of the adopt-commit protocol, which needs only reads and writes. No node waits for another, so a slow or crashed node delays nobody.
@@ -19,18 +19,23 @@ internal static class FirstSetting
         return journal.TryGetSetting(name, out stored) ? stored : throw NotStored(name);
     }
 
+    /// <summary>Deletes the rounds of a setting that exists. A crash can leave them behind, with a copy of the first value.</summary>
+    public static void DeleteRounds(IJournal journal, string name)
+    {
+        foreach (var (key, _) in journal.Settings(RoundsOf(name))) journal.PutSetting(key, null);
+    }
+
     private static void Agree(IJournal journal, string name, ReadOnlyMemory<byte> value)
     {
-        string rounds = $"{StoreKeys.Agreement}{name}/";
         for (int round = 0; round < RoundsMax; round++)
         {
-            bool isCommitted = TryCommit(journal, $"{rounds}{round}/", ref value);
+            bool isCommitted = TryCommit(journal, $"{RoundsOf(name)}{round}/", ref value);
 
             // The rounds are deleted once the setting exists. So a round's result counts only if the setting is still missing after it.
             bool exists = journal.TryGetSetting(name, out _);
             if (!exists && !isCommitted) continue;
             if (!exists) journal.PutSetting(name, value);
-            foreach (var (key, _) in journal.Settings(rounds)) journal.PutSetting(key, null);
+            DeleteRounds(journal, name);
             return;
         }
     }
@@ -44,6 +49,8 @@ internal static class FirstSetting
         else journal.PutSetting(proposal, value);
         return journal.Settings(candidates).Count == 1;
     }
+
+    private static string RoundsOf(string name) => $"{StoreKeys.Agreement}{name}/";
 
     private static JournalException NotStored(string name) =>
         new(JournalFault.InputOutput, $"The setting {name} could not be created. Each read of the store must return the latest writes of all nodes.");

@@ -167,11 +167,7 @@ internal sealed class UserSetting(IJournal journal)
         byte[]? bytes = Bytes();
         var before = Parse(bytes);
         if (change(before) is not { } next) return true;
-        if (journal.Persistent is not { } store)
-        {
-            journal.PutSetting(StoreKeys.Person, JsonText.Write(next));
-            return true;
-        }
+        if (journal.Persistent is not { } store) return TryWriteToOwnStore(JsonText.Write(next), isFirst: bytes is null);
         bool isHalfRemoved = before?[Half] is not null && !HasPhrase(next);
         // When the phrase is deleted, keep the hash of its key file in the setting.
         // If the process crashes before that file is erased, the next start uses the hash to recognize the file.
@@ -184,6 +180,15 @@ internal sealed class UserSetting(IJournal journal)
         // The recovery phrase was just deleted, so erase its key file.
         // Do so even if the file's hash does not match: a damaged file could still reveal most of the key.
         if (isHalfRemoved) StoreKeyFile?.Erase();
+        return true;
+    }
+
+    // An app's own store cannot write conditionally, but the nodes that share it still agree on their first user.
+    private bool TryWriteToOwnStore(byte[] next, bool isFirst)
+    {
+        if (isFirst) return FirstSetting.ReadOrCreate(journal, StoreKeys.Person, () => next).Span.SequenceEqual(next);
+        FirstSetting.DeleteRounds(journal, StoreKeys.Person);
+        journal.PutSetting(StoreKeys.Person, next);
         return true;
     }
 
