@@ -211,7 +211,7 @@ namespace Hhs.Actors.Settings;
             {
                 return new(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, bufferSize: 1, FileOptions.DeleteOnClose);
             }
-            catch (IOException) when (Environment.TickCount64 < deadline)
+            catch (IOException failure) when (StoreLock.IsHeldElsewhere(failure) && Environment.TickCount64 < deadline)
             {
                 Thread.Sleep(LockRetryDelay);
             }
@@ -228,7 +228,9 @@ namespace Hhs.Actors.Settings;
     private static readonly TimeSpan LockRetryDelay = TimeSpan.FromMilliseconds(5);
 
     private const string Suite = "ed25519";
-    private const long LockTimeoutMilliseconds = 10_000;
+
+    // Only a running process holds the lock. It may be very slow, for example when all nodes of a cluster start on one machine.
+    private const long LockTimeoutMilliseconds = 300_000;
 
     private const UnixFileMode Everybody = UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
     private const UnixFileMode Others = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | Everybody;

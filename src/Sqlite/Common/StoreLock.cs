@@ -28,6 +28,9 @@ internal static class StoreLock
         return new Reservation(new(storePath, lockFile));
     }
 
+    /// <summary>Returns whether a file could not be opened because it is locked.</summary>
+    internal static bool IsHeldElsewhere(IOException failure) => failure.HResult is LinuxWouldBlock or MacWouldBlock or WindowsSharingViolation;
+
     private static FileStream TakeNew(string storePath)
     {
         try
@@ -37,7 +40,7 @@ internal static class StoreLock
             WriteHolder(storePath, isApp: false);
             return lockFile;
         }
-        catch (IOException e) when (e.HResult is LinuxWouldBlock or MacWouldBlock or WindowsSharingViolation)
+        catch (IOException e) when (IsHeldElsewhere(e))
         {
             throw JournalFaults.Of(JournalFault.Locked, storePath, $"another process has it open, or another node of this one{DescribeHolder(storePath)}", e);
         }
