@@ -20,6 +20,8 @@ internal sealed class Pulse : FailureDetector
 
     public static void Stops(Address node) => Dead[node] = true;
 
+    public static void Resumes(Address node) => Dead.TryRemove(node, out _);
+
     /// <summary>How many heartbeats of the node others have heard.</summary>
     public static int Count(Address node) => Heard.GetValueOrDefault(node);
 

@@ -1,6 +1,5 @@
-using Akka;
+using System.Diagnostics;
 using Akka.Actor;
-using Akka.Cluster;
 using Akka.Event;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Journal.Postgres;
@@ -22,8 +21,8 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
     private readonly LeaseTracker _tracker;
     private readonly TimeSpan _interval;
     private readonly string _id;
-    private Decide? _pending;
-    private long _writes;
+    private readonly Stopwatch _sinceRead = Stopwatch.StartNew();
+    private byte[]? _lastRead;
     private bool _hasJoined;
     private Address? _contactedHolder;
 
@@ -51,18 +50,12 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
         Receive<Poll>(_ => Read());
         Receive<LeaseRead>(read => OnRead(read.Stored));
         Receive<LeaseWritten>(written => OnWritten(written.IsHeld));
-        Receive<Decide>(request => _pending = request);
         Receive<Status.Failure>(failure =>
         {
             _log.Info("The cluster's lease could not be read or written: {0}", failure.Cause.Message);
             PollLater();
         });
     }
-
-    /// <summary>Asks whether one half of the cluster goes on. The answer needs the database, and waits for it during an outage.</summary>
-    /// <param name="Side">The members of that half.</param>
-    /// <param name="GoesOn">Receives the answer.</param>
-    internal sealed record Decide(IReadOnlySet<string> Side, TaskCompletionSource<bool> GoesOn);
 
     private sealed record Poll;
 
@@ -74,38 +67,46 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
 
     protected override void PreStart()
     {
-        _shared.Actor = Self;
-        CoordinatedShutdown.Get(Context.System).AddTask(CoordinatedShutdown.PhaseClusterExitingDone, "release-lease", ReleaseIfLastAsync);
+        _shared.Attach(Self, _store);
         Read();
     }
 
-    protected override void PostStop()
-    {
-        _shared.Actor = null;
-        _pending?.GoesOn.TrySetResult(false);
-    }
+    protected override void PostStop() => _shared.Detach(Self)?.ReplaceResolver(_cluster);
 
-    private void Read() => _store.ReadAsync().PipeTo(Self, success: stored => new LeaseRead(stored));
+    private void Read() => _store.ReadAsync(_lastRead).PipeTo(Self, success: stored => new LeaseRead(stored));
 
     private void PollLater() => Timers.StartSingleTimer(nameof(Poll), new Poll(), _interval);
 
     private void OnRead(byte[]? stored)
     {
+        // The question is read first, so that the view is at least as new as the resolver's.
+        var question = _shared.Question;
         var view = ClusterView.Of(_cluster);
         if (HasEnded(view)) return;
         _hasJoined |= view.IsMember;
+        _lastRead = stored;
 
-        // The resolver acts on the sides that it saw when it asked, even if the network has healed since.
-        if (_pending is not null) view = view with { Side = _pending.Side, Size = SideSize.Half };
         var lease = LeaseRecord.Parse(stored);
         var step = _tracker.Observe(lease, view);
         _shared.IsCutOff = _tracker.IsHeldElsewhere && view.Size != SideSize.Majority;
-        if (_pending is not null && _tracker.GoesOn(view) is { } goesOn)
-        {
-            _pending.GoesOn.TrySetResult(goesOn);
-            _pending = null;
-        }
+        if (question is not null) Answer(question, view);
+        _sinceRead.Restart();
         CarryOut(step, lease, stored);
+    }
+
+    private void Answer(ResolverQuestion question, ClusterView view)
+    {
+        if (question.IsOutdated(view, _sinceRead.Elapsed - _interval))
+        {
+            _log.Info("The split-brain resolver starts again, because the lease was unavailable or the cluster has changed");
+            _shared.Question = null;
+            question.ReplaceResolver(_cluster);
+        }
+        else if (_tracker.GoesOn(view) is { } goesOn)
+        {
+            _shared.Question = null;
+            question.Answer(goesOn);
+        }
     }
 
     // A node that has left its cluster has the same status as one that has not joined yet.
@@ -127,7 +128,7 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
                 PollLater();
                 break;
             case LeaseStep.Write:
-                _store.TryReplaceAsync(stored, LeaseRecord.Of(_id, ++_writes)).PipeTo(Self, success: isHeld => new LeaseWritten(isHeld));
+                _store.TryReplaceAsync(stored, LeaseRecord.Of(_id, lease.Counter + 1)).PipeTo(Self, success: isHeld => new LeaseWritten(isHeld));
                 break;
             case LeaseStep.Stop:
                 _log.Error("This node stops: another cluster runs on the same store, with the node {0}", lease.HolderAddress);
@@ -150,19 +151,6 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
         if (holder == _contactedHolder || seeds.Contains(holder)) return;
         _contactedHolder = holder;
         _cluster.JoinSeedNodes([holder, .. seeds]);
-    }
-
-    // If other members remain, one of them takes the lease over. A free lease would let a starting node form a second cluster meanwhile.
-    // This runs outside the actor, and uses only its read-only fields.
-    private async Task<Done> ReleaseIfLastAsync()
-    {
-        var others = _cluster.State.Members.Where(member => member.UniqueAddress != _cluster.SelfUniqueAddress);
-        if (others.Any(member => member.Status is MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up)) return Done.Instance;
-
-        // A failure is ignored, because the lease then expires.
-        Task release = _store.ReleaseAsync(_id);
-        await release.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return Done.Instance;
     }
 
     private int ReadsIn(TimeSpan time) => (int)Math.Ceiling(time / _interval);

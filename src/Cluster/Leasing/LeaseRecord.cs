@@ -5,7 +5,7 @@ using Akka.Cluster;
 
 namespace Hhs.Cluster.Leasing;
 
-/// <summary>The stored lease: <c>ADDRESS#UID COUNTER</c>, or an empty text if it is free. Each renewal changes the counter.</summary>
+/// <summary>The stored lease: <c>ADDRESS#UID COUNTER</c>, or an empty text if it is free. Each renewal raises the counter.</summary>
 /// <remarks>It contains no time, so no clock can make it expire early. Any other text counts as the lease of a dead node.</remarks>
 internal sealed record LeaseRecord(string Text)
 {
@@ -13,6 +13,8 @@ internal sealed record LeaseRecord(string Text)
 
     /// <summary>The holder, in the form of <see cref="IdOf"/>.</summary>
     public string Holder => Text.Split(' ')[0];
+
+    public long Counter => long.TryParse(Text.Split(' ')[^1], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long counter) ? counter : 0;
 
     public Address? HolderAddress => ActorPath.TryParseAddress(AddressOf(Holder), out var address) ? address : null;
 

@@ -6,10 +6,18 @@ namespace Hhs.Cluster.Leasing;
 /// <remarks>The lease belongs to no connection, so it survives a restart of the database or of a pooler.</remarks>
 internal sealed class LeaseStore(IJournal journal)
 {
-    public Task<byte[]?> ReadAsync() => RunAsync(Read);
+    /// <summary>Reads the lease. If it is still <paramref name="last"/>, the call returns only when the holder could have renewed it.</summary>
+    public Task<byte[]?> ReadAsync(byte[]? last) => RunAsync(() =>
+    {
+        byte[]? read = Read();
+        if (read is not { Length: > 0 } || !read.AsSpan().SequenceEqual(last)) return read;
+
+        // A database can serve reads while it blocks writes, for example without its synchronous standby. Writing the same value waits for that to end.
+        return TryReplace(read, read) ? read : Read();
+    });
 
     /// <summary>Returns false if another node has written the lease since it was read.</summary>
-    public Task<bool> TryReplaceAsync(byte[]? read, LeaseRecord next) => RunAsync(() => TryReplace(read, next));
+    public Task<bool> TryReplaceAsync(byte[]? read, LeaseRecord next) => RunAsync(() => TryReplace(read, next.ToBytes()));
 
     /// <summary>Frees the lease if the node holds it, and returns whether it did. The next cluster then forms without waiting for the expiry.</summary>
     public Task<bool> ReleaseAsync(string node) => RunAsync(() =>
@@ -17,7 +25,7 @@ internal sealed class LeaseStore(IJournal journal)
         if (journal.Database?.OutageReason is not null) return false;   // A stopping node does not wait for the database.
         for (byte[]? read = Read(); LeaseRecord.Parse(read).Holder == node; read = Read())
         {
-            if (TryReplace(read, LeaseRecord.Free)) return true;
+            if (TryReplace(read, LeaseRecord.Free.ToBytes())) return true;
         }
         return false;
     });
@@ -28,5 +36,5 @@ internal sealed class LeaseStore(IJournal journal)
 
     private byte[]? Read() => journal.TryGetSetting(StoreKeys.ClusterLease, out var value) ? value.ToArray() : null;
 
-    private bool TryReplace(byte[]? read, LeaseRecord next) => journal.Persistent!.TryReplaceSetting(StoreKeys.ClusterLease, read, next.ToBytes());
+    private bool TryReplace(byte[]? read, byte[] next) => journal.Persistent!.TryReplaceSetting(StoreKeys.ClusterLease, read, next);
 }

@@ -6,7 +6,8 @@ namespace Hhs.Cluster.Leasing;
 /// <remarks>
 /// <para>The input is each read of the lease, with the node's view of its cluster. The output is a <see cref="LeaseStep"/>.</para>
 /// <para>The holder renews the lease after each read. The lease has expired when another node has read it unchanged several times in a row.
-/// Reads are counted instead of time, so neither an outage of the database nor a pause of the reader makes it expire.</para>
+/// Reads are counted instead of time, so neither an outage of the database nor a pause of the reader makes it expire.
+/// An unchanged read arrives only while the database accepts writes: see <see cref="LeaseStore.ReadAsync"/>.</para>
 /// <para>A member takes the lease if it is free or expired, or if the cluster has removed its holder.
 /// A starting node takes it only to form a cluster. A node stops only if it sees a renewal, so a lease in a restored backup stops no node.</para>
 /// </remarks>
@@ -50,7 +51,8 @@ internal sealed class LeaseTracker(string self, int expiryReads, int seedReads)
         bool isSameHolder = lease.Holder == _last?.Holder;
         bool isAway = view.IsMember && !view.Side.Contains(lease.Holder);
         bool staysAway = isSameHolder && _wasHolderAway && isAway;
-        _isRenewed = isSameHolder && lease != _last;
+        // A lower counter proves nothing, because a failover of the database can lose the last renewals of a dead holder.
+        _isRenewed = isSameHolder && lease.Counter > _last!.Counter;
         IsHeldElsewhere = staysAway && (_isRenewed || IsHeldElsewhere);
         _wasHolderMember = view.Members.Contains(lease.Holder) || (isSameHolder && _wasHolderMember);
         _wasHolderAway = isAway;

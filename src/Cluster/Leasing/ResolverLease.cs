@@ -16,11 +16,12 @@ internal sealed class ResolverLease(LeaseSettings settings, ExtendedActorSystem 
         var view = ClusterView.Of(cluster);
         if (view.Size != SideSize.Half) return Task.FromResult(view.Size == SideSize.Majority);
 
+        // The resolver calls this method while it processes a message, so it is the current actor.
+        var question = new ResolverQuestion(view, ActorCell.GetCurrentSelfOrNoSender(), Settings.TimeoutSettings.OperationTimeout);
+        if (NodeLease.Of(system).TryAsk(question)) return question.GoesOn;
+
         // Without a lease, the rule is that of keep-majority: the half with the lowest address goes on.
-        if (NodeLease.Of(system).Actor is not { } actor) return Task.FromResult(HasLowestAddress(cluster, view));
-        var request = new LeaseActor.Decide(view.Side, new(TaskCreationOptions.RunContinuationsAsynchronously));
-        actor.Tell(request);
-        return request.GoesOn.Task;
+        return Task.FromResult(HasLowestAddress(cluster, view));
     }
 
     public override Task<bool> Acquire(Action<Exception> leaseLostCallback) => Acquire();

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Journal.Postgres;
@@ -146,6 +147,74 @@ public sealed class LeaseTests(SharedPostgres postgres)
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task Two_nodes_go_on_after_one_fault_has_cut_them_off_from_each_other_and_from_the_database()
+    {
+        await using var cluster = new LeasedCluster(postgres);
+        var nodes = await cluster.StartAllAsync(2, LongLease);
+        cluster.Database.GoAway();
+        // A read that was already answered could still decide the split. So the split begins when both nodes have noticed the outage.
+        await Eventually.Holds(() => nodes.All(node => node.Journal.Database!.OutageReason is not null), "both nodes wait for the database");
+        foreach (var node in nodes) Pulse.Stops(AddressOf(node));
+        await Eventually.Holds(() => nodes.All(HasQuestion), "both resolvers wait for the lease");
+
+        foreach (var node in nodes) Pulse.Resumes(AddressOf(node));
+        await Eventually.Holds(() => nodes.All(node => Akka.Cluster.Cluster.Get(node.System).State.Unreachable.IsEmpty), "the network has healed");
+        cluster.Database.ComeBack();
+
+        await Eventually.Holds(() => !nodes.Any(HasQuestion), "the questions have ended");
+        var third = await cluster.StartAsync(2, [0], LongLease);
+        await UpAsync([.. nodes, third]);
+
+        // The new resolvers work.
+        await HeardAsync([.. nodes, third]);
+        Kill(third);
+        await UpAsync(nodes);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_unchanged_lease_is_not_reported_while_the_database_serves_only_reads()
+    {
+        await using var cluster = new LeasedCluster(postgres) { Lease = LeaseRecord.Of("b#1", 7) };
+        postgres.Server.Sql(
+            $"""
+            SET search_path = {cluster.Schema};
+            CREATE SEQUENCE refusals;
+            CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS
+                'BEGIN PERFORM nextval(''refusals''); RAISE read_only_sql_transaction; END';
+            CREATE TRIGGER refuse BEFORE UPDATE ON setting EXECUTE FUNCTION refuse()
+            """);
+
+        var read = new LeaseStore(cluster.Journal).ReadAsync(last: cluster.Lease.ToBytes());
+
+        await Eventually.Holds(() => read.IsCompleted || postgres.Server.Sql($"SELECT last_value > 2 FROM {cluster.Schema}.refusals") is true, "it tries");
+        Assert.False(read.IsCompleted);
+        postgres.Server.Sql($"DROP TRIGGER refuse ON {cluster.Schema}.setting");
+        Assert.Equal(LeaseRecord.Of("b#1", 7), LeaseRecord.Parse(await read));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_new_lease_actor_in_the_same_system_continues_the_counter_and_decides_the_open_split()
+    {
+        await using var cluster = new LeasedCluster(postgres);
+        var nodes = await cluster.StartAllAsync(2, LongLease);
+        cluster.Database.GoAway();
+        await Eventually.Holds(() => nodes[0].Journal.Database!.OutageReason is not null, "the holder waits for the database");
+        Kill(nodes[1]);
+        await Eventually.Holds(() => HasQuestion(nodes[0]), "the resolver waits for the lease");
+
+        var first = await ActorLookup.FindAsync(nodes[0].System, "/user/hhs/objects/lease");
+        await first!.GracefulStop(Hang.Wait);
+        var renewed = cluster.Lease = LeaseRecord.Of(cluster.Lease.Holder, 1_000_000);
+        var journal = nodes[0].Journal;
+        nodes[0].System.ActorOf(Props.Create(() => new LeaseActor(journal, TimeSpan.FromSeconds(1))));
+        cluster.Database.ComeBack();
+
+        await UpAsync(nodes[0]);
+        await Eventually.Holds(() => cluster.Lease != renewed, "the lease is renewed");
+        Assert.True(cluster.Lease.Counter > renewed.Counter);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task With_a_strategy_that_the_app_sets_last_the_first_seed_forms_the_cluster_without_a_lease()
     {
         await using var cluster = new LeasedCluster(postgres);
@@ -154,6 +223,8 @@ public sealed class LeaseTests(SharedPostgres postgres)
 
         Assert.Equal(LeaseRecord.Free, cluster.Lease);
     }
+
+    private static bool HasQuestion(HhsNode node) => NodeLease.Of(node.System).Question is not null;
 
     // Starts two nodes, and lets each take the other for unreachable. Without the lease, the node with the lowest address would go on.
     private static async Task<(HhsNode Holder, HhsNode Lowest)> SplitAsync(LeasedCluster cluster, string own)

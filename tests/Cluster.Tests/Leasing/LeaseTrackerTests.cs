@@ -100,6 +100,16 @@ public sealed class LeaseTrackerTests
         Assert.True(_tracker.GoesOn(Half));
     }
 
+    [Fact]
+    public void The_survivor_of_two_nodes_goes_on_if_a_failover_of_the_database_sets_the_counter_back()
+    {
+        _tracker.Observe(LeaseRecord.Of("b", 9), Half);
+        _tracker.Observe(LeaseRecord.Of("b", 7), Half);
+
+        Assert.Null(_tracker.GoesOn(Half));
+        Assert.NotNull(WaitsBeforeWrite(_tracker, LeaseRecord.Of("b", 7), Half));
+    }
+
     private LeaseStep Renewed(string holder, ClusterView view) => _tracker.Observe(LeaseRecord.Of(holder, ++_counter), view);
 
     private static int? WaitsBeforeWrite(LeaseTracker tracker, LeaseRecord lease, ClusterView view)

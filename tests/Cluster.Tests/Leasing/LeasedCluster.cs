@@ -30,11 +30,15 @@ internal sealed class LeasedCluster : IAsyncDisposable
 
     public LeasedCluster(SharedPostgres postgres)
     {
-        string schema = SharedPostgres.NewSchema();
-        _journal = postgres.Open(schema);
+        _journal = postgres.Open(Schema);
         Database = new(postgres.Server.Port);
-        _store = postgres.Settings(schema) with { ConnectionString = PostgresServer.ConnectionStringAt(Database.Port) };
+        _store = postgres.Settings(Schema) with { ConnectionString = PostgresServer.ConnectionStringAt(Database.Port) };
     }
+
+    public string Schema { get; } = SharedPostgres.NewSchema();
+
+    /// <summary>The store, over a connection of the test.</summary>
+    public IJournal Journal => _journal;
 
     /// <summary>The way of all nodes to the database.</summary>
     public CuttingProxy Database { get; }
