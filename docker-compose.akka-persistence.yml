@@ -1,5 +1,5 @@
-# The cluster of docker-compose.yml, with its store in Akka.Persistence.Sql:
-#   HHS_DB_PASSWORD=... docker compose -f docker-compose.yml -f docker-compose.akka-persistence.yml up --build
+# The cluster of docker-compose.yml, with its store in Akka.Persistence.Sql. Type this before the commands at the top of that file:
+#   export COMPOSE_FILE=docker-compose.yml:docker-compose.akka-persistence.yml
 # The name gives it volumes of its own, since neither store reads the other's tables.
 name: hhs-akka-persistence
 
@@ -10,12 +10,7 @@ services:
       - ./hocon/compose.conf:/etc/hhs/compose.conf:ro
 
   two:
-    # One node goes first, so that three do not create the plugin's tables at once.
-    depends_on: &after-one
-      one:
-        condition: service_healthy
     volumes: *config
 
   three:
-    depends_on: *after-one
     volumes: *config
