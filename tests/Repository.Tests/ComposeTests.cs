@@ -69,7 +69,7 @@ public sealed partial class ComposeTests
             .. Regex.Matches(Dockerfile + string.Concat(Nodes.Select(n => n.Text)), @"ws://[\w.]+:(\d+)").Select(m => m.Groups[1].Value),
             .. Regex.Matches(Compose, @"""127\.0\.0\.1:\d+:(\d+)""").Select(m => m.Groups[1].Value),
         ];
-        Assert.True(named.Length >= 10, "the port is named in fewer places than there are");
+        Assert.True(named.Length >= 7, "the port is named in fewer places than there are");
         Assert.All(named, other => Assert.Equal(port, other));
     }
 
@@ -79,7 +79,7 @@ public sealed partial class ComposeTests
     {
         string[] served = [.. Regex.Matches(Dockerfile + Compose, @"""--health"", ""(\d+)""").Select(m => m.Groups[1].Value)];
         string[] asked = [.. Regex.Matches(Compose, @"/dev/tcp/127\.0\.0\.1/(\d+)").Select(m => m.Groups[1].Value)];
-        Assert.Equal(5, served.Length);
+        Assert.Equal(4, served.Length);
         Assert.Equal(served.Distinct(), asked);
     }
 
@@ -128,11 +128,10 @@ public sealed partial class ComposeTests
     public void Compose_services_depend_only_on_existing_services_and_each_long_running_one_has_a_health_check()
     {
         string[] names = [.. Services.Select(s => s.Name)];
-        Assert.Equal(["identity", "db", "tracker", "one", "two", "three"], names);
+        Assert.Equal(["identity", "db", "one", "two", "three"], names);
         Assert.All(Regex.Matches(Compose, @"(?m)^      (\w+):\n        condition:").Select(m => m.Groups[1].Value), name => Assert.Contains(name, names));
         Assert.Equal(names.Length - 1, Regex.Matches(Compose, "healthcheck:").Count);
         Assert.Equal(names.Length - 1, Regex.Matches(Compose, "restart: unless-stopped").Count);
-        Assert.All(Regex.Matches(Compose, @"ws://([a-z]\w*):").Select(m => m.Groups[1].Value), name => Assert.Contains(name, names));
     }
 
     [Fact]
@@ -143,12 +142,11 @@ public sealed partial class ComposeTests
         string[] places = [.. Nodes.Select(n => Regex.Match(n.Text, @"""--cluster"", ""([^""]+)""").Groups[1].Value)];
         Assert.Equal(Nodes.Select(n => n.Name), places.Select(p => p.Split(':')[0]));
         Assert.Equal(places, seeds);
-        Assert.All(Nodes, n => Assert.Contains($"\"--announce\", \"ws://{n.Name}:", n.Text, StringComparison.Ordinal));
     }
 
     [Fact]
     [Refuses("hocon/compose.conf", "Host=database", Instead = "Host=db")]
-    public void The_shared_node_configuration_is_valid_and_matches_the_database_and_tracker_services()
+    public void The_shared_node_configuration_is_valid_and_matches_the_database_and_the_published_ports()
     {
         var settings = HhsSettings.FromConfig(Shared);
         Assert.Equal(JournalProvider.PostgreSql, settings.Journal.Provider);
@@ -159,8 +157,8 @@ public sealed partial class ComposeTests
         Assert.Contains($"POSTGRES_DB: {database.Database}\n", Compose, StringComparison.Ordinal);
         Assert.Null(database.Password);   // Npgsql takes it from PGPASSWORD
         Assert.Equal(2, Regex.Matches(Compose, @"(?:POSTGRES_PASSWORD|PGPASSWORD): \$\{HHS_DB_PASSWORD:\?").Count);
-        var tracker = Assert.Single(settings.Trackers);
-        Assert.Contains($"\"ws://0.0.0.0:{tracker.Endpoint.Port}\"", Services.Single(s => s.Name == tracker.Endpoint.Host).Text, StringComparison.Ordinal);
+        var published = Regex.Matches(Compose, @"""(127\.0\.0\.1:\d+):\d+""").Select(m => m.Groups[1].Value);
+        Assert.Equal(published, settings.Announce.Select(address => address.Authority));
     }
 
     private static (string Name, string Text)[] Services => ReadServices();
