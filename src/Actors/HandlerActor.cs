@@ -14,6 +14,12 @@ namespace Hhs.Actors;
     private readonly long _started = Stopwatch.GetTimestamp();
     private List<Func<object, bool>> _handlers = [];
 
+    /// <summary>Creates the actor.</summary>
+    protected HandlerActor()
+    {
+        if (this is IWithTimers timed && GuestSystem.Find(Context.System) is { } guest) timed.Timers = new GuestTimers(guest.Scheduler, Self);
+    }
+
     /// <summary>The time since the actor was created. An actor that drives a state machine passes this value to the machine as the current time.</summary>
     private protected virtual TimeSpan Now => Stopwatch.GetElapsedTime(_started);
 
@@ -53,6 +59,11 @@ namespace Hhs.Actors;
 
     private void Handle(object message, List<Func<object, bool>> handlers)
     {
+        if (message is GuestTimers.Timer timer)
+        {
+            if (timer.Take() is { } due) Handle(due, handlers);
+            return;
+        }
         ActorMetrics.Handled();
         foreach (var tryHandle in handlers) if (tryHandle(message)) return;
         Unhandled(message);

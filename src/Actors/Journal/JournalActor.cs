@@ -118,7 +118,7 @@ namespace Hhs.Actors.Journal;
     {
         if (_journal.Database is not { } store) return;
         _probeTimer?.Cancel();
-        _probeTimer = Context.System.Scheduler.ScheduleTellOnceCancelable(store.OutageReason is null
+        _probeTimer = GuestSystem.SchedulerOf(Context.System).ScheduleTellOnceCancelable(store.OutageReason is null
             ? ProbeInterval
             : ProbeIntervalDuringOutage, Self, Probe.Instance, Self);
     }

@@ -382,7 +382,7 @@ namespace Hhs.Actors.Mesh;
                 Topics = CarriedTopics.None, Logins = _setup.Logins, Logs = _logs,
             };
         }
-        _sessions.Add(id, new(Context.ActorOf(PeerSessionActor.Props(setup), id.Text), isInbound: target is null, isLogin));
+        _sessions.Add(id, new(Context.StartActor(PeerSessionActor.Props(setup), id.Text), isInbound: target is null, isLogin));
     }
 
     private void OnAdmit(MeshProtocol.Admit admit)
@@ -428,7 +428,7 @@ namespace Hhs.Actors.Mesh;
         switch (message)
         {
             case PresenceActor.FromSession or PresenceRequest:
-                _presence ??= Context.ActorOf(PresenceActor.Props(_setup.Random), "presence");
+                _presence ??= Context.StartActor(PresenceActor.Props(_setup.Random), "presence");
                 _presence.Forward(message);
                 return true;
             case PresenceActor.PresenceTopicChanged(var id, var isOpen):

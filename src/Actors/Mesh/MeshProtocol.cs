@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -106,7 +107,7 @@ public static class MeshProtocol
     }
 
     /// <summary>Stops syncing an object. Ignored if <paramref name="Channel"/> is no longer the actor that handles the object.</summary>
-    internal sealed record CloseTopic(ContentHash Topic, IActorRef Channel);
+    internal sealed record CloseTopic(ContentHash Topic, IActorRef Channel) : IDeadLetterSuppression;
 
     /// <summary>Sets the keys that may sync an object. May be sent before the object's syncing has started.</summary>
     internal sealed record SetPolicy(ContentHash Topic, TopicPolicy Policy);

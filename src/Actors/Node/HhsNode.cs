@@ -42,7 +42,7 @@ namespace Hhs.Actors.Node;
 /// </para>
 /// <para>
 /// This class is a facade. Calls on objects and peers become messages to the <see cref="NodeActor"/>, which supervises the actors for the store, the
-/// connections and the objects. An app with its own actors can start that actor from <see cref="Props"/>, and send the messages itself.
+/// connections and the objects. An app with its own actors can start that actor as a child: see <see cref="Props(HhsSettings, IActorRef)"/>.
 /// </para>
 /// <para>
 /// Threading: you can call the node and its handles from any thread. A write completes after it is stored, and does not wait for peers.
@@ -55,7 +55,7 @@ namespace Hhs.Actors.Node;
 /// Errors: a refused operation throws <see cref="HhsException"/>. A wrong setting, store or address throws an exception whose message says how to fix it.
 /// </para>
 /// </remarks>
-public sealed partial class HhsNode : IAsyncDisposable
+public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerificationNeeded
 {
     private readonly bool _isBorrowed;
 
@@ -78,9 +78,23 @@ public sealed partial class HhsNode : IAsyncDisposable
 
     /// <summary>Returns the props of a node, so that your app can start the node as a child of its own actor.</summary>
     /// <remarks>
-    /// The node adds the dispatchers of <see cref="HhsSettings.Reference"/> to the actor system, unless the system already configures them.
+    /// <para>
+    /// A node that cannot start logs the reason, and answers requests with a <see cref="Status.Failure"/>. A second later, it throws the exception to
+    /// its supervisor. After ten restarts, it waits 30 seconds instead.
+    /// </para>
+    /// <para>The node adds the dispatchers of <see cref="HhsSettings.Reference"/> to the actor system, unless the system already configures them.</para>
     /// </remarks>
     public static Props Props(HhsSettings settings) => NodeActor.Props(ArgumentChecks.NotNull(settings));
+
+    /// <summary>Returns the props of a node that sends <paramref name="receiver"/> an <see cref="HhsNode"/> each time that it has started.</summary>
+    /// <remarks>
+    /// That <see cref="HhsNode"/> and its collections work until the node's actor stops or restarts. Disposing of it does nothing.
+    /// Failures go to the supervisor, as with <see cref="Props(HhsSettings)"/>.
+    /// </remarks>
+    /// <param name="settings">The node's settings.</param>
+    /// <param name="receiver">An actor of this process, usually the parent's <c>Self</c>.</param>
+    public static Props Props(HhsSettings settings, IActorRef receiver) =>
+        new NodeProducer(ArgumentChecks.NotNull(settings), IsSupervised: true, ArgumentChecks.NotNull(receiver)).ToProps();
 
     /// <summary>Starts a node in its own actor system. The task completes when the node listens.</summary>
     /// <param name="settings">The node's settings.</param>
@@ -93,7 +107,10 @@ public sealed partial class HhsNode : IAsyncDisposable
         NodeStarter.StartAsync(ArgumentChecks.NotNull(settings), config ?? Config.Empty, ActorSystemSetup.Empty, cancel);
 
     /// <summary>Starts a node in an existing actor system, as the actor <c>/user/hhs</c>. The task completes when the node listens.</summary>
-    /// <remarks>Disposing of the node leaves the system running. When the system terminates, the node stops too.</remarks>
+    /// <remarks>
+    /// Disposing of the node leaves the system running. When the system terminates, the node stops too.
+    /// Further nodes are <c>/user/hhs-2</c> and so on.
+    /// </remarks>
     /// <param name="system">The app's actor system. The node writes to its log.</param>
     /// <param name="settings">The node's settings.</param>
     /// <param name="cancel">Cancels the start, and stops the node.</param>

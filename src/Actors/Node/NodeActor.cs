@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
@@ -26,8 +27,9 @@ namespace Hhs.Actors.Node;
 /// Outputs: most messages are forwarded, and the child replies. This actor itself reports its readiness, and signs with the node's key.
 /// </para>
 /// <para>
-/// Phases: while Starting, messages are stashed until every listener is bound. The actor is then Running. If the start fails, it is Failed: it stops
-/// its children, and replies to every message with a <see cref="Status.Failure"/> whose exception says how to fix the problem.
+/// Phases: while Starting, messages are stashed until the registry has started and every listener is bound. The actor is then Running.
+/// If the start fails, or a child that the node needs has stopped, it is Failed: it stops its children, and replies to every message with a
+/// <see cref="Status.Failure"/> whose exception says how to fix the problem. As the child of an app's actor, it throws that exception after a pause.
 /// </para>
 /// <para>
 /// Threading: all state belongs to the actor's thread. The store is opened on that thread. Later reads of the blocked peers run on the store's threads,
@@ -42,31 +44,34 @@ namespace Hhs.Actors.Node;
 {
     private readonly ActorNote _note = ActorNote.Begin(Context, "opens the store, starts the other actors");
     private readonly HhsSettings _settings;
+    private readonly NodeProducer _producer;
     private readonly NodeContext _node;
+    private readonly NodeStore _store;
     private readonly NodeFeatures _features;
     private readonly HashSet<KeyId> _blocked = [];
     private long _blockedChanges;
     private bool _isReadingBlocked, _mustReadAgain;
     private IJournal? _journal;
-    private IDisposable? _folderLock;
-    // A node inside an app marks its store as "used by an app", in a file beside the store's lock.
-    // This is the path of that store, so that the mark can be removed when the node stops. Null if no mark was written.
-    private string? _appStorePath;
     private IActorRef _awaited = ActorRefs.Nobody;
     private string? _storeFailure;
+    // The children without which the node cannot work, each with the exception that has stopped it, if any.
+    private readonly Dictionary<IActorRef, Exception?> _essential = [];
+    private bool _hasRegistryStarted, _isRunning;
+    private NodeFailure? _failure;
 
     /// <summary>Returns the props of a node.</summary>
-    public static Props Props(HhsSettings settings)
-    {
-        settings = settings.WithAbsolutePaths();
-        return Akka.Actor.Props.Create(() => new NodeActor(settings));
-    }
+    public static Props Props(HhsSettings settings) => new NodeProducer(settings, IsSupervised: true).ToProps();
 
     /// <summary>Creates the actor. Call <see cref="Props"/> instead.</summary>
-    public NodeActor(HhsSettings settings)
+    public NodeActor(HhsSettings settings) : this(new NodeProducer(settings, IsSupervised: true))
     {
-        _settings = settings;
-        _node = new(Context, settings);
+    }
+
+    internal NodeActor(NodeProducer producer)
+    {
+        (_producer, _settings) = (producer, producer.Settings);
+        _node = new(Context, _settings);
+        _store = new(_settings);
         _features = new(_node);
         Become(_note.Enter(Starting));
     }
@@ -81,6 +86,7 @@ namespace Hhs.Actors.Node;
     /// <inheritdoc/>
     protected override void PreStart()
     {
+        if (_producer.IsSupervised) GuestSystem.Enter(Context.System);
         Context.System.EventStream.Subscribe(Self, typeof(JournalProtocol.JournalFailed));
         Context.System.EventStream.Subscribe(Self, typeof(JournalProtocol.JournalRecovered));
         try
@@ -93,7 +99,7 @@ namespace Hhs.Actors.Node;
             return;
         }
         foreach (var address in _settings.Listen) _node.Mesh.Tell(new MeshActor.Listen(address));
-        RunWhenListening();
+        _node.Objects.Tell(new Identify(null));
     }
 
     private void Open()
@@ -104,11 +110,16 @@ namespace Hhs.Actors.Node;
                 "akka.actor.serialize-messages is on, and a node's messages cannot be serialized: "
                 + "switch it off, or give the node an actor system of its own (HhsNode.StartAsync)");
         }
+        if (!_settings.IsOffline)
+        {
+            ZeroMetrics.OfCore();
+            NodeFeatures.InitializeMetrics();
+        }
         NodeDispatchers.AddTo(Context.System);
         var journal = _node.Journal = OpenStore();
         _node.Identity = _settings.Identity ?? LoadOrMakeIdentity();
         _features.OnStoreOpened();
-        _node.JournalActor = Context.ActorOf(JournalActor.Props(journal, _settings.Journal), "journal");
+        _node.JournalActor = StartEssential(JournalActor.Props(journal, _settings.Journal), "journal");
         StartMesh(journal);
         StartObjects(journal);
         bool hasPeers = _settings.Listen.Count > 0 || _settings.Peers.Count > 0 || _settings.Via.Count > 0;
@@ -117,16 +128,17 @@ namespace Hhs.Actors.Node;
         _features.OnDialling();
     }
 
+    private IActorRef StartEssential(Props props, string name)
+    {
+        var child = Context.Watch(Context.StartActor(props, name));
+        _essential.Add(child, null);
+        return child;
+    }
+
     private IJournal OpenStore()
     {
-        string? directory = _settings.DataDirectory;
-        if (directory is not null) DataFolder.Prepare(directory);
-        _folderLock = _settings.Store is null ? JournalStore.Lock(_settings.Journal, directory, isCommand: _settings.IsOffline) : null;
-        _journal = JournalStore.OpenForNode(_settings.Store, _settings.Journal, directory, _node.Warn, _settings.StartCancellation);
-        bool isAppStore = _settings is { Store: null, IsCommandLine: false, IsOffline: false };
-        if (directory is not null && isAppStore) _appStorePath = Path.Combine(directory, StoreName);
-        if (_appStorePath is not null) StoreLock.WriteHolder(_appStorePath, isApp: true);
-        if (_journal.Server is { } server) Context.ActorOf(OutageEndActor.Props(server.Outage), "outage");
+        _journal = _store.Open(Self, _node.Warn);
+        if (_journal.Server is { } server) Context.StartActor(OutageEndActor.Props(server.Outage), "outage");
         WatchCommand(_journal);
         if (_journal.Opening.LogSetAside is { } log) _node.Log.Warning(SqliteWal.SetAsideMessage, log);
         if (!_settings.IsOffline && QuarantineSummary.Of(_journal.Opening.Quarantined) is { } missing)
@@ -150,7 +162,7 @@ namespace Hhs.Actors.Node;
         // A transport from the app replaces the built-in transport for its scheme.
         foreach (var transport in transports) _node.Transports[transport.Scheme] = transport;
         var setup = _features.AddTo(new MeshSetup(_node.Handshake, SystemRandom.Instance, _node.Transports, _settings.Mesh) { Journal = journal });
-        _node.Mesh = Context.ActorOf(MeshActor.Props(setup), "mesh");
+        _node.Mesh = StartEssential(MeshActor.Props(setup), "mesh");
         _features.OnMeshStarted();
         ApplyBlocked(LoadBlocked(journal));
     }
@@ -168,8 +180,8 @@ namespace Hhs.Actors.Node;
             ConfiguredPeers = [.. _settings.Peers.Select(peer => new KeyId(peer.KeyId))],
             StampFor = _ => stamps.Now(clock),
         };
-        _node.Objects = Context.ActorOf(_settings.Registry(_features.AddTo(services)), "objects");
-        _awaited = Context.ActorOf(AwaitedActor.Props(_node.Objects, _settings.Objects), "awaited");
+        _node.Objects = StartEssential(_settings.Registry(_features.AddTo(services)), "objects");
+        _awaited = Context.StartActor(AwaitedActor.Props(_node.Objects, _settings.Objects), "awaited");
         _features.OnObjectsStarted();
     }
 
@@ -180,7 +192,7 @@ namespace Hhs.Actors.Node;
     {
         if (_settings is not { IsOffline: false, Journal.IsShared: true, DataDirectory: { } directory }) return;
         if (!JournalStore.IsLockedByCommand(directory)) return;
-        Context.ActorOf(RunningCommandActor.Props(journal, directory, journal.Objects), "command");
+        Context.StartActor(RunningCommandActor.Props(journal, directory, journal.Objects), "command");
     }
 
     private static HashSet<KeyId> LoadBlocked(IJournal journal) => [.. journal.SettingsById(StoreKeys.Blocked).Select(key => new KeyId(key.Id))];
@@ -220,27 +232,43 @@ namespace Hhs.Actors.Node;
 
     private void Starting()
     {
+        // After a restart, the mailbox can still hold replies of the former children. So check each sender.
         Receive<MeshActor.Listening>(listening =>
         {
+            if (!Sender.Equals(_node.Mesh)) return;
             _node.Listening.Add(listening.Address);
-            RunWhenListening();
+            RunWhenStarted();
         });
-        Receive<Status.Failure>(failure => Fail(failure.Cause));
+        Receive<ActorIdentity>(identity =>
+        {
+            if (!_node.Objects.Equals(identity.Subject)) return;
+            _hasRegistryStarted = true;
+            RunWhenStarted();
+        });
+        Receive<Status.Failure>(failure =>
+        {
+            if (Sender.Equals(_node.Mesh)) Fail(failure.Cause);
+        });
+        Receive<Terminated>(OnEssentialStopped);
         ReceiveAny(_ => Stash.Stash());
     }
 
-    private void RunWhenListening()
+    private void RunWhenStarted()
     {
-        if (_node.Listening.Count < _settings.Listen.Count) return;
+        if (!_hasRegistryStarted || _node.Listening.Count < _settings.Listen.Count) return;
         _features.OnListening();
+        if (_producer.Receiver is { } receiver) StartEssential(FacadeActor.Props(Ready, _settings, receiver), "facade");
+        _isRunning = true;
         Become(_note.Enter(Running));
         Stash.UnstashAll();
     }
 
+    private NodeProtocol.Ready Ready => _features.AddTo(
+        new NodeProtocol.Ready(_node.Identity.KeyId, _node.Identity.PublicKey, [.. _node.Listening], _journal!) { Identity = _node.Identity });
+
     private void Running()
     {
-        Receive<NodeProtocol.GetReady>(_ => Sender.Tell(_features.AddTo(
-            new NodeProtocol.Ready(_node.Identity.KeyId, _node.Identity.PublicKey, [.. _node.Listening], _journal!) { Identity = _node.Identity })));
+        Receive<NodeProtocol.GetReady>(_ => Sender.Tell(Ready));
         Receive<NodeProtocol.GetSeed>(get => Sender.Tell(new NodeProtocol.Seed(SeedOf(_node.Identity, get.Name))));
         Receive<MeshActor.Accepted>(_node.Mesh.Forward);
         Receive<NodeProtocol.SignSnapshot>(claim => Sender.Tell(StateClaim.Make(claim.Head, _node.Identity)));
@@ -250,12 +278,17 @@ namespace Hhs.Actors.Node;
             string? storeError = _storeFailure ?? _journal!.Database?.OutageReason;
             Sender.Tell(new NodeProtocol.Readiness(storeError ?? _settings.Singletons.WhyNotInCluster(Context.System)));
         });
+        // The event stream also carries the reports of other nodes in this actor system.
         Receive<JournalProtocol.JournalFailed>(failed =>
         {
+            if (!Sender.Equals(_node.JournalActor)) return;
             _storeFailure = failed.Reason;
             _features.OnStoreFailed();
         });
-        Receive<JournalProtocol.JournalRecovered>(_ => _storeFailure = null);
+        Receive<JournalProtocol.JournalRecovered>(_ =>
+        {
+            if (Sender.Equals(_node.JournalActor)) _storeFailure = null;
+        });
         Receive<MeshProtocol.AddPeer>(add =>
         {
             _node.ExpectPeers();
@@ -301,6 +334,7 @@ namespace Hhs.Actors.Node;
         Receive<ObjectsProtocol.ToObject>(_node.Objects.Forward);
         Receive<AwaitedActor.Await>(_awaited.Forward);
         Receive<AwaitedActor.Forget>(_awaited.Forward);
+        Receive<Terminated>(OnEssentialStopped);
         Receive<object>(_features.TryHandle);
     }
 
@@ -310,34 +344,83 @@ namespace Hhs.Actors.Node;
     internal static string SeedOf(SecretKey identity, string name) =>
         Convert.ToBase64String(SHA256.HashData(identity.Sign(Encoding.UTF8.GetBytes($"hhs-actors/name {name}"))));
 
+    // A handler's exception does not reach the supervisor, because a restart would end every handle and subscription for one bad message.
+    /// <inheritdoc/>
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        try
+        {
+            return base.AroundReceive(receive, message);
+        }
+        catch (Exception failure) when (_failure is null)
+        {
+            if (_isRunning) _node.Log.Error(failure, "The node could not handle {0}", message.GetType().Name);
+            else Fail(failure);
+            return true;
+        }
+    }
+
+    private void OnEssentialStopped(Terminated stopped) =>
+        Fail(_essential[stopped.ActorRef] ?? new InvalidOperationException($"the node's actor '{stopped.ActorRef.Path.Name}' has stopped"));
+
     private void Fail(Exception cause)
     {
-        foreach (var child in Context.GetChildren()) Context.Stop(child);
-        Become(_note.Enter(() => ReceiveAny(_ => Sender.Tell(new Status.Failure(cause))), "Failed"));
+        _failure = new(cause);
+        StopChildren();
+        // The start of a node without a supervisor throws to its caller, who reports it.
+        if (_isRunning || _producer.IsSupervised) _node.Log.Error(_isRunning ? "The node has failed: {0}" : "The node cannot start: {0}", cause.Message);
+        if (_producer.IsSupervised) GuestSystem.SchedulerOf(Context.System).ScheduleTellOnce(NodeFailure.PauseAfter(_note.Restarts), Self, _failure, Self);
+        Become(_note.Enter(Failed));
         Stash.UnstashAll();
+    }
+
+    private void Failed()
+    {
+        Receive<NodeFailure>(due =>
+        {
+            if (due == _failure) ExceptionDispatchInfo.Throw(due.Cause);
+        });
+        Receive<NodeProtocol.GetReadiness>(_ => Sender.Tell(new NodeProtocol.Readiness(_failure!.Cause.Message)));
+        ReceiveAny(_ => Sender.Tell(new Status.Failure(_failure!.Cause)));
+    }
+
+    private void StopChildren()
+    {
+        Context.System.EventStream.Unsubscribe(Self);
+        foreach (var child in Context.GetChildren()) Context.Stop(Context.Unwatch(child));
+    }
+
+    // Akka's default would close the store at once, while the children still use it.
+    /// <inheritdoc/>
+    protected override void PreRestart(Exception reason, object message)
+    {
+        StopChildren();
+        _store.LeaveOpen(Self);
+        // The caller that started the node could not reach a new instance, so the node ends.
+        if (!_producer.IsSupervised) Context.Stop(Self);
     }
 
     // Closes the store. Akka has stopped all child actors by now, so every write that the journal actor accepted is already stored.
     /// <inheritdoc/>
-    protected override void PostStop()
-    {
-        if (_appStorePath is not null && File.Exists(_appStorePath + StoreLock.HolderSuffix)) StoreLock.WriteHolder(_appStorePath, isApp: false);
-        _journal?.Dispose();
-        _folderLock?.Dispose();
-    }
+    protected override void PostStop() => _store.Close();
 
     // After a failure, the journal actor and the objects actor are restarted, because they can rebuild their state from the store.
     // All other children resume with their state. They learned it (synced objects, peers, addresses) from messages that nobody would send again.
     /// <inheritdoc/>
-    protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
+    protected override SupervisorStrategy SupervisorStrategy() =>
+        new OneForOneStrategy(maxNrOfRetries: -1, withinTimeMilliseconds: -1, Decide, loggingEnabled: false);
+
+    private Directive Decide(Exception failure)
     {
-        _node.Log.Error(failure, "{0} failed", Sender.Path);
+        bool failsNode = failure is ActorInitializationException && _essential.ContainsKey(Sender);
+        if (failsNode) _essential[Sender] = NodeFailure.Unwrap(failure);
+        if (!failsNode || _isRunning) _node.Log.Error(failure, "{0} failed: {1}", Sender.Path, failure.Message);
         // The child failed while starting. Stop it, because a restart would fail in the same way, in an endless loop.
         if (failure is ActorInitializationException) return Directive.Stop;
         // The store is temporarily unavailable. Let the child resume, because a restarted child would have to read its state from the store.
         if (failure is JournalException { IsTransient: true }) return Directive.Resume;
         return Sender.Equals(_node.JournalActor) || Sender.Equals(_node.Objects) ? Directive.Restart : Directive.Resume;
-    });
+    }
 
     /// <summary>The file name of the store in a data folder.</summary>
     public const string StoreName = JournalStore.FileName;

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
-using Akka;
 using Akka.Actor;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
@@ -31,7 +30,7 @@ internal sealed class NodeClient : IObjectHost
         (System, Node, FetchTimeout) = (system, node, fetchTimeout);
         // Start WatchAsync on a pool thread, because it continues on the thread that called it.
         // On an app's UI thread that could deadlock, as that thread may be blocked waiting for the node to stop.
-        _terminated = Task.WhenAny(system.WhenTerminated, Task.Run(() => node.WatchAsync()));
+        _terminated = Task.WhenAny(system.WhenTerminated, Task.Run(() => node.WatchAsync(_stopped.Token)));
         _terminated.ContinueWith(_ => _stopped.Cancel(), TaskScheduler.Default);
     }
 
@@ -79,6 +78,13 @@ internal sealed class NodeClient : IObjectHost
         return _terminated;
     }
 
+    /// <summary>Fails all pending and later calls. A supervisor may restart the node's actor, and the actor's reference then stays alive.</summary>
+    public void Disconnect()
+    {
+        _isStopped = true;
+        _ = _stopped.CancelAsync();   // The callers must not continue on the thread of an actor.
+    }
+
     /// <summary>Waits until all pending calls have been answered, but no longer than <see cref="FinishTimeout"/>.</summary>
     /// <remarks>
     /// An app can start a write and exit without awaiting it, for example when a click saves and closes the window. That write must not be lost.
@@ -95,18 +101,6 @@ internal sealed class NodeClient : IObjectHost
             await Task.Delay(PollInterval, CancellationToken.None).ConfigureAwait(false);
             idlePolls = Volatile.Read(ref _pendingCalls) == 0 ? idlePolls + 1 : 0;
         }
-    }
-
-    /// <summary>Makes the shutdown of the app's actor system wait for pending calls, as <see cref="WaitForPendingCallsAsync"/> does.</summary>
-    public void FinishBeforeSystemEnds()
-    {
-        // Use a weak reference, because the actor system never removes a shutdown task. A strong reference would keep a stopped node in memory.
-        var link = new WeakReference<NodeClient>(this);
-        CoordinatedShutdown.Get(System).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "hhs-finish", async () =>
-        {
-            if (link.TryGetTarget(out var running)) await running.WaitForPendingCallsAsync().ConfigureAwait(false);
-            return Done.Instance;
-        });
     }
 
     /// <summary>
@@ -260,7 +254,7 @@ internal sealed class NodeClient : IObjectHost
         var subscriber = Props.Create(() => new ChangeSubscriber(this, id, first, changes));
         try
         {
-            return System.ActorOf(subscriber);
+            return System.StartActor(subscriber);
         }
         catch (InvalidOperationException)   // The actor system is terminating, and creates no new actors.
         {

@@ -17,6 +17,7 @@ internal static class NodeDispatchers
     public static void AddTo(ActorSystem system)
     {
         var dispatchers = system.Dispatchers;
+        var defaults = GuestSystem.Find(system) is null ? dispatchers.DefaultDispatcherConfig : GuestSystem.DispatcherConfig;
         foreach (string id in (string[])["hhs.journal.dispatcher", StoreThreads.Dispatcher, StoreThreads.ReadersDispatcher])
         {
             var section = system.Settings.Config.HasPath(id) ? system.Settings.Config.GetConfig(id) : HhsSettings.Reference.GetConfig(id);
@@ -25,7 +26,7 @@ internal static class NodeDispatchers
             if (!isPinned && threads <= 0) continue;
             var config = ConfigurationFactory.ParseString($"id = {id}")
                 .WithFallback(section)
-                .WithFallback(dispatchers.DefaultDispatcherConfig);
+                .WithFallback(defaults);
             MessageDispatcherConfigurator configurator = isPinned
                 ? new DedicatedThreadDispatcher(config, dispatchers.Prerequisites)
                 : new SharedThreadsDispatcher(config, dispatchers.Prerequisites, threads);

@@ -3,7 +3,6 @@ using Akka.Actor.Setup;
 using Akka.Configuration;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Settings;
-using Hhs.Actors.Telemetry;
 
 namespace Hhs.Actors.Node;
 
@@ -39,23 +38,21 @@ internal static class NodeStarter
     public static async Task<HhsNode> StartInAsync(ActorSystem system, HhsSettings settings, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
+        RequireOneForOneGuardian(system);
+        GuestSystem.Enter(system);
+        await WaitForFreeNameAsync(system, cancel).ConfigureAwait(false);
         var node = await StartNodeAsync(system, settings, cancel).ConfigureAwait(false);
-        node.Runtime.Client.FinishBeforeSystemEnds();
+        ShutdownWait.Add(node.Runtime.Client);
         return node;
     }
 
     private static async Task<HhsNode> StartNodeAsync(ActorSystem system, HhsSettings settings, CancellationToken cancel)
     {
-        if (!settings.IsOffline)
-        {
-            ZeroMetrics.OfCore();
-            NodeFeatures.InitializeMetrics();
-        }
-        var actor = system.ActorOf(NodeActor.Props(settings with { StartCancellation = cancel }), "hhs");
+        var actor = StartActor(system, settings with { StartCancellation = cancel });
         var client = NodeClient.Of(system, actor, settings);
         try
         {
-            object answer = await actor.Ask(NodeProtocol.GetReady.Instance, cancel).ConfigureAwait(false);
+            object answer = await WaitForStartAsync(client, cancel).ConfigureAwait(false);
             if (answer is Status.Failure failure) throw failure.Cause;
             return NodeRuntime.Start(client, (NodeProtocol.Ready)answer, settings);
         }
@@ -65,6 +62,52 @@ internal static class NodeStarter
             throw;
         }
     }
+
+    private static IActorRef StartActor(ActorSystem system, HhsSettings settings)
+    {
+        var props = new NodeProducer(settings, IsSupervised: false).ToProps();
+        for (int number = 1; ; number++)
+        {
+            try
+            {
+                return system.StartActor(props, number == 1 ? Name : $"{Name}-{number}");
+            }
+            // The nodes of a cluster find each other by their common path, so only other nodes can take the next name.
+            catch (InvalidActorNameException) when (!settings.Singletons.IsShared)
+            {
+            }
+        }
+    }
+
+    // The start has no timeout, not even the app's akka.actor.ask-timeout, because an upgrade of a large store can take minutes.
+    private static async Task<object> WaitForStartAsync(NodeClient client, CancellationToken cancel)
+    {
+        try
+        {
+            return await client.Node.Ask(NodeProtocol.GetReady.Instance, Timeout.InfiniteTimeSpan, cancel).WaitAsync(client.WhenStopped).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            throw NodeClient.StoppedException("");
+        }
+    }
+
+    // The guardian keeps the name of a node that has just stopped, until it has read that news. It does so before it answers a request.
+    private static Task WaitForFreeNameAsync(ActorSystem system, CancellationToken cancel)
+    {
+        var guardian = ((ExtendedActorSystem)system).Provider.Guardian;
+        return guardian.GetSingleChild(Name).IsNobody() ? Task.CompletedTask : guardian.Ask(new Identify(null), NodeClient.ReplyTimeout, cancel);
+    }
+
+    private static void RequireOneForOneGuardian(ActorSystem system)
+    {
+        if (((ExtendedActorSystem)system).Provider.Guardian.Underlying.Props.SupervisorStrategy is not AllForOneStrategy) return;
+        throw new ConfigurationException(
+            "akka.actor.guardian-supervisor-strategy is all-for-one, so the failure of any top-level actor would end the node: "
+            + "use a one-for-one strategy, or start the node as the child of your own actor (HhsNode.Props)");
+    }
+
+    private const string Name = "hhs";
 
     /// <summary>Configuration for an actor system that the node owns. It logs to standard error, and uses no processor time while idle.</summary>
     public static readonly Config OwnSystemConfig = ConfigurationFactory.ParseString(

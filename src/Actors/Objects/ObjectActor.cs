@@ -240,7 +240,7 @@ namespace Hhs.Actors.Objects;
         };
         _seals = new(local);
         Become(_note.Enter(Open));
-        _gossip = Context.ActorOf(GossipActor.Props(Durable, _services.ForGossip).OnStoreThreads(_services.Journal), "gossip");
+        _gossip = Context.StartActor(GossipActor.Props(Durable, _services.ForGossip).OnStoreThreads(_services.Journal), "gossip");
         if (_observed.Ids.Count > 0) StartFollowing();
         Stash.UnstashAll();
         if (_machine.MayNeedUpkeep) Self.Tell(CheckUpkeep.Instance);

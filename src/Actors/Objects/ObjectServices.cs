@@ -98,7 +98,7 @@ public sealed record ObjectServices(
     /// A local write may be creating that object right now. The delay then lets the call finish, and its real reply arrives before the error.
     /// </summary>
     internal static void RefuseSoon(IActorContext context, IActorRef caller, ObjectProtocol.Refused refusal) =>
-        context.System.Scheduler.ScheduleTellOnce(RefusalDelay, caller, refusal, context.Self);
+        GuestSystem.SchedulerOf(context.System).ScheduleTellOnce(RefusalDelay, caller, refusal, context.Self);
 
     private static readonly TimeSpan RefusalDelay = TimeSpan.FromSeconds(2);
 }

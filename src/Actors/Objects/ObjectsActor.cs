@@ -81,7 +81,7 @@ namespace Hhs.Actors.Objects;
     {
         Context.System.EventStream.Subscribe(Self, typeof(DeadLetter));
         var passivationProps = PassivationActor.Props(new(_services.Journal, _services.Settings, _services.Sync, _services.IsShared, _services.IsOnDemand));
-        _services = _services with { Passivation = Context.ActorOf(passivationProps, "sleepers") };
+        _services = _services with { Passivation = Context.StartActor(passivationProps, "sleepers") };
         if (_services.IsOnDemand) OpenAttachments();
         else OpenAllStored();
         ActivateStoredParts();
@@ -282,7 +282,7 @@ namespace Hhs.Actors.Objects;
         if (_passivated.Remove(id) || _services.IsOnDemand) _services.Passivation.Tell(new PassivationProtocol.Woken(id));
         _failed.Remove(id);
         var props = _parts.TryGetValue(id, out var terms) ? PartActor.Props(id, terms, _services) : ObjectActor.Props(id, _services);
-        var actor = Context.ActorOf(props, ActorName(id));
+        var actor = Context.StartActor(props, ActorName(id));
         Context.WatchWith(actor, new ChildStopped(id));
         return _active.Add(id, actor, Now);
     }

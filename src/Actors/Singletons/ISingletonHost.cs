@@ -28,7 +28,7 @@ internal sealed class LocalSingletons : ISingletonHost
 
     public bool IsShared => false;
 
-    public IActorRef Start(IActorContext context, string name, Props props) => context.ActorOf(props, name);
+    public IActorRef Start(IActorContext context, string name, Props props) => context.StartActor(props, name);
 
     public bool HasSuccessor(ActorSystem system) => false;
 

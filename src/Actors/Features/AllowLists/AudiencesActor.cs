@@ -194,7 +194,7 @@ internal sealed class AudiencesActor : HandlerActor, IWithTimers
             if (audience is Audience.Holders holders) derived.Add((id, holders));
         }
         if (policies.Count > 0) _mesh.Tell(new MeshProtocol.SetPolicies(policies));
-        foreach (var (id, holders) in derived) _followers[id] = Context.ActorOf(HoldersActor.Props(id, holders, _mesh, _objects));
+        foreach (var (id, holders) in derived) _followers[id] = Context.StartActor(HoldersActor.Props(id, holders, _mesh, _objects));
     }
 
     private bool IsHidden(ReadOnlySpan<byte> text) => _hiddenList is not null && text.SequenceEqual(_hiddenList);

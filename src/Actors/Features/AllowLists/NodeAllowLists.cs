@@ -13,7 +13,7 @@ internal sealed class NodeAllowLists(NodeContext node)
     public void Start()
     {
         var server = node.HidesCollections ? new AudiencesActor.Server(node.Identity.KeyId, node.Settings.Singletons.IsShared) : null;
-        _actor = node.Actor.ActorOf(AudiencesActor.Props(node.Journal, node.Mesh, server), "audiences");
+        _actor = node.Actor.StartActor(AudiencesActor.Props(node.Journal, node.Mesh, server), "audiences");
         // The mesh needs the allow lists, or their source, before any object starts to sync. Otherwise a peer that is not on a list could get the object.
         if (node.HidesCollections) node.Mesh.Tell(new MeshProtocol.SetPolicySource(_actor));
         else foreach (object policy in AudiencesActor.InitialPolicies(node.Journal, node.Log)) node.Mesh.Tell(policy);

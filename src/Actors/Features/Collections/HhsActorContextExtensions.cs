@@ -45,6 +45,6 @@ public static class HhsActorContextExtensions
     private static IActorRef Start<TChange>(IActorContext context, IChangeBatches<TChange>? batches, ReadBatches<TChange> changesSince) where TChange : class
     {
         var read = batches is null ? changesSince : (version, cancel) => batches.BatchesAsync(version, startsAtOnce: true, cancel);
-        return ArgumentChecks.NotNull(context).ActorOf(Props.Create(() => new SubscriptionActor<TChange>(read)).WithDeploy(Deploy.Local));
+        return ArgumentChecks.NotNull(context).StartActor(Props.Create(() => new SubscriptionActor<TChange>(read)));
     }
 }

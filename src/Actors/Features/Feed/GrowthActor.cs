@@ -25,7 +25,7 @@ internal sealed class GrowthActor : HandlerActor, IWithTimers
 
     /// <summary>Returns the node's instance, and starts it if necessary.</summary>
     public static IActorRef ChildOf(IActorContext node) =>
-        node.Child(Name) is var child && child.IsNobody() ? node.ActorOf(Props.Create<GrowthActor>(), Name) : child;
+        node.Child(Name) is var child && child.IsNobody() ? node.StartActor(Props.Create<GrowthActor>(), Name) : child;
 
     /// <summary>Reports that an object of this node has stored new entries.</summary>
     public static void Announce(ActorSystem system, ContentHash id) => system.EventStream.Publish(new Grew(id));

@@ -18,7 +18,7 @@ internal sealed class GrowthSubscription : IDisposable
     /// <param name="system">The local actor system.</param>
     /// <param name="nodes">Returns the actors of all nodes that are up, including the local one.</param>
     public GrowthSubscription(ActorSystem system, Func<IEnumerable<ICanTell>> nodes) =>
-        _listener = system.ActorOf(Props.Create(() => new Listener(this, nodes)));
+        _listener = system.StartActor(Props.Create(() => new Listener(this, nodes)));
 
     /// <summary>Returns the ids that were announced since the previous call, and whether other objects may have grown unannounced.</summary>
     public (IReadOnlyCollection<ContentHash> Ids, bool MayHaveMissed) Take()

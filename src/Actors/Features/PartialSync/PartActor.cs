@@ -242,7 +242,7 @@ internal sealed class PartActor : HandlerActor, IWithTimers
         var message = new JsonBuffer();
         new PartMessage.Stands(Position.Empty).Write(message);
         foreach (var peer in _peers.All) _peers.Send(peer, message.Written.ToArray());
-        _fullCopy = Context.Watch(Context.ActorOf(ObjectActor.Props(_id, _services), "whole"));
+        _fullCopy = Context.Watch(Context.StartActor(ObjectActor.Props(_id, _services), "whole"));
         _fullCopy.Tell(new ObjectProtocol.CreateWith(_part.Create!));
         SchedulePoll();
     }

@@ -25,7 +25,7 @@ internal sealed class NodeRelay(NodeContext node)
         }
         var setup = new RelaySetup(
             journal, node.JournalActor, node.Mesh, discovery, settings.Relay, settings.Objects.FetchTimeout, settings.Clock, hosted, settings.Singletons);
-        Actor = node.Actor.ActorOf(RelayDeskActor.Props(setup), "relay");
+        Actor = node.Actor.StartActor(RelayDeskActor.Props(setup), "relay");
         node.Mesh.Tell(new MeshProtocol.SetRelay(new(Actor, RelayActor.Allowed(settings.Relay), setup.Stopped)));
     }
 

@@ -239,7 +239,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             fetch.IsRunning = true;
             Save(hosted);
             PublishMode(id, TopicMode.Passive);
-            Context.ActorOf(FetchActor.Props(id, _objects, _setup.FetchTimeout + ReplyTimeout));
+            Context.StartActor(FetchActor.Props(id, _objects, _setup.FetchTimeout + ReplyTimeout));
             foreach (var follower in fetch.Followers) _objects.Tell(new ObjectsProtocol.Follow(id), follower);
             // This object is a dependency of the hosted object `by`. Request it from the peers that sync `by`, because they also have its dependencies.
             if (fetch.By is { } by) SendToDesks(new RelayDeskProtocol.Wanted(id, by));

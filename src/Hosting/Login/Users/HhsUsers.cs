@@ -1,5 +1,6 @@
 using System.Text;
 using Akka.Actor;
+using Hhs.Actors;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Telemetry;
@@ -115,7 +116,7 @@ public sealed class HhsUsers
     {
         var server = ServerOn(node);
         if (Interlocked.Exchange(ref _isListening, 1) != 0 || !node.Runtime.IsShared) return server;
-        var listener = node.System.ActorOf(Props.Create(() => new NewsActor(server)), "hhs-users");
+        var listener = node.System.StartActor(Props.Create(() => new NewsActor(server)), "hhs-users");
         node.System.EventStream.Subscribe(listener, typeof(UserChanged));
         node.System.EventStream.Subscribe(listener, typeof(CheckReported));
         node.System.EventStream.Subscribe(listener, typeof(CollectionReplaced));

@@ -28,7 +28,7 @@ internal sealed class BlindRelayActor : HandlerActor, IWithTimers
     {
         ActorNote.Begin(Context, "passes callers on to nodes that stand by here");
         (_setup, _book) = (setup, new(setup.Settings, setup.Random));
-        Receive<StandbyConnected>(connected => Context.Watch(Context.ActorOf(StandingNodeActor.Props(setup, connected.Connection))));
+        Receive<StandbyConnected>(connected => Context.Watch(Context.StartActor(StandingNodeActor.Props(setup, connected.Connection))));
         Receive<RegisterStandby>(OnRegisterStandby);
         Receive<Terminated>(ended => _book.Unregister(ended.ActorRef));
         Receive<Call>(OnCall);

@@ -33,7 +33,7 @@ internal sealed class NodeBlindRelays(NodeContext node)
         bool isRelay = relay.Enabled || relay.Blind;
         if (!isRelay || node.Settings.Singletons.IsShared) return null;
         var setup = new BlindRelaySetup(node.Handshake, SystemRandom.Instance, relay.Doors, RelayActor.Allowed(relay), node.Settings.Mesh.HandshakeTimeout);
-        var blindRelay = node.Actor.ActorOf(BlindRelayActor.Props(setup), "doors");
+        var blindRelay = node.Actor.StartActor(BlindRelayActor.Props(setup), "doors");
         return new BlindRelayRequests(blindRelay, relay.Doors, limits).TryHandle;
     }
 
@@ -47,6 +47,9 @@ internal sealed class NodeBlindRelays(NodeContext node)
     {
         switch (message)
         {
+            // The event stream also carries the reports of other nodes in this actor system.
+            case BlindRelayStatus when !node.Actor.Self.Path.Equals(node.Actor.Sender.Path.Parent?.Parent):
+                return true;
             case BlindRelayStatus status:
                 if (status.Error is null) _errors.Remove(status.Relay);
                 else if (node.Settings.Via.Contains(status.Relay)) _errors[status.Relay] = status;
@@ -68,6 +71,6 @@ internal sealed class NodeBlindRelays(NodeContext node)
         var (mesh, secret) = (node.Settings.Mesh, BlindRelaySecrets.For(relay, node.Journal));
         var transport = node.Transports[relay.Endpoint.Scheme];
         var standby = new StandbySetup(relay, secret, node.Handshake, SystemRandom.Instance, transport, node.Mesh, mesh.HandshakeTimeout);
-        node.Actor.ActorOf(StandbyKeeperActor.Props(standby, mesh.Dialling), $"standby-{_addresses.Count}");
+        node.Actor.StartActor(StandbyKeeperActor.Props(standby, mesh.Dialling), $"standby-{_addresses.Count}");
     }
 }

@@ -64,7 +64,7 @@ internal sealed class StandbyKeeperActor : HandlerActor, IWithTimers
             if (effect is not DialEffect.Dial(var relay)) continue;
             _registeredSince = null;
             _dialler.Connected(relay, Connection, Now);
-            Context.Watch(Context.ActorOf(StandbyActor.Props(_setup), Connection.Text));
+            Context.Watch(Context.StartActor(StandbyActor.Props(_setup), Connection.Text));
         }
     }
 

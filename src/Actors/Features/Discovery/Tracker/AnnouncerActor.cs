@@ -88,7 +88,7 @@ internal sealed class AnnouncerActor : HandlerActor, IWithTimers
         foreach (string tracker in _nodes.Values.SelectMany(n => n.Trackers).Distinct(StringComparer.Ordinal))
         {
             if (_clients.ContainsKey(tracker) || !TrackerAddress.TryParse(tracker, out var address, out _)) continue;
-            var client = Context.ActorOf(TrackerClientActor.Props(_setup(address) with { Announce = _addresses }));
+            var client = Context.StartActor(TrackerClientActor.Props(_setup(address) with { Announce = _addresses }));
             _clients.Add(tracker, client);
             client.Tell(_carried);
         }

@@ -31,7 +31,7 @@ internal sealed class NodeTrackers(NodeContext node, IActorRef discovery, IReadO
         node.ExpectPeers();
         var setup = TrackerSetupFactory()(tracker);
         if (!node.Settings.Singletons.IsShared) setup = setup with { Announce = Addresses, Instance = _instance };
-        var client = node.Actor.ActorOf(TrackerClientActor.Props(setup), $"tracker-{_trackers.Count + 1}");
+        var client = node.Actor.StartActor(TrackerClientActor.Props(setup), $"tracker-{_trackers.Count + 1}");
         _announced.Tell(new AnnouncedNodeActor.AnnounceTo(tracker));
         _trackers.Add(tracker, client);
         discovery.Tell(new DiscoveryProtocol.AddSource(client, Priority));
@@ -51,7 +51,7 @@ internal sealed class NodeTrackers(NodeContext node, IActorRef discovery, IReadO
     {
         var (system, clientOf) = (node.Actor.System, TrackerSetupFactory());
         var announcer = AnnouncerActor.Props(discovery, tracker => clientOf(tracker) with { HasSuccessor = () => singletons.HasSuccessor(system) });
-        return node.Actor.ActorOf(AnnouncedNodeActor.Props(Addresses, context => singletons.Start(context, "announcer", announcer)), "announced");
+        return node.Actor.StartActor(AnnouncedNodeActor.Props(Addresses, context => singletons.Start(context, "announcer", announcer)), "announced");
     }
 
     private const int Priority = 100;

@@ -196,7 +196,7 @@ namespace Hhs.Actors.Tracker;
             connection.Refuse(reason);
             return;
         }
-        var child = Context.Watch(Context.ActorOf(TrackerConnectionActor.Props(_setup, connection, Self), $"connection-{++_connectionNumber}"));
+        var child = Context.Watch(Context.StartActor(TrackerConnectionActor.Props(_setup, connection, Self), $"connection-{++_connectionNumber}"));
         _connections.Add(child);
         TrackerMetrics.Connections(1);
         if (_slots.Enter(child, host, network) is not { } evicted) return;

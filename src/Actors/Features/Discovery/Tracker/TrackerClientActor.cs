@@ -69,7 +69,7 @@ namespace Hhs.Actors.Tracker;
         try
         {
             ((ExtendedActorSystem)Context.System)
-                .SystemActorOf(TrackerExchangeActor.Props(_setup, _keys.Expected, goodbye, _ => completed.TrySetResult()), null);
+                .SystemActorOf(TrackerExchangeActor.Props(_setup, _keys.Expected, goodbye, _ => completed.TrySetResult()).In(Context.System), null);
         }
         catch (InvalidOperationException)
         {
@@ -139,7 +139,7 @@ namespace Hhs.Actors.Tracker;
             case TrackerScheduleEffect.ArmTimer(var after): Timers.StartSingleTimer(nameof(TimerTick), TimerTick.Instance, after); break;
             case TrackerScheduleEffect.Exchange(var request):
                 var self = Self;
-                Context.ActorOf(TrackerExchangeActor.Props(_setup, _keys.Expected, request, outcome => self.Tell(outcome)));
+                Context.StartActor(TrackerExchangeActor.Props(_setup, _keys.Expected, request, outcome => self.Tell(outcome)));
                 break;
             case TrackerScheduleEffect.Found(var topic, var candidates): OnFound(topic, candidates); break;
             case TrackerScheduleEffect.Refused(var message): ReportError(new(RejectCode.Declined, message), $"it refused a request: {message}"); break;

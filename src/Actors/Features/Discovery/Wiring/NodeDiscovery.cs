@@ -26,7 +26,7 @@ internal sealed class NodeDiscovery(NodeContext node, NodeBlindRelays blindRelay
 
     public void Start()
     {
-        Actor = node.Actor.ActorOf(DiscoveryActor.Props(node.Settings.Discovery, node.Identity.KeyId, node.Mesh, [.. node.Transports.Keys]), "discovery");
+        Actor = node.Actor.StartActor(DiscoveryActor.Props(node.Settings.Discovery, node.Identity.KeyId, node.Mesh, [.. node.Transports.Keys]), "discovery");
         // Subscribe the discovery actor now, before any peer is dialled. If it subscribed itself later, it could miss the first connections.
         node.Mesh.Tell(new MeshProtocol.Watch(), Actor);
     }
@@ -38,7 +38,7 @@ internal sealed class NodeDiscovery(NodeContext node, NodeBlindRelays blindRelay
             var (isMember, peersWanted) = (!node.Settings.Relay.Enabled, node.Settings.Discovery.Swarm.TargetPeers);
             var props = PeerExchangeActor.Props(new(
                 node.Identity.KeyId, node.Settings.Announce, isMember, peersWanted, node.Settings.Clock, node.Journal, node.Mesh, node.Objects));
-            _peerExchange = node.Actor.ActorOf(props, "introductions");
+            _peerExchange = node.Actor.StartActor(props, "introductions");
             Actor.Tell(new DiscoveryActor.Follow(), _peerExchange);
         }
         else if (!node.Settings.Introduce) new StoredPeers(node.Journal).Clear();
@@ -101,7 +101,7 @@ internal sealed class NodeDiscovery(NodeContext node, NodeBlindRelays blindRelay
         {
             WebServerDelay = answerAfter,
         };
-        _lanDiscovery = node.Actor.ActorOf(LocalDiscoveryActor.Props(setup), "neighbours");
+        _lanDiscovery = node.Actor.StartActor(LocalDiscoveryActor.Props(setup), "neighbours");
         Actor.Tell(new DiscoveryActor.Follow(), _lanDiscovery);
         Actor.Tell(new DiscoveryProtocol.AddSource(_lanDiscovery, LanPriority));
         _peerExchange.Tell(new PeerExchangeActor.LocalDiscoveryStarted(_lanDiscovery));
