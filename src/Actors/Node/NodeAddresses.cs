@@ -1,7 +1,6 @@
 using Hhs.Actors.LocalDevice;
 using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tracker;
 using Hhs.Actors.Transport;
