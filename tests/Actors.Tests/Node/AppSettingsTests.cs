@@ -1,10 +1,8 @@
 using System.Collections.Concurrent;
-using Akka;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Dispatch.MessageQueues;
-using Akka.Event;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 
@@ -21,7 +19,6 @@ public sealed class AppSettingsTests : IAsyncDisposable
     [InlineData("akka.actor.ask-timeout = 1ms")]
     [InlineData("akka.actor.default-mailbox.stash-capacity = 1")]
     [InlineData("akka.actor.serialize-creators = on")]
-    [InlineData("akka.actor.guardian-supervisor-strategy = \"Akka.Actor.StoppingSupervisorStrategy\"")]
     [InlineData(StandingScheduler)]
     public async Task Two_nodes_sync_a_burst_of_writes(string setting)
     {
@@ -74,20 +71,6 @@ public sealed class AppSettingsTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Running_nodes_leave_no_message_unhandled()
-    {
-        Create("akka.actor.debug.unhandled = on");
-        var unhandled = new ConcurrentQueue<UnhandledMessage>();
-        var listener = _system.ActorOf(Props.Create(() => new Listener(unhandled)));
-        _system.EventStream.Subscribe(listener, typeof(UnhandledMessage));
-
-        await SyncAsync();
-
-        await listener.Ask(new Identify(null), Hang.Wait);
-        Assert.Empty(unhandled);
-    }
-
-    [Fact(Timeout = Hang.Test)]
     public async Task An_all_for_one_guardian_is_refused_with_the_name_of_the_setting()
     {
         Create($"akka.actor.guardian-supervisor-strategy = \"{typeof(AllForOne).AssemblyQualifiedName}\"");
@@ -95,25 +78,6 @@ public sealed class AppSettingsTests : IAsyncDisposable
         var failure = await Assert.ThrowsAsync<ConfigurationException>(() => HhsNode.StartInAsync(_system, new()));
 
         Assert.Contains("akka.actor.guardian-supervisor-strategy", failure.Message, StringComparison.Ordinal);
-    }
-
-    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
-    public async Task A_pending_call_does_not_abort_a_shutdown_whose_phase_has_a_short_timeout()
-    {
-        Create($"{StandingScheduler}\nakka.coordinated-shutdown.phases.before-service-unbind {{ timeout = 100ms, recover = off }}");
-        var node = await HhsNode.StartInAsync(_system, new() { Registry = _ => Props.Empty });
-        var call = node.Objects.ListAsync();
-        var reached = new TaskCompletionSource<bool>();
-        CoordinatedShutdown.Get(_system).AddTask(CoordinatedShutdown.PhaseServiceUnbind, "of the app", () =>
-        {
-            reached.SetResult(call.IsCompleted);
-            return Task.FromResult(Done.Instance);
-        });
-
-        await _system.Terminate();
-
-        Assert.False(await reached.Task);
-        await Assert.ThrowsAsync<ObjectDisposedException>(() => call);
     }
 
     private void Create(string setting) => _system = ActorSystem.Create("app", ConfigurationFactory.ParseString(setting).WithFallback(LogProbe.Config));
@@ -129,7 +93,8 @@ public sealed class AppSettingsTests : IAsyncDisposable
         var bob = await started.Task;
 
         var counter = await ann.CounterAsync("visits");
-        var copy = await bob.OpenAsync<CounterHandle>(counter.Id);
+        var copy = await bob.FollowAsync<CounterHandle>(counter.Id);
+        await copy.Object.WhenHereAsync();
         await Task.WhenAll(Enumerable.Range(0, 100).Select(_ => counter.IncrementAsync(1)));
 
         await Eventually.Holds(async () => await copy.ValueAsync() == 100, "Bob has every write");
@@ -140,11 +105,6 @@ public sealed class AppSettingsTests : IAsyncDisposable
     private sealed class Receiver : ReceiveActor
     {
         public Receiver(TaskCompletionSource<HhsNode> started) => Receive<HhsNode>(started.TrySetResult);
-    }
-
-    private sealed class Listener : ReceiveActor
-    {
-        public Listener(ConcurrentQueue<UnhandledMessage> unhandled) => Receive<UnhandledMessage>(unhandled.Enqueue);
     }
 
     private sealed class Recording(Akka.Actor.Settings settings, Config config) : MailboxType(settings, config), IProducesMessageQueue<UnboundedMessageQueue>

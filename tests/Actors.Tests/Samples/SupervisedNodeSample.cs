@@ -52,7 +52,7 @@ sealed class BranchActor : ReceiveActor, IWithStash
             if (_groceries is null) Stash.Stash();
             else _groceries.AddAsync(grocery).PipeTo(Sender);
         });
-        Receive<CurrentItems<ItemChange<Grocery>>>(all => { foreach (var one in all.Items) Self.Tell(one); });
+        Receive<CurrentItems<ItemChange<Grocery>>>(all => { foreach (var one in all.Items) screen.Tell($"buy {one.Item?.Name}"); });
         Receive<ItemChange<Grocery>>(change => screen.Tell($"buy {change.Item?.Name}"));
     }
 

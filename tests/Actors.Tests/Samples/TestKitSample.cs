@@ -1,11 +1,13 @@
 using Akka.Actor;
+using Akka.TestKit;
 using Akka.TestKit.Xunit;
 using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Tests.Samples;
 
 /// <summary>The sample of docs/platforms/akka.md: an app tests its actor with Akka.TestKit and a node in memory.</summary>
-public sealed class TestKitSample() : TestKit(Patient)
+/// <remarks>TestKit keeps its implicit sender in the state of a thread, which the other tests of this process share.</remarks>
+public sealed class TestKitSample() : TestKit(Patient), INoImplicitSender
 {
     [Fact(Timeout = Hang.Test)]
     public async Task A_new_grocery_is_shown()
