@@ -3,7 +3,7 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Takes stored objects over for a cluster node without loading them. Only <c>ObjectsActor</c> uses it.</summary>
+/// <summary>Takes stored objects over for a cluster node without loading them. Only <see cref="ObjectOwnership"/> uses it.</summary>
 /// <remarks>
 /// Devices join thousands of objects that have not changed, and a summary is enough to answer them. The summary stays current,
 /// because the former owner is fenced before it is read. One batch runs at a time, and the objects that are added meanwhile form the next.

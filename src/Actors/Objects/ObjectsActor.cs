@@ -19,6 +19,7 @@ namespace Hhs.Actors.Objects;
 /// Every stored object is active (it has an actor), passivated (<see cref="PassivationActor"/> has its summary), or failed. While an object is being
 /// passivated, the registry queues its messages. It then delivers them to the same actor if that declines, or else to a new actor.
 /// An app's server does not list its objects at the start. It asks the store when a call or a device needs one.
+/// In a cluster, <see cref="ObjectOwnership"/> decides which objects this node serves.
 /// </para>
 /// <para>
 /// Supervision: an exception in a caller's command, query or delta fails only that call. A broken invariant, or an exception while a type validates an
@@ -26,7 +27,7 @@ namespace Hhs.Actors.Objects;
 /// restarts by itself, at most three times a minute. Restarts because of a full store do not count towards that limit.
 /// </para>
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class ObjectsActor : HandlerActor, IWithTimers
+[EditorBrowsable(Never)] public sealed class ObjectsActor : HandlerActor, IWithTimers, IObjectRegistry
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ActiveObjects _active = new();
@@ -35,11 +36,10 @@ namespace Hhs.Actors.Objects;
     private readonly HashSet<ContentHash> _failed = [];
     private readonly PendingDrops _drops = new();
     private readonly ContradictionReporter _contradictions;
-    private readonly ObjectOwnership _ownership;
-    private readonly FencingBatches? _fencing;   // Null if an object is loaded as soon as this node owns it.
     private readonly Dictionary<ContentHash, PartTerms> _parts = [];
     private readonly PendingActivations _pendingActivations = new();
     private ObjectServices _services;
+    private ObjectOwnership? _ownership;   // Null outside a cluster, where the node owns all its objects.
 
     /// <summary>Returns the props of the actor that manages a node's objects.</summary>
     public static Props Props(ObjectServices services) => Akka.Actor.Props.Create(() => new ObjectsActor(services)).OnStoreThreads(services.Journal);
@@ -51,8 +51,7 @@ namespace Hhs.Actors.Objects;
         _services = services;
         _passivated = new(services.Journal, services.IsOnDemand);
         _contradictions = new(_log);
-        _ownership = new(_active, services.Settings);
-        _fencing = services is { IsShared: true, IsAppServer: true } && services.Journal.Batches is { } batches ? new(batches) : null;
+        if (services.IsShared) Receive<object>(message => _ownership!.TryHandle(message));
         Receive<ObjectsProtocol.Create>(OnCreate);
         Receive<ObjectsProtocol.Open>(open =>
         {
@@ -69,7 +68,6 @@ namespace Hhs.Actors.Objects;
         Receive<ChildStopped>(gone => OnChildStopped(gone.Id));
         ReceivePassivation();
         ReceiveParts();
-        ReceiveOwnership();
         Receive<DeadLetter>(OnDeadLetter);
     }
 
@@ -82,6 +80,7 @@ namespace Hhs.Actors.Objects;
         Context.System.EventStream.Subscribe(Self, typeof(DeadLetter));
         var passivationProps = PassivationActor.Props(new(_services.Journal, _services.Settings, _services.Sync, _services.IsShared, _services.IsOnDemand));
         _services = _services with { Passivation = Context.StartActor(passivationProps, "sleepers") };
+        if (_services.IsShared) _ownership = new(this, Context, Timers, _services);
         if (_services.IsOnDemand) OpenAttachments();
         else OpenAllStored();
         ActivateStoredParts();
@@ -102,7 +101,7 @@ namespace Hhs.Actors.Objects;
     protected override SupervisorStrategy SupervisorStrategy() => new ObjectStrategy(failure =>
     {
         // An object that is being released is moving to another cluster node. If it fails, it must be stopped and not restarted on this node.
-        bool isReleased = _active.Find(Sender) is { } one && _ownership.IsReleasing(one.Id);
+        bool isReleased = _active.Find(Sender) is { } one && _ownership?.IsReleasing(one.Id) == true;
         if (failure is ObjectActor.NotStoredException { IsTransient: true }) return isReleased ? Directive.Stop : Directive.Restart;
         if (failure is ObjectActor.ReloadException)
         {
@@ -121,11 +120,7 @@ namespace Hhs.Actors.Objects;
             return Directive.Stop;
         }
         if (isReleased) return Directive.Stop;
-        if (_services.IsShared && _active.Find(Sender) is { } lost && cause is ObjectActor.NotStoredException { Fault: JournalFault.Fenced })
-        {
-            _ownership.OnFenced(lost.Id, Now, _services.FencedDelay);
-            return Directive.Stop;
-        }
+        if (_active.Find(Sender) is { } lost && _ownership?.TryGiveUpFenced(lost.Id, cause) == true) return Directive.Stop;
         // If the actor was asked to passivate, its messages are being queued until it answers. After the restart, it never will.
         // So send the answer StaysAwake for it, which delivers the queued messages.
         if (_active.Find(Sender) is { } failed) Self.Tell(new ObjectsProtocol.StaysAwake(failed.Id));
@@ -187,7 +182,7 @@ namespace Hhs.Actors.Objects;
     // So the relay actor is asked first, and if it agrees, it sends the request again without By.
     private void OnFollow(ObjectsProtocol.Follow follow)
     {
-        if (TryForwardToOwner(follow) || _drops.TryHold(follow.Id, follow, Sender)) return;
+        if (_drops.TryHold(follow.Id, follow, Sender)) return;
         if (follow.By is not null && !_services.Relay.IsNobody() && !IsKnown(follow.Id)) _services.Relay.Forward(follow);
         else Deliver(follow.Id, ObjectProtocol.Follow.Instance);
     }
@@ -202,9 +197,7 @@ namespace Hhs.Actors.Objects;
 
     private void DropStored(ContentHash id)
     {
-        _passivated.Remove(id);
-        _failed.Remove(id);
-        Forget(id);
+        Unlist(id);
         try
         {
             DropPart(id);
@@ -236,6 +229,13 @@ namespace Hhs.Actors.Objects;
         var (callers, held) = _drops.End(id);
         foreach (var caller in callers) caller.Tell(answer);
         foreach (var (message, sender) in held) Self.Tell(message, sender);
+    }
+
+    private void Unlist(ContentHash id)
+    {
+        _passivated.Remove(id);
+        _failed.Remove(id);
+        Forget(id);
     }
 
     private void Forget(ContentHash id)
@@ -301,10 +301,9 @@ namespace Hhs.Actors.Objects;
         else
         {
             Forget(id);
-            bool isMoving = _ownership.IsReleasing(id);
-            if (isMoving) Drain(id);
+            bool isMoving = _ownership?.TryContinueRelease(id) == true;
             bool wasExpected = isMoving || dropped || gone.IsBeingReplaced;
-            bool isOwned = !_services.IsShared || _ownership.Owns(id);
+            bool isOwned = _ownership?.Owns(id) ?? true;
             bool hasFailed = !wasExpected && isOwned;
             if (hasFailed) _failed.Add(id);
             foreach (var (message, sender) in gone.QueuedMessages ?? [])
@@ -398,7 +397,7 @@ namespace Hhs.Actors.Objects;
         var now = Now;
         foreach (var idle in _active.UnusedSince(now - _services.Settings.PassivateAfter, PassivatePerTickMax))
             RequestPassivation(idle, _services.Settings.PassivateAfter);
-        _ownership.CheckUnused(Now, _services.Passivation);
+        _ownership?.CheckUnused();
     }
 
     // Passivates objects if too many are active. Objects that are in use may decline, so a timer retries until the count is within the limit.
@@ -525,103 +524,28 @@ namespace Hhs.Actors.Objects;
     private static bool IsSame(PartTerms one, PartTerms other) =>
         one.Text == other.Text && one.ThenWhole == other.ThenWhole && one.Trusted.ToHashSet().SetEquals(other.Trusted);
 
-    // Ownership of objects in a store that several nodes share: see ObjectOwnership.
+    TimeSpan IObjectRegistry.Now => Now;
 
-    private void ReceiveOwnership()
-    {
-        Receive<ObjectsProtocol.Acquire>(acquire =>
-        {
-            var left = _ownership.BeginAcquire(acquire.Id, Sender, Now);
-            if (left > TimeSpan.Zero) Timers.StartSingleTimer(acquire.Id, new CheckStored(acquire.Id), left);
-            else CheckIfStored(acquire.Id);
-        });
-        Receive<CheckStored>(check => CheckIfStored(check.Id));
-        Receive<StoredChecked>(OnStoredChecked);
-        Receive<BatchFenced>(OnBatchFenced);
-        Receive<CheckFailed>(failed =>
-        {
-            _log.Warning("Object {0} cannot be acquired yet: {1}", failed.Id, failed.Cause.Message);
-            Timers.StartSingleTimer(failed.Id, new CheckStored(failed.Id), CheckRetryDelay);
-        });
-        Receive<PassivationProtocol.NobodyTakesPart>(alone => _ownership.ReportIfUnused(alone.Id, Now));
-        Receive<ObjectsProtocol.Release>(release => OnRelease(release.Id));
-        Receive<JournalProtocol.Drained>(drained => _ownership.CompleteRelease(drained.ObjectId));
-    }
+    bool IObjectRegistry.IsActive(ContentHash id) => _active.Find(id) is not null;
 
-    // Checks on a store thread whether the object is stored, so that a database outage does not block the registry.
-    private void CheckIfStored(ContentHash id)
+    void IObjectRegistry.Serve(ContentHash id, ObjectSummary? summary)
     {
-        if (!_ownership.TryContinueAcquire(id)) return;
-        if (_fencing is not null && _active.Find(id) is null)
+        if (summary is null)
         {
-            _fencing.Add(id);
-            FenceNextBatch();
+            Activate(id);
+            EnforceActiveLimit();
             return;
         }
-        var journal = _services.Journal;
-        StoreThreads.RunAsync(Context.System, () => journal.BytesOf(id) > 0)
-            .PipeTo(Self, success: stored => new StoredChecked(id, stored), failure: cause => new CheckFailed(id, cause));
-    }
-
-    private void FenceNextBatch()
-    {
-        if (_fencing!.TryStart() is not { } work) return;
-        StoreThreads.RunAsync(Context.System, work).PipeTo(Self, success: all => new BatchFenced(all, null), failure: cause => new BatchFenced([], cause));
-    }
-
-    private void OnBatchFenced(BatchFenced batch)
-    {
-        foreach (var id in _fencing!.Complete())
-        {
-            if (_ownership.IsReleasing(id)) Drain(id);
-            else if (batch.Failure is { } cause) Self.Tell(new CheckFailed(id, cause));
-            else OnStoredChecked(new(id, batch.Outcomes[id].IsStored, batch.Outcomes[id].Summary));
-        }
-        FenceNextBatch();
-    }
-
-    private void OnStoredChecked(StoredChecked result)
-    {
-        if (_ownership.CompleteAcquire(result.Id) is not { } owner) return;
-        if (result.IsStored && _active.Find(result.Id) is null)
-        {
-            if (result.Summary is { } summary) OpenPassivated(summary);
-            else Activate(result.Id);
-        }
-        owner.Tell(new ObjectsProtocol.Acquired(result.Id));
-        EnforceActiveLimit();
-    }
-
-    private void OpenPassivated(ObjectSummary summary)
-    {
-        _passivated.Add(summary.ObjectId);
+        _passivated.Add(id);
         _services.Passivation.Tell(new PassivationProtocol.Asleep([summary]));
-        _services.Mesh.Tell(new MeshProtocol.OpenTopic(summary.ObjectId, _services.Passivation));
+        _services.Mesh.Tell(new MeshProtocol.OpenTopic(id, _services.Passivation));
     }
 
-    private void OnRelease(ContentHash id)
+    void IObjectRegistry.StopServing(ContentHash id)
     {
-        _ownership.BeginRelease(id, Sender);
-        // Ask the object's actor to stop. During passivation, Deliver queues this request, and later passes it to whichever actor then runs the object.
+        // During passivation, Deliver queues this request, and later passes it to whichever actor then runs the object.
         if (_active.Find(id) is not null) Deliver(id, ObjectActor.Release.Instance);
-        else
-        {
-            _passivated.Remove(id);
-            _failed.Remove(id);
-            Forget(id);
-            if (_fencing?.TryCancel(id) != false) Drain(id);   // Otherwise the release ends with the object's batch.
-        }
-    }
-
-    // Asks the journal actor to reply when the object's pending writes are stored. Only then may another node take over the object and read it.
-    private void Drain(ContentHash id) => _services.JournalActor.Tell(new JournalProtocol.Drain(id));
-
-    // In a cluster, the object to subscribe to may be owned by another node. In that case, forwards the request towards that node and returns true.
-    private bool TryForwardToOwner(ObjectsProtocol.Follow follow)
-    {
-        if (!_services.IsShared || _ownership.Owns(follow.Id)) return false;
-        Context.Parent.Forward(follow);
-        return true;
+        else Unlist(id);
     }
 
     // Limits restarts to three a minute. Temporary store failures, such as a full disk, and deliberate reloads do not count.
@@ -659,14 +583,6 @@ namespace Hhs.Actors.Objects;
         public static readonly CapacityTick Instance = new();
     }
 
-    private sealed record CheckStored(ContentHash Id);
-
-    private sealed record StoredChecked(ContentHash Id, bool IsStored, ObjectSummary? Summary = null);
-
-    private sealed record BatchFenced(Dictionary<ContentHash, FencingBatches.Outcome> Outcomes, Exception? Failure);
-
-    private sealed record CheckFailed(ContentHash Id, Exception Cause);
-
     private const int PartsMax = 1024;
     private const int PassivatePerTickMax = 256;
     private static readonly TimeSpan ForwardingDelayMax = TimeSpan.FromMilliseconds(250);
@@ -674,5 +590,4 @@ namespace Hhs.Actors.Objects;
     private static readonly TimeSpan TickIntervalMax = TimeSpan.FromSeconds(15);
     // The shortest interval between checks for idle objects. With a shorter one, the timer's messages would pile up on a slow machine.
     private static readonly TimeSpan TickIntervalMin = TimeSpan.FromMilliseconds(10);
-    private static readonly TimeSpan CheckRetryDelay = TimeSpan.FromSeconds(1);
 }
