@@ -108,7 +108,7 @@ public sealed class ObjectTables : IAsyncDisposable
             var nextCommit = _signals.NextCommit;   // Get the task first, so that a commit during the query runs the query again.
             if (_signals.Stopping.IsCancellationRequested) yield break;
             IReadOnlyList<T> result;
-            using (var connection = _database.OpenConnection()) result = [.. ask(connection)];
+            using (var connection = _database.OpenConnection()) result = ask(connection).ToArray();
             if (previous?.SequenceEqual(result) != true) yield return previous = result;
             await nextCommit.WaitAsync(cancel).ConfigureAwait(false);
         }

@@ -29,7 +29,7 @@ public sealed class HhsBuilder
     /// <param name="type">The source-generated JSON metadata of the item type, such as <c>AppJson.Default.Todo</c>, or null to use reflection.</param>
     /// <exception cref="ArgumentException">The name is not valid, or another collection has it.</exception>
     public HhsBuilder AddMap<T>(string name, JsonTypeInfo<T>? type = null) where T : notnull =>
-        Add<IReplicatedMap<T>>(name, objects => new ReplicatedMap<T>(name, objects, new(type)), (map, cancel) => map.RecordAsync(cancel))
+        Add<IReplicatedMap<T>>(name, objects => new NodeMap<T>(name, objects, new(type)), (map, cancel) => map.RecordAsync(cancel))
             .Serve(ItemsNamed(name, "map", isFamily: false, type));
 
     /// <summary>Registers a list whose order users choose, injected as <see cref="IReplicatedList{T}"/>.</summary>
@@ -37,7 +37,7 @@ public sealed class HhsBuilder
     /// <param name="type">The source-generated JSON metadata of the item type, or null to use reflection.</param>
     /// <exception cref="ArgumentException">The name is not valid, or another collection has it.</exception>
     public HhsBuilder AddList<T>(string name, JsonTypeInfo<T>? type = null) where T : notnull =>
-        Add<IReplicatedList<T>>(name, objects => new ReplicatedList<T>(name, objects, new(type)), (list, cancel) => list.Items.RecordAsync(cancel))
+        Add<IReplicatedList<T>>(name, objects => new NodeList<T>(name, objects, new(type)), (list, cancel) => list.Items.RecordAsync(cancel))
             .Serve(ItemsNamed(name, "list", isFamily: false, type));
 
     /// <summary>Registers an append-only log, injected as <see cref="IReplicatedLog{T}"/>.</summary>
@@ -45,7 +45,7 @@ public sealed class HhsBuilder
     /// <param name="type">The source-generated JSON metadata of the item type, or null to use reflection.</param>
     /// <exception cref="ArgumentException">The name is not valid, or another collection has it.</exception>
     public HhsBuilder AddLog<T>(string name, JsonTypeInfo<T>? type = null) where T : notnull =>
-        Add<IReplicatedLog<T>>(name, objects => new ReplicatedLog<T>(name, objects, new(type)), (log, cancel) => log.LogAsync(cancel))
+        Add<IReplicatedLog<T>>(name, objects => new NodeLog<T>(name, objects, new(type)), (log, cancel) => log.LogAsync(cancel))
             .Serve(ItemsNamed(name, "log", isFamily: false, type));
 
     /// <summary>Registers an end-to-end encrypted map that only its members can read, injected as <see cref="IReplicatedMap{T}"/>.</summary>
@@ -57,7 +57,7 @@ public sealed class HhsBuilder
     /// <param name="type">The source-generated JSON metadata of the item type, or null to use reflection.</param>
     /// <exception cref="ArgumentException">The name is not valid, or another collection has it.</exception>
     public HhsBuilder AddPrivateMap<T>(string name, JsonTypeInfo<T>? type = null) where T : notnull =>
-        Add<IReplicatedMap<T>>(name, objects => new ReplicatedMap<T>(name, objects, new(type), isPrivate: true),
+        Add<IReplicatedMap<T>>(name, objects => new NodeMap<T>(name, objects, new(type), isPrivate: true),
             (map, cancel) => map.RecordAsync(cancel), isPrivate: true);
 
     /// <summary>Registers an end-to-end encrypted list that only its members can read, injected as <see cref="IReplicatedList{T}"/>.</summary>
@@ -69,7 +69,7 @@ public sealed class HhsBuilder
     /// <param name="type">The source-generated JSON metadata of the item type, or null to use reflection.</param>
     /// <exception cref="ArgumentException">The name is not valid, or another collection has it.</exception>
     public HhsBuilder AddPrivateList<T>(string name, JsonTypeInfo<T>? type = null) where T : notnull =>
-        Add<IReplicatedList<T>>(name, objects => new ReplicatedList<T>(name, objects, new(type), isPrivate: true),
+        Add<IReplicatedList<T>>(name, objects => new NodeList<T>(name, objects, new(type), isPrivate: true),
             (list, cancel) => list.Items.RecordAsync(cancel), isPrivate: true);
 
     /// <summary>Registers an end-to-end encrypted log that only its members can read, injected as <see cref="IReplicatedLog{T}"/>.</summary>
@@ -81,7 +81,7 @@ public sealed class HhsBuilder
     /// <param name="type">The source-generated JSON metadata of the item type, or null to use reflection.</param>
     /// <exception cref="ArgumentException">The name is not valid, or another collection has it.</exception>
     public HhsBuilder AddPrivateLog<T>(string name, JsonTypeInfo<T>? type = null) where T : notnull =>
-        Add<IReplicatedLog<T>>(name, objects => new ReplicatedLog<T>(name, objects, new(type), isPrivate: true),
+        Add<IReplicatedLog<T>>(name, objects => new NodeLog<T>(name, objects, new(type), isPrivate: true),
             (log, cancel) => log.LogAsync(cancel), isPrivate: true);
 
     /// <summary>Registers a space, which is a group of objects that transactions change together, injected as <see cref="IReplicatedSpace{T}"/>.</summary>
@@ -123,7 +123,7 @@ public sealed class HhsBuilder
     /// <exception cref="ArgumentException">The prefix is not a valid name, or it overlaps with the name of another collection.</exception>
     public HhsBuilder AddMaps<T>(string family, JsonTypeInfo<T>? type = null) where T : notnull => AddFamily<IReplicatedMaps<T>>(
         ItemsNamed(family, "map", isFamily: true, type),
-        (host, objects) => new MapFamily<T>(family, host, name => new ReplicatedMap<T>(name, objects, ItemSerializer<T>.ForWeb(type))));
+        (host, objects) => new MapFamily<T>(family, host, name => new NodeMap<T>(name, objects, ItemSerializer<T>.ForWeb(type))));
 
     /// <summary>
     /// Registers a family of lists, which is any number of lists whose names share a prefix. It is injected as <see cref="IReplicatedLists{T}"/>.
@@ -131,7 +131,7 @@ public sealed class HhsBuilder
     /// <inheritdoc cref="AddMaps"/>
     public HhsBuilder AddLists<T>(string family, JsonTypeInfo<T>? type = null) where T : notnull => AddFamily<IReplicatedLists<T>>(
         ItemsNamed(family, "list", isFamily: true, type),
-        (host, objects) => new ListFamily<T>(family, host, name => new ReplicatedList<T>(name, objects, ItemSerializer<T>.ForWeb(type))));
+        (host, objects) => new ListFamily<T>(family, host, name => new NodeList<T>(name, objects, ItemSerializer<T>.ForWeb(type))));
 
     /// <summary>
     /// Registers a family of logs, which is any number of logs whose names share a prefix. It is injected as <see cref="IReplicatedLogs{T}"/>.
@@ -139,7 +139,7 @@ public sealed class HhsBuilder
     /// <inheritdoc cref="AddMaps"/>
     public HhsBuilder AddLogs<T>(string family, JsonTypeInfo<T>? type = null) where T : notnull => AddFamily<IReplicatedLogs<T>>(
         ItemsNamed(family, "log", isFamily: true, type),
-        (host, objects) => new LogFamily<T>(family, host, name => new ReplicatedLog<T>(name, objects, ItemSerializer<T>.ForWeb(type))));
+        (host, objects) => new LogFamily<T>(family, host, name => new NodeLog<T>(name, objects, ItemSerializer<T>.ForWeb(type))));
 
     /// <summary>
     /// Registers any number of shared texts whose names start with the prefix <paramref name="family"/>.

@@ -33,7 +33,7 @@ public static class SpaceBuilderExtensions
             Prepare = space => shape.AddMissingAsync(new(space, null), default),
         };
         return hhs.AddFamily<IReplicatedSpaces<T>>(served, (host, objects) => new SpaceFamily<T>(family, host, name =>
-            new ReplicatedSpace<T>(name, objects, async cancel => (await host.NodeAsync(cancel).ConfigureAwait(false)).PublicKey, shape)));
+            new NodeSpace<T>(name, objects, async cancel => (await host.NodeAsync(cancel).ConfigureAwait(false)).PublicKey, shape)));
     }
 
     private sealed class SpaceFamily<T>(string family, HostedNode host, Func<string, IReplicatedSpace<T>> create)

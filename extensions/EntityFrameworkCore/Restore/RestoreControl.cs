@@ -23,9 +23,9 @@ internal sealed class RestoreControl(RowFamily family, FeedFollower follower)
             PausedAt = state?.PausedAt,
             Cause = state?.PausedAt is null ? null : state.PauseReason,
             IsComplete = isComplete,
-            LostWrites = [.. byOutcome[WriteOutcome.Lost].Select(Findings.ToLostWrite)],
-            ForgottenScopes = [.. forgotten.Distinct()],
-            DifferingRows = [.. byOutcome[WriteOutcome.Unknown].Select(Findings.ToDifferingRow)],
+            LostWrites = byOutcome[WriteOutcome.Lost].Select(Findings.ToLostWrite).ToArray(),
+            ForgottenScopes = forgotten.Distinct().ToArray(),
+            DifferingRows = byOutcome[WriteOutcome.Unknown].Select(Findings.ToDifferingRow).ToArray(),
             OmittedCount = Math.Max(count - newest.Count, 0),
         };
     }

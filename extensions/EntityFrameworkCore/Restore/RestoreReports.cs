@@ -12,9 +12,9 @@ internal static class RestoreReports
             PausedAt = reports.Min(report => report.PausedAt),
             Cause = causes.Count == 0 ? null : string.Join("; ", causes),
             IsComplete = reports.TrueForAll(report => report.IsComplete),
-            LostWrites = [.. parts.SelectMany(part => part.Report.LostWrites.Select(write => write with { Family = part.Family }))],
-            ForgottenScopes = [.. reports.SelectMany(report => report.ForgottenScopes).Distinct()],
-            DifferingRows = [.. parts.SelectMany(part => part.Report.DifferingRows.Select(row => row with { Family = part.Family }))],
+            LostWrites = parts.SelectMany(part => part.Report.LostWrites.Select(write => write with { Family = part.Family })).ToArray(),
+            ForgottenScopes = reports.SelectMany(report => report.ForgottenScopes).Distinct().ToArray(),
+            DifferingRows = parts.SelectMany(part => part.Report.DifferingRows.Select(row => row with { Family = part.Family })).ToArray(),
             OmittedCount = reports.Sum(report => report.OmittedCount),
         };
     }

@@ -44,7 +44,7 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
     }
 
     private ArchiveReport Report(Exception? stopped) =>
-        new([.. _objects.Where(o => !_attachments.Contains(o.Id))], stopped) { Attachments = [.. _objects.Where(o => _attachments.Contains(o.Id))] };
+        new(_objects.Where(o => !_attachments.Contains(o.Id)).ToArray(), stopped) { Attachments = _objects.Where(o => _attachments.Contains(o.Id)).ToArray() };
 
     // Called after a damaged line. Stores the entries that were read before that line, because they are still valid.
     // Returns the exception if storing fails, and otherwise null.

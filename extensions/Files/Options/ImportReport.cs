@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Runtime.Serialization;
+using System.Text.Json;
 using Hhs.Model.Json;
 
 namespace Hhs.Files;
@@ -51,8 +53,26 @@ public sealed record ImportProblem(int Line, string Why);
 public sealed record ImportColumn(string Name, string Kind);
 
 /// <summary>Exception for an import that was cancelled or failed midway. The stored rows remain, and repeating the import adds the remaining rows.</summary>
-public sealed class ImportStoppedException(ImportReport report, Exception cause) : Exception(cause.Message, cause)
+[Serializable]
+public sealed class ImportStoppedException : Exception, ISerializable
 {
+    private ImportReport? _report;
+
+    /// <summary>Creates the exception.</summary>
+    public ImportStoppedException(ImportReport report, Exception cause)
+        : base(TextTuple.Pack(cause.Message, JsonSerializer.Serialize(report)), cause) => _report = report;
+
+    private ImportStoppedException(SerializationInfo info, StreamingContext context) : base(ExceptionText.Read(info), ExceptionText.ReadInner(info)) =>
+        ExceptionText.RestoreStackTrace(info, this);
+
     /// <summary>The result of the import up to the point where it stopped.</summary>
-    public ImportReport Report { get; } = report;
+    public ImportReport Report => _report ??= JsonSerializer.Deserialize<ImportReport>(Texts[1]!)!;
+
+    /// <inheritdoc/>
+    public override string Message => Texts[0] ?? "";
+
+    // See ExceptionText.
+    private string?[] Texts => TextTuple.Unpack(base.Message);
+
+    void ISerializable.GetObjectData(SerializationInfo info, StreamingContext context) => ExceptionText.Write(info, this, base.Message);
 }

@@ -52,7 +52,7 @@ internal sealed class Table : IImportSource
     public IEnumerable<string> ReaderNotes { get; init; } = [];
 
     /// <inheritdoc/>
-    public IReadOnlyList<ImportColumn> Columns => [.. UsedColumns.Select(i => new ImportColumn(_columns[i].Name, _columns[i].Kind))];
+    public IReadOnlyList<ImportColumn> Columns => UsedColumns.Select(i => new ImportColumn(_columns[i].Name, _columns[i].Kind)).ToArray();
 
     /// <inheritdoc/>
     public IReadOnlyList<string> Notes =>

@@ -38,7 +38,7 @@ internal abstract class RowWriter(ImportOptions options)
         First = _preview,
         Line = Writes.Line,
         Columns = source.Columns,
-        Notes = [.. source.Notes, .. Notes, .. ((string?[])[Respelled, Warning]).OfType<string>()],
+        Notes = source.Notes.Concat(Notes).Concat(((string?[])[Respelled, Warning]).OfType<string>()).ToArray(),
     };
 
     /// <summary>Messages for the user about how columns were matched to properties, one sentence each.</summary>

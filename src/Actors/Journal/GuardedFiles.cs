@@ -1,3 +1,4 @@
+using System.Runtime.Serialization;
 using Hhs.Model.Json;
 
 namespace Hhs.Actors.Journal;
@@ -105,8 +106,23 @@ internal static class GuardedFiles
 }
 
 /// <summary>Thrown when <see cref="GuardedFiles"/> refuses a path. Nothing was written.</summary>
-internal sealed class GuardedFileException(string path, string kind) : IOException($"{path} is {kind}: name another file")
+[Serializable]
+internal sealed class GuardedFileException : IOException, ISerializable
 {
+    public GuardedFileException(string path, string kind) : base(TextTuple.Pack($"{path} is {kind}: name another file", kind))
+    {
+    }
+
+    private GuardedFileException(SerializationInfo info, StreamingContext context) : base(ExceptionText.Read(info), ExceptionText.ReadInner(info)) =>
+        ExceptionText.RestoreStackTrace(info, this);
+
     /// <summary>The kind of file at the path, such as "the identity of a node".</summary>
-    public string Kind => kind;
+    public string Kind => Texts[1]!;
+
+    public override string Message => Texts[0]!;
+
+    // See ExceptionText.
+    private string?[] Texts => TextTuple.Unpack(base.Message);
+
+    void ISerializable.GetObjectData(SerializationInfo info, StreamingContext context) => ExceptionText.Write(info, this, base.Message);
 }

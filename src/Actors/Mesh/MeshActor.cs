@@ -265,8 +265,8 @@ namespace Hhs.Actors.Mesh;
     {
         var admitted = from session in _sessions.All
                        where session.Info is not null
-                       select session.Info! with { NoRoomFor = [.. session.RefusedObjects.Values] };
-        Sender.Tell(new MeshProtocol.Peers([.. admitted], _listeners.Addresses, [.. _dialler.Blocked]));
+                       select session.Info! with { NoRoomFor = session.RefusedObjects.Values.ToArray() };
+        Sender.Tell(new MeshProtocol.Peers(admitted.ToArray(), _listeners.Addresses, _dialler.Blocked.ToArray()));
     }
 
     private void OnListen(Uri address)

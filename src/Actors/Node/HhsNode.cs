@@ -189,17 +189,17 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
     /// </param>
     /// <exception cref="ArgumentException">The name is not valid.</exception>
     public IReplicatedMap<T> Map<T>(string name, JsonTypeInfo<T>? type = null, bool isPrivate = false) where T : notnull =>
-        new ReplicatedMap<T>(RequireValidName(name), Device, new(type), isPrivate);
+        new NodeMap<T>(RequireValidName(name), Device, new(type), isPrivate);
 
     /// <summary>Returns the ordered list with the given local name. The list is opened or created on its first use.</summary>
     /// <inheritdoc cref="Map"/>
     public IReplicatedList<T> List<T>(string name, JsonTypeInfo<T>? type = null, bool isPrivate = false) where T : notnull =>
-        new ReplicatedList<T>(RequireValidName(name), Device, new(type), isPrivate);
+        new NodeList<T>(RequireValidName(name), Device, new(type), isPrivate);
 
     /// <summary>Returns the append-only log with the given local name. The log is opened or created on its first use.</summary>
     /// <inheritdoc cref="Map"/>
     public IReplicatedLog<T> Log<T>(string name, JsonTypeInfo<T>? type = null, bool isPrivate = false) where T : notnull =>
-        new ReplicatedLog<T>(RequireValidName(name), Device, new(type), isPrivate);
+        new NodeLog<T>(RequireValidName(name), Device, new(type), isPrivate);
 
     private static string RequireValidName(string name) =>
         LocalNames.WhyInvalid(ArgumentChecks.NotNull(name)) is { } error ? throw new ArgumentException(error, nameof(name)) : name;
@@ -230,7 +230,7 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
         string name, bool isPrivate, JsonTypeInfo<T>? type = null, CancellationToken cancel = default)
         where T : notnull
     {
-        var map = new ReplicatedMap<T>(name, Device, new(type), isPrivate);
+        var map = new NodeMap<T>(name, Device, new(type), isPrivate);
         // The first query loads the object from disk, which is slow. Run a dummy query now, so that the app's first real query is fast.
         await CollectionObject.OrDefaultAsync(map.GetAsync("", cancel)).ConfigureAwait(false);
         return map;
@@ -250,7 +250,7 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
         string name, bool isPrivate, JsonTypeInfo<T>? type = null, CancellationToken cancel = default)
         where T : notnull
     {
-        var list = new ReplicatedList<T>(name, Device, new(type), isPrivate);
+        var list = new NodeList<T>(name, Device, new(type), isPrivate);
         await CollectionObject.OrDefaultAsync(list.Items.GetAsync("", cancel)).ConfigureAwait(false);
         return list;
     }
@@ -269,7 +269,7 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
         string name, bool isPrivate, JsonTypeInfo<T>? type = null, CancellationToken cancel = default)
         where T : notnull
     {
-        var log = new ReplicatedLog<T>(name, Device, new(type), isPrivate);
+        var log = new NodeLog<T>(name, Device, new(type), isPrivate);
         await CollectionObject.OrDefaultAsync(log.CountAsync(cancel)).ConfigureAwait(false);
         return log;
     }
@@ -285,7 +285,7 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
     public async Task<IReplicatedSpace<T>> SpaceAsync<T>(
         string name, JsonSerializerContext? types = null, CancellationToken cancel = default) where T : class
     {
-        var space = new ReplicatedSpace<T>(name, Device, _ => Task.FromResult(PublicKey), new(types));
+        var space = new NodeSpace<T>(name, Device, _ => Task.FromResult(PublicKey), new(types));
         await space.OpenAsync(cancel).ConfigureAwait(false);
         return space;
     }

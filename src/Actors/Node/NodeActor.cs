@@ -264,7 +264,7 @@ namespace Hhs.Actors.Node;
     }
 
     private NodeProtocol.Ready Ready => _features.AddTo(
-        new NodeProtocol.Ready(_node.Identity.KeyId, _node.Identity.PublicKey, [.. _node.Listening], _journal!) { Identity = _node.Identity });
+        new NodeProtocol.Ready(_node.Identity.KeyId, _node.Identity.PublicKey, _node.Listening.ToArray(), _journal!) { Identity = _node.Identity });
 
     private void Running()
     {

@@ -22,7 +22,7 @@ public sealed partial class NodeObjects
     public async Task<StoredObjectList> ListAsync(CancellationToken? cancel)
     {
         var objects = await _client.AskAsync<ObjectsProtocol.Objects>(ObjectsProtocol.GetObjects.Instance, cancel: cancel ?? default).ConfigureAwait(false);
-        return new(objects.Stored);
+        return new([.. objects.Stored]);
     }
 
     /// <summary>Returns the id and entry count of each object in this node's store.</summary>

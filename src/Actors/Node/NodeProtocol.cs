@@ -1,3 +1,4 @@
+using System.Runtime.Serialization;
 using Akka.Actor;
 using Hhs.Actors.BlindRelay;
 using Hhs.Actors.Journal;
@@ -5,6 +6,7 @@ using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Tracker;
 using Hhs.Model.Identity;
+using Hhs.Model.Json;
 using Hhs.Model.States;
 
 namespace Hhs.Actors.Node;
@@ -55,19 +57,45 @@ public static class NodeProtocol
     /// <param name="KeyId">The id of the node's key, by which peers verify the node.</param>
     /// <param name="PublicKey">The node's public key, which others need to give it permissions.</param>
     /// <param name="Listening">The addresses on which the node accepts connections, with the ports that were actually bound.</param>
-    /// <param name="Journal">The node's store. Use it only to read, and to store settings.</param>
-    public sealed record Ready(KeyId KeyId, PublicKey PublicKey, IReadOnlyList<Uri> Listening, IJournal Journal)
+    /// <param name="Journal">The node's store.</param>
+    [Serializable]
+    public sealed record Ready(KeyId KeyId, PublicKey PublicKey, IReadOnlyList<Uri> Listening, IJournal Journal) : ISerializable
     {
+        // The store, the key and the node's other parts never go to another process.
+        private readonly ProcessLocal<IJournal> _journal = ProcessLocal<IJournal>.Of(Journal);
+        private readonly ProcessLocal<SecretKey> _identity = new();
+        private readonly ProcessLocal<AttachmentPeerEvents> _joins = new();
+        private readonly ProcessLocal<AttachmentNews> _attachmentEventSink = ProcessLocal<AttachmentNews>.Of(new());
+
+        private Ready(SerializationInfo info, StreamingContext context) : this(default, null!, [], null!)
+        {
+            PublicKey = (PublicKey)info.GetValue(nameof(PublicKey), typeof(PublicKey))!;
+            (KeyId, Listening) = (PublicKey.KeyId, TextTuple.Read(info).Select(address => new Uri(address!)).ToArray());
+        }
+
+        /// <summary>The node's store. Use it only to read, and to store settings. It is null in a serializer's copy, as on another node.</summary>
+        public IJournal Journal { get => _journal.Target!; init => _journal = ProcessLocal<IJournal>.Of(value); }
+
         /// <summary>The node's signing key, for handles in the same process.</summary>
-        internal SecretKey Identity { get; init; } = null!;
+        internal SecretKey Identity { get => _identity.Target!; init => _identity = ProcessLocal<SecretKey>.Of(value); }
 
         /// <summary>The addresses through which peers can reach the node at blind relays (servers that only forward encrypted connections).</summary>
         internal IReadOnlyList<PeerAddress> BlindRelayAddresses { get; init; } = [];
 
         /// <summary>Raises an event when a peer connects or starts to sync an object, because that peer may have attachments that this node lacks.</summary>
-        internal AttachmentPeerEvents Joins { get; init; } = null!;
+        internal AttachmentPeerEvents Joins { get => _joins.Target!; init => _joins = ProcessLocal<AttachmentPeerEvents>.Of(value); }
 
         /// <summary>Forwards attachment events from the node's actors to the attachment manager.</summary>
-        internal AttachmentNews AttachmentEventSink { get; init; } = new();
+        internal AttachmentNews AttachmentEventSink
+        {
+            get => _attachmentEventSink.Target!;
+            init => _attachmentEventSink = ProcessLocal<AttachmentNews>.Of(value);
+        }
+
+        void ISerializable.GetObjectData(SerializationInfo info, StreamingContext context)
+        {
+            info.AddValue(nameof(PublicKey), PublicKey);
+            TextTuple.Write(info, Listening.Select(address => address.OriginalString));
+        }
     }
 }

@@ -10,7 +10,8 @@ namespace Hhs.Actors.Node;
 [JsonConverter(typeof(Converter))]
 public sealed class StoredObjectList : ReadOnlyCollection<(ContentHash Id, long Entries)>
 {
-    internal StoredObjectList(IEnumerable<(ContentHash Id, long Entries)> objects) : base([.. objects])
+    /// <summary>Copies a list. Newtonsoft.Json, the default serializer of Akka.NET, needs a public constructor to read one.</summary>
+    [EditorBrowsable(Never)] public StoredObjectList(IList<(ContentHash Id, long Entries)> objects) : base([.. objects])
     {
     }
 
@@ -23,6 +24,6 @@ public sealed class StoredObjectList : ReadOnlyCollection<(ContentHash Id, long 
 
         /// <inheritdoc/>
         protected override StoredObjectList FromLiteral(Literal literal, FieldNames names) =>
-            new(FieldNames.ObjectsIn(literal).Select(map => (names.Hash(map, "Id"), (long)names.Whole(map, "Entries"))));
+            new([.. FieldNames.ObjectsIn(literal).Select(map => (names.Hash(map, "Id"), (long)names.Whole(map, "Entries")))]);
     }
 }

@@ -159,7 +159,7 @@ namespace Hhs.Actors.Objects;
     // Lists the objects on a store thread, so that active objects keep working during a database outage.
     private void ListStored(IJournal journal) => StoreThreads.RunAsync(Context.System, () => journal.Objects).PipeTo(
         Sender,
-        success: stored => new ObjectsProtocol.Objects([.. stored.OrderBy(active => active.ObjectId).Select(active => (active.ObjectId, active.EntryCount))]),
+        success: stored => new ObjectsProtocol.Objects(stored.OrderBy(one => one.ObjectId).Select(one => (one.ObjectId, one.EntryCount)).ToArray()),
         failure: cause => new ObjectProtocol.Refused(new(RejectCode.NotStored, cause.Message)));
 
     private void OnCreate(ObjectsProtocol.Create create)

@@ -235,10 +235,3 @@ namespace Hhs.Actors.Settings;
     private const UnixFileMode Everybody = UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
     private const UnixFileMode Others = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | Everybody;
 }
-
-/// <summary>Thrown when an identity file cannot be used. The message says what to do.</summary>
-public sealed class IdentityFileException(string message, Exception? inner = null) : Exception(message, inner)
-{
-    /// <summary>Whether the passphrase was missing or wrong, so that another one may succeed.</summary>
-    internal bool IsPassphraseError { get; init; }
-}

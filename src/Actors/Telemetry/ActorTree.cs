@@ -32,7 +32,7 @@ internal static class ActorTree
             : all.OrderByDescending(c => c.Underlying.NumberOfMessages).ThenByDescending(c => ActorNote.Find(c)?.Restarts).Take(childrenMax);
         return new(
             actor.Path.Name, note?.Purpose ?? cell.Props.Type.Name, note?.Phase, note?.About, cell.NumberOfMessages, note?.Restarts ?? 0, note?.Age, all.Length,
-            [.. listed.OrderBy(child => child.Path.Name, StringComparer.Ordinal).Select(child => Read(child, childrenMax))]);
+            listed.OrderBy(child => child.Path.Name, StringComparer.Ordinal).Select(child => Read(child, childrenMax)).ToArray());
     }
 
     private static IEnumerable<ActorRefWithCell> Children(ActorRefWithCell actor) => actor.Children.OfType<ActorRefWithCell>();

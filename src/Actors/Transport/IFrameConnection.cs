@@ -1,5 +1,7 @@
+using System.Runtime.Serialization;
 using Akka.Actor;
 using Hhs.Model;
+using Hhs.Model.Json;
 
 namespace Hhs.Actors.Transport;
 
@@ -86,4 +88,16 @@ public interface ITransportListener : IAsyncDisposable
 }
 
 /// <summary>Thrown when a transport cannot listen or connect. The message gives the reason and a remedy.</summary>
-public sealed class TransportException(string message, Exception? inner = null) : Exception(message, inner);
+[Serializable]
+public sealed class TransportException : Exception, ISerializable
+{
+    /// <summary>Creates the exception.</summary>
+    public TransportException(string message, Exception? inner = null) : base(message, inner)
+    {
+    }
+
+    private TransportException(SerializationInfo info, StreamingContext context) : base(ExceptionText.Read(info), ExceptionText.ReadInner(info)) =>
+        ExceptionText.RestoreStackTrace(info, this);
+
+    void ISerializable.GetObjectData(SerializationInfo info, StreamingContext context) => ExceptionText.Write(info, this, base.Message);
+}

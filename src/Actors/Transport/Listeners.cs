@@ -10,7 +10,7 @@ internal sealed class Listeners
     private readonly List<Task<ITransportListener>> _opened = [];
 
     /// <summary>The addresses of the listeners that have started successfully so far.</summary>
-    public IReadOnlyList<Uri> Addresses => [.. _opened.Where(o => o.IsCompletedSuccessfully).Select(o => o.Result.Address)];
+    public IReadOnlyList<Uri> Addresses => _opened.Where(o => o.IsCompletedSuccessfully).Select(o => o.Result.Address).ToArray();
 
     /// <summary>Starts a listener.</summary>
     /// <exception cref="TransportException">The address is in use, or does not belong to this machine. The returned task carries this exception.</exception>

@@ -163,19 +163,6 @@ namespace Hhs.Cluster.Wire;
         public readonly string Id = id;
     }
 
-    // Stands in for a replicated data type that the host app defines, after the type was sent to another cluster node.
-    // Only the type's name is sent. The node that runs the object has the implementation.
-    private sealed class NamedType(string typeId) : IReplicatedType
-    {
-        public string TypeId => typeId;
-
-        public Reject? CheckCreate(Literal create, TypeRegistry types, ObjectScope? parent) =>
-            new(RejectCode.Unsupported, $"this node knows the type '{TypeId}' only by name");
-
-        public ReplicatedObject Open(ObjectScope scope, Literal.Map create) =>
-            throw new NotSupportedException($"this node knows the type '{TypeId}' only by name");
-    }
-
     private sealed class Snapshot(SpaceMember[] members, object?[] values, Position version, int openCount)
     {
         private readonly SpaceMember[] _members = members;

@@ -127,7 +127,7 @@ internal sealed partial class ServerRecovery(ILoginHost host)
         Findings.Delete(findings[true]);
         var missing = devices.Where(Devices.IsMissing).Select(device => Devices.Describe(device, host.Options.UserId));
         var shown = findings[false].Concat(Erasures.Describe(state.Started)).OrderBy(finding => finding.Time);
-        var report = new RecoveryReport(state.Status, devices.Count(device => device.HasSynced), [.. missing], [.. shown]);
+        var report = new RecoveryReport(state.Status, devices.Count(device => device.HasSynced), missing.ToArray(), shown.ToArray());
         return state.Phase == RecoveryPhase.None ? report : report with { Cause = state.Cause, Started = state.Started, Ended = state.Ended };
     }
 

@@ -1,3 +1,4 @@
+using System.Runtime.Serialization;
 using System.Text.Json.Serialization;
 using Hhs.Model.Json.Converters;
 
@@ -9,12 +10,17 @@ namespace Hhs.Model.Dag;
 /// Use a <see cref="Position"/> to store or send a version. The tips are distinct and ascending, and a tip may be an ancestor of another tip.
 /// Source: docs/protocol/entries.md#versions.
 /// </remarks>
-[JsonConverter(typeof(DagVersionConverter))]
-public sealed class DagVersion
+[JsonConverter(typeof(DagVersionConverter)), Serializable]
+public sealed class DagVersion : ISerializable
 {
     private readonly int[] _tips;
 
     internal DagVersion(int[] tips, HistoryClock clock) => (_tips, Clock) = (tips, clock);
+
+    // A version means nothing outside its log, so a serializer's copy is the empty version.
+    private DagVersion(SerializationInfo info, StreamingContext context) : this([], HistoryClock.Empty)
+    {
+    }
 
     /// <summary>The version before the first entry.</summary>
     public static readonly DagVersion Empty = new([], HistoryClock.Empty);
@@ -27,4 +33,8 @@ public sealed class DagVersion
 
     /// <summary>The vector clock that says which entries are in the version's history.</summary>
     public HistoryClock Clock { get; }
+
+    void ISerializable.GetObjectData(SerializationInfo info, StreamingContext context)
+    {
+    }
 }

@@ -34,14 +34,19 @@ public sealed class Entry
 
     private Entry(Header header, Literal payload) => (Header, Payload) = (header, payload);
 
+    // For Newtonsoft.Json, the default serializer of Akka.NET, which then sets the properties.
+    private Entry() : this(null!, null!)
+    {
+    }
+
     /// <summary>The header, with the hashes of the payload and the predecessors.</summary>
-    public Header Header { get; }
+    public Header Header { get; private init; }
 
     /// <summary>
     /// The JSON value that describes the operation, or the new object for a first entry.
     /// Its canonical JSON hashes to <see cref="Header.PayloadHash"/>, in at least one of the two supported canonical forms.
     /// </summary>
-    public Literal Payload { get; }
+    public Literal Payload { get; private init; }
 
     /// <summary>The entry's id, which is the hash of its header.</summary>
     public ContentHash Hash => Header.Hash;

@@ -3,6 +3,7 @@ using System.Buffers.Text;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Serialization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Serialization;
@@ -16,8 +17,8 @@ namespace Hhs.Model.Hashing;
 /// hashes have equal texts. Hashes sort by the ordinal order of that text, which differs from the order of their bytes.
 /// Messages, canonical JSON and query results all use this order. Source: docs/protocol/hashes.md.
 /// </remarks>
-[JsonConverter(typeof(ContentHashConverter))]
-public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<ContentHash>
+[JsonConverter(typeof(ContentHashConverter)), Serializable]
+public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<ContentHash>, ISerializable
 {
     /// <summary>Length of a digest in bytes.</summary>
     public const int SizeBytes = 32;
@@ -29,6 +30,8 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
     private readonly ulong _a, _b, _c, _d;
 
     private ContentHash(ulong a, ulong b, ulong c, ulong d) => (_a, _b, _c, _d) = (a, b, c, d);
+
+    private ContentHash(SerializationInfo info, StreamingContext context) => this = Parse(info.GetString(nameof(ContentHash)));
 
     /// <summary>Wraps an existing 32-byte digest without hashing it again.</summary>
     /// <exception cref="ArgumentException">The digest is not 32 bytes long.</exception>
@@ -93,6 +96,9 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
     /// <exception cref="FormatException">The text is not the canonical Base64 of 32 bytes.</exception>
     public static ContentHash Parse(ReadOnlySpan<char> text) =>
         TryParse(text, out var hash) ? hash : throw new FormatException("not a content hash: 44 characters of padded Base64 expected");
+
+    /// <summary>Same as <see cref="Parse"/>. Newtonsoft.Json, the default serializer of Akka.NET, reads a dictionary's keys with it.</summary>
+    [EditorBrowsable(Never)] public static explicit operator ContentHash(string text) => Parse(text);
 
     /// <summary>Writes the 32 bytes of the digest.</summary>
     public void CopyTo(Span<byte> digest)
@@ -164,6 +170,8 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
         if (ours >> 4 != theirs >> 4) return CompareDigits(ours, theirs);
         return _d == other._d ? 0 : CompareDigits(_d << 48, other._d << 48);
     }
+
+    void ISerializable.GetObjectData(SerializationInfo info, StreamingContext context) => info.AddValue(nameof(ContentHash), ToString());
 
     // The first differing bit locates the first differing Base64 digit. The two digits are then compared by their ASCII codes.
     private static int CompareDigits(ulong ours, ulong theirs)

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.Serialization;
 using System.Text;
 using System.Text.Json.Serialization;
 using Hhs.Model.Json.Converters;
@@ -11,8 +12,8 @@ namespace Hhs.Model.Identity;
 /// The serialized form is <c>u32 big-endian length || suite name in UTF-8 || raw key</c>. Neither the name nor the key is validated, because the
 /// TypeScript version accepts any. An unusable key fails only when a signature is verified. Source: docs/protocol/identities.md#public-keys.
 /// </remarks>
-[JsonConverter(typeof(PublicKeyConverter))]
-public sealed class PublicKey : IEquatable<PublicKey>
+[JsonConverter(typeof(PublicKeyConverter)), Serializable]
+public sealed class PublicKey : IEquatable<PublicKey>, ISerializable
 {
     private readonly byte[] _serialized;
 
@@ -23,6 +24,10 @@ public sealed class PublicKey : IEquatable<PublicKey>
         _serialized = Serialize(suite, key);
         Key = _serialized.AsMemory(_serialized.Length - key.Length);
         KeyId = new(ContentHash.Of(_serialized));
+    }
+
+    private PublicKey(SerializationInfo info, StreamingContext context) : this(TextTuple.Read(info)[0]!, Convert.FromBase64String(TextTuple.Read(info)[1]!))
+    {
     }
 
     /// <summary>The name of the signature algorithm, which may be unsupported.</summary>
@@ -96,6 +101,8 @@ public sealed class PublicKey : IEquatable<PublicKey>
 
     /// <summary>Returns the key id as text.</summary>
     public override string ToString() => KeyId.ToString();
+
+    void ISerializable.GetObjectData(SerializationInfo info, StreamingContext context) => TextTuple.Write(info, Suite, Convert.ToBase64String(Key.Span));
 
     private static byte[] Serialize(string suite, ReadOnlySpan<byte> key)
     {

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.Runtime.Serialization;
 using System.Text;
 using System.Text.Json.Serialization;
 using Hhs.Model.Json.Converters;
@@ -9,15 +10,17 @@ namespace Hhs.Model.Json;
 /// <summary>A JSON value without null: a boolean, a finite number, a string, an array or a map. Payloads are made of literals.</summary>
 /// <remarks>Literals are immutable and are compared by content. Source: docs/protocol/canonical-text.md#literals.</remarks>
 [JsonConverter(typeof(LiteralConverter<Literal>))]
-public abstract class Literal : IEquatable<Literal>
+public abstract class Literal : IEquatable<Literal>, ISerializable
 {
     private Literal() { }   // The constructor is private, so that the five nested classes are the only kinds.
 
     /// <summary>True or false.</summary>
-    [JsonConverter(typeof(LiteralConverter<Boolean>))]
+    [JsonConverter(typeof(LiteralConverter<Boolean>)), Serializable]
     public sealed class Boolean : Literal
     {
         private Boolean(bool value) => Value = value;
+
+        private Boolean(SerializationInfo info, StreamingContext context) => Value = Read<Boolean>(info).Value;
 
         /// <summary>The value.</summary>
         public bool Value { get; }
@@ -29,14 +32,14 @@ public abstract class Literal : IEquatable<Literal>
         public static readonly Boolean False = new(false);
 
         /// <inheritdoc/>
-        public override bool Equals(Literal? other) => ReferenceEquals(this, other);
+        public override bool Equals(Literal? other) => other is Boolean b && b.Value == Value;   // A serializer makes further instances.
 
         /// <inheritdoc/>
         public override int GetHashCode() => Value ? 1 : 0;
     }
 
     /// <summary>A finite IEEE 754 double. Negative zero becomes zero, because both have the same canonical JSON.</summary>
-    [JsonConverter(typeof(LiteralConverter<Number>))]
+    [JsonConverter(typeof(LiteralConverter<Number>)), Serializable]
     public sealed class Number : Literal
     {
         /// <summary>Wraps a number.</summary>
@@ -46,6 +49,8 @@ public abstract class Literal : IEquatable<Literal>
             if (!double.IsFinite(value)) throw new ArgumentOutOfRangeException(nameof(value), "a literal number is finite");
             Value = value == 0 ? 0 : value;
         }
+
+        private Number(SerializationInfo info, StreamingContext context) => Value = Read<Number>(info).Value;
 
         /// <summary>The value.</summary>
         public double Value { get; }
@@ -60,7 +65,7 @@ public abstract class Literal : IEquatable<Literal>
     /// <summary>
     /// A well-formed string. Lone surrogates are replaced by U+FFFD on construction, so that strings with the same hash are stored identically.
     /// </summary>
-    [JsonConverter(typeof(LiteralConverter<String>))]
+    [JsonConverter(typeof(LiteralConverter<String>)), Serializable]
     public sealed class String : Literal
     {
         private readonly object _value;   // Either the string, or the bytes whose Base64 encoding is the string.
@@ -70,6 +75,8 @@ public abstract class Literal : IEquatable<Literal>
         public String(string value) => _value = Surrogates.Replace(value ?? throw NullError(nameof(value)));
 
         private String(object value) => _value = value;
+
+        private String(SerializationInfo info, StreamingContext context) => _value = Read<String>(info)._value;
 
         /// <summary>Wraps a text that is known to have no lone surrogate, such as decoded UTF-8.</summary>
         internal static String FromWellFormed(string value) => new((object)value);
@@ -94,7 +101,7 @@ public abstract class Literal : IEquatable<Literal>
     }
 
     /// <summary>An ordered list of literals.</summary>
-    [JsonConverter(typeof(LiteralConverter<Array>))]
+    [JsonConverter(typeof(LiteralConverter<Array>)), Serializable]
     public sealed class Array : Literal
     {
         private Literal[]? _items;
@@ -109,6 +116,8 @@ public abstract class Literal : IEquatable<Literal>
             }
             _items = items;
         }
+
+        private Array(SerializationInfo info, StreamingContext context) => _items = Read<Array>(info).Items.ToArray();
 
         /// <summary>Wraps the JSON of an array that this process has written. The JSON is parsed when <see cref="Items"/> is first read.</summary>
         internal Array(JsonBuffer text) => Text = text;
@@ -138,13 +147,15 @@ public abstract class Literal : IEquatable<Literal>
     /// Lone surrogates in keys are preserved. The TypeScript version distinguishes and sorts such keys by their code units,
     /// so replacing the surrogates would give the map a different hash than it has there.
     /// </remarks>
-    [JsonConverter(typeof(LiteralConverter<Map>))]
+    [JsonConverter(typeof(LiteralConverter<Map>)), Serializable]
     public sealed class Map : Literal
     {
         private KeyValuePair<string, Literal>[]? _entries;
         private volatile byte[]? _unparsedText;
 
         private Map(KeyValuePair<string, Literal>[] sorted) => _entries = sorted;
+
+        private Map(SerializationInfo info, StreamingContext context) => _entries = Read<Map>(info).Pairs;
 
         private Map(byte[] canonicalText) => _unparsedText = canonicalText;
 
@@ -356,4 +367,8 @@ public abstract class Literal : IEquatable<Literal>
 
     /// <summary>Returns the value as ordinary JSON. Unlike in canonical JSON, arrays keep their order and control characters are escaped.</summary>
     public override string ToString() => Encoding.UTF8.GetString(JsonText.Write(this));
+
+    void ISerializable.GetObjectData(SerializationInfo info, StreamingContext context) => TextTuple.Write(info, ToString());
+
+    private static T Read<T>(SerializationInfo info) where T : Literal => TextTuple.Parse<T>(TextTuple.Read(info)[0]);
 }

@@ -19,7 +19,7 @@ internal sealed class AppAddresses(HhsPeer app)
     {
         var addresses = Peers.Select(peer => $"{peer}");
         if (_serverSocket is not null) addresses = addresses.Append($"{_serverSocket}");
-        return [.. addresses.Select(address => new PeerState(address, IsConnected: false, reason))];
+        return addresses.Select(address => new PeerState(address, IsConnected: false, reason)).ToArray();
     }
 
     /// <summary>Returns the WebSocket address of a server's endpoint.</summary>

@@ -176,11 +176,11 @@ internal sealed class Connections
     /// <summary>Rebuilds <see cref="States"/> and notifies the owner, after a connection has opened or closed, or its status has changed.</summary>
     public void PublishStates()
     {
-        States = [.. from target in PermanentTargets
+        States = (from target in PermanentTargets
                      // Find the session that belongs to this particular address.
                      // Matching by key would show a failing address as connected when the same peer is reachable at another address.
                      let open = _sessions.Find(session => session.IsOpen && session.Peer == target.Session)
-                     select new PeerState($"{PeerAddress.Of(target.Where)}", open is not null, open is null ? target.LastError : open.Warning)];
+                     select new PeerState($"{PeerAddress.Of(target.Where)}", open is not null, open is null ? target.LastError : open.Warning)).ToArray();
         _onChanged();
     }
 

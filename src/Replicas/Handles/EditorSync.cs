@@ -20,7 +20,7 @@ internal sealed class EditorSync(ObjectHandle handle)
         {
             if (typed.Count > 0) throw new HhsException(new(RejectCode.Declined, "the editor's text does not match its version: open it again"));
             var (all, now) = await SplicesSinceAsync(Position.Empty, wasFrontier: false, cancel).ConfigureAwait(false);
-            return new(shown, now, [new(0, expected, string.Concat(all.Select(splice => splice.Inserted)))]);
+            return new(shown, now, new TextSplice[] { new(0, expected, string.Concat(all.Select(splice => splice.Inserted))) });
         }
         var written = typed.Count == 0 ? shown : await WriteWithRetryAsync(shown, typed, mark, cancel).ConfigureAwait(false);
         var (splices, version) = await SplicesSinceAsync(written, wasFrontier: typed.Count == 0, cancel).ConfigureAwait(false);

@@ -597,9 +597,9 @@ public sealed partial class ObjectHandle
     /// <summary>Returns the invitations that still give access to a private object: they are neither closed nor used up.</summary>
     /// <exception cref="HhsException">The object is not private.</exception>
     public async Task<IReadOnlyList<ObjectLink>> LinksAsync(CancellationToken cancel = default) =>
-        [.. (await AllInvitationsAsync(cancel).ConfigureAwait(false)).Links
+        (await AllInvitationsAsync(cancel).ConfigureAwait(false)).Links
             .Where(link => link.IsOpen && link.Used < link.Uses)
-            .Select(link => new ObjectLink(KeyId.Parse(link.Link), (MemberRight)link.Right, link.Uses, link.Used, KeyId.Parse(link.By)))];
+            .Select(link => new ObjectLink(KeyId.Parse(link.Link), (MemberRight)link.Right, link.Uses, link.Used, KeyId.Parse(link.By))).ToArray();
 
     /// <summary>
     /// Closes an invitation. Members who joined by it stay, but a guest whose join has not reached this device yet does not become a member.
@@ -708,7 +708,7 @@ public sealed partial class ObjectHandle
     private async Task<IReadOnlyList<ObjectMember>> WithNamesAsync(MemberList.Listed[] people)
     {
         var names = await _host.Notes.NamesAsync(RootHandle).ConfigureAwait(false);
-        return [.. people.Select(person => ObjectMember.Of(person).Named(names))];
+        return people.Select(person => ObjectMember.Of(person).Named(names)).ToArray();
     }
 
     private static async Task<ContentHash> EntryOfAsync(Task<ObjectProtocol.Applied> write) =>

@@ -1,3 +1,6 @@
+using System.Runtime.Serialization;
+using Hhs.Model.Json;
+
 namespace Hhs.Actors.Journal;
 
 /// <summary>Kind of failure that a store reports.</summary>
@@ -31,10 +34,22 @@ public enum JournalFault
 }
 
 /// <summary>A failure of the store. The message says how to fix it.</summary>
-public sealed class JournalException(JournalFault fault, string message, Exception? inner = null) : Exception(message, inner)
+[Serializable]
+public sealed class JournalException : Exception, ISerializable
 {
+    /// <summary>Creates the exception.</summary>
+    public JournalException(JournalFault fault, string message, Exception? inner = null) : base(TextTuple.Pack(message, fault.ToString()), inner)
+    {
+    }
+
+    private JournalException(SerializationInfo info, StreamingContext context) : base(ExceptionText.Read(info), ExceptionText.ReadInner(info)) =>
+        ExceptionText.RestoreStackTrace(info, this);
+
     /// <summary>The kind of failure.</summary>
-    public JournalFault Fault { get; } = fault;
+    public JournalFault Fault => Enum.Parse<JournalFault>(Texts[1]!);
+
+    /// <inheritdoc/>
+    public override string Message => Texts[0] ?? "";
 
     /// <summary>True if nothing was stored and a retry can succeed later, as with a full disk, a missing write permission or an unavailable disk.</summary>
     internal bool IsTransient { get; init; }
@@ -42,6 +57,11 @@ public sealed class JournalException(JournalFault fault, string message, Excepti
     /// <summary>The cause without the path and without the advice, which is meant for a node's operator. Null if only the message is known.</summary>
     internal string? Cause { get; init; }
 
+    // See ExceptionText.
+    private string?[] Texts => TextTuple.Unpack(base.Message);
+
     internal static JournalException MissingPredecessor(ContentHash objectId, ContentHash entry, ContentHash predecessor) => new(
         JournalFault.MissingPredecessor, $"Entry {entry} of object {objectId} names the predecessor {predecessor}, which the journal does not have.");
+
+    void ISerializable.GetObjectData(SerializationInfo info, StreamingContext context) => ExceptionText.Write(info, this, base.Message);
 }

@@ -211,7 +211,7 @@ public static class ObjectMessages
             if (target is ReplicatedSpace space)
             {
                 var settled = space.Settle(at);
-                return (IReadOnlyList<bool>)[.. Entries.Select(hash => settled.VerdictOf(hash)?.IsLive != false)];
+                return Entries.Select(hash => settled.VerdictOf(hash)?.IsLive != false).ToArray();
             }
             Func<int, bool>? counts = target switch
             {
@@ -219,7 +219,7 @@ public static class ObjectMessages
                 GuardedObject guarded => guarded.Counts(at),
                 _ => (target as ReplicatedSet)?.Authority?.Counts(at),
             };
-            return (IReadOnlyList<bool>)[.. Entries.Select(hash => target.Scope.Log.TryIndex(hash, out int entry) && counts?.Invoke(entry) != false)];
+            return Entries.Select(hash => target.Scope.Log.TryIndex(hash, out int entry) && counts?.Invoke(entry) != false).ToArray();
         }
     }
 

@@ -53,7 +53,7 @@ internal sealed class SubscriptionActor<TChange> : HandlerActor, IWithTimers, ID
     private void OnBatch(BatchRead read)
     {
         if (read.Stream.IsCancellationRequested) return;
-        if (_version is null) _unsent.Enqueue(new CurrentItems<TChange>(read.Batch.Changes));
+        if (_version is null) _unsent.Enqueue(new CurrentItems<TChange>(read.Batch.Changes.ToArray()));
         else foreach (var change in read.Batch.Changes) _unsent.Enqueue(change);
         (_version, _phase, _failuresInARow) = (read.Batch.Version, Phase.Reading, 0);
         if (_unsent.Count >= BacklogMax)
@@ -137,11 +137,11 @@ internal sealed class SubscriptionActor<TChange> : HandlerActor, IWithTimers, ID
     private enum Phase { Opening, Reading, WaitingForParent, WaitingToRetry, Ended }
 
     // A stream's messages carry its token, so that late messages of a closed stream can be ignored.
-    private sealed record BatchRead(ChangeBatch<TChange> Batch, CancellationToken Stream) : IDeadLetterSuppression;
+    private sealed record BatchRead(ChangeBatch<TChange> Batch, CancellationToken Stream) : IDeadLetterSuppression, INoSerializationVerificationNeeded;
 
-    private sealed record StreamEnded(Exception? Failure, CancellationToken Stream) : IDeadLetterSuppression;
+    private sealed record StreamEnded(Exception? Failure, CancellationToken Stream) : IDeadLetterSuppression, INoSerializationVerificationNeeded;
 
-    private sealed record Retry;
+    private sealed record Retry : INoSerializationVerificationNeeded;
 
     private const int WindowMax = 64;
     private const int BacklogMax = 1024;

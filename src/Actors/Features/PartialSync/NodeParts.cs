@@ -89,7 +89,7 @@ public sealed class NodeParts
     public async Task<IReadOnlyList<PartSummary>> ListAsync(CancellationToken cancel = default)
     {
         var parts = await _client.AskAsync<ObjectsProtocol.Parts>(ObjectsProtocol.GetParts.Instance, cancel: cancel).ConfigureAwait(false);
-        return [.. parts.Held.Select(held => new PartSummary(held.Id, held.Terms.Text))];
+        return parts.Held.Select(held => new PartSummary(held.Id, held.Terms.Text)).ToArray();
     }
 
     /// <summary>Returns the reason why a requested partial copy has not arrived.</summary>

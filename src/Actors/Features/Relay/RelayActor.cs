@@ -78,7 +78,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         Receive<RelayDeskProtocol.Follow>(OnFollow);
         Receive<RelayDeskProtocol.Users>(OnUsers);
         Receive<RelayDeskProtocol.Grew>(grew => OnGrew(grew.Id, grew.Bytes));
-        Receive<RelayProtocol.GetHosted>(_ => Sender.Tell(new RelayProtocol.Hosted([.. _book.Hosted.OrderBy(o => o.Id)]) { Refused = _refusals.All }));
+        Receive<RelayProtocol.GetHosted>(_ => Sender.Tell(new RelayProtocol.Hosted(_book.Hosted.OrderBy(o => o.Id).ToArray()) { Refused = _refusals.All }));
         Receive<RelayProtocol.Drop>(drop => OnDrop(drop.Id));
         Receive<FetchActor.Ended>(OnFetched);
         Receive<DeclinedStatus>(OnDeclinedStatus);

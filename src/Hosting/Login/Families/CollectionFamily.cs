@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Akka.Actor;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
@@ -13,14 +14,15 @@ namespace Hhs.Hosting;
 /// <remarks>
 /// The same key always returns the same instance. An app can make several calls without awaiting them, and they stay in order only on one instance.
 /// </remarks>
-internal class CollectionFamily<TCollection>(string family, HostedNode host, Func<string, TCollection> create) : IReplicatedFamily
+internal class CollectionFamily<TCollection>(string family, HostedNode host, Func<string, TCollection> create)
+    : IReplicatedFamily, INoSerializationVerificationNeeded
 {
     private readonly ConcurrentDictionary<string, TCollection> _collections = new(StringComparer.Ordinal);
 
     public TCollection this[string key] => _collections.TryGetValue(key, out var cached) ? cached : _collections.GetOrAdd(key, create(NameOf(key)));
 
     public async Task<IReadOnlyList<string>> NamesAsync(CancellationToken cancel = default) =>
-        [.. new LocalNames((await host.NodeAsync(cancel).ConfigureAwait(false)).Journal, $"{StoreKeys.Name}{family}/").All.Select(n => n.Name)];
+        new LocalNames((await host.NodeAsync(cancel).ConfigureAwait(false)).Journal, $"{StoreKeys.Name}{family}/").All.Select(n => n.Name).ToArray();
 
     public async Task DeleteAsync(string key, CancellationToken cancel = default)
     {

@@ -18,7 +18,7 @@ internal sealed class DeviceReport(LoginServer server, ContentHash user)
         var accessible = _records.RightsOf(user).ToLookup(right => right.Device, right => right.Name);
         var devices = new List<DeviceStatus>();
         foreach (var device in _records.DevicesOf(user)) devices.Add(await StatusOfAsync(device, accessible[device.Key]).ConfigureAwait(false));
-        return [.. devices.OrderByDescending(device => device.LastSeen)];
+        return devices.OrderByDescending(device => device.LastSeen).ToArray();
     }
 
     private async Task<DeviceStatus> StatusOfAsync(LoginDevice device, IEnumerable<string> accessible)
@@ -27,7 +27,8 @@ internal sealed class DeviceReport(LoginServer server, ContentHash user)
         var held = accessible.Where(name => versions.ContainsKey(DeviceProgress.HashOf(name))).ToHashSet(StringComparer.Ordinal);
         var outdated = held.Where(name => versions[DeviceProgress.HashOf(name)] != VersionOf(name));
         var missing = await MissingAsync(device, held).ConfigureAwait(false);
-        return new($"{device.Key}", lastSeen > device.Used ? lastSeen : device.Used, isConnected, [.. outdated.Concat(missing).Order(StringComparer.Ordinal)])
+        string[] behind = [.. outdated.Concat(missing).Order(StringComparer.Ordinal)];
+        return new($"{device.Key}", lastSeen > device.Used ? lastSeen : device.Used, isConnected, behind)
         {
             ObsoleteCopies = versions.Count - held.Count,
         };

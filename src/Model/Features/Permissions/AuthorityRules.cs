@@ -65,7 +65,8 @@ public sealed record AuthorityRules(
         var requirements = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var (operation, capability) in ((Literal.Map)create[RequirementsField]!).Entries)
             requirements.Add(operation, ((Literal.String)capability).Value);
-        return new(reference, requirements, PayloadFormat.Texts(create[RefAdvanceField]), create[RefAdvanceCreatorsField] != Literal.Boolean.False);
+        bool creatorsMayAdvance = create[RefAdvanceCreatorsField] is not Literal.Boolean { Value: false };
+        return new(reference, requirements, PayloadFormat.Texts(create[RefAdvanceField]), creatorsMayAdvance);
     }
 
     /// <summary>Returns a copy of a built-in type's create payload with these permission rules added.</summary>

@@ -33,13 +33,13 @@ public sealed class CapabilityView
 
     /// <summary>Returns the names of the existing capabilities, in ordinal order.</summary>
     public IReadOnlyList<string> Capabilities() =>
-        [.. _caps.Scope.TagsWithKey(CapabilityTags.Creates).Select(tag => tag.Value).Where(Exists).Order(StringComparer.Ordinal)];
+        _caps.Scope.TagsWithKey(CapabilityTags.Creates).Select(tag => tag.Value).Where(Exists).Order(StringComparer.Ordinal).ToArray();
 
     /// <summary>Returns the key ids that hold the capability through a grant, in ordinal order. Creators also hold it, but are not listed.</summary>
     public IReadOnlyList<string> Holders(string capName) =>
-        [.. _caps.Index.GranteesOf(capName).Where(grantee => !_caps.IsCreator(grantee) && HasCapability(grantee, capName)).Order(StringComparer.Ordinal)];
+        _caps.Index.GranteesOf(capName).Where(grantee => !_caps.IsCreator(grantee) && HasCapability(grantee, capName)).Order(StringComparer.Ordinal).ToArray();
 
     /// <summary>Returns the key ids of the enrolled identities, in ordinal order. A creator is listed only if it was also enrolled.</summary>
     public IReadOnlyList<string> Identities() =>
-        [.. _caps.Scope.TagsWithKey(CapabilityTags.Ids).Select(tag => tag.Value).Where(IsIdentity).Order(StringComparer.Ordinal)];
+        _caps.Scope.TagsWithKey(CapabilityTags.Ids).Select(tag => tag.Value).Where(IsIdentity).Order(StringComparer.Ordinal).ToArray();
 }

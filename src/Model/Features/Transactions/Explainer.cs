@@ -80,7 +80,7 @@ internal sealed class Explainer(ReplicatedSpace space, Settlement settlement, Sp
     private Named InOrder(IEnumerable<int> entries)
     {
         var nodes = entries.Distinct().Select(entry => settlement.Find(entry)!).OrderBy(node => node.Place).ToList();
-        return new([.. nodes.Take(Limits.WinnersMax).Select(node => _log.HashOf(node.Entry))], nodes.Count);
+        return new(nodes.Take(Limits.WinnersMax).Select(node => _log.HashOf(node.Entry)).ToArray(), nodes.Count);
     }
 
     private static IEnumerable<MemberDefinition> MembersOf(SpaceEntry entry) => entry switch

@@ -57,7 +57,7 @@ public sealed class ReplicatedSpace : ReplicatedObject
     public IReadOnlyList<ContentHash> ContradictingSeals(DagVersion at)
     {
         var latest = Scope.Log.Cover(at, Seals);
-        return latest.Count < 2 ? [] : [.. latest.Take(Limits.WinnersMax).Select(Scope.Log.HashOf)];
+        return latest.Count < 2 ? [] : latest.Take(Limits.WinnersMax).Select(Scope.Log.HashOf).ToArray();
     }
 
     /// <inheritdoc/>

@@ -82,11 +82,11 @@ public sealed class Settlement
     /// <param name="skip">The number of transactions to skip at the start.</param>
     /// <param name="most">The maximum number of transactions to return.</param>
     public IReadOnlyList<Explanation> Review(int skip = 0, int most = ReviewedMax) =>
-        [.. _state.Open.OrderBy(open => open.Value).Skip(skip).Take(most).Select(open => _explainer.Explain(Find(open.Key)!))];
+        _state.Open.OrderBy(open => open.Value).Skip(skip).Take(most).Select(open => _explainer.Explain(Find(open.Key)!)).ToArray();
 
     /// <summary>Returns the conflicts between concurrent operations on the members.</summary>
     public IReadOnlyList<(MemberDefinition Member, Conflict Conflict)> Conflicts() =>
-        [.. Members.SelectMany(member => _state.Members[member.Entry].Conflicts.Select(conflict => (member, conflict)))];
+        Members.SelectMany(member => _state.Members[member.Entry].Conflicts.Select(conflict => (member, conflict))).ToArray();
 
     internal SpaceState State => _state;
 

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Runtime.Serialization;
 using System.Text.Json.Serialization;
 using Hhs.Model.Json.Converters;
 using Hhs.Model.Types.Members;
@@ -43,15 +45,24 @@ internal abstract record SpaceEntry(string Author)
 /// <param name="Type">The member's data type.</param>
 /// <param name="Create">The member's create payload.</param>
 /// <param name="Requires">Maps each action on the member to the capability that it requires.</param>
-[JsonConverter(typeof(MemberDefinitionConverter))]
+[JsonConverter(typeof(MemberDefinitionConverter)), Serializable]
 public sealed record MemberDefinition(
     int Entry,
     ContentHash Id,
     string Name,
     IReplicatedType Type,
     Literal.Map Create,
-    IReadOnlyDictionary<string, string> Requires)
+    IReadOnlyDictionary<string, string> Requires) : ISerializable
 {
+    private MemberDefinition(SerializationInfo info, StreamingContext context) : this(0, default, "", null!, null!, null!)
+    {
+        string[] texts = TextTuple.Read(info)!;
+        (Entry, Id, Name) = (int.Parse(texts[0], CultureInfo.InvariantCulture), ContentHash.Parse(texts[1]), texts[2]);
+        Type = TypeRegistry.BuiltIn.TryGet(texts[3], out var known) ? known : new NamedType(texts[3]);
+        Create = TextTuple.Parse<Literal.Map>(texts[4]);
+        Requires = texts[5..].Chunk(2).ToDictionary(pair => pair[0], pair => pair[1], StringComparer.Ordinal);
+    }
+
     internal MemberState Start(TypeRegistry types, string author) =>
         (Type as IFoldedType)?.Start(Create, Id, Entry)?.WithAuthor(author) ?? ReplayedState.Initial(Type, Create, Id, types, author);
 
@@ -60,4 +71,10 @@ public sealed record MemberDefinition(
 
     /// <inheritdoc/>
     public override int GetHashCode() => Entry;
+
+    void ISerializable.GetObjectData(SerializationInfo info, StreamingContext context) => TextTuple.Write(info,
+    [
+        Entry.ToString(CultureInfo.InvariantCulture), Id.ToString(), Name, Type.TypeId, Create.ToString(),
+        .. Requires.SelectMany(pair => new[] { pair.Key, pair.Value }),
+    ]);
 }

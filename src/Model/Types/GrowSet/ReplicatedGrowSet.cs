@@ -41,7 +41,7 @@ public sealed class ReplicatedGrowSet : GuardedObject
             if (isPresent && !wasPresent) added.Add(element);
             if (wasPresent && !isPresent) removed.Add(element);
         }
-        return new([.. added], [.. removed], bound);
+        return new(added.ToArray(), removed.ToArray(), bound);
     }
 
     internal override IEnumerable<StateCollection> CollectionsAt(DagVersion at) => [GrowSetCollections.Of(this, at)];

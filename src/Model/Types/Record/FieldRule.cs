@@ -27,7 +27,7 @@ public sealed record FieldRule(string Type, bool IsRequired = false, double? Min
         return isBounded || !(rule.Has("min") || rule.Has("max"));
     }
 
-    internal static FieldRule Read(Literal.Map rule) => new(rule.Text("type")!, rule["required"] == Literal.Boolean.True,
+    internal static FieldRule Read(Literal.Map rule) => new(rule.Text("type")!, rule["required"] is Literal.Boolean { Value: true },
         (rule["min"] as Literal.Number)?.Value, (rule["max"] as Literal.Number)?.Value, rule.Text("contentType"));
 
     internal bool Accepts(Literal value) => (Type, value) switch

@@ -36,7 +36,7 @@ internal sealed class ItemCounterReader(ReplicatedRecord record, DagVersion at, 
         int winner = sums[ConflictWinner.Index].Start;
         // Two concurrent writes may have set the counter to different values. A write that comes after both resolves that conflict, so drop the losing value.
         var unresolved = sums.Where(sum => sum.Start == winner || !latestWrites.Any(write => Log.Precedes(sum.Start, write) && Log.Precedes(winner, write)));
-        return [.. unresolved.Select(sum => sum.AddedTo(record.CandidateOf(sum.Start, field)))];
+        return unresolved.Select(sum => sum.AddedTo(record.CandidateOf(sum.Start, field))).ToArray();
     }
 
     /// <summary>

@@ -9,7 +9,7 @@ public sealed class RecordSchema
     private RecordSchema(Literal.Map payload)
     {
         Payload = payload;
-        IsOpen = payload["open"] == Literal.Boolean.True;
+        IsOpen = payload["open"] is Literal.Boolean { Value: true };
         foreach (var (name, rule) in ((Literal.Map)payload["fields"]!).Entries) _fields.Add(name, FieldRule.Read((Literal.Map)rule));
     }
 

@@ -44,7 +44,7 @@ namespace Hhs.Model.Types.Record;
 
     /// <inheritdoc/>
     public override IReadOnlyList<Conflict> Conflicts =>
-        [.. _fields.Where(each => Conflict.IsAmong(each.Value.Candidates)).Select(each => new Conflict(each.Key, each.Value.Candidates))];
+        _fields.Where(each => Conflict.IsAmong(each.Value.Candidates)).Select(each => new Conflict(each.Key, each.Value.Candidates)).ToArray();
 
     internal override MemberState WithAuthor(string author) =>
         new RecordState(_schema, _fields.SetItems(_fields.Select(field => KeyValuePair.Create(field.Key, field.Value.WithAuthor(author)))));

@@ -71,7 +71,7 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
             if (!TryGetChild(ContentHash.Parse(id), out var child)) continue;
             if (child.Delta(start, end) is { IsEmpty: false } delta) children.Add(child.Id, delta);
         }
-        return new([.. ChangedFields(SortedTagValues(FieldKey, bound, start, end), start, end)], children, bound);
+        return new(ChangedFields(SortedTagValues(FieldKey, bound, start, end), start, end).ToArray(), children, bound);
     }
 
     /// <inheritdoc/>
@@ -84,12 +84,12 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
         var fieldConflicts = AllFieldNames.Select(view.ConflictIn).OfType<Conflict>()
             .Where(conflict => !IsIndexedMark(conflict.Subject))
             .OrderBy(conflict => conflict.Subject, StringComparer.Ordinal);
-        if (!Scope.TagsWithKey(CreatedKey).Any()) return [.. fieldConflicts];
+        if (!Scope.TagsWithKey(CreatedKey).Any()) return fieldConflicts.ToArray();
         var nested = AllFieldNames
             .Select(field => (Name: field, Child: view.Child(field)))
             .Where(field => field.Child is not null)
             .OrderBy(field => field.Name, StringComparer.Ordinal);
-        return [.. fieldConflicts, .. nested.SelectMany(field => Conflict.OfNested(field.Child!, at, from))];
+        return fieldConflicts.Concat(nested.SelectMany(field => Conflict.OfNested(field.Child!, at, from))).ToArray();
     }
 
     /// <inheritdoc/>

@@ -15,9 +15,9 @@ internal static class RegisterConditions
     public static ConditionRule<IReadOnlyList<ConflictCandidate>>? Of(string kind, Literal argument) => kind switch
     {
         "equals" => Candidates(all => all.Count > 0 && all.All(c => argument.Equals(c.Value)), operation => !argument.Equals(operation["value"])),
-        "present" when argument == Literal.Boolean.True =>
+        "present" when argument is Literal.Boolean { Value: true } =>
             Candidates(all => all.Count > 0 && all.All(c => c.Value is not null), operation => !operation.Has("value")),
-        "absent" when argument == Literal.Boolean.True => Candidates(all => all.All(c => c.Value is null), operation => operation.Has("value")),
+        "absent" when argument is Literal.Boolean { Value: true } => Candidates(all => all.All(c => c.Value is null), operation => operation.Has("value")),
         _ => null,
     };
 

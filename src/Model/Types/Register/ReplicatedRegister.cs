@@ -32,7 +32,7 @@ public sealed class ReplicatedRegister : GuardedObject, IConflictView
 
     /// <inheritdoc/>
     public IReadOnlyList<Conflict> Conflicts(DagVersion at, DagVersion from) =>
-        View(at, from).Candidates is var candidates && Conflict.IsAmong(candidates) ? [new("", candidates)] : [];
+        View(at, from).Candidates is var candidates && Conflict.IsAmong(candidates) ? new Conflict[] { new("", candidates) } : [];
 
     /// <inheritdoc/>
     public Literal.Map Resolve(Conflict conflict, int choice)

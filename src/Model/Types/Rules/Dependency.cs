@@ -1,3 +1,5 @@
+using System.Runtime.Serialization;
+
 namespace Hhs.Model.Types;
 
 /// <summary>Data that must arrive before an entry can be validated or a view can be read.</summary>
@@ -17,8 +19,28 @@ public readonly record struct Dependency(ContentHash? Object, ContentHash? Entry
 /// An entry is accepted into a log only after everything that it depends on has arrived.
 /// So the other object was present once, and has been lost or is not loaded yet. Load it and try again.
 /// </remarks>
-public sealed class MissingDependencyException(Dependency missing) : InvalidOperationException($"object {missing.Object} is not here, or lacks an entry")
+[Serializable]
+public sealed class MissingDependencyException : InvalidOperationException, ISerializable
 {
+    /// <summary>Creates the exception.</summary>
+    public MissingDependencyException(Dependency missing)
+        : base(TextTuple.Pack($"object {missing.Object} is not here, or lacks an entry", missing.Object?.ToString(), missing.Entry?.ToString()))
+    {
+    }
+
+    private MissingDependencyException(SerializationInfo info, StreamingContext context) : base(ExceptionText.Read(info), ExceptionText.ReadInner(info)) =>
+        ExceptionText.RestoreStackTrace(info, this);
+
     /// <summary>The missing object or entry.</summary>
-    public Dependency Missing { get; } = missing;
+    public Dependency Missing => new(HashOf(Texts[1]), HashOf(Texts[2]));
+
+    /// <inheritdoc/>
+    public override string Message => Texts[0] ?? "";
+
+    // See ExceptionText.
+    private string?[] Texts => TextTuple.Unpack(base.Message);
+
+    void ISerializable.GetObjectData(SerializationInfo info, StreamingContext context) => ExceptionText.Write(info, this, base.Message);
+
+    private static ContentHash? HashOf(string? text) => text is null ? null : ContentHash.Parse(text);
 }

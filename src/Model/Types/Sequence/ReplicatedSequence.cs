@@ -37,7 +37,7 @@ public sealed class ReplicatedSequence(ObjectScope scope, Literal.Map create) : 
         {
             var moves = State.LatestMoves(element, at, counts);
             if (moves.Count < 2 || moves.Select(TargetOf).Distinct().Count() == 1) continue;
-            conflicts.Add(new(State.IdOf(element).ToString(), [.. moves.Select(CandidateOf)]));
+            conflicts.Add(new(State.IdOf(element).ToString(), moves.Select(CandidateOf).ToArray()));
         }
         conflicts.Sort((x, y) => string.CompareOrdinal(x.Subject, y.Subject));
         return conflicts;

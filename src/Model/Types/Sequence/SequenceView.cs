@@ -27,7 +27,7 @@ public sealed class SequenceView : RunView
     public SequenceDelta DeltaFrom(SequenceView start)
     {
         var bound = _sequence.BoundOf(start.At, At);
-        return new([.. RunDelta.Between(start, this, bound).Select(s => new SequenceSplice(s.Index, s.Removed, [.. s.Places.Select(ItemOf)]))],
+        return new(RunDelta.Between(start, this, bound).Select(s => new SequenceSplice(s.Index, s.Removed, s.Places.Select(ItemOf).ToArray())).ToArray(),
             bound);
     }
 

@@ -112,7 +112,7 @@ namespace Hhs.Model.Types.Set;
     /// <inheritdoc/>
     /// <remarks>Membership itself never conflicts, so the result contains only the conflicts of the nested objects in the set.</remarks>
     public IReadOnlyList<Conflict> Conflicts(DagVersion at, DagVersion from) => Create.ContentType is null ? []
-        : [.. View(at, from).ElementHashes().SelectMany(id => TryGetChild(id, out var child) ? Conflict.OfNested(child, at, from) : [])];
+        : View(at, from).ElementHashes().SelectMany(id => TryGetChild(id, out var child) ? Conflict.OfNested(child, at, from) : []).ToArray();
 
     /// <inheritdoc/>
     public Literal.Map Resolve(Conflict conflict, int choice) =>
@@ -157,7 +157,7 @@ namespace Hhs.Model.Types.Set;
         if (Authority is not null) return Authority.DetectRules(payload, prevEntryHashes);
         // An ordinary delete can reveal the rules. The newer rules forbid it in a set that supports barrier (remove-wins) deletes.
         // If such a set has one, the set must follow the old rules of commit d3c0937.
-        bool isPlainDelete = payload.Text("action") == "delete" && payload["barrier"] != Literal.Boolean.True;
+        bool isPlainDelete = payload.Text("action") == "delete" && payload["barrier"] is not Literal.Boolean { Value: true };
         return Create.SupportBarrierDelete && isPlainDelete ? RuleSet.D3c0937 : null;
     }
 
@@ -213,7 +213,7 @@ namespace Hhs.Model.Types.Set;
         var format = Authority is null ? DeleteFormat : AuthoredDeleteFormat;
         if (!format.Accepts(payload)) return Invalid(format.ErrorMessage(payload, "a delete has a field missing, unknown or out of bounds"));
         if (!Create.SupportBarrierDelete && payload.Has("barrier")) return Invalid("barrier delete is not supported by this set");
-        if (HasBarrierDeletesOnly && payload["barrier"] != Literal.Boolean.True) return Invalid("a delete in this set has to be a barrier");
+        if (HasBarrierDeletesOnly && payload["barrier"] is not Literal.Boolean { Value: true }) return Invalid("a delete in this set has to be a barrier");
         string element = payload.Text("elementHash")!;
         if (!Create.AcceptRedundantDelete)
         {
@@ -310,7 +310,7 @@ namespace Hhs.Model.Types.Set;
                 foreach (var tag in DescribeNestedUpdate(payload, child, entry)) yield return tag;
                 break;
         }
-        if (payload["barrier"] == Literal.Boolean.True && payload.Text("action") != ObjectAuthority.RefAdvance) yield return BarrierTag;
+        if (payload["barrier"] is Literal.Boolean { Value: true } && payload.Text("action") != ObjectAuthority.RefAdvance) yield return BarrierTag;
         if (Authority is null || payload.Text("action") == "update") yield break;
         foreach (var tag in Authority.Describe(payload)) yield return tag;
     }

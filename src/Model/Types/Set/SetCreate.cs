@@ -95,12 +95,13 @@ namespace Hhs.Model.Types.Set;
         {
             if (settings.Text(operation) is { } capability) requirements.Add(operation, capability);
         }
-        return new(reference, requirements, PayloadFormat.Texts(settings["refAdvance"]), settings["refAdvanceCreators"] != Literal.Boolean.False);
+        bool creatorsMayAdvance = settings["refAdvanceCreators"] is not Literal.Boolean { Value: false };
+        return new(reference, requirements, PayloadFormat.Texts(settings["refAdvance"]), creatorsMayAdvance);
     }
 
-    private bool Flag(string name, bool defaultValue) => Payload.TryGet(name, out var value) ? value == Literal.Boolean.True : defaultValue;
+    private bool Flag(string name, bool defaultValue) => Payload.TryGet(name, out var value) ? value is Literal.Boolean { Value: true } : defaultValue;
 
-    private static bool IsTrue(Literal.Map map, string name) => map[name] == Literal.Boolean.True;
+    private static bool IsTrue(Literal.Map map, string name) => map[name] is Literal.Boolean { Value: true };
 
     /// <summary>The maximum number of initial elements.</summary>
     public const int InitialElementsMax = 1024;

@@ -47,6 +47,6 @@ namespace Hhs.Model.Types.Set;
             if (!was && holds) added.Add(element);
             if (was && !holds) removed.Add(element);
         }
-        return new(added, removed, [.. voided], [.. revived], bound);
+        return new(added, removed, voided.ToArray(), revived.ToArray(), bound);
     }
 }

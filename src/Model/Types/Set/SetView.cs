@@ -102,7 +102,7 @@ namespace Hhs.Model.Types.Set;
         Array.Sort(entries, order);
         var contents = new (ContentHash, Literal? Element)[order.Length];
         foreach (int i in order) contents[i] = (elements[i], ElementOf(elements[i]));
-        return [.. contents.Where(one => one.Element is not null)!];
+        return contents.Where(one => one.Element is not null).ToArray()!;
     }
 
     private int? EntryOf(ContentHash element, DagVersion version)

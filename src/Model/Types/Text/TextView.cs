@@ -39,7 +39,7 @@ public sealed class TextView : RunView
     public TextDelta DeltaFrom(TextView start)
     {
         var bound = _text.BoundOf(start.At, At);
-        return new([.. RunDelta.Between(start, this, bound).Select(s => new TextSplice(s.Index, s.Removed, string.Concat(s.Places.Select(UnitAt))))],
+        return new(RunDelta.Between(start, this, bound).Select(s => new TextSplice(s.Index, s.Removed, string.Concat(s.Places.Select(UnitAt)))).ToArray(),
             bound);
     }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.Runtime.Serialization;
 using System.Text.Json.Serialization;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Attachments;
@@ -12,14 +13,20 @@ namespace Hhs.Actors.Attachments;
 /// The JSON form contains the file's encryption key, so anybody who has the JSON can read the file. <see cref="ToString"/> omits the key.
 /// Source: docs/protocol/attachments.md#the-reference.
 /// </remarks>
-[JsonConverter(typeof(AttachmentConverter))]
-public sealed class Attachment : IEquatable<Attachment>
+[JsonConverter(typeof(AttachmentConverter)), Serializable]
+public sealed class Attachment : IEquatable<Attachment>, ISerializable
 {
     // All fields of the reference. Unknown fields are kept too, so that those added by later releases are not lost.
     private readonly Literal.Map _map;
 
     private Attachment(Literal.Map map, ContentHash id, string name, long size, Attachment? preview) =>
         (_map, Id, Name, Size, Preview) = (map, id, name, size, preview);
+
+    private Attachment(SerializationInfo info, StreamingContext context)
+    {
+        if (!TryRead(TextTuple.Parse<Literal>(TextTuple.Read(info)[0]), out var read)) throw new SerializationException("an attachment was expected");
+        (_map, Id, Name, Size, Preview) = (read._map, read.Id, read.Name, read.Size, read.Preview);
+    }
 
     /// <summary>Id of the object that holds the encrypted file.</summary>
     public ContentHash Id { get; }
@@ -71,6 +78,8 @@ public sealed class Attachment : IEquatable<Attachment>
 
     /// <inheritdoc/>
     public override int GetHashCode() => Id.GetHashCode();
+
+    void ISerializable.GetObjectData(SerializationInfo info, StreamingContext context) => TextTuple.Write(info, _map.ToString());
 
     /// <summary>Returns whether all fields of the two references are equal.</summary>
     public static bool operator ==(Attachment? left, Attachment? right) => Equals(left, right);

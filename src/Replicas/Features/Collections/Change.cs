@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Hhs.Actors.Collections;
 
 /// <summary>A change of one item in a map, list or log, as a check or a feed on the app's server receives it.</summary>
@@ -10,9 +12,11 @@ namespace Hhs.Actors.Collections;
 public sealed record Change<T>(string Name, string Key, string? UserId, T? Before, T? After) where T : notnull
 {
     /// <summary>True if there is no item in <see cref="Before"/>. Use it for a value type, which cannot be null.</summary>
+    [DefaultValue(null)]   // Otherwise Akka's JSON serializer omits false, and the copy gets the initial value.
     public bool IsAdded { get; init; } = Before is null;
 
     /// <summary>True if there is no item in <see cref="After"/>. Use it for a value type, which cannot be null.</summary>
+    [DefaultValue(null)]
     public bool IsRemoved { get; init; } = After is null;
 
     /// <summary>

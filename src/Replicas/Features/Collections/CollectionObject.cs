@@ -155,7 +155,7 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
             if (change is null && !startsAtOnce) continue;
             startsAtOnce = false;
             since = reached ?? since;   // If the new version is unknown, keep the previous one. Resuming from it repeats changes, but misses none.
-            yield return new(change is null ? [] : [.. read((TDelta)change)], string.Join('.', since.Select(ItemVersions.TextOf)));
+            yield return new(change is null ? [] : read((TDelta)change).ToArray(), string.Join('.', since.Select(ItemVersions.TextOf)));
         }
     }
 

@@ -8,7 +8,7 @@ using Hhs.Model.Types.Sequence;
 namespace Hhs.Actors.Collections;
 
 /// <summary>Implements <see cref="IReplicatedList{T}"/> on a record. <see cref="ListMessages"/> describes how the order is stored.</summary>
-internal sealed class ReplicatedList<T> : IReplicatedList<T>, IChangeBatches<ListChange<T>> where T : notnull
+internal class ReplicatedList<T> : IReplicatedList<T>, IChangeBatches<ListChange<T>> where T : notnull
 {
     private readonly CollectionObject _record;
     private readonly ReplicatedMap<T> _items;
@@ -58,7 +58,7 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T>, IChangeBatches<Lis
     public async Task<IReadOnlyList<ListItem<T>>> ToListAsync(CancellationToken cancel = default)
     {
         var stored = await _record.AskAsync<IReadOnlyList<StoredItem>>(_format.Versioned(new ListMessages.Get()), cancel).ConfigureAwait(false);
-        return [.. stored.Select(_items.ToChange).Where(each => each.Problem is null).Select(each => new ListItem<T>(each.Key, each.Item!))];
+        return stored.Select(_items.ToChange).Where(each => each.Problem is null).Select(each => new ListItem<T>(each.Key, each.Item!)).ToArray();
     }
 
     public async IAsyncEnumerable<ListChange<T>> ChangesAsync(bool withAll = false, [EnumeratorCancellation] CancellationToken cancel = default)
@@ -100,7 +100,7 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T>, IChangeBatches<Lis
         }, cancel).ConfigureAwait(false);
         await _items.PutAsync(added, cancel).ConfigureAwait(false);
         await orderWritten.ConfigureAwait(false);
-        return [.. added.Select(each => each.Key)];
+        return added.Select(each => each.Key).ToArray();
     }
 
     // A list that the app's server has deleted begins again without an order, although its handle stays the same.

@@ -6,7 +6,7 @@ using Hhs.Model.Types.Log;
 namespace Hhs.Actors.Collections;
 
 /// <summary>Implements <see cref="IReplicatedLog{T}"/> on a log object. Each item is stored as one literal.</summary>
-internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemSerializer<T> format, bool isPrivate = false)
+internal class ReplicatedLog<T>(string name, INamedObjects objects, ItemSerializer<T> format, bool isPrivate = false)
     : IReplicatedLog<T>, IChangeBatches<LogItem<T>>
     where T : notnull
 {
@@ -46,7 +46,7 @@ internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemS
         ArgumentOutOfRangeException.ThrowIfNegative(skip);
         ArgumentOutOfRangeException.ThrowIfNegative(take);
         var records = await _log.AskAsync<IReadOnlyList<LogRecord>>(new LogMessages.GetRecords(skip, take), cancel).ConfigureAwait(false);
-        return [.. ItemsOf(records.Select((record, i) => (skip + i, record)))];
+        return ItemsOf(records.Select((record, i) => (skip + i, record))).ToArray();
     }
 
     public async IAsyncEnumerable<LogItem<T>> ChangesAsync(bool withAll = false, [EnumeratorCancellation] CancellationToken cancel = default)

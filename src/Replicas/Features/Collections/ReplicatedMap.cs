@@ -33,7 +33,7 @@ namespace Hhs.Actors.Collections;
 /// A read of many items skips or reports an item that cannot be deserialized, and does not fail.
 /// </para>
 /// </remarks>
-internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> format)
+internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> format)
     : IReplicatedMap<T>, IChangeBatches<ItemChange<T>> where T : notnull
 {
     // Limits the number of updates that run at once.
@@ -253,7 +253,7 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
             .Where(c => c.Path.Count == 0)
             .Select(c => (Conflict: c, Of: StoredItem.Of(c.Subject)))
             .Where(c => c.Of.Key is not null && Table?.Contains(c.Of.Key) != false);
-        return [.. ofItems.Select(c => new ItemConflict(c.Of.Key!, c.Of.Property, c.Conflict))];
+        return ofItems.Select(c => new ItemConflict(c.Of.Key!, c.Of.Property, c.Conflict)).ToArray();
     }
 
     public async Task ResolveAsync(ItemConflict conflict, int choice, CancellationToken cancel = default)

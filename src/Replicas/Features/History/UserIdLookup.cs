@@ -16,7 +16,7 @@ internal sealed class UserIdLookup(ContentHash objectId, Func<ContentHash, KeyId
     /// <summary>Returns the result of a query of <see cref="HistoryMessages"/> with the users' ids filled in.</summary>
     public object Fill(object result) => find is null ? result : result switch
     {
-        IReadOnlyList<HistoryChange> changes => changes.Select(change => change with { By = [.. change.By.Select(WithUser)] }).ToArray(),
+        IReadOnlyList<HistoryChange> changes => changes.Select(change => change with { By = change.By.Select(WithUser).ToArray() }).ToArray(),
         IReadOnlyList<TextAuthorship> ranges => ranges.Select(range => range with { UserId = UserOf(range.KeyId) }).ToArray(),
         IReadOnlyList<Authorship> items => items.Select(WithUser).ToArray(),
         IReadOnlyDictionary<string, Authorship> items => items.ToDictionary(item => item.Key, item => WithUser(item.Value), StringComparer.Ordinal),

@@ -110,8 +110,8 @@ public static class CapabilityMessages
             if (AsCapabilities(target, out var why) is not { } caps) return why;
             var view = caps.View(at);
             return new CapabilityContents(
-                [.. caps.Create.Creators.Keys.Order(StringComparer.Ordinal)], [.. view.Identities().Order(StringComparer.Ordinal)],
-                [.. view.Capabilities().Order(StringComparer.Ordinal).Select(cap => new CapabilityHolders(cap, view.ManagedBy(cap), view.Holders(cap)))]);
+                caps.Create.Creators.Keys.Order(StringComparer.Ordinal).ToArray(), view.Identities().Order(StringComparer.Ordinal).ToArray(),
+                view.Capabilities().Order(StringComparer.Ordinal).Select(cap => new CapabilityHolders(cap, view.ManagedBy(cap), view.Holders(cap))).ToArray());
         }
     }
 

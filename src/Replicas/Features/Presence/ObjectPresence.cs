@@ -51,7 +51,7 @@ public sealed class ObjectPresence
     /// <exception cref="HhsException">The node is part of a cluster.</exception>
     public async IAsyncEnumerable<IReadOnlyList<PresentPerson>> ChangesAsync([EnumeratorCancellation] CancellationToken cancel = default)
     {
-        await foreach (var people in WatchAsync(cancel).ConfigureAwait(false)) yield return [.. people.Select(PersonOf)];
+        await foreach (var people in WatchAsync(cancel).ConfigureAwait(false)) yield return people.Select(PersonOf).ToArray();
     }
 
     internal PresentPerson PersonOf(PresentSession present) => new(present.Session.ToString(), present.Speaker == _session, present.Value);

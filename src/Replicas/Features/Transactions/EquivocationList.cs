@@ -12,7 +12,8 @@ namespace Hhs.Actors.Spaces;
 [JsonConverter(typeof(Converter))]
 public sealed class EquivocationList : ReadOnlyCollection<(ContentHash One, ContentHash Other)>
 {
-    internal EquivocationList(IEnumerable<(ContentHash One, ContentHash Other)> pairs) : base([.. pairs])
+    /// <summary>Copies a list. Newtonsoft.Json, the default serializer of Akka.NET, needs a public constructor to read one.</summary>
+    [EditorBrowsable(Never)] public EquivocationList(IList<(ContentHash One, ContentHash Other)> pairs) : base([.. pairs])
     {
     }
 
@@ -25,6 +26,6 @@ public sealed class EquivocationList : ReadOnlyCollection<(ContentHash One, Cont
 
         /// <inheritdoc/>
         protected override EquivocationList FromLiteral(Literal literal, FieldNames names) =>
-            new(FieldNames.ObjectsIn(literal).Select(map => (names.Hash(map, "One"), names.Hash(map, "Other"))));
+            new([.. FieldNames.ObjectsIn(literal).Select(map => (names.Hash(map, "One"), names.Hash(map, "Other")))]);
     }
 }

@@ -295,8 +295,11 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     /// <summary>Returns the first 16 pairs of contradicting seals in the space's history. A seal is an entry that makes earlier transactions final.</summary>
     /// <remarks>Both seals of a pair are signed, so the pair proves that the signing key has contradicted itself.</remarks>
     /// <param name="cancel">Cancels the wait. The token is nullable only so that this signature differs from that of an earlier release.</param>
-    public async Task<EquivocationList> EquivocationsAsync(CancellationToken? cancel = null) =>
-        new(await Object.AskAsync<IReadOnlyList<(ContentHash, ContentHash)>>(new SpaceMessages.Equivocations(), null, cancel ?? default).ConfigureAwait(false));
+    public async Task<EquivocationList> EquivocationsAsync(CancellationToken? cancel = null)
+    {
+        var query = new SpaceMessages.Equivocations();
+        return new([.. await Object.AskAsync<IReadOnlyList<(ContentHash, ContentHash)>>(query, null, cancel ?? default).ConfigureAwait(false)]);
+    }
 
     /// <summary>Streams the changes to a transaction's outcome, such as being rolled back or becoming final, until cancelled.</summary>
     /// <param name="since">The last explanation that you have seen. Changes since that explanation are reported first.</param>

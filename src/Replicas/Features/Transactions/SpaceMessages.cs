@@ -94,7 +94,7 @@ public static class SpaceMessages
     public sealed record Conflicts : ObjectQuery<ReplicatedSpace>
     {
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at) =>
-            (IReadOnlyList<MemberConflict>)[.. target.Settle(at).Conflicts().Select(each => new MemberConflict(MemberOf(each.Member), each.Conflict))];
+            target.Settle(at).Conflicts().Select(each => new MemberConflict(MemberOf(each.Member), each.Conflict)).ToArray();
     }
 
     /// <summary>
@@ -188,7 +188,7 @@ public static class SpaceMessages
 
     private static SpaceMember MemberOf(MemberDefinition member) => SpaceMember.Of(member.Id, member.Name, member.Type.TypeId);
 
-    private static IReadOnlyList<SpaceMember> MembersOf(Settlement settled) => [.. settled.Members.Select(MemberOf)];
+    private static IReadOnlyList<SpaceMember> MembersOf(Settlement settled) => settled.Members.Select(MemberOf).ToArray();
 }
 
 /// <summary>A conflict between concurrent operations on a member of a space.</summary>

@@ -113,9 +113,9 @@ public sealed class SpaceSnapshot
     internal object? PlainOf(SpaceMember member) => _values.GetValueOrDefault(member.Id) switch
     {
         Lazy<object?> deferred => deferred.Value,
-        SetState set => (IReadOnlyList<Literal>)[.. set.Elements()],
-        GrowSetState set => (IReadOnlyList<Literal>)[.. set.Elements()],
-        RecordState record => (IReadOnlyList<RecordField>)[.. record.FieldsWithValues().Select(field => new RecordField(field.Key, field.Value))],
+        SetState set => set.Elements().ToArray(),
+        GrowSetState set => set.Elements().ToArray(),
+        RecordState record => record.FieldsWithValues().Select(field => new RecordField(field.Key, field.Value)).ToArray(),
         var plain => plain,
     };
 
@@ -135,7 +135,7 @@ public sealed class SpaceSnapshot
         ReplayedState replayed => ValueFrom(replayed.Object, replayed.Version),
         RegisterState register => register.View,
         CounterState counter => counter.Total,
-        SetState set => (IReadOnlyList<Literal>)[.. set.Elements()],
+        SetState set => set.Elements().ToArray(),
         _ => state,
     };
 
@@ -152,15 +152,15 @@ public sealed class SpaceSnapshot
 
     private static object? ValueFrom(ReplicatedObject member, DagVersion at)
     {
-        if (member is ReplicatedLog log) return (IReadOnlyList<LogRecord>)[.. log.View(at).All()];
+        if (member is ReplicatedLog log) return log.View(at).All().ToArray();
         return member.Description?.Value?.Invoke(member, at) switch
         {
-            Literal.Array items => (IReadOnlyList<Literal>)[.. items.Items],
+            Literal.Array items => items.Items.ToArray(),
             Literal.String text => text.Value,
             var other => other,
         };
     }
 
     private static IReadOnlyList<LogRecord> RecordsOf(ReplayedState log) =>
-        [.. log.Operations().Select(append => new LogRecord(append.Id, append.Author, append.Payload["value"]!))];
+        log.Operations().Select(append => new LogRecord(append.Id, append.Author, append.Payload["value"]!)).ToArray();
 }

@@ -9,9 +9,13 @@ namespace Hhs.Actors.Spaces;
 /// </summary>
 public sealed class TransactionOutcome
 {
-    private readonly SpaceHandle _space;
+    private readonly ProcessLocal<SpaceHandle> _space = new();
 
-    internal TransactionOutcome(SpaceHandle space, Explanation account) => (_space, Account) = (space, account);
+    internal TransactionOutcome(SpaceHandle space, Explanation account) =>
+        (_space, Account, CanBeFinal) = (ProcessLocal<SpaceHandle>.Of(space), account, space.HasFinality);
+
+    // For Newtonsoft.Json, the default serializer of Akka.NET, which then sets the properties.
+    private TransactionOutcome() => Account = null!;
 
     /// <summary>The transaction's entry.</summary>
     public ContentHash Entry => Account.Entry;
@@ -31,14 +35,14 @@ public sealed class TransactionOutcome
     /// Whether the transaction's outcome can ever become final.
     /// It is false if the space was created without a seal authority (the key that may declare transactions final).
     /// </summary>
-    public bool CanBeFinal => _space.HasFinality;
+    public bool CanBeFinal { get; private init; }
 
     /// <summary>The full explanation of the verdict.</summary>
-    public Explanation Account { get; }
+    public Explanation Account { get; private init; }
 
     /// <summary>Streams what happens to the transaction after this outcome was created, such as a rollback, until cancelled.</summary>
     /// <remarks>If <see cref="CanBeFinal"/> is true, you can stop reading at <see cref="TransactionFate.Final"/>.</remarks>
-    public IAsyncEnumerable<TransactionFate> FatesAsync(CancellationToken cancel = default) => _space.FatesAsync(Account, cancel);
+    public IAsyncEnumerable<TransactionFate> FatesAsync(CancellationToken cancel = default) => Space.FatesAsync(Account, cancel);
 
     /// <summary>Waits until the outcome is final. Returns true if the transaction is committed, and false if it is rolled back or rejected.</summary>
     /// <remarks>In a space of your server, the outcome is final as soon as the server has saved or rejected the transaction.</remarks>
@@ -54,4 +58,7 @@ public sealed class TransactionOutcome
         cancel.ThrowIfCancellationRequested();
         throw HhsException.Invalid("the space was closed before the transaction became final");
     }
+
+    private SpaceHandle Space =>
+        _space.Target ?? throw HhsException.Invalid("this outcome is a serializer's copy, which has no space: pass its Account to SpaceHandle.FatesAsync");
 }

@@ -1,3 +1,4 @@
+using System.Runtime.Serialization;
 using Hhs.Actors.Node;
 using Hhs.Model;
 using Hhs.Model.Json;
@@ -6,17 +7,23 @@ using Hhs.Model.Settling;
 namespace Hhs.Actors.Spaces;
 
 /// <summary>The exception that is thrown when a transaction or its retry is not possible in the current local state. Nothing was written.</summary>
+[Serializable]
 public sealed class TransactionRefusedException : HhsException
 {
-    private readonly SpaceRefusal _refusal;
+    internal TransactionRefusedException(RejectCode code, SpaceRefusal refusal)
+        : base(new(code, refusal.Text), refusal.Text, SettledReasonText.Write(refusal.Reason), refusal.Condition?.ToString())
+    {
+    }
 
-    internal TransactionRefusedException(RejectCode code, SpaceRefusal refusal) : base(new(code, refusal.Text)) => _refusal = refusal;
+    private TransactionRefusedException(SerializationInfo info, StreamingContext context) : base(info, context)
+    {
+    }
 
     /// <summary>The reason, such as a failed condition, a missing permission, or an operation that a member does not accept.</summary>
-    public SettledReason Reason => _refusal.Reason;
+    public SettledReason Reason => SettledReasonText.Read(Properties[0]!);
 
     /// <summary>The failed condition; null if the refusal has another reason.</summary>
-    public Requirement? FailedCondition => _refusal.Condition is { } condition ? new(condition) : null;
+    public Requirement? FailedCondition => Properties[1] is { } condition ? new(TextTuple.Parse<Literal>(condition)) : null;
 
     /// <summary>The value that the failed condition found; null if the refusal has another reason.</summary>
     public Literal? Seen => (Reason as SettledReason.ConditionFails)?.Seen;

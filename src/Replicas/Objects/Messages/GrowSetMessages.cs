@@ -22,12 +22,12 @@ public static class GrowSetMessages
     /// <summary>Queries whether each of the elements is in the set. Returns a list of <see cref="bool"/>.</summary>
     internal sealed record ContainsAll(IReadOnlyList<Literal> Elements) : ObjectQuery<ReplicatedGrowSet>
     {
-        internal override object AnswerFor(ReplicatedGrowSet target, DagVersion at) => (IReadOnlyList<bool>)[.. Elements.Select(target.View(at).Has)];
+        internal override object AnswerFor(ReplicatedGrowSet target, DagVersion at) => Elements.Select(target.View(at).Has).ToArray();
     }
 
     /// <summary>Queries all elements, in ordinal order of their hashes. Returns a list of <see cref="Literal"/>.</summary>
     public sealed record GetElements : ObjectQuery<ReplicatedGrowSet>
     {
-        internal override object AnswerFor(ReplicatedGrowSet target, DagVersion at) => (IReadOnlyList<Literal>)[.. target.View(at).Elements()];
+        internal override object AnswerFor(ReplicatedGrowSet target, DagVersion at) => target.View(at).Elements().ToArray();
     }
 }

@@ -16,7 +16,7 @@ public static class LogMessages
     /// <summary>Queries a page of records, in order. Returns a list of <see cref="LogRecord"/>.</summary>
     public sealed record GetRecords(int Skip, int Take) : ObjectQuery<ReplicatedLog>
     {
-        internal override object AnswerFor(ReplicatedLog target, DagVersion at) => (IReadOnlyList<LogRecord>)[.. target.View(at).Page(Skip, Take)];
+        internal override object AnswerFor(ReplicatedLog target, DagVersion at) => target.View(at).Page(Skip, Take).ToArray();
     }
 
     /// <summary>Queries all records on this device. A partial copy may lack the earliest records. Returns <see cref="HeldRecords"/>.</summary>
@@ -25,7 +25,7 @@ public static class LogMessages
         internal override object AnswerFor(ReplicatedLog target, DagVersion at)
         {
             int before = target.Scope.PartialData?.RecordsBefore ?? 0;
-            return new HeldRecords(before, [.. target.View(at).Page(before, int.MaxValue)]);
+            return new HeldRecords(before, target.View(at).Page(before, int.MaxValue).ToArray());
         }
     }
 

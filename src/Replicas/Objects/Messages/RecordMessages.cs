@@ -34,11 +34,10 @@ public static class RecordMessages
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at) => Among(target.AllFieldNames, target.View(at));
 
         internal static IReadOnlyList<RecordField> Among(IEnumerable<string> names, RecordView view) =>
-        [
-            .. names.Select(field => FieldOf(field, view))
+            names.Select(field => FieldOf(field, view))
                 .Where(field => ConflictWinner.Among(field.Candidates) is { Value: not null } or { Child: not null })
-                .OrderBy(field => field.Name, StringComparer.Ordinal),
-        ];
+                .OrderBy(field => field.Name, StringComparer.Ordinal)
+                .ToArray();
 
         private static RecordField FieldOf(string name, RecordView view)
         {

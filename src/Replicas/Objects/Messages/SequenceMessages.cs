@@ -38,6 +38,6 @@ public static class SequenceMessages
     /// <summary>Queries all items, in order. Returns a list of <see cref="Literal"/>.</summary>
     public sealed record GetItems : ObjectQuery<ReplicatedSequence>
     {
-        internal override object AnswerFor(ReplicatedSequence target, DagVersion at) => (IReadOnlyList<Literal>)[.. target.View(at).Items()];
+        internal override object AnswerFor(ReplicatedSequence target, DagVersion at) => target.View(at).Items().ToArray();
     }
 }

@@ -79,7 +79,7 @@ public static class SetMessages
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at) =>
             AsSet(target, out var why) is { } set && set.View(at) is var view
-                ? (IReadOnlyList<bool>)[.. Elements.Select(element => view.HasByHash(set.HashOf(element)))] : why;
+                ? Elements.Select(element => view.HasByHash(set.HashOf(element))).ToArray() : why;
     }
 
     /// <summary>Queries all elements. Returns <see cref="SetContents"/>.</summary>
@@ -116,7 +116,7 @@ public static class SetMessages
             var delta = SetDelta.Between(set, before, after);
             if (delta.Added.Count + delta.Removed.Count == 0) return null;
             SetView was = set.View(before), now = set.View(after);
-            return new SetChange([.. delta.Added.Select(e => now.ElementOf(e)!)], [.. delta.Removed.Select(e => was.ElementOf(e)!)])
+            return new SetChange(delta.Added.Select(e => now.ElementOf(e)!).ToArray(), delta.Removed.Select(e => was.ElementOf(e)!).ToArray())
             {
                 Version = ObjectMessages.Changes.BoundedPosition(target, after),
             };

@@ -49,7 +49,7 @@ internal sealed class NodeDiscovery(NodeContext node, NodeBlindRelays blindRelay
         _trackers = new(node, Actor, blindRelays.Addresses);
         _trackers.Start();
         if (node.Settings.Lan) StartLanDiscovery(TimeSpan.Zero);
-        _peerExchange.Tell(new PeerExchangeActor.Listening([.. node.Listening], [.. blindRelays.Addresses]));
+        _peerExchange.Tell(new PeerExchangeActor.Listening(node.Listening.ToArray(), blindRelays.Addresses.ToArray()));
     }
 
     public void OnPeerAdded(MeshProtocol.AddPeer add) => _lanDiscovery.Tell(add);

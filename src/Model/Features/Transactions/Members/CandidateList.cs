@@ -22,7 +22,7 @@ internal sealed class CandidateList
     public CandidateList WithAuthor(string author) => new([.. _items.Select(item => (item.Entry, item.Candidate with { Author = author }))]);
 
     /// <summary>The writes that are not overwritten, as the <c>ConflictCandidate</c> values that readers of the object get.</summary>
-    public IReadOnlyList<ConflictCandidate> Candidates => field ??= [.. _items.Select(item => item.Candidate)];
+    public IReadOnlyList<ConflictCandidate> Candidates => field ??= _items.Select(item => item.Candidate).ToArray();
 
     /// <summary>Returns the list after a write. A null value means a removal.</summary>
     public CandidateList With(in MemberOperation operation, Literal? value)

@@ -55,8 +55,8 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
     {
         string? error = _login?.Error;
         bool IsServer(PeerState peer) => PeerAddress.TryParse(peer.Address, out var address, out _) && address.Endpoint == SocketAddress;
-        if (!peers.Any(IsServer)) return [.. peers, new($"{SocketAddress}", IsConnected: false, error ?? NoAnswerYet)];
-        return [.. peers.Select(peer => IsServer(peer) && !peer.IsConnected ? peer with { Trouble = error ?? peer.Trouble ?? NoAnswerYet } : peer)];
+        if (!peers.Any(IsServer)) return peers.Append(new($"{SocketAddress}", IsConnected: false, error ?? NoAnswerYet)).ToArray();
+        return peers.Select(peer => IsServer(peer) && !peer.IsConnected ? peer with { Trouble = error ?? peer.Trouble ?? NoAnswerYet } : peer).ToArray();
     }
 
     /// <summary>Asks the server for the logged-in user and the server's key, and makes the peer stay connected to the server.</summary>

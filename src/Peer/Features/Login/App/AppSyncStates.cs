@@ -49,7 +49,7 @@ internal sealed class AppSyncStates(HhsPeer app)
         ArgumentNullException.ThrowIfNull(type);
         var writes = await RejectedAsync(name, cancel).ConfigureAwait(false);
         var serializer = ItemSerializer<T>.ForWeb(type);
-        return [.. writes.Select(write => write.Read(serializer))];
+        return writes.Select(write => write.Read(serializer)).ToArray();
     }
 
     /// <summary>Returns the rejected writes of a collection in their stored form.</summary>

@@ -45,7 +45,7 @@ public sealed class KeptMaps<T> where T : notnull
     public async Task<IReadOnlyList<string>> NamesAsync(CancellationToken cancel = default)
     {
         var names = await WatchAsync(cancel).FirstAsync(cancel).ConfigureAwait(false);
-        return [.. names.Ready.Select(map => map.Name[(_family.Length + 1)..])];
+        return names.Ready.Select(map => map.Name[(_family.Length + 1)..]).ToArray();
     }
 
     /// <summary>Waits until all maps in the latest list from the server have arrived.</summary>

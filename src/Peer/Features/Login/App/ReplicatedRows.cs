@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.Serialization;
 using System.Runtime.Versioning;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
@@ -112,7 +113,7 @@ public sealed class ReplicatedRows
     public async Task<IReadOnlyList<RejectedRow>> RejectedAsync(CancellationToken cancel = default)
     {
         var writes = await _states.RejectedAsync(Name, cancel).ConfigureAwait(false);
-        return [.. writes.Select(ToRow)];
+        return writes.Select(ToRow).ToArray();
     }
 
     /// <summary>Returns the writes to one table that the server did not accept, as typed rows.</summary>
@@ -125,7 +126,7 @@ public sealed class ReplicatedRows
     {
         var (table, serializer) = (TableOf<T>(name), ItemSerializer<T>.ForWeb(ArgumentChecks.NotNull(type)));
         var writes = await _states.RejectedAsync(Name, cancel).ConfigureAwait(false);
-        return [.. writes.Where(write => table.Contains(write.Key)).Select(write => write.Read(serializer))];
+        return writes.Where(write => table.Contains(write.Key)).Select(write => write.Read(serializer)).ToArray();
     }
 
     /// <summary>Clears the rejected writes of all tables.</summary>
@@ -171,8 +172,16 @@ public sealed class ReplicatedRows
 /// <param name="Key">The whole key of the row.</param>
 /// <param name="Item">The whole row as the user saw it after the write; null if the write was a removal.</param>
 /// <param name="Reason">The reason, as a text for the user.</param>
-public sealed record RejectedRow(string Table, string Key, JsonElement? Item, string Reason)
+[Serializable]
+public sealed record RejectedRow(string Table, string Key, JsonElement? Item, string Reason) : ISerializable
 {
+    private RejectedRow(SerializationInfo info, StreamingContext context) : this("", "", null, "")
+    {
+        string?[] texts = TextTuple.Read(info);
+        (Table, Key, Reason, Code, CauseTable, Column) = (texts[0]!, texts[1]!, texts[2]!, texts[3], texts[4], texts[5]);
+        Item = texts[6] is { } item ? JsonElement.Parse(item) : null;
+    }
+
     /// <inheritdoc cref="RejectedWrite.Code"/>
     public string? Code { get; init; }
 
@@ -181,4 +190,7 @@ public sealed record RejectedRow(string Table, string Key, JsonElement? Item, st
 
     /// <inheritdoc cref="RejectedWrite.Column"/>
     public string? Column { get; init; }
+
+    void ISerializable.GetObjectData(SerializationInfo info, StreamingContext context) =>
+        TextTuple.Write(info, Table, Key, Reason, Code, CauseTable, Column, Item?.GetRawText());
 }

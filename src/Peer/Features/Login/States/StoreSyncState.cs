@@ -1,4 +1,3 @@
-using System.Collections.ObjectModel;
 using Hhs.Actors.Collections;
 
 namespace Hhs.Peer;
@@ -19,5 +18,6 @@ public sealed record StoreSyncState(
     /// <summary>The progress of each running first download, by the name of its collection.</summary>
     public IReadOnlyDictionary<string, DownloadProgress> Downloads { get; init => field = value ?? NoDownloads; } = NoDownloads;
 
-    internal static IReadOnlyDictionary<string, DownloadProgress> NoDownloads => ReadOnlyDictionary<string, DownloadProgress>.Empty;
+    // Akka's JSON serializer cannot read a read-only dictionary.
+    internal static IReadOnlyDictionary<string, DownloadProgress> NoDownloads { get; } = new Dictionary<string, DownloadProgress>();
 }

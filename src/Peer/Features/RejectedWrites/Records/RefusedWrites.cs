@@ -17,7 +17,7 @@ internal sealed class RefusedWrites(ContentHash id, IJournal journal)
     private HashSet<ContentHash>? _repeated;
 
     /// <summary>The refused writes that are not dismissed, oldest first. The instance changes only with its contents.</summary>
-    public IReadOnlyList<RejectedWrite> All => _all ??= [.. journal.Settings(WritesPrefixOf(id)).SelectMany(setting => Parse(setting.Value.Span))];
+    public IReadOnlyList<RejectedWrite> All => _all ??= journal.Settings(WritesPrefixOf(id)).SelectMany(setting => Parse(setting.Value.Span)).ToArray();
 
     /// <summary>The entries of retired keys that were written again. The server may store them as ignored entries, but they are not rejected.</summary>
     public IReadOnlySet<ContentHash> Repeated => _repeated ??=
@@ -53,7 +53,7 @@ internal sealed class RefusedWrites(ContentHash id, IJournal journal)
 
     public void OnStored(IReadOnlyList<RejectedWrite> writes)
     {
-        if (_all is not null && writes.Count > 0) _all = [.. _all, .. writes];
+        if (_all is not null && writes.Count > 0) _all = _all.Concat(writes).ToArray();
         _repeated = null;
     }
 

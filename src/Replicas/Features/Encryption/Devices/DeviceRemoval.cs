@@ -54,7 +54,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         string[] left = [.. objects.Where(one => one.FailureReason is not null).Select(one =>
             $"{one.Object.Name ?? one.Object.Id.ToString()}: {one.FailureReason}")];
         if (left.Length > 0) throw HhsException.Invalid($"the device is not removed from {string.Join("; ", left)}. It is removed from your other objects");
-        return [.. objects.Select(one => one.Object.Id)];
+        return objects.Select(one => one.Object.Id).ToArray();
     }
 
     // Returns those keys of a device that belong to this user. Throws if there are none.
@@ -74,7 +74,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
                 else if (member.Person == given || member.Devices.Contains(given)) others ??= DescribeKeyOwner(given, member, id, record);
             }
         }
-        if (own.Count > 0) return [.. own];
+        if (own.Count > 0) return own.ToArray();
         if (!isKnown) throw HhsException.Invalid("nothing on this device belongs to this recovery phrase, so nothing was removed");
         throw HhsException.Invalid(others ?? $"{given} is none of your devices known here, so nothing was removed: {MessageHints.ListDevices}");
     }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Node;
@@ -11,6 +12,7 @@ public sealed record NewWordsOutcome(ContentHash Id, string? Name)
     public bool NewWordsOpen { get; init; }
 
     /// <summary>Whether the old phrase can still decrypt future changes.</summary>
+    [DefaultValue(null)]   // Otherwise Akka's JSON serializer omits false, and the copy gets the initial value.
     public bool OldWordsOpen { get; init; } = true;
 
     /// <summary>The id of the copy that replaces the object, or null if the object was not replaced.</summary>

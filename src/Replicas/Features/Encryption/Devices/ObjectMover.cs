@@ -110,7 +110,7 @@ internal sealed class ObjectMover(
                 .ConfigureAwait(false);
         }
         var added = (await copy.MembersAsync().ConfigureAwait(false)).Select(one => one.Person);
-        return [.. members.Select(one => one.Person).Except(added).Except(decided)];
+        return members.Select(one => one.Person).Except(added).Except(decided).ToArray();
     }
 
     // Makes the old object read-only, so that nobody writes new data that the old recovery phrase could decrypt.

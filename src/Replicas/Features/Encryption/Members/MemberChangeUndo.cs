@@ -125,11 +125,11 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
     {
         var names = await handle.Host.Notes.NamesAsync(handle).ConfigureAwait(false);
         ContentHash[] restored = [.. before.Ignored.Keys.Where(after.Counting.Contains)];
-        return new(undone, Members(before), Members(after), restored, [.. after.Ignored.Keys.Where(before.Counting.Contains)])
+        return new(undone, Members(before), Members(after), restored, after.Ignored.Keys.Where(before.Counting.Contains).ToArray())
         {
             Entry = after.Entry,
-            Writers = [.. restored.Select(entry => before.Ignored[entry]).Distinct().Order(StringComparer.Ordinal).Select(person => KeyId.Parse(person))],
-            Reopened = [.. after.Links.Except(before.Links).Select(link => KeyId.Parse(link))],
+            Writers = restored.Select(entry => before.Ignored[entry]).Distinct().Order(StringComparer.Ordinal).Select(person => KeyId.Parse(person)).ToArray(),
+            Reopened = after.Links.Except(before.Links).Select(link => KeyId.Parse(link)).ToArray(),
         };
 
         ObjectMember[] Members(MembershipSnapshot standing) => [.. standing.Members.Select(one => ObjectMember.Of(one).Named(names))];

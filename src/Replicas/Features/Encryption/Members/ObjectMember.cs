@@ -31,7 +31,7 @@ public sealed record ObjectMember(KeyId Person, MemberRight Right, IReadOnlyList
     public string? ClaimedName { get; init; }
 
     internal static ObjectMember Of(MemberList.Listed one) =>
-        new(KeyId.Parse(one.Person), (MemberRight)one.Right, [.. one.Devices.Select(device => KeyId.Parse(device))])
+        new(KeyId.Parse(one.Person), (MemberRight)one.Right, one.Devices.Select(device => KeyId.Parse(device)).ToArray())
         {
             IsShutOut = one.IsShutOut, IsExtra = one.IsExtra,
         };

@@ -26,6 +26,6 @@ internal static class LogChanges
             if (candidates.TryDequeue(out int number)) inPlace.Add(last = number);
             else removed.Add(old);
         }
-        return new([.. added.Where((_, number) => !inPlace.Contains(number))], removed, DagVersion.Empty);
+        return new(added.Where((_, number) => !inPlace.Contains(number)).ToArray(), removed, DagVersion.Empty);
     }
 }

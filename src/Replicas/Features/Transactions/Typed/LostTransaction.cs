@@ -12,50 +12,51 @@ namespace Hhs.Actors.Collections;
 /// <typeparam name="T">The class that declares the space's members.</typeparam>
 public sealed class LostTransaction<T> where T : class
 {
-    private readonly SpaceHandle _space;
-    private readonly T _members;
-    private readonly ReviewMessages.Lost _lost;
+    private readonly ProcessLocal<Source> _source = new();
 
     internal LostTransaction(SpaceHandle space, T members, ReviewMessages.Lost lost, string reason, bool isOwn) =>
-        (_space, _members, _lost, Reason, IsOwn) = (space, members, lost, reason, isOwn);
+        (_source, Account, Reason, IsOwn) = (ProcessLocal<Source>.Of(new(space, members, lost.Maps)), lost.Account, reason, isOwn);
+
+    // For Newtonsoft.Json, the default serializer of Akka.NET, which then sets the properties.
+    private LostTransaction() => (Account, Reason) = (null!, null!);
 
     /// <summary>The transaction's entry. It equals <see cref="TransactionOutcome.Entry"/> of the original write.</summary>
     public ContentHash Entry => Account.Entry;
 
     /// <summary>The reason for the rollback as text, such as <c>Stock/pen atLeast 1 does not hold; seen: 0</c>.</summary>
-    public string Reason { get; }
+    public string Reason { get; private init; }
 
     /// <summary>
     /// Whether this node's identity wrote the transaction. Every node lists all rolled-back transactions.
     /// To notify a customer only once, do so only on the node where this is true.
     /// </summary>
-    public bool IsOwn { get; }
+    public bool IsOwn { get; private init; }
 
     /// <summary>The full explanation: author, conditions, operations and winning transactions.</summary>
-    public Explanation Account => _lost.Account;
+    public Explanation Account { get; private init; }
 
     /// <summary>
     /// Returns the items that the transaction would have appended to a log. Select the log with a function such as <c>shop => shop.Sales</c>.
     /// </summary>
     public IReadOnlyList<TItem> ItemsOf<TItem>(Func<T, LogMember<TItem>> log) where TItem : notnull
     {
-        var member = ArgumentChecks.NotNull(log)(_members);
+        var member = ArgumentChecks.NotNull(log)(Origin.Members);
         return Readable(member.Format, PayloadsFor(member.Log).Select(append => append["value"]).OfType<Literal>());
     }
 
     /// <summary>Returns the items that the transaction would have inserted into a list.</summary>
     public IReadOnlyList<TItem> ItemsOf<TItem>(Func<T, ListMember<TItem>> list) where TItem : notnull
     {
-        var member = ArgumentChecks.NotNull(list)(_members);
+        var member = ArgumentChecks.NotNull(list)(Origin.Members);
         return Readable(member.Format, PayloadsFor(member.List).SelectMany(insert => (insert["items"] as Literal.Array)?.Items.ToArray() ?? []));
     }
 
     /// <summary>Returns the complete map items that the transaction would have added or changed, as its author saw them after writing it.</summary>
     public IReadOnlyDictionary<string, TItem> ItemsOf<TItem>(Func<T, MapMember<TItem>> map) where TItem : notnull
     {
-        var member = ArgumentChecks.NotNull(map)(_members);
+        var member = ArgumentChecks.NotNull(map)(Origin.Members);
         var items = new Dictionary<string, TItem>(StringComparer.Ordinal);
-        foreach (var item in StoredItem.From(_lost.Maps.Where(written => written.Member == member.Record.Id).SelectMany(written => written.Fields)))
+        foreach (var item in StoredItem.From(Origin.Maps.Where(written => written.Member == member.Record.Id).SelectMany(written => written.Fields)))
             if (member.Format.TryRead(item, out var value, out _)) items.Add(item.Key, value);
         return items;
     }
@@ -63,7 +64,7 @@ public sealed class LostTransaction<T> where T : class
     /// <summary>Returns the amounts that the transaction would have added to counters, by key. A decrement is negative.</summary>
     public IReadOnlyDictionary<string, long> AmountsOf(Func<T, CountersMember> counters)
     {
-        var member = ArgumentChecks.NotNull(counters)(_members);
+        var member = ArgumentChecks.NotNull(counters)(Origin.Members);
         var amounts = new Dictionary<string, long>(StringComparer.Ordinal);
         foreach (var (counter, payload) in Account.Operations)
         {
@@ -79,14 +80,17 @@ public sealed class LostTransaction<T> where T : class
     /// </exception>
     public async Task<TransactionOutcome> RetryAsync(CancellationToken cancel = default)
     {
-        var retry = await _space.RetryAsync(Entry, cancel).ConfigureAwait(false);
+        var retry = await Origin.Space.RetryAsync(Entry, cancel).ConfigureAwait(false);
         // The retry is written, so cancellation is ignored from this point on.
-        return new(_space, await _space.ExplainAsync(retry, CancellationToken.None).ConfigureAwait(false));
+        return new(Origin.Space, await Origin.Space.ExplainAsync(retry, CancellationToken.None).ConfigureAwait(false));
     }
 
     /// <summary>Dismisses the transaction. Only its author and the space's creator may do this.</summary>
     /// <exception cref="TransactionRefusedException">The transaction is in effect, is already resolved, or belongs to another node.</exception>
-    public Task DismissAsync(CancellationToken cancel = default) => _space.DismissAsync(Entry, cancel);
+    public Task DismissAsync(CancellationToken cancel = default) => Origin.Space.DismissAsync(Entry, cancel);
+
+    private Source Origin => _source.Target ?? throw HhsException.Invalid(
+        "this transaction is a serializer's copy, which has only its properties: find its Entry in the result of ReviewAsync");
 
     private IEnumerable<Literal.Map> PayloadsFor(SpaceMember member) =>
         Account.Operations.Where(done => done.Member.Id == member.Id).Select(done => done.Payload);
@@ -97,4 +101,6 @@ public sealed class LostTransaction<T> where T : class
         foreach (var literal in literals) if (format.TryRead(literal, out var item, out _)) items.Add(item);
         return items;
     }
+
+    private sealed record Source(SpaceHandle Space, T Members, ReviewMessages.Written[] Maps);
 }

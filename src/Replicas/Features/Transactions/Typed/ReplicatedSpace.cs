@@ -15,7 +15,7 @@ namespace Hhs.Actors.Collections;
 /// <param name="ownKey">Returns the node's public key once the node is running.</param>
 /// <param name="shape">The declared members.</param>
 [RequiresUnreferencedCode(SpaceShape.NeedsReflection), RequiresDynamicCode(SpaceShape.NeedsReflection)]
-internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Func<CancellationToken, Task<PublicKey>> ownKey, SpaceShape<T> shape)
+internal class ReplicatedSpace<T>(string name, INamedObjects objects, Func<CancellationToken, Task<PublicKey>> ownKey, SpaceShape<T> shape)
     : IReplicatedSpace<T> where T : class
 {
     private CollectionObject? _named;
@@ -94,7 +94,7 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
         var names = members.All.ToDictionary(member => member.Id.ToString(), member => member.Name, StringComparer.Ordinal);
         var declared = shape.Make(members);
         string own = (await ownKey(cancel).ConfigureAwait(false)).KeyId.ToString();
-        return [.. lost.Select(each => new LostTransaction<T>(space, declared, each, ReasonOf(each.Account), each.Account.Author == own))];
+        return lost.Select(each => new LostTransaction<T>(space, declared, each, ReasonOf(each.Account), each.Account.Author == own)).ToArray();
 
         string ReasonOf(Explanation account) => SpaceText.Reason(account, id => names.GetValueOrDefault(id, id));
     }

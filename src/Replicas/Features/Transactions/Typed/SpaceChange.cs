@@ -33,14 +33,12 @@ public sealed class SpaceChange<T> where T : class
 
     /// <summary>Returns the items of a map that the transaction adds, changes or removes.</summary>
     public IReadOnlyList<Change<TItem>> ChangesOf<TItem>(MapMember<TItem> map) where TItem : notnull =>
-    [
-        .. _preview.ItemsChangedIn(ArgumentChecks.NotNull(map)).Select(item =>
+        _preview.ItemsChangedIn(ArgumentChecks.NotNull(map)).Select(item =>
             new Change<TItem>(Name, item.Key, UserId, Before.ItemOf(map, item.Key), After.ItemOf(map, item.Key))
             {
                 IsAdded = item.Before is null,
                 IsRemoved = item.After is null,
-            }),
-    ];
+            }).ToArray();
 
     /// <summary>Returns the amount that the transaction adds to each counter that it writes to, clamped to the range of <see cref="long"/>.</summary>
     public IReadOnlyDictionary<string, long> AddedTo(CountersMember counters) => ArgumentChecks.NotNull(counters).Counters
@@ -49,9 +47,9 @@ public sealed class SpaceChange<T> where T : class
 
     /// <summary>Returns the items that the transaction appends to a log.</summary>
     public IReadOnlyList<TItem> AddedTo<TItem>(LogMember<TItem> log) where TItem : notnull =>
-        [.. _preview.ValuesAddedTo(ArgumentChecks.NotNull(log).Log).Select(value => log.Format.ReadOrDefault(value)!)];
+        _preview.ValuesAddedTo(ArgumentChecks.NotNull(log).Log).Select(value => log.Format.ReadOrDefault(value)!).ToArray();
 
     /// <summary>Returns the items that the transaction inserts into a list.</summary>
     public IReadOnlyList<TItem> AddedTo<TItem>(ListMember<TItem> list) where TItem : notnull =>
-        [.. _preview.ValuesAddedTo(ArgumentChecks.NotNull(list).List).Select(value => list.Format.ReadOrDefault(value)!)];
+        _preview.ValuesAddedTo(ArgumentChecks.NotNull(list).List).Select(value => list.Format.ReadOrDefault(value)!).ToArray();
 }

@@ -119,11 +119,11 @@ public static class SpaceCollections
 
     /// <summary>Returns the items of a list. An item that cannot be deserialized is replaced by the type's default value.</summary>
     public static IReadOnlyList<T?> ItemsOf<T>(this SpaceSnapshot snapshot, ListMember<T> list) where T : notnull =>
-        [.. snapshot.ItemsOf(list.List).Select(item => list.Format.ReadOrDefault(item))];
+        snapshot.ItemsOf(list.List).Select(item => list.Format.ReadOrDefault(item)).ToArray();
 
     /// <summary>Returns the items of a log. An item that cannot be deserialized is replaced by the type's default value.</summary>
     public static IReadOnlyList<T?> ItemsOf<T>(this SpaceSnapshot snapshot, LogMember<T> log) where T : notnull =>
-        [.. snapshot.RecordsOf(log.Log).Select(record => log.Format.ReadOrDefault(log.Format.Versioned(record)))];
+        snapshot.RecordsOf(log.Log).Select(record => log.Format.ReadOrDefault(log.Format.Versioned(record))).ToArray();
 
     /// <summary>Returns an item of a map in its stored form, or null if the key is not in the map.</summary>
     internal static StoredItem? StoredItemOf<T>(this SpaceSnapshot snapshot, MapMember<T> map, string key) where T : notnull =>

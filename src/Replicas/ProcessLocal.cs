@@ -1,0 +1,20 @@
+using System.Runtime.CompilerServices;
+
+namespace Hhs.Actors;
+
+/// <summary>A reference that no serializer follows. A message holds its handle, store or key in it, so that a copy of the message has none.</summary>
+/// <remarks>Hyperion copies all fields, even those with <see cref="NonSerializedAttribute"/>. So this class has no field of its own.</remarks>
+internal sealed class ProcessLocal<T> where T : class
+{
+    private static readonly ConditionalWeakTable<ProcessLocal<T>, T> Targets = [];
+
+    public static ProcessLocal<T> Of(T? target)
+    {
+        var reference = new ProcessLocal<T>();
+        if (target is not null) Targets.Add(reference, target);
+        return reference;
+    }
+
+    /// <summary>The object, or null in a copy.</summary>
+    internal T? Target => Targets.TryGetValue(this, out var target) ? target : null;
+}
