@@ -21,7 +21,7 @@ public sealed class BootstrapTests(SharedPostgres postgres)
         using var data = new DataFolder();
         await data.HhsAsync("id");
         // No peer comes, so a place's second port is its health port. The lowest one forms the cluster.
-        DemoNodeConfig[] places = [.. DemoNodeConfig.Choose(data.Path, 2).OrderBy(place => place.PeerPort)];
+        var places = Places.Choose(data.Path, 2);
         string schema = SharedPostgres.NewSchema();
         HhsProcess Serve(DemoNodeConfig place, string method, bool hasHealth = true)
         {
