@@ -17,8 +17,8 @@ public sealed class PartitionTests(PartitionCluster cluster) : IClassFixture<Par
         await cluster.WholeAsync();
         await using var load = await PartitionLoad.StartAsync(cluster);
 
-        long cut = Stopwatch.GetTimestamp();
         cluster.CutOff(node: 2, cut: true, [.. Others, PartitionCluster.Database]);
+        long cut = Stopwatch.GetTimestamp();   // Writes go on until the cut is complete.
 
         await Task.WhenAll(load.MinorityEndsAsync(cut), load.MajorityTakesOverAsync(cut));
         Assert.All(load.Minority, w => Assert.InRange(w.CountSince(cut), 0, 1));   // what was under way when it was cut
