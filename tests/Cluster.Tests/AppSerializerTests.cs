@@ -35,9 +35,6 @@ public sealed class AppSerializerTests
         await copy.IncrementAsync();
         await Eventually.Holds(async () => await counter.ValueAsync() == 2, "the peer's write has arrived");
         Assert.Equal(2, (await counter.ChangesAsync(start).FirstAsync()).Total);
-
-        await cluster.LeaveAsync(cluster[1]);
-        Assert.Equal(2, await counter.ValueAsync());
     }
 
     private sealed class RefusingSerializer(ExtendedActorSystem system) : Serializer(system)

@@ -21,7 +21,8 @@ public sealed class SerializerConflictTests
 
     [Fact]
     public Task An_id_of_Hhs_is_refused_in_a_serializer_that_code_has_added() => AssertRefusedAsync(
-        "akka.actor.serializers.own", "the id 4842", "", SerializationSetup.Create(system => [SerializerDetails.Create("own", new CollidingSerializer(system), [])]));
+        "akka.actor.serializers.own", "the id 4842", "",
+        SerializationSetup.Create(system => [SerializerDetails.Create("own", new CollidingSerializer(system), [])]));
 
     [Fact]
     public Task A_name_of_Hhs_is_refused() =>
@@ -29,7 +30,8 @@ public sealed class SerializerConflictTests
 
     [Fact]
     public Task Another_binding_of_a_message_between_nodes_is_refused() => AssertRefusedAsync(
-        "akka.actor.serialization-bindings", "SyncProgress", """akka.actor.serialization-bindings { "Hhs.Protocols.Sync.SyncProgress, Hhs.Protocols" = json }""");
+        "akka.actor.serialization-bindings", "SyncProgress",
+        """akka.actor.serialization-bindings { "Hhs.Protocols.Sync.SyncProgress, Hhs.Protocols" = json }""");
 
     private static async Task AssertRefusedAsync(string setting, string cause, string config, SerializationSetup? setup = null)
     {
@@ -41,7 +43,8 @@ public sealed class SerializerConflictTests
     private static async Task CheckAsync(string config, SerializationSetup? serializers = null)
     {
         var own = ConfigurationFactory.FromResource("Hhs.Cluster.cluster.conf", typeof(ClusterNode).Assembly);
-        var all = ConfigurationFactory.ParseString(config).WithFallback("akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = local }").WithFallback(own);
+        var all = ConfigurationFactory.ParseString(config)
+            .WithFallback("akka { loglevel = OFF, stdout-loglevel = OFF, log-serializer-override-on-start = off, actor.provider = local }").WithFallback(own);
         var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(all));
         var system = (ExtendedActorSystem)ActorSystem.Create("app", serializers is null ? setup : setup.And(serializers));
         try

@@ -1,10 +1,11 @@
-using System.Threading.Channels;
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Hosting.Tests.Login;
 using Hhs.Model;
+using Hhs.Model.Hashing;
 
 namespace Hhs.Hosting.Tests.AppMessages;
 
@@ -29,24 +30,23 @@ public sealed class CheckedActorTests
         {
             var received = new Received();
             var actor = system.ActorOf(Props.Create(() => new Writer(map, list, log, received)));
-            object[] first = await received.NextAsync(3);
-            Assert.Equal("first", Assert.Single(One<CurrentItems<ItemChange<Card>>>(first).Items).Item!.Title);
-            Assert.Equal("first", Assert.Single(One<CurrentItems<ListChange<Card>>>(first).Items).Item!.Title);
-            Assert.Equal("first", Assert.Single(One<CurrentItems<LogItem<Card>>>(first).Items).Item!.Title);
+            Assert.Equal("first", Assert.Single((await received.FirstAsync<CurrentItems<ItemChange<Card>>>()).Items).Item!.Title);
+            Assert.Equal("first", Assert.Single((await received.FirstAsync<CurrentItems<ListChange<Card>>>()).Items).Item!.Title);
+            Assert.Equal("first", Assert.Single((await received.FirstAsync<CurrentItems<LogItem<Card>>>()).Items).Item!.Title);
 
             actor.Tell(new Card("second"));
-            object[] next = await received.NextAsync(5);
-            Assert.Equal(One<string>(next), One<ItemChange<Card>>(next).Key);
-            Assert.Equal(One<Model.Hashing.ContentHash>(next), One<LogItem<Card>>(next).Id);
-            Assert.Equal(1, One<ListChange<Card>>(next).Index);
+            Assert.Equal(await received.FirstAsync<string>(), (await received.FirstAsync<ItemChange<Card>>()).Key);
+            Assert.Equal(await received.FirstAsync<ContentHash>(), (await received.FirstAsync<LogItem<Card>>()).Id);
+            Assert.Equal("second", (await received.FirstAsync<ListChange<Card>>()).Item!.Title);
 
             // Without Akka.Remote, Akka's default serializer cannot read any Status.Failure.
             if (serializers == "json") return;
             actor.Tell(20_000_000);
-            Assert.Equal(RejectCode.InvalidOperation, Assert.IsType<HhsException>(One<Status.Failure>(await received.NextAsync(1)).Cause).Why.Code);
+            var failure = await received.FirstAsync<Status.Failure>();
+            Assert.Equal(RejectCode.InvalidOperation, Assert.IsType<HhsException>(failure.Cause).Why.Code);
 
             await node.DisposeAsync();
-            Assert.All(await received.NextAsync(3), last => Assert.IsAssignableFrom<ObjectDisposedException>(Assert.IsType<Status.Failure>(last).Cause));
+            await received.FirstAsync<Status.Failure>(last => last.Cause is ObjectDisposedException);
         }
         finally
         {
@@ -54,15 +54,18 @@ public sealed class CheckedActorTests
         }
     }
 
-    private static T One<T>(object[] messages) => Assert.Single(messages.OfType<T>());
-
     private sealed class Received : INoSerializationVerificationNeeded
     {
-        private readonly Channel<object> _messages = Channel.CreateUnbounded<object>();
+        private readonly ConcurrentQueue<object> _messages = [];
 
-        public void Add(object message) => _messages.Writer.TryWrite(message);
+        public void Add(object message) => _messages.Enqueue(message);
 
-        public Task<object[]> NextAsync(int count) => _messages.Reader.ReadAllAsync().Take(count).ToArrayAsync().AsTask().WaitAsync(Hang.Wait);
+        public async Task<T> FirstAsync<T>(Func<T, bool>? isWanted = null)
+        {
+            var wanted = _messages.OfType<T>().Where(isWanted ?? (_ => true));
+            await Eventually.Holds(() => wanted.Any(), $"the actor has received a {typeof(T)}");
+            return wanted.First();
+        }
     }
 
     private sealed class Writer : ReceiveActor

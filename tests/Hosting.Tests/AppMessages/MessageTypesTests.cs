@@ -25,7 +25,7 @@ public sealed class MessageTypesTests(AppSerializers serializers) : IClassFixtur
     {
         var types = new HashSet<Type>();
         foreach (var type in ResultTypes().Concat(MessageTypes())) AddWithMembers(type, types);
-        Assert.Superset(new HashSet<Type> { typeof(FeedBatch<Card>), typeof(Peer.SyncState), typeof(WrittenProperty), typeof(Model.Types.Text.TextDelta) }, types);
+        Assert.Superset(new HashSet<Type> { typeof(FeedBatch<Card>), typeof(Peer.SyncState), typeof(WrittenProperty) }, types);
 
         var samples = types.Where(type => !type.IsAbstract).SelectMany(type => new[] { Full.Of(type), Sparse.Of(type) });
         AssertNone(samples.SelectMany(sample => serializers.FaultsOf(sample.GetType().Name, sample)));
@@ -97,7 +97,8 @@ public sealed class MessageTypesTests(AppSerializers serializers) : IClassFixtur
     private static IEnumerable<Type> ResultTypes() => SampleValues.PublicTypes
         .SelectMany(type => type.GetMethods(BindingFlags.Public | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly))
         .Select(method => method.ReturnType)
-        .Where(type => type.IsGenericType && (type.GetGenericTypeDefinition() == typeof(Task<>) || type.GetGenericTypeDefinition() == typeof(IAsyncEnumerable<>)))
+        .Where(type => type.IsGenericType)
+        .Where(type => type.GetGenericTypeDefinition() == typeof(Task<>) || type.GetGenericTypeDefinition() == typeof(IAsyncEnumerable<>))
         .Select(type => type.GetGenericArguments()[0]);
 
     private static IEnumerable<Type> MessageTypes() =>

@@ -24,7 +24,7 @@ internal static class PublicState
         ITuple tuple => ListOf(Enumerable.Range(0, tuple.Length).Select(index => tuple[index])),
         IEnumerable items => ListOf(items.Cast<object?>()),
         AggregateException all => ListOf(all.InnerExceptions.Append(all.InnerException)),
-        _ => $"{value.GetType().Name}({string.Join(", ", PropertiesOf(value.GetType()).Select(property => $"{property.Name}: {Of(property.GetValue(value))}"))})",
+        _ => value.GetType().Name + ListOf(PropertiesOf(value.GetType()).Select(property => $"{property.Name}: {Of(property.GetValue(value))}")),
     };
 
     /// <summary>Returns the public properties of a type. Of those that all exceptions have, it returns only the message.</summary>
