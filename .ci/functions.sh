@@ -32,11 +32,12 @@ use_released() {
   export HHS_RELEASED=$folder/hhs/hhs HHS_RELEASED_APP=$folder/app/Hhs.BoardApp HHS_RELEASED_TAB=$folder/tab/wwwroot
 }
 
-failed_steps=0
+failed_steps=0 failed_step_names=""
 
 count_failure() {
   say "$1 failed" >&2
   failed_steps=$((failed_steps + 1))
+  failed_step_names+="failed: $1"$'\n'
 }
 
 # Takes a timeout in seconds (0 for none), and a command. After a failure, the next steps still run.
@@ -50,6 +51,19 @@ step() {
 
 test_options=(--no-build --logger trx --logger "console;verbosity=minimal")
 
+# Prints each failed test with the start of its message. A long log is often cut, and only its end is kept.
+list_failed_tests() {
+  find tests extensions -path '*/TestResults/*.trx' -exec awk '
+    /<UnitTestResult / {
+      is_failed = /outcome="Failed"/
+      lines = 0
+      if (is_failed && match($0, /testName="[^"]*"/)) print "failed: " substr($0, RSTART + 10, RLENGTH - 11)
+    }
+    is_failed && /<Message>/ { lines = 25 }
+    lines > 0 { print "  " substr($0, 1, 400); lines = /<\/ErrorInfo>/ ? 0 : lines - 1 }
+  ' {} +
+}
+
 # Prints the counts of the trx files, and fails if a test or a step has failed.
 report() {
   local total executed passed failed skipped=""
@@ -59,6 +73,8 @@ report() {
   failed=$((executed - passed))
   # A run that ended early has failed although no test says so.
   [ "$failed" != 0 ] || failed=$failed_steps
+  list_failed_tests
+  [ -z "$failed_step_names" ] || printf '%s' "$failed_step_names"
   [ "$total" = "$executed" ] || skipped=", $((total - executed)) skipped"
   echo "$passed passed, $failed failed$skipped"
   [ "$failed" = 0 ]
