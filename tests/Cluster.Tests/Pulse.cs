@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Actor.Internal;
+using Akka.Cluster;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Remote;
@@ -12,15 +13,16 @@ namespace Hhs.Cluster.Tests;
 internal sealed class Pulse : FailureDetector
 {
     private static readonly ConcurrentDictionary<Address, int> Heard = new();
-    private static readonly ConcurrentDictionary<Address, bool> Dead = new();
-    private Address? _of;
+    // Not by address, because a node of a later test can get a dead node's port.
+    private static readonly ConcurrentDictionary<UniqueAddress, bool> Dead = new();
+    private UniqueAddress? _of;
 
     /// <summary>Made by Akka, one for each node that is watched.</summary>
     public Pulse(Config config, EventStream events) => _ = (config, events);
 
-    public static void Stops(Address node) => Dead[node] = true;
+    public static void Stops(ActorSystem node) => Dead[Akka.Cluster.Cluster.Get(node).SelfUniqueAddress] = true;
 
-    public static void Resumes(Address node) => Dead.TryRemove(node, out _);
+    public static void Resumes(ActorSystem node) => Dead.TryRemove(Akka.Cluster.Cluster.Get(node).SelfUniqueAddress, out _);
 
     /// <summary>How many heartbeats of the node others have heard.</summary>
     public static int Count(Address node) => Heard.GetValueOrDefault(node);
@@ -29,12 +31,12 @@ internal sealed class Pulse : FailureDetector
 
     public override bool IsMonitoring => _of is not null;
 
-    // Akka does not say whose detector this is; the answer to a heartbeat, which is being processed, comes from that node.
+    // Akka does not say whose detector this is; the answer to a heartbeat, which is being processed, names that node. Its type is internal.
     public override void HeartBeat()
     {
-        var from = InternalCurrentActorCellKeeper.Current?.Sender?.Path.Address;
-        if (from is not { HasGlobalScope: true }) return;
-        _of = from;
-        Heard.AddOrUpdate(from, 1, (_, count) => count + 1);
+        object? message = InternalCurrentActorCellKeeper.Current?.CurrentMessage;
+        if (message?.GetType().Name != "HeartbeatRsp") return;
+        _of = (UniqueAddress)message.GetType().GetProperty("From")!.GetValue(message)!;
+        Heard.AddOrUpdate(_of.Address, 1, (_, count) => count + 1);
     }
 }

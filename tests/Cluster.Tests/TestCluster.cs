@@ -57,11 +57,11 @@ internal sealed class TestCluster : IAsyncDisposable
 
     /// <summary>Waits until the cluster can give objects to each node. On a busy machine, an earlier call could time out.</summary>
     public Task ReadyAsync() =>
-        Task.WhenAll(_nodes.Select(node => Eventually.Holds(async () => await RegionsAsync(node) == _nodes.Count, "all nodes take objects")));
+        Task.WhenAll(_nodes.Select(node => Eventually.Holds(async () => await RegionsAsync(node.System) == _nodes.Count, "all nodes take objects")));
 
-    private static async Task<int> RegionsAsync(HhsNode node)
+    public static async Task<int> RegionsAsync(ActorSystem system)
     {
-        var sharding = ClusterSharding.Get(node.System);
+        var sharding = ClusterSharding.Get(system);
         if (!sharding.ShardTypeNames.Contains("objects")) return 0;
         return (await sharding.ShardRegion("objects").Ask<CurrentRegions>(GetCurrentRegions.Instance, Eventually.Patience)).Regions.Count;
     }
@@ -77,7 +77,7 @@ internal sealed class TestCluster : IAsyncDisposable
     public void Kill(HhsNode node)
     {
         _nodes.Remove(node);
-        Pulse.Stops(Akka.Cluster.Cluster.Get(node.System).SelfAddress);
+        Pulse.Stops(node.System);
         ((ExtendedActorSystem)node.System).Abort();
     }
 
@@ -109,11 +109,12 @@ internal sealed class TestCluster : IAsyncDisposable
           }
           split-brain-resolver.stable-after = 500ms
           down-removal-margin = 500ms
-          pub-sub.gossip-interval = 100ms
           distributed-data {
             gossip-interval = 100ms
             notify-subscribers-interval = 50ms
           }
+        }
+        hhs.cluster {
           singleton.hand-over-retry-interval = 100ms
           sharding {
             retry-interval = 200ms

@@ -154,10 +154,10 @@ public sealed class LeaseTests(SharedPostgres postgres)
         cluster.Database.GoAway();
         // A read that was already answered could still decide the split. So the split begins when both nodes have noticed the outage.
         await Eventually.Holds(() => nodes.All(node => node.Journal.Database!.OutageReason is not null), "both nodes wait for the database");
-        foreach (var node in nodes) Pulse.Stops(AddressOf(node));
+        foreach (var node in nodes) Pulse.Stops(node.System);
         await Eventually.Holds(() => nodes.All(HasQuestion), "both resolvers wait for the lease");
 
-        foreach (var node in nodes) Pulse.Resumes(AddressOf(node));
+        foreach (var node in nodes) Pulse.Resumes(node.System);
         await Eventually.Holds(() => nodes.All(node => Akka.Cluster.Cluster.Get(node.System).State.Unreachable.IsEmpty), "the network has healed");
         cluster.Database.ComeBack();
 
@@ -234,8 +234,8 @@ public sealed class LeaseTests(SharedPostgres postgres)
         var lowest = await cluster.StartAsync(0, [1], own);
         await UpAsync(holder, lowest);
         await HeardAsync(holder, lowest);
-        Pulse.Stops(AddressOf(holder));
-        Pulse.Stops(AddressOf(lowest));
+        Pulse.Stops(holder.System);
+        Pulse.Stops(lowest.System);
         return (holder, lowest);
     }
 }

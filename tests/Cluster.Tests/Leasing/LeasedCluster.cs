@@ -103,7 +103,7 @@ internal sealed class LeasedCluster : IAsyncDisposable
 
     public static void Kill(HhsNode node)
     {
-        Pulse.Stops(AddressOf(node));
+        Pulse.Stops(node.System);
         ((ExtendedActorSystem)node.System).Abort();
     }
 
