@@ -15,7 +15,7 @@ internal sealed class ArrivingLog : ISyncTarget
     private readonly Entry[] _entries;
     private readonly Position _heads;
     private readonly List<byte[]> _laterMessages = [];
-    private ISyncConnection? _server;
+    private ISyncConnection? _server, _left;
     private int _laterBytes;
 
     private ArrivingLog(FullCopyDriver driver, OpenObjects objects, ReadOnlyMemory<byte> message, Entry[] entries, Position heads) =>
@@ -38,9 +38,16 @@ internal sealed class ArrivingLog : ISyncTarget
     /// <inheritdoc cref="FullCopyDriver.Import"/>
     public void Import(Action then) => _driver.Import(_entries, _server, then);
 
-    public void OnPeerJoined(ISyncConnection connection) => _server = connection;
+    public void OnPeerJoined(ISyncConnection connection) => (_server, _left) = (connection, null);
 
-    public void OnPeerLeft(PeerId peer) => _server = null;
+    public void OnPeerLeft(PeerId peer)
+    {
+        (_left, _server, _laterBytes) = (_server, null, 0);
+        _laterMessages.Clear();
+    }
+
+    /// <summary>Returns true if this connection has left the topic during the import, and the object is still the same.</summary>
+    public bool WaitsFor(ISyncConnection connection) => connection == _left && _objects.Find(Id) == _driver;
 
     public void OnMessage(PeerId peer, ReadOnlyMemory<byte> message)
     {

@@ -303,7 +303,7 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
         var (topic, id) = (join.Topic, ContentHash.Parse(join.Topic));
         if (join.SentHeads is { } heads) OnSendingLog(topic, heads);
         var arriving = join.ReceivedLog is { } log ? _objects.Importer.TryAdd(id, log) : null;
-        var joined = _joined[topic] = arriving ?? TargetOf(id);
+        var joined = _joined[topic] = arriving ?? _objects.Importer.FindImporting(id, this) ?? TargetOf(id);
         _hasJoinedTopic = true;
         joined.OnPeerJoined(this);
         if (arriving is null && join.ReceivedLog is { } announcement) joined.OnMessage(Peer, announcement);
