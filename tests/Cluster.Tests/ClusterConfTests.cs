@@ -18,7 +18,12 @@ public sealed partial class ClusterConfTests
 {
     private static readonly string Text = Repository.Tests.Repository.Read("hocon/cluster.conf");
     private static readonly HoconObject Whole = ConfigurationFactory.ParseString(Text).Root.GetObject();
-    private static readonly string[] OwnKeys = [.. Leaves("hhs.cluster", Whole.GetKey("hhs").GetObject().GetKey("cluster"))];
+    private static readonly string OwnClusterText = Repository.Tests.Repository.Read("hocon/own-cluster.conf");
+    private static readonly string[] AkkaSections = ["hhs.cluster.sharding", "hhs.cluster.singleton"];
+    private static readonly string[] AllKeys = [.. Leaves("hhs.cluster", Whole.GetKey("hhs").GetObject().GetKey("cluster"))];
+    // Akka reads the keys of these sections.
+    private static readonly string[] KeysForAkka = [.. AllKeys.Where(key => AkkaSections.Any(section => key.StartsWith($"{section}.", StringComparison.Ordinal)))];
+    private static readonly string[] OwnKeys = [.. AllKeys.Except(KeysForAkka)];
 
     public static TheoryData<string> Keys => [.. OwnKeys];
 
@@ -39,7 +44,7 @@ public sealed partial class ClusterConfTests
             .SelectMany(line => ReadKey().Matches(line.Text).Select(m => m.Groups["key"].Value)
                 .Concat(ReadTlsKey().Matches(line.Text).Select(m => $"{ClusterTlsSettings.Section}.{m.Groups["key"].Value}"))).ToHashSet(StringComparer.Ordinal);
         Assert.True(read.Count > 8);
-        Assert.Empty(read.Except(OwnKeys));
+        Assert.Empty(read.Except(OwnKeys).Except(AkkaSections));
     }
 
     [Theory]
@@ -63,13 +68,16 @@ public sealed partial class ClusterConfTests
     public void Every_Akka_key_in_cluster_conf_is_known_to_Akka()
     {
         Assert.Empty(UnknownToAkka(Text));
+        Assert.Empty(UnknownToAkka(OwnClusterText));
+        Assert.NotEmpty(KeysForAkka);
+        Assert.All(KeysForAkka, key => Assert.True(AkkasOwn.HasPath($"akka{key["hhs".Length..]}"), key));
         Assert.Equal(["akka.cluster.sharding.remember-entites", "akka.clustr"], UnknownToAkka("akka { cluster.sharding.remember-entites = on, clustr.x = 1 }").Order(StringComparer.Ordinal));
     }
 
     [Fact]
     public void Every_key_in_cluster_conf_has_a_comment()
     {
-        string[] lines = Text.Split('\n');
+        string[] lines = (Text + OwnClusterText).Split('\n');
         int keys = 0;
         var bare = new List<string>();
         for (int i = 0; i < lines.Length; i++)
@@ -100,7 +108,7 @@ public sealed partial class ClusterConfTests
     [Fact]
     public void Default_timeouts_leave_enough_time_for_shard_handoff_and_for_consecutive_node_failures()
     {
-        var sharding = ClusterNode.Reference.GetConfig("akka.cluster.sharding");
+        var sharding = ClusterNode.Reference.GetConfig("hhs.cluster.sharding");
         Assert.True(sharding.GetTimeSpan("handoff-timeout") >= TimeSpan.FromSeconds(35));
         Assert.True(ClusterNode.Reference.GetTimeSpan("akka.coordinated-shutdown.phases.cluster-sharding-shutdown-region.timeout") >= sharding.GetTimeSpan("handoff-timeout"));
         var resolver = new SplitBrainResolverSettings(ClusterNode.Reference);
