@@ -19,13 +19,15 @@ namespace Hhs.Cluster;
 public static class ClusterNode
 {
     /// <summary>
-    /// The default configuration: cluster.conf and the defaults of the Akka modules that it uses. To create an actor system, use <see cref="Configure"/>.
+    /// The default configuration: cluster.conf, own-cluster.conf and the defaults of the Akka modules that they use.
+    /// To create an actor system, use <see cref="Configure"/>.
     /// </summary>
     public static Config Reference => ClusterConfiguration.Reference;
 
     /// <summary>Builds the configuration for the actor system of a cluster node, including the defaults of all keys.</summary>
     /// <remarks>
     /// Pass the result to <c>ActorSystem.Create(name, config)</c> or <c>BootstrapSetup.Create().WithConfig(config)</c>. No other Setup is needed.
+    /// With <c>hhs.cluster.listen</c>, Hhs forms the cluster, and adds own-cluster.conf. Otherwise the cluster is yours, and keeps Akka's defaults.
     /// If <c>hhs.cluster.tls</c> is set, the nodes use TLS, and accept only nodes with a certificate from the authority in that section.
     /// This method reads and checks the certificates.
     /// With <c>hhs.cluster.seeds</c> and the provider <c>postgresql</c>, a lease in the store decides which node forms the cluster, and which of two
@@ -38,13 +40,13 @@ public static class ClusterNode
     /// <exception cref="ConfigurationException">
     /// A key of <c>hhs.cluster</c> is unknown, a certificate cannot be used, or a seed node's scheme does not match the TLS setting.
     /// </exception>
-    public static Config Configure(Config own, string system = "hhs") => ClusterConfiguration.Of(own, Reference.WithFallback(HhsSettings.Reference), system);
+    public static Config Configure(Config own, string system = "hhs") => ClusterConfiguration.ForApp(own, system);
 
     /// <summary>
     /// Returns a copy of the settings that makes the node part of a cluster.
     /// The node's objects are then sharded across the Akka cluster to which its actor system belongs.
     /// </summary>
-    /// <remarks>Build the actor system's configuration with <see cref="Configure"/>. An actor system can run only one such node.</remarks>
+    /// <remarks>Build the actor system's configuration with <see cref="Configure"/>. An actor system can run only one such node at a time.</remarks>
     /// <exception cref="ConfigurationException">The store cannot be shared between nodes, or no identity is set.</exception>
     public static HhsSettings Join(HhsSettings settings)
     {
@@ -62,7 +64,9 @@ public static class ClusterNode
         {
             Registry = services =>
             {
-                ClusterConfiguration.Check(((IInternalActorRef)services.Mesh).Provider);
+                var system = ((IInternalActorRef)services.Mesh).Provider.Settings.System;
+                SystemCheck.ThrowIfUnsuitable(system, settings.Transport.FrameBytesMax);
+                ObjectRegion.Of(system).ThrowIfUnavailable();
                 return ClusterObjectsActor.Props(services);
             },
             Singletons = ClusterSingletons.Instance,
@@ -86,7 +90,7 @@ public static class ClusterNode
         // Configure chooses the lease by the store's kind, which the caller may have set only in code.
         if (settings is { Store: null, Journal.Provider: JournalProvider.PostgreSql })
             config = ConfigurationFactory.ParseString("hhs.journal.provider = postgresql").WithFallback(config);
-        return HhsNode.StartAsync(Join(settings), Configure(RememberedEntities.AddAsFallback(config, settings.Journal)));
+        return HhsNode.StartAsync(Join(settings), ClusterConfiguration.ForOwnSystem(RememberedEntities.AddAsFallback(config, settings.Journal)));
     }
 
     /// <summary>Returns true if a configuration sets <c>hhs.cluster.listen</c>, which makes the node part of a cluster.</summary>

@@ -34,21 +34,23 @@ public sealed record ClusterMember(Address Address, long Uid, MemberStatus Statu
     {
         var cluster = Akka.Cluster.Cluster.Get(system);
         var state = cluster.State;
+        var settings = ClusterSettings.Of(system);
         var members = await Task.WhenAll(state.Members.Order(Member.AgeOrdering).Select(async m =>
         {
             bool reachable = !state.Unreachable.Contains(m);
-            var stats = reachable ? await StatsAsync(system, m.Address).ConfigureAwait(false) : null;
+            var stats = reachable && settings.HoldsObjects(m) ? await StatsAsync(system, m.Address).ConfigureAwait(false) : null;
             var roles = m.Roles.Order(StringComparer.Ordinal);
             return new ClusterMember(m.Address, m.UniqueAddress.Uid, m.Status, [.. roles], reachable, stats?.Count, stats?.Values.Sum());
         })).ConfigureAwait(false);
-        return new(cluster.SelfAddress, members, state.Leader, members.FirstOrDefault(m => m.Status is MemberStatus.Up or MemberStatus.Leaving)?.Address);
+        var holders = state.Members.Where(settings.HoldsObjects).Order(Member.AgeOrdering);
+        return new(cluster.SelfAddress, members, state.Leader, holders.FirstOrDefault(m => m.Status is MemberStatus.Up or MemberStatus.Leaving)?.Address);
     }
 
     /// <summary>Returns the ids of the objects that currently run on an actor system's node.</summary>
     /// <exception cref="AskTimeoutException">The node's shard region did not respond in time.</exception>
     public static async Task<IReadOnlyList<ContentHash>> ObjectsHereAsync(ActorSystem system)
     {
-        var region = ClusterSharding.Get(system).ShardRegion(ClusterObjectsActor.ShardType);
+        if (ObjectRegion.Of(system).Current is not { } region) return [];
         var regionState = await region.Ask<CurrentShardRegionState>(GetShardRegionState.Instance, ResponseTimeout).ConfigureAwait(false);
         return [.. regionState.Shards.SelectMany(s => s.EntityIds).Select(ObjectMessageExtractor.IdOf).Order()];
     }
@@ -57,7 +59,8 @@ public sealed record ClusterMember(Address Address, long Uid, MemberStatus Statu
     // It asks that node's shard region directly, because Akka's shard coordinator would wait for the slowest node and is sometimes unavailable.
     private static async Task<IImmutableDictionary<string, int>?> StatsAsync(ActorSystem system, Address node)
     {
-        string region = ClusterSharding.Get(system).ShardRegion(ClusterObjectsActor.ShardType).Path.ToStringWithoutAddress();
+        string guardian = system.Settings.Config.GetString("akka.cluster.sharding.guardian-name");
+        string region = $"/system/{guardian}/{Uri.EscapeDataString(ClusterSettings.Of(system).RegionName)}";
         try
         {
             var remoteRegion = system.ActorSelection($"{node}{region}");

@@ -1,3 +1,5 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Settings;
 using Hhs.Hosting;
 
 namespace Akka.Hosting;
@@ -6,18 +8,16 @@ namespace Akka.Hosting;
 public static class HhsAkkaExtensions
 {
     /// <summary>Runs the node of <c>services.AddHhs(...)</c> in this actor system, as the actor <c>/user/hhs</c>, instead of in a separate system.</summary>
-    /// <remarks>The injected services stay the same. The node uses this system's logging, and stops with this system.</remarks>
+    /// <remarks>
+    /// The injected services stay the same. The node uses this system's logging and the section <c>hhs</c> of its HOCON, and stops with this system.
+    /// It is in the <see cref="ActorRegistry"/> under the key <see cref="HhsNode"/>.
+    /// </remarks>
     public static AkkaConfigurationBuilder WithHhs(this AkkaConfigurationBuilder akka) => akka
         .AddSetup(new HostsNodeSetup())
-        .AddHocon(EndedByHost, HoconAddMode.Append)
+        .AddHocon(HostsNodeSetup.Hocon, HoconAddMode.Append)
         .WithActors(async (_, _, services) =>
         {
-            var node = services.GetService<HostedNode>()
-                ?? throw new InvalidOperationException("WithHhs() needs services.AddHhs(...), which says how the node runs and what is injected");
+            var node = services.GetService<HostedNode>() ?? throw HostsNodeSetup.MissingNode(nameof(WithHhs));
             await node.NodeAsync(CancellationToken.None).ConfigureAwait(false);
         });
-
-    // Turns off Akka's own shutdown hook, which would stop the actor system at the shutdown signal while HTTP requests are still running.
-    // The .NET host stops the system later.
-    private const string EndedByHost = "akka.coordinated-shutdown.run-by-clr-shutdown-hook = off";
 }

@@ -1,5 +1,5 @@
-using Akka.Configuration;
 using Hhs.Actors.Collections;
+using Hhs.Actors.Configuration;
 using Hhs.Actors.Node;
 using Hhs.Hosting;
 using Microsoft.AspNetCore.Authentication.Cookies;
@@ -21,25 +21,15 @@ public static class HhsServiceCollectionExtensions
     /// <param name="services">The host's services.</param>
     /// <param name="configuration">A section with the keys of reference.conf, or the whole configuration, whose section <c>Hhs</c> is then used.</param>
     /// <remarks>
+    /// If the node runs in your actor system, the section <c>hhs</c> of its HOCON supplies the keys that this section lacks.
     /// If a key is unknown or a value is invalid, the host does not start, and an <see cref="OptionsValidationException"/> names the key.
     /// </remarks>
     public static HhsBuilder AddHhs(this IServiceCollection services, IConfiguration configuration)
     {
-        var section = configuration as IConfigurationSection ?? configuration.GetSection("Hhs");
-        services.AddOptions<HhsOptions>().Validate(options => options.Settings.Singletons.IsShared || !section.GetSection("cluster").Exists(),
-            "hhs.cluster alone puts no node into a cluster: add options.Settings = ClusterNode.Join(options.Settings), "
-            + "and WithHhs() in an actor system that ClusterNode.Configure has configured");
-        return services.AddHhs(options =>
-        {
-            try
-            {
-                options.Settings = HostConfiguration.Read(section);
-            }
-            catch (ConfigurationException wrong)
-            {
-                throw new OptionsValidationException(Options.Options.DefaultName, typeof(HhsOptions), [wrong.Message]);
-            }
-        });
+        var section = SectionConverter.SectionOf(configuration);
+        services.AddSingleton(new HhsSection(section));
+        services.AddOptions<HhsOptions>().Configure<HostedSettings>((options, settings) => settings.Read(options, section));
+        return AddNode(services);
     }
 
     /// <summary>Adds a node that starts and stops with the host, and can be injected as <see cref="HhsNode"/>.</summary>
@@ -47,7 +37,18 @@ public static class HhsServiceCollectionExtensions
     /// <param name="configure">Sets the node's options.</param>
     public static HhsBuilder AddHhs(this IServiceCollection services, Action<HhsOptions> configure)
     {
-        services.AddOptions<HhsOptions>().Configure(configure).ValidateOnStart();
+        services.AddOptions<HhsOptions>().Configure<HostedSettings>((options, settings) => settings.ReadHocon(options)).Configure(configure);
+        return AddNode(services);
+    }
+
+    private static HhsBuilder AddNode(IServiceCollection services)
+    {
+        services.TryAddSingleton<HostedSettings>();
+        services.AddOptions<HhsOptions>()
+            .PostConfigure<HostedSettings>((options, settings) => settings.Complete(options))
+            .Validate<HostedSettings>(
+                (options, settings) => !settings.LacksJoin(options),
+                "hhs.cluster alone puts no node into a cluster: call WithHhsCluster in AddAkka, or use ClusterNode.Join and ClusterNode.Configure");
         services.AddLogging();
         // Log only warnings and errors by default, so that the log does not list every peer that connects.
         // This rule is inserted first, so an app's own rule for the category overrides it.
@@ -72,7 +73,7 @@ public static class HhsServiceCollectionExtensions
         return new(services);
     }
 
-    /// <summary>Adds a readiness check: the node has started, its store accepts writes, and it is up in its cluster, if it has one.</summary>
+    /// <summary>Adds a readiness check: the node has started, its store accepts writes, and it can reach the objects of its cluster, if any.</summary>
     /// <param name="checks">The host's health checks.</param>
     /// <param name="name">The name of the check.</param>
     /// <param name="failureStatus">The status to report when the node is not ready, or null for <see cref="HealthStatus.Unhealthy"/>.</param>

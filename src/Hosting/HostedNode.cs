@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Hosting;
 using Hhs.Actors.Collections;
@@ -10,7 +9,6 @@ using Hhs.Protocols.Invitation;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 
 namespace Hhs.Hosting;
 
@@ -18,7 +16,7 @@ namespace Hhs.Hosting;
 /// Manages the lifetime of the sync node in a .NET host.
 /// The node starts before the host's other services, or when a service first needs it. It stops after the other services have stopped.
 /// </summary>
-internal sealed partial class HostedNode(IServiceProvider services, IOptions<HhsOptions> options, ILoggerFactory loggers)
+internal sealed partial class HostedNode(IServiceProvider services, HostedSettings hosted, ILoggerFactory loggers)
     : INamedObjects, IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
     private readonly ILogger _log = loggers.CreateLogger<HostedNode>();
@@ -63,18 +61,26 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
     public async Task<string?> WhyNotReadyAsync(CancellationToken cancel) => _node is not { IsCompletedSuccessfully: true } running
         ? "the node has not started" : await (await running.ConfigureAwait(false)).WhyNotReadyAsync(cancel).ConfigureAwait(false);
 
+    /// <summary>Returns the reason why the running node cannot reach some objects, or null if it can reach all.</summary>
+    public string? WhyDegraded() => Running is { } node ? hosted.Value.Singletons.WhyDegraded(node.System) : null;
+
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
         await NodeAsync(cancellationToken).ConfigureAwait(false);
         // In a cluster, the registered collections are not opened at startup.
         // The node may not have joined the cluster yet, and a cluster syncs all its objects even if nobody opens them.
-        if (options.Value.Settings.Singletons.IsShared) return;
+        if (hosted.Value.Singletons.IsShared) return;
         foreach (var collection in services.GetServices<OpenedCollection>()) await collection.OpenAsync(cancellationToken).ConfigureAwait(false);
     }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    // Akka.Hosting has started the app's actors by now.
+    public Task StartedAsync(CancellationToken cancellationToken)
+    {
+        if (hosted.System is { } system) hosted.Value.Singletons.CheckAppActors(system, ActorRegistry.For(system).Select(entry => entry.Value));
+        return Task.CompletedTask;
+    }
 
     // Ends all streams of change notifications when the shutdown begins.
     // Otherwise the requests and services that wait on those streams would delay the shutdown.
@@ -95,7 +101,8 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
 
     private async Task<HhsNode> StartNodeAsync()
     {
-        var settings = options.Value.Settings;
+        hosted.Resolve();
+        var settings = hosted.Value;
         settings = settings with
         {
             Checks = CheckFinder.Create(services, settings.Singletons.IsShared),
@@ -104,10 +111,11 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
         };
         bool hasNewKey = settings.Identity is null && !File.Exists(IdentityFile.PathOf(settings));
         var log = ActorSystemSetup.Create(new HostLogger.Setup(loggers));
-        var node = FindHostActorSystem() is { } system ? await HhsNode.StartInAsync(system, settings, _ending.Token).ConfigureAwait(false)
+        var node = hosted.System is { } system ? await HhsNode.StartInAsync(system, settings, _ending.Token).ConfigureAwait(false)
             : await NodeStarter.StartAsync(settings, HostLogger.Config, log, _ending.Token).ConfigureAwait(false);
         node.Runtime.Client.UserIdOf = new LoginRecords(node.Journal).UserIdOf;
         await StartRecoveryAsync(node, settings.Restored, hasNewKey).ConfigureAwait(false);
+        if (hosted.System is not null) ActorRegistry.For(hosted.System).Register<HhsNode>(node.Runtime.Actor, overwrite: true);
         if (settings is { DataDirectory: null, Store: null, Journal.Provider: JournalProvider.Sqlite }) LogInMemory();
         else if (settings.DataDirectory is { } folder) LogFolder(Path.GetFullPath(folder));
         LogStarted(node.KeyId.ToString(), node.Listening.Count == 0 ? "no address" : string.Join(", ", node.Listening));
@@ -125,15 +133,6 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
             await node.DisposeAsync().ConfigureAwait(false);
             throw;
         }
-    }
-
-    // Returns the host's actor system if the app has called WithHhs, and otherwise null.
-    // The system must be resolved to find that out, because Akka.Hosting runs the app's configuration code only when it creates the system.
-    private ActorSystem? FindHostActorSystem()
-    {
-        if (services.GetService<AkkaConfigurationBuilder>() is null) return null;
-        var system = services.GetRequiredService<ActorSystem>();
-        return system.Settings.Setup.Get<HostsNodeSetup>().HasValue ? system : null;
     }
 
     private async Task EndAsync()
@@ -155,6 +154,3 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
     [LoggerMessage(3, LogLevel.Information, "Data is in {Folder}")]
     private partial void LogFolder(string folder);
 }
-
-/// <summary>A marker that <c>WithHhs</c> adds to the app's Akka actor system. The node then runs in that system instead of creating its own.</summary>
-internal sealed class HostsNodeSetup : Setup;

@@ -10,6 +10,7 @@ internal sealed class NodeHealthCheck(HostedNode host) : IHealthCheck
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
         if (await host.WhyNotReadyAsync(cancellationToken).ConfigureAwait(false) is { } why) return new(context.Registration.FailureStatus, why);
+        if (host.WhyDegraded() is { } outOfReach) return HealthCheckResult.Degraded(outOfReach);
         var node = await host.NodeAsync(cancellationToken).ConfigureAwait(false);
         if (await HasWaitingErasuresAsync(node, cancellationToken).ConfigureAwait(false))
             return HealthCheckResult.Degraded("collections are withheld until you confirm or discard their erasure with HhsStorage.ResolveErasuresAsync");

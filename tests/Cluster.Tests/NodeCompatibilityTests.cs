@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
+using Hhs.Cluster.Members;
 using Hhs.Cluster.Placement;
 using Hhs.Model.Identity;
 
@@ -49,4 +50,23 @@ public sealed class NodeCompatibilityTests
         if (difference is null) Assert.Null(found);
         else Assert.Contains(difference, found, StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("hhs-kin-1 key store 100 1 role=my%20role region=objects answer", null, false)]
+    [InlineData("hhs-kin-1 key store 100 1 role=my%20role region=other", "hhs.cluster.region-name", false)]
+    [InlineData("hhs-kin-1 key store 100 1 role=other region=objects", "hhs.cluster.role", false)]
+    [InlineData("hhs-kin-1 key store 100 1", "hhs.cluster.role", false)]
+    [InlineData("hhs-kin-1 key elsewhere 100 1 role= region=objects", "store", false)]
+    [InlineData("hhs-kin-1 key elsewhere 100 1 role=other region=objects", "store", true)]
+    public void A_node_with_another_role_is_incompatible_unless_it_also_has_its_own_store(string theirs, string? difference, bool isUnrelated)
+    {
+        var own = new NodeCompatibility("key", "store", 100, 1) { Role = "my role" };
+        if (difference is null) Assert.Null(own.DifferenceFrom(theirs));
+        else Assert.Contains(difference, own.DifferenceFrom(theirs), StringComparison.Ordinal);
+        Assert.Equal(isUnrelated, own.IsUnrelatedTo(theirs));
+    }
+
+    [Fact]
+    public void A_node_of_an_earlier_release_is_taken_to_use_the_apps_default_role() =>
+        Assert.Null(new NodeCompatibility("key", "store", 100, 1) { Role = "shop", FormerRole = "shop" }.DifferenceFrom("hhs-kin-1 key store 100 1"));
 }

@@ -123,8 +123,9 @@ internal sealed class Instance : IAsyncDisposable
           failure-detector { heartbeat-interval = 200ms, acceptable-heartbeat-pause = 1s, expected-response-after = 200ms }
           split-brain-resolver.stable-after = 1h
           down-removal-margin = 100ms
-          pub-sub.gossip-interval = 100ms
           distributed-data { gossip-interval = 100ms, notify-subscribers-interval = 50ms }
+        }
+        hhs.cluster {
           singleton.hand-over-retry-interval = 100ms
           sharding { retry-interval = 200ms, coordinator-failure-backoff = 200ms }
         }

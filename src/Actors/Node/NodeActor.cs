@@ -276,7 +276,8 @@ namespace Hhs.Actors.Node;
         Receive<NodeProtocol.GetReadiness>(_ =>
         {
             string? storeError = _storeFailure ?? _journal!.Database?.OutageReason;
-            Sender.Tell(new NodeProtocol.Readiness(storeError ?? _settings.Singletons.WhyNotInCluster(Context.System)));
+            if (storeError is not null) Sender.Tell(new NodeProtocol.Readiness(storeError));
+            else _settings.Singletons.WhyNotReadyAsync(Context.System).PipeTo(Sender, success: why => new NodeProtocol.Readiness(why));
         });
         // The event stream also carries the reports of other nodes in this actor system.
         Receive<JournalProtocol.JournalFailed>(failed =>

@@ -65,8 +65,7 @@ internal sealed class NodeRuntime
     public IActorRef Actor => Client.Node;
 
     /// <summary>Returns the <see cref="NodeActor"/> of each other node of the cluster.</summary>
-    public IEnumerable<ActorSelection> OtherNodes() =>
-        Settings.Singletons.OtherNodes(Client.System).Select(other => Client.System.ActorSelection(Actor.Path.ToStringWithAddress(other)));
+    public IEnumerable<ActorSelection> OtherNodes() => Settings.Singletons.OtherNodes(Client.System);
 
     /// <inheritdoc cref="HhsNode.WhyNotReadyAsync"/>
     public async Task<string?> WhyNotReadyAsync(CancellationToken cancel)

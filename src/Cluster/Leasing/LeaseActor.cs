@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Journal.Postgres;
 using Hhs.Actors.Telemetry;
@@ -33,7 +34,7 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
         var seeds = LeaseConfiguration.SeedsOf(cluster);
         if (seeds.Length == 0) return;
         if (journal is PostgresJournal && LeaseConfiguration.IsActive(context.System.Settings.Config))
-            context.ActorOf(Props.Create(() => new LeaseActor(journal, settings.LeaseTimeout)).WithDispatcher(Dispatcher), "lease");
+            context.StartActor(Props.Create(() => new LeaseActor(journal, settings.LeaseTimeout)).WithDispatcher(Dispatcher), "lease");
         else if (seeds[0] == cluster.SelfAddress)
             cluster.JoinSeedNodes(seeds);
     }

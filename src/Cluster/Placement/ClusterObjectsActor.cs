@@ -1,14 +1,17 @@
 using Akka.Actor;
-using Akka.Cluster.Sharding;
 using Akka.Event;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Telemetry;
+using Hhs.Cluster.Compatibility;
 using Hhs.Cluster.Leasing;
+using Hhs.Cluster.Members;
 using Hhs.Cluster.Remoting;
 using Hhs.Cluster.Sessions;
 using Hhs.Cluster.Telemetry;
 using Hhs.Cluster.Wire;
+using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Placement;
 
@@ -24,57 +27,103 @@ namespace Hhs.Cluster.Placement;
 /// So after losing an object, a node waits for <c>hhs.cluster.left-after-fenced</c> before it takes the object back.</para>
 /// <para>An object's discovery mode (<c>SetMode</c>) applies only on the node where it was set (decision 060).</para>
 /// </remarks>
-internal sealed class ClusterObjectsActor : ReceiveActor
+internal sealed class ClusterObjectsActor : ReceiveActor, IWithTimers, IWithUnboundedStash
 {
+    private readonly ObjectRegion _region = ObjectRegion.Of(Context.System);
+    private readonly ClusterSettings _settings = ClusterSettings.Of(Context.System);
+    private readonly ObjectServices _services;
+    private IActorRef _registry = ActorRefs.Nobody, _topics = ActorRefs.Nobody, _sharedSettings = ActorRefs.Nobody;
+
     public static Props Props(ObjectServices services) => Akka.Actor.Props.Create(() => new ClusterObjectsActor(services)).OnStoreThreads(services.Journal);
 
     public ClusterObjectsActor(ObjectServices services)
     {
         ActorNote.Begin(Context, "sends what is for an object to the node that has it");
-        var settings = ClusterSettings.FromConfig(Context.System.Settings.Config);
-        if (ClusterConfiguration.ExposureWarning(Context.System) is { } exposed) Context.GetLogger().Warning(exposed);
-        var proxies = Context.ActorOf(SessionProxiesActor.Props(settings.BatchDelays), "session-proxies");
-        var topics = Context.ActorOf(TopicsActor.Props(services.Mesh, services.Journal, proxies, settings), "topics");
-        var inCluster = services with { Mesh = topics, IsShared = true, FencedDelay = settings.LeftAfterFenced };
-        var registry = Context.ActorOf(ObjectsActor.Props(inCluster), "registry");
-        var region = ClusterSharding.Get(Context.System).Start(
-            ShardType,
-            name => ObjectEntityActor.Props(ObjectMessageExtractor.IdOf(name), registry, topics, proxies),
-            ClusterShardingSettings.Create(Context.System),
-            new ObjectMessageExtractor(settings.NumberOfShards),
-            ClusterSharding.Get(Context.System).DefaultShardAllocationStrategy(ClusterShardingSettings.Create(Context.System)),
-            ObjectEntityActor.StopEntity.Instance);
-        Context.ActorOf(SharedSettingsActor.Props(Context.Parent, settings), "shared-settings");
-        Context.ActorOf(NodeCountActor.Props(), "members");
-        var compatibility = NodeCompatibilityActor.Props(
-            services.Journal,
-            store => new(services.Identity.KeyId.ToString(), store, settings.NumberOfShards, NodeCompatibility.MessagesVersion));
-        Context.ActorOf(compatibility, "kin");
-        LeaseActor.Start(Context, services.Journal, settings);
-        topics.Tell(new TopicsActor.Begin(Context.ActorOf(RemoteSessionsActor.Props(region, topics, settings), "remote-sessions")));
+        _services = services;
+        Receive<TryStart>(_ => StartIfPossible());
+        ReceiveAny(_ => Stash.Stash());
+    }
 
+    private sealed record TryStart
+    {
+        public static readonly TryStart Instance = new();
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    public IStash Stash { get; set; } = null!;
+
+    protected override void PreStart()
+    {
+        if (SystemCheck.ExposureWarning(Context.System) is { } exposed) Context.GetLogger().Warning(exposed);
+        StartIfPossible();
+    }
+
+    // Akka calls this after the children have stopped, except before a restart. Then the store's fencing keeps two writers apart.
+    protected override void PostStop()
+    {
+        if (!_registry.IsNobody()) _region.Stop();
+    }
+
+    private void StartIfPossible()
+    {
+        if (_region.IsStopping)
+        {
+            Timers.StartSingleTimer(nameof(TryStart), TryStart.Instance, ObjectRegion.PollInterval);
+            return;
+        }
+        StartChildren();
+        Become(Running);
+        Stash.UnstashAll();
+    }
+
+    private void StartChildren()
+    {
+        var directory = Context.StartActor(NodeDirectoryActor.Props(_services.Journal, CompatibilityOf(Context.System)), NodeDirectoryActor.Name);
+        NodeDirectory.Of(Context.System).Attach(directory);
+        var proxies = Context.StartActor(SessionProxiesActor.Props(_settings.BatchDelays), "session-proxies");
+        var topics = _topics = Context.StartActor(TopicsActor.Props(_services.Mesh, _services.Journal, proxies, _settings), "topics");
+        var inCluster = _services with { Mesh = topics, IsShared = true, FencedDelay = _settings.LeftAfterFenced };
+        var registry = _registry = Context.StartActor(ObjectsActor.Props(inCluster), "registry");
+        var region = _region.Start(id => ObjectEntityActor.Props(id, registry, topics, proxies));
+        topics.Tell(new TopicsActor.Begin(Context.StartActor(RemoteSessionsActor.Props(region, topics, _settings), "remote-sessions")));
+        _sharedSettings = Context.StartActor(SharedSettingsActor.Props(Context.Parent, _settings), "shared-settings");
+        Context.StartActor(NodeCountActor.Props(), "members");
+        LeaseActor.Start(Context, _services.Journal, _settings);
+    }
+
+    private Func<string, NodeCompatibility> CompatibilityOf(ActorSystem system) =>
+        store => new(_services.Identity.KeyId.ToString(), store, _settings.NumberOfShards, NodeCompatibility.MessagesVersion)
+        {
+            Role = _settings.Role,
+            Region = _settings.RegionName,
+            FormerRole = ClusterSettings.DefaultRole(system.Settings.Config),
+        };
+
+    private void Running()
+    {
         // The request is routed by the new object's id, and that id depends on the validation rules chosen for the object.
         // So choose the rules here and put them into the request, so that the receiving node computes the same id.
         Receive<ObjectsProtocol.Create>(create =>
         {
-            create = create.Sealed(services);
-            var rules = services.Types.RulesOf(create.Payload, create.Rules, id => services.Journal.Contains(id, id));
-            region.Forward(new ToEntity(services.Types.CreateEntry(create.Payload, rules).Hash, create with { Rules = rules }));
+            create = create.Sealed(_services);
+            var rules = _services.Types.RulesOf(create.Payload, create.Rules, id => _services.Journal.Contains(id, id));
+            Forward(_services.Types.CreateEntry(create.Payload, rules).Hash, create with { Rules = rules });
         });
-        Receive<ObjectsProtocol.Open>(open => region.Forward(new ToEntity(open.Id, open)));
-        Receive<ObjectsProtocol.Follow>(follow => region.Forward(new ToEntity(follow.Id, follow)));
-        Receive<ObjectsProtocol.Drop>(drop => region.Forward(new ToEntity(drop.Id, drop)));
-        Receive<ObjectsProtocol.ToObject>(to => region.Forward(new ToEntity(to.Id, to)));
+        Receive<ObjectsProtocol.Open>(open => Forward(open.Id, open));
+        Receive<ObjectsProtocol.Follow>(follow => Forward(follow.Id, follow));
+        Receive<ObjectsProtocol.Drop>(drop => Forward(drop.Id, drop));
+        Receive<ObjectsProtocol.ToObject>(to => Forward(to.Id, to));
         // No other node needs to be asked. All nodes share one store, so the local objects actor can list every object.
-        Receive<ObjectsProtocol.GetObjects>(registry.Forward);
+        Receive<ObjectsProtocol.GetObjects>(_registry.Forward);
         // A cluster does not support partial copies of objects. The local objects actor replies with that error.
-        Receive<ObjectsProtocol.TakePart>(registry.Forward);
-        Receive<ObjectsProtocol.DropPart>(registry.Forward);
-        Receive<ObjectsProtocol.GetParts>(registry.Forward);
+        Receive<ObjectsProtocol.TakePart>(_registry.Forward);
+        Receive<ObjectsProtocol.DropPart>(_registry.Forward);
+        Receive<ObjectsProtocol.GetParts>(_registry.Forward);
+        Receive<NodeDirectoryActor.FormerNodeFound>(_ => FormerBroadcasts.Subscribe(Context.System, _topics, _sharedSettings));
     }
 
-    /// <summary>The entity type name of objects in Akka Cluster Sharding.</summary>
-    internal const string ShardType = "objects";
+    private void Forward(ContentHash id, object request) => _region.Current!.Forward(new ToEntity(id, request));
 
     // A failed child resumes instead of restarting.
     // A restart would lose its state, such as the local objects and their sessions, which came in messages that nobody would send again.

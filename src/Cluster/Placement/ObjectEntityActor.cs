@@ -112,7 +112,7 @@ internal sealed class ObjectEntityActor : ReceiveActor, IWithUnboundedStash
             Context.Stop(Self);
         });
         // Send the stashed messages back to the shard region. It buffers them, and delivers them when the object has started again.
-        ReceiveAny(message => ClusterSharding.Get(Context.System).ShardRegion(ClusterObjectsActor.ShardType).Forward(new ToEntity(_id, message)));
+        ReceiveAny(message => ObjectRegion.Of(Context.System).Current?.Forward(new ToEntity(_id, message)));
         Stash.UnstashAll();
     }
 }

@@ -5,9 +5,16 @@ using Hhs.Model.Hashing;
 namespace Hhs.Cluster.Placement;
 
 /// <summary>Message extractor of the shard region. An entity's name is the object's id, encoded for use in actor paths.</summary>
-internal sealed class ObjectMessageExtractor(int shards) : HashCodeMessageExtractor(shards)
+/// <param name="shards">The number of shards.</param>
+/// <param name="onForeignMessage">Called for a message that is not from Hhs.</param>
+internal sealed class ObjectMessageExtractor(int shards, Action? onForeignMessage = null) : HashCodeMessageExtractor(shards)
 {
-    public override string? EntityId(object message) => message is ToEntity to ? NameOf(to.Id) : null;
+    public override string? EntityId(object message)
+    {
+        if (message is ToEntity to) return NameOf(to.Id);
+        onForeignMessage?.Invoke();
+        return null;
+    }
 
     public override object? EntityMessage(object message) => (message as ToEntity)?.Message;
 

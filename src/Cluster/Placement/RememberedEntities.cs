@@ -6,7 +6,7 @@ using Hhs.Cluster.Journal;
 namespace Hhs.Cluster.Placement;
 
 /// <summary>
-/// Configures where Akka stores its list of running objects if <c>akka.cluster.sharding.remember-entities</c> is on.
+/// Configures where Akka stores its list of running objects if <c>hhs.cluster.sharding.remember-entities</c> is on.
 /// The list gets its own tables in the cluster's database.
 /// </summary>
 /// <remarks>

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Telemetry;
+using Hhs.Cluster.Members;
 using Hhs.Cluster.Wire;
 
 namespace Hhs.Cluster.Placement;
@@ -11,7 +12,6 @@ namespace Hhs.Cluster.Placement;
 internal sealed class SharedSettingsActor : ReceiveActor, IWithTimers
 {
     private readonly ClusterSettings _settings;
-    private IActorRef _mediator = ActorRefs.Nobody;
 
     public static Props Props(IActorRef node, ClusterSettings settings) => Akka.Actor.Props.Create(() => new SharedSettingsActor(node, settings));
 
@@ -19,9 +19,9 @@ internal sealed class SharedSettingsActor : ReceiveActor, IWithTimers
     {
         ActorNote.Begin(Context, "has all nodes know who is blocked, and who is offered what");
         _settings = settings;
-        Receive<SharedSettings.Changed>(_ => _mediator.Tell(new Publish(AllNodes, SettingsChanged.Instance)));
+        Receive<SharedSettings.Changed>(_ => TellAllNodes(SettingsChanged.Instance));
         Receive<SettingsChanged>(_ => node.Tell(SharedSettings.Reload.Instance));
-        Receive<SharedSettings.AllowListSet>(set => _mediator.Tell(new Publish(AllNodes, new AllowListChanged(set.Object))));
+        Receive<SharedSettings.AllowListSet>(set => TellAllNodes(new AllowListChanged(set.Object)));
         Receive<AllowListChanged>(changed => node.Tell(new SharedSettings.ReloadAllowList(changed.Id)));
         Receive<SubscribeAck>(_ => { });
     }
@@ -30,12 +30,14 @@ internal sealed class SharedSettingsActor : ReceiveActor, IWithTimers
 
     protected override void PreStart()
     {
-        _mediator = DistributedPubSub.Get(Context.System).Mediator;
-        _mediator.Tell(new Subscribe(AllNodes, Self));
         Context.System.EventStream.Subscribe(Self, typeof(SharedSettings.Changed));
         Context.System.EventStream.Subscribe(Self, typeof(SharedSettings.AllowListSet));
         Timers.StartPeriodicTimer(nameof(SettingsChanged), SettingsChanged.Instance, _settings.PollInterval);
     }
 
-    private const string AllNodes = "hhs-settings";
+    private void TellAllNodes(IRelayMessage message)
+    {
+        Self.Tell(message);
+        NodeDirectory.Of(Context.System).Broadcast(Self, message);
+    }
 }

@@ -1,26 +1,54 @@
-using System.Net;
 using Akka.Actor;
-using Akka.Cluster.Sharding;
-using Akka.Cluster.Tools.PublishSubscribe;
-using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
 using Hhs.Actors.Configuration;
+using Hhs.Actors.Settings;
 using Hhs.Cluster.Leasing;
+using Microsoft.Extensions.Configuration;
 
 namespace Hhs.Cluster.Remoting;
 
-/// <summary>Builds and validates the actor system configuration of a cluster node. It refuses settings that would later fail without a clear error.</summary>
+/// <summary>Builds the actor system configuration of a cluster node. It refuses settings that would later fail without a clear error.</summary>
 internal static class ClusterConfiguration
 {
     /// <summary>See <see cref="ClusterNode.Reference"/>.</summary>
-    public static Config Reference { get; } = ReadReference();
+    public static Config Reference { get; } = ClusterDefaults.OwnCluster
+        .WithFallback(ClusterDefaults.Required).WithFallback(ClusterDefaults.Hhs).WithFallback(ClusterDefaults.Modules);
 
+    /// <summary>Builds the configuration of an actor system that runs only Hhs.</summary>
     /// <exception cref="ConfigurationException">See <see cref="ClusterNode.Configure"/>.</exception>
-    public static Config Of(Config own, Config reference, string system)
+    public static Config ForOwnSystem(Config own) =>
+        // No other region runs there, so Akka's own sections are meant for Hhs too.
+        Build(own.SafeWithFallback(ClusterDefaults.ForHhs(own)), Reference, "hhs");
+
+    /// <summary>See <see cref="ClusterNode.Configure"/>.</summary>
+    public static Config ForApp(Config own, string system)
     {
-        var all = own.WithFallback(reference);
-        UnknownKeys.ThrowIfAny(all, reference, "hhs.cluster", "cluster.conf");
-        _ = ClusterSettings.FromConfig(all);   // The result is not needed. The call throws if a cluster setting is invalid.
+        var guest = ClusterProvider.WithFallback(ClusterDefaults.Required).WithFallback(ClusterDefaults.Modules);
+        // The section's keys were lost in a conversion. The host adds them later, so no default may hide them.
+        if (HoconSections.HasPlainHhs(own)) return HoconSections.WithoutPlainHhs(own).WithFallback(guest);
+        return Build(own, ClusterSettings.IsConfigured(own) ? Reference : guest.WithFallback(ClusterDefaults.Hhs), system);
+    }
+
+    /// <summary>Returns the keys of <c>hhs.cluster</c> that a section of a host's configuration sets.</summary>
+    public static Config ClusterKeys(IConfiguration section) => HoconSections.Only(Convert(section), "hhs.cluster");
+
+    /// <summary>Returns the Akka settings to append to a host's HOCON.</summary>
+    /// <remarks>The result has no defaults of <c>hhs</c>, because they would hide the settings that the app appends later.</remarks>
+    public static Config ForHost(IConfiguration section, Config app, string system)
+    {
+        var own = Convert(section).WithFallback(HoconSections.WithoutPlainHhs(app));
+        _ = ClusterSettings.FromConfig(own);   // The call throws if a setting is invalid.
+        if (ClusterSettings.IsConfigured(own)) return HoconSections.Only(Build(own, Reference, system), "akka");
+        if (ClusterTlsSettings.FromConfig(own) is null) return ClusterDefaults.Required;
+        return HoconSections.Only(Build(own, ClusterDefaults.Required, system), "akka");
+    }
+
+    private static Config Convert(IConfiguration section) => SectionConverter.ToConfig(section, ClusterDefaults.Hhs.WithFallback(HhsSettings.Reference));
+
+    private static Config Build(Config own, Config defaults, string system)
+    {
+        var all = own.WithFallback(defaults).WithFallback(HhsSettings.Reference);
+        _ = ClusterSettings.FromConfig(all);   // The call throws if a setting is invalid.
         bool tls = ClusterTlsSettings.FromConfig(all) is { } settings && CheckCertificates(settings);
         string scheme = tls ? $"akka.{TlsTransport.Scheme}" : "akka.tcp";
         all = ClusterSettings.AkkaAddresses(all, scheme, system).WithFallback(all);
@@ -30,32 +58,6 @@ internal static class ClusterConfiguration
         return tls ? ConfigurationFactory.ParseString(Transport).WithFallback(all) : all;
     }
 
-    /// <summary>Returns a warning if the cluster port listens beyond the loopback interface without TLS. Otherwise returns null.</summary>
-    public static string? ExposureWarning(ActorSystem system)
-    {
-        if (ClusterTlsSettings.FromConfig(system.Settings.Config) is not null) return null;
-        string host = system.Settings.Config.GetString("akka.remote.dot-netty.tcp.hostname", "");
-        if (IsLoopback(host)) return null;
-        return $"THE PORT BETWEEN NODES IS OPEN: it listens on {(host.Length == 0 ? "every address" : host)} without TLS. "
-            + "Anybody who reaches it can act as this node, with its identity and its store, and can very likely run code here. "
-            + $"Set {ClusterTlsSettings.Section} (docs/operations/cluster-tls.md), or keep it on a network of the nodes alone.";
-    }
-
-    private static bool IsLoopback(string host) =>
-        IPAddress.TryParse(host, out var address) ? IPAddress.IsLoopback(address) : string.Equals(host, "localhost", StringComparison.OrdinalIgnoreCase);
-
-    /// <summary>Throws if the host app has started its actor system without the settings that <see cref="ClusterNode.Configure"/> adds.</summary>
-    /// <exception cref="ConfigurationException">The system has no remoting or no cluster defaults, or it listens without the configured TLS.</exception>
-    public static void Check(IActorRefProvider provider)
-    {
-        UnknownKeys.ThrowIfAny(provider.Settings.Config, Reference, "hhs.cluster", "cluster.conf");
-        if (provider.DefaultAddress.HasLocalScope) throw new ConfigurationException($"the actor system is in no cluster: {ConfigureAdvice}");
-        if (!provider.Settings.Config.HasPath("hhs.cluster.number-of-shards"))
-            throw new ConfigurationException($"the actor system lacks what nodes of a cluster need: {ConfigureAdvice}");
-        if (ClusterTlsSettings.FromConfig(provider.Settings.Config) is not null && provider.DefaultAddress.Protocol != $"akka.{TlsTransport.Scheme}")
-            throw new ConfigurationException($"{ClusterTlsSettings.Section} is set, and the actor system listens without TLS: {ConfigureAdvice}");
-    }
-
     private static bool CheckCertificates(ClusterTlsSettings settings)
     {
         _ = new NodeCertificate(settings);   // The constructor throws if a file is missing or invalid.
@@ -63,7 +65,7 @@ internal static class ClusterConfiguration
     }
 
     // Akka's built-in TLS is refused, because its certificate checks are insufficient. See docs/internals/decisions.md.
-    private static void RefuseOtherTls(Config all)
+    public static void RefuseOtherTls(Config all)
     {
         if (all.GetBoolean("akka.remote.dot-netty.tcp.enable-ssl", false))
         {
@@ -90,11 +92,8 @@ internal static class ClusterConfiguration
         }
     }
 
-    private static Config ReadReference() =>
-        ConfigurationFactory.FromResource("Hhs.Cluster.cluster.conf", typeof(ClusterConfiguration).Assembly)
-            .WithFallback(ClusterSharding.DefaultConfig()).WithFallback(ClusterSingleton.DefaultConfig()).WithFallback(DistributedPubSub.DefaultConfig());
+    private static Config ClusterProvider => ConfigurationFactory.ParseString("akka.actor.provider = cluster");
 
-    private const string ConfigureAdvice = "build its configuration with ClusterNode.Configure";
     private const string Section = "akka.remote.dot-netty.tcp";
 
     private static readonly string Transport =

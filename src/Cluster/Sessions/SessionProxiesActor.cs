@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Hhs.Actors;
 using Hhs.Actors.Telemetry;
 using Hhs.Cluster.Wire;
 using Hhs.Model.Hashing;
@@ -57,12 +58,12 @@ internal sealed class SessionProxiesActor : ReceiveActor
         {
             if (!_outboxes.TryGetValue(Sender, out var outbox))
             {
-                _outboxes.Add(Sender, outbox = Context.ActorOf(RemoteNodeActor.Props(Sender, _delays), $"remote-node-{++_count}"));
+                _outboxes.Add(Sender, outbox = Context.StartActor(RemoteNodeActor.Props(Sender, _delays), $"remote-node-{++_count}"));
                 Context.Watch(outbox);
                 Context.Watch(Sender);
                 Sender.Tell(FromSessions.Offer);
             }
-            proxy = Context.ActorOf(SessionProxyActor.Props(Sender, outbox, join, _delays.Overdue), $"session-proxy-{++_count}");
+            proxy = Context.StartActor(SessionProxyActor.Props(Sender, outbox, join, _delays.Overdue), $"session-proxy-{++_count}");
             _proxies.Add((Sender, join.Peer), proxy);
             _sessions.Add(proxy, (Sender, join.Peer));
             Context.Watch(proxy);

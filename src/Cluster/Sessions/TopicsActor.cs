@@ -6,6 +6,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Telemetry;
+using Hhs.Cluster.Members;
 using Hhs.Cluster.Wire;
 using Hhs.Model.Hashing;
 
@@ -17,7 +18,7 @@ namespace Hhs.Cluster.Sessions;
 /// When an object moves, its sync with all peers is closed and reopened. That cancels all pending requests, and the peers exchange their frontiers again.
 /// A broadcast announces each new object to the other nodes. Each node also polls the store, because a broadcast can be lost.
 /// </remarks>
-internal sealed class TopicsActor : ReceiveActor, IWithTimers
+internal sealed class TopicsActor : ReceiveActor, IWithTimers, IWithUnboundedStash
 {
     private readonly ActorNote _note = ActorNote.Begin(Context, "has sessions take part in the objects of all nodes");
     private readonly IActorRef _mesh, _proxies;
@@ -31,7 +32,7 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
     private readonly HashSet<ContentHash> _quiet = [];
     private long _highestNumber, _polls;
     private bool _isPolling, _isPollPending;
-    private IActorRef _remoteChannel = ActorRefs.Nobody, _mediator = ActorRefs.Nobody;
+    private IActorRef _remoteChannel = ActorRefs.Nobody;
 
     public static Props Props(IActorRef mesh, IJournal journal, IActorRef proxies, ClusterSettings settings) =>
         Akka.Actor.Props.Create(() => new TopicsActor(mesh, journal, proxies, settings));
@@ -43,16 +44,16 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
         {
             _remoteChannel = begin.Remote;
             Become(_note.Enter(Running));
-            _mediator.Tell(new Subscribe(AllNodes, Self));
             Poll();
             Cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.MemberUp));
             Timers.StartPeriodicTimer(nameof(PollStore), PollStore.Instance, _settings.PollInterval);
+            Stash.UnstashAll();
         });
+        // The region starts before the actor for remote objects, so an object or a broadcast can arrive first.
+        ReceiveAny(_ => Stash.Stash());
     }
 
-    /// <summary>
-    /// Provides the actor that forwards sync messages to objects on other nodes. This must be the first message that <c>TopicsActor</c> receives.
-    /// </summary>
+    /// <summary>Provides the actor that forwards sync messages to objects on other nodes. All other messages wait for this one.</summary>
     internal sealed record Begin(IActorRef Remote);
 
     /// <summary>Announces that an object is about to stop on this node, so that another node can run it.</summary>
@@ -82,7 +83,7 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override void PreStart() => _mediator = DistributedPubSub.Get(Context.System).Mediator;
+    public IStash Stash { get; set; } = null!;
 
     protected override void PostStop() => Cluster.Unsubscribe(Self);
 
@@ -172,7 +173,7 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
 
     private void OnCarried(Carried carried)
     {
-        // Ignore a broadcast about an object that runs on this node. It is either this node's own broadcast, or outdated.
+        // Ignore a broadcast about an object that runs on this node. It is outdated.
         if (_localChannels.ContainsKey(carried.Id)) return;
         bool hasChanged = SetQuiet(carried.Id, carried.IsQuiet);
         if (carried.IsOpen && (_remoteObjects.Add(carried.Id) || hasChanged)) Open(carried.Id, _remoteChannel);
@@ -197,10 +198,9 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
         if (_isPollPending) Poll();
     }
 
-    private void Broadcast(Carried carried) => _mediator.Tell(new Publish(AllNodes, carried));
+    private void Broadcast(Carried carried) => NodeDirectory.Of(Context.System).Broadcast(Self, carried);
 
     private static readonly TimeSpan FirstPollDelay = TimeSpan.FromSeconds(2), SecondPollDelay = TimeSpan.FromSeconds(6);
     private const int PollsPerFullScan = 120;
     private const long Overlap = 1000;
-    private const string AllNodes = "hhs-objects";
 }

@@ -1,13 +1,17 @@
 using Akka.Actor;
-using Akka.Cluster;
 using Akka.Cluster.Tools.Singleton;
+using Akka.Configuration;
 using Akka.Pattern;
+using Hhs.Actors;
 using Hhs.Actors.Singletons;
-using Hhs.Cluster.Leasing;
+using Hhs.Cluster.Members;
+using Hhs.Cluster.Placement;
+using Hhs.Cluster.Remoting;
+using Microsoft.Extensions.Configuration;
 
 namespace Hhs.Cluster.Singletons;
 
-/// <summary>Host for Akka cluster singletons. A singleton runs on the oldest node, and moves to the next oldest when that node leaves or dies.</summary>
+/// <summary>Host for Akka cluster singletons. A singleton runs on the oldest member with the role, and moves when that member leaves or dies.</summary>
 /// <remarks>
 /// Every node starts the singleton with the same name under the same parent, and gets a proxy to the running instance.
 /// A singleton that fails to start, for example during a store outage, is retried with back-off.
@@ -21,33 +25,33 @@ internal sealed class ClusterSingletons : ISingletonHost
 
     public IActorRef Start(IActorContext context, string name, Props props)
     {
-        var supervised = BackoffSupervisor.Props(Backoff.OnStop(props, "it", RetryMin, RetryMax, RandomFactor, UnlimitedRetries)
+        var supervised = BackoffSupervisor.Props(Backoff.OnStop(props.In(context.System), "it", RetryMin, RetryMax, RandomFactor, UnlimitedRetries)
             .WithSupervisorStrategy(new OneForOneStrategy(failure => failure is ActorInitializationException ? Directive.Stop : Directive.Resume)));
-        var manager = context.ActorOf(ClusterSingletonManager.Props(supervised, PoisonPill.Instance, ClusterSingletonManagerSettings.Create(context.System)),
-            name);
-        var proxy = ClusterSingletonProxy.Props(manager.Path.ToStringWithoutAddress(), ClusterSingletonProxySettings.Create(context.System));
-        return context.ActorOf(proxy, $"{name}-proxy");
+        var settings = ClusterSettings.Of(context.System);
+        var manager = ClusterSingletonManagerSettings.Create(settings.Singleton).WithRole(settings.Role);
+        if (settings.Role is null || Akka.Cluster.Cluster.Get(context.System).SelfRoles.Contains(settings.Role))
+            context.StartActor(ClusterSingletonManager.Props(supervised.In(context.System), PoisonPill.Instance, manager), name);
+        var proxy = ClusterSingletonProxySettings.Create(ProxyDefaults, considerAppVersion: false)
+            .WithSingletonName(manager.SingletonName).WithRole(settings.Role);
+        return context.StartActor(ClusterSingletonProxy.Props((context.Self.Path / name).ToStringWithoutAddress(), proxy), $"{name}-proxy");
     }
 
-    public bool HasSuccessor(ActorSystem system)
-    {
-        var cluster = Akka.Cluster.Cluster.Get(system);
-        return cluster.State.Members.Any(m => m.Status is MemberStatus.Up or MemberStatus.WeaklyUp && !m.UniqueAddress.Equals(cluster.SelfUniqueAddress));
-    }
+    public bool HasSuccessor(ActorSystem system) => NodeDirectory.Of(system).HasSuccessor;
 
-    public IEnumerable<Address> OtherNodes(ActorSystem system)
-    {
-        var cluster = Akka.Cluster.Cluster.Get(system);
-        var up = cluster.State.Members.Except(cluster.State.Unreachable).Where(member => member.Status is MemberStatus.Up or MemberStatus.WeaklyUp);
-        return up.Select(member => member.Address).Where(address => address != cluster.SelfAddress);
-    }
+    public IEnumerable<ActorSelection> OtherNodes(ActorSystem system) => NodeDirectory.Of(system).OtherNodes();
 
-    public string? WhyNotInCluster(ActorSystem system)
-    {
-        var self = Akka.Cluster.Cluster.Get(system).SelfMember.Status;
-        if (self != MemberStatus.Up) return $"the node is not up in its cluster ({self})";
-        return NodeLease.Of(system).IsCutOff ? "the node cannot reach the node that holds the cluster's lease" : null;
-    }
+    public Task<string?> WhyNotReadyAsync(ActorSystem system) => ClusterHealth.Of(system).WhyNotReadyAsync();
+
+    public string? WhyDegraded(ActorSystem system) => ClusterHealth.Of(system).WhyDegraded();
+
+    public void CheckAppActors(ActorSystem system, IEnumerable<IActorRef> actors) => ObjectRegion.Of(system).ThrowIfAmong(actors);
+
+    public Config HoconFor(IConfiguration section, Config app) =>
+        ClusterConfiguration.ClusterKeys(section).WithFallback(ClusterConfiguration.ForHost(section, app, "hhs"));
+
+    // Akka would warn at each start that it has not found a singleton, before it has looked.
+    private static readonly Config ProxyDefaults = ConfigurationFactory.ParseString("log-singleton-identification-failure = off")
+        .WithFallback(ClusterDefaults.Modules.GetConfig("akka.cluster.singleton-proxy"));
 
     private const double RandomFactor = 0.2;
     private const int UnlimitedRetries = -1;

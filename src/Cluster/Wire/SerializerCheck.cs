@@ -16,6 +16,8 @@ internal static class SerializerCheck
         var own = SerializersIn(reference, system).Where(one => IsOwn(one.Serializer)).ToDictionary();
         foreach (var (name, other) in SerializersOf(system).Where(one => !IsOwn(one.Serializer)))
         {
+            // The same name and id together are no accident: the app wraps the serializer.
+            if (own.GetValueOrDefault(name)?.Identifier == other.Identifier) continue;
             if (own.ContainsKey(name)) throw new ConfigurationException($"{Serializers}.{name}: Hhs needs this name, so give {other.GetType()} another one");
             if (own.Values.Any(serializer => serializer.Identifier == other.Identifier))
             {
@@ -27,7 +29,7 @@ internal static class SerializerCheck
         {
             if (!own.TryGetValue(name.GetString(), out var expected)) continue;
             var bound = system.Serialization.FindSerializerForType(Type.GetType(typeName, throwOnError: true));
-            if (bound.GetType() != expected.GetType())
+            if (bound.Identifier != expected.Identifier)
                 throw new ConfigurationException($"{Bindings}: \"{typeName}\" is bound to {bound.GetType()}, but Hhs's nodes need {name.GetString()}");
         }
     }

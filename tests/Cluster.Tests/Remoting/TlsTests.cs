@@ -158,7 +158,7 @@ public sealed class TlsTests : IDisposable
         // A system without a port, so that nothing is opened for this.
         string text = $"akka {{ actor.provider = local, loglevel = OFF, stdout-loglevel = OFF }}\nakka.remote.dot-netty.tcp.hostname = \"{host}\"\n{(tls ? Certificates.Hocon(_ours.For("one")) : "")}";
         using var system = ActorSystem.Create("exposure", ClusterNode.Configure(ConfigurationFactory.ParseString(text)));
-        string? exposure = ClusterConfiguration.ExposureWarning(system);
+        string? exposure = SystemCheck.ExposureWarning(system);
         if (said is null) Assert.Null(exposure);
         else Assert.Contains(said, exposure, StringComparison.Ordinal);
         await system.Terminate();

@@ -18,7 +18,7 @@ internal abstract class LossySerializer(ExtendedActorSystem node, SerializerWith
           hhs-singleton = "{{typeof(Singleton).AssemblyQualifiedName}}"
         }
         # A move would start the object's sync again, and so hide a loss.
-        akka.cluster.sharding.rebalance-interval = 1h
+        hhs.cluster.sharding.rebalance-interval = 1h
 
         """;
 

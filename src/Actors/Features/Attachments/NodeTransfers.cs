@@ -19,8 +19,7 @@ internal sealed class NodeTransfers(NodeClient client, AttachmentPeerEvents join
         remove => joins.Joined -= value;
     }
 
-    private IEnumerable<ActorSelection> OtherNodes =>
-        cluster.OtherNodes(client.System).Select(other => client.System.ActorSelection(client.Node.Path.ToStringWithAddress(other)));
+    private IEnumerable<ActorSelection> OtherNodes => cluster.OtherNodes(client.System);
 
     public override async Task<IReadOnlyList<NearPeer>> PeersAsync(ContentHash? takingPartIn, CancellationToken cancel)
     {

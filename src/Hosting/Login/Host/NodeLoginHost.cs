@@ -10,7 +10,6 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 
 namespace Hhs.Hosting;
 
@@ -18,7 +17,7 @@ namespace Hhs.Hosting;
 internal sealed class NodeLoginHost(HhsNode node, IServiceProvider services) : NodeObjects(node), ILoginHost
 {
     private readonly ServedObjects _served = services.GetRequiredService<ServedObjects>();
-    private readonly HhsSettings _settings = services.GetRequiredService<IOptions<HhsOptions>>().Value.Settings;
+    private readonly HhsSettings _settings = services.GetRequiredService<HostedSettings>().Value;
     private readonly long _created = Stopwatch.GetTimestamp();
 
     public required HhsLoginOptions Options { get; init; }

@@ -1,0 +1,13 @@
+using Akka.Actor;
+
+namespace Hhs.Cluster.Placement;
+
+/// <summary>Shutdown reason of a node that is incompatible with an older member of the cluster.</summary>
+[EditorBrowsable(Never)] public sealed class UnlikeMemberReason(string text) : CoordinatedShutdown.Reason
+{
+    /// <summary>A description that names the other member, the property that differs, and both values.</summary>
+    public string Text => text;
+
+    /// <inheritdoc/>
+    public override int ExitCode => 1;
+}

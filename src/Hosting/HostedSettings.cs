@@ -1,0 +1,101 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Hosting;
+using Hhs.Actors.Settings;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Hhs.Hosting;
+
+/// <summary>Finds the actor system and the settings of the host's node. It also supplies the first and the last step of <see cref="HhsOptions"/>.</summary>
+/// <remarks>
+/// The settings come from the app's HOCON, the section <c>Hhs</c> and the app's code, and a later source wins.
+/// The HOCON is known only when the node starts: the app's code that builds it may itself read the options.
+/// </remarks>
+internal sealed partial class HostedSettings(IServiceProvider services, ILoggerFactory loggers)
+{
+    private readonly ILogger _log = loggers.CreateLogger<HostedNode>();
+    private volatile ActorSystem? _system;
+    private volatile bool _isSystemKnown;
+
+    /// <summary>The node's settings, after <see cref="Resolve"/>.</summary>
+    public HhsSettings Value { get; private set; } = null!;
+
+    /// <summary>The app's actor system if the node runs in it, after <see cref="Resolve"/>.</summary>
+    public ActorSystem? System => _system;
+
+    private Config Hocon => _system?.Settings.Config ?? Config.Empty;
+
+    private IConfigurationSection? Section => services.GetService<HhsSection>()?.Value;
+
+    /// <exception cref="OptionsValidationException">A key is unknown, or a value is invalid.</exception>
+    public void Resolve()
+    {
+        _system = FindActorSystem();
+        _isSystemKnown = true;
+        var options = services.GetRequiredService<IOptions<HhsOptions>>().Value;
+        if (options.IsPreliminary) options = services.GetRequiredService<IOptionsFactory<HhsOptions>>().Create(Options.DefaultName);
+        Value = options.Settings;
+    }
+
+    /// <summary>Reads a section, and the HOCON as far as it is known.</summary>
+    public void Read(HhsOptions options, IConfiguration section)
+    {
+        try
+        {
+            options.Settings = HostConfiguration.Read(section, Hocon, LogIgnored);
+        }
+        catch (ConfigurationException wrong)
+        {
+            throw new OptionsValidationException(Options.DefaultName, typeof(HhsOptions), [wrong.Message]);
+        }
+    }
+
+    /// <summary>Reads only the HOCON, for an app that has no section. Settings that earlier code has made are kept.</summary>
+    public void ReadHocon(HhsOptions options)
+    {
+        if (_system is not null && options.HasDefaultSettings) Read(options, new ConfigurationBuilder().Build());
+    }
+
+    /// <summary>Makes the node part of the cluster if the app has called <c>WithHhsCluster</c>.</summary>
+    public void Complete(HhsOptions options)
+    {
+        options.IsPreliminary = !_isSystemKnown && services.GetService<IServiceProviderIsService>()?.IsService(typeof(AkkaConfigurationBuilder)) == true;
+        if (_system?.Settings.Setup.Get<HostsClusterNodeSetup>() is { HasValue: true } cluster) options.Settings = cluster.Value.Join(options.Settings);
+    }
+
+    /// <summary>Returns true if the settings describe a cluster, but the node would run by itself.</summary>
+    public bool LacksJoin(HhsOptions options)
+    {
+        if (options.Settings.Singletons.IsShared || options.IsPreliminary) return false;
+        return Section?.GetSection("cluster").Exists() == true || !string.IsNullOrEmpty(Hocon.GetString("hhs.cluster.listen"));
+    }
+
+    // The system must be resolved to find out whether it is meant for the node, because Akka.Hosting runs the app's code only then.
+    private ActorSystem? FindActorSystem()
+    {
+        if (services.GetService<AkkaConfigurationBuilder>() is not { } akka) return null;
+        RestoreClusterSettings(akka);
+        var system = services.GetRequiredService<ActorSystem>();
+        var setup = system.Settings.Setup;
+        return setup.Get<HostsNodeSetup>().HasValue || setup.Get<HostsClusterNodeSetup>().HasValue ? system : null;
+    }
+
+    // An environment variable HHS gives the section a value. Akka.Hosting's ToHocon then drops all its keys, so ClusterNode.Configure has not seen them.
+    private void RestoreClusterSettings(AkkaConfigurationBuilder akka)
+    {
+        if (Section is not { Value: not null } section || !section.GetSection("cluster").Exists()) return;
+        var hocon = akka.Configuration.GetOrElse(Config.Empty);
+        if (hocon.HasPath("hhs.cluster")) return;
+        var cluster = services.GetRequiredService<IOptions<HhsOptions>>().Value.Settings.Singletons;
+        akka.AddHocon(cluster.HoconFor(section, hocon), HoconAddMode.Append);
+    }
+
+    [LoggerMessage(4, LogLevel.Warning, "{Key} in the HOCON is ignored, because the section Hhs leads to a store without it. To change it, set it there")]
+    private partial void LogIgnored(string key);
+}
+
+/// <summary>The section that the app has passed to <c>AddHhs</c>.</summary>
+internal sealed record HhsSection(IConfigurationSection Value);
