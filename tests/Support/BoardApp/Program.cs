@@ -1,12 +1,13 @@
 using System.Text.Json.Serialization;
 using Hhs.BoardApp;
 
-// The server or a device of an app with checked boards. Each reads a command from each line, and answers with one line.
+// The server or a device of an app with checked boards. Both read a command from each line, and answer with one line.
 await (args switch
 {
     ["server", var folder] => BoardServer.RunAsync(folder),
     ["device", var folder, var server, var user] => BoardDevice.RunAsync(folder, new(server), user),
-    _ => throw new ArgumentException("use 'server FOLDER', or 'device FOLDER SERVER USER'"),
+    ["instance", .. var settings] => BoardInstance.RunAsync(settings),
+    _ => throw new ArgumentException("use 'server FOLDER', 'device FOLDER SERVER USER', or 'instance SETTINGS'"),
 });
 
 namespace Hhs.BoardApp
