@@ -53,8 +53,11 @@ internal sealed record NodeCompatibility(string KeyId, string Store, int Shards,
         var role => role,
     };
 
-    private static string? FieldOf(string text, string name) =>
-        Array.Find(text.Split(' '), field => field.StartsWith(name, StringComparison.Ordinal)) is { } found ? Uri.UnescapeDataString(found[name.Length..]) : null;
+    private static string? FieldOf(string text, string name)
+    {
+        string? found = Array.Find(text.Split(' '), field => field.StartsWith(name, StringComparison.Ordinal));
+        return found is null ? null : Uri.UnescapeDataString(found[name.Length..]);
+    }
 
     private const string RoleField = "role=", RegionField = "region=", FormerRegion = "objects";
     private const int ExcerptMax = 100, StoreIndex = 2;

@@ -1,11 +1,7 @@
-// ToHocon is in Akka.Hosting.Configuration.
 using System.Net;
 using System.Security.Claims;
-using Akka.Configuration;
 using Akka.Hosting;
-using Akka.Hosting.Configuration;
 using Hhs.Actors.Collections;
-using Hhs.Cluster;
 using Hhs.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
@@ -17,17 +13,13 @@ using Microsoft.Extensions.DependencyInjection;
 // One instance of the app of docs/server/hosting.md. Anybody can log in under any name, so it is for tests alone.
 var builder = WebApplication.CreateBuilder(args);
 var config = builder.Configuration;
-var hhs = config.GetSection("Hhs");
-var cluster = ClusterNode.Configure(hhs.ToHocon());
 // A busy machine must not be taken for a dead one.
-cluster = ConfigurationFactory.ParseString(
-    "akka.cluster { failure-detector.acceptable-heartbeat-pause = 20s, split-brain-resolver.stable-after = 5s, down-removal-margin = 2s }").WithFallback(cluster);
-builder.Services.AddHhs(hhs).AddMaps<Card>("boards");
-builder.Services.Configure<HhsOptions>(options => options.Settings = ClusterNode.Join(options.Settings));
+const string Patient = "akka.cluster { failure-detector.acceptable-heartbeat-pause = 20s, split-brain-resolver.stable-after = 5s, down-removal-margin = 2s }";
+builder.Services.AddHhs(config).AddMaps<Card>("boards");
 builder.Services.AddAkka("hhs", akka => akka
-    .AddHocon(cluster, HoconAddMode.Append)
+    .AddHocon(Patient, HoconAddMode.Prepend)
     .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
-    .WithHhs());
+    .WithHhsCluster(config));
 builder.Services.AddDataProtection().SetApplicationName("team").PersistKeysToFileSystem(new(config["Keys"]!));
 
 builder.Services.AddHhs(_ => { }).AddMaps<Note>("notes").Check((Change<Note> change) =>

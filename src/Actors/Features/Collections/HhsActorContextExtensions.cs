@@ -3,7 +3,7 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Lets an actor receive the changes of a collection as messages. Source: docs/platforms/dotnet.md#collections-in-an-actor.</summary>
+/// <summary>Lets an actor receive the changes of a collection as messages. Source: docs/platforms/akka.md#collections-in-an-actor.</summary>
 public static class HhsActorContextExtensions
 {
     /// <summary>
