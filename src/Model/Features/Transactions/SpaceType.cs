@@ -21,7 +21,9 @@ namespace Hhs.Model.Types.Space;
     /// <inheritdoc/>
     public TypeDescription Description { get; } = new("space", "a space")
     {
-        Create = made => SpacePayloads.Create(new SpaceOptions { Seed = made.Seed, Creators = [made.Creator!] }),
+        Create = made => made.Authority is null
+            ? SpacePayloads.Create(new SpaceOptions { Seed = made.Seed, Creators = [made.Creator!] })
+            : throw new ArgumentException("a space takes no authority, because it holds its own permissions: set them in its SpaceOptions"),
     };
 
     /// <inheritdoc/>
