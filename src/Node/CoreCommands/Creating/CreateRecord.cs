@@ -58,7 +58,9 @@ internal static class CreateRecord
                 throw CommandException.BadInput(
                     $"--field '{text}': '{type}' is not a type; a field holds {string.Join(", ", ValueTypes)}, or one of {TypeNames.NestableNames}");
             }
-            schema[field] = isValue ? new(type, required.Contains(field)) : new("object", ContentType: content);
+            if (!isValue && required.Contains(field)) throw CommandException.BadInput($"--required '{field}': a field that holds an object cannot be required");
+            if (!schema.TryAdd(field, isValue ? new(type, required.Contains(field)) : new("object", ContentType: content)))
+                throw CommandException.BadInput($"--field names '{field}' twice: give one type for each");
         }
         if (required.FirstOrDefault(f => !schema.ContainsKey(f)) is { } unknown)
             throw CommandException.BadInput($"--required '{unknown}': the schema has no such --field");

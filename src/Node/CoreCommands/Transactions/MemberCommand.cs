@@ -24,6 +24,8 @@ internal static class MemberCommand
         {
             var payload = (parsed.GetValue(create), parsed.GetValue(type)) switch
             {
+                (not null, null) when initial.AreGiven(parsed) =>
+                    throw CommandException.BadInput("--create has the whole create payload: leave out --initial, --element and --value"),
                 ({ } text, null) => Values.Parse(text, true) as Literal.Map
                     ?? throw CommandException.BadInput("--create takes a JSON object: the create payload of a type"),
                 (null, { } kind) => Create(kind, parsed),

@@ -113,7 +113,8 @@ internal sealed class CreateOptions
             bool hasManagers = text.Contains('=', StringComparison.Ordinal);
             var (name, managers) = hasManagers ? SplitPair(text, option, "NAME[=MANAGER,...]") : (text, CapabilityType.CreatorManager);
             CreateOptions.ValidateCapabilityName(name);
-            all[name] = managers.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+            if (!all.TryAdd(name, managers.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)))
+                throw CommandException.BadInput($"{option} names '{name}' twice: list all its managers at once, as in {name}=admin,owner");
         }
         return all;
     }
@@ -177,6 +178,7 @@ internal sealed class CreateOptions
         if (source is not null) await MissingData.WarnAsync(context.Report, store.Home, await source.StatusAsync(), from!, "copied");
         if (source is not null) DamageCheck.Check(context.Report, store.Journal, [source.Id], acceptsLoss);
         if (source is not null) await WarnOfOldSpellingsAsync(context.Report, source);
+        if (copy is not null) RequireOptionsKept(create, copy.Create);
         create = copy?.Create ?? create;
         var types = context.Settings.TypesWithRules;
         if (isPrivate && AuthorityRules.Read(create) is not null)
@@ -193,6 +195,16 @@ internal sealed class CreateOptions
             () => $"{created.Id}  {name}{(isPrivate ? "  (private)" : "")}");
         if (isPrivate && RecoveryWarning(new(store.Journal, store.Identity)) is { } warning) context.Report.Warn(warning);
         return ExitCode.Ok;
+    }
+
+    // The copy of a record with a schema takes the source's schema and fields, which would replace those of the options.
+    private static void RequireOptionsKept(Literal.Map create, Literal.Map copy)
+    {
+        foreach (var (field, option) in (ReadOnlySpan<(string, string)>)[("schema", "--field"), ("initial", "--value")])
+        {
+            if (create[field] is { } given && !given.Equals(copy[field]))
+                throw CommandException.BadInput($"{option} and --from exclude each other here, because the source has a schema: leave {option} out");
+        }
     }
 
     // Warns if the copy of a map loses properties. For example, a write of "Name" overwrites the property "name", so the copy leaves "name"

@@ -26,6 +26,10 @@ internal sealed class InitialOptions
         }
     }
 
+    /// <summary>Returns true if the command line gives any initial contents.</summary>
+    public bool AreGiven(ParseResult parsed) =>
+        parsed.GetValue(_initial) is not null || parsed.GetValue(_elements) is [_, ..] || parsed.GetValue(_fields) is [_, ..];
+
     /// <summary>Returns the initial contents that the options give for an object of a type, or null if none were given.</summary>
     public Literal? Read(ParseResult parsed, TypeDescription type)
     {
@@ -47,6 +51,7 @@ internal sealed class InitialOptions
         Literal.Map WithField(Literal.Map map, string text)
         {
             var (field, value) = CreateOptions.SplitPair(text, "--value", "FIELD=VALUE");
+            if (map.Has(field)) throw CommandException.BadInput($"--value names '{field}' twice: give one value for each");
             return map.With(field, Value(value));
         }
 
