@@ -72,6 +72,9 @@ internal sealed class CallArguments(LoopPeer peer, Literal.Map arguments)
 
     public Position RequiredVersion(string name) => Version(name) ?? throw InvalidArgument(name, "is missing");
 
+    /// <summary>The names of all arguments.</summary>
+    public IEnumerable<string> Names => arguments.Entries.ToArray().Select(argument => argument.Key);
+
     public bool Has(string name) => arguments.Has(name) && !arguments[name]!.Equals(ItemJson.Null);
 
     public Literal Value(string name) => arguments[name] ?? throw InvalidArgument(name, "is missing");

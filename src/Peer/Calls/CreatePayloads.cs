@@ -4,25 +4,51 @@ using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Capabilities;
+using Hhs.Model.Types.Space;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Parses a page's request for a new object: <c>{ type, seed, initial, governedBy, requires }</c>.</summary>
+/// <summary>Parses a page's request for a new object. Each option of <see cref="CreateOptionTable"/> is applied or refused.</summary>
 internal static class CreatePayloads
 {
     /// <summary>Returns the payload of the first log entry (the create entry) for the new object that a call describes.</summary>
-    public static Literal.Map Create(CallArguments call)
+    /// <param name="call">The call.</param>
+    /// <param name="otherOptions">The options that the call reads itself.</param>
+    public static Literal.Map Create(CallArguments call, params IReadOnlyList<string> otherOptions)
     {
-        string name = call.Text("type");
-        var types = call.Peer.Types.Descriptions;
-        var type = types.FirstOrDefault(description => description.IsCalled(name))
-            ?? throw CallArguments.InvalidArgument("type", $"is to be one of {string.Join(", ", types.Select(description => description.Name))}");
-        // For a permissions object, the initial value can be given in the argument 'capabilities'.
-        string initial = call.Has("capabilities") && type.ShortName != type.Name ? "capabilities" : "initial";
-        var initialValue = call.Has(initial) ? ParseInitialValue(call, initial, type.Begins) : null;
-        bool forOriginals = call.Flag("forOriginals") || call.Has("original");
-        return type.Create(new(call.TextOrNull("seed")
-            ?? SystemRandom.NewSeed(), initialValue, call.Peer.Identity.PublicKey, ParsePermissions(call), forOriginals));
+        CreateOptionTable.Check(call, otherOptions);
+        if (call.Flag("private")) Refuse(call, "seed", "cannot fix the id of a private object, which has new keys: create it once, and invite the others");
+        var type = ParseType(call);
+        var request = ParseRequest(call);
+        var create = type.Name switch
+        {
+            "capabilities" => CreatePermissions(call, request),
+            "space" => CreateSpace(call, request),
+            _ => CreateValue(call, type, request with { Authority = ParsePermissions(call) }),
+        };
+        return RequireOriginalType(call, type, create);
+    }
+
+    /// <summary>Returns the create payload for a new object in a space. Its <c>requires</c> is not part of that payload.</summary>
+    public static Literal.Map CreateMember(CallArguments call)
+    {
+        CreateOptionTable.Check(call);
+        if (call.Flag("private")) throw CallArguments.InvalidArgument("private", "is not supported for the members of a space");
+        Refuse(call, "governedBy", "does not apply to the members of a space: name the space's own capabilities in 'requires'");
+        Refuse(call, "original", "does not apply to the members of a space, which the TypeScript version cannot read");
+        var type = ParseType(call);
+        if (!call.Peer.Types.Nestable.Contains(type)) throw CallArguments.InvalidArgument("type", $"is {type.Title}, which cannot be a member of a space");
+        return RequireOriginalType(call, type, CreateValue(call, type, ParseRequest(call)));
+    }
+
+    /// <summary>Parses <c>requires</c>, which maps each operation to a permission, as in <c>{ add: 'write' }</c>.</summary>
+    public static Dictionary<string, string> ParseRequirements(CallArguments call)
+    {
+        var requires = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var (key, value) in call.Map("requires").Entries)
+            requires.Add(key, value is Literal.String text ? text.Value : throw CallArguments.InvalidArgument("requires", "is to have only texts as values"));
+        return requires;
     }
 
     /// <summary>
@@ -35,23 +61,96 @@ internal static class CreatePayloads
         return OriginalVersion.TryFind(version, out var rules, out string error) ? rules : throw new HhsException(new(RejectCode.InvalidOperation, error));
     }
 
-    private static Literal ParseInitialValue(CallArguments call, string name, string kind) => kind switch
+    private static TypeDescription ParseType(CallArguments call)
     {
-        "N" => call.Number(name),
-        "VALUE..." => CallResults.List(call.List(name)),
-        "TEXT..." => CallResults.Texts(call.Texts(name)),
-        "FIELD=VALUE..." => call.Map(name),
-        _ => call.Value(name),
+        string name = call.Text("type");
+        var types = call.Peer.Types.Descriptions;
+        return types.FirstOrDefault(description => description.IsCalled(name))
+            ?? throw CallArguments.InvalidArgument("type", $"is to be one of {string.Join(", ", types.Select(description => description.Name))}");
+    }
+
+    private static NewObject ParseRequest(CallArguments call) =>
+        new(call.TextOrNull("seed") ?? SystemRandom.NewSeed(), Creator: call.Peer.Identity.PublicKey, ForOriginals: IsForOriginals(call));
+
+    private static bool IsForOriginals(CallArguments call) => call.Flag("forOriginals") || call.Has("original");
+
+    private static Literal.Map CreateValue(CallArguments call, TypeDescription type, NewObject request)
+    {
+        Refuse(call, "capabilities", $"is for a permissions object or a space: protect {type.Title} with 'governedBy' and 'requires'");
+        if (call.Flag("isMap")) Refuse(call, "initial", "does not apply to a map, which begins empty: put its items");
+        if (type.Begins.Length == 0) Refuse(call, "initial", $"does not apply to {type.Title}, which begins empty");
+        var create = type.Create(request with { Initial = call.Has("initial") ? ParseInitialValue(call, type.Begins) : null });
+        if (!create.Has("capabilityRef")) Refuse(call, "governedBy", $"does not apply to {type.Title}");
+        return create;
+    }
+
+    private static Literal.Map CreatePermissions(CallArguments call, NewObject request)
+    {
+        foreach (string option in (string[])["governedBy", "requires"])
+            Refuse(call, option, "does not apply to a permissions object, which its creator and its managers change");
+        if (call.Has("capabilities")) Refuse(call, "initial", "and 'capabilities' say the same: leave one out");
+        var capabilities = ParseCapabilities(call, call.Has("initial") ? "initial" : "capabilities");
+        return CapabilityPayloads.Create(request.ForOriginals ? CapabilityType.Original : CapabilityType.Ours, request.Seed, [request.Creator!], capabilities);
+    }
+
+    private static Literal.Map CreateSpace(CallArguments call, NewObject request)
+    {
+        Refuse(call, "governedBy", $"does not apply to a space, which holds its own permissions: {SpaceExample}");
+        Refuse(call, "initial", "does not apply to a space, which begins empty");
+        if (!call.Has("capabilities")) Refuse(call, "requires", $"needs 'capabilities', or anybody could write: {SpaceExample}");
+        var options = new SpaceOptions { Seed = request.Seed, Creators = [request.Creator!] };
+        if (call.Has("requires")) options = options with { Requires = ParseRequirements(call) };
+        if (!call.Has("capabilities")) return SpacePayloads.Create(options);
+        var capabilities = ParseCapabilities(call, "capabilities").ToDictionary(each => each.Key, each => (IReadOnlyList<string>)each.Value);
+        return SpacePayloads.Create(options with { Capabilities = capabilities });
+    }
+
+    private static Literal.Map RequireOriginalType(CallArguments call, TypeDescription type, Literal.Map create)
+    {
+        if (!IsForOriginals(call) || RuleSet.IsTypeScriptType(create.Text("type") ?? "")) return create;
+        string option = call.Has("original") ? "original" : "forOriginals";
+        throw CallArguments.InvalidArgument(option, $"does not apply to {type.Title}: the TypeScript version reads only sets and permissions objects");
+    }
+
+    private static Literal ParseInitialValue(CallArguments call, string kind) => kind switch
+    {
+        "N" => call.Number("initial"),
+        "VALUE..." => CallResults.List(call.List("initial")),
+        "TEXT..." => CallResults.Texts(call.Texts("initial")),
+        "FIELD=VALUE..." => call.Map("initial"),
+        _ => call.Value("initial"),
     };
 
-    // 'governedBy' is the id of a permissions object. 'requires' maps each operation to a permission, as in { add: 'write' }.
+    // Takes names, as in ['write'], or each name with its managers, as in { admin: [], write: ['admin'] }.
+    private static Dictionary<string, string[]> ParseCapabilities(CallArguments call, string option)
+    {
+        var capabilities = new Dictionary<string, string[]>(StringComparer.Ordinal);
+        if (!call.Has(option)) return capabilities;
+        if (call.Value(option) is Literal.Map managers)
+        {
+            var lists = new CallArguments(call.Peer, managers);
+            foreach (string name in lists.Names) capabilities[name] = [.. lists.Texts(name)];
+        }
+        else
+        {
+            foreach (string name in call.Texts(option)) capabilities[name] = [CapabilityType.CreatorManager];
+        }
+        if (!capabilities.ContainsKey(CapabilityType.CreatorManager)) return capabilities;
+        throw CallArguments.InvalidArgument(option, $"has '{CapabilityType.CreatorManager}', which is reserved for the creators: choose another name");
+    }
+
+    // 'governedBy' is the id of a permissions object.
     private static AuthorityRules? ParsePermissions(CallArguments call)
     {
-        if (!call.Has("governedBy"))
-            return call.Has("requires") ? throw CallArguments.InvalidArgument("requires", "needs 'governedBy', or anybody could write") : null;
-        var requires = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var (key, value) in call.Map("requires").Entries)
-            requires.Add(key, value is Literal.String text ? text.Value : throw CallArguments.InvalidArgument("requires", "is to have only texts as values"));
-        return new(call.Id("governedBy").ToString(), requires, [], RefAdvanceCreators: true);
+        if (call.Has("governedBy")) return new(call.Id("governedBy").ToString(), ParseRequirements(call), [], RefAdvanceCreators: true);
+        Refuse(call, "requires", "needs 'governedBy', or anybody could write");
+        return null;
     }
+
+    private static void Refuse(CallArguments call, string option, string reason)
+    {
+        if (call.Has(option)) throw CallArguments.InvalidArgument(option, reason);
+    }
+
+    private const string SpaceExample = "create it with { capabilities: ['write'], requires: { all: 'write' } }, and grant by its 'capabilities'";
 }

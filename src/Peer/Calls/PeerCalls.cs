@@ -1,3 +1,4 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -35,8 +36,8 @@ internal static class PeerCalls
     private static async Task<Literal> CreateAsync(CallArguments call)
     {
         string? name = call.TextOrNull("name");
-        var created = await call.Peer.Names.CreateAsync(CreatePayloads.Create(call), name, CreatePayloads.ParseRuleSet(call), call.Flag("private"))
-            .ConfigureAwait(false);
+        var create = CreatePayloads.Create(call, "local");
+        var created = await call.Peer.Names.CreateAsync(create, name, CreatePayloads.ParseRuleSet(call), call.Flag("private")).ConfigureAwait(false);
         return call.Describe(created, name);
     }
 
@@ -52,27 +53,57 @@ internal static class PeerCalls
     {
         string name = call.Text("name");
         bool isPrivate = call.Flag("private");
-        var named = await call.Peer.Device.OpenAsync(name, _ =>
-            CreatePayloads.Create(call), CreatePayloads.ParseRuleSet(call), isPrivate, default).ConfigureAwait(false);
+        var (wanted, refusal) = ParseNamedOptions(call);
+        var named = await call.Peer.Device.OpenAsync(name, _ => wanted ?? throw refusal!, CreatePayloads.ParseRuleSet(call), isPrivate, default)
+            .ConfigureAwait(false);
         var found = named.Current.Object;
         if (isPrivate && found.TypeId.Length > 0) await found.RequirePrivate().CheckPrivateAsync(default).ConfigureAwait(false);
-        return call.Describe(found, name);
+        if (wanted is not null && ExistingPermissions.HasPermissions(wanted))
+        {
+            bool isJoined = await call.Peer.Loop.GetAsync(() => new StoredInviters(call.Peer.Journal).Of(found.Id) is not null).ConfigureAwait(false);
+            await ExistingPermissions.RequireAsync(name, found, wanted, isJoined, default).ConfigureAwait(false);
+        }
+        return DescribeWithWarning(call, found, name, refusal);
+    }
+
+    // Invalid options refuse only a new object. Earlier releases ignored some of them, and an app must still open the objects that it made then.
+    private static (Literal.Map? Wanted, HhsException? Refusal) ParseNamedOptions(CallArguments call)
+    {
+        try
+        {
+            return (CreatePayloads.Create(call, "invitation", "local", "withItems"), null);
+        }
+        catch (HhsException refusal)
+        {
+            return (null, refusal);
+        }
+    }
+
+    private static Literal DescribeWithWarning(CallArguments call, ObjectHandle found, string name, HhsException? refusal)
+    {
+        var description = (Literal.Map)call.Describe(found, name);
+        if (refusal is null) return description;
+        string warning = $"'{name}' exists already, and is opened as it is. It may lack the protection that you ask for, "
+            + $"because a new object with these options is refused: {refusal.Why.Detail}";
+        return description.With("warning", warning);
     }
 
     private static async Task<Literal> OpenInvitedAsync(CallArguments call, string invitation)
     {
         string expectedType = call.Text("type");
+        var (wanted, refusal) = ParseNamedOptions(call);
         var (found, name) = await call.Peer.Names.OpenInvitedAsync(invitation, call.Text("name"), RequireAsync, call.Flag("withItems")).ConfigureAwait(false);
-        return call.Describe(found, name);
+        return DescribeWithWarning(call, found, name, refusal);
 
-        Task RequireAsync(ObjectHandle handle)
+        async Task RequireAsync(ObjectHandle handle)
         {
             // Refuse an object of the wrong type. A record may stand in for a list, because a C# app stores its lists as records.
             // But 'withItems' needs a real list, because the web page's items cannot be copied into a record.
             if (call.TypeNameOf(handle.TypeId) is { Length: > 0 } type && type != expectedType
                 && (type, expectedType, call.Flag("withItems")) is not ("record", "list", false))
                 throw CallArguments.InvalidArgument("invitation", $"is to an object of the type {Reject.Excerpt(type)}, not {expectedType}");
-            return call.Flag("private") ? handle.RequirePrivate().CheckPrivateAsync(default) : Task.CompletedTask;
+            if (call.Flag("private")) await handle.RequirePrivate().CheckPrivateAsync(default).ConfigureAwait(false);
+            if (wanted is not null) await ExistingPermissions.RequireAsync(call.Text("name"), handle, wanted, isJoined: true, default).ConfigureAwait(false);
         }
     }
 

@@ -20,9 +20,10 @@ internal static class SpaceCalls
     [
         Once("space.add", async call =>
         {
-            if (call.Flag("private")) throw CallArguments.InvalidArgument("private", "is not supported for the members of a space");
-            var member = await (await GetSpaceAsync(call).ConfigureAwait(false))
-                .AddMemberAsync(call.Text("name"), CreatePayloads.Create(call)).ConfigureAwait(false);
+            var create = CreatePayloads.CreateMember(call);
+            var requires = call.Has("requires") ? CreatePayloads.ParseRequirements(call) : null;
+            var space = await GetSpaceAsync(call).ConfigureAwait(false);
+            var member = await space.AddMemberAsync(call.Text("name"), create, requires).ConfigureAwait(false);
             return CallResults.Of(member.Id);
         }),
         Idempotent("space.all", async call =>

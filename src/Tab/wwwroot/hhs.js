@@ -1,6 +1,7 @@
 // Replicated data in a web page: kept by the browser, written offline, synced with peers that nobody has to trust. Types: hhs.d.ts.
 
 import { Attachments, setFetchMax } from './attachments.js';
+import { checkedOptions, refuseForServer } from './create-options.js';
 import { MapFamily } from './family.js';
 import { HhsError, OwnLink } from './link.js';
 import { followStoreSync } from './listen.js';
@@ -143,12 +144,13 @@ class Hhs {
   }
 
   async map(name, options) {
-    const { version, compareAs, ...named } = options ?? {};
+    const { version, compareAs, ...named } = checkedOptions(options, { name });
     return this.#named(name, 'record', named, ReplicatedMap, { versionIn: versionProperty(version), compareAs });
   }
 
   async maps(name, options) {
     this.#requireServer('maps');
+    refuseForServer(name, checkedOptions(options, { name }), ['version', 'compareAs']);
     const family = new MapFamily(this.#link, normal(name), versionProperty(options?.version), options?.compareAs);
     await this.#storedOr(`${family.name}/`, this.#link.call('family.open', { family: family.name }));
     return family;
@@ -165,7 +167,11 @@ class Hhs {
   capabilities(name, options) { return this.#named(name, 'capabilities', options); }
   space(name, options) { return this.#named(name, 'space', options); }
 
-  async create(type, options) { return this.#object(await this.#link.call('peer.create', { ...options, name: normal(options?.name), type })); }
+  async create(type, options) {
+    const given = checkedOptions(options, { name: options?.name, type });
+    return this.#object(await this.#link.call('peer.create', { ...given, name: normal(options?.name), type }));
+  }
+
   async open(id) { return this.#object(await this.#link.call('peer.open', { id })); }
   async join(invitation, name, part) { return this.#object(await this.#link.call('peer.join', { invitation, name: normal(name), part })); }
   objects() { return this.#link.call('peer.objects'); }
@@ -250,10 +256,15 @@ class Hhs {
   }
 
   async #named(name, type, options, kind = kinds[type], more) {
-    if (this.#login && !(options?.local || options?.private || options?.invitation)) return this.#ofServer(normal(name), type, kind, more);
-    const asked = { ...options, name: normal(name), type };
+    const given = checkedOptions(options, { name, type });
+    if (this.#login && !(given.local || given.private || given.invitation)) {
+      refuseForServer(name, given, ['withItems']);
+      return this.#ofServer(normal(name), type, kind, more);
+    }
+    const asked = { ...given, name: normal(name), type, isMap: kind === ReplicatedMap };
     const find = async () => {
       const told = await this.#link.call('peer.named', asked);
+      if (told.warning) console.warn(told.warning);
       // In a store that was deleted the name is that of a new object. By its invitation it would wait for peers, who may never let it in again.
       Object.assign(asked, { name: told.name, invitation: undefined });
       if (type === 'list' && told.type === 'record') kind = ItemList;   // a list of C#

@@ -1,5 +1,6 @@
 // The objects of a store, with a class for each type. Maps are in map.js. Types: hhs.d.ts.
 
+import { checkedOptions } from './create-options.js';
 import { cleared, Feed, HhsError, newStamp, watched } from './link.js';
 import { reused } from './live.js';
 import { presenceOf } from './presence.js';
@@ -355,7 +356,8 @@ class Capabilities extends ReplicatedObject {
 }
 
 class Space extends ReplicatedObject {
-  add(name, type, options) { return this.ask('space.add', { ...options, name, type }); }
+  get capabilities() { return this.viewAs(Capabilities); }
+  async add(name, type, options) { return this.ask('space.add', { ...checkedOptions(options, { name, type }), name, type }); }
   transact({ require, ...rest }) {
     // A counter's bounds are texts, since they can be larger than a number of JavaScript holds.
     return this.ask('space.transact', { ...rest, require: require?.map(([member, kind, value]) => [member, kind, /^at(Least|Most)$/.test(kind) ? String(value) : value ?? true]) });
