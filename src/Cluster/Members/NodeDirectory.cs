@@ -18,7 +18,7 @@ internal sealed class NodeDirectory(ExtendedActorSystem system) : IExtension
     private readonly Akka.Cluster.Cluster _cluster = Akka.Cluster.Cluster.Get(system);
     // Null stands for a member without a node of this cluster.
     private readonly ConcurrentDictionary<Address, ActorPath?> _nodes = [];
-    private volatile IActorRef _actor = ActorRefs.Nobody;
+    private volatile ActorPath? _actor;
     private IActorRef? _contact;
 
     public static NodeDirectory Of(ActorSystem system) => system.WithExtension<NodeDirectory, Provider>();
@@ -40,7 +40,7 @@ internal sealed class NodeDirectory(ExtendedActorSystem system) : IExtension
     /// <summary>Sends a message to the actor that has the same place as the given one on each other node. The message can be lost.</summary>
     public void Broadcast(IActorRef from, object message)
     {
-        var place = from.Path.Elements.Skip(RootOf(_actor.Path).Elements.Count).ToArray();
+        var place = from.Path.Elements.Skip(RootOf(_actor!).Elements.Count).ToArray();
         foreach (var node in OtherMembers.Except(_cluster.State.Unreachable).Select(NodeOn).OfType<ActorPath>())
             system.ActorSelection(node / place).Tell(message, ActorRefs.NoSender);
     }
@@ -48,8 +48,8 @@ internal sealed class NodeDirectory(ExtendedActorSystem system) : IExtension
     /// <summary>Returns true if the member has answered that it runs no node of this cluster.</summary>
     public bool LacksNode(Member member) => _nodes.TryGetValue(member.Address, out var node) && node is null;
 
-    /// <summary>Begins anew for a node that starts.</summary>
-    public void Attach(IActorRef actor)
+    /// <summary>Begins anew for a node that starts. Call it with the path of the <see cref="NodeDirectoryActor"/>, before that starts.</summary>
+    public void Attach(ActorPath actor)
     {
         _nodes.Clear();
         _actor = actor;
@@ -66,8 +66,8 @@ internal sealed class NodeDirectory(ExtendedActorSystem system) : IExtension
     private ActorPath? NodeOn(Member member)
     {
         if (_nodes.TryGetValue(member.Address, out var node)) return node;
-        bool isExpected = !_actor.IsNobody() && ClusterSettings.Of(system).HoldsObjects(member);
-        return isExpected ? new RootActorPath(member.Address) / RootOf(_actor.Path).Elements : null;
+        if (_actor is not { } own || !ClusterSettings.Of(system).HoldsObjects(member)) return null;
+        return new RootActorPath(member.Address) / RootOf(own).Elements;
     }
 
     private static bool IsUp(Member member) => member.Status is MemberStatus.Up or MemberStatus.WeaklyUp;
@@ -77,7 +77,7 @@ internal sealed class NodeDirectory(ExtendedActorSystem system) : IExtension
 
     private sealed class Contact : ReceiveActor
     {
-        public Contact(NodeDirectory directory) => Receive<string>(text => directory._actor.Forward(text));
+        public Contact(NodeDirectory directory) => Receive<string>(text => Context.ActorSelection(directory._actor).Tell(text, Sender));
     }
 
     private sealed class Provider : ExtensionIdProvider<NodeDirectory>

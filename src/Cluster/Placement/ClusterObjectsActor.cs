@@ -79,8 +79,8 @@ internal sealed class ClusterObjectsActor : ReceiveActor, IWithTimers, IWithUnbo
 
     private void StartChildren()
     {
-        var directory = Context.StartActor(NodeDirectoryActor.Props(_services.Journal, CompatibilityOf(Context.System)), NodeDirectoryActor.Name);
-        NodeDirectory.Of(Context.System).Attach(directory);
+        NodeDirectory.Of(Context.System).Attach(Self.Path / NodeDirectoryActor.Name);
+        Context.StartActor(NodeDirectoryActor.Props(_services.Journal, CompatibilityOf(Context.System)), NodeDirectoryActor.Name);
         var proxies = Context.StartActor(SessionProxiesActor.Props(_settings.BatchDelays), "session-proxies");
         var topics = _topics = Context.StartActor(TopicsActor.Props(_services.Mesh, _services.Journal, proxies, _settings), "topics");
         var inCluster = _services with { Mesh = topics, IsShared = true, FencedDelay = _settings.LeftAfterFenced };
