@@ -6,7 +6,8 @@ namespace Hhs.Actors;
 /// <remarks>Hyperion copies all fields, even those with <see cref="NonSerializedAttribute"/>. So this class has no field of its own.</remarks>
 internal sealed class ProcessLocal<T> where T : class
 {
-    private static readonly ConditionalWeakTable<ProcessLocal<T>, T> Targets = [];
+    // With T as the value, the trimmer would demand a constructor of it.
+    private static readonly ConditionalWeakTable<ProcessLocal<T>, object> Targets = [];
 
     public static ProcessLocal<T> Of(T? target)
     {
@@ -16,5 +17,5 @@ internal sealed class ProcessLocal<T> where T : class
     }
 
     /// <summary>The object, or null in a copy.</summary>
-    internal T? Target => Targets.TryGetValue(this, out var target) ? target : null;
+    internal T? Target => Targets.TryGetValue(this, out var target) ? (T)target : null;
 }

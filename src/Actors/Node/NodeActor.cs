@@ -370,7 +370,7 @@ namespace Hhs.Actors.Node;
         StopChildren();
         // The start of a node without a supervisor throws to its caller, who reports it.
         if (_isRunning || _producer.IsSupervised) _node.Log.Error(_isRunning ? "The node has failed: {0}" : "The node cannot start: {0}", cause.Message);
-        if (_producer.IsSupervised) GuestSystem.SchedulerOf(Context.System).ScheduleTellOnce(NodeFailure.PauseAfter(_note.Restarts), Self, _failure, Self);
+        if (_producer.IsSupervised) _failure.SendLater(Context, _note.Restarts);
         Become(_note.Enter(Failed));
         Stash.UnstashAll();
     }
