@@ -74,8 +74,7 @@ sealed partial class TodoWindow : Window
     private void Invite(object? sender, RoutedEventArgs e) => Run(async () =>
     {
         using var patience = new CancellationTokenSource(Patience);
-        var list = await _todos.Items.RecordAsync();
-        Invitation.Text = await list.Object.InviteAsync(MemberRight.Write, cancel: patience.Token);
+        Invitation.Text = await _todos.InviteAsync(MemberRight.Write, cancel: patience.Token);
         if (Clipboard is { } clipboard) await clipboard.SetTextAsync(Invitation.Text);
         Message.Text = "Copied. The invitation lets one person in.";
     });

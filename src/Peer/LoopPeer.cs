@@ -331,6 +331,24 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     /// <inheritdoc/>
     public Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel) => Device.InviteAsync(id, link, cancel);
 
+    /// <inheritdoc/>
+    public async Task DeliverAsync(string invitation, CancellationToken cancel)
+    {
+        await CommitAsync().ConfigureAwait(false);   // The sync knows only stored entries, and would report that the peers lack nothing.
+        var delivery = new InvitationDelivery(this, this) { Attachments = Attachments, CreateReceiptTest = CreateTest };
+        await delivery.RunAsync(ObjectInvitations.Read(invitation), cancel).ConfigureAwait(false);
+
+        Func<Task<bool>> CreateTest(ContentHash id)
+        {
+            var goal = new PeerSyncGoal(_objects, id);
+            return () => Loop.GetAsync(goal.IsMet);
+        }
+    }
+
+    InvitationRedeemer IObjectHost.Entrance => Device.Entrance;
+
+    void IObjectHost.Warn(string message) => Logged?.Invoke(message);
+
     // The following members read and write the contents of objects.
 
     /// <summary>Runs a function on the event loop, and completes when all entries that the function wrote or read are stored.</summary>

@@ -253,7 +253,7 @@ internal sealed class MemoryTables : IAsyncDisposable
             await source.AskAsync<string>(new ObjectMessages.GetTypeId(), null, cancel).ConfigureAwait(false);
             return source;
         }
-        catch (HhsException refused) when (refused.Why == LocalObject.NoReadAccess || refused.Why.Code == RejectCode.Unsupported)
+        catch (HhsException refused) when (AccessErrors.IsUnreadable(refused.Why) || refused.Why.Code == RejectCode.Unsupported)
         {
             return null;
         }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Akka.Event;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
@@ -20,17 +19,6 @@ internal sealed class InvitationPeers(NodeClient client, IReadOnlyList<PeerAddre
     {
         var known = peers.Concat(client.AddedPeers.Keys).Where(peer => ObjectInvitations.TryEndpoint($"{peer.Endpoint}", out _, out _));
         return WaitForFullCopyAsync(id, [.. known.DistinctBy(peer => peer.KeyId)], isNeeded ? client.FetchTimeout : ShortTimeout, cancel);
-    }
-
-    /// <summary>
-    /// Waits until another peer named in the invitation has all entries of the object.
-    /// Creating the invitation added an entry to the object's log, and the invited user can join only through a peer that has this entry.
-    /// </summary>
-    public Task DeliverAsync(string invitation, CancellationToken cancel)
-    {
-        if (!ObjectInvitations.TryRead(invitation, out var read, out string why)) throw new UnreachableException(why);
-        var others = ObjectInvitations.PeersOf(read).Where(peer => peer.KeyId != client.Facade!.KeyId.Hash);
-        return WaitForFullCopyAsync(read.Object, [.. others], client.FetchTimeout, cancel);
     }
 
     // Waits until one of the given peers has all entries of the object, or until the timeout. Then returns the peers that sync the object.

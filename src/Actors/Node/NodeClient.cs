@@ -3,7 +3,9 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Akka.Actor;
+using Akka.Event;
 using Hhs.Actors.Journal;
+using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
@@ -135,12 +137,6 @@ internal sealed class NodeClient : IObjectHost
             var answer = StoreScheduler.ResumeAsync(AskWithRetryAsync(request, timeout, linked?.Token ?? _stopped.Token));
             return Expect<T>(message, await answer.ConfigureAwait(false));
         }
-        // An encrypted object refuses access with a generic "not a member" error.
-        // If the real cause is a failed invitation, throw an error that explains that instead.
-        catch (HhsException refused) when (message is ObjectsProtocol.ToObject to && Facade?.Device.Entrance.Explain(refused, to.Id) is { } explained)
-        {
-            throw explained;
-        }
         catch (AskTimeoutException)
         {
             throw new HhsException(
@@ -221,7 +217,16 @@ internal sealed class NodeClient : IObjectHost
 
     public Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel) => Facade!.Device.InviteAsync(id, link, cancel);
 
-    public Task DeliverAsync(string invitation, CancellationToken cancel) => Facade!.Runtime.Addresses.Holders.DeliverAsync(invitation, cancel);
+    // In a cluster, only one node runs the manager of the attachments.
+    public Task DeliverAsync(string invitation, CancellationToken cancel) =>
+        new InvitationDelivery(Facade!.Runtime.Host, this) { Attachments = IsCluster ? null : Facade.Device.Attachments }
+            .RunAsync(ObjectInvitations.Read(invitation), cancel);
+
+    public InvitationRedeemer? Entrance => Facade?.Device.Entrance;
+
+    public bool IsCluster => Facade!.Runtime.IsShared;
+
+    public void Warn(string message) => System.Log.Warning("{0}", message);
 
     public async IAsyncEnumerable<object> ChangesAsync(
         ContentHash id,

@@ -267,11 +267,12 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// <returns>
     /// True if everything is in sync. False on a timeout, if the peer is disposed of meanwhile, or if there is no server or peer to sync with.
     /// After a timeout, the sync continues, and <see cref="Connections"/> shows any connection errors.
-    /// If the server is connected, <see cref="Warn"/> gets the reason.
+    /// If a peer or the server is connected, <see cref="Warn"/> gets the reason.
     /// </returns>
     /// <remarks>
     /// It waits for the writes that were made before the call, so it also ends while you or others keep writing.
     /// It also waits until your attachments are uploaded. It does not wait for the attachments of other users.
+    /// It also answers what other members ask of this device, such as a key. So after true, the app may close at once.
     /// </remarks>
     public async Task<bool> SyncAsync(TimeSpan within, CancellationToken cancel = default)
     {

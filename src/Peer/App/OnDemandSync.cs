@@ -1,20 +1,25 @@
+using System.Collections.Concurrent;
 using System.Runtime.Versioning;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Peer.Login;
+using Hhs.Peer.Objects;
 
 namespace Hhs.Peer.App;
 
-/// <summary>Performs one call of <see cref="HhsPeer.SyncAsync"/>: it reconnects, then waits until all objects that have a local name are in sync.</summary>
+/// <summary>Performs one call of <see cref="HhsPeer.SyncAsync"/>: it reconnects, then waits until the other peers need nothing more from this device.</summary>
 /// <param name="app">The app's <c>HhsPeer</c>, which knows the collections that the server hosts.</param>
 /// <param name="peer">The internal peer that does the work for <paramref name="app"/>.</param>
 /// <param name="server">The client for the app's server; null if the app has no server.</param>
 [UnsupportedOSPlatform("browser")]
 internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? server)
 {
+    private readonly ConcurrentDictionary<ContentHash, bool> _unsynced = [];
+
     /// <summary>Returns true when everything is in sync, or false at once if there is no server or peer to sync with.</summary>
     /// <remarks>It reconnects first, because after a sleep a dead connection still looks alive and in sync.</remarks>
     public async Task<bool> RunAsync(CancellationToken cancel)
@@ -31,25 +36,70 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
         // If the server is not being dialled yet, ask for its key again. Dialling needs that key, and the earlier HTTP request for it may have failed.
         if (server is not null && !peer.Login.IsDialling) _ = server.CheckLoginAsync(peer, CancellationToken.None);
         await peer.PrivateIndex.UpdateAsync().ConfigureAwait(false);
-        IEnumerable<ContentHash> others = await peer.Loop.GetAsync(OtherObjects).ConfigureAwait(false);
-        if (peer.PrivateIndex.Home.Id is { } indexId) others = others.Append(indexId);
-        if (!hasOtherPeers) others = [];
-        await Task.WhenAll([.. serverNames.Select(name => SyncWithServerAsync(name, cancel)), .. others.Select(id => SyncWithPeersAsync(id, cancel))])
-            .ConfigureAwait(false);
+        var withPeers = hasOtherPeers ? SyncAllWithPeersAsync(cancel) : Task.CompletedTask;
+        await Task.WhenAll([.. serverNames.Select(name => SyncWithServerAsync(name, cancel)), withPeers]).ConfigureAwait(false);
         // If there are no objects, the waits above succeed without a connection. So wait for a connection explicitly.
         while (app.Via.Count == 0 && !peer.Peers.Any(state => state.IsConnected)) await Task.Delay(RetryInterval / 10, cancel).ConfigureAwait(false);
         if (server is not null) await WaitForKeptAsync(isOptional: hasOtherPeers && serverNames.Count == 0, cancel).ConfigureAwait(false);
         return true;
     }
 
-    /// <summary>Logs the reason for a timeout if the server is connected, because no connection shows an error then.</summary>
+    /// <summary>Logs the reason for a timeout if a peer or the server is connected, because no connection shows an error then.</summary>
     public void LogTimeout() => peer.Loop.Post(() =>
     {
         if (server is not null && peer.Login.DescribeObstacle() is { } reason) peer.Replicas.Log($"SyncAsync has timed out: {reason}");
+        else if (!_unsynced.IsEmpty && peer.Peers.Any(state => state.IsConnected))
+            peer.Replicas.Log($"SyncAsync has timed out: it waits until a peer has all changes and attachments of {DescribeUnsynced()}");
     });
 
-    private List<ContentHash> OtherObjects() =>
-        [.. new LocalNames(peer.Journal).All.Where(named => server is null || peer.Login.Find(named.Name) is null).Select(named => named.Id)];
+    private string DescribeUnsynced()
+    {
+        var names = new LocalNames(peer.Journal).All.ToLookup(named => named.Id, named => $"'{named.Name}'");
+        return string.Join(", ", _unsynced.Keys.Take(NamesShownMax).Select(Describe).Order(StringComparer.Ordinal));
+
+        string Describe(ContentHash id) => id == peer.PrivateIndex.Home.Id ? "the list of your private objects" : names[id].FirstOrDefault($"object {id}");
+    }
+
+    private async Task SyncAllWithPeersAsync(CancellationToken cancel)
+    {
+        var own = await peer.Loop.GetAsync(OwnObjects).ConfigureAwait(false);
+        await SyncAsync(own).ConfigureAwait(false);
+        var needed = await peer.Loop.GetAsync(() => NeededBy(own)).ConfigureAwait(false);
+        await SyncAsync(needed).ConfigureAwait(false);
+        if (peer.PrivateIndex.Home.Id is null) return;
+        // The received entries can ask something of this device, such as a key. The background work would wait some seconds before it answers.
+        foreach (var id in own) await peer.Device.Entrance.FinishAsync(new(peer, id), cancel).ConfigureAwait(false);
+        await peer.PrivateIndex.UpdateAsync().ConfigureAwait(false);
+        for (int pass = 0; pass < MaintenancePassesMax; pass++)
+        {
+            if (await peer.KeyUpkeep.MaintainAsync(cancel).ConfigureAwait(false)) break;
+        }
+        await SyncAsync([.. own.Concat(needed).Where(id => PrivateObjects.IsPrivate(peer.Journal, id))]).ConfigureAwait(false);
+
+        Task SyncAsync(IReadOnlyList<ContentHash> ids) => Task.WhenAll(ids.Select(async id =>
+        {
+            _unsynced[id] = true;
+            await SyncWithPeersAsync(id, cancel).ConfigureAwait(false);
+            _unsynced.TryRemove(id, out _);
+        }));
+    }
+
+    private List<ContentHash> OwnObjects()
+    {
+        var named = new LocalNames(peer.Journal).All.Where(named => server is null || peer.Login.Find(named.Name) is null).Select(named => named.Id);
+        return [.. peer.PrivateIndex.Home.Id is { } index ? named.Append(index).Distinct() : named.Distinct()];
+    }
+
+    // Returns the objects without a name that the peers sync: those that the app has joined or followed, and the permissions of other objects.
+    // A server judges its own collections and their permissions, so with one, only joined objects and dependencies count.
+    private List<ContentHash> NeededBy(List<ContentHash> own)
+    {
+        var named = new LocalNames(peer.Journal).All.Select(named => named.Id).Concat(own);
+        var inviters = new StoredInviters(peer.Journal);
+        var all = peer.Objects.Select(stored => stored.ObjectId).Except(UnlistedObjects.In(peer.Journal));
+        var unnamed = server is null ? all : ObjectNeeds.WithDependencies(own.Concat(all.Where(id => inviters.Of(id) is not null)), peer.Journal);
+        return [.. unnamed.Except(named).Where(id => peer.Replicas.ProgressOf(id) is { } progress && progress.Peers + progress.Unheard > 0)];
+    }
 
     // An app that has nothing from its server may be in sync with its relays while the server is away.
     private Task<string> WaitForKeptAsync(bool isOptional, CancellationToken cancel) => peer.Login.States.Signals.WaitUntilAsync(StateSignals.Store, () =>
@@ -139,5 +189,8 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
         }
     }
 
+    private const int NamesShownMax = 5;
+    // One pass can make a second necessary. A third would only follow the writes of other members.
+    private const int MaintenancePassesMax = 2;
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 }

@@ -121,7 +121,7 @@ internal sealed class AddBatch
         }
     }
 
-    private Literal.Map ErrorOf(Exception failure) => Literal.Map.Of(("error", CallText.FormatError(_call.Explain(failure) ?? failure)));
+    private static Literal.Map ErrorOf(Exception failure) => Literal.Map.Of(("error", CallText.FormatError(failure)));
 
     // A later change of one item parses its whole entry, so an entry takes no more items beyond this many characters.
     private const int GroupLengthMax = 4096;

@@ -61,10 +61,6 @@ internal sealed class CallArguments(LoopPeer peer, Literal.Map arguments)
     /// <summary>Returns the value of the object as plain JSON, in the form that its data type defines.</summary>
     public async Task<Literal> ValueAsync() => CallResults.OrNull((await AskAsync<PlainValue>(new ObjectMessages.GetValue()).ConfigureAwait(false)).Value);
 
-    /// <summary>Returns a more helpful error for a refusal by the call's object, or null if there is none.</summary>
-    public Exception? Explain(Exception failure) =>
-        failure is HhsException refused && Has("id") ? peer.Device.Entrance.Explain(refused, Id("id")) : null;
-
     /// <summary>The version in the argument <c>at</c>; null for the latest version.</summary>
     public Position? At => Version("at");
 

@@ -31,18 +31,8 @@ internal static class CallTable
     private static StampSettings? StampsOf(Literal.Map arguments) =>
         arguments["stamps"] is Literal.Map stamps ? new(stamps.Text("name"), stamps["times"] is not Literal.Boolean { Value: false }) : null;
 
-    private static async Task<Literal> InvokeAsync(PageCall definition, CallArguments call)
-    {
-        try
-        {
-            return await (call.Flag("step") ? StepCalls.RunAsStepAsync(() => definition.InvokeAsync(call)) : definition.InvokeAsync(call))
-                .ConfigureAwait(false);
-        }
-        catch (HhsException refused) when (call.Explain(refused) is { } explained)
-        {
-            throw explained;
-        }
-    }
+    private static async Task<Literal> InvokeAsync(PageCall definition, CallArguments call) =>
+        await (call.Flag("step") ? StepCalls.RunAsStepAsync(() => definition.InvokeAsync(call)) : definition.InvokeAsync(call)).ConfigureAwait(false);
 }
 
 /// <summary>The definition of one call that a web page's JavaScript can make.</summary>

@@ -27,6 +27,18 @@ internal static class MemberCalls
         }),
         Once("members.remove", async call =>
             await CallResults.EntryAsync((await call.GetObjectAsync().ConfigureAwait(false)).RemoveMemberAsync(call.Key("key"))).ConfigureAwait(false)),
+        Once("members.create", async call =>
+        {
+            string name = call.Text("name");
+            var create = CreatePayloads.Create(call, "owners");
+            return call.Describe(await new SharedOwnership(call.Peer).CreateAsync(name, create, call.Texts("owners"), default).ConfigureAwait(false), name);
+        }),
+        Once("members.setRight", async call =>
+        {
+            var right = call.Has("right") ? ParseRight(call) : throw CallArguments.InvalidArgument("right", "is missing");
+            var obj = await call.GetObjectAsync().ConfigureAwait(false);
+            return await CallResults.EntryAsync(obj.SetMemberRightAsync(call.Key("key"), right)).ConfigureAwait(false);
+        }),
         Once("members.invite", async call =>
         {
             var right = ParseRight(call);

@@ -12,6 +12,8 @@ internal static class PersonCalls
     public static readonly IReadOnlyList<PageCall> All =
     [
         Idempotent("person.card", call => Task.FromResult<Literal>(CardText.Write(Person(call).GetOrCreate().Card))),
+        Idempotent("person.id", call => Task.FromResult<Literal>(Person(call).GetOrCreate().Card.Person.KeyId.ToString())),
+        Idempotent("person.ownerCard", call => Task.FromResult<Literal>(OwnerCard.Of(Person(call)).Write())),
         Idempotent("person.words", call => Task.FromResult(CallResults.OrNull(RecoveryPhraseWords.OfDevice(Person(call))))),
         Idempotent("person.forget", call =>
         {

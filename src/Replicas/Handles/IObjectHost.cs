@@ -1,3 +1,4 @@
+using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Objects;
 using Hhs.Model.Identity;
 
@@ -21,6 +22,17 @@ internal interface IObjectHost : IPresenceHost
     /// <summary>The node or peer itself, if this host only passes requests on to it.</summary>
     IObjectHost Runtime => this;
 
+    /// <summary>The component that redeems access invitations. Only the <see cref="Runtime"/> has one.</summary>
+    InvitationRedeemer? Entrance => null;
+
+    /// <summary>True if the objects may run in other processes. Only the <see cref="Runtime"/> knows.</summary>
+    bool IsCluster => false;
+
+    /// <summary>Passes a warning to the app. Call it on the <see cref="Runtime"/>.</summary>
+    void Warn(string message)
+    {
+    }
+
     /// <summary>Sends an <see cref="ObjectProtocol"/> message to an object, and returns the response.</summary>
     Task<T> AskAsync<T>(ContentHash id, object message, CancellationToken cancel = default);
 
@@ -33,10 +45,7 @@ internal interface IObjectHost : IPresenceHost
     /// <param name="cancel">Cancels the wait.</param>
     Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel);
 
-    /// <summary>
-    /// Waits until a peer named in the invitation has received the log entry that makes the invitation valid.
-    /// A host that stays connected sends that entry anyway, and returns at once.
-    /// </summary>
+    /// <summary>Waits until another peer that a new invitation names has all that a guest needs. See <see cref="InvitationDelivery"/>.</summary>
     Task DeliverAsync(string invitation, CancellationToken cancel) => Task.CompletedTask;
 
     /// <summary>Streams an object's changes from now on. If a query is given, its result appears in the same stream, in order with the changes.</summary>

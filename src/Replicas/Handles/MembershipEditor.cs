@@ -1,5 +1,5 @@
 using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
+using Hhs.Actors.Private;
 using Hhs.Model;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
@@ -44,20 +44,53 @@ internal sealed class MembershipEditor(ObjectHandle handle)
     {
         var entry = await handle.RootHandle.ApplyAsync(new LinkMessages.SendAway(key.ToString()), cancel).ConfigureAwait(false);
         var people = await handle.AllPeopleAsync(cancel).ConfigureAwait(false);
-        if (people.Member(key.ToString()) is { } remaining) throw ConflictError($"{key} can still read as the member {remaining.Person}");
-        return new(entry, people.AnyKnown(key.ToString()) ?? new(key.ToString(), Right.None, []));
+        if (people.Member(key.ToString()) is not { } remaining) return new(entry, people.AnyKnown(key.ToString()) ?? new(key.ToString(), Right.None, []));
+        if (remaining.Devices.Any(device => handle.Host.Notes.IsOwnKey(KeyId.Parse(device)))) return new(entry, remaining) { IsLeaving = true };
+        throw ConflictError($"{key} can still read as the member {remaining.Person}");
+    }
+
+    /// <summary>Raises or lowers a member's right. Returns the member's record after the change.</summary>
+    public async Task<MembershipResult> SetRightAsync(KeyId key, MemberRight right, CancellationToken cancel)
+    {
+        var member = (await handle.AllPeopleAsync(cancel).ConfigureAwait(false)).Member(key.ToString())
+            ?? throw HhsException.Invalid($"{key} is neither a member nor a member's device, as far as this device knows: add or invite the person");
+        if (member.Right == Right.Own) throw HhsException.Invalid($"{key} belongs to an owner, and an owner stays for good");
+        if (member.Right <= (Right)right) return await AddAsync(key, right, cancel).ConfigureAwait(false);
+        // Take only the rights above the new one. Taking a right voids the concurrent entries that need it.
+        var lowering = new MemberMessages.Decide(new Change.Takes(member.Person, (Right)right + 1));
+        var entry = await handle.RootHandle.ApplyAsync(lowering, cancel).ConfigureAwait(false);
+        var after = (await handle.AllPeopleAsync(cancel).ConfigureAwait(false)).Member(member.Person);
+        return after?.Right == (Right)right ? new(entry, after) : throw ConflictError($"{key} has another role");
     }
 
     /// <summary>Creates an invitation that gives access, and returns its text.</summary>
     public async Task<string> InviteAsync(AccessInvitationTerms terms, CancellationToken cancel)
     {
         CheckTerms(terms.Right, terms.Uses, terms.Expires);
-        var link = SecretKey.Generate(SystemRandom.Instance);
+        var link = InvitationSecret.Create(handle.Host.Notes.Now, terms.Expires);
         // Create the invitation's text before registering the invitation in the log.
         // If creating the text fails, the log then has no open invitation that nobody can use.
         string invitation = await handle.Host.InviteAsync(handle.Root, link, cancel).ConfigureAwait(false);
         await OpenInvitationAsync(link, terms, cancel).ConfigureAwait(false);
+        try
+        {
+            await handle.Host.DeliverAsync(invitation, cancel).ConfigureAwait(false);
+        }
+        catch (HhsException undelivered) when (undelivered.Why.Code == RejectCode.TimedOut)
+        {
+            await CloseLinkAsync(link.KeyId, cancel).ConfigureAwait(false);   // Nobody gets the invitation's text.
+            throw;
+        }
+        return invitation;
+    }
+
+    /// <summary>Creates an invitation that only names the object and its peers, and returns its text.</summary>
+    public async Task<string> InviteWithoutAccessAsync(CancellationToken cancel)
+    {
+        string invitation = await handle.Host.InviteAsync(handle.Root, null, cancel).ConfigureAwait(false);
         await handle.Host.DeliverAsync(invitation, cancel).ConfigureAwait(false);
+        if ((await handle.StatusAsync(cancel).ConfigureAwait(false)).IsPrivate)
+            handle.Host.Runtime.Warn($"object {handle.Root} is private, so this invitation gives no access: invite with the right to read or to write");
         return invitation;
     }
 
@@ -82,33 +115,10 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         return closed is { IsOpen: false } ? entry : throw ConflictError($"the invitation {link} is still open");
     }
 
-    /// <summary>Joins a private object by an invitation. It retries with back-off until the log entry that registers the invitation has arrived.</summary>
-    /// <remarks>Each attempt first syncs with the connected peers, to learn whether the invitation has been closed in the meantime.</remarks>
-    /// <param name="link">The invitation's secret key.</param>
-    /// <param name="card">The public keys of this device and its user.</param>
-    /// <param name="cancel">Cancels the wait.</param>
-    /// <exception cref="HhsException">The invitation is closed or used up, or this person may not use it.</exception>
-    public async Task JoinByInvitationAsync(SecretKey link, Card card, CancellationToken cancel)
-    {
-        var secret = new byte[SecretKey.SeedBytes];
-        link.CopySeedTo(secret);
-        for (var backoff = InitialBackoff; ; backoff = backoff < MaxBackoff ? 2 * backoff : backoff)
-        {
-            await handle.WhenSyncedAsync(cancel).ConfigureAwait(false);
-            try
-            {
-                await handle.RootHandle.ApplyAsync(new LinkMessages.ComeIn(secret, card), cancel).ConfigureAwait(false);
-                return;
-            }
-            catch (HhsException notOpened) when (notOpened.Why == LinkMessages.NotOpened)
-            {
-                await Task.Delay(backoff, cancel).ConfigureAwait(false);
-            }
-        }
-    }
-
     public static void CheckGrantable(MemberRight right)
     {
+        if (right == MemberRight.Own)
+            throw new ArgumentOutOfRangeException(nameof(right), right, "owners are fixed when an object is created: name them in Members.CreateAsync");
         if (right is < MemberRight.Read or > MemberRight.Manage)
             throw new ArgumentOutOfRangeException(nameof(right), right, "a user can be added as a reader, a writer or a manager");
     }
@@ -132,12 +142,13 @@ internal sealed class MembershipEditor(ObjectHandle handle)
 
     private static HhsException ConflictError(string problem) =>
         new(new(RejectCode.InvalidOperation, $"{problem}, although this device has written the change: it conflicts with another change to the members"));
-
-    private static readonly TimeSpan InitialBackoff = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan MaxBackoff = TimeSpan.FromMinutes(1);
 }
 
 /// <summary>The result of adding or removing a member.</summary>
 /// <param name="Entry">The last entry that the change wrote.</param>
 /// <param name="Person">The person as the object lists them after the change.</param>
-internal sealed record MembershipResult(ContentHash Entry, MemberList.Listed Person);
+internal sealed record MembershipResult(ContentHash Entry, MemberList.Listed Person)
+{
+    /// <summary>True if the person is this device's user, who has asked to leave, and stays a member until a manager's device has acted.</summary>
+    public bool IsLeaving { get; init; }
+}

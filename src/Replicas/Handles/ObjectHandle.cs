@@ -197,8 +197,15 @@ public sealed partial class ObjectHandle
             .Aggregate(ArgumentChecks.NotNull(query), (inner, child) => new ObjectMessages.AskNested(child, inner));
         if (IsAsMembersSee) wrapped = new AccessMessages.AsMembersSee(wrapped);
         var request = new ObjectProtocol.Ask(wrapped, at ?? Version);
-        var result = (await SendAsync<ObjectProtocol.Answered>(request, cancel).ConfigureAwait(false)).Value;
-        return result is Reject why ? throw new HhsException(why) : (T)result;
+        try
+        {
+            var result = (await SendAsync<ObjectProtocol.Answered>(request, cancel).ConfigureAwait(false)).Value;
+            return result is Reject why ? throw new HhsException(why) : (T)result;
+        }
+        catch (HhsException refused) when (refused.Why == LocalObject.NoReadAccess)
+        {
+            throw await AccessErrorAsync(cancel).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Returns the conflicts between concurrent operations. The list is empty for types that have no conflicts.</summary>
@@ -322,8 +329,15 @@ public sealed partial class ObjectHandle
     /// <exception cref="HhsException">The object has a different type than the type that you opened it as.</exception>
     public async Task WhenSyncedAsync(CancellationToken cancel = default)
     {
-        await WhenHereAsync(cancel).ConfigureAwait(false);
-        await new SyncWait(SyncGoal.WeHaveTheirs).WaitAsync(this, cancel).ConfigureAwait(false);
+        try
+        {
+            await WhenHereAsync(cancel).ConfigureAwait(false);
+            await new SyncWait(SyncGoal.WeHaveTheirs).WaitAsync(this, cancel).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException cancelled) when (cancel.IsCancellationRequested)
+        {
+            throw WaitNotice.Cancelled($"a connected peer to send all of object {Root}", cancelled, cancel);
+        }
     }
 
     /// <summary>
@@ -498,8 +512,26 @@ public sealed partial class ObjectHandle
         return EntryAsync(AddAsync(key, right, cancel));
     }
 
+    /// <summary>Raises or lowers a member's role.</summary>
+    /// <remarks>
+    /// A manager who becomes a writer loses no write. A member who becomes a reader loses only the writes that have not reached this device,
+    /// so sync first. Only an owner can appoint or demote a manager.
+    /// </remarks>
+    /// <param name="person">The key id of the person, or of one of the person's devices.</param>
+    /// <param name="right">The new right: any value except <see cref="MemberRight.Own"/>.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The person is no member or is an owner, the object is not private, or you may not change this role.</exception>
+    public Task<ContentHash> SetMemberRightAsync(KeyId person, MemberRight right, CancellationToken cancel = default)
+    {
+        MembershipEditor.CheckGrantable(right);
+        return EntryAsync(Membership.SetRightAsync(person, right, cancel));
+    }
+
     /// <summary>Removes a member with all their devices. The person still has the data received so far, but cannot read new changes.</summary>
-    /// <remarks>Invitations that the person created or joined by are closed. <see cref="LinksAsync"/> returns the invitations that stay open.</remarks>
+    /// <remarks>
+    /// Invitations that the person created or joined by are closed. <see cref="LinksAsync"/> returns the invitations that stay open.
+    /// To leave, pass your own id. That writes a request, and the next manager's device that receives it removes you.
+    /// </remarks>
     /// <param name="person">The key id of the person, or of one of the person's devices.</param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The key is unknown or belongs to an owner, the object is not private, or you may not remove this person.</exception>
@@ -550,27 +582,27 @@ public sealed partial class ObjectHandle
     // Methods that create, list and close invitations.
 
     /// <summary>
-    /// Creates an invitation by which other peers can find the object. It gives no access to a private object: you also have to add the guest.
+    /// Creates an invitation by which other peers can find the object. It gives no access to a private object, and the app then gets a warning.
     /// </summary>
     /// <remarks>
     /// If this node cannot accept connections, the invitation names its peers that have the object, such as a relay.
-    /// The call then waits until one such peer has all entries.
+    /// The call then waits until one such peer has all that a guest needs, so the app may close at once.
     /// </remarks>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">No guest could find the object: the node neither listens nor has a tracker, and no peer has the object.</exception>
-    public Task<string> InviteAsync(CancellationToken cancel = default) => _host.InviteAsync(Root, null, cancel);
+    public Task<string> InviteAsync(CancellationToken cancel = default) => Membership.InviteWithoutAccessAsync(cancel);
 
     /// <summary>
     /// Creates an invitation that gives access to a private object. A guest can read or write as soon as they join, even if this node is offline.
     /// </summary>
     /// <remarks>
     /// Keep the invitation secret. Anyone who sees it can join before the intended guest, and can read the object until the invitation is
-    /// used up or closed. <see cref="CloseLinkAsync"/> closes it.
+    /// used up or closed. <see cref="CloseLinkAsync"/> closes it. If the invitation names a relay, the call returns when the relay has it.
     /// </remarks>
     /// <param name="right">The guests' right: read or write.</param>
     /// <param name="uses">The number of people who can use the invitation, at most 1,000.</param>
     /// <param name="expires">
-    /// The time after which one of your devices closes the invitation, as soon as that device runs and is connected; null for never.
+    /// The time after which guests' apps refuse the invitation; null for never. One of your devices also closes it then, as soon as it is online.
     /// </param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The object is not private, you may not add members, or no guest could find the object.</exception>
@@ -584,7 +616,7 @@ public sealed partial class ObjectHandle
     /// </remarks>
     /// <param name="name">Your name for the guest: 1 to 47 characters.</param>
     /// <param name="right">The guest's right: read or write.</param>
-    /// <param name="expires">The time after which one of your devices closes the invitation; null for never.</param>
+    /// <param name="expires">The time after which guests' apps refuse the invitation, and one of your devices closes it; null for never.</param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The name is invalid, the object is not private, you may not add members, or no guest could find the object.</exception>
     public Task<string> InviteForAsync(
@@ -618,10 +650,6 @@ public sealed partial class ObjectHandle
     internal Task OpenInvitationAsync(SecretKey link, AccessInvitationTerms terms, CancellationToken cancel = default) =>
         Membership.OpenInvitationAsync(link, terms, cancel);
 
-    /// <inheritdoc cref="MembershipEditor.JoinByInvitationAsync"/>
-    internal Task JoinByInvitationAsync(SecretKey link, Card card, CancellationToken cancel) =>
-        Membership.JoinByInvitationAsync(link, card, cancel);
-
     // Methods that check the object's type, its privacy, and whether its history is readable.
 
     /// <summary>Checks that an object has the type that a handle expects, because an id does not reveal the type.</summary>
@@ -653,8 +681,11 @@ public sealed partial class ObjectHandle
         await CheckPrivateAsync(cancel).ConfigureAwait(false);
         var status = await StatusAsync(cancel).ConfigureAwait(false);
         if (status.Part is not null) throw new HhsException(HistoryMessages.OnlyPart);
-        if (status.TypeId == SealedType.Id) throw new HhsException(LocalObject.NoReadAccess);
+        if (status.TypeId == SealedType.Id) throw AccessErrors.For(this, status.Access);
     }
+
+    private async Task<HhsException> AccessErrorAsync(CancellationToken cancel) =>
+        AccessErrors.For(this, (await StatusAsync(cancel).ConfigureAwait(false)).Access);
 
     // Methods that send messages to the node or peer that runs the object.
 
@@ -677,7 +708,15 @@ public sealed partial class ObjectHandle
 
     private async Task<ObjectProtocol.Applied> WriteAsync(object message, CancellationToken cancel)
     {
-        var applied = await StepRecorder.SendWriteAsync(this, message, cancel).ConfigureAwait(false);
+        ObjectProtocol.Applied applied;
+        try
+        {
+            applied = await StepRecorder.SendWriteAsync(this, message, cancel).ConfigureAwait(false);
+        }
+        catch (HhsException refused) when (refused.Why == LocalObject.NoReadAccess)
+        {
+            throw await AccessErrorAsync(cancel).ConfigureAwait(false);
+        }
         // A write that changed nothing reports either no entry or, for a membership command, the object's first entry (whose hash is Root).
         bool wroteEntry = applied.Entry != default && applied.Entry != Root;
         if (wroteEntry) _pinned?.Add(applied.Entry);

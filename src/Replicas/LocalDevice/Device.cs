@@ -168,6 +168,7 @@ internal sealed class Device : INamedObjects
     public async Task<ObjectHandle> JoinAsync(
         ObjectInvitation invitation, string? name, string? part, CancellationToken cancel)
     {
+        InvitationRedeemer.RequireUnexpired(invitation, Journal, Maintenance.Notes.Now);
         PartTerms? terms = null;
         if (part is not null)
         {
@@ -201,9 +202,9 @@ internal sealed class Device : INamedObjects
     /// </remarks>
     public async Task<ObjectHandle> JoinAsMemberAsync(ObjectInvitation invitation, CancellationToken cancel)
     {
+        InvitationRedeemer.RequireUnexpired(invitation, Journal, Maintenance.Notes.Now);
         var handle = await JoinAsync(invitation with { Link = null }, null, null, cancel).ConfigureAwait(false);
-        await handle.WhenHereAsync(cancel).ConfigureAwait(false);
-        if (invitation.Link is { } link) await Entrance.JoinAsync(handle, link, cancel).ConfigureAwait(false);
+        await Entrance.JoinAsync(handle, invitation.Link, cancel).ConfigureAwait(false);
         var status = await handle.StatusAsync(cancel).ConfigureAwait(false);
         return new(_setup.Objects, handle.Id) { TypeId = status.TypeId };   // For a private object, this is the type of the decrypted contents.
     }

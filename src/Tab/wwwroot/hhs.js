@@ -185,6 +185,9 @@ class Hhs {
 
   namePerson(keyId, name) { return this.#link.call('person.name', { key: keyId, name }); }
   card() { return this.#link.call('person.card'); }
+  async createWithOwners(type, name, owners) { await this.#link.call('members.create', { type, name: normal(name), owners, private: true }); }
+  personId() { return this.#link.call('person.id'); }
+  ownerCard() { return this.#link.call('person.ownerCard'); }
   words() { return this.#link.call('person.words'); }
   forgetWords() { return this.#link.call('person.forget'); }
   addDevice(words) { return this.#link.call('person.addDevice', { words }); }

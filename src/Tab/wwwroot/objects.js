@@ -82,6 +82,7 @@ export class ReplicatedObject {
   lateGuests() { return this.ask('members.late'); }
   addMember(card, right) { return this.ask('members.add', { card, right }); }
   removeMember(keyId) { return this.ask('members.remove', { key: keyId }); }
+  setMemberRight(keyId, right) { return this.ask('members.setRight', { key: keyId, right }); }
   links() { return this.ask('members.links'); }
   closeLink(keyId) { return this.ask('members.close', { key: keyId }); }
   memberChanges() { return this.ask('members.changes'); }

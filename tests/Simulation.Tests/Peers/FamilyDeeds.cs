@@ -1,5 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
 
@@ -130,7 +131,7 @@ internal sealed class FamilyDeeds(PeerWorld world, Team team, Random random)
         var peer = AnyMember();
         var person = Household.NewSecret(random);
         if (_diary.Household.NewKey(peer, person) is not { } key) return;
-        var paper = OwnDevices.PaperDeviceOf(person);
+        var paper = PaperDevice.Of(person);
         _diary.Household.Add(paper, person);
         _diary.Household.Papers.Add(paper);
         peer.Write(_diary.Id, new MemberMessages.LetIn(Card.Create(person, paper), _diary.RightOf(peer) == Right.Own ? Right.Manage : Right.Write));

@@ -7,7 +7,7 @@ using Hhs.Model.Identity;
 namespace Hhs.Node.Commands.Members;
 
 /// <summary>
-/// Implements <c>hhs members OBJECT add</c>, <c>remove</c>, <c>close</c> and <c>name</c>, which manage the members and invitations of a private object.
+/// Implements <c>hhs members OBJECT add</c>, <c>role</c>, <c>remove</c>, <c>close</c> and <c>name</c>, which manage a private object's members.
 /// </summary>
 /// <param name="context">The command's context.</param>
 /// <param name="target">The object's name or id, as the user typed it.</param>
@@ -37,6 +37,22 @@ internal sealed class MemberChanges(CommandContext context, string target)
         return ExitCode.Ok;
     }
 
+    /// <summary>Raises or lowers a member's role. It syncs first, because a new reader's changes that have not arrived are ignored.</summary>
+    public async Task<int> SetRightAsync(string user, MemberRight right, string[] peers, CancellationToken cancel)
+    {
+        await using var sync = await RemovalSync.BeginAsync(context, target, peers, cancel);
+        var people = await PersonNames.OfAsync(sync.Object);
+        var (entry, changed) = await new MembershipEditor(sync.Object).SetRightAsync(people.Parse(user, target), right, cancel);
+        var member = ObjectMember.Of(changed);
+        string rightText = MemberTable.RightOf(member);
+        context.Report.Write(() => new JsonObject
+        {
+            ["done"] = $"{member.Person} may {rightText}", ["entry"] = entry.ToString(), ["person"] = changed.Person, ["right"] = rightText,
+        }, () => $"{people.NameWithKey(member.Person)} may {rightText}");
+        await sync.EndAsync("changes that need a higher role, and had not arrived here yet, are ignored");
+        return ExitCode.Ok;
+    }
+
     /// <summary>Removes a member, and lists the invitations that were revoked by the removal and those that stay open.</summary>
     public async Task<int> RemoveAsync(string user, string[] peers, CancellationToken cancel)
     {
@@ -44,7 +60,15 @@ internal sealed class MemberChanges(CommandContext context, string target)
         var handle = removal.Object;
         var people = await PersonNames.OfAsync(handle);
         var before = await handle.LinksAsync(cancel);
-        var (entry, removed) = await handle.RemoveAsync(people.Parse(user, target), cancel);
+        var result = await handle.RemoveAsync(people.Parse(user, target), cancel);
+        var (entry, removed) = result;
+        if (result.IsLeaving)
+        {
+            const string Done = "you have asked to leave: the next manager's device that syncs removes you";
+            context.Report.Write(() => new JsonObject { ["done"] = Done, ["entry"] = entry.ToString(), ["person"] = removed.Person }, () => Done);
+            await removal.EndAsync("your other devices' changes that had not arrived here yet may be ignored");
+            return ExitCode.Ok;
+        }
         var open = await handle.LinksAsync(cancel);
         var (person, closed) = (KeyId.Parse(removed.Person), before.Select(link => link.Link).Except(open.Select(link => link.Link)).ToArray());
         context.Report.Write(() => new JsonObject

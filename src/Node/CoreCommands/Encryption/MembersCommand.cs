@@ -12,7 +12,7 @@ internal static class MembersCommand
         var target = ObjectCommand.ObjectArgument();
         var command = new Command("members", "List, add or remove the users of a private object") { target };
         command.SetAction((parsed, _) => ShowAsync(new(parsed), parsed.GetValue(target)!));
-        foreach (var each in (Command[])[Add(Changes), Remove(Changes), Name(Changes), MembersUndoCommand.Make(target), Close(Changes)])
+        foreach (var each in (Command[])[Add(Changes), Role(Changes), Remove(Changes), Name(Changes), MembersUndoCommand.Make(target), Close(Changes)])
             command.Subcommands.Add(each);
         return command;
 
@@ -38,6 +38,24 @@ internal static class MembersCommand
             if (parsed.GetValue(write)) return MemberRight.Write;
             return parsed.GetValue(read) ? MemberRight.Read : null;
         }
+    }
+
+    private static Command Role(Func<ParseResult, MemberChanges> changes)
+    {
+        var (user, peer) = (UserArgument(), KnownPeers.Option());
+        var role = new Argument<string>("ROLE") { Description = "read, write or manage" };
+        var command = new Command("role", "Raise or lower a user's role") { user, role, peer };
+        command.SetAction((parsed, cancel) =>
+            changes(parsed).SetRightAsync(parsed.GetValue(user)!, Right(parsed.GetValue(role)!), parsed.GetValue(peer)!, cancel));
+        return command;
+
+        static MemberRight Right(string text) => text switch
+        {
+            "read" => MemberRight.Read,
+            "write" => MemberRight.Write,
+            "manage" => MemberRight.Manage,
+            _ => throw CommandException.BadInput($"the role must be read, write or manage: '{text}' is not"),
+        };
     }
 
     private static Command Remove(Func<ParseResult, MemberChanges> changes)

@@ -11,6 +11,10 @@ internal static class IdCommand
     {
         Description = "Show this device's card: the public keys that others give to 'hhs members OBJECT add CARD'",
     };
+    private static readonly Option<bool> AsOwner = new("--owner")
+    {
+        Description = "With --card: show the card that others give to 'hhs create ... --private --owner CARD'",
+    };
     private static readonly Option<bool> Words = new("--words")
     {
         Description = "Show your recovery phrase (24 words), which restores your private objects. It is deleted here once you type three of its words",
@@ -18,13 +22,14 @@ internal static class IdCommand
 
     public static Command Make()
     {
-        var command = new Command("id", "Show this device's keys, its card or your recovery phrase. Creates a missing identity") { Card, Words };
+        var command = new Command("id", "Show this device's keys, its card or your recovery phrase. Creates a missing identity") { Card, AsOwner, Words };
         NewPhraseCommand.AddTo(command, Card, Words);
         NewPassphraseCommand.AddTo(command, Card, Words, NewPhraseCommand.MainOption);
         command.SetAction((parsed, cancel) =>
         {
+            if (parsed.GetValue(AsOwner) && !parsed.GetValue(Card)) throw CommandException.BadInput("--owner needs --card");
             if (NewPhraseCommand.IsRequested(parsed)) return NewPhraseCommand.RunAsync(parsed, cancel);
-            if (NeedsStore(parsed)) return RunOnStoreAsync(new(parsed), parsed.GetValue(Words));
+            if (NeedsStore(parsed)) return RunOnStoreAsync(new(parsed), parsed.GetValue(Words), parsed.GetValue(AsOwner));
             return Task.FromResult(NewPassphraseCommand.IsRequested(parsed) ? NewPassphraseCommand.Run(new(parsed)) : Run(new(parsed)));
         });
         return command;
@@ -47,14 +52,14 @@ internal static class IdCommand
         return ExitCode.Ok;
     }
 
-    private static async Task<int> RunOnStoreAsync(CommandContext context, bool showsPhrase)
+    private static async Task<int> RunOnStoreAsync(CommandContext context, bool showsPhrase, bool isForOwner)
     {
         await using var store = await context.StartStoredAsync();
         var own = new DeviceUser(store.Journal, store.Identity);
         if (!showsPhrase)
         {
-            string card = CardText.Write(own.GetOrCreate().Card);
-            context.Report.Write(() => new JsonObject { ["card"] = card }, () => card);
+            string card = isForOwner ? OwnerCard.Of(own).Write() : CardText.Write(own.GetOrCreate().Card);
+            context.Report.Write(() => new JsonObject { ["card"] = card, ["person"] = own.GetOrCreate().Card.Person.KeyId.ToString() }, () => card);
             return ExitCode.Ok;
         }
         own.GetOrCreate();

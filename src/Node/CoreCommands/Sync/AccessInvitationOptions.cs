@@ -1,6 +1,6 @@
 using System.Globalization;
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
+using Hhs.Actors.Private;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
 
@@ -69,7 +69,7 @@ internal sealed class AccessInvitationOptions
 internal sealed class NewAccessInvitation(AccessInvitationTerms terms)
 {
     /// <summary>Gets the secret key that the invitation contains.</summary>
-    public SecretKey Key { get; } = SecretKey.Generate(SystemRandom.Instance);
+    public SecretKey Key { get; } = InvitationSecret.Create(TimeProvider.System.GetUtcNow(), terms.Expires);
 
     /// <summary>Records the invitation in the object, and stores its expiry time and the guest's name.</summary>
     public Task OpenAsync(ObjectHandle handle) => handle.OpenInvitationAsync(Key, terms);
@@ -78,7 +78,7 @@ internal sealed class NewAccessInvitation(AccessInvitationTerms terms)
     public string Note => $"It lets {GuestsText} {(terms.Right == MemberRight.Write ? "read and write" : "read")} at once. "
         + $"Anybody who sees it can use it. 'hhs members OBJECT close {Key.KeyId}' revokes it."
         + (terms.For is null ? "" : $" You will see that user as {terms.For}, if the name is still free.")
-        + (terms.Expires is null ? "" : " When it expires, one of your devices revokes it, as soon as that device is online.");
+        + (terms.Expires is null ? "" : " When it expires, apps refuse it, and one of your devices revokes it as soon as that device is online.");
 
     private string GuestsText => terms.Uses == 1 ? "one person" : $"{terms.Uses} people";
 }

@@ -37,6 +37,9 @@ internal sealed class CreateOptions
         Description = "Encrypt it end to end: only you and the users that you add can read it. Other peers can still store it",
     };
 
+    private readonly Option<string[]> _owner = Options.Repeated("--owner", "CARD",
+        "With --private: another owner, by the card that 'hhs id --card --owner' shows there; repeat for more");
+
     private readonly Option<string?> _from = new("--from")
     {
         Description = "Start with the current contents of another object of this type, without its history and its users", HelpName = "OBJECT",
@@ -54,7 +57,7 @@ internal sealed class CreateOptions
         command.Arguments.Add(Name);
         command.Options.Add(_seed);
         if (!supportsPermissions) return;
-        foreach (var option in (Option[])[_caps, _require, _advance, _private, _from, _acceptLoss]) command.Options.Add(option);
+        foreach (var option in (Option[])[_caps, _require, _advance, _private, _owner, _from, _acceptLoss]) command.Options.Add(option);
     }
 
     public string ReadSeed(ParseResult parsed) =>
@@ -67,6 +70,7 @@ internal sealed class CreateOptions
             throw CommandException.BadInput("--private and --seed exclude each other: each private object has new keys, so no seed fixes its id. "
                 + "Create it once, and invite others with 'hhs share'");
         }
+        if (!parsed.GetValue(_private) && parsed.GetValue(_owner) is { Length: > 0 }) throw CommandException.BadInput("--owner needs --private");
         return parsed.GetValue(_private);
     }
 
@@ -152,6 +156,7 @@ internal sealed class CreateOptions
             read(parsed),
             original?.Invoke(parsed),
             isPrivate: supportsPermissions && options.IsPrivate(parsed),
+            owners: supportsPermissions ? parsed.GetValue(options._owner)! : [],
             from: supportsPermissions ? parsed.GetValue(options._from) : null,
             acceptsLoss: supportsPermissions && parsed.GetValue(options._acceptLoss),
             (store, names) => new(
@@ -163,8 +168,8 @@ internal sealed class CreateOptions
 
     // Creates the object, copies the contents of the --from object into it if there is one, and stores its name.
     private static async Task<int> RunAsync(
-        ParseResult parsed, string name, Func<NewObject, Literal.Map> payload, RuleSet? original, bool isPrivate, string? from, bool acceptsLoss,
-        Func<StoredObjects, ObjectNames, NewObject> describe)
+        ParseResult parsed, string name, Func<NewObject, Literal.Map> payload, RuleSet? original, bool isPrivate, string[] owners, string? from,
+        bool acceptsLoss, Func<StoredObjects, ObjectNames, NewObject> describe)
     {
         var context = new CommandContext(parsed);
         // --from needs a full node. The source object may turn out to have a damaged entry, and the copy is then retried.
@@ -186,7 +191,9 @@ internal sealed class CreateOptions
         ContentHash? expectedId = isPrivate ? null : types.CreateEntry(create, types.RulesOf(create, original, id => store.Journal.Contains(id, id))).Hash;
         names.RequireFree(name, expectedId);
         if (source is not null && expectedId is { } existingId && await IsAlreadyCopiedAsync(store, source, existingId)) copy = null;
-        var created = await store.CreateAsync(new ObjectsProtocol.Create(create) { Rules = original, IsPrivate = isPrivate });
+        var created = owners.Length > 0
+            ? await new SharedOwnership(store.Host).CreateAsync(name, create, owners, CancellationToken.None)
+            : await store.CreateAsync(new ObjectsProtocol.Create(create) { Rules = original, IsPrivate = isPrivate });
         foreach (var batch in copy?.Operations.Chunk(WriteBatchSize) ?? []) await created.ApplyAllAsync(batch);
         names.Assign(name, created.Id);
         context.Report.Write(

@@ -5,6 +5,7 @@ using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Sealed;
+using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.Collections;
 
@@ -45,7 +46,7 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
         {
             return await query.ConfigureAwait(false);
         }
-        catch (HhsException notReady) when (notReady is ObjectNotHereException || notReady.Why == LocalObject.NoReadAccess)
+        catch (HhsException notReady) when (notReady is ObjectNotHereException || AccessErrors.IsUnreadable(notReady.Why))
         {
             return default;
         }
@@ -104,9 +105,16 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
             throw new HhsException(new(RejectCode.InvalidOperation, $"the invitation is to a {Reject.Excerpt(type)}, and '{name}' is a {typeId}"));
         bool isOther = (await OpenAsync(cancel).ConfigureAwait(false)).Id != parsed.Object;
         int localCount = isOther ? await OrDefaultAsync(AskAsync<int>(count, cancel)).ConfigureAwait(false) : 0;
-        if (localCount == 0) await objects.JoinAsync(parsed, name, part, cancel).ConfigureAwait(false);
+        if (localCount == 0) await SwitchToAsync(parsed, part, cancel).ConfigureAwait(false);
         else if (withItems) await objects.JoinWithItemsAsync(parsed, name, cancel).ConfigureAwait(false);
         else throw new HhsException(new(RejectCode.InvalidOperation, DescribeHiddenData?.Invoke(localCount) ?? DescribeHiddenItems(localCount)));
+    }
+
+    private async Task SwitchToAsync(ObjectInvitation invitation, string? part, CancellationToken cancel)
+    {
+        var joined = await objects.JoinAsync(invitation, name, part, cancel).ConfigureAwait(false);
+        if (invitation.Link is null || part is not null || joined.Host.Runtime.Entrance is not { } entrance) return;
+        await entrance.WaitForJoinAsync(joined, invitation.Link, cancel).ConfigureAwait(false);
     }
 
     private string DescribeHiddenItems(int localCount) =>

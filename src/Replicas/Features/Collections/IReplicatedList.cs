@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using Hhs.Actors.Node;
 
@@ -44,8 +45,14 @@ public interface IReplicatedList<T> where T : notnull
     /// <inheritdoc cref="IReplicatedMap{T}.ChangesSinceAsync"/>
     IAsyncEnumerable<ChangeBatch<ListChange<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default) => throw new NotSupportedException();
 
-    /// <summary>Returns an invitation that another device can pass to <see cref="JoinAsync"/>. See <see cref="IReplicatedMap{T}.InviteAsync"/>.</summary>
+    /// <summary>Returns an invitation for <see cref="JoinAsync"/>. See <see cref="IReplicatedMap{T}.InviteAsync(CancellationToken)"/>.</summary>
     Task<string> InviteAsync(CancellationToken cancel = default);
+
+    /// <summary>Returns an invitation that makes a guest a member of this private list. The guest passes it to <see cref="JoinAsync"/>.</summary>
+    /// <inheritdoc cref="ObjectHandle.InviteAsync(MemberRight, int, TimeSpan?, CancellationToken)"/>
+    [OverloadResolutionPriority(-1)]
+    Task<string> InviteAsync(MemberRight right, int uses = 1, TimeSpan? expires = null, CancellationToken cancel = default) =>
+        Items.InviteAsync(right, uses, expires, cancel);
 
     /// <summary>Switches this list to the list of an invitation, and syncs that list from now on. See <see cref="IReplicatedMap{T}.JoinAsync"/>.</summary>
     Task JoinAsync(string invitation, CancellationToken cancel = default);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using Hhs.Actors.Node;
 
@@ -35,8 +36,14 @@ public interface IReplicatedLog<T> where T : notnull
     /// <inheritdoc cref="IReplicatedMap{T}.ChangesSinceAsync"/>
     IAsyncEnumerable<ChangeBatch<LogItem<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default) => throw new NotSupportedException();
 
-    /// <summary>Returns an invitation that another device can pass to <see cref="JoinAsync"/>. See <see cref="IReplicatedMap{T}.InviteAsync"/>.</summary>
+    /// <summary>Returns an invitation for <see cref="JoinAsync"/>. See <see cref="IReplicatedMap{T}.InviteAsync(CancellationToken)"/>.</summary>
     Task<string> InviteAsync(CancellationToken cancel = default);
+
+    /// <summary>Returns an invitation that makes a guest a member of this private log. The guest passes it to <see cref="JoinAsync"/>.</summary>
+    /// <inheritdoc cref="ObjectHandle.InviteAsync(MemberRight, int, TimeSpan?, CancellationToken)"/>
+    [OverloadResolutionPriority(-1)]
+    async Task<string> InviteAsync(MemberRight right, int uses = 1, TimeSpan? expires = null, CancellationToken cancel = default) =>
+        await (await LogAsync(cancel).ConfigureAwait(false)).Object.InviteAsync(right, uses, expires, cancel).ConfigureAwait(false);
 
     /// <summary>Switches this log to the log of an invitation, and syncs that log from now on. See <see cref="IReplicatedMap{T}.JoinAsync"/>.</summary>
     Task JoinAsync(string invitation, CancellationToken cancel = default);
@@ -61,7 +68,9 @@ public interface IReplicatedLog<T> where T : notnull
 /// <param name="Id">The item's id, which is the hash of the entry that appended it.</param>
 /// <param name="Index">The item's index in the log.</param>
 /// <param name="Item">The item, or the type's default value if the item cannot be deserialized.</param>
-/// <param name="Author">The key id of the author, or null in a log without permissions.</param>
+/// <param name="Author">
+/// In a private log, the author's <see cref="ObjectMember.Person"/> as text. In a log with permissions, the key id of the author's device. Otherwise null.
+/// </param>
 public sealed record LogItem<T>(ContentHash Id, int Index, T? Item, string? Author)
 {
     /// <summary>The reason why the item cannot be deserialized, or null if there is no problem.</summary>

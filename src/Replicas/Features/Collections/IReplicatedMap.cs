@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -131,15 +132,28 @@ public interface IReplicatedMap<T> where T : notnull
         throw new NotSupportedException("this map does not implement AuthorsAsync");
 
     /// <summary>Returns an invitation that another device can pass to <see cref="JoinAsync"/> or <c>hhs join</c>.</summary>
-    /// <remarks>Anybody who has the invitation can read the map. If the map has no permissions, they can also write to it.</remarks>
+    /// <remarks>
+    /// Anybody who has the invitation can read an unencrypted map. If the map has no permissions, they can also write to it.
+    /// It gives no access to a private map, and the app then gets a warning: pass a <see cref="MemberRight"/> instead.
+    /// </remarks>
     Task<string> InviteAsync(CancellationToken cancel = default);
+
+    /// <summary>Returns an invitation that makes a guest a member of this private map. The guest passes it to <see cref="JoinAsync"/>.</summary>
+    /// <inheritdoc cref="ObjectHandle.InviteAsync(MemberRight, int, TimeSpan?, CancellationToken)"/>
+    [OverloadResolutionPriority(-1)]
+    async Task<string> InviteAsync(MemberRight right, int uses = 1, TimeSpan? expires = null, CancellationToken cancel = default) =>
+        await (await RecordAsync(cancel).ConfigureAwait(false)).Object.InviteAsync(right, uses, expires, cancel).ConfigureAwait(false);
 
     /// <summary>
     /// Joins the map that an invitation refers to, and syncs it from now on.
     /// This instance, and the local name under which it was opened, then refer to the joined map.
     /// </summary>
+    /// <remarks>
+    /// If the invitation gives access to a private map, the call waits until you are a member.
+    /// If no peer that has the invitation can be reached, it returns with a warning, and the join continues in the background. Until then, reads throw.
+    /// </remarks>
     /// <exception cref="HhsException">
-    /// This map already has items (see <see cref="JoinWithItemsAsync"/>), or the text is not an invitation to a map.
+    /// This map already has items (see <see cref="JoinWithItemsAsync"/>), the text is not an invitation to a map, or it is used up, revoked or expired.
     /// </exception>
     Task JoinAsync(string invitation, CancellationToken cancel = default);
 

@@ -101,12 +101,13 @@ internal sealed class DeviceUser(IJournal journal, SecretKey identity)
 
     /// <summary>Returns the create payload of a private object that this user owns.</summary>
     /// <param name="inner">The create payload of the contents, which only members can read.</param>
-    public Literal.Map Seal(Literal.Map inner)
+    /// <param name="coOwners">The other owners, each as returned by <see cref="Owner.Create"/>.</param>
+    public Literal.Map Seal(Literal.Map inner, params IEnumerable<Literal.Map> coOwners)
     {
         var (card, owner) = GetOrCreate();
         Span<byte> random = stackalloc byte[32];
         SystemRandom.Instance.Fill(random);
-        return SealedWriter.Create(inner, _keys.Find(card.Device.KeyId)!, [owner], card, random);
+        return SealedWriter.Create(inner, _keys.Find(card.Device.KeyId)!, [owner, .. coOwners], card, random);
     }
 
     private bool IsForThisDevice(Card card) => _keys.Has(card.Device.KeyId);

@@ -43,6 +43,23 @@ public sealed class MembersCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task An_object_is_created_with_a_second_owner_and_a_role_is_lowered()
+    {
+        using DataFolder ann = new(), bob = new(), cy = new();
+        string owner = await FieldAsync(bob, "card", "id", "--card", "--owner"), person = await FieldAsync(cy, "person", "id", "--card");
+        Assert.Equal(2, (await ann.HhsAsync("create", "set", "chat", "--owner", owner)).Code);
+        Assert.Equal(2, (await ann.HhsAsync("id", "--owner")).Code);
+        await Done(ann, "create", "set", "chat", "--private", "--owner", owner);
+        await Done(ann, "members", "chat", "add", await FieldAsync(cy, "card", "id", "--card"), "--manage");
+
+        await Done(ann, "members", "chat", "role", person, "read");
+
+        Assert.Equal(2, (await ann.HhsAsync("members", "chat", "role", person, "own")).Code);
+        var rights = (await Done(ann, "members", "chat", "--json")).Json.Select(member => member.GetProperty("right").GetString());
+        Assert.Equal(["own", "own", "read"], rights.Order(StringComparer.Ordinal));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task Member_commands_report_the_resulting_access_and_refuse_a_wrong_key()
     {
         using DataFolder ann = new(), bob = new();

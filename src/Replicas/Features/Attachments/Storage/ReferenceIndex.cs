@@ -179,7 +179,7 @@ internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue q
                 await queue.Resume(StoreSearch.SearchLogAsync(setup.Journal, id, finder, new(queue, isAwaited: true)));
                 isWhole = !PrivateObjects.IsPrivate(setup.Journal, id);
             }
-            catch (HhsException denied) when (denied.Why == LocalObject.NoReadAccess || !IsReadable(id))
+            catch (HhsException denied) when (AccessErrors.IsUnreadable(denied.Why) || !IsReadable(id))
             {
                 // The object cannot be decrypted, so the result is empty and marked as incomplete.
             }

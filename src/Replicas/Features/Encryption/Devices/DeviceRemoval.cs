@@ -60,7 +60,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
     // Returns those keys of a device that belong to this user. Throws if there are none.
     private async Task<IReadOnlyList<KeyId>> RequireOwnKeysAsync(IReadOnlySet<KeyId> keys, KeyId given, HomeRecord record)
     {
-        if (given == phraseKey.KeyId || given == OwnDevices.PaperDeviceOf(_person).Signing.KeyId)
+        if (given == phraseKey.KeyId || given == PaperDevice.Of(_person).Signing.KeyId)
             throw HhsException.Invalid($"{given} is your recovery phrase, not a device. If somebody has seen the phrase, {MessageHints.MoveToNewPhrase}");
         var own = keys.Intersect(record.Devices.All).ToHashSet();
         string? others = null;

@@ -40,6 +40,9 @@ internal sealed class HomeDevices
     /// <summary>All devices, including revoked ones, sorted by key.</summary>
     public IReadOnlyList<KeyId> All => [.. _cards.Keys.Union(_revocations.Keys).Order()];
 
+    /// <summary>The cards of the devices that are not revoked.</summary>
+    public IReadOnlyList<Card> Cards => [.. _cards.Values.Where(card => !IsRemoved(card.Device.KeyId))];
+
     /// <summary>Returns whether the user has revoked a device.</summary>
     public bool IsRemoved(KeyId device) => _revocations.ContainsKey(device);
 
@@ -55,7 +58,7 @@ internal sealed class HomeDevices
             var members = await obj.MembersAsync().ConfigureAwait(false);
             if (members.FirstOrDefault(one => one.Person == _person)?.Devices is not { } known) return null;
             if (!members.SelectMany(one => one.Devices).Intersect(own).Any()) return null;
-            foreach (var card in _cards.Values.Where(card => !IsRemoved(card.Device.KeyId) && !known.Contains(card.Device.KeyId)))
+            foreach (var card in Cards.Where(card => !known.Contains(card.Device.KeyId)))
                 await TryWriteAsync(obj, new Change.AddDevice(card)).ConfigureAwait(false);
             // Copy the revocations, but never revoke this device's current key. Its earlier keys are revoked as usual.
             // A device has such a key if it was lost, found, and added again with a new key.

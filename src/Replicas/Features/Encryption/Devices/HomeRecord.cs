@@ -78,7 +78,7 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
         {
             return await new RecordHandle(home).FieldsAsync(null, CancellationToken.None).ConfigureAwait(false);
         }
-        catch (HhsException refused) when (refused.Why == LocalObject.NoReadAccess)
+        catch (HhsException refused) when (AccessErrors.IsUnreadable(refused.Why))
         {
             return [];
         }

@@ -67,7 +67,7 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         foreach (var one in unused.UnionBy(created, one => one.Handle.Id))
             await unusedObjects.ReplaceAsync(one, record, words.KeyId, id => JoinAsync(id, person)).ConfigureAwait(false);
         await fetch.NameAllAsync(record).ConfigureAwait(false);
-        foreach (var id in home.Objects) yield return (fetch.WithLocalName(id), await JoinAsync(id, person).ConfigureAwait(false));
+        foreach (var id in home.Objects) yield return (fetch.WithLocalName(id), await JoinWithPaperAsync(id, person).ConfigureAwait(false));
         await home.UpdateAsync().ConfigureAwait(false);
     }
 
@@ -122,18 +122,23 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         // Give this device the object's encryption keys, which the recovery phrase can decrypt. An owner decrypts them with the user key.
         // Other members need their "paper" device, a virtual device derived from the phrase.
         // Do this even if this device is already a member, because it may lack keys that a lost device created.
-        var holder = member.Right == MemberRight.Own ? person : PaperDeviceOf(person);
-        if (holder == person || member.Devices.Contains(holder.Signing.KeyId))
-            await TryApplyAsync(handle, new MemberMessages.Decide() { By = holder }).ConfigureAwait(false);
+        var holder = member.Right == MemberRight.Own ? person : PaperDevice.Of(person);
+        await TryApplyAsync(handle, new MemberMessages.Decide() { By = holder }).ConfigureAwait(false);
         var keys = new MemberKeys(host.Journal, host.Identity).Ids;
         return (await handle.MembersAsync().ConfigureAwait(false)).Any(one => one.Devices.Intersect(keys).Any()) ? null : refusal ?? NotAMember;
     }
 
-    /// <summary>
-    /// Returns the key of the "paper" device, a virtual device that is derived from the recovery phrase.
-    /// Private objects share their encryption keys with it as with a real device, so the phrase alone can decrypt them.
-    /// </summary>
-    public static MemberSecret PaperDeviceOf(MemberSecret person) => new(SecretKey.FromSeed(person.Derive("paper")));
+    // Joins an object, and adds the paper device of a person who is not an owner. The next recovery then needs no other member.
+    private async Task<Reject?> JoinWithPaperAsync(ContentHash id, MemberSecret person)
+    {
+        if (await JoinAsync(id, person).ConfigureAwait(false) is { } why) return why;
+        var handle = await host.FollowAsync(id).ConfigureAwait(false);
+        if ((await handle.AllPeopleAsync(default).ConfigureAwait(false)).Member(person.Id) is not { Right: < Right.Own }) return null;
+        var add = new MemberMessages.Decide(new Change.AddDevice(Card.Create(person, PaperDevice.Of(person)))) { By = person };
+        bool isAdded = await TryApplyAsync(handle, add).ConfigureAwait(false) is null;
+        if (isAdded) await TryApplyAsync(handle, new MemberMessages.Decide()).ConfigureAwait(false);   // This hands out the keys.
+        return null;
+    }
 
     /// <summary>Writes a membership change. Returns the rejection if the object's rules refuse the change, or null on success.</summary>
     public static async Task<Reject?> TryApplyAsync(ObjectHandle obj, IObjectCommand change)
@@ -150,7 +155,7 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
     }
 
     /// <summary>Returns whether a rejection comes from an object's rules, so that a retry would not help.</summary>
-    public static bool IsFinal(Reject why) => why.Code is RejectCode.InvalidOperation or RejectCode.Unsupported || why == LocalObject.NoReadAccess;
+    public static bool IsFinal(Reject why) => why.Code is RejectCode.InvalidOperation or RejectCode.Unsupported || AccessErrors.IsUnreadable(why);
 
     /// <summary>Parses a recovery phrase, and returns its key.</summary>
     /// <exception cref="HhsException">A word is mistyped.</exception>

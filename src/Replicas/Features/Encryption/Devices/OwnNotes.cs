@@ -29,6 +29,18 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
     public static OwnNotes Of(ObjectHandle obj) => (OwnNotes)obj.Host.Notes;
 
     /// <inheritdoc/>
+    public DateTimeOffset Now => clock.GetUtcNow();
+
+    /// <inheritdoc/>
+    public bool IsOwnKey(KeyId key) => new MemberKeys(host.Journal, host.Identity).Has(key);
+
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<Card>> DeviceCardsAsync() => (await ReadAsync().ConfigureAwait(false)).Devices.Cards;
+
+    /// <summary>Lists this device's private objects and their names for the user's other devices.</summary>
+    public Task UpdateHomeAsync() => home.UpdateAsync();
+
+    /// <inheritdoc/>
     public Task<IReadOnlyList<DeviceRevocation>> RevocationsAsync() => ReadsOnCallerThread ? Task.FromResult(_revocations.All()) : Task.Run(_revocations.All);
 
     /// <inheritdoc/>
@@ -41,7 +53,7 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
     /// <exception cref="HhsException">The name is invalid, another key has it, or the key belongs to this device.</exception>
     public async Task<string> NameAsync(KeyId person, string name)
     {
-        if (new MemberKeys(host.Journal, host.Identity).Has(person)) throw HhsException.Invalid($"{person} is the key of this device, not of a person");
+        if (IsOwnKey(person)) throw HhsException.Invalid($"{person} is the key of this device, not of a person");
         await HomeNames.SetAsync(home, HomeNames.Person, person, name).ConfigureAwait(false);
         return (await ReadAsync().ConfigureAwait(false)).Names.Of(person)
             ?? throw HhsException.Invalid("the name was stored, but this device cannot read it back");

@@ -77,7 +77,7 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         await fetch.NameAllAsync(old with { Fields = [.. old.Fields.Where(field => field.Object is not null)] }).ConfigureAwait(false);
 
         var person = new MemberSecret(words);
-        var paper = Card.Create(person, OwnDevices.PaperDeviceOf(person));
+        var paper = Card.Create(person, PaperDevice.Of(person));
         var former = record.Of(Former).Where(record.IsTrusted).Select(field => field.Key).ToHashSet();
         var mover = new ObjectMover(host, home, pending, former, ShouldAddMember);
         await mover.DropIncompleteAsync(record).ConfigureAwait(false);
@@ -137,7 +137,7 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         var record = await _devices.SwitchUserAsync(words, isAnnounced ? host.PeerTimeout : UnannouncedTimeout).ConfigureAwait(false);
         var fields = old.Fields.Where(field => IsCarriedOver(field, old)).Select(field => (field.Name, field.Value)).ToList();
         if (pending.From != words.KeyId) fields.Add(($"{Former} {pending.From}", Literal.Map.Empty));
-        fields.Add(($"{HomeNames.Device} {OwnDevices.PaperDeviceOf(new(words)).Id}", HomeNames.ToValue("recovery phrase")));
+        fields.Add(($"{HomeNames.Device} {PaperDevice.Of(new(words)).Id}", HomeNames.ToValue("recovery phrase")));
         var has = record.Fields.Select(field => field.Name).ToHashSet();
         await home.WriteAsync([.. fields.DistinctBy(field => field.Name).Where(field => !has.Contains(field.Name))]).ConfigureAwait(false);
         bool isAlreadyAnnounced = old.Of(Phrase).Any(field =>

@@ -1,9 +1,12 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Settings;
 using Hhs.Model.Identity;
+using Hhs.Model.Types;
 
 namespace Hhs.Actors.Node;
 
 /// <summary>
-/// Operations on the members of your private objects: naming them, and repairing an object after a removal or theft.
+/// Operations on the members of your private objects: naming them, sharing the ownership, and repairing an object after a removal or theft.
 /// To add or remove members, use the object's handle.
 /// </summary>
 /// <remarks>Source: docs/peer-to-peer/sharing.md.</remarks>
@@ -19,6 +22,26 @@ public sealed class PrivateMembers
 
     /// <summary>Creates an instance for a host whose store may still be opening.</summary>
     internal PrivateMembers(Func<CancellationToken, Task<(IPersonHost, IObjectHost)>> openHost) => _openHost = openHost;
+
+    /// <summary>Creates an empty private object that you own together with others. Owners cannot be added or removed later.</summary>
+    /// <remarks>Afterwards, open it by its name as usual, with <c>isPrivate: true</c>. The other owners join it by an invitation.</remarks>
+    /// <typeparam name="THandle">The handle class of the object's type. A map and a list are a <see cref="RecordHandle"/>.</typeparam>
+    /// <param name="name">The object's name on this device.</param>
+    /// <param name="ownerCards">The results of <see cref="UserDevices.OwnerCardAsync"/> on the devices of up to seven other people.</param>
+    /// <param name="cancel">Cancels the call before anything is stored.</param>
+    /// <exception cref="HhsException">The name is invalid or taken, the type cannot be private, a card is invalid, or there are too many owners.</exception>
+    public Task<THandle> CreateAsync<THandle>(string name, IReadOnlyCollection<string> ownerCards, CancellationToken cancel = default) where THandle : class
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        var cards = ArgumentChecks.CopyNotNull(ownerCards);
+        var type = TypeRegistry.BuiltIn.Describe(TypedHandles.TypeIdOf<THandle>())!;
+        return WithHostAsync(async (host, _) =>
+        {
+            var create = type.Create(new(SystemRandom.NewSeed(), null, host.Identity.PublicKey));
+            var created = await new SharedOwnership(host).CreateAsync(name, create, cards, cancel).ConfigureAwait(false);
+            return await TypedHandles.OfAsync<THandle>(created, CancellationToken.None).ConfigureAwait(false);
+        }, cancel);
+    }
 
     /// <summary>Gives a person a name that only your devices see. It appears as <see cref="ObjectMember.Name"/> in every private object.</summary>
     /// <param name="person">The person's key id, from <see cref="ObjectMember.Person"/>.</param>

@@ -24,6 +24,13 @@ public sealed class UserDevices
     /// </summary>
     public Task<string> CardAsync(CancellationToken cancel = default) => WithPersonAsync(own => CardText.Write(own.GetOrCreate().Card), cancel);
 
+    /// <summary>Returns your id. It is your <see cref="ObjectMember.Person"/> in every private object, and the same on all your devices.</summary>
+    /// <remarks>It belongs to your recovery phrase, so it changes when this device gets another phrase.</remarks>
+    public Task<KeyId> PersonIdAsync(CancellationToken cancel = default) => WithPersonAsync(own => own.GetOrCreate().Card.Person.KeyId, cancel);
+
+    /// <summary>Returns the text that another person passes to <see cref="PrivateMembers.CreateAsync"/> to make you an owner of a new object.</summary>
+    public Task<string> OwnerCardAsync(CancellationToken cancel = default) => WithPersonAsync(own => OwnerCard.Of(own).Write(), cancel);
+
     /// <summary>
     /// Returns your 24-word recovery phrase, which alone can recover your private objects. Returns null once the phrase was deleted from this device.
     /// </summary>
@@ -45,6 +52,7 @@ public sealed class UserDevices
     /// Your other devices add this device to objects that are created later.
     /// A named private object that was never written or shared is replaced by the object of that name from your other devices.
     /// Maps, lists and logs that are open switch to the replacement.
+    /// An object that you joined while your phrase was not on the device becomes readable when another member's device is online.
     /// </remarks>
     /// <param name="words">Your recovery phrase.</param>
     /// <param name="cancel">Cancels the operation between two objects.</param>

@@ -6,6 +6,15 @@ namespace Hhs.Actors.Node;
 /// <summary>This device's information about members and invitations that is not in an object's own log.</summary>
 internal interface IOwnNotes
 {
+    /// <summary>The time by which invitations expire.</summary>
+    DateTimeOffset Now { get; }
+
+    /// <summary>Returns true if a key is one with which this device reads and writes private objects.</summary>
+    bool IsOwnKey(KeyId key);
+
+    /// <summary>Returns the cards of the user's devices that are not revoked, as far as this device knows.</summary>
+    Task<IReadOnlyList<Card>> DeviceCardsAsync();
+
     /// <summary>Returns the device revocations from all private objects in the store, including the internal object that lists the user's devices.</summary>
     Task<IReadOnlyList<DeviceRevocation>> RevocationsAsync();
 

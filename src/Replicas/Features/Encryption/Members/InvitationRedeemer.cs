@@ -1,11 +1,11 @@
 using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Model;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
+using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.LocalDevice;
 
@@ -20,10 +20,18 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
     public IReadOnlyList<ContentHash> Pending =>
         [.. host.Journal.Settings(StoreKeys.Link).Select(stored => ContentHash.Parse(stored.Key.AsSpan(StoreKeys.Link.Length)))];
 
-    /// <summary>Joins an object with an invitation's secret, without storing the secret. The task completes when this device is a member.</summary>
+    /// <summary>Refuses an expired invitation before anything is downloaded. A device that has the object may be a member, and is checked later.</summary>
+    public static void RequireUnexpired(ObjectInvitation invitation, IJournal journal, DateTimeOffset now)
+    {
+        if (invitation.Link is not { } link || InvitationSecret.WhyExpired(link, now) is not { } why) return;
+        if (!journal.Contains(invitation.Object, invitation.Object)) throw new HhsException(why);
+    }
+
+    /// <summary>Waits until an object has arrived. With an invitation's secret, it also makes this device a member. The secret is not stored.</summary>
     /// <exception cref="HhsException">The invitation does not give this device access.</exception>
-    public Task JoinAsync(ObjectHandle handle, SecretKey link, CancellationToken cancel) =>
-        handle.JoinByInvitationAsync(link, new DeviceUser(host.Journal, host.Identity).GetOrCreate().Card, cancel);
+    public Task JoinAsync(ObjectHandle handle, SecretKey? link, CancellationToken cancel) => link is null
+        ? WaitNotice.AwaitAsync(handle.WhenHereAsync(cancel), handle.Host, () => InvitationJoin.DescribeSource(handle.Root), cancel)
+        : new InvitationJoin(host, handle, link).RunAsync(cancel);
 
     /// <summary>Stores an invitation's secret, replacing any earlier one, and joins in the background. The object's log may arrive much later.</summary>
     public void Begin(ObjectHandle handle, SecretKey link)
@@ -63,7 +71,10 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
     /// <exception cref="HhsException">The invitation does not give this device access.</exception>
     public async Task WaitForAccessAsync(ObjectHandle handle, CancellationToken cancel = default)
     {
-        await handle.WhenHereAsync(cancel).ConfigureAwait(false);
+        if (handle.TypeId is not ("" or SealedType.Id)) return;
+        // A running attempt reports its own wait.
+        var arrival = AttemptFor(handle.Root) is { IsCompleted: false } ? handle.WhenHereAsync(cancel) : JoinAsync(handle, null, cancel);
+        await arrival.ConfigureAwait(false);
         if (handle.TypeId == SealedType.Id) Resume(handle);
         // Poll while the object is still unreadable. Give up only after two polls in a row find no sync or join in progress, because a peer
         // may be just about to announce the entry that makes this device a member.
@@ -73,13 +84,39 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
             idle = await IsInProgressAsync(handle, cancel).ConfigureAwait(false) ? 0 : idle + 1;
             handle.TypeId = (await handle.StatusAsync(cancel).ConfigureAwait(false)).TypeId;
         }
-        if (handle.TypeId == SealedType.Id && RefusalFor(handle.Root) is { } refusal) throw refusal;
+        if (handle.TypeId != SealedType.Id) await FinishAsync(handle, cancel).ConfigureAwait(false);
+        else if (RefusalFor(handle.Root) is { } refusal) throw refusal;
     }
 
-    /// <summary>
-    /// Returns a more specific exception if access was refused because this device's invitation failed. Returns null for any other refusal.
-    /// </summary>
-    public HhsException? Explain(HhsException refused, ContentHash id) => refused.Why == LocalObject.NoReadAccess ? RefusalFor(id) : null;
+    /// <summary>Waits until the background attempt to join an object has ended. If that needs a peer that stays away, it warns and returns.</summary>
+    /// <exception cref="HhsException">The invitation does not give this device access.</exception>
+    public async Task WaitForJoinAsync(ObjectHandle handle, SecretKey link, CancellationToken cancel)
+    {
+        var time = handle.Host.Time;
+        long lastProgress = time.GetTimestamp();
+        while (AttemptFor(handle.Root) is { IsCompleted: false } attempt)
+        {
+            await Task.WhenAny(attempt, Task.Delay(PollInterval, time, cancel)).ConfigureAwait(false);
+            if (cancel.IsCancellationRequested) throw WaitNotice.Cancelled($"the membership in object {handle.Root}", null, cancel);
+            if (await CanProceedAsync(handle, link.KeyId, CancellationToken.None).ConfigureAwait(false)) lastProgress = time.GetTimestamp();
+            bool isConnected = await host.IsConnectedAsync().ConfigureAwait(false);
+            if (time.GetElapsedTime(lastProgress) < (isConnected ? ConnectedTimeout : OfflineTimeout)) continue;
+            handle.Host.Runtime.Warn($"this device is no member of object {handle.Root} yet. It joins as soon as a peer that has the invitation is connected");
+            return;
+        }
+        if (AttemptFor(handle.Root) is { IsFaulted: true } failed) await failed.ConfigureAwait(false);
+        if (RefusalFor(handle.Root) is { } refusal) throw refusal;
+    }
+
+    /// <summary>Waits for the background attempt to join an object that is in sync, unless its invitation has not arrived.</summary>
+    public async Task FinishAsync(ObjectHandle handle, CancellationToken cancel)
+    {
+        if (AttemptFor(handle.Root) is not { IsCompleted: false } attempt || StoredLink(handle.Root) is not { } link) return;
+        if (await CanProceedAsync(handle, link.KeyId, cancel).ConfigureAwait(false)) await Task.WhenAny(attempt).WaitAsync(cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the reason why an invitation has not made this device a member of an object, or null if it has used none.</summary>
+    public HhsException? Explain(ContentHash id) => RefusalFor(id) ?? (StoredLink(id) is null ? null : new(AccessErrors.NotAMember, StillJoining));
 
     // Completes when this device is a member, or the stored invitation has been refused.
     private async Task AttemptAsync(ObjectHandle handle, CancellationToken replaced)
@@ -105,9 +142,27 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
         }, replaced).ConfigureAwait(false);
     }
 
+    private SecretKey? StoredLink(ContentHash id) =>
+        host.Journal.TryGetSetting(StoreKeys.Link + id, out var stored) ? SecretKey.FromSeed(Mask(stored.Span, id)) : null;
+
+    // Returns true if a peer is sending the object, or has sent the entry that opens the invitation.
+    private static async Task<bool> CanProceedAsync(ObjectHandle handle, KeyId link, CancellationToken cancel)
+    {
+        try
+        {
+            var progress = await handle.ProgressAsync(cancel).ConfigureAwait(false);
+            if (!progress.IsSynced) return progress.Peers > 0;
+            return (await handle.AllInvitationsAsync(cancel).ConfigureAwait(false)).Find(link) is not null;
+        }
+        catch (HhsException)   // The object has not arrived. The attempt itself reports any other error.
+        {
+            return false;
+        }
+    }
+
     private HhsException? RefusalFor(ContentHash id) =>
         host.Journal.TryGetSetting(StoreKeys.LinkRefused + id, out var reason)
-            ? new(LocalObject.NoReadAccess, DescribeRefusal(Encoding.UTF8.GetString(reason.Span)))
+            ? new(AccessErrors.NotAMember, DescribeRefusal(Encoding.UTF8.GetString(reason.Span)))
             : null;
 
     private static string DescribeRefusal(string refusal) => refusal.Contains("is not open any more", StringComparison.Ordinal)
@@ -135,5 +190,9 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
         lock (_attempts) return _attempts.TryGetValue(id, out var attempt) ? attempt.Done : null;
     }
 
+    private const string StillJoining = "the object is private, and this device is no member of it yet: it waits for a peer that has the invitation";
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+    // A collection can be joined offline, so its call must not wait without end.
+    private static readonly TimeSpan OfflineTimeout = TimeSpan.FromSeconds(10), ConnectedTimeout = TimeSpan.FromMinutes(1);
 }

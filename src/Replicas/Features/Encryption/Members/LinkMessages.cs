@@ -39,7 +39,28 @@ internal static class LinkMessages
         }
     }
 
+    /// <summary>Like <see cref="ComeIn"/>, but without the entries that hand out keys. Those must not be based on an earlier version.</summary>
+    public sealed record WriteJoin(byte[] Link, Card Card) : IMemberCommand
+    {
+        /// <inheritdoc/>
+        public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why) =>
+            new ComeIn(Link, Card).Entries(members, on, out why)?.Take(1);
+    }
+
+    /// <summary>Command that hands the keys which an invitation can decrypt to the readers who lack them, such as this device.</summary>
+    /// <param name="Link">The invitation's 32 secret bytes.</param>
+    public sealed record PassOnKeys(byte[] Link) : IMemberCommand
+    {
+        /// <inheritdoc/>
+        public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
+        {
+            why = default;
+            return members.WithInvitation(new(SecretKey.FromSeed(Link))).Entries(null, [], on);
+        }
+    }
+
     /// <summary>Command that removes a member, who then cannot read future changes. It closes the invitations that the member created or joined by.</summary>
+    /// <remarks>With the key of this device or of its person, it writes a request to leave instead. See <see cref="Departures"/>.</remarks>
     /// <param name="Key">The key id of the member, or of one of the member's devices.</param>
     public sealed record SendAway(string Key) : IMemberCommand
     {
@@ -51,6 +72,9 @@ internal static class LinkMessages
             if (roster.PersonOf(Key) is not { } person) return MemberMessages.Refuse($"nobody is removed: {roster.Describe(Key)}", out why);
             if (obj.Owners.ContainsKey(person)) return MemberMessages.Refuse(OwnerMessage(person), out why);
             why = default;
+            string own = members.WritingKey.Id;
+            bool isLeaving = Key == own || Key == obj.JudgeFrom(at).DeviceOf(own, at)?.Person;
+            if (isLeaving) return Departures.Request(members, person, at);
             var links = roster.Links.Where(link => link.IsOpen && (CreatorOf(obj, link, at) == person || roster.GuestsOf(link).Contains(person)));
             return members.Entries(null, [new Change.Takes(person, Right.Read), .. links.Select(link => new Change.Closes(link.Id))], on);
         }
@@ -74,8 +98,8 @@ internal static class LinkMessages
     }
 
     /// <summary>
-    /// Command that runs a private object's automatic maintenance, such as distributing missing keys and closing used-up invitations.
-    /// It usually writes nothing. See <see cref="EncryptionMaintenance"/>.
+    /// Command that runs a private object's automatic maintenance, which removes the members who leave, distributes missing keys,
+    /// and closes used-up invitations. It usually writes nothing. See <see cref="EncryptionMaintenance"/>.
     /// </summary>
     public sealed record Tend : IMemberCommand
     {
@@ -83,11 +107,11 @@ internal static class LinkMessages
         public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
             why = default;
-            return members.UpkeepEntries(on);
+            return Payloads(members, on);
         }
 
         /// <summary>Returns whether the automatic maintenance, such as distributing missing keys, has entries to write. It does not write them.</summary>
-        public static bool IsPending(LocalObject local) => local.HasJoined && local.Members!.UpkeepEntries(() => local.Replica.Log.FrontierVersion).Any();
+        public static bool IsPending(LocalObject local) => local.HasJoined && Payloads(local.Members!, () => local.Replica.Log.FrontierVersion).Any();
 
         /// <summary>
         /// Returns a random delay to wait between receiving new entries and running the automatic maintenance, such as distributing keys.
@@ -99,6 +123,10 @@ internal static class LinkMessages
             random.Fill(part);
             return DelayMax * ((part[0] << 8) | part[1]) / ushort.MaxValue;
         }
+
+        private static IEnumerable<Literal.Map> Payloads(MemberView members, Func<DagVersion> on) => Departures.DueAt(members, on())
+            .SelectMany(person => new SendAway(person).Entries(members, on, out _) ?? [])
+            .Concat(members.UpkeepEntries(on));
 
         private static readonly TimeSpan DelayMax = TimeSpan.FromSeconds(10);
     }

@@ -41,7 +41,11 @@ internal static class MemberMessages
         {
             Change[] read = [.. All.Items.ToArray().Select(change => Change.Read(change, isVerified: true)).OfType<Change>()];
             why = read.Length == All.Items.Length ? default : new(RejectCode.InvalidOperation, "a membership change is malformed");
-            return why == default ? (By is null ? members : new(members.Sealed, By)).Entries(null, read, on) : null;
+            if (why != default) return null;
+            if (By is null) return members.Entries(null, read, on);
+            if (read is [Change.AddDevice(var card)] && card.Device.KeyId == PaperDevice.Of(By).Signing.KeyId)
+                return [PaperDevice.Entry(members.Sealed, By, card, on())];
+            return new MemberView(members.Sealed, By).Entries(null, read, on);
         }
     }
 
@@ -224,10 +228,12 @@ internal sealed record MemberList(MemberList.Listed[] Persons)
             Late = late, Former = [.. former.ExceptBy(late.Select(one => one.Person), one => one.Person)],
         };
 
-        Listed ListedOf(string person) => new(person, judge.OfPerson(person, at), [.. devices[person].Order(StringComparer.Ordinal)])
+        Listed ListedOf(string person) => new(person, judge.OfPerson(person, at), DevicesOf(person))
         {
             IsShutOut = KeyRecipient.IsRemovalVoid(obj, person, at), IsExtra = extras.Contains(person),
         };
+
+        string[] DevicesOf(string person) => PaperDevice.Without(obj, at, person, [.. devices[person].Order(StringComparer.Ordinal)]);
 
         static Listed LateOf(IGrouping<string, Change.Joins> joins) => new(joins.Key, joins.Max(join => join.Right),
             [.. joins.Select(join => join.Card.Device.KeyId.ToString()).Distinct().Order(StringComparer.Ordinal)]);

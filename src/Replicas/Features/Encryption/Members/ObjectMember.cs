@@ -52,6 +52,6 @@ public enum MemberRight
     /// <summary>May also add and remove readers and writers.</summary>
     Manage = 3,
 
-    /// <summary>May do everything, and cannot be removed. The object's creator has this right.</summary>
+    /// <summary>May do everything, and cannot be removed. The object's creator has this right, and so have the co-owners named at its creation.</summary>
     Own = 4,
 }

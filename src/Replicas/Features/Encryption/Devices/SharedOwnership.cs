@@ -1,0 +1,46 @@
+using Hhs.Actors.Private;
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+
+namespace Hhs.Actors.Node;
+
+/// <summary>Creates private objects that this device's user owns together with others. Source: docs/peer-to-peer/sharing.md#several-owners.</summary>
+/// <param name="host">The device.</param>
+internal sealed class SharedOwnership(IPersonHost host)
+{
+    /// <summary>Creates an object, and gives it a name. The device on each owner card becomes a member.</summary>
+    /// <param name="name">The local name.</param>
+    /// <param name="create">The create payload of the contents.</param>
+    /// <param name="ownerCards">The owner cards of the other owners. Several may belong to one person.</param>
+    /// <param name="cancel">Cancels the call before anything is stored.</param>
+    /// <exception cref="HhsException">The name is invalid or taken, the type cannot be private, a card is invalid, or there are too many owners.</exception>
+    public async Task<ObjectHandle> CreateAsync(string name, Literal.Map create, IEnumerable<string> ownerCards, CancellationToken cancel)
+    {
+        if (LocalNames.WhyInvalid(name) is { } invalid) throw HhsException.Invalid(invalid);
+        if (new LocalNames(host.Journal).TryFind(name, out _))
+            throw HhsException.Invalid($"'{name}' exists already, and owners are fixed when an object is created: choose another name");
+        if (PrivateObjects.WhyNotPrivate(create, TypeRegistry.BuiltIn) is { } why) throw new HhsException(why);
+        OwnerCard[] cards = [.. ownerCards.Select(Parse)];
+        var user = new DeviceUser(host.Journal, host.Identity);
+        var own = user.GetOrCreate().Card.Person;
+        Literal.Map[] others = [.. cards.Where(one => !one.Card.Person.Equals(own)).DistinctBy(one => one.Card.Person.KeyId).Select(one => one.Owner)];
+        if (others.Length >= OwnersMax) throw HhsException.Invalid($"an object has at most {OwnersMax} owners, including you");
+        cancel.ThrowIfCancellationRequested();
+
+        var first = Entry.Make(user.Seal(create, others), Position.Empty);
+        await host.ImportAsync(first.Hash, [first]).ConfigureAwait(false);
+        var objects = (await host.FollowAsync(first.Hash).ConfigureAwait(false)).Host;
+        var handle = new ObjectHandle(objects, first.Hash) { TypeId = create.Text("type") ?? "" };
+        foreach (var one in cards) await handle.AddAsync(one.Card, MemberRight.Read, CancellationToken.None).ConfigureAwait(false);
+        // The name comes last, so that an interrupted call can be repeated.
+        await host.NameAsync(name, handle.Id).ConfigureAwait(false);
+        await OwnNotes.Of(handle).UpdateHomeAsync().ConfigureAwait(false);
+        return handle;
+    }
+
+    private static OwnerCard Parse(string text) => OwnerCard.Read(text)
+        ?? throw HhsException.Invalid($"an owner card is mistyped or incomplete. It begins with {OwnerCard.Prefix}, and a device's card is not enough");
+
+    private const int OwnersMax = 8;
+}

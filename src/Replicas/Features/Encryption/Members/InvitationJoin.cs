@@ -1,0 +1,155 @@
+using Hhs.Actors.LocalDevice;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Actors.Node;
+
+/// <summary>One attempt to become a member of a private object by an access invitation.</summary>
+/// <remarks>
+/// It waits until the entry that opens the invitation has arrived, writes the join, and waits until a peer has confirmed that.
+/// Repeating it changes nothing. Source: docs/protocol/private.md#joining.
+/// </remarks>
+/// <param name="host">The device.</param>
+/// <param name="handle">The object.</param>
+/// <param name="link">The invitation's secret.</param>
+internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, SecretKey link)
+{
+    private readonly DeviceUser _user = new(host.Journal, host.Identity);
+    private readonly ObjectHandle _root = handle.RootHandle;
+    private volatile string _awaited = "";
+
+    /// <exception cref="HhsException">The invitation is closed, used up or expired, or this person may not use it.</exception>
+    public Task RunAsync(CancellationToken cancel) => WaitNotice.AwaitAsync(JoinAsync(cancel), handle.Host, () => _awaited, cancel);
+
+    /// <summary>Describes the wait for an object that has not arrived, for <see cref="WaitNotice"/>.</summary>
+    public static string DescribeSource(ContentHash id) => $"a peer that sends object {id}, such as the relay or the inviter's device";
+
+    private async Task JoinAsync(CancellationToken cancel)
+    {
+        var card = _user.GetOrCreate().Card;
+        if (await WaitForOpeningAsync(cancel).ConfigureAwait(false) is not { } opened) return;
+        _awaited = $"a peer to confirm that this device has joined object {_root.Id}";
+        string person = card.Person.KeyId.ToString();
+        // Read the members first. A concurrent attempt on this device then cannot look like the join of another device.
+        var people = await _root.AllPeopleAsync(cancel).ConfigureAwait(false);
+        var before = await _root.StatusAsync(cancel).ConfigureAwait(false);
+        if (before.Access >= (MemberAccess)opened.Right) return;
+        // A guest whose role was lowered since may still open the same invitation, as a page does at each visit.
+        if (before.Access >= MemberAccess.Read && opened.Guests.Contains(person)) return;
+        if (before.Access >= MemberAccess.Read)
+            throw HhsException.Invalid($"this device may read already, and an invitation cannot raise a role: ask a manager to make {person} a writer");
+
+        var member = people.Member(person);
+        if (member is null) await JoinAsGuestAsync(card, people, cancel).ConfigureAwait(false);
+        else await JoinAsFurtherDeviceAsync(card, opened, cancel).ConfigureAwait(false);
+        if (member?.Right != Right.Own) await AddOwnDevicesAsync(cancel).ConfigureAwait(false);
+
+        var sending = new SyncWait(SyncGoal.PeerHasOurs) { Timeout = ConfirmTimeout, TimeoutWithoutPeers = TimeSpan.Zero };
+        if (!await sending.WaitAsync(_root, cancel).ConfigureAwait(false))
+            handle.Host.Runtime.Warn($"no peer has confirmed the join of object {_root.Id} yet: the members learn of it when this device has synced");
+    }
+
+    // Returns null if the invitation is unknown, but this device is a member anyway.
+    // Each round first syncs with the connected peers, to learn whether the invitation has been closed in the meantime.
+    private async Task<LinkList.Listed?> WaitForOpeningAsync(CancellationToken cancel)
+    {
+        _awaited = DescribeSource(_root.Id);
+        for (var backoff = InitialBackoff; ; backoff = backoff < MaxBackoff ? 2 * backoff : backoff)
+        {
+            await handle.WhenSyncedAsync(cancel).ConfigureAwait(false);
+            if ((await _root.AllInvitationsAsync(cancel).ConfigureAwait(false)).Find(link.KeyId) is { } opened) return opened;
+            if ((await _root.StatusAsync(cancel).ConfigureAwait(false)).Access >= MemberAccess.Read) return null;
+            RequireUnexpired();
+            _awaited = $"the inviter's device to come online and sync object {_root.Id}, because no connected peer has the invitation";
+            await Task.Delay(backoff, cancel).ConfigureAwait(false);
+        }
+    }
+
+    private async Task JoinAsGuestAsync(Card card, MemberList people, CancellationToken cancel)
+    {
+        RequireUnexpired();
+        try
+        {
+            await _root.ApplyAsync(new LinkMessages.ComeIn(Seed(), card), cancel).ConfigureAwait(false);
+        }
+        catch (HhsException refused) when (IsRefusal(refused) && people.Former.Any(one => one.Person == card.Person.KeyId.ToString()))
+        {
+            throw HhsException.Invalid($"{refused.Message}. A new invitation does not help: ask a manager to add your id, {card.Person.KeyId}");
+        }
+    }
+
+    // The rules refuse the join of a member. So the member's own key adds this device, or this device joins concurrently with the first one.
+    private async Task JoinAsFurtherDeviceAsync(Card card, LinkList.Listed opened, CancellationToken cancel)
+    {
+        bool isAdded = Phrase() is { } phrase
+            && await TryAsync(_root, new MemberMessages.Decide(new Change.AddDevice(card)) { By = phrase }, cancel).ConfigureAwait(false);
+        bool isUsable = opened.IsOpen && opened.Used < opened.Uses && InvitationSecret.WhyExpired(link, handle.Host.Notes.Now) is null;
+        if (!isAdded && isUsable && await OpeningAsync(cancel).ConfigureAwait(false) is { } opening)
+            await TryAsync(_root.At(Position.Of(opening)), new LinkMessages.WriteJoin(Seed(), card), cancel).ConfigureAwait(false);
+        if ((await _root.StatusAsync(cancel).ConfigureAwait(false)).Access < MemberAccess.Read)
+            throw HhsException.Invalid("you are a member on another device, and the invitation cannot admit this one: type your recovery phrase here");
+        await _root.ApplyAsync(new LinkMessages.PassOnKeys(Seed()), cancel).ConfigureAwait(false);
+    }
+
+    // A guest's device may not add devices. The phrase may, as long as it is stored here.
+    private async Task AddOwnDevicesAsync(CancellationToken cancel)
+    {
+        if (Phrase() is not { } phrase) return;
+        var own = new MemberKeys(host.Journal, host.Identity).Ids;
+        var others = (await handle.Host.Notes.DeviceCardsAsync().ConfigureAwait(false)).Where(card => !own.Contains(card.Device.KeyId));
+        foreach (var card in others.Prepend(Card.Create(phrase, PaperDevice.Of(phrase))))
+            await TryAsync(_root, new MemberMessages.Decide(new Change.AddDevice(card)) { By = phrase }, cancel).ConfigureAwait(false);
+        await TryAsync(_root, new MemberMessages.Decide(), cancel).ConfigureAwait(false);   // This hands out the keys.
+    }
+
+    private async Task<ContentHash?> OpeningAsync(CancellationToken cancel)
+    {
+        await foreach (var entry in _root.LogAsync(cancel).ConfigureAwait(false))
+        {
+            if (((Literal.Map)entry.Payload)["change"] is not Literal.Array changes) continue;
+            var openings = changes.Items.ToArray().Select(change => Change.Read(change, isVerified: true)).OfType<Change.OpenLink>();
+            if (openings.Any(opening => opening.Id == link.KeyId.ToString())) return entry.Hash;
+        }
+        return null;
+    }
+
+    private void RequireUnexpired()
+    {
+        if (InvitationSecret.WhyExpired(link, handle.Host.Notes.Now) is { } why) throw new HhsException(why);
+    }
+
+    // In a cluster the object may run on another node, and a phrase never leaves its process.
+    private MemberSecret? Phrase() => !handle.Host.Runtime.IsCluster && _user.Secret is { } secret ? new(secret) : null;
+
+    private byte[] Seed()
+    {
+        var seed = new byte[SecretKey.SeedBytes];
+        link.CopySeedTo(seed);
+        return seed;
+    }
+
+    // Returns false if the object's rules refuse the command, for example because the device has a card already.
+    private static async Task<bool> TryAsync(ObjectHandle target, IObjectCommand command, CancellationToken cancel)
+    {
+        try
+        {
+            await target.ApplyAsync(command, cancel).ConfigureAwait(false);
+            return true;
+        }
+        catch (HhsException refused) when (IsRefusal(refused))
+        {
+            return false;
+        }
+    }
+
+    private static bool IsRefusal(HhsException failure) => failure.Why.Code == RejectCode.InvalidOperation;
+
+    private static readonly TimeSpan InitialBackoff = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ConfirmTimeout = TimeSpan.FromSeconds(30);
+}
