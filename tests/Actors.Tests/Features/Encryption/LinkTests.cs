@@ -130,7 +130,8 @@ public sealed class LinkTests
         string closed = await shared.InviteAsync(MemberRight.Write, cancel: Cancel);
         await shared.CloseLinkAsync(KeyId.Parse((await shared.AllInvitationsAsync(Cancel)).Links.Single().Link), Cancel);
         var notes = await bob.MapAsync<string>("notes", isPrivate: true, cancel: Cancel);
-        await notes.JoinAsync(closed, Cancel);
+        var refused = await Assert.ThrowsAsync<HhsException>(() => notes.JoinAsync(closed, Cancel));
+        Assert.Contains("used up or revoked", refused.Message, StringComparison.Ordinal);
         await Eventually.Holds(() => bob.Device.Entrance.Pending.Count == 0, "the link is refused");
         Assert.Contains("used up or revoked", (await Assert.ThrowsAsync<HhsException>(() => notes.CountAsync(Cancel))).Message, StringComparison.Ordinal);
 
