@@ -24,6 +24,41 @@ public sealed class MembersSample
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task Bob_joins_a_private_map_with_one_call_and_is_promoted_and_removed()
+    {
+        await using var ann = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
+        await using var bob = await HhsNode.StartAsync(new HhsSettings());
+        var notes = ann.Map<Todo>("notes", isPrivate: true);
+        await notes.PutAsync("first", new Todo("bread"));
+        string invitation = await notes.InviteAsync(MemberRight.Write, expires: TimeSpan.FromDays(7));
+
+        var shared = bob.Map<Todo>("notes", isPrivate: true);   // on Bob's device
+        await shared.JoinAsync(invitation);                     // returns when Bob is a member
+        Assert.Equal("bread", (await shared.GetAsync("first"))?.Text);
+
+        var group = (await notes.RecordAsync()).Object;
+        var bobsId = await bob.Devices.PersonIdAsync();         // the Person of Bob's entry in MembersAsync()
+        await Eventually.Holds(async () => (await group.MembersAsync()).Count == 2, "Ann has heard of Bob");
+        await group.SetMemberRightAsync(bobsId, MemberRight.Manage);
+        Assert.Equal(MemberRight.Manage, (await group.MembersAsync()).Single(member => member.Person == bobsId).Right);
+        await group.RemoveMemberAsync(bobsId);
+        Assert.Single(await group.MembersAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Ann_creates_a_map_that_she_owns_together_with_Bob()
+    {
+        await using var ann = await HhsNode.StartAsync(new HhsSettings());
+        await using var bob = await HhsNode.StartAsync(new HhsSettings());
+        string card = await bob.Devices.OwnerCardAsync();       // Bob sends this to Ann
+        await ann.Members.CreateAsync<RecordHandle>("coop", [card]);
+        var coop = ann.Map<Todo>("coop", isPrivate: true);
+
+        var members = await (await coop.RecordAsync()).Object.MembersAsync();
+        Assert.Equal([MemberRight.Own, MemberRight.Own], members.Select(member => member.Right));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_member_is_invited_by_name_then_renamed_and_removed()
     {
         await using var ann = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
