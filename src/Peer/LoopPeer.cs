@@ -51,7 +51,7 @@ namespace Hhs.Peer;
 /// <see cref="Device"/> provides names, invitations and background work, and uses this class as its host.
 /// </para>
 /// </remarks>
-internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
+internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAsyncDisposable
 {
     private readonly OpenObjects _objects;
     private readonly Connections _connections;
@@ -184,6 +184,9 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     public CancellationToken Closing => _closing.Token;
 
     /// <inheritdoc/>
+    public ProtectedObjects Protected => Device.Protected;
+
+    /// <inheritdoc/>
     public IOwnNotes Notes => KeyUpkeep.Notes;
 
     /// <inheritdoc/>
@@ -297,7 +300,9 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         await RunAndCommitAsync(() => _calls.RequestAsync<ObjectProtocol.Applied>(create.Hash, Send, RequestTimeout, default))
             .ConfigureAwait(false);
         if (isPrivate) PrivateIndex.RequestUpdate();
-        return new(this, create.Hash) { TypeId = typeId };
+        var created = new ObjectHandle(this, create.Hash) { TypeId = typeId };
+        await Protected.OnCreatedAsync(created, createPayload).ConfigureAwait(false);
+        return created;
     }
 
     /// <summary>Returns a handle for an object. If the object is not stored yet, it is requested from peers from now on.</summary>

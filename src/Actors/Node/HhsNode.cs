@@ -11,6 +11,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Settings;
+using Hhs.Actors.Spaces;
 using Hhs.Actors.Telemetry;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -33,7 +34,7 @@ namespace Hhs.Actors.Node;
 /// <remarks>
 /// <para>
 /// Start a node with <c>StartAsync</c>, or with <see cref="StartInAsync"/> if you have an actor system. Then open a collection or an object by its
-/// local name (<see cref="Map"/>, <see cref="TextAsync"/>), by its id (<c>OpenAsync</c>) or by an invitation (<see cref="JoinAsync"/>).
+/// local name (<c>Map</c>, <see cref="TextAsync"/>), by its id (<c>OpenAsync</c>) or by an invitation (<see cref="JoinAsync"/>).
 /// <see cref="Objects"/>, <see cref="Peers"/>, <see cref="Devices"/>, <see cref="Members"/>, <see cref="Attachments"/> and <see cref="Parts"/>
 /// group the other operations.
 /// </para>
@@ -192,14 +193,50 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
         new NodeMap<T>(RequireValidName(name), Device, new(type), isPrivate);
 
     /// <summary>Returns the ordered list with the given local name. The list is opened or created on its first use.</summary>
-    /// <inheritdoc cref="Map"/>
+    /// <inheritdoc cref="Map{T}(string, JsonTypeInfo{T}, bool)"/>
     public IReplicatedList<T> List<T>(string name, JsonTypeInfo<T>? type = null, bool isPrivate = false) where T : notnull =>
         new NodeList<T>(RequireValidName(name), Device, new(type), isPrivate);
 
     /// <summary>Returns the append-only log with the given local name. The log is opened or created on its first use.</summary>
-    /// <inheritdoc cref="Map"/>
+    /// <inheritdoc cref="Map{T}(string, JsonTypeInfo{T}, bool)"/>
     public IReplicatedLog<T> Log<T>(string name, JsonTypeInfo<T>? type = null, bool isPrivate = false) where T : notnull =>
         new NodeLog<T>(RequireValidName(name), Device, new(type), isPrivate);
+
+    // The overloads with `authority` have a lower priority. Otherwise the call Map<T>(name, null) would be ambiguous.
+
+    /// <summary>Returns the map with the given local name, in which only users with a permission may write. Source: docs/peer-to-peer/permissions.md.</summary>
+    /// <remarks>Its calls throw <see cref="HhsException"/> if the name belongs to an object without these permissions.</remarks>
+    /// <param name="name">The collection's name on this node. The <c>hhs</c> tool uses the same name.</param>
+    /// <param name="type">Source-generated JSON metadata of the item type (<c>AppJson.Default.Todo</c>), or null to use reflection.</param>
+    /// <param name="authority">The permission that each operation needs, such as <c>team.RequireAll("write")</c>.</param>
+    /// <exception cref="ArgumentException">The name is not valid.</exception>
+    [OverloadResolutionPriority(-1)]
+    public IReplicatedMap<T> Map<T>(string name, JsonTypeInfo<T>? type, AuthorityRules authority) where T : notnull =>
+        new NodeMap<T>(RequireValidName(name), new ProtectedNames(Device, ArgumentChecks.NotNull(authority)), new(type));
+
+    /// <inheritdoc cref="Map{T}(string, JsonTypeInfo{T}, AuthorityRules)"/>
+    [OverloadResolutionPriority(-1)]
+    public IReplicatedMap<T> Map<T>(string name, AuthorityRules authority) where T : notnull => Map<T>(name, null, authority);
+
+    /// <summary>Returns the ordered list with the given local name, in which only users with a permission may write.</summary>
+    /// <inheritdoc cref="Map{T}(string, JsonTypeInfo{T}, AuthorityRules)"/>
+    [OverloadResolutionPriority(-1)]
+    public IReplicatedList<T> List<T>(string name, JsonTypeInfo<T>? type, AuthorityRules authority) where T : notnull =>
+        new NodeList<T>(RequireValidName(name), new ProtectedNames(Device, ArgumentChecks.NotNull(authority)), new(type));
+
+    /// <inheritdoc cref="List{T}(string, JsonTypeInfo{T}, AuthorityRules)"/>
+    [OverloadResolutionPriority(-1)]
+    public IReplicatedList<T> List<T>(string name, AuthorityRules authority) where T : notnull => List<T>(name, null, authority);
+
+    /// <summary>Returns the append-only log with the given local name, in which only users with a permission may write.</summary>
+    /// <inheritdoc cref="Map{T}(string, JsonTypeInfo{T}, AuthorityRules)"/>
+    [OverloadResolutionPriority(-1)]
+    public IReplicatedLog<T> Log<T>(string name, JsonTypeInfo<T>? type, AuthorityRules authority) where T : notnull =>
+        new NodeLog<T>(RequireValidName(name), new ProtectedNames(Device, ArgumentChecks.NotNull(authority)), new(type));
+
+    /// <inheritdoc cref="Log{T}(string, JsonTypeInfo{T}, AuthorityRules)"/>
+    [OverloadResolutionPriority(-1)]
+    public IReplicatedLog<T> Log<T>(string name, AuthorityRules authority) where T : notnull => Log<T>(name, null, authority);
 
     private static string RequireValidName(string name) =>
         LocalNames.WhyInvalid(ArgumentChecks.NotNull(name)) is { } error ? throw new ArgumentException(error, nameof(name)) : name;
@@ -214,7 +251,7 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
         string name, JsonTypeInfo<T>? type = null, CancellationToken cancel = default) where T : notnull =>
         MapAsync(name, isPrivate: false, type, cancel);
 
-    /// <summary>Like <see cref="Map"/>, but opens or creates the map at once.</summary>
+    /// <summary>Like <see cref="Map{T}(string, JsonTypeInfo{T}, bool)"/>, but opens or creates the map at once.</summary>
     /// <param name="name">The collection's name on this node. The <c>hhs</c> tool uses the same name.</param>
     /// <param name="isPrivate">
     /// Whether the collection is end-to-end encrypted. Your other devices find it by its name; other people need an invitation.
@@ -242,7 +279,7 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
         string name, JsonTypeInfo<T>? type = null, CancellationToken cancel = default) where T : notnull =>
         ListAsync(name, isPrivate: false, type, cancel);
 
-    /// <summary>Like <see cref="List"/>, but opens or creates the list at once.</summary>
+    /// <summary>Like <see cref="List{T}(string, JsonTypeInfo{T}, bool)"/>, but opens or creates the list at once.</summary>
     /// <inheritdoc cref="MapAsync{T}(string, bool, JsonTypeInfo{T}, CancellationToken)"/>
     [OverloadResolutionPriority(-1)]
     [EditorBrowsable(Never)]
@@ -261,7 +298,7 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
         string name, JsonTypeInfo<T>? type = null, CancellationToken cancel = default) where T : notnull =>
         LogAsync(name, isPrivate: false, type, cancel);
 
-    /// <summary>Like <see cref="Log"/>, but opens or creates the log at once.</summary>
+    /// <summary>Like <see cref="Log{T}(string, JsonTypeInfo{T}, bool)"/>, but opens or creates the log at once.</summary>
     /// <inheritdoc cref="MapAsync{T}(string, bool, JsonTypeInfo{T}, CancellationToken)"/>
     [OverloadResolutionPriority(-1)]
     [EditorBrowsable(Never)]
@@ -290,6 +327,22 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
         return space;
     }
 
+    /// <summary>Opens or creates a space with options, such as permissions. Source: docs/peer-to-peer/permissions.md.</summary>
+    /// <remarks>An existing or joined space is refused if it lacks the permissions that you ask for.</remarks>
+    /// <typeparam name="T">A class whose constructor takes the objects of the space (its members): see <see cref="IReplicatedSpace{T}"/>.</typeparam>
+    /// <param name="name">The space's name on this node. The <c>hhs</c> tool uses the same name.</param>
+    /// <param name="options">Changes the default options of a new space: <c>space => space with { Capabilities = ..., Requires = ... }</c>.</param>
+    /// <param name="types">Source-generated JSON metadata of the item types (<c>AppJson.Default</c>), or null to use reflection.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    [OverloadResolutionPriority(-1)]
+    public async Task<IReplicatedSpace<T>> SpaceAsync<T>(
+        string name, Func<SpaceOptions, SpaceOptions> options, JsonSerializerContext? types = null, CancellationToken cancel = default) where T : class
+    {
+        var space = new NodeSpace<T>(name, NamesWith(null), _ => Task.FromResult(PublicKey), new(types)) { Options = ArgumentChecks.NotNull(options) };
+        await space.OpenAsync(cancel).ConfigureAwait(false);
+        return space;
+    }
+
     // Objects of each built-in type, by their local names. Source: docs/types/README.md.
 
     /// <summary>Returns a random string to pass as the seed when you create an object. The object then gets a unique id that cannot be guessed.</summary>
@@ -297,7 +350,7 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
 
     /// <summary>Opens the shared text with the given local name, or creates it if the name is new.</summary>
     /// <remarks>
-    /// Initial contents, options and the authority apply only if the object is created.
+    /// Initial contents and options apply only if the object is created. An existing object is refused if it lacks the permissions that you ask for.
     /// The handle keeps referring to the same object, even if the name is later given to another object.
     /// </remarks>
     /// <param name="name">The object's name on this node. The <c>hhs</c> tool uses the same name.</param>
@@ -311,25 +364,25 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
     /// </exception>
     public Task<TextHandle> TextAsync(
         string name, bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) =>
-        TypedHandles.NamedAsync<TextHandle>(Device, name, TextPayloads.Create, isPrivate, authority, cancel);
+        OpenNamedAsync<TextHandle>(name, TextPayloads.Create, isPrivate, authority, cancel);
 
     /// <summary>Opens or creates the sequence with the given local name. A sequence is a list of JSON values.</summary>
     /// <inheritdoc cref="TextAsync"/>
     public Task<SequenceHandle> SequenceAsync(
         string name, bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) =>
-        TypedHandles.NamedAsync<SequenceHandle>(Device, name, SequencePayloads.Create, isPrivate, authority, cancel);
+        OpenNamedAsync<SequenceHandle>(name, SequencePayloads.Create, isPrivate, authority, cancel);
 
     /// <summary>Opens or creates the log of JSON values with the given local name.</summary>
     /// <inheritdoc cref="TextAsync"/>
     public Task<LogHandle> LogAsync(
         string name, bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) =>
-        TypedHandles.NamedAsync<LogHandle>(Device, name, LogPayloads.Create, isPrivate, authority, cancel);
+        OpenNamedAsync<LogHandle>(name, LogPayloads.Create, isPrivate, authority, cancel);
 
     /// <summary>Opens or creates the counter with the given local name. A new counter starts at <paramref name="initial"/>.</summary>
     /// <inheritdoc cref="TextAsync"/>
     public Task<CounterHandle> CounterAsync(
         string name, long initial = 0, bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) =>
-        TypedHandles.NamedAsync<CounterHandle>(Device, name, seed => CounterPayloads.Create(seed, initial), isPrivate, authority, cancel);
+        OpenNamedAsync<CounterHandle>(name, seed => CounterPayloads.Create(seed, initial), isPrivate, authority, cancel);
 
     /// <summary>
     /// Opens or creates the register with the given local name. A new register holds <paramref name="initial"/>, or no value if that is null.
@@ -337,13 +390,13 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
     /// <inheritdoc cref="TextAsync"/>
     public Task<RegisterHandle> RegisterAsync(
         string name, Literal? initial = null, bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) =>
-        TypedHandles.NamedAsync<RegisterHandle>(Device, name, seed => RegisterPayloads.Create(seed, initial), isPrivate, authority, cancel);
+        OpenNamedAsync<RegisterHandle>(name, seed => RegisterPayloads.Create(seed, initial), isPrivate, authority, cancel);
 
     /// <summary>Opens or creates the grow-only set with the given local name. A new set contains the elements of <paramref name="initial"/>.</summary>
     /// <inheritdoc cref="TextAsync"/>
     public Task<GrowSetHandle> GrowSetAsync(
         string name, IReadOnlyList<Literal>? initial = null, bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) =>
-        TypedHandles.NamedAsync<GrowSetHandle>(Device, name, seed => GrowSetPayloads.Create(seed, [.. initial ?? []]), isPrivate, authority, cancel);
+        OpenNamedAsync<GrowSetHandle>(name, seed => GrowSetPayloads.Create(seed, [.. initial ?? []]), isPrivate, authority, cancel);
 
     /// <summary>
     /// Opens or creates the record with the given local name.
@@ -353,7 +406,7 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
     public Task<RecordHandle> RecordAsync(
         string name, Literal.Map? initial = null, IReadOnlyDictionary<string, FieldRule>? schema = null, bool isOpen = false,
         bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) =>
-        TypedHandles.NamedAsync<RecordHandle>(Device, name, seed => RecordPayloads.Create(seed, initial, schema, isOpen), isPrivate, authority, cancel);
+        OpenNamedAsync<RecordHandle>(name, seed => RecordPayloads.Create(seed, initial, schema, isOpen), isPrivate, authority, cancel);
 
     /// <summary>
     /// Opens or creates the set with the given local name.
@@ -363,7 +416,8 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
     public Task<SetHandle> SetAsync(
         string name, Func<SetOptions, SetOptions>? options = null, bool isPrivate = false, AuthorityRules? authority = null,
         CancellationToken cancel = default) => TypedHandles.NamedAsync<SetHandle>(
-            Device, name, seed => SetPayloads.Create(ApplyOptions(new() { Seed = seed, Authority = authority }, options), false), isPrivate, null, cancel);
+            options is null && authority is null ? Device : NamesWith(authority),
+            name, seed => SetPayloads.Create(ApplyOptions(new() { Seed = seed, Authority = authority }, options), false), isPrivate, cancel);
 
     /// <summary>
     /// Opens or creates the space (a group of objects that transactions can change together) with the given local name.
@@ -373,7 +427,7 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
     public Task<SpaceHandle> SpaceAsync(
         string name, Func<SpaceOptions, SpaceOptions>? options = null, CancellationToken cancel = default) =>
         TypedHandles.NamedAsync<SpaceHandle>(
-            Device, name, seed => SpacePayloads.Create(ApplyOptions(new() { Seed = seed, Creators = [PublicKey] }, options)), isPrivate: false, null, cancel);
+            options is null ? Device : NamesWith(null), name, seed => NewSpace.Create(seed, PublicKey, options), isPrivate: false, cancel);
 
     /// <summary>Opens the permissions object with the given local name. If the name is new, creates the object with you as its creator.</summary>
     /// <param name="name">The object's name on this node. The <c>hhs</c> tool uses the same name.</param>
@@ -387,7 +441,14 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
         string name, IReadOnlyDictionary<string, string[]>? capabilities = null, bool forOriginals = false, CancellationToken cancel = default) =>
         TypedHandles.NamedAsync<CapabilitiesHandle>(Device, name, seed => CapabilityPayloads.Create(
             forOriginals ? CapabilityType.Original : CapabilityType.Ours, seed, [PublicKey], capabilities ?? new Dictionary<string, string[]>()),
-            isPrivate: false, null, cancel);
+            isPrivate: false, cancel);
+
+    private Task<THandle> OpenNamedAsync<THandle>(
+        string name, Func<string, Literal.Map> create, bool isPrivate, AuthorityRules? authority, CancellationToken cancel) =>
+        TypedHandles.NamedAsync<THandle>(authority is null ? Device : NamesWith(authority), name, create, isPrivate, cancel);
+
+    // A cluster derives an object's id from its name, and its nodes may run different releases. They must all create the same object.
+    private ProtectedNames NamesWith(AuthorityRules? authority) => new(Device, authority) { KeepsId = Runtime.IsShared };
 
     private static T ApplyOptions<T>(T defaults, Func<T, T>? options) => options is null ? defaults : options(defaults);
 

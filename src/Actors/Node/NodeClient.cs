@@ -19,7 +19,7 @@ using Hhs.Protocols.Presence;
 namespace Hhs.Actors.Node;
 
 /// <summary>Client through which handles call the node's actor. It puts a timeout on every request, and turns refusals into exceptions.</summary>
-internal sealed class NodeClient : IObjectHost
+internal sealed class NodeClient : IObjectHost, IPermissionsHost
 {
     private readonly CancellationTokenSource _stopped = new();
     private readonly CancellationTokenSource _changesEnded = new();
@@ -209,6 +209,8 @@ internal sealed class NodeClient : IObjectHost
     }
 
     public Func<ContentHash, KeyId, string?>? UserIdOf { get; set; }
+
+    public ProtectedObjects Protected => Facade!.Device.Protected;
 
     public IOwnNotes Notes => Facade!.Device.Maintenance.Notes;
 

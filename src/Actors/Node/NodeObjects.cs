@@ -54,13 +54,18 @@ public sealed partial class NodeObjects
     /// The TypeScript version to share the object with (<see cref="OriginalVersion"/>), or null for the version in the settings.
     /// </param>
     /// <param name="cancel">Cancels the wait.</param>
-    /// <exception cref="ArgumentException">The TypeScript version is unknown.</exception>
+    /// <exception cref="ArgumentException">The TypeScript version is unknown, or does not have the type.</exception>
     /// <exception cref="HhsException">
     /// The type cannot be private. This applies to spaces, permissions objects and the types of the TypeScript version.
     /// </exception>
-    public Task<ObjectHandle> CreateAsync(Literal.Map createPayload, bool isPrivate = false, string? original = null, CancellationToken cancel = default) =>
-        CreateAsync(
-            new ObjectsProtocol.Create(createPayload) { IsPrivate = isPrivate, Rules = original is null ? null : OriginalVersion.Find(original) }, cancel);
+    public Task<ObjectHandle> CreateAsync(Literal.Map createPayload, bool isPrivate = false, string? original = null, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(createPayload);
+        var rules = original is null ? null : OriginalVersion.Find(original);
+        if (rules is not null && !RuleSet.IsTypeScriptType(createPayload.Text("type") ?? ""))
+            throw new ArgumentException("the TypeScript version does not know this type: create one of its types, or leave out the version", nameof(original));
+        return CreateAsync(new ObjectsProtocol.Create(createPayload) { IsPrivate = isPrivate, Rules = rules }, cancel);
+    }
 
     /// <summary>
     /// Stops searching for an object that was requested with <c>FollowAsync</c> and has not arrived yet. An object that has arrived is not affected.
@@ -136,7 +141,9 @@ public sealed partial class NodeObjects
         if (create.IsPrivate && PrivateObjects.WhyNotPrivate(create.Payload, _node.Settings.Types) is { } why) throw new HhsException(why);
         var applied = await _client.AskAsync<ObjectProtocol.Applied>(create, cancel: cancel).ConfigureAwait(false);
         if (create.IsPrivate) _node.Device.PrivateIndex.RequestUpdate();
-        return new(_client, applied.Entry) { TypeId = create.Payload.Text("type") ?? "" };
+        var created = new ObjectHandle(_client, applied.Entry) { TypeId = create.Payload.Text("type") ?? "" };
+        await _node.Device.Protected.OnCreatedAsync(created, create.Payload).ConfigureAwait(false);
+        return created;
     }
 
     /// <summary>Imports entries, for example from a file, and validates them like a peer's. Returns the hash of the last entry that was stored.</summary>

@@ -3,6 +3,7 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Model.Json;
+using Hhs.Model.Types.Authority;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Peer.App;
@@ -29,6 +30,19 @@ internal sealed class AppObjects(HhsPeer app) : INamedObjects
         app.ServerCollections.RequireLocal(name);
         var running = await app.Lifetime.OpenAsync(cancel);
         await running.Peer.Device.JoinWithItemsAsync(invitation, name, cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the resolver for one name whose object must have permissions.</summary>
+    public INamedObjects Protect(AuthorityRules? authority) =>
+        new ProtectedNames(async cancel => (await app.Lifetime.OpenForUserAsync(cancel)).Device, authority);
+
+    /// <summary>Like <see cref="Protect"/>, for a map, list, log or text. With a server, such a name means the server's collection.</summary>
+    public INamedObjects ProtectCollection(string name, AuthorityRules authority)
+    {
+        ArgumentNullException.ThrowIfNull(authority);
+        if (LocalNames.WhyInvalid(ArgumentChecks.NotNull(name)) is { } error) throw new ArgumentException(error, nameof(name));
+        if (app.Server is not null) throw new InvalidOperationException($"'{name}' takes no authority, because your server decides who may write it");
+        return Protect(authority);
     }
 
     public AttachmentStore CreateAttachments()

@@ -1,13 +1,19 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using System.Runtime.Versioning;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Actors.Spaces;
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Log;
@@ -28,7 +34,7 @@ namespace Hhs.Peer;
 /// <remarks>
 /// <para>
 /// Set <see cref="Folder"/>, and choose how to sync with <see cref="Peers"/>, <see cref="Via"/> or <see cref="Server"/>.
-/// Then get collections by name, such as with <c>Map</c>, or handles of other data types, such as with <see cref="TextAsync"/>.
+/// Then get collections by name, such as with <c>Map</c>, or handles of other data types, such as with <c>TextAsync</c>.
 /// Reads and writes use the local copy, so they work offline. A collection of the server needs a connection the first time that it is opened.
 /// </para>
 /// <para>
@@ -89,6 +95,9 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
 
     /// <summary>The author name that other users see in the history of your changes; null for none.</summary>
     public string? Name { get; init; }
+
+    /// <summary>The data types that this peer knows. Add your own with <c>TypeRegistry.BuiltIn.With</c>. Source: docs/internals/custom-type.md.</summary>
+    public TypeRegistry Types { get; init; } = TypeRegistry.BuiltIn;
 
     /// <summary>The size in bytes up to which attachments are downloaded automatically. Set it to 0 to save mobile data.</summary>
     public long FetchMax { get; init; } = new AttachmentSettings().FetchMax;
@@ -198,7 +207,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// </summary>
     public Task<TextHandle> TextAsync(string name, bool isPrivate = false, CancellationToken cancel = default) =>
         ServerCollections.Find(name, "text", isPrivate) is { } server
-            ? TypedHandles.NamedAsync<TextHandle>(server, name, TextPayloads.Create, isPrivate, null, cancel)
+            ? TypedHandles.NamedAsync<TextHandle>(server, name, TextPayloads.Create, isPrivate, cancel)
             : OpenNamedAsync<TextHandle>(name, TextPayloads.Create, isPrivate, cancel);
 
     /// <summary>Opens or creates the sequence with the given name. A sequence is a list of JSON values.</summary>
@@ -234,10 +243,10 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// A new space records this device as its creator.
     /// </summary>
     public Task<SpaceHandle> SpaceAsync(string name, CancellationToken cancel = default) =>
-        OpenNamedAsync<SpaceHandle>(name, seed => SpacePayloads.Create(new() { Seed = seed, Creators = [PublicKey] }), isPrivate: false, cancel);
+        OpenNamedAsync<SpaceHandle>(name, seed => NewSpace.Create(seed, PublicKey, null), isPrivate: false, cancel);
 
     /// <summary>Joins the object of an invitation, and returns when the object has arrived.</summary>
-    /// <remarks>To get a typed handle, pass the id of the result to <see cref="FollowAsync"/>.</remarks>
+    /// <remarks>To get a typed handle, pass the id of the result to <see cref="FollowAsync{THandle}"/>.</remarks>
     /// <exception cref="HhsException">The invitation is invalid, or no longer admits new members.</exception>
     public async Task<ObjectHandle> JoinAsync(string invitation, CancellationToken cancel = default)
     {
@@ -260,6 +269,151 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// <exception cref="HhsException">This device may have the only copy of a change or an attachment.</exception>
     public async Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default) =>
         await (await Lifetime.OpenForUserAsync(cancel)).Device.DropIfSyncedAsync(id, cancel).ConfigureAwait(false);
+
+    // Objects with permissions, as in HhsNode. An existing or joined object is refused if it lacks them. Source: docs/peer-to-peer/permissions.md.
+    // These overloads have a lower priority. Otherwise a call such as TextAsync(name, default) would be ambiguous.
+
+    /// <summary>Opens the permissions object with the given name. If the name is new, creates the object with this device as its creator.</summary>
+    /// <param name="name">The object's name on this device.</param>
+    /// <param name="capabilities">For a new object: maps each permission to the names of the permissions that manage it.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    public Task<CapabilitiesHandle> CapabilitiesAsync(
+        string name, IReadOnlyDictionary<string, string[]>? capabilities = null, CancellationToken cancel = default) => OpenNamedAsync<CapabilitiesHandle>(
+            name, seed => CapabilityPayloads.Create(CapabilityType.Ours, seed, [PublicKey], capabilities ?? new Dictionary<string, string[]>()), false, cancel);
+
+    /// <summary>Returns the map with the given name, in which only users with a permission may write.</summary>
+    /// <remarks>Its calls throw <see cref="HhsException"/> if the name belongs to an object without these permissions.</remarks>
+    /// <param name="name">The name of the collection on this device.</param>
+    /// <param name="type">The source-generated JSON metadata of an item, such as <c>AppJson.Default.Todo</c>.</param>
+    /// <param name="authority">The permission that each operation needs, such as <c>team.RequireAll("write")</c>.</param>
+    /// <exception cref="InvalidOperationException">The peer has a <see cref="Server"/>, which decides who may write.</exception>
+    [OverloadResolutionPriority(-1)]
+    public IReplicatedMap<T> Map<T>(string name, JsonTypeInfo<T> type, AuthorityRules authority) where T : notnull =>
+        new ReplicatedMap<T>(name, Objects.ProtectCollection(name, authority), new(ArgumentChecks.NotNull(type)));
+
+    /// <summary>Returns the map with the given name, in which only users with a permission may write. It serializes its items by reflection.</summary>
+    [OverloadResolutionPriority(-1), RequiresUnreferencedCode(NeedsReflection), RequiresDynamicCode(NeedsReflection)]
+    public IReplicatedMap<T> Map<T>(string name, AuthorityRules authority) where T : notnull =>
+        new ReplicatedMap<T>(name, Objects.ProtectCollection(name, authority), new((JsonTypeInfo<T>?)null));
+
+    /// <summary>Returns the list with the given name, in which only users with a permission may write.</summary>
+    /// <inheritdoc cref="Map{T}(string, JsonTypeInfo{T}, AuthorityRules)"/>
+    [OverloadResolutionPriority(-1)]
+    public IReplicatedList<T> List<T>(string name, JsonTypeInfo<T> type, AuthorityRules authority) where T : notnull =>
+        new ReplicatedList<T>(name, Objects.ProtectCollection(name, authority), new(ArgumentChecks.NotNull(type)));
+
+    /// <summary>Returns the list with the given name, in which only users with a permission may write. It serializes its items by reflection.</summary>
+    [OverloadResolutionPriority(-1), RequiresUnreferencedCode(NeedsReflection), RequiresDynamicCode(NeedsReflection)]
+    public IReplicatedList<T> List<T>(string name, AuthorityRules authority) where T : notnull =>
+        new ReplicatedList<T>(name, Objects.ProtectCollection(name, authority), new((JsonTypeInfo<T>?)null));
+
+    /// <summary>Returns the log with the given name, in which only users with a permission may write.</summary>
+    /// <inheritdoc cref="Map{T}(string, JsonTypeInfo{T}, AuthorityRules)"/>
+    [OverloadResolutionPriority(-1)]
+    public IReplicatedLog<T> Log<T>(string name, JsonTypeInfo<T> type, AuthorityRules authority) where T : notnull =>
+        new ReplicatedLog<T>(name, Objects.ProtectCollection(name, authority), new(ArgumentChecks.NotNull(type)));
+
+    /// <summary>Returns the log with the given name, in which only users with a permission may write. It serializes its items by reflection.</summary>
+    [OverloadResolutionPriority(-1), RequiresUnreferencedCode(NeedsReflection), RequiresDynamicCode(NeedsReflection)]
+    public IReplicatedLog<T> Log<T>(string name, AuthorityRules authority) where T : notnull =>
+        new ReplicatedLog<T>(name, Objects.ProtectCollection(name, authority), new((JsonTypeInfo<T>?)null));
+
+    /// <summary>Opens or creates a typed space with options, such as permissions: <c>space => space with { Capabilities = ..., Requires = ... }</c>.</summary>
+    [OverloadResolutionPriority(-1), RequiresUnreferencedCode(SpaceShape.NeedsReflection), RequiresDynamicCode(SpaceShape.NeedsReflection)]
+    public async Task<IReplicatedSpace<T>> SpaceAsync<T>(
+        string name, Func<SpaceOptions, SpaceOptions> options, JsonSerializerContext? types = null, CancellationToken cancel = default) where T : class
+    {
+        await Lifetime.OpenForUserAsync(cancel);
+        var space = new ReplicatedSpace<T>(name, Objects.Protect(null), _ => Task.FromResult(PublicKey), new(types))
+        {
+            Options = ArgumentChecks.NotNull(options),
+        };
+        await space.OpenAsync(cancel).ConfigureAwait(false);
+        return space;
+    }
+
+    /// <summary>Opens or creates a space with options, such as permissions: <c>space => space with { Capabilities = ..., Requires = ... }</c>.</summary>
+    [OverloadResolutionPriority(-1)]
+    public Task<SpaceHandle> SpaceAsync(string name, Func<SpaceOptions, SpaceOptions> options, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        return TypedHandles.NamedAsync<SpaceHandle>(Objects.Protect(null), name, seed => NewSpace.Create(seed, PublicKey, options), false, cancel);
+    }
+
+    /// <summary>Opens or creates the collaborative text with the given name, in which only users with a permission may write.</summary>
+    /// <exception cref="InvalidOperationException">The peer has a <see cref="Server"/>, which decides who may write.</exception>
+    [OverloadResolutionPriority(-1)]
+    public Task<TextHandle> TextAsync(string name, AuthorityRules authority, CancellationToken cancel = default) =>
+        TypedHandles.NamedAsync<TextHandle>(Objects.ProtectCollection(name, authority), name, TextPayloads.Create, isPrivate: false, cancel);
+
+    /// <summary>Opens or creates the sequence with the given name, in which only users with a permission may write.</summary>
+    [OverloadResolutionPriority(-1)]
+    public Task<SequenceHandle> SequenceAsync(string name, AuthorityRules authority, CancellationToken cancel = default) =>
+        OpenProtectedAsync<SequenceHandle>(name, SequencePayloads.Create, authority, cancel);
+
+    /// <summary>Opens or creates the log of JSON values with the given name, in which only users with a permission may write.</summary>
+    [OverloadResolutionPriority(-1)]
+    public Task<LogHandle> LogAsync(string name, AuthorityRules authority, CancellationToken cancel = default) =>
+        OpenProtectedAsync<LogHandle>(name, LogPayloads.Create, authority, cancel);
+
+    /// <summary>Opens or creates the counter with the given name, in which only users with a permission may write.</summary>
+    [OverloadResolutionPriority(-1)]
+    public Task<CounterHandle> CounterAsync(string name, AuthorityRules authority, long initial = 0, CancellationToken cancel = default) =>
+        OpenProtectedAsync<CounterHandle>(name, seed => CounterPayloads.Create(seed, initial), authority, cancel);
+
+    /// <summary>Opens or creates the register with the given name, in which only users with a permission may write.</summary>
+    [OverloadResolutionPriority(-1)]
+    public Task<RegisterHandle> RegisterAsync(string name, AuthorityRules authority, Literal? initial = null, CancellationToken cancel = default) =>
+        OpenProtectedAsync<RegisterHandle>(name, seed => RegisterPayloads.Create(seed, initial), authority, cancel);
+
+    /// <summary>Opens or creates the record with the given name, in which only users with a permission may write.</summary>
+    [OverloadResolutionPriority(-1)]
+    public Task<RecordHandle> RecordAsync(string name, AuthorityRules authority, Literal.Map? initial = null, CancellationToken cancel = default) =>
+        OpenProtectedAsync<RecordHandle>(name, seed => RecordPayloads.Create(seed, initial), authority, cancel);
+
+    /// <summary>Opens or creates the set with the given name, in which only users with a permission may write.</summary>
+    [OverloadResolutionPriority(-1)]
+    public Task<SetHandle> SetAsync(string name, AuthorityRules authority, CancellationToken cancel = default) =>
+        OpenProtectedAsync<SetHandle>(name, seed => SetPayloads.Create(new() { Seed = seed }, false), authority, cancel);
+
+    /// <summary>Opens or creates the grow-only set with the given name, in which only users with a permission may write.</summary>
+    [OverloadResolutionPriority(-1)]
+    public Task<GrowSetHandle> GrowSetAsync(string name, AuthorityRules authority, CancellationToken cancel = default) =>
+        OpenProtectedAsync<GrowSetHandle>(name, seed => GrowSetPayloads.Create(seed, []), authority, cancel);
+
+    // Objects of any known type, by their ids, as in HhsNode.Objects. Source: docs/internals/custom-type.md.
+
+    /// <summary>Creates an object of a type in <see cref="Types"/>. Equal payloads create the same object, unless it is private.</summary>
+    /// <param name="createPayload">The payload of the object's first entry.</param>
+    /// <param name="isPrivate">Whether the object is end-to-end encrypted, so that only its members can read it.</param>
+    /// <param name="cancel">Cancels the wait for the store.</param>
+    /// <exception cref="HhsException">The payload is invalid, or its type is unknown or cannot be private.</exception>
+    public async Task<ObjectHandle> CreateAsync(Literal.Map createPayload, bool isPrivate = false, CancellationToken cancel = default)
+    {
+        string type = ArgumentChecks.NotNull(createPayload).Text("type") ?? "";
+        if (!Types.TryGet(type, out _)) throw HhsException.Invalid($"the type '{Reject.Excerpt(type)}' is unknown: add it to {nameof(Types)}");
+        return await (await Lifetime.OpenForUserAsync(cancel)).CreateAsync(createPayload, null, isPrivate).ConfigureAwait(false);
+    }
+
+    /// <summary>Gives an object on this device a name, by which <see cref="IdOfAsync"/> finds it after a restart.</summary>
+    /// <exception cref="HhsException">The name is invalid or belongs to another object, or the object is not on this device.</exception>
+    public async Task NameAsync(ContentHash id, string name, CancellationToken cancel = default)
+    {
+        var peer = await Lifetime.OpenForUserAsync(cancel);
+        await peer.Device.AssignNameAsync(name, new(peer, id), cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the id of the object with the given local name, or null if no object has that name.</summary>
+    public async Task<ContentHash?> IdOfAsync(string name, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        var peer = await Lifetime.OpenForUserAsync(cancel);
+        return await peer.Loop.GetAsync(() => new LocalNames(peer.Journal).TryFind(name, out var id) ? id : (ContentHash?)null).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the untyped handle of an object. If the object is not stored yet, it is requested from peers from now on.</summary>
+    public async Task<ObjectHandle> FollowAsync(ContentHash id, CancellationToken cancel = default) =>
+        await (await Lifetime.OpenForUserAsync(cancel)).FollowAsync(id).ConfigureAwait(false);
 
     // The following methods sync on demand, report the sync state, and sign out at the server.
 
@@ -390,8 +544,11 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     private async Task<THandle> OpenNamedAsync<THandle>(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
     {
         var peer = await Lifetime.OpenForUserAsync(cancel);
-        return await TypedHandles.NamedAsync<THandle>(peer.Device, name, create, isPrivate, null, cancel).ConfigureAwait(false);
+        return await TypedHandles.NamedAsync<THandle>(peer.Device, name, create, isPrivate, cancel).ConfigureAwait(false);
     }
+
+    private Task<THandle> OpenProtectedAsync<THandle>(string name, Func<string, Literal.Map> create, AuthorityRules authority, CancellationToken cancel) =>
+        TypedHandles.NamedAsync<THandle>(Objects.Protect(ArgumentChecks.NotNull(authority)), name, create, isPrivate: false, cancel);
 
     internal const string NeedsReflection = "The items are serialized by reflection. In a trimmed app, pass their JsonTypeInfo.";
 }

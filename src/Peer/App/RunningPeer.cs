@@ -18,7 +18,7 @@ internal sealed class RunningPeer
         if (app.Server is not null) (Guard, Server) = (new(store, app.RequireLogin), new(app.Server, app.Token));
         // The event loop and the background work inherit this exemption, so they can use the store while the app's calls are refused.
         Guard?.ExemptCurrentTask();
-        Peer = new(store, ConnectAsync, EntryIntake.VerifyInParallelAsync, environment: CreateEnvironment())
+        Peer = new(store, ConnectAsync, EntryIntake.VerifyInParallelAsync, app.Types, CreateEnvironment())
         {
             NoPeerMessage = NoPeerMessage,
             CheckCaller = () => Guard?.ThrowIfRefused(),

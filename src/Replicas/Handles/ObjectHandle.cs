@@ -153,6 +153,10 @@ public sealed partial class ObjectHandle
     public Task<ContentHash> AdvanceReferenceAsync(CancellationToken cancel = default) =>
         ApplyAsync(new CapabilityMessages.AdvanceReference(), cancel);
 
+    /// <summary>Returns the permissions that protect the object, for granting and revoking. It waits until they have arrived.</summary>
+    /// <exception cref="HhsException">The object was created without permissions.</exception>
+    public Task<CapabilitiesHandle> CapabilitiesAsync(CancellationToken cancel = default) => ProtectedObjects.Of(this).PermissionsOfAsync(this, cancel);
+
     /// <summary>
     /// Writes an operation. <paramref name="by"/> can set the author name to record, and a marker by which the writer can find the entry again.
     /// </summary>

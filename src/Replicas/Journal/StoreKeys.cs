@@ -13,6 +13,9 @@ internal static class StoreKeys
     /// <summary>Key prefix, followed by a peer's key id. The setting holds the peer's addresses, and the objects that the peer syncs.</summary>
     public const string Acquaintance = "acquaintance/";
 
+    /// <summary>Key prefix, followed by the id of a permissions object. The setting marks that a new object applies these permissions at once.</summary>
+    public const string AppliedAtOnce = "applied-at-once/";
+
     /// <summary>Key prefix, followed by the key of a new setting. Nodes use these settings to agree on its value: see <see cref="FirstSetting"/>.</summary>
     public const string Agreement = "agreement/";
 

@@ -8,6 +8,7 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
 using Hhs.Actors.PeerExchange;
 using Hhs.Actors.Private;
+using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
@@ -59,6 +60,7 @@ internal sealed class Device : INamedObjects
         var notes = new OwnNotes(host, PrivateIndex.Home, setup.Time) { ReadsOnCallerThread = isInOrder };
         Maintenance = new(host, setup.Objects, notes, setup.Time, wakeUp);
         Entrance = new(host);
+        Protected = new(host, host.WithStoreAsync, () => StoredPart.All(Journal).Select(id => new StoredPart(Journal, id).Head?.Create).OfType<Entry>());
     }
 
     /// <summary>
@@ -77,6 +79,9 @@ internal sealed class Device : INamedObjects
 
     /// <summary>The component that redeems invitations, which makes this device a member of private objects.</summary>
     public InvitationRedeemer Entrance { get; }
+
+    /// <summary>The component that applies grants and revocations to the objects on this device.</summary>
+    public ProtectedObjects Protected { get; }
 
     private IJournal Journal => _host.Journal;
 
@@ -191,6 +196,9 @@ internal sealed class Device : INamedObjects
             return handle;
         }
     }
+
+    /// <summary>Returns true if an object came to this device by an invitation.</summary>
+    public Task<bool> IsJoinedAsync(ContentHash id) => _host.EnterStoreAsync(() => Task.FromResult(new StoredInviters(Journal).Of(id) is not null));
 
     /// <summary>
     /// Joins an object by an invitation, without giving it a local name, and waits until the object has arrived.

@@ -108,11 +108,12 @@ internal sealed class PublicCalls
             (Func<Shop, MapMember<Item>>)(shop => shop.Items), (Func<Shop, ListMember<Item>>)(shop => shop.Queue),
             (Func<Shop, LogMember<Item>>)(shop => shop.Sales), (Func<Shop, CountersMember>)(shop => shop.Stock),
             (Func<Shop, SpaceSnapshot, Item>)((_, _) => new(1)), (Action<Shop, Transaction>)((shop, tx) => tx.Increment(shop.Stock, "x")),
-            (Action<Transaction>)(tx => tx.Increment(_values.OfType<CounterMember>().First())),
+            (Action<Transaction>)(tx => tx.Increment(_values.OfType<CounterMember>().First())), (Func<SpaceOptions, SpaceOptions>)(options => options),
         ]);
         Assert.True(ObjectInvitations.TryWrite(some.Id, "", node.KeyId.Hash, [], [], out byte[] invitation, out _));
         _byName["invitation"] = InvitationUri.Write(invitation);
         _byName["card"] = CardText.Write(Card.Create(new MemberSecret(SecretKey.Generate(SystemRandom.Instance)), new(node.Identity)));
+        _byName["createPayload"] = SetPayloads.Create(new() { Seed = "x" }, forOriginals: true);
         _byName["original"] = RuleSet.Newest.Name;
         _byName["part"] = "all";
     }

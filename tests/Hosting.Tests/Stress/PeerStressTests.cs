@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Node;
 using Hhs.Hosting.Tests.Login;
+using Hhs.Model.Types;
 using Hhs.Peer;
 
 namespace Hhs.Hosting.Tests.Stress;
@@ -124,6 +125,7 @@ public sealed class PeerStressTests : IAsyncLifetime
         MigrationProgress = new Progress<double>(),
         RequireLogin = true,
         VerifyAllSignatures = true,
+        Types = TypeRegistry.BuiltIn,
         Warn = warning =>
         {
             // Other warnings, such as those of slow peers, depend on the machine.

@@ -3,9 +3,12 @@ using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Actors.Settings;
 using Hhs.Actors.Spaces;
 using Hhs.Hosting.Tests.Login;
+using Hhs.Model.Identity;
 using Hhs.Model.Json;
+using Hhs.Model.Types.Counter;
 using Hhs.Peer;
 
 namespace Hhs.Hosting.Tests.Stress;
@@ -26,7 +29,7 @@ internal sealed partial class PeerWorkload(HhsPeer app, PeerWorkload.Friend frie
     public IReadOnlyList<Call> Calls =>
     [
         Sync(() => (app.Folder, app.Peers, app.Via, app.Server, app.Token, app.Name, app.FetchMax, app.Warn, app.MigrationProgress)),
-        Sync(() => (app.RequireLogin, app.VerifyAllSignatures)),
+        Sync(() => (app.RequireLogin, app.VerifyAllSignatures, app.Types)),
         Of(() => app.OpenAsync()),
         Sync(() => (app.KeyId, app.PublicKey, app.Connections.Count)),
         Of(() => app.SyncAsync(Hang.Wait)),
@@ -73,6 +76,9 @@ internal sealed partial class PeerWorkload(HhsPeer app, PeerWorkload.Friend frie
         Of(async () => await (await _gifts.RecordAsync()).Object.MembersAsync()),
         Of(async () => await (await Text(app)).Object.Presence.SetAsync(Literal.Map.Of(("cursor", "1")))),
         Of(LoadLiveListAsync),
+        Of(OpenProtectedAsync),
+        Of(RefuseProtectedCollectionsAsync),
+        Write(CreateAndNameAsync, async (next, key) => (await next.FollowAsync((await next.IdOfAsync(key))!.Value)).TypeId == CounterType.Id),
         Of(() => app.Attachments.FreeAsync()),
         Of(() => Task.WhenAll(app.Devices.WordsAsync(), app.Devices.CardAsync(), app.Devices.NewWordsAsync(), app.Devices.ListAsync())),
         Of(() => app.Devices.ForgetWordsAsync()),
@@ -133,6 +139,33 @@ internal sealed partial class PeerWorkload(HhsPeer app, PeerWorkload.Friend frie
         Assert.Equal(FileBytes, new FileInfo(await app.Attachments.SaveAsync(file, folder)).Length);
     }
 
+    private async Task OpenProtectedAsync()
+    {
+        var team = await TeamAsync();
+        var rules = team.RequireAll("write");
+        await Task.WhenAll(
+            app.SequenceAsync("our sequence", rules), app.LogAsync("our values", rules), app.CounterAsync("our counter", rules),
+            app.RegisterAsync("our register", rules), app.RecordAsync("our record", rules), app.SetAsync("our set", rules), app.GrowSetAsync("our grow", rules),
+            app.SpaceAsync("our space", space => space), app.SpaceAsync<Shop>("our shop", space => space));
+        await team.GrantNowAsync(Colleague, "write");
+    }
+
+    // The server decides who may write these.
+    private async Task RefuseProtectedCollectionsAsync()
+    {
+        var (rules, type) = ((await TeamAsync()).RequireAll("write"), WorkloadJson.Default.Card);
+        Func<object>[] calls =
+        [
+            () => app.Map("ours", type, rules), () => app.List("ours", type, rules), () => app.Log("ours", type, rules),
+            () => app.Map<Card>("ours", rules), () => app.List<Card>("ours", rules), () => app.Log<Card>("ours", rules), () => app.TextAsync("ours", rules),
+        ];
+        foreach (var call in calls) Assert.Throws<InvalidOperationException>(call);
+    }
+
+    private Task<CapabilitiesHandle> TeamAsync() => app.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = [] });
+
+    private async Task CreateAndNameAsync(string key) => await app.NameAsync((await app.CreateAsync(CounterPayloads.Create(key))).Id, key);
+
     private async Task LoadLiveListAsync()
     {
         using var rows = _board.Live();
@@ -170,12 +203,14 @@ internal sealed partial class PeerWorkload(HhsPeer app, PeerWorkload.Friend frie
         public string? Refusal { get; init; }
     }
 
-    public sealed record Friend(Model.Identity.KeyId Key, string Invitation);
+    public sealed record Friend(KeyId Key, string Invitation);
 
     public sealed record Shop(CountersMember Stock);
 
     [JsonSerializable(typeof(Card))]
     private sealed partial class WorkloadJson : JsonSerializerContext;
+
+    private static readonly PublicKey Colleague = SecretKey.Generate(SystemRandom.Instance).PublicKey;
 
     private const string BoardName = "boards/a";
     private const int FileBytes = 1000;

@@ -103,5 +103,5 @@ internal sealed class LogFamily<T>(string family, HostedNode host, Func<string, 
 internal sealed class TextFamily(string family, HostedNode host, INamedObjects objects) : CollectionFamily<string>(family, host, name => name), IReplicatedTexts
 {
     public Task<TextHandle> OpenAsync(string key, CancellationToken cancel = default) =>
-        TypedHandles.NamedAsync<TextHandle>(objects, this[key], TextPayloads.Create, isPrivate: false, null, cancel);
+        TypedHandles.NamedAsync<TextHandle>(objects, this[key], TextPayloads.Create, isPrivate: false, cancel);
 }

@@ -31,7 +31,13 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
     /// </summary>
     public Func<int, string>? DescribeHiddenData { get; init; }
 
-    public async Task<ObjectHandle> OpenAsync(CancellationToken cancel) => RestrictToPrivate((await TargetAsync(cancel).ConfigureAwait(false)).Current.Object);
+    public async Task<ObjectHandle> OpenAsync(CancellationToken cancel)
+    {
+        var current = (await TargetAsync(cancel).ConfigureAwait(false)).Current.Object;
+        // This is needed on each use, because another collection's join can give the name to an object without permissions.
+        await objects.CheckAsync(name, current, cancel).ConfigureAwait(false);
+        return RestrictToPrivate(current);
+    }
 
     /// <summary>Returns a new lookup for the users behind signing keys. The object must have been opened.</summary>
     public UserIdLookup UserIds() => _target!.Current.Object.UserIds();
@@ -141,6 +147,7 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
             var stream = withAll || target.TypeId.Length == 0
                 ? target.ChangesAsync<object>(delta, from ?? Position.Empty, linked.Token)
                 : target.SubscribeAsync<object>(delta, null, linked.Token);
+            if (objects is ProtectedNames) stream = AfterCheckAsync(target, stream, linked.Token);
             await using var changes = stream.GetAsyncEnumerator(linked.Token);
             while (await NextAsync(changes, replaced, cancel).ConfigureAwait(false))
                 yield return (T)ChangesWithAuthors.Unwrap(changes.Current, target);
@@ -165,6 +172,14 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
             since = reached ?? since;   // If the new version is unknown, keep the previous one. Resuming from it repeats changes, but misses none.
             yield return new(change is null ? [] : read((TDelta)change).ToArray(), string.Join('.', since.Select(ItemVersions.TextOf)));
         }
+    }
+
+    private async IAsyncEnumerable<object> AfterCheckAsync(
+        ObjectHandle target, IAsyncEnumerable<object> changes, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        await target.WhenHereAsync(cancel).ConfigureAwait(false);
+        await objects.CheckAsync(name, target, cancel).ConfigureAwait(false);
+        await foreach (object change in changes.ConfigureAwait(false)) yield return change;
     }
 
     private async Task<NameBinding> TargetAsync(CancellationToken cancel)

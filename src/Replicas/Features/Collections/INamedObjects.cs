@@ -14,6 +14,9 @@ internal interface INamedObjects
     /// <param name="cancel">Cancels the wait.</param>
     Task<NameBinding> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel);
 
+    /// <summary>Throws if the object that has a name lacks the permissions that the app has asked for.</summary>
+    Task CheckAsync(string name, ObjectHandle found, CancellationToken cancel) => Task.CompletedTask;
+
     /// <summary>Returns true if this is an app's server, and its logged-in users can open the name.</summary>
     bool IsServed(string name) => false;
 

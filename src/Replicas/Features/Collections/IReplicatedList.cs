@@ -15,6 +15,10 @@ public interface IReplicatedList<T> where T : notnull
     /// <summary>The same items as a map by key. Use it to read a single item, to run queries, or to resolve conflicts.</summary>
     IReplicatedMap<T> Items { get; }
 
+    /// <summary>Returns the permissions that protect the list, for granting and revoking. It waits until they have arrived.</summary>
+    /// <exception cref="HhsException">The list was created without permissions.</exception>
+    Task<CapabilitiesHandle> CapabilitiesAsync(CancellationToken cancel = default) => Items.CapabilitiesAsync(cancel);
+
     /// <summary>Adds an item at the end, and returns its key.</summary>
     Task<string> AddAsync(T item, CancellationToken cancel = default);
 

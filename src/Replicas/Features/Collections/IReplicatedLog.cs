@@ -62,6 +62,11 @@ public interface IReplicatedLog<T> where T : notnull
 
     /// <summary>Returns the handle of the underlying log object, which has its id, entries and status.</summary>
     Task<LogHandle> LogAsync(CancellationToken cancel = default);
+
+    /// <summary>Returns the permissions that protect the log, for granting and revoking. It waits until they have arrived.</summary>
+    /// <exception cref="HhsException">The log was created without permissions.</exception>
+    async Task<CapabilitiesHandle> CapabilitiesAsync(CancellationToken cancel = default) =>
+        await (await LogAsync(cancel).ConfigureAwait(false)).Object.CapabilitiesAsync(cancel).ConfigureAwait(false);
 }
 
 /// <summary>An item of a log, with its id, index and author.</summary>

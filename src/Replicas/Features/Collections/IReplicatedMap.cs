@@ -180,6 +180,11 @@ public interface IReplicatedMap<T> where T : notnull
 
     /// <summary>Returns the handle of the record that stores the map, which has its id, log and status.</summary>
     Task<RecordHandle> RecordAsync(CancellationToken cancel = default);
+
+    /// <summary>Returns the permissions that protect the map, for granting and revoking. It waits until they have arrived.</summary>
+    /// <exception cref="HhsException">The map was created without permissions.</exception>
+    async Task<CapabilitiesHandle> CapabilitiesAsync(CancellationToken cancel = default) =>
+        await (await RecordAsync(cancel).ConfigureAwait(false)).Object.CapabilitiesAsync(cancel).ConfigureAwait(false);
 }
 
 /// <summary>A change of a map: an item was added, changed or removed.</summary>

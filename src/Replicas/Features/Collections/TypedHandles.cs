@@ -3,7 +3,6 @@ using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.GrowSet;
@@ -33,11 +32,11 @@ internal static class TypedHandles
     }
 
     /// <summary>Opens or creates the object with a name, and returns its typed handle. See <see cref="INamedObjects.OpenAsync"/>.</summary>
-    /// <exception cref="HhsException">The object has another type, or it must be private but is not encrypted.</exception>
+    /// <exception cref="HhsException">The object has another type, or lacks the encryption or the permissions that it must have.</exception>
     public static async Task<THandle> NamedAsync<THandle>(
-        INamedObjects objects, string name, Func<string, Literal.Map> create, bool isPrivate, AuthorityRules? authority, CancellationToken cancel)
+        INamedObjects objects, string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
     {
-        var target = await objects.OpenAsync(name, seed => authority?.WriteTo(create(seed)) ?? create(seed), isPrivate, cancel).ConfigureAwait(false);
+        var target = await objects.OpenAsync(name, create, isPrivate, cancel).ConfigureAwait(false);
         var found = target.Current.Object;
         var (wanted, actual) = (TypeIdOf<THandle>(), found.TypeId);
         bool hasArrived = actual.Length > 0;
@@ -50,6 +49,7 @@ internal static class TypedHandles
         var handle = new ObjectHandle(found.Host, found.Id) { TypeId = actual, ExpectedTypeId = hasArrived ? null : wanted };
         if (isPrivate) handle = handle.RequirePrivate();
         if (hasArrived) await handle.CheckPrivateAsync(cancel).ConfigureAwait(false);
+        if (hasArrived) await objects.CheckAsync(name, handle, cancel).ConfigureAwait(false);
         return await OfAsync<THandle>(handle, cancel).ConfigureAwait(false);
     }
 

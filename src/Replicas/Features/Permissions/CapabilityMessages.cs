@@ -3,7 +3,9 @@ using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
+using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Objects;
@@ -90,6 +92,22 @@ public static class CapabilityMessages
             why = default;
             var payload = CapabilityPayloads.RefAdvance(reference, version);
             return CommandHelpers.Sign(target, payload, at, author);
+        }
+    }
+
+    /// <summary>A query for whether a governed object has applied the latest local version of its permissions. It returns a <see cref="bool"/>.</summary>
+    /// <remarks>On a node, the object has its own copy of the permissions, which may lag. So the query waits until that copy has <c>Awaited</c>.</remarks>
+    internal sealed record HasAppliedLatest(Position Awaited) : IObjectQuery
+    {
+        /// <inheritdoc/>
+        public object Answer(ReplicatedObject target, DagVersion at)
+        {
+            var authority = (target as GuardedObject)?.Authority ?? (target as ReplicatedSet)?.Authority;
+            if (authority?.References is not [var reference]) return false;
+            if (!target.Scope.Foreign.TryGet(reference, out var caps) || !caps.Scope.Log.TryVersion(Awaited, out _))
+                throw new MissingDependencyException(Dependency.OnObject(reference));
+            var log = caps.Scope.Log;
+            return log.TryVersion(authority.RefVersion(at, at), out var applied) && log.Includes(applied, log.FrontierVersion);
         }
     }
 

@@ -19,7 +19,7 @@ public static class HhsPeerSpaceExtensions
     public static async Task<SpaceHandle> ServerSpaceAsync(this HhsPeer peer, string name, CancellationToken cancel = default)
     {
         var server = ServerOf(peer, name);
-        return await TypedHandles.NamedAsync<SpaceHandle>(server, name, seed => ServedSpace.Create(seed, peer.PublicKey), isPrivate: false, null, cancel)
+        return await TypedHandles.NamedAsync<SpaceHandle>(server, name, seed => ServedSpace.Create(seed, peer.PublicKey), isPrivate: false, cancel)
             .ConfigureAwait(false);
     }
 

@@ -65,7 +65,8 @@ public interface IReplicatedSpace<T> where T : class
     /// </remarks>
     IAsyncEnumerable<IReadOnlyList<LostTransaction<T>>> WatchReviewAsync(CancellationToken cancel = default);
 
-    /// <summary>Creates an invitation for another node's <see cref="JoinAsync"/>. Anyone who has the invitation can read and write.</summary>
+    /// <summary>Creates an invitation for another node's <see cref="JoinAsync"/>. Anyone who has the invitation can read.</summary>
+    /// <remarks>Without permissions, that person can also write.</remarks>
     /// <exception cref="HhsException">No guest could reach the space by the invitation.</exception>
     Task<string> InviteAsync(CancellationToken cancel = default);
 
@@ -82,4 +83,9 @@ public interface IReplicatedSpace<T> where T : class
     /// Returns the untyped handle of the space. Use it to get the id and status, to watch changes, to explain rollbacks, and to make transactions final.
     /// </summary>
     Task<SpaceHandle> SpaceAsync(CancellationToken cancel = default);
+
+    /// <summary>Returns the permissions that protect the space, for granting and revoking. It waits until they have arrived.</summary>
+    /// <exception cref="HhsException">The space was created without permissions.</exception>
+    async Task<CapabilitiesHandle> CapabilitiesAsync(CancellationToken cancel = default) =>
+        await (await SpaceAsync(cancel).ConfigureAwait(false)).Object.CapabilitiesAsync(cancel).ConfigureAwait(false);
 }

@@ -21,6 +21,9 @@ internal class ReplicatedSpace<T>(string name, INamedObjects objects, Func<Cance
     private CollectionObject? _named;
     private SpaceHandle? _space;
 
+    /// <summary>Changes the default options of a new space; null to keep them.</summary>
+    public Func<SpaceOptions, SpaceOptions>? Options { get; init; }
+
     /// <summary>
     /// Creates or finds the space, and adds the declared members that it lacks.
     /// It is no error if the space was joined from another node and its data has not arrived yet.
@@ -177,7 +180,7 @@ internal class ReplicatedSpace<T>(string name, INamedObjects objects, Func<Cance
     {
         if (_named is { } known) return known;
         var creator = await ownKey(cancel).ConfigureAwait(false);
-        return _named = new(name, SpaceType.Id, seed => SpacePayloads.Create(new() { Seed = seed, Creators = [creator] }), objects)
+        return _named = new(name, SpaceType.Id, seed => NewSpace.Create(seed, creator, Options), objects)
         {
             DescribeHiddenData = count => $"'{name}' has {count} transactions of its own, which joining would hide. Two spaces never merge: "
                 + "let the other node join this one, join under another name, or start with an empty data folder",
