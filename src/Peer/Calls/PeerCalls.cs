@@ -36,7 +36,7 @@ internal static class PeerCalls
     private static async Task<Literal> CreateAsync(CallArguments call)
     {
         string? name = call.TextOrNull("name");
-        var create = CreatePayloads.Create(call, "local");
+        var create = await WithManagersAsync(call, CreatePayloads.Create(call, "local")).ConfigureAwait(false);
         var created = await call.Peer.Names.CreateAsync(create, name, CreatePayloads.ParseRuleSet(call), call.Flag("private")).ConfigureAwait(false);
         return call.Describe(created, name);
     }
@@ -54,6 +54,7 @@ internal static class PeerCalls
         string name = call.Text("name");
         bool isPrivate = call.Flag("private");
         var (wanted, refusal) = ParseNamedOptions(call);
+        if (wanted is not null) wanted = await WithManagersAsync(call, wanted).ConfigureAwait(false);
         var named = await call.Peer.Device.OpenAsync(name, _ => wanted ?? throw refusal!, CreatePayloads.ParseRuleSet(call), isPrivate, default)
             .ConfigureAwait(false);
         var found = named.Current.Object;
@@ -65,6 +66,10 @@ internal static class PeerCalls
         }
         return DescribeWithWarning(call, found, name, refusal);
     }
+
+    // A seed must give the id that it gave in earlier releases, so the rules of such an object stay as the page has written them.
+    private static Task<Literal.Map> WithManagersAsync(CallArguments call, Literal.Map create) =>
+        call.Has("seed") ? Task.FromResult(create) : call.Peer.Protected.WithManagersAsync(create, default);
 
     // Invalid options refuse only a new object. Earlier releases ignored some of them, and an app must still open the objects that it made then.
     private static (Literal.Map? Wanted, HhsException? Refusal) ParseNamedOptions(CallArguments call)

@@ -1,3 +1,5 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
@@ -10,11 +12,19 @@ internal static class PermissionCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
     [
-        Once("capabilities.enroll", call => call.ApplyAsync(new CapabilityMessages.AddIdentity(ParsePublicKey(call)))),
+        Once("capabilities.enroll", call => call.ApplyAsync(new CapabilityMessages.AddIdentity(ParsePublicKey(call, "publicKey")))),
         Once("capabilities.define", call =>
             call.ApplyAsync(new CapabilityMessages.CreateCap(call.Text("capability"), call.Has("managedBy") ? call.Texts("managedBy") : []))),
         Once("capabilities.grant", call => call.ApplyAsync(new CapabilityMessages.Grant(call.Key("key"), call.Text("capability")))),
         Once("capabilities.revoke", call => call.ApplyAsync(new CapabilityMessages.RevokeKnown(call.Key("key"), call.Text("capability")))),
+        Once("capabilities.grantNow", GrantNowAsync),
+        Once("capabilities.revokeNow", async call =>
+        {
+            await (await GetPermissionsAsync(call).ConfigureAwait(false)).RevokeNowAsync(call.Key("key"), call.Text("capability")).ConfigureAwait(false);
+            return ItemJson.Null;
+        }),
+        Idempotent("object.permissions", async call =>
+            call.Describe((await (await call.GetObjectAsync().ConfigureAwait(false)).CapabilitiesAsync().ConfigureAwait(false)).Object)),
         Idempotent("capabilities.all", async call =>
         {
             var contents = await call.AskAsync<CapabilityContents>(new CapabilityMessages.Contents()).ConfigureAwait(false);
@@ -27,8 +37,21 @@ internal static class PermissionCalls
         }),
     ];
 
-    private static PublicKey ParsePublicKey(CallArguments call) =>
-        PublicKey.TryDecodeBase64(call.Text("publicKey"), out var key, out var error)
+    // The key is a public key, or the key id of an enrolled user.
+    private static async Task<Literal> GrantNowAsync(CallArguments call)
+    {
+        var permissions = await GetPermissionsAsync(call).ConfigureAwait(false);
+        var granted = KeyId.TryParse(call.Text("key"), out var enrolled)
+            ? permissions.GrantNowAsync(enrolled, call.Text("capability"))
+            : permissions.GrantNowAsync(ParsePublicKey(call, "key"), call.Text("capability"));
+        await granted.ConfigureAwait(false);
+        return ItemJson.Null;
+    }
+
+    private static async Task<CapabilitiesHandle> GetPermissionsAsync(CallArguments call) => new(await call.GetObjectAsync().ConfigureAwait(false));
+
+    private static PublicKey ParsePublicKey(CallArguments call, string name) =>
+        PublicKey.TryDecodeBase64(call.Text(name), out var key, out var error)
             ? key
-            : throw CallArguments.InvalidArgument("publicKey", $"is not a public key: {error.Detail}");
+            : throw CallArguments.InvalidArgument(name, $"is not a public key: {error.Detail}");
 }

@@ -71,6 +71,8 @@ export class ReplicatedObject {
   restore(version) { return this.ask('object.restore', { version }); }
   revert(change) { return this.ask('object.revert', { version: change?.version, before: change?.before }); }
   advance() { return this.ask('object.advance'); }
+  /** @returns {Promise<Capabilities>} */
+  async permissions() { return new Capabilities(this.#link, await this.ask('object.permissions')); }
   invite(options) { return options?.right || options?.for || options?.expires ? this.ask('members.invite', options) : this.ask('peer.invite'); }
   offer(to) { return this.ask('object.offer', { to }); }
   drop() { return this.ask('object.drop'); }
@@ -353,6 +355,10 @@ class Capabilities extends ReplicatedObject {
   define(capability, managedBy) { return this.ask('capabilities.define', { capability, managedBy }); }
   grant(key, capability) { return this.ask('capabilities.grant', { key, capability }); }
   revoke(key, capability) { return this.ask('capabilities.revoke', { key, capability }); }
+  /** @param {string} key @param {string} capability */
+  async grantNow(key, capability) { await this.ask('capabilities.grantNow', { key, capability }); }
+  /** @param {string} key @param {string} capability */
+  async revokeNow(key, capability) { await this.ask('capabilities.revokeNow', { key, capability }); }
   all({ at } = {}) { return this.askAll('capabilities.all', { at }); }
 }
 

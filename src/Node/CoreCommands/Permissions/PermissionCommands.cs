@@ -65,25 +65,33 @@ internal static class PermissionCommands
         });
     }
 
-    private static async Task<(ContentHash?, string)> GrantAsync(ParseResult parsed, StoredObjects _, CapabilitiesHandle caps, KeyId grantee, string cap)
+    private static async Task<(ContentHash?, string)> GrantAsync(ParseResult parsed, StoredObjects _, Change change)
     {
+        var (caps, grantee, cap) = (change.Permissions, change.User, change.Permission);
         bool wasLost = !await caps.HasAsync(grantee, cap) && await caps.Object.LogAsync().Select(entry => entry.Payload).OfType<Literal.Map>()
             .AnyAsync(payload => (payload.Text("action"), payload.Text("grantee"), payload.Text("capName")) == ("grant", $"{grantee}", cap));
-        var granted = await caps.GrantAsync(grantee, cap);
+        ContentHash? granted = null;
+        if (!change.IsNow) granted = await caps.GrantAsync(grantee, cap);
+        else if (change.Key is { } key) await caps.GrantNowAsync(key, cap);
+        else await caps.GrantNowAsync(grantee, cap);
         if (wasLost)
         {
+            string effect = change.IsNow ? "from now on" : "after 'hhs advance': to prevent that, sync with its device first";
             Failure.Warn(Console.Error, parsed.GetValue(GlobalOptions.Json),
-                $"this key had lost '{cap}'. Its changes since then count if they arrive after 'hhs advance': to prevent that, sync with its device first");
+                $"this key had lost '{cap}'. Its changes since then count if they arrive {effect}");
         }
         return (granted, $"granted {cap}: {grantee}");
     }
 
     // The revocation is written even if the user does not hold the permission, because it also wins over a concurrent grant that has not arrived yet.
-    private static async Task<(ContentHash?, string)> RevokeAsync(ParseResult parsed, StoredObjects store, CapabilitiesHandle caps, KeyId grantee, string cap)
+    private static async Task<(ContentHash?, string)> RevokeAsync(ParseResult parsed, StoredObjects store, Change change)
     {
+        var (caps, grantee, cap) = (change.Permissions, change.User, change.Permission);
         bool wasHeld = await caps.HasAsync(grantee, cap);
-        var entry = await caps.RevokeAsync(grantee, cap);
-        if (wasHeld) WarnUntilAdvanced(parsed, store, caps.Id);
+        ContentHash? entry = null;
+        if (change.IsNow) await caps.RevokeNowAsync(grantee, cap);
+        else entry = await caps.RevokeAsync(grantee, cap);
+        if (wasHeld && !change.IsNow) WarnUntilAdvanced(parsed, store, caps.Id);
         return (entry, wasHeld ? $"revoked {cap}: {grantee}" : $"{grantee} did not hold {cap}, and a concurrent grant does not count");
     }
 
@@ -95,17 +103,23 @@ internal static class PermissionCommands
             $"this applies to an object only after 'hhs advance': run it for '{name}', and for each other object with these permissions");
     }
 
-    private static Command WithHolderArguments(Command command, Func<ParseResult, StoredObjects,
-        CapabilitiesHandle, KeyId, string, Task<(ContentHash?, string)>> write)
+    private static Command WithHolderArguments(Command command, Func<ParseResult, StoredObjects, Change, Task<(ContentHash?, string)>> write)
     {
         var grantee = new Argument<string>("KEYID") { Description = "Key id (or public key) of the user, as 'hhs id' shows it on their device" };
         var cap = new Argument<string>("PERMISSION") { Description = "Name of the permission" };
+        var now = new Option<bool>("--now")
+        {
+            Description = "Apply it at once to all objects here that have these permissions. A grant to a public key also enrolls the user",
+        };
+        command.Options.Add(now);
         command.Arguments.Add(grantee);
         command.Arguments.Add(cap);
         return ObjectCommand.WithWriteAction(command, (parsed, store, handle) =>
         {
-            var id = Keys.ParseId(parsed.GetValue(grantee)!);
-            return write(parsed, store, AsPermissions(handle, command.Name), id, parsed.GetValue(cap)!);
+            string user = parsed.GetValue(grantee)!;
+            var id = Keys.ParseId(user);
+            var key = KeyId.TryParse(NameNormalizer.Clean(user), out _) ? null : Keys.ParseKey(user);
+            return write(parsed, store, new(AsPermissions(handle, command.Name), id, key, parsed.GetValue(cap)!, parsed.GetValue(now)));
         });
     }
 
@@ -114,4 +128,7 @@ internal static class PermissionCommands
         bool hasCapabilities = TypeNames.Of(handle.TypeId) == TypeNames.Caps || handle.TypeId == SpaceType.Id;
         return hasCapabilities ? new(handle) : throw TypeNames.WrongTypeError(handle, command, "permissions object, or a space with permissions");
     }
+
+    // The arguments of a grant or a revocation. Key is null if the command got a key id.
+    private sealed record Change(CapabilitiesHandle Permissions, KeyId User, PublicKey? Key, string Permission, bool IsNow);
 }
