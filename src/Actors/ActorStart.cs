@@ -14,7 +14,8 @@ internal static class ActorStart
     public static Props In(this Props props, ActorSystem system)
     {
         // Akka does not try to serialize local props, whose arguments are live objects such as the store.
-        props = props.WithDeploy(Deploy.Local);
+        // Deploy.Local would also discard the props' dispatcher and mailbox.
+        props = props.WithDeploy(props.Deploy.WithScope(LocalScope.Instance));
         if (GuestSystem.Find(system) is null) return props;
         if (props.Dispatcher == Dispatchers.DefaultDispatcherId) props = props.WithDispatcher(GuestSystem.Dispatcher);
         // The app's default mailbox may reorder messages, and a bounded stash would lose them. The actors limit their queues themselves.
