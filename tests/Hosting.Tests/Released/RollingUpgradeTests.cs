@@ -71,7 +71,8 @@ public sealed class RollingUpgradeTests : IAsyncDisposable
         if (_instances[instance] is { } former) await former.DisposeAsync();
         _instances[instance] = new(program,
         [
-            "instance", $"--urls={UrlOf(instance)}", "--Hhs:journal:provider=postgresql", $"--Hhs:journal:postgresql:connection-string={_postgres!.ConnectionString}",
+            "instance", $"--urls={UrlOf(instance)}", $"--contentRoot={_folder.Path}",   // The tests' folder has the appsettings.json of a sample.
+            "--Hhs:journal:provider=postgresql", $"--Hhs:journal:postgresql:connection-string={_postgres!.ConnectionString}",
             $"--Hhs:identity-file={Path.Combine(_folder.Path, "identity.json")}", $"--Hhs:data-directory={Path.Combine(_folder.Path, $"{instance}")}",
             $"--Hhs:cluster:listen=127.0.0.1:{_firstPort + 2 + instance}", $"--Hhs:cluster:seeds:0=127.0.0.1:{_firstPort + 2}", $"--Hhs:cluster:seeds:1=127.0.0.1:{_firstPort + 3}",
         ]);
