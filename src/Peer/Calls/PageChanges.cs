@@ -98,14 +98,20 @@ internal static class PageChanges
         SequenceDelta list => Literal.Map.Of(
             ("version", CallResults.Version(list.Version!)),
             ("splices", CallResults.List(list.Splices.Select(s => SpliceToJson(s.Index, s.Removed, CallResults.List(s.Inserted)))))),
-        LogDelta log => Literal.Map.Of(
-            ("added", CallResults.List(log.Added.Select(r => (Literal)Literal.Map.Of(("index", r.Index), ("value", r.Record.Value))))),
-            ("removed", log.Removed.Count)),
+        LogDelta log => LogChangeToJson(log),
         RecordDelta record =>
             Literal.Map.Of(("fields", CallResults.Texts(record.Fields)), ("children", CallResults.List(record.Children.Keys.Select(CallResults.Of)))),
         SpaceDelta space => Literal.Map.Of(("members", CallResults.List(space.Members.Select(CallResults.Of))), ("fates", space.Fates.Count)),
         _ => Literal.Map.Empty,   // This data type has no delta, so the page reads the whole value again.
     };
+
+    // The indexes of the removed records go from last to first, so that a page can remove them one by one.
+    private static Literal.Map LogChangeToJson(LogDelta log)
+    {
+        var added = CallResults.List(log.Added.Select(r => (Literal)Literal.Map.Of(("index", r.Index), ("value", r.Record.Value))));
+        var change = Literal.Map.Of(("added", added), ("removed", log.Removed.Count));
+        return log.Removed.Count == 0 ? change : change.With("removedAt", CallResults.List(log.Removed.Reverse().Select(r => (Literal)r.Index)));
+    }
 
     private static Literal SpliceToJson(int index, int removed, Literal inserted) =>
         Literal.Map.Of(("index", index), ("removed", removed), ("inserted", inserted));

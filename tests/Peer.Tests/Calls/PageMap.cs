@@ -19,10 +19,10 @@ internal sealed class PageMap : IAsyncDisposable
 
     public LoopPeer Tab { get; private set; }
 
-    public static async Task<PageMap> MakeAsync(bool isPrivate = false, string? versionIn = null)
+    public static async Task<PageMap> MakeAsync(bool isPrivate = false, string? versionIn = null, string type = "record")
     {
         var page = new PageMap();
-        var made = (Literal.Map)await CallTable.InvokeAsync(page.Tab, "peer.create", Literal.Map.Of(("type", "record"), ("private", isPrivate)));
+        var made = (Literal.Map)await CallTable.InvokeAsync(page.Tab, "peer.create", Literal.Map.Of(("type", type), ("private", isPrivate)));
         page._about = Literal.Map.Of(("id", made["id"]!), ("private", isPrivate), ("versionIn", CallResults.OrNull(versionIn)));
         return page;
     }

@@ -25,14 +25,22 @@ public static class HhsActorContextExtensions
     /// <param name="collection">The collection, from <see cref="HhsNode"/> or from dependency injection.</param>
     /// <returns>The subscription, which is the <c>Sender</c> of its messages. Pass it to <c>Context.Stop</c> to unsubscribe.</returns>
     public static IActorRef Subscribe<T>(this IActorContext context, IReplicatedMap<T> collection) where T : notnull =>
-        Start(context, ArgumentChecks.NotNull(collection) as IChangeBatches<ItemChange<T>>, collection.ChangesSinceAsync);
+        Start(context, ArgumentChecks.NotNull(collection) as IChangeBatches<ItemChange<T>>, collection.ChangesSinceAsync,
+            (changes, isFirst) => changes.Where(change => !isFirst || !change.IsRemoved));
 
     /// <summary>
     /// Subscribes the actor to a list. The actor receives <see cref="CurrentItems{TChange}"/>, and then a <see cref="ListChange{T}"/> for each change.
     /// </summary>
     /// <inheritdoc cref="Subscribe{T}(IActorContext, IReplicatedMap{T})"/>
-    public static IActorRef Subscribe<T>(this IActorContext context, IReplicatedList<T> collection) where T : notnull =>
-        Start(context, ArgumentChecks.NotNull(collection) as IChangeBatches<ListChange<T>>, collection.ChangesSinceAsync);
+    public static IActorRef Subscribe<T>(this IActorContext context, IReplicatedList<T> collection) where T : notnull
+    {
+        var indexes = new ListIndexes();
+        return Start(context, ArgumentChecks.NotNull(collection) as IChangeBatches<ListChange<T>>, collection.ChangesSinceAsync, (changes, isFirst) =>
+        {
+            if (isFirst) indexes.Clear();
+            return indexes.Adapt(changes.Where(change => !isFirst || !change.IsRemoved));
+        });
+    }
 
     /// <summary>
     /// Subscribes the actor to a log. The actor receives <see cref="CurrentItems{TChange}"/>, and then a <see cref="LogItem{T}"/> for each new item.
@@ -41,10 +49,23 @@ public static class HhsActorContextExtensions
     public static IActorRef Subscribe<T>(this IActorContext context, IReplicatedLog<T> collection) where T : notnull =>
         Start(context, ArgumentChecks.NotNull(collection) as IChangeBatches<LogItem<T>>, collection.ChangesSinceAsync);
 
+    /// <summary>
+    /// Subscribes the actor to a log. With <c>withRemoved</c>, it also receives the items that leave the log. See <see cref="LogItem{T}.IsRemoved"/>.
+    /// </summary>
+    /// <inheritdoc cref="Subscribe{T}(IActorContext, IReplicatedMap{T})" path="/remarks|/returns"/>
+    public static IActorRef Subscribe<T>(this IActorContext context, IReplicatedLog<T> collection, bool withRemoved) where T : notnull
+    {
+        ReadBatches<LogItem<T>> read = ArgumentChecks.NotNull(collection) is ReplicatedLog<T> own
+            ? (version, cancel) => own.BatchesAsync(version, startsAtOnce: true, withRemoved, cancel)
+            : (version, cancel) => collection.ChangesSinceAsync(version, withRemoved, cancel);
+        return Start(context, null, read);
+    }
+
     // The library's collections send a first batch even if they are empty. An app's own implementation, such as a test double, only has the public method.
-    private static IActorRef Start<TChange>(IActorContext context, IChangeBatches<TChange>? batches, ReadBatches<TChange> changesSince) where TChange : class
+    private static IActorRef Start<TChange>(
+        IActorContext context, IChangeBatches<TChange>? batches, ReadBatches<TChange> changesSince, AdaptBatch<TChange>? adapt = null) where TChange : class
     {
         var read = batches is null ? changesSince : (version, cancel) => batches.BatchesAsync(version, startsAtOnce: true, cancel);
-        return ArgumentChecks.NotNull(context).StartActor(Props.Create(() => new SubscriptionActor<TChange>(read)));
+        return ArgumentChecks.NotNull(context).StartActor(Props.Create(() => new SubscriptionActor<TChange>(read, adapt)));
     }
 }

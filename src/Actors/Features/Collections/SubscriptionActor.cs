@@ -9,6 +9,9 @@ namespace Hhs.Actors.Collections;
 /// <summary>Streams a collection's change batches since a version, or from the start if the version is null.</summary>
 internal delegate IAsyncEnumerable<ChangeBatch<TChange>> ReadBatches<TChange>(string? version, CancellationToken cancel);
 
+/// <summary>Returns the changes of a batch as the app's actor receives them. The first batch has all items, and comes again after a new start.</summary>
+internal delegate IEnumerable<TChange> AdaptBatch<TChange>(IReadOnlyList<TChange> changes, bool isFirst);
+
 /// <summary>Reads the changes of a collection, and sends them to its parent, which is an actor of the app.</summary>
 /// <remarks>
 /// <para>
@@ -23,6 +26,7 @@ internal delegate IAsyncEnumerable<ChangeBatch<TChange>> ReadBatches<TChange>(st
 internal sealed class SubscriptionActor<TChange> : HandlerActor, IWithTimers, IDisposable where TChange : class
 {
     private readonly ReadBatches<TChange> _read;
+    private readonly AdaptBatch<TChange>? _adapt;
     private readonly Queue<object> _unsent = new();
     private CancellationTokenSource? _stream;
     private Phase _phase;
@@ -30,10 +34,10 @@ internal sealed class SubscriptionActor<TChange> : HandlerActor, IWithTimers, ID
     private bool _isWindowPending;
     private int _failuresInARow;
 
-    public SubscriptionActor(ReadBatches<TChange> read)
+    public SubscriptionActor(ReadBatches<TChange> read, AdaptBatch<TChange>? adapt = null)
     {
         ActorNote.Begin(Context, "sends a collection's changes to its parent");
-        _read = read;
+        (_read, _adapt) = (read, adapt);
         Receive<BatchRead>(OnBatch);
         Receive<StreamEnded>(OnStreamEnded);
         Receive<Retry>(_ => OpenStream());
@@ -53,8 +57,9 @@ internal sealed class SubscriptionActor<TChange> : HandlerActor, IWithTimers, ID
     private void OnBatch(BatchRead read)
     {
         if (read.Stream.IsCancellationRequested) return;
-        if (_version is null) _unsent.Enqueue(new CurrentItems<TChange>(read.Batch.Changes.ToArray()));
-        else foreach (var change in read.Batch.Changes) _unsent.Enqueue(change);
+        var changes = _adapt?.Invoke(read.Batch.Changes, isFirst: _version is null) ?? read.Batch.Changes;
+        if (_version is null) _unsent.Enqueue(new CurrentItems<TChange>(changes.ToArray()));
+        else foreach (var change in changes) _unsent.Enqueue(change);
         (_version, _phase, _failuresInARow) = (read.Batch.Version, Phase.Reading, 0);
         if (_unsent.Count >= BacklogMax)
         {

@@ -135,7 +135,10 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
     /// <param name="withAll">True to report all existing data first, as a change from the empty version.</param>
     /// <param name="cancel">Ends the stream.</param>
     /// <param name="from">With <paramref name="withAll"/>, the version from which the first change is computed instead.</param>
-    public async IAsyncEnumerable<T> ChangesAsync<T>(IObjectDelta delta, bool withAll, [EnumeratorCancellation] CancellationToken cancel, Position? from = null)
+    /// <param name="onReplaced">Computes a last change from an object that has been replaced, or is null for none.</param>
+    public async IAsyncEnumerable<T> ChangesAsync<T>(
+        IObjectDelta delta, bool withAll, [EnumeratorCancellation] CancellationToken cancel,
+        Position? from = null, Func<ObjectHandle, Task<T>>? onReplaced = null)
     {
         var named = await TargetAsync(cancel).ConfigureAwait(false);
         if (objects.IsServed(name)) delta = new ChangesWithAuthors(delta);
@@ -152,25 +155,38 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
             while (await NextAsync(changes, replaced, cancel).ConfigureAwait(false))
                 yield return (T)ChangesWithAuthors.Unwrap(changes.Current, target);
             if (!replaced.IsCancellationRequested) yield break;
+            if (onReplaced is not null) yield return await onReplaced(target).ConfigureAwait(false);
             (withAll, from) = (true, null);
         }
     }
 
     /// <summary>Streams batches of changes. The first batch has the changes since the given version, or all data if the version is null or empty.</summary>
-    /// <remarks>With <c>startsAtOnce</c>, the first batch comes even if it is empty.</remarks>
+    /// <remarks>
+    /// With <c>startsAtOnce</c>, the first batch comes even if it is empty.
+    /// With <c>takesBack</c>, a batch removes all data of an object that has been replaced.
+    /// </remarks>
     public async IAsyncEnumerable<ChangeBatch<TChange>> BatchesAsync<TDelta, TChange>(
-        IObjectDelta delta, string? version, Func<TDelta, IEnumerable<TChange>> read, bool startsAtOnce, [EnumeratorCancellation] CancellationToken cancel)
+        IObjectDelta delta, string? version, Func<TDelta, IEnumerable<TChange>> read, bool startsAtOnce, [EnumeratorCancellation] CancellationToken cancel,
+        bool takesBack = false)
     {
         cancel.ThrowIfCancellationRequested();
         var since = string.IsNullOrEmpty(version) ? Position.Empty : ItemVersions.Parse(version, Limits.PrevEntryHashesMax);
         if (since is null) throw new HhsException(new(RejectCode.InvalidOperation, $"'{Reject.Excerpt(version!)}' is not the version of a change batch"));
         var batches = new FormMessages.Batches(delta) { WithEmpty = startsAtOnce };
-        await foreach (var (change, reached) in ChangesAsync<(object?, Position?)>(batches, true, cancel, since).ConfigureAwait(false))
+        var changes = ChangesAsync<(object?, Position?)>(batches, true, cancel, since, takesBack ? TakeBackAsync : null);
+        await foreach (var (change, reached) in changes.ConfigureAwait(false))
         {
             if (change is null && !startsAtOnce) continue;
             startsAtOnce = false;
             since = reached ?? since;   // If the new version is unknown, keep the previous one. Resuming from it repeats changes, but misses none.
             yield return new(change is null ? [] : read((TDelta)change).ToArray(), string.Join('.', since.Select(ItemVersions.TextOf)));
+        }
+
+        async Task<(object?, Position?)> TakeBackAsync(ObjectHandle replaced)
+        {
+            var back = replaced.AskAsync<ObjectMessages.Changed>(new ObjectMessages.Since(delta, since), Position.Empty, cancel);
+            since = Position.Empty;
+            return ((await OrDefaultAsync(back).ConfigureAwait(false))?.Change, since);
         }
     }
 

@@ -29,12 +29,28 @@ public interface IReplicatedLog<T> where T : notnull
     Task<IReadOnlyList<LogItem<T>>> ReadAsync(int skip = 0, int take = int.MaxValue, CancellationToken cancel = default);
 
     /// <summary>Streams the items that this device or other devices append, from now until cancelled.</summary>
+    /// <remarks>To keep a copy of the items, use the overload with <c>withRemoved</c>, because an item can leave the log.</remarks>
     /// <param name="withAll">True to receive all existing items first.</param>
     /// <param name="cancel">Ends the stream.</param>
     IAsyncEnumerable<LogItem<T>> ChangesAsync(bool withAll = false, CancellationToken cancel = default);
 
+    /// <summary>Streams the appended items, and optionally the items that leave the log, from now until cancelled.</summary>
+    /// <param name="withAll">True to receive all existing items first.</param>
+    /// <param name="withRemoved">True to also receive the items that leave the log. See <see cref="LogItem{T}.IsRemoved"/>.</param>
+    /// <param name="cancel">Ends the stream.</param>
+    IAsyncEnumerable<LogItem<T>> ChangesAsync(bool withAll, bool withRemoved, CancellationToken cancel = default) =>
+        withRemoved ? throw new NotSupportedException("this log does not report removed items") : ChangesAsync(withAll, cancel);
+
     /// <inheritdoc cref="IReplicatedMap{T}.ChangesSinceAsync"/>
     IAsyncEnumerable<ChangeBatch<LogItem<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default) => throw new NotSupportedException();
+
+    /// <summary>Streams batches of appended items, and optionally of the items that leave the log, until cancelled.</summary>
+    /// <param name="version">The version of an earlier batch, or null to receive all items first.</param>
+    /// <param name="withRemoved">True to also receive the items that leave the log. See <see cref="LogItem{T}.IsRemoved"/>.</param>
+    /// <param name="cancel">Ends the stream.</param>
+    /// <exception cref="HhsException">The text is not a valid version, or this device does not have that version.</exception>
+    IAsyncEnumerable<ChangeBatch<LogItem<T>>> ChangesSinceAsync(string? version, bool withRemoved, CancellationToken cancel = default) =>
+        withRemoved ? throw new NotSupportedException("this log does not report removed items") : ChangesSinceAsync(version, cancel);
 
     /// <summary>Returns an invitation for <see cref="JoinAsync"/>. See <see cref="IReplicatedMap{T}.InviteAsync(CancellationToken)"/>.</summary>
     Task<string> InviteAsync(CancellationToken cancel = default);
@@ -78,6 +94,14 @@ public interface IReplicatedLog<T> where T : notnull
 /// </param>
 public sealed record LogItem<T>(ContentHash Id, int Index, T? Item, string? Author)
 {
+    /// <summary>True if the item has left the log, for example because its author lost the right to write. It can come back later.</summary>
+    /// <remarks>
+    /// Only a stream with <c>withRemoved</c> reports such items.
+    /// To keep a copy of the log, remove the item at <see cref="Index"/> if this is true, and otherwise insert the item there.
+    /// </remarks>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRemoved { get; init; }
+
     /// <summary>The reason why the item cannot be deserialized, or null if there is no problem.</summary>
     public string? Problem { get; init; }
 

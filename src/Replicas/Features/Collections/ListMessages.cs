@@ -96,15 +96,7 @@ internal static class ListMessages
         {
             if (target is not ReplicatedRecord record || record.Delta(before, after) is not { IsEmpty: false } delta) return null;
             var changed = MapItems.KeysOf(delta.Fields).Where(key => !MapItems.IsWithdrawal(record, key)).ToList();
-            var splices = delta.Children.Values.OfType<SequenceDelta>().SelectMany(order => order.Splices).ToList();
-            var moved = splices
-                .SelectMany(splice => splice.Inserted)
-                .OfType<Literal.String>()
-                .Select(key => key.Value);
-            var changedKeys = new HashSet<string>(changed.Concat(moved), StringComparer.Ordinal);
-            // Also report the keys that left the list's order.
-            // Such an item can still exist if it was changed concurrently with its removal, and it then moves to the end of the list.
-            if (splices.Exists(splice => splice.Removed > 0)) changedKeys.UnionWith(KeysOf(record, before).Except(KeysOf(record, after)));
+            var changedKeys = new HashSet<string>(changed.Concat(MovedKeys(record, before, after, delta)), StringComparer.Ordinal);
             var placed = InOrder(record, after).Select((item, index) => new Placed(item, index)).Where(each => changedKeys.Remove(each.Item.Key)).ToList();
             // Report a removal only if the item itself changed and no longer exists.
             // A key can appear in the order before its item arrives, and that is not a removal.
@@ -115,6 +107,18 @@ internal static class ListMessages
 
     /// <summary>An item with its index in the list. The index is -1 if the item was removed.</summary>
     public sealed record Placed(StoredItem Item, int Index);
+
+    // Returns the keys that have entered or left a place in the order. An item can outlive its place, and then moves to the end of the list.
+    private static IEnumerable<string> MovedKeys(ReplicatedRecord record, DagVersion before, DagVersion after, RecordDelta delta)
+    {
+        var order = OrderOf(record, after);
+        // The whole order is replaced if the write that began it becomes void, or loses against a concurrent one.
+        if (delta.Fields.Contains(Order) && OrderOf(record, before)?.Id != order?.Id) return KeysOf(record, before).Concat(KeysOf(record, after));
+        if (order is null || delta.Children.GetValueOrDefault(order.Id) is not SequenceDelta { Splices: var splices }) return [];
+        Literal[] old = splices.Any(splice => splice.Removed > 0) ? [.. order.View(before).Items()] : [];
+        var keys = splices.SelectMany(splice => splice.Inserted.Concat(old.Skip(splice.Index).Take(splice.Removed)));
+        return keys.OfType<Literal.String>().Select(key => key.Value);
+    }
 
     private static IEnumerable<StoredItem> InOrder(ReplicatedRecord record, DagVersion at)
     {

@@ -64,8 +64,9 @@ internal class ReplicatedList<T> : IReplicatedList<T>, IChangeBatches<ListChange
     public async IAsyncEnumerable<ListChange<T>> ChangesAsync(bool withAll = false, [EnumeratorCancellation] CancellationToken cancel = default)
     {
         var stream = _record.ChangesAsync<IReadOnlyList<ListMessages.Placed>>(_format.Versioned(new ListMessages.Changes()), withAll, cancel);
+        var indexes = withAll ? new ListIndexes() : null;
         await foreach (var changes in stream.ConfigureAwait(false))
-            foreach (var change in Read(changes)) yield return change;
+            foreach (var change in indexes?.Adapt(Read(changes)) ?? Read(changes)) yield return change;
     }
 
     public IAsyncEnumerable<ChangeBatch<ListChange<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default) =>

@@ -49,18 +49,34 @@ internal class ReplicatedLog<T>(string name, INamedObjects objects, ItemSerializ
         return ItemsOf(records.Select((record, i) => (skip + i, record))).ToArray();
     }
 
-    public async IAsyncEnumerable<LogItem<T>> ChangesAsync(bool withAll = false, [EnumeratorCancellation] CancellationToken cancel = default)
+    public IAsyncEnumerable<LogItem<T>> ChangesAsync(bool withAll = false, CancellationToken cancel = default) =>
+        ChangesAsync(withAll, withRemoved: false, cancel);
+
+    public async IAsyncEnumerable<LogItem<T>> ChangesAsync(bool withAll, bool withRemoved, [EnumeratorCancellation] CancellationToken cancel = default)
     {
+        // Batches track the reader's version, which is needed to take the reader's items back when a join replaces the log.
+        if (withAll && withRemoved)
+        {
+            await foreach (var batch in ChangesSinceAsync(null, withRemoved, cancel).ConfigureAwait(false))
+                foreach (var item in batch.Changes) yield return item;
+            yield break;
+        }
         await foreach (var delta in _log.ChangesAsync<LogDelta>(new ObjectMessages.Changes(), withAll, cancel).ConfigureAwait(false))
-            foreach (var item in ItemsOf(delta.Added)) yield return item;
+            foreach (var item in ChangesIn(delta, withRemoved)) yield return item;
     }
 
     public IAsyncEnumerable<ChangeBatch<LogItem<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default) =>
-        BatchesAsync(version, startsAtOnce: false, cancel);
+        ChangesSinceAsync(version, withRemoved: false, cancel);
+
+    public IAsyncEnumerable<ChangeBatch<LogItem<T>>> ChangesSinceAsync(string? version, bool withRemoved, CancellationToken cancel = default) =>
+        BatchesAsync(version, startsAtOnce: false, withRemoved, cancel);
 
     public IAsyncEnumerable<ChangeBatch<LogItem<T>>> BatchesAsync(string? version, bool startsAtOnce, CancellationToken cancel) =>
-        _log.BatchesAsync(
-            new ObjectMessages.Changes(), version, (LogDelta delta) => ItemsOf(delta.Added), startsAtOnce, cancel);
+        BatchesAsync(version, startsAtOnce, withRemoved: false, cancel);
+
+    /// <inheritdoc cref="CollectionObject.BatchesAsync"/>
+    public IAsyncEnumerable<ChangeBatch<LogItem<T>>> BatchesAsync(string? version, bool startsAtOnce, bool withRemoved, CancellationToken cancel) =>
+        _log.BatchesAsync(new ObjectMessages.Changes(), version, (LogDelta delta) => ChangesIn(delta, withRemoved), startsAtOnce, cancel, takesBack: withRemoved);
 
     public Task<string> InviteAsync(CancellationToken cancel = default) => _log.InviteAsync(cancel);
 
@@ -73,6 +89,13 @@ internal class ReplicatedLog<T>(string name, INamedObjects objects, ItemSerializ
         _log.JoinAsync(invitation, new LogMessages.GetCount(), ArgumentChecks.NotNull(part), cancel);
 
     public async Task<LogHandle> LogAsync(CancellationToken cancel = default) => new(await _log.OpenAsync(cancel).ConfigureAwait(false));
+
+    // Removals come first, and from the end of the log, so that each index is right when the changes are applied one by one.
+    private IEnumerable<LogItem<T>> ChangesIn(LogDelta delta, bool withRemoved)
+    {
+        var removed = withRemoved ? ItemsOf(delta.Removed.Reverse()) : [];
+        return removed.Select(item => item with { IsRemoved = true }).Concat(ItemsOf(delta.Added));
+    }
 
     private IEnumerable<LogItem<T>> ItemsOf(IEnumerable<(int Index, LogRecord Record)> records)
     {
