@@ -320,4 +320,7 @@ internal interface IExternalPermissions
     /// Entries up to that version have the same effect under the permissions of both versions.
     /// </summary>
     DagVersion BoundOf(DagVersion start, DagVersion end);
+
+    /// <summary>Returns the heads from which a stream of changes can resume exactly at this version.</summary>
+    Position ResumePositionOf(DagVersion version);
 }

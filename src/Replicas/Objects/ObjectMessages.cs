@@ -102,7 +102,8 @@ public static class ObjectMessages
         // Returns the version's heads, or null if there are too many.
         // A version can have tens of thousands of heads, which would not fit into a message between cluster nodes.
         internal static Position? BoundedPosition(ReplicatedObject target, DagVersion version) =>
-            version.Tips.Length > Limits.PrevEntryHashesMax ? null : target.Scope.Log.PositionOf(version);
+            version.Tips.Length > Limits.PrevEntryHashesMax ? null
+            : target.Scope.ExternalPermissions?.ResumePositionOf(version) ?? target.Scope.Log.PositionOf(version);
     }
 
     /// <summary>Reports only that the object may have changed, for subscribers that then query it themselves.</summary>

@@ -120,6 +120,21 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
         return areRightsSame ? ObjectDelta.BoundOf(Log, start, end) : ObjectDelta.StableBoundOf(Log, start, end);
     }
 
+    /// <inheritdoc/>
+    /// <remarks>
+    /// A caller's heads are read in the encrypted log, where their history can have waiting entries. A stream would skip those once their key arrives.
+    /// In that case the object's id is added as a mark, which <see cref="MarkedVersionOf"/> recognizes. The id adds nothing to the history.
+    /// </remarks>
+    public Position ResumePositionOf(DagVersion version)
+    {
+        bool needsMark = Waiting > 0 && version.Tips.Length < Limits.PrevEntryHashesMax && !IsFullyDecrypted(OuterVersionOf(version));
+        return needsMark ? Position.Of([.. Log.PositionOf(version).Union([_sealed.Id])]) : Log.PositionOf(version);
+    }
+
+    /// <summary>Returns the version of the decrypted log for heads that <see cref="ResumePositionOf"/> has marked, and null for other heads.</summary>
+    public DagVersion? MarkedVersionOf(Position heads) =>
+        heads.Count > 1 && heads.Contains(_sealed.Id) && Log.TryVersion(heads, out var version) ? Log.MinimalCover(version) : null;
+
     // A revocation can cancel an entry by taking away its author's right to write.
     // Returns a predicate that is true for the entries of the encrypted log that still take effect.
     // Only the revocations in version `from` count. Returns null if there are none.
@@ -231,11 +246,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     }
 
     // Returns the id of the member who wrote an entry, instead of the id of the signing device, because users think of authors as people.
-    private string? AuthorOf(int entry)
-    {
-        string author = _sealed.AuthorOf(_outerNumbers[entry]);
-        return _sealed.CardOf(author, _sealed.Scope.Log.VersionOf(_outerNumbers[entry]))?.Person.KeyId.ToString() ?? author;
-    }
+    private string AuthorOf(int entry) => _sealed.PersonOf(_outerNumbers[entry]);
 
     private DecryptResult Decrypt(int entry, out Literal.Map? said)
     {

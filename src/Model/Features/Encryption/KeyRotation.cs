@@ -161,7 +161,7 @@ internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret o
             .Any(entry => judge.Counts(entry) && obj.EntryAt(entry).Changes.Any(IsRemoval));
 
         bool IsRemoval(Change change) => change is Change.Closes or Change.UndoEntry or Change.Takes || (change is Change.Strikes(var strike)
-            && (obj.CardOf(strike.Device, at)?.Person.Equals(strike.Person) == true || AreRevocationsTrusted(strike.Person.KeyId.ToString())));
+            && (obj.CardsOf(strike.Device, at).Any(card => card.Person.Equals(strike.Person)) || AreRevocationsTrusted(strike.Person.KeyId.ToString())));
 
         // Returns true if a person can force a new key by revoking a device that is unknown to this log.
         // An unknown device can really have the key: the entry that added the device may have been lost in a disk failure.

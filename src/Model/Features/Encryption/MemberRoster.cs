@@ -16,10 +16,10 @@ internal sealed class MemberRoster(SealedObject obj, DagVersion at)
     /// <summary>Returns the invitation link with the given key id, or null if there is no such link.</summary>
     public Link? LinkOf(string key)
     {
-        if (obj.EntriesTagged(at, SealedTags.Link, key) is not [var first, ..]) return null;
+        if (obj.EntriesTagged(at, SealedTags.Link, key) is not [_, ..] openings) return null;
         int? open = _judge.OpeningOf(key, at);
-        int opening = open ?? first;
-        return new(obj.OpeningIn(opening, key)!, obj.AuthorOf(opening), open is not null, obj.EntriesTagged(at, SealedTags.Joined, key));
+        int opening = open ?? openings.MinBy(obj.Scope.Log.HashOf);   // The order of arrival must not choose among concurrent openings.
+        return new(obj.OpeningIn(opening, key)!, obj.AuthorOf(opening), obj.PersonOf(opening), open is not null, obj.EntriesTagged(at, SealedTags.Joined, key));
     }
 
     /// <summary>
@@ -85,7 +85,8 @@ internal sealed class MemberRoster(SealedObject obj, DagVersion at)
     {
         if (PersonOf(key) is { } person) return person == key ? $"{key} is a person" : $"{key} is a device of {person}";
         if (HasTag(SealedTags.Link, key)) return $"{key} is an invitation";
-        if (obj.CardOf(key, at) is not { } card) return $"{key} is no person, device or invitation of this object, as far as this device knows";
+        if (obj.CardsOf(key, at).OrderByDescending(IsDeviceRevoked).ThenBy(each => each.Person.KeyId.Hash).FirstOrDefault() is not { } card)
+            return $"{key} is no person, device or invitation of this object, as far as this device knows";
         return IsDeviceRevoked(card)
             ? $"{key} is a device that {card.Person.KeyId} has removed"
             : $"{key} is a device that two people claim, so it reads nothing";
@@ -123,9 +124,10 @@ internal sealed class MemberRoster(SealedObject obj, DagVersion at)
     /// <summary>An invitation link that was opened at some time, and may be closed by now.</summary>
     /// <param name="Terms">The change that opened the link.</param>
     /// <param name="Maker">The key id of the device that opened the link.</param>
+    /// <param name="Creator">The key id of that device's person.</param>
     /// <param name="IsOpen">False if the link is closed, or if the entry that opened it is ignored.</param>
     /// <param name="Joins">The entries in which people joined by the link, including entries that are ignored.</param>
-    public sealed record Link(Change.OpenLink Terms, string Maker, bool IsOpen, IReadOnlyList<int> Joins)
+    public sealed record Link(Change.OpenLink Terms, string Maker, string Creator, bool IsOpen, IReadOnlyList<int> Joins)
     {
         /// <summary>The link's key id.</summary>
         public string Id => Terms.Id;

@@ -87,6 +87,18 @@ internal sealed class SealedObject : ReplicatedObject
     /// <summary>Returns the key id of an entry's author.</summary>
     public string AuthorOf(int entry) => Scope.TagsOf(entry, SealedTags.Author).First().Value;
 
+    /// <summary>Returns the key id of the person who wrote an entry. The result depends only on the entry's history, so all replicas agree on it.</summary>
+    /// <remarks>If the device has cards of several people, this is the person whose rights admitted the entry. Later entries do not change that.</remarks>
+    public string PersonOf(int entry)
+    {
+        string author = AuthorOf(entry);
+        var persons = CardsOf(author, Scope.Log.VersionOf(entry)).Select(card => card.Person).Distinct().Take(2).ToArray();
+        if (persons.Length < 2) return persons is [var only] ? only.KeyId.ToString() : author;
+        if (JoinIn(entry) is { } join) return join.Card.Person.KeyId.ToString();
+        var before = Scope.Log.VersionOf(Scope.Log.PrevOf(entry));
+        return JudgeFrom(before).DeviceOf(author, before)?.Person ?? author;
+    }
+
     /// <summary>
     /// Returns true if any entry in the log adds the device, directly or by an invitation link. If not, the device cannot belong to a member.
     /// </summary>
@@ -105,8 +117,12 @@ internal sealed class SealedObject : ReplicatedObject
     /// <summary>
     /// Returns a device's card (the signed statement of which person it belongs to) from the history of a version, or null if there is none.
     /// </summary>
-    public Card? CardOf(string device, DagVersion at) => EntriesTagged(at, SealedTags.Device, device).Concat(EntriesTagged(at, SealedTags.Guest, device))
-        .SelectMany(CardsIn).FirstOrDefault(card => card.Device.KeyId.ToString() == device);
+    /// <remarks>If the device has several cards, the order of arrival decides. So use <see cref="PersonOf"/> to name an author.</remarks>
+    public Card? CardOf(string device, DagVersion at) => CardsOf(device, at).FirstOrDefault();
+
+    /// <summary>Returns all cards of a device in the history of a version. Concurrent cards can name different people.</summary>
+    public IEnumerable<Card> CardsOf(string device, DagVersion at) => EntriesTagged(at, SealedTags.Device, device)
+        .Concat(EntriesTagged(at, SealedTags.Guest, device)).SelectMany(CardsIn).Where(card => card.Device.KeyId.ToString() == device);
 
     /// <summary>Returns the change in an entry that opens the invitation link with the given id, or null if there is none.</summary>
     public Change.OpenLink? OpeningIn(int entry, string id) => EntryAt(entry).Changes.OfType<Change.OpenLink>().FirstOrDefault(link => link.Id == id);

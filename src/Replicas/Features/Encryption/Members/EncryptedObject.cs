@@ -80,7 +80,8 @@ internal sealed class EncryptedObject(LocalObject local)
 
         // The caller's version refers to the encrypted log. Convert it to the matching version of the decrypted contents.
         if (local.WhyNoVersion(since.Version, out var before) is { } unknown) return new ObjectProtocol.Refused(unknown);
-        if (before.Tips.Length > 0) before = ContentsAt(since.WasFrontier ? Members!.VersionShownAt(before) : before)!.Value.At;
+        if ((contents.Scope.ExternalPermissions as DecryptedContents)?.MarkedVersionOf(since.Version) is { } shown) before = shown;
+        else if (before.Tips.Length > 0) before = ContentsAt(since.WasFrontier ? Members!.VersionShownAt(before) : before)!.Value.At;
         var change = since.Delta.Between(contents, before, at);
         return new ObjectProtocol.Answered(new ObjectMessages.Changed(change, Log.PositionOf(version)));
     }
