@@ -76,7 +76,8 @@ internal class ReplicatedLog<T>(string name, INamedObjects objects, ItemSerializ
 
     /// <inheritdoc cref="CollectionObject.BatchesAsync"/>
     public IAsyncEnumerable<ChangeBatch<LogItem<T>>> BatchesAsync(string? version, bool startsAtOnce, bool withRemoved, CancellationToken cancel) =>
-        _log.BatchesAsync(new ObjectMessages.Changes(), version, (LogDelta delta) => ChangesIn(delta, withRemoved), startsAtOnce, cancel, takesBack: withRemoved);
+        _log.BatchesAsync(
+            new ObjectMessages.Changes(), version, (LogDelta delta) => ChangesIn(delta, withRemoved), startsAtOnce, cancel, takesBack: withRemoved);
 
     public Task<string> InviteAsync(CancellationToken cancel = default) => _log.InviteAsync(cancel);
 

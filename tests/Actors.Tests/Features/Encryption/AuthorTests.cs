@@ -62,7 +62,8 @@ public sealed class AuthorTests
     }
 
     // Returns the three concurrent logs. Afterwards the device that has joined as Mallory has all of them.
-    private async Task<(IReadOnlyList<Entry> Eve, IReadOnlyList<Entry> Mallory, IReadOnlyList<Entry> Closing)> JoinTwiceAsync(string type, OfflineDevice[] readers)
+    private async Task<(IReadOnlyList<Entry> Eve, IReadOnlyList<Entry> Mallory, IReadOnlyList<Entry> Closing)> JoinTwiceAsync(
+        string type, OfflineDevice[] readers)
     {
         var create = _ann.Seal(StreamedType.CreatePayloadOf(type));
         foreach (var device in (SimulatedDevice[])[_ann, _asEve, _asMallory]) device.Open(create);

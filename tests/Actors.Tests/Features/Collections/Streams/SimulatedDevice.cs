@@ -86,7 +86,8 @@ internal sealed class SimulatedDevice(string name, string person, int seed = 0) 
         return answer is ObjectProtocol.Refused refused ? Task.FromException<T>(new HhsException(refused.Why)) : Task.FromResult((T)answer);
     }
 
-    public async IAsyncEnumerable<object> ChangesAsync(ContentHash id, IObjectDelta delta, IObjectQuery? first, [EnumeratorCancellation] CancellationToken cancel)
+    public async IAsyncEnumerable<object> ChangesAsync(
+        ContentHash id, IObjectDelta delta, IObjectQuery? first, [EnumeratorCancellation] CancellationToken cancel)
     {
         var (local, subscribers) = _objects[id];
         var inbox = new Inbox();
@@ -110,7 +111,8 @@ internal sealed class SimulatedDevice(string name, string person, int seed = 0) 
 
     public Task<NameBinding> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel) => Task.FromResult(_named!);
 
-    public bool TryGet(ContentHash id, [NotNullWhen(true)] out ReplicatedObject? obj) => (obj = _objects.GetValueOrDefault(id).Local?.Replica.Object) is not null;
+    public bool TryGet(ContentHash id, [NotNullWhen(true)] out ReplicatedObject? obj) =>
+        (obj = _objects.GetValueOrDefault(id).Local?.Replica.Object) is not null;
 
     public void Fill(Span<byte> bytes) => _random.NextBytes(bytes);
 
