@@ -32,6 +32,17 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             return [(await h.objects()).some(o => o.id === made.id && o.name === 'made'), peer.isConnected, (await h.peers()).length + (await h.doors()).length, there.type, await there.all(), joined,
               await passing.objects().catch(e => e.code)];
             """, """[true,false,0,"set",["here"],"InvalidOperation","Closed"]"""),
+        ("Hhs, owners", """
+            await h.createWithOwners('text', 'of two owners', [await b.ownerCard()]);
+            const members = await (await h.text('of two owners', { private: true })).members();
+            return [await h.personId(), await b.personId()].map(id => members.find(({ person }) => person === id).right);
+            """, """["own","own"]"""),
+        ("ReplicatedObject, roles", """
+            const it = await h.text('with roles', { private: true }), person = await b.personId();
+            await it.addMember(await b.card(), 'manage');
+            await it.setMemberRight(person, 'write');
+            return (await it.members()).find(member => member.person === person).right;
+            """, "\"write\""),
         ("Hhs, attachments", """
             const page = await h.attach(new File(['<script>'], '../a\u202e.html', { type: 'text/html' })), file = await h.blob(page);
             const [one, same] = await Promise.all([h.url(page), h.url({ ...page }, { preview: true })]), empty = await a.attach(new Blob([]));
@@ -212,6 +223,21 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             await it.revoke(a.keyId, 'write');
             return [held[0] === a.keyId, (await it.all()).capabilities.map(c => [c.name, c.holders.length])];
             """, """[true,[["read",0],["write",0]]]"""),
+        ("Capabilities, at once", """
+            const team = await a.capabilities('with managers', { capabilities: { admin: [], write: ['admin'] } });
+            const notes = await a.log('managed', { governedBy: team.id, requires: { all: 'write' } });
+            const advances = async () => (await notes.entries()).entries.filter(({ payload }) => payload.action === 'ref-advance').length;
+            const holders = async () => (await team.all()).capabilities.find(({ name }) => name === 'write').holders.map(key => key === b.keyId);
+            await team.grantNow(b.publicKey, 'write');
+            const granted = [await holders(), await advances()];
+            await team.revokeNow(b.keyId, 'write');
+            return [granted, [await holders(), await advances()], (await notes.entries()).entries[0].payload.refAdvance];
+            """, """[[[true],1],[[],2],["admin"]]"""),
+        ("ReplicatedObject, permissions", """
+            const team = await a.capabilities('found again', { capabilities: ['write'] });
+            const it = await a.counter('protected', { governedBy: team.id, requires: { all: 'write' } });
+            return [(await it.permissions()).id === team.id, await (await a.counter('unprotected')).permissions().catch(refused => refused.code)];
+            """, """[true,"InvalidOperation"]"""),
         ("Space", """
             const it = await a.space('shop');
             await it.add('nails', 'counter', { initial: 1 });
@@ -229,6 +255,28 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             await it.seal();
             return [one.fate, two.fate, again, (await it.review()).length, (await it.all()).members[0].value, (await it.explain(lost.winners[0])).fate];
             """, """["live","live","condition 0 does not hold: nails atLeast 1; seen: 0",0,"0","live"]"""),
+        ("Space, permissions", """
+            const it = await a.space('bank', { capabilities: ['write', 'audit'], requires: { all: 'write' } });
+            await it.add('hours', 'counter', { initial: 10 });
+            await it.add('audits', 'counter', { requires: { all: 'audit' } });
+            const there = await (await b.open(it.id)).whenHere();
+            await there.whenSynced();
+            const take = member => there.transact({ do: [[member, 'add', -9]] }).then(({ fate }) => fate, refused => refused.code);
+            const asStranger = await take('hours');
+            await it.capabilities.enroll(b.publicKey);
+            await it.capabilities.grant(b.keyId, 'write');
+            for await (const _ of there.changes({ all: true })) {
+              if ((await there.capabilities.all()).capabilities.some(({ holders }) => holders.includes(b.keyId))) break;
+            }
+            return [asStranger, await take('audits'), await take('hours'), await there.values().then(({ hours, audits }) => [hours, audits])];
+            """, """["InvalidOperation","InvalidOperation","live",[1,0]]"""),
+        ("Space, of an earlier release", """
+            const [team, made] = [await a.capabilities('of the old bank', { capabilities: ['write'] }), await a.space('old bank')];
+            const [warn, warnings] = [console.warn, []];
+            console.warn = warning => warnings.push(warning);
+            const opened = await a.space('old bank', { governedBy: team.id, requires: { all: 'write' } }).finally(() => { console.warn = warn; });
+            return [opened.id === made.id, warnings.map(warning => warning.includes("'governedBy' does not apply to a space"))];
+            """, "[true,[true]]"),
         ("Space, values", """
             const it = await a.space('store');
             for (const [name, type] of [['Stock/pen', 'counter'], ['Orders', 'record'], ['seats', 'record'], ['note', 'register']]) await it.add(name, type);
@@ -299,6 +347,13 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
     [InlineData("(await h.map('of values')).watch({ limit: 20 }).next()", "InvalidOperation 'limit' is not part of a query*")]
     [InlineData("(await h.map('of values')).increment('a', { stock: undefined })", "InvalidOperation 'amounts.stock' is undefined: *")]
     [InlineData("h.map('of values', { version: true })", "InvalidOperation 'version' is to be the name of a property, such as '_rev'")]
+    [InlineData("h.map('misspelled', { privat: true })", "InvalidOperation 'privat' is not an option of this call, which has *")]
+    [InlineData("h.map('mistyped', { private: 'true' })", "InvalidOperation 'private' is to be true or false")]
+    [InlineData("h.map('with items', { initial: { a: {} } })", "InvalidOperation 'initial' does not apply to a map*")]
+    [InlineData("h.text('no object', true)", "InvalidOperation the options are to be an object*")]
+    [InlineData("h.text('with an id', { id: 'mine' })", "InvalidOperation 'id' is not an option of this call")]
+    [InlineData("h.list('with a version', { version: '_rev' })", "InvalidOperation 'version' is not an option of this call*")]
+    [InlineData("h.space('governed space', { governedBy: h.keyId, requires: { all: 'write' } })", "InvalidOperation 'governedBy' does not apply to a space*")]
     [InlineData("h.meet(a)", "Unsupported two peers of one page meet only where each is opened with keep: false")]
     [InlineData("a.meet(h)", "Unsupported two peers of one page meet only where each is opened with keep: false")]
     [InlineData("h.set()", "InvalidOperation 'name' is to be a text")]
