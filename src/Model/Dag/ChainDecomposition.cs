@@ -40,12 +40,12 @@ internal sealed class ChainDecomposition
     /// <summary>
     /// Chooses a chain for a new entry that cannot extend a predecessor's chain.
     /// <paramref name="history"/> holds the new entry's ancestors. An idle chain can be reused if all its entries are among them.
-    /// If no such chain is found, a new chain starts.
+    /// If no such chain is found, or the ancestors are unknown, a new chain starts.
     /// </summary>
-    public int ChooseChain(HistoryClock history)
+    public int ChooseChain(HistoryClock? history)
     {
         int last = Math.Max(0, _idle.Count - IdleProbesMax);
-        for (int i = _idle.Count - 1; i >= last; i--)
+        for (int i = _idle.Count - 1; history is not null && i >= last; i--)
         {
             int chain = _idle[i];
             if (history.Get(chain) != LengthOf(chain)) continue;

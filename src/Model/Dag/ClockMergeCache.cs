@@ -5,16 +5,16 @@ namespace Hhs.Model.Dag;
 
 /// <summary>Caches the results of merging vector clocks, so that repeated merges allocate little.</summary>
 /// <remarks>
-/// <para>A clock is a trie, and merging two large, different clocks allocates a new trie.
-/// Without this cache, a hostile peer could use up kilobytes with each small log entry.
+/// A clock is a trie, and merging two large, different clocks allocates a new trie.
 /// The cache stores the result for a pair of subtries, so an entry allocates only for the parts that are new.
-/// Each pair maps to one slot, and a newer result can evict an older one.</para>
-/// <para>One attack remains. A peer can write two groups of entries with large, different histories, and merge each pair from the two groups.
-/// Each pair costs a new trie, of about 5 bytes for each chain of the log. SECURITY.md says how an app's server bounds that.</para>
+/// Each pair maps to one slot, and a newer result can evict an older one.
 /// </remarks>
 internal sealed class ClockMergeCache
 {
     private Slot[]? _slots;   // The cache's table. It is allocated on first use, because the small clocks of most logs never need it.
+
+    /// <summary>The pairs of nodes that merges with this cache have compared.</summary>
+    public long Steps { get; set; }
 
     public bool TryGet(object a, object b, [NotNullWhen(true)] out object? merged)
     {
@@ -31,6 +31,8 @@ internal sealed class ClockMergeCache
         _slots ??= new Slot[Slots];
         _slots[IndexOf(a, b)] = new() { A = a, B = b, Merged = merged };
     }
+
+    public void Clear() => _slots.AsSpan().Clear();
 
     private static int IndexOf(object a, object b) =>
         ((RuntimeHelpers.GetHashCode(a) * 31) + RuntimeHelpers.GetHashCode(b)) & (Slots - 1);

@@ -35,7 +35,7 @@ internal readonly ref struct CoverQuery
             // Fast path for the common case that all entries with the tag lie in one chain (a linear sequence of entries).
             // The last match in that chain descends from all other matches, so it is the only result.
             int chain = only.Chain(0);
-            for (int at = only.CountBelow(0, from.Clock.Get(chain)) - 1; at >= 0; at--)
+            for (int at = log.CountIncluded(only, 0, from) - 1; at >= 0; at--)
             {
                 int entry = log.Chains.EntryAt(chain, only.Position(0, at));
                 if (predicate?.Invoke(entry) != false) return [entry];
@@ -43,7 +43,7 @@ internal readonly ref struct CoverQuery
             return [];
         }
         var query = new CoverQuery(log, terms, concurrentTo, lackingAnyTip);
-        var cursors = terms.Length > 0 ? query.CursorsOfTerm(from.Clock) : query.CursorsOfAll(from.Clock);
+        var cursors = terms.Length > 0 ? query.CursorsOfTerm(from) : query.CursorsOfAll(from.Clock);
         return log.SortByHash(query.FindMaximal(cursors, predicate));
     }
 
@@ -80,15 +80,15 @@ internal readonly ref struct CoverQuery
         return true;
     }
 
-    private List<Cursor> CursorsOfTerm(HistoryClock history)
+    private List<Cursor> CursorsOfTerm(DagVersion from)
     {
         var cursors = new List<Cursor>();
         ref readonly var term = ref _terms[0];
         for (int n = 0; n < term.ChainCount; n++)
         {
             int chain = term.Chain(n);
-            int end = term.CountBelow(n, history.Get(chain));
-            if (end > 0) AddConcurrent(cursors, new(chain, n, term.CountBelow(n, _concurrentTo.Clock.Get(chain)), end - 1));
+            int end = _log.CountIncluded(term, n, from);
+            if (end > 0) AddConcurrent(cursors, new(chain, n, _log.CountIncluded(term, n, _concurrentTo), end - 1));
         }
         return cursors;
     }

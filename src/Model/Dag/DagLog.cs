@@ -19,6 +19,7 @@ namespace Hhs.Model.Dag;
 /// <para>
 /// Design: the graph is split into chains, in which each entry is an ancestor of the next. A history is then a count of entries
 /// for each chain (<see cref="HistoryClock"/>), and an ancestor test is one lookup. A linear run of entries shares one clock.
+/// A log with many large clocks keeps only some, and computes the others on demand (<c>EntryClocks</c>).
 /// </para>
 /// <para>
 /// Threading: one thread appends and queries. Other threads may meanwhile call <see cref="Contains"/>, <see cref="TryIndex"/>,
@@ -37,8 +38,7 @@ public sealed class DagLog
     private readonly List<ContentHash> _payloadHashes = [];
     // The vector clock of each entry. Consecutive entries of a chain share one clock, so a stored clock can count too few entries for the
     // entry's own chain. Use ClockOf, which corrects that count.
-    private readonly EntryClocks _clocks = new();
-    private readonly ClockMergeCache _merges = new();
+    private readonly EntryClocks _clocks;
     private readonly ChainDecomposition _chains = new();
     private readonly TagIndex _tags;
     private RunLengthList _chainOf, _positionOf;
@@ -65,7 +65,7 @@ public sealed class DagLog
     private int _baseEntry = -1;
 
     /// <summary>Creates an empty log.</summary>
-    public DagLog() => (_hashes, _tags) = (new(), new(ChainPositionOf));
+    public DagLog() => (_hashes, _tags, _clocks) = (new(), new(ChainPositionOf), new(this));
 
     /// <summary>Restores a log from a store, which has already checked the data's integrity. Tags are indexed later, when queries need them.</summary>
     /// <param name="start">The stored entries, starting with the first entry.</param>
@@ -76,6 +76,7 @@ public sealed class DagLog
     {
         _restoredCount = start.Count;
         _tags = new(ChainPositionOf);
+        _clocks = new(this);
         _hashes = new(start.Hashes, _restoredCount);
         if (_restoredCount == 0) return;
         _payloadHashOf = payloadHashOf;
@@ -233,18 +234,18 @@ public sealed class DagLog
     }
 
     /// <summary>Returns the version whose only head is the entry.</summary>
-    public DagVersion VersionOf(int entry) => new([entry], ClockOf(entry));
+    public DagVersion VersionOf(int entry) => _clocks.LazyOf(entry) is null ? new([entry], ClockOf(entry)) : LazyVersionOf([entry]);
 
     /// <summary>
     /// Returns the number of entries in the entry's history, including the entry itself.
     /// The cost is proportional to the number of chains (linear sequences of entries) in the log.
     /// </summary>
-    public long HistorySizeOf(int entry) => SizeOf(ClockOf(entry));
+    public long HistorySizeOf(int entry) => ClockOf(entry).Sum();
 
     /// <summary>
     /// Returns the number of entries in the version's history. The cost is proportional to the number of chains (linear sequences of entries) in the log.
     /// </summary>
-    internal long HistorySizeOf(DagVersion version) => SizeOf(version.Clock);
+    internal long HistorySizeOf(DagVersion version) => version.Clock.Sum();
 
     /// <summary>Returns the version whose heads are the given entries. Their order and any duplicates do not matter.</summary>
     public DagVersion VersionOf(params ReadOnlySpan<int> entries)
@@ -258,7 +259,7 @@ public sealed class DagLog
         {
             if (i == 0 || tips[i] != tips[i - 1]) tips[distinct++] = tips[i];
         }
-        return new(tips[..distinct], UnionClock(tips.AsSpan(0, distinct)));
+        return _clocks.AreSmall ? new(tips[..distinct], UnionClock(tips.AsSpan(0, distinct))) : LazyVersionOf(tips[..distinct]);
     }
 
     /// <summary>Returns the version that contains the given entries and their ancestors, with no head that is an ancestor of another head.</summary>
@@ -268,14 +269,14 @@ public sealed class DagLog
     public Position PositionOf(DagVersion version) => version.CachedPosition ??= PositionOf(version.Tips);
 
     /// <summary>Returns true if the entry is one of the version's heads or an ancestor of a head.</summary>
-    public bool Includes(DagVersion version, int entry) => Includes(version.Clock, entry);
+    public bool Includes(DagVersion version, int entry) => version.Lazy is { } lazy ? _clocks.Includes(lazy, entry) : Includes(version.Clock, entry);
 
     /// <summary>Returns true if <paramref name="version"/> contains the whole history of <paramref name="other"/>.</summary>
     public bool Includes(DagVersion version, DagVersion other)
     {
         foreach (int tip in other.Tips)
         {
-            if (!Includes(version.Clock, tip)) return false;
+            if (!Includes(version, tip)) return false;
         }
         return true;
     }
@@ -283,16 +284,16 @@ public sealed class DagLog
     /// <summary>Returns true if <paramref name="entry"/> is <paramref name="later"/> or one of its ancestors.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool Precedes(int entry, int later) =>
-        _chainOf[entry] == _chainOf[later] ? entry <= later : _clocks[later].Get(_chainOf[entry]) > _positionOf[entry];
+        _chainOf[entry] == _chainOf[later] ? entry <= later : _clocks.Precedes(entry, later);
 
     /// <summary>Enumerates the version's history, each entry after its predecessors. Entries may be appended during the enumeration.</summary>
     public IEnumerable<int> EntriesIn(DagVersion version)
     {
         if (version.Tips.Length == 0) yield break;
-        int last = version.Tips[^1];
+        var (last, clock) = (version.Tips[^1], version.Clock);
         for (int entry = 0; entry <= last; entry++)
         {
-            if (Includes(version.Clock, entry)) yield return entry;
+            if (Includes(clock, entry)) yield return entry;
         }
     }
 
@@ -324,8 +325,8 @@ public sealed class DagLog
         for (int n = 0; n < term.ChainCount; n++)
         {
             int chain = term.Chain(n);
-            int end = term.CountBelow(n, upTo.Clock.Get(chain));
-            for (int k = term.CountBelow(n, after.Clock.Get(chain)); k < end; k++)
+            int end = CountIncluded(term, n, upTo);
+            for (int k = CountIncluded(term, n, after); k < end; k++)
             {
                 int position = term.Position(n, k);
                 bool hasAllTerms = true;
@@ -341,7 +342,8 @@ public sealed class DagLog
     public DagVersion MinimalCover(DagVersion version)
     {
         int[] tips = RemoveAncestors(version.Tips);
-        return tips.Length == version.Tips.Length ? version : new(tips, version.Clock);
+        if (tips.Length == version.Tips.Length) return version;
+        return version.Lazy is { } lazy ? new(tips, lazy) : new(tips, version.Clock);
     }
 
     /// <summary>
@@ -397,7 +399,7 @@ public sealed class DagLog
     internal int FindSoleLatest(int tag, DagVersion from, Func<int, bool>? predicate)
     {
         int latest = _tags.FindSoleLatest(tag, this);
-        return latest >= 0 && Includes(from.Clock, latest) && (predicate is null || predicate(latest)) ? latest : -1;
+        return latest >= 0 && Includes(from, latest) && (predicate is null || predicate(latest)) ? latest : -1;
     }
 
     /// <summary>
@@ -511,7 +513,23 @@ public sealed class DagLog
         return Unindexed?.TryFind(filter, ChainPositionOf, out terms) ?? Index.TryFind(filter, out terms);
     }
 
+    /// <summary>Returns how many of the entries that a tag has in its <paramref name="nth"/> chain are in the version's history.</summary>
+    internal int CountIncluded(in Postings term, int nth, DagVersion version)
+    {
+        int chain = term.Chain(nth);
+        if (version.Lazy is not { Cached: null } || term.ChainCount > SearchedChainsMax) return term.CountBelow(nth, version.Clock.Get(chain));
+        // A few searches cost less than the version's clock. The newest entry is tried first, because most versions have it.
+        int low = 0, high = term.CountBelow(nth, int.MaxValue);
+        for (int at = high - 1; low < high; at = (low + high) / 2)
+        {
+            if (Includes(version, _chains.EntryAt(chain, term.Position(nth, at)))) low = at + 1; else high = at;
+        }
+        return low;
+    }
+
     internal ChainDecomposition Chains => _chains;
+
+    internal EntryClocks Clocks => _clocks;
 
     internal TagIndex Index
     {
@@ -529,25 +547,24 @@ public sealed class DagLog
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal bool Includes(HistoryClock clock, int entry) => clock.Get(_chainOf[entry]) > _positionOf[entry];
 
-    /// <summary>Returns the entry's vector clock as it is stored. Its count for the entry's own chain can be too low.</summary>
-    internal HistoryClock StoredClockOf(int entry) => _clocks[entry];
-
     /// <summary>Returns the vector clock of the entry's history, including the entry itself.</summary>
     internal HistoryClock ClockOf(int entry) => _clocks[entry].With(_chainOf[entry], _positionOf[entry] + 1);
 
     /// <summary>
     /// Returns the vector clock of the combined history of <paramref name="clock"/> and <paramref name="entry"/>, including the entry itself.
     /// </summary>
-    internal HistoryClock UnionClock(HistoryClock clock, int entry) =>
-        HistoryClock.Max(clock, _clocks[entry]).With(_chainOf[entry], _positionOf[entry] + 1);
+    internal HistoryClock UnionClock(HistoryClock clock, int entry) => _clocks.LazyOf(entry) is null
+        ? HistoryClock.Max(clock, _clocks[entry]).With(_chainOf[entry], _positionOf[entry] + 1)
+        : _clocks.Unite(clock, entry);
 
     /// <summary>Returns the entries that are not ancestors of another given entry. The input must be distinct and ascending, and so is the result.</summary>
     internal int[] RemoveAncestors(ReadOnlySpan<int> entries)
     {
         if (entries.Length <= 1) return entries.ToArray();
+        if (entries is [int first, int second]) return Precedes(first, second) ? [second] : [first, second];
         var maximal = new List<int>();
         var ancestors = HistoryClock.Empty;
-        var flat = FlatClock.Suits(this, entries.Length) ? new FlatClock(this) : null;
+        var flat = FlatClock.Suits(this, entries) ? new FlatClock(this) : null;
         // Descendants have higher numbers, so iterating backwards visits them before their ancestors.
         for (int i = entries.Length - 1; i >= 0; i--)
         {
@@ -576,20 +593,22 @@ public sealed class DagLog
         return Position.Of(hashes);
     }
 
-    private HistoryClock UnionClock(ReadOnlySpan<int> entries)
+    /// <summary>Returns the vector clock of the entries' combined history, including the entries themselves.</summary>
+    internal HistoryClock UnionClock(ReadOnlySpan<int> entries)
     {
-        if (FlatClock.Suits(this, entries.Length))
+        if (FlatClock.Suits(this, entries))
         {
             var flat = new FlatClock(this);
             for (int i = entries.Length - 1; i >= 0; i--) flat.Add(entries[i]);
             return flat.ToClock();
         }
         var clock = HistoryClock.Empty;
+        if (!_clocks.AreSmall) return _clocks.Unite(clock, entries);
         foreach (int entry in entries) clock = UnionClock(clock, entry);
         return clock;
     }
 
-    private static long SizeOf(HistoryClock clock) => HistoryClock.Differences(HistoryClock.Empty, clock).Sum(part => (long)part.Right);
+    private DagVersion LazyVersionOf(int[] tips) => new(tips, new LazyClock(_clocks, tips));
 
     // Records a new entry's predecessors and vector clock, and appends the entry to a chain (a sequence in which each entry is an ancestor
     // of the next).
@@ -608,8 +627,7 @@ public sealed class DagLog
             Append(_chainOf[prev], entry, isJunction: false);
             return;
         }
-        var ancestors = ClockOf(prev);
-        _clocks.Add(ancestors);
+        var ancestors = _clocks.AreSmall ? _clocks.Add(ClockOf(prev)) : _clocks.Add([prev]);
         Append(_chains.ChooseChain(ancestors), entry, isJunction: true);
     }
 
@@ -627,8 +645,7 @@ public sealed class DagLog
         {
             if (_chainOf[p] != chain && IsChainEnd(p)) _chains.MarkIdle(_chainOf[p]);
         }
-        var ancestors = _chains.Count <= HistoryClock.Slots ? MergeSmallClocks(prev) : MergeClocks(prev);
-        _clocks.Add(ancestors);
+        var ancestors = _chains.Count <= HistoryClock.Slots ? _clocks.Add(MergeSmallClocks(prev)) : _clocks.Add(prev);
         Append(chain < 0 ? _chains.ChooseChain(ancestors) : chain, entry, isJunction: true);
     }
 
@@ -643,14 +660,6 @@ public sealed class DagLog
             if (counts[chain] < count) counts[chain] = count;
         }
         return HistoryClock.OfLeaf(counts);
-    }
-
-    private HistoryClock MergeClocks(ReadOnlySpan<int> prev)
-    {
-        var ancestors = HistoryClock.Empty;
-        foreach (int p in prev) ancestors = HistoryClock.Max(ancestors, _clocks[p], _merges);
-        foreach (int p in prev) ancestors = ancestors.With(_chainOf[p], _positionOf[p] + 1);
-        return ancestors;
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -733,4 +742,6 @@ public sealed class DagLog
         _unindexed!.AddTo(_tags);
         _unindexed = null;
     }
+
+    private const int SearchedChainsMax = 4;
 }

@@ -14,8 +14,11 @@ namespace Hhs.Model.Dag;
 public sealed class DagVersion : ISerializable
 {
     private readonly int[] _tips;
+    private readonly HistoryClock? _clock;
 
-    internal DagVersion(int[] tips, HistoryClock clock) => (_tips, Clock) = (tips, clock);
+    internal DagVersion(int[] tips, HistoryClock clock) => (_tips, _clock) = (tips, clock);
+
+    internal DagVersion(int[] tips, LazyClock clock) => (_tips, Lazy) = (tips, clock);
 
     // A version means nothing outside its log, so a serializer's copy is the empty version.
     private DagVersion(SerializationInfo info, StreamingContext context) : this([], HistoryClock.Empty)
@@ -32,7 +35,11 @@ public sealed class DagVersion : ISerializable
     internal Position? CachedPosition { get; set; }
 
     /// <summary>The vector clock that says which entries are in the version's history.</summary>
-    public HistoryClock Clock { get; }
+    /// <remarks>The log may have to compute it, so read it on the thread that queries the log.</remarks>
+    public HistoryClock Clock => _clock ?? Lazy!.Value;
+
+    /// <summary>Not null if the clock may be large. The version then does not hold it, because data types keep a version for each of many entries.</summary>
+    internal LazyClock? Lazy { get; }
 
     void ISerializable.GetObjectData(SerializationInfo info, StreamingContext context)
     {

@@ -7,8 +7,16 @@ internal sealed class FlatClock(DagLog log)
     private readonly int[] _counts = new int[log.Chains.Count];
     private HistoryClock? _lastAdded;
 
-    /// <summary>Returns true if this class is the faster way to unite the histories of so many entries.</summary>
-    public static bool Suits(DagLog log, int entries) => entries >= EntriesMin && log.Chains.Count <= Math.Min(entries, EntriesCounted) * ChainsPerEntryMax;
+    /// <summary>Returns true if this class is the faster way to unite the histories of the entries.</summary>
+    public static bool Suits(DagLog log, ReadOnlySpan<int> entries)
+    {
+        if (entries.Length < EntriesMin || log.Chains.Count > Math.Min(entries.Length, EntriesCounted) * ChainsPerEntryMax) return false;
+        foreach (int entry in entries)
+        {
+            if (log.Clocks.LazyOf(entry) is not null) return false;
+        }
+        return true;
+    }
 
     public bool Includes(int entry) => _counts[log.ChainOf(entry)] > log.PositionInChain(entry);
 
@@ -16,7 +24,7 @@ internal sealed class FlatClock(DagLog log)
     public void Add(int entry)
     {
         if (Includes(entry)) return;
-        var clock = log.StoredClockOf(entry);
+        var clock = log.Clocks[entry];
         if (clock != _lastAdded) clock.Raise(_counts);
         _lastAdded = clock;
         _counts[log.ChainOf(entry)] = log.PositionInChain(entry) + 1;

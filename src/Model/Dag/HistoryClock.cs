@@ -96,38 +96,94 @@ public sealed class HistoryClock
     /// <summary>Raises each count to that of this clock. The span needs an item for each chain.</summary>
     internal void Raise(Span<int> counts) => Raise(_root, _height, counts);
 
-    /// <summary>Estimates the bytes of the nodes that this clock shares with none of the clocks from which it was merged.</summary>
-    internal int UnsharedBytes(IEnumerable<HistoryClock> sources)
+    /// <summary>Returns the number of entries in the history.</summary>
+    internal long Sum() => Sum(_root);
+
+    /// <summary>Combines a chain and a count into one number, which sorts by the chain and then by the count.</summary>
+    internal static long Pack(int chain, int count) => ((long)chain << 32) | (uint)count;
+
+    /// <summary>Does the same as <see cref="With"/> for each of the ascending results of <see cref="Pack"/>, but copies each node only once.</summary>
+    internal HistoryClock WithAll(ReadOnlySpan<long> counts)
     {
-        var roots = new HashSet<object>();
-        foreach (var source in sources.Distinct())
+        if (counts.IsEmpty) return this;
+        object root = _root;
+        int height = _height;
+        while (ChainOf(counts[^1]) >> (height * SlotBits) >= Slots) (root, height) = (Lift(root), height + 1);
+        return new(SetAll(root, height, counts), height);
+    }
+
+    /// <summary>Estimates the bytes of the nodes that this clock shares with none of the clocks from which it was merged.</summary>
+    internal int UnsharedBytes(List<HistoryClock> sources)
+    {
+        var roots = new object[sources.Count];
+        for (int i = 0; i < roots.Length; i++)
         {
-            object root = source._root;
-            for (int height = source._height; height < _height; height++) root = Lift(root);
-            roots.Add(root);
+            roots[i] = sources[i]._root;
+            for (int height = sources[i]._height; height < _height; height++) roots[i] = Lift(roots[i]);
         }
         return UnsharedBytes(_root, roots);
     }
 
     // The others are the sources' nodes at the same place of the trie.
-    private static int UnsharedBytes(object node, HashSet<object> others)
+    private static int UnsharedBytes(object node, ReadOnlySpan<object> others)
     {
-        if (others.Contains(node)) return 0;
+        foreach (object other in others)
+        {
+            if (ReferenceEquals(other, node)) return 0;
+        }
         if (node is int[] counts) return ArrayHeaderBytes + (counts.Length * sizeof(int));
         var children = (object?[])node;
         int bytes = ArrayHeaderBytes + (children.Length * sizeof(long));
-        var below = new HashSet<object>();
+        Span<object> below = new object[others.Length];
         for (int i = 0; i < children.Length; i++)
         {
-            if (children[i] is not { } child) continue;
-            below.Clear();
-            foreach (object other in others)
-            {
-                if (other is object?[] siblings && i < siblings.Length && siblings[i] is { } sibling) below.Add(sibling);
-            }
-            bytes += UnsharedBytes(child, below);
+            if (children[i] is { } child) bytes += UnsharedBytes(child, below[..CopyChildren(others, i, child, below)]);
         }
         return bytes;
+    }
+
+    // Copies the nodes' children in one slot until it has found the wanted one, and returns their number.
+    private static int CopyChildren(ReadOnlySpan<object> nodes, int slot, object wanted, Span<object> target)
+    {
+        int count = 0;
+        foreach (object node in nodes)
+        {
+            if (node is not object?[] children || slot >= children.Length || children[slot] is not { } child) continue;
+            if (count == 0 || !ReferenceEquals(target[count - 1], child)) target[count++] = child;
+            if (ReferenceEquals(child, wanted)) break;
+        }
+        return count;
+    }
+
+    private static long Sum(object? node)
+    {
+        long sum = 0;
+        if (node is int[] counts) foreach (int count in counts) sum += count;
+        else if (node is not null) foreach (object? child in (object?[])node) sum += Sum(child);
+        return sum;
+    }
+
+    private static int ChainOf(long packed) => (int)(packed >> 32);
+
+    private static int SlotOf(long packed, int height) => (ChainOf(packed) >> (height * SlotBits)) & SlotMask;
+
+    private static object SetAll(object? node, int height, ReadOnlySpan<long> counts)
+    {
+        if (height == 0)
+        {
+            var leaf = CopyWithSlot((int[]?)node, SlotOf(counts[^1], 0));
+            foreach (long packed in counts) leaf[SlotOf(packed, 0)] = Math.Max(leaf[SlotOf(packed, 0)], (int)(packed & int.MaxValue));
+            return leaf;
+        }
+        var children = CopyWithSlot((object?[]?)node, SlotOf(counts[^1], height));
+        while (!counts.IsEmpty)
+        {
+            int slot = SlotOf(counts[0], height), length = 1;
+            while (length < counts.Length && SlotOf(counts[length], height) == slot) length++;
+            children[slot] = SetAll(children[slot], height - 1, counts[..length]);
+            counts = counts[length..];
+        }
+        return children;
     }
 
     private static object Build(ReadOnlySpan<int> counts, int height)
@@ -181,6 +237,7 @@ public sealed class HistoryClock
     private static object Merge(object a, object b, int height, ClockMergeCache? memo)
     {
         if (ReferenceEquals(a, b)) return a;
+        if (memo is not null) memo.Steps++;
         if (height == 0) return MergeCounts((int[])a, (int[])b);
         if (memo is not null && memo.TryGet(a, b, out var known)) return known;
         object merged = MergeChildren((object?[])a, (object?[])b, height, memo);

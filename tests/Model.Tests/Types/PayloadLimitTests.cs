@@ -163,7 +163,7 @@ public sealed class PayloadLimitTests
         "SpellingDifferences.SameOrderMax", "UnindexedTags.CachedKeysMax", "UnindexedTags.SearchesMax", "Varint.BytesMax",
 
         // Thresholds between a fast and a general way to the same result.
-        "FlatClock.ChainsPerEntryMax", "SimpleCapabilities.AttachedHeadsMax",
+        "DagLog.SearchedChainsMax", "EntryClocks.CachedMax", "EntryClocks.SmallChainsMax", "FlatClock.ChainsPerEntryMax", "SimpleCapabilities.AttachedHeadsMax",
 
         // Where an undo splits its writes and ends a search; and presence, which is in no entry.
         "Patch.OperationBytesMax", "RestoredCopies.UnseenRunsMax", "PresenceKeys.JsonBytesMax", "PresenceKeys.ValueBytesMax",

@@ -30,7 +30,13 @@ internal sealed class SlotQuery(ObjectScope scope, SlotPair pair, DagVersion at,
     public SlotPair Pair { get; } = pair;
 
     /// <summary>Returns the answer if no undecided operation can change it, and null otherwise.</summary>
-    public bool? Answer() => _answer ??= Evaluate();
+    public bool? Answer()
+    {
+        _answer ??= Evaluate();
+        // There is a query for each of many operations, and a clock can be large.
+        if (_answer is not null) _grantHistory = HistoryClock.Empty;
+        return _answer;
+    }
 
     /// <summary>Returns the undecided operations that the answer still depends on.</summary>
     public IEnumerable<SlotOperation> Dependencies()

@@ -8,8 +8,8 @@ namespace Hhs.Actors.Objects;
 /// <summary>On an app's server, counts the memory of one object's merges against their users' accounts.</summary>
 /// <remarks>
 /// <para>
-/// A merge keeps a <see cref="HistoryClock"/> of up to 5.5 bytes for each branch of the log. So without a bound, the memory can grow with the square
-/// of the number of entries. The usual merge shares most of its clock with its predecessors, and costs nothing here.
+/// A merge has a <see cref="HistoryClock"/> of up to 5.5 bytes for each branch of the log. Each replica must keep it or compute it again,
+/// and devices with an earlier release keep all. The usual merge shares most of its clock with its predecessors, and costs nothing here.
 /// </para>
 /// <para>
 /// The author pays, because after a restore one device brings back the merges of a whole team. The sender pays if the author is unknown or has no room.
@@ -38,11 +38,7 @@ internal sealed class MergeLimit(LocalObject local, IWriteQuota quota, KeyId ser
     }
 
     /// <summary>Returns the bytes of an entry's clock beyond the amount that any entry may take.</summary>
-    public static int CostOf(DagLog log, int entry)
-    {
-        int bytes = log.StoredClockOf(entry).UnsharedBytes(log.PrevOf(entry).ToArray().Select(log.StoredClockOf));
-        return Math.Max(0, bytes - FreeBytes);
-    }
+    public static int CostOf(DagLog log, int entry) => Math.Max(0, log.Clocks.AddedBytesOf(entry) - FreeBytes);
 
     private DagLog Log => local.Replica.Log;
 
