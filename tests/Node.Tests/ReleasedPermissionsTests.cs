@@ -34,8 +34,8 @@ public sealed class ReleasedPermissionsTests
         Collection[] all =
         [
             new("map", await map.InviteAsync(), (await map.RecordAsync()).Object, ["set", "map", "eve", "Text", "hi"]),
-            new("list", await list.InviteAsync(), (await list.Items.RecordAsync()).Object, ["set", "list", "eve", "Text", "hi"]),
-            new("log", await log.InviteAsync(), (await log.LogAsync()).Object, ["append", "log", "hi"]),
+            new("list", await list.InviteAsync(), (await list.Items.RecordAsync()).Object, ["set", "list", "note", "hi"]),
+            new("events", await log.InviteAsync(), (await log.LogAsync()).Object, ["add", "events", "hi"]),
         ];
         var bobs = new List<ObjectHandle>();
         foreach (var one in all)
