@@ -113,7 +113,6 @@ internal sealed class PublicCalls
         Assert.True(ObjectInvitations.TryWrite(some.Id, "", node.KeyId.Hash, [], [], out byte[] invitation, out _));
         _byName["invitation"] = InvitationUri.Write(invitation);
         _byName["card"] = CardText.Write(Card.Create(new MemberSecret(SecretKey.Generate(SystemRandom.Instance)), new(node.Identity)));
-        _byName["createPayload"] = SetPayloads.Create(new() { Seed = "x" }, forOriginals: true);
         _byName["original"] = RuleSet.Newest.Name;
         _byName["part"] = "all";
     }
@@ -131,7 +130,13 @@ internal sealed class PublicCalls
         _ => typeof(Item),
     };
 
-    private object? ArgumentFor(ParameterInfo parameter) => _byName.GetValueOrDefault(parameter.Name!) ?? ValueOf(parameter.ParameterType);
+    private object? ArgumentFor(ParameterInfo parameter)
+    {
+        // A call that names a TypeScript version refuses a type that this version lacks.
+        if (parameter.Name == "createPayload" && ((MethodInfo)parameter.Member).GetParameters().Any(other => other.Name == "original"))
+            return SetPayloads.Create(new() { Seed = "x" }, forOriginals: true);
+        return _byName.GetValueOrDefault(parameter.Name!) ?? ValueOf(parameter.ParameterType);
+    }
 
     private object? ValueOf(Type type)
     {
