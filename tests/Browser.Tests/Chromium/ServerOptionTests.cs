@@ -12,14 +12,14 @@ public sealed class ServerOptionTests(ChromiumFixture chromium) : IClassFixture<
 
     [Fact(Timeout = Hang.Test)]
     public async Task The_options_of_a_new_object_are_refused_for_a_collection_of_the_server() => await RunAsync(await _site.LogInAsync("ann"), """
-        await use('map', 'tours');
-        const refused = { capabilities: ['write'], forOriginals: true, governedBy: h.keyId, initial: {}, original: 'newest', requires: {}, seed: 's', privat: true };
-        for (const [option, value] of Object.entries(refused)) {
-          for (const failure of [await failureOf(h.map('tours/a', { [option]: value })), await failureOf(h.maps('tours', { [option]: value }))]) {
-            same([failure, failure.startsWith(`InvalidOperation: '${option}' is not an option of 'tours`)], [failure, true]);
+        await use('map', 'boards');
+        const refused = { capabilities: ['write'], forOriginals: true, governedBy: h.keyId, initial: {}, original: 'newest', requires: {}, seed: 's' };
+        for (const [option, value] of [...Object.entries(refused), ['privat', true]]) {
+          for (const failure of [await failureOf(h.map('boards/a', { [option]: value })), await failureOf(h.maps('boards', { [option]: value }))]) {
+            same([failure, failure.startsWith(`InvalidOperation: '${option}' is not an option of 'boards`)], [failure, true]);
           }
         }
-        same(await failureOf(h.map('tours/a', { private: false, invitation: '', withItems: true, seed: undefined, version: '_rev' })), 'done');
+        same(await failureOf(h.map('boards/a', { private: false, invitation: '', withItems: true, seed: undefined, version: '_rev' })), 'done');
         same(String(await (await h.counter('visits', { local: true, initial: 7 })).all()), '7');
         """);
 }

@@ -30,7 +30,8 @@ internal sealed class CSharpAttempts(CSharpSamples samples)
             {
                 var given = new Dictionary<string, object> { [name] = sample.Value };
                 if (sample.Needs is { } needed) given[needed] = samples.Of(options[needed]).Single().Value;
-                yield return IsUnsupported(method, sample) ? Call(sample.Option, given, [], true) : Call(sample.Option, given, sample.Effects, sample.IsRefused);
+                bool isUnsupported = IsUnsupported(method, sample);
+                yield return Call(sample.Option, given, isUnsupported ? [] : sample.Effects, isUnsupported || sample.IsRefused);
             }
         }
         if (options.ContainsKey("isPrivate") && options.TryGetValue("authority", out var authority))
@@ -99,7 +100,8 @@ internal sealed class CSharpAttempts(CSharpSamples samples)
     private static Type ResultOf(MethodInfo method) =>
         method.ReturnType.IsAssignableTo(typeof(Task)) && method.ReturnType.IsGenericType ? method.ReturnType.GenericTypeArguments[0] : method.ReturnType;
 
-    private static bool HasPrefix(MethodInfo method, params string[] prefixes) => prefixes.Any(prefix => method.Name.StartsWith(prefix, StringComparison.Ordinal));
+    private static bool HasPrefix(MethodInfo method, params string[] prefixes) =>
+        prefixes.Any(prefix => method.Name.StartsWith(prefix, StringComparison.Ordinal));
 
     private static readonly string[] NoOptions = ["cancel", "create", "createPayload", "name", "space", "type", "types"];
     private static readonly JsonSerializerOptions Json = new() { TypeInfoResolver = new DefaultJsonTypeInfoResolver() };
