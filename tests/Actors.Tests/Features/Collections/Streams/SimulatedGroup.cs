@@ -28,13 +28,17 @@ internal sealed class SimulatedGroup
 
     private SimulatedDevice Bob => Devices[1];
 
-    /// <summary>Creates a private object. Dave and Erin are added later, so they can miss a key.</summary>
+    /// <summary>Creates a private object. Bob adds Dave while Ann removes Erin, so Dave lacks the key of Ann's next write.</summary>
     public async Task CreatePrivateAsync(Literal.Map create)
     {
         OpenEverywhere(Ann.Seal(create));
         await Ann.Handle.ApplyAsync(new MemberMessages.LetIn(Bob.Card, Right.Manage));
-        await Ann.Handle.ApplyAsync(new MemberMessages.LetIn(Devices[2].Card, Right.Write));
+        var (carol, dave, erin) = (Devices[2], Devices[3], Devices[4]);
+        foreach (var writer in (SimulatedDevice[])[carol, erin]) await Ann.Handle.ApplyAsync(new MemberMessages.LetIn(writer.Card, Right.Write));
         foreach (var device in Devices) device.Hear(Ann);
+        await Bob.Handle.ApplyAsync(new MemberMessages.LetIn(dave.Card, Right.Write));
+        await RemoveAsync(Ann, new(new Change.Takes(erin.Person.Id, Right.Read)));
+        dave.Hear(Bob);
     }
 
     public async Task CreateWithPermissionsAsync(Literal.Map create)
@@ -79,13 +83,15 @@ internal sealed class SimulatedGroup
         {
             case < 3:
                 var right = _random.Next(2) == 0 ? Right.Read : Right.Write;
-                _removals.Add(await manager.Handle.ApplyAsync(new MemberMessages.Decide(new Change.Takes(other.Person.Id, right))));
+                await RemoveAsync(manager, new(new Change.Takes(other.Person.Id, right)));
                 break;
             case 3:
                 var revocation = new Change.Strikes(DeviceRevocation.Create(other.Person, other.Secret.Id));
-                _removals.Add(await manager.Handle.ApplyAsync(new MemberMessages.Decide(revocation) { By = other.Person }));
+                await RemoveAsync(manager, new(revocation) { By = other.Person });
                 break;
             case < 7 when _removals.Count > 0:
+                // Ann needs the removal to undo it, and the undo of a device's revocation restores only the writes that she has.
+                foreach (var device in Devices) Sync(Ann, device, isComplete: true);
                 await Ann.Handle.ApplyAsync(new MemberMessages.Decide(new Change.UndoEntry(_removals[^1])) { By = Ann.Person });
                 _removals.RemoveAt(_removals.Count - 1);
                 break;
@@ -93,6 +99,14 @@ internal sealed class SimulatedGroup
                 await manager.Handle.ApplyAsync(new MemberMessages.LetIn(other.Card, Right.Write));
                 break;
         }
+    }
+
+    // The removal is the first entry of the write. A new key can follow it.
+    private async Task RemoveAsync(SimulatedDevice manager, MemberMessages.Decide removal)
+    {
+        int first = manager.LogOf(manager.Handle.Id).Count;
+        await manager.Handle.ApplyAsync(removal);
+        _removals.Add(manager.LogOf(manager.Handle.Id)[first].Hash);
     }
 
     private async Task ChangePermissionAsync(ObjectHandle permissions, SimulatedDevice manager, SimulatedDevice other)

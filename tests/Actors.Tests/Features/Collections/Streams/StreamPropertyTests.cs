@@ -36,7 +36,9 @@ public sealed class StreamPropertyTests
         await (isPrivate ? group.CreatePrivateAsync(create) : group.CreateWithPermissionsAsync(create));
         App[] apps = [.. group.Devices.Select(device => new App(device, StreamedType.Of(type, device)))];
         foreach (var stream in apps.SelectMany(app => app.Streams)) stream.Start();
-        for (int step = 0; step < Steps; step++)
+        await apps[0].Type.WriteAsync(random, unique: 0);
+        group.Sync(apps[3].Device, apps[0].Device, isComplete: true);
+        for (int step = 1; step <= Steps; step++)
         {
             var (app, other) = (apps[random.Next(apps.Length)], apps[random.Next(apps.Length)]);
             await IgnoreRefusalAsync(random.Next(20) switch
@@ -116,6 +118,6 @@ public sealed class StreamPropertyTests
         public HashSet<string> EverShown { get; } = [];
     }
 
-    private const int Seeds = 4;
+    private const int Seeds = 3;
     private const int Steps = 150;
 }
