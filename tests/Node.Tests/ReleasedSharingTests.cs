@@ -36,6 +36,10 @@ public sealed class ReleasedSharingTests
         await group.SetMemberRightAsync(guest, MemberRight.Write, cancel);
         var bobs = await bob.JoinAsync(await group.InviteAsync(MemberRight.Read, cancel: cancel), cancel);
         await Eventually.Holds(async () => (await group.MembersAsync(cancel)).Count == 4, "Ann has heard of Bob");
+        string toWrite = await group.InviteAsync(MemberRight.Write, cancel: cancel);
+        await Eventually.Holds(async () => (await bobs.LinksAsync(cancel)).Count == 1, "the second invitation has reached Bob");
+        await bob.JoinAsync(toWrite, cancel);
+        await Eventually.Holds(async () => (await bobs.StatusAsync(cancel)).Access == MemberAccess.Write, "Bob may write");
         await bobs.RemoveMemberAsync(await bob.Devices.PersonIdAsync(cancel), cancel);
         await Eventually.Holds(async () => (await group.MembersAsync(cancel)).Count == 3, "Bob has left");
         await notes.InsertAsync(4, " and bread", cancel);

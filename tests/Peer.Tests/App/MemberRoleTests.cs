@@ -1,5 +1,9 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Peer.Calls;
 
@@ -110,16 +114,50 @@ public sealed class MemberRoleTests : SharingUsers
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_reader_who_opens_an_invitation_to_write_is_told_to_ask_for_the_role()
+    public async Task A_reader_who_opens_an_invitation_to_write_becomes_a_writer_by_the_next_sync_of_a_manager()
     {
         var ann = await FounderAsync();
         var bob = await GuestAsync(ann, "Bob", MemberRight.Read);
-        string invitation = await ann.Forum.InviteAsync(MemberRight.Write);
+        var (group, invitation) = (await ann.GroupAsync(), await ann.Forum.InviteAsync(MemberRight.Write));
+        string older = await ann.Forum.InviteAsync(MemberRight.Write, uses: 5);
         await bob.SyncAsync();
 
-        string refusal = await RefusalAsync(bob.Forum.JoinAsync(invitation));
+        await bob.Forum.JoinAsync(invitation);
+        await bob.SyncAsync();
+        await ann.SyncAsync();
 
-        Assert.Contains($"ask a manager to make {await bob.Devices.PersonIdAsync()} a writer", refusal, StringComparison.Ordinal);
-        Assert.Equal("hello", await bob.Forum.GetAsync("welcome"));
+        await bob.SyncAsync();
+        await bob.Forum.PutAsync("mine", "hello");
+        await ann.ReadsAsync("mine");
+        Assert.Equal(5, Assert.Single(await group.LinksAsync()).Uses);
+        await group.SetMemberRightAsync(await bob.Devices.PersonIdAsync(), MemberRight.Read);
+        await bob.SeesRightAsync(bob, MemberRight.Read);
+        Assert.Contains("ask for a new one", await RefusalAsync(bob.Forum.JoinAsync(older)), StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_request_to_write_without_the_signature_of_the_invitation_is_ignored()
+    {
+        var ann = await FounderAsync();
+        var bob = await GuestAsync(ann, "Bob", MemberRight.Read);
+        await ann.Forum.InviteAsync(MemberRight.Write);
+        var link = Assert.Single(await (await ann.GroupAsync()).LinksAsync()).Link;
+        await bob.SyncAsync();
+
+        ContentHash[] names = [ContentHash.Of("hhs-actors/write/v1"u8), link.Hash, ContentHash.Of("first"u8), ContentHash.Of("second"u8)];
+        await (await bob.GroupAsync()).ApplyAsync(new AskForKeys(names));
+        await bob.SyncAsync();
+        await ann.SyncAsync();
+
+        Assert.Equal(MemberRight.Read, await ann.RightOfAsync(bob));
+    }
+
+    private sealed record AskForKeys(ContentHash[] Names) : IMemberCommand
+    {
+        public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
+        {
+            why = default;
+            return [members.RequestKeys(Names, on())];
+        }
     }
 }

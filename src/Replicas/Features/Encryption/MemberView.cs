@@ -149,8 +149,8 @@ internal sealed class MemberView
     /// </summary>
     public IEnumerable<Literal.Map> UpkeepEntries(Func<DagVersion> on) => ChooseKey().Upkeep.Entries(on, Random);
 
-    /// <summary>Returns the payload that asks the other members for the key of an epoch.</summary>
-    public Literal.Map RequestKey(ContentHash epoch, DagVersion at) => ChooseKey().Sealer.RequestKeys([epoch], at, Random());
+    /// <summary>Returns the payload that asks the other members for the keys of epochs.</summary>
+    public Literal.Map RequestKeys(IReadOnlyList<ContentHash> epochs, DagVersion at) => ChooseKey().Sealer.RequestKeys(epochs, at, Random());
 
     private (Literal.Map Payload, bool IsSaid) Next(Literal.Map? operation, IReadOnlyList<Change> changes, DagVersion at)
     {

@@ -14,7 +14,7 @@ internal static class Departures
 {
     /// <summary>Returns the payload of this device's request, or none if its person has asked already.</summary>
     public static IEnumerable<Literal.Map> Request(MemberView members, string person, DagVersion at) =>
-        PendingAt(members.Sealed, at).Contains(person) ? [] : [members.RequestKey(Name, at)];
+        PendingAt(members.Sealed, at).Contains(person) ? [] : [members.RequestKeys([Name], at)];
 
     /// <summary>Returns the people who have asked to leave, and whom this device may remove.</summary>
     public static IReadOnlyList<string> DueAt(MemberView members, DagVersion at)

@@ -41,13 +41,8 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
         if (before.Access >= (MemberAccess)opened.Right) return;
         // A guest whose role was lowered since may still open the same invitation, as a page does at each visit.
         if (before.Access >= MemberAccess.Read && opened.Guests.Contains(person)) return;
-        if (before.Access >= MemberAccess.Read)
-            throw HhsException.Invalid($"this device may read already, and an invitation cannot raise a role: ask a manager to make {person} a writer");
-
-        var member = people.Member(person);
-        if (member is null) await JoinAsGuestAsync(card, people, cancel).ConfigureAwait(false);
-        else await JoinAsFurtherDeviceAsync(card, opened, cancel).ConfigureAwait(false);
-        if (member?.Right != Right.Own) await AddOwnDevicesAsync(cancel).ConfigureAwait(false);
+        if (before.Access >= MemberAccess.Read) await AskToWriteAsync(cancel).ConfigureAwait(false);
+        else await EnterAsync(card, people, opened, cancel).ConfigureAwait(false);
 
         var sending = new SyncWait(SyncGoal.PeerHasOurs) { Timeout = ConfirmTimeout, TimeoutWithoutPeers = TimeSpan.Zero };
         if (!await sending.WaitAsync(_root, cancel).ConfigureAwait(false))
@@ -63,11 +58,28 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
         {
             await handle.WhenSyncedAsync(cancel).ConfigureAwait(false);
             if ((await _root.AllInvitationsAsync(cancel).ConfigureAwait(false)).Find(link.KeyId) is { } opened) return opened;
-            if ((await _root.StatusAsync(cancel).ConfigureAwait(false)).Access >= MemberAccess.Read) return null;
+            var access = (await _root.StatusAsync(cancel).ConfigureAwait(false)).Access;
+            // A reader looks a little longer, because a new invitation to write may be on its way from the relay.
+            if (access >= MemberAccess.Write || (access == MemberAccess.Read && backoff >= MaxBackoff)) return null;
             RequireUnexpired();
             _awaited = $"the inviter's device to come online and sync object {_root.Id}, because no connected peer has the invitation";
             await Task.Delay(backoff, cancel).ConfigureAwait(false);
         }
+    }
+
+    private async Task AskToWriteAsync(CancellationToken cancel)
+    {
+        RequireUnexpired();
+        await _root.ApplyAsync(new LinkMessages.AskToWrite(Seed()), cancel).ConfigureAwait(false);
+        handle.Host.Runtime.Warn($"you are a reader of object {_root.Id} already, so you may write only after a manager's device has synced");
+    }
+
+    private async Task EnterAsync(Card card, MemberList people, LinkList.Listed opened, CancellationToken cancel)
+    {
+        var member = people.Member(card.Person.KeyId.ToString());
+        if (member is null) await JoinAsGuestAsync(card, people, cancel).ConfigureAwait(false);
+        else await JoinAsFurtherDeviceAsync(card, opened, cancel).ConfigureAwait(false);
+        if (member?.Right != Right.Own) await AddOwnDevicesAsync(cancel).ConfigureAwait(false);
     }
 
     private async Task JoinAsGuestAsync(Card card, MemberList people, CancellationToken cancel)

@@ -47,6 +47,19 @@ internal static class LinkMessages
             new ComeIn(Link, Card).Entries(members, on, out why)?.Take(1);
     }
 
+    /// <summary>Command with which a reader asks the managers for the right of an invitation to write. See <see cref="WriteRequests"/>.</summary>
+    /// <param name="Link">The invitation's 32 secret bytes.</param>
+    public sealed record AskToWrite(byte[] Link) : IMemberCommand
+    {
+        /// <inheritdoc/>
+        public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
+        {
+            why = default;
+            return WriteRequests.Request(members, SecretKey.FromSeed(Link), on())
+                ?? MemberMessages.Refuse("the invitation has ended, or is older than the change that made you a reader: ask for a new one", out why);
+        }
+    }
+
     /// <summary>Command that hands the keys which an invitation can decrypt to the readers who lack them, such as this device.</summary>
     /// <param name="Link">The invitation's 32 secret bytes.</param>
     public sealed record PassOnKeys(byte[] Link) : IMemberCommand
@@ -126,6 +139,7 @@ internal static class LinkMessages
 
         private static IEnumerable<Literal.Map> Payloads(MemberView members, Func<DagVersion> on) => Departures.DueAt(members, on())
             .SelectMany(person => new SendAway(person).Entries(members, on, out _) ?? [])
+            .Concat(WriteRequests.Grants(members, on))
             .Concat(members.UpkeepEntries(on));
 
         private static readonly TimeSpan DelayMax = TimeSpan.FromSeconds(10);
