@@ -72,6 +72,7 @@ public interface IReplicatedList<T> where T : notnull
 public sealed record ListItem<T>(string Key, T Item);
 
 /// <summary>A change of a list: an item was added, changed, moved or removed.</summary>
+/// <remarks>In a <see cref="ChangeBatch{TChange}"/>, each index counts in the list after the whole batch. So take out all its keys before you insert.</remarks>
 /// <param name="Key">The item's key.</param>
 /// <param name="Index">The item's index after the change, or -1 if the item was removed.</param>
 /// <param name="Item">The item after the change. It is the type's default value if the item was removed or cannot be deserialized.</param>

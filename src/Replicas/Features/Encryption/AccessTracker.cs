@@ -92,8 +92,7 @@ internal sealed class AccessTracker(SealedObject obj)
             _ when changes.Any(change => change is Change.Closes(var link) && links.Contains(link)) => AccessEnd.Causes.InvitationClosed,
             _ => AccessEnd.Causes.EntranceVoid,
         };
-        string author = obj.AuthorOf(entry);
-        return new(cause, obj.CardOf(author, _log.VersionOf(entry))?.Person.KeyId ?? KeyId.Parse(author), 0);
+        return new(cause, KeyId.Parse(obj.PersonOf(entry)), 0);
     }
 
     private int CountIgnoredChanges(DagVersion last, DagVersion frontier, string[] keys)

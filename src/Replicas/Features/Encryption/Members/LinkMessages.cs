@@ -88,7 +88,7 @@ internal static class LinkMessages
             string own = members.WritingKey.Id;
             bool isLeaving = Key == own || Key == obj.JudgeFrom(at).DeviceOf(own, at)?.Person;
             if (isLeaving) return Departures.Request(members, person, at);
-            var links = roster.Links.Where(link => link.IsOpen && (CreatorOf(obj, link, at) == person || roster.GuestsOf(link).Contains(person)));
+            var links = roster.Links.Where(link => link.IsOpen && (link.Creator == person || roster.GuestsOf(link).Contains(person)));
             return members.Entries(null, [new Change.Takes(person, Right.Read), .. links.Select(link => new Change.Closes(link.Id))], on);
         }
 
@@ -156,16 +156,13 @@ internal static class LinkMessages
             return new LinkList([.. roster.Links.Select(Listed)]);
 
             LinkList.Listed Listed(MemberRoster.Link link) =>
-                new(link.Id, link.Terms.Right, link.Terms.Uses, link.Joins.Count, CreatorOf(obj, link, at), link.IsOpen, [.. roster.GuestsOf(link)]);
+                new(link.Id, link.Terms.Right, link.Terms.Uses, link.Joins.Count, link.Creator, link.IsOpen, [.. roster.GuestsOf(link)]);
         }
     }
 
     /// <summary>Rejection for an invitation that is not in the local log. Its entry may still arrive.</summary>
     public static readonly Reject NotOpened = new(RejectCode.InvalidOperation,
         "the invitation for this device has not arrived yet: the member who shared it has to sync the object with a peer");
-
-    private static string CreatorOf(SealedObject obj, MemberRoster.Link link, DagVersion at) =>
-        obj.CardOf(link.Maker, at)?.Person.KeyId.ToString() ?? link.Maker;
 }
 
 /// <summary>Access invitations of a private object.</summary>

@@ -146,14 +146,8 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
         Undoable Read(int entry)
         {
             string author = obj.AuthorOf(entry);
-            return new(log.HashOf(entry), author, PersonOf(obj, entry), [.. obj.EntryAt(entry).Changes.Where(change => CanUndo(change, author))]);
+            return new(log.HashOf(entry), author, obj.PersonOf(entry), [.. obj.EntryAt(entry).Changes.Where(change => CanUndo(change, author))]);
         }
-    }
-
-    private static string PersonOf(SealedObject obj, int entry)
-    {
-        string author = obj.AuthorOf(entry);
-        return obj.CardOf(author, obj.Scope.Log.VersionOf(entry)) is { } card ? card.Person.KeyId.ToString() : author;
     }
 
     // Loads an in-memory copy of the object. Writes to the copy are never stored.
@@ -202,7 +196,7 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
             var at = log.FrontierVersion;
             var contents = Enumerable.Range(0, log.Count).Where(entry => obj.EntryAt(entry).Content is not null).ToLookup(obj.JudgeFrom(at).Counts);
             return new(MemberList.Of(obj, at).Persons, [.. new MemberRoster(obj, at).Links.Where(link => link.IsOpen).Select(link => link.Id)],
-                [.. contents[true].Select(log.HashOf)], contents[false].ToDictionary(log.HashOf, entry => PersonOf(obj, entry)));
+                [.. contents[true].Select(log.HashOf)], contents[false].ToDictionary(log.HashOf, entry => obj.PersonOf(entry)));
         }
     }
 }

@@ -105,7 +105,7 @@ internal static class MemberMessages
             return missing.Length == 0 ? [] : members.Entries(null, missing, on);
 
             bool IsMissing(DeviceRevocation revocation) => revocation.Device != members.WritingKey.Id
-                && (revocation.Device == Device || obj.CardOf(revocation.Device, at)?.Person.Equals(revocation.Person) == true)
+                && (revocation.Device == Device || obj.CardsOf(revocation.Device, at).Any(card => card.Person.Equals(revocation.Person)))
                 && obj.EntriesTagged(at, SealedTags.RevokedDevice,
                     SealedTags.RevokedDeviceValue(revocation.Device, revocation.Person.KeyId.ToString())).Count == 0;
         }
