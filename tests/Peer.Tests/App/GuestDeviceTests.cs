@@ -1,5 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
+using Hhs.Model.Hashing;
 
 namespace Hhs.Peer.Tests.App;
 
@@ -17,6 +18,7 @@ public sealed class GuestDeviceTests : SharingUsers
         if (isTypedLater) await phone.Devices.ForgetWordsAsync();
         await phone.Forum.JoinAsync(await ann.Forum.InviteAsync(MemberRight.Write));
         if (isTypedLater) await phone.Devices.AddAsync(words);
+        var forum = (await phone.GroupAsync()).Id;
         await phone.SyncAsync();
         await phone.App.DisposeAsync();
         await ann.SyncAsync();   // This closes the invitation, and changes the key.
@@ -24,7 +26,7 @@ public sealed class GuestDeviceTests : SharingUsers
         await ann.SyncAsync();
         await ann.App.DisposeAsync();
 
-        var next = await RecoveredAsync("next", words);
+        var next = await RecoveredAsync("next", words, forum);
 
         await next.ReadsAsync("later");
         await next.Forum.PutAsync("back", "again");
@@ -37,11 +39,12 @@ public sealed class GuestDeviceTests : SharingUsers
         string words = (await phone.Devices.WordsAsync())!;
         await phone.Devices.ForgetWordsAsync();
         await phone.Forum.JoinAsync(await ann.Forum.InviteAsync(MemberRight.Write));
+        var forum = (await phone.GroupAsync()).Id;
         await phone.SyncAsync();
         await phone.App.DisposeAsync();
         await ann.App.DisposeAsync();
 
-        var next = await RecoveredAsync("next", words);
+        var next = await RecoveredAsync("next", words, forum);
 
         Assert.Equal(AccessErrors.NoKeyYet, (await Assert.ThrowsAsync<HhsException>(() => next.Forum.CountAsync())).Why);
         await next.SyncAsync();
@@ -111,19 +114,20 @@ public sealed class GuestDeviceTests : SharingUsers
     private async Task<(User Phone, User Laptop)> TwoDevicesAsync()
     {
         var phone = await UserAsync("phone");
-        await ((HhsPeer)phone.App).Map<string>("notes", isPrivate: true).PutAsync("first", "mine");
+        var notes = await ((HhsPeer)phone.App).TextAsync("notes", isPrivate: true);
+        await notes.InsertAsync(0, "mine");
         await phone.SyncAsync();
-        var laptop = await RecoveredAsync("laptop", (await phone.Devices.WordsAsync())!);
+        var laptop = await RecoveredAsync("laptop", (await phone.Devices.WordsAsync())!, notes.Id);
         await laptop.SyncAsync();
         await phone.SyncAsync();
         return (phone, laptop);
     }
 
     // A busy machine can exceed the time that the recovery waits for the relay, and the manual then says to repeat it.
-    private async Task<User> RecoveredAsync(string name, string words)
+    private async Task<User> RecoveredAsync(string name, string words, ContentHash id)
     {
         var user = await UserAsync(name);
-        await Eventually.Holds(async () => (await user.Devices.AddAsync(words)).Count > 0, "an object is recovered");
+        await Eventually.Holds(async () => (await user.Devices.AddAsync(words)).Contains(id), "the object is recovered");
         return user;
     }
 }

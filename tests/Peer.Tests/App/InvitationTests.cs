@@ -14,8 +14,7 @@ public sealed class InvitationTests : SharingUsers
     [InlineData(true)]
     public async Task One_call_on_each_side_shares_a_private_map_and_each_app_may_close_right_after_its_call(bool isNode)
     {
-        var (ann, bob, eve) = (await UserAsync("Ann", isNode), await UserAsync("Bob", isNode), await UserAsync("Eve", isNode));
-        await ann.Forum.PutAsync("welcome", "hello");
+        var (ann, bob, eve) = (await FounderAsync(isNode), await UserAsync("Bob", isNode), await UserAsync("Eve", isNode));
         string invitation = await ann.Forum.InviteAsync(MemberRight.Write);
         await ann.App.DisposeAsync();
 
@@ -34,6 +33,9 @@ public sealed class InvitationTests : SharingUsers
     {
         var (ann, bob) = ((HhsPeer)(await UserAsync("Ann")).App, (HhsPeer)(await UserAsync("Bob")).App);
         var (list, log) = (bob.List<string>("list", isPrivate: true), bob.Log<string>("log", isPrivate: true));
+        await ann.List<string>("list", isPrivate: true).ToListAsync();
+        await ann.Log<string>("log", isPrivate: true).CountAsync();
+        Assert.True(await ann.SyncAsync(Hang.Wait, Cancel));
 
         await list.JoinAsync(await ann.List<string>("list", isPrivate: true).InviteAsync(MemberRight.Read));
         await log.JoinAsync(await ann.Log<string>("log", isPrivate: true).InviteAsync(MemberRight.Write));

@@ -47,6 +47,7 @@ public sealed class MemberRoleTests : SharingUsers
         var (ann, bob) = (await UserAsync("Ann", isNode), await UserAsync("Bob", isNode));
         await ann.Members.CreateAsync<RecordHandle>("forum", [await bob.Devices.OwnerCardAsync()]);
         await ann.Forum.PutAsync("welcome", "hello");
+        await ann.SyncAsync();
         string invitation = await ann.Forum.InviteAsync(MemberRight.Read);
         await ann.App.DisposeAsync();
         await bob.Forum.JoinAsync(invitation);
@@ -89,6 +90,7 @@ public sealed class MemberRoleTests : SharingUsers
 
         Assert.Single(await group.MembersAsync());
         Assert.Equal(right == MemberRight.Write ? 2 : 1, await ann.Forum.CountAsync());
+        await bob.SeesRightAsync(bob, null);
         string refusal = await RefusalAsync(bob.Forum.JoinAsync(await ann.Forum.InviteAsync(right)));
         Assert.Contains($"ask a manager to add your id, {person}", refusal, StringComparison.Ordinal);
         await group.AddKnownMemberAsync(person, right);

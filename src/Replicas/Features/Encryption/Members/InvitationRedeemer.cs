@@ -194,5 +194,5 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
     // A collection can be joined offline, so its call must not wait without end.
-    private static readonly TimeSpan OfflineTimeout = TimeSpan.FromSeconds(10), ConnectedTimeout = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan OfflineTimeout = TimeSpan.FromSeconds(15), ConnectedTimeout = TimeSpan.FromMinutes(1);
 }
