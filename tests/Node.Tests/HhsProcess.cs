@@ -37,6 +37,13 @@ internal sealed class HhsProcess : IAsyncDisposable
     /// <summary>Starts another build, such as a released one.</summary>
     public static HhsProcess StartOther(string executable, params string[] arguments) => Launch(executable, null, arguments);
 
+    /// <summary>Starts a program of the tests' folder, whose managed heap may not exceed a limit.</summary>
+    public static HhsProcess StartWithHeapLimit(string program, long bytes, params string[] arguments)
+    {
+        string executable = Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? $"{program}.exe" : program);
+        return Launch(executable, ("DOTNET_GCHeapHardLimit", $"0x{bytes:X}"), arguments);
+    }
+
     private static HhsProcess Launch(string executable, (string Name, string Value)? variable, string[] arguments)
     {
         var start = new ProcessStartInfo(executable)
