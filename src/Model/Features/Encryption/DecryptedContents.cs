@@ -16,9 +16,8 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     private readonly SealedObject _sealed;
     private readonly Keyring _keys;
     private readonly List<int> _outerNumbers = [];   // For each entry of the decrypted (inner) log, its number in the encrypted (outer) log.
-    // For each entry of the encrypted (outer) log, the heads of the decrypted (inner) log at that point.
-    // These are the latest decrypted entries among the entry and its ancestors.
-    private readonly List<int[]> _innerHeads = [];
+    private readonly InnerHeads _innerHeads;
+    private readonly PredecessorBudget _budget = new();
     private readonly Dictionary<DagVersion, Dictionary<int, bool>> _counts = new(ReferenceEqualityComparer.Instance);
     // The ids of the encryption keys (epochs) that this device lacked when it tried to decrypt an entry.
     private readonly HashSet<ContentHash> _missingEpochs = [];
@@ -31,6 +30,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     public DecryptedContents(SealedObject obj, Keyring keys)
     {
         (_sealed, _keys) = (obj, keys);
+        _innerHeads = new(obj.Scope.Log, Log);
         CatchUp();
     }
 
@@ -42,7 +42,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     /// <summary>The log of the decrypted entries, which is built from the object's encrypted log.</summary>
     public DagLog Log { get; } = new();
 
-    /// <summary>The number of entries that wait for a key, or that only a newer release can read.</summary>
+    /// <summary>The number of entries that wait for a key, exceed the <see cref="PredecessorBudget"/>, or that only a newer release can read.</summary>
     public int Waiting => _waiting.Count;
 
     /// <summary>
@@ -85,9 +85,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
         if (from < known) _waiting = [];
         for (int entry = from; entry < _sealed.Scope.Log.Count; entry++)
         {
-            int[] before = InnerHeadsBefore(entry);
-            if (entry == _innerHeads.Count) _innerHeads.Add(before);
-            else _innerHeads[entry] = Log.TryIndex(_sealed.Scope.Log.HashOf(entry), out int inner) ? HeadsOf([.. before, inner]) : before;
+            _innerHeads.Update(entry);
             if (IsRevocation(entry)) AppendRevocation(entry);
             else if ((entry >= known || wasWaiting.Contains(entry)) && !TryAppend(entry)) _waiting.Add(entry);
         }
@@ -96,7 +94,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     /// <summary>
     /// Converts a version of the encrypted log to the matching version of the decrypted log. Entries that cannot be decrypted yet are left out.
     /// </summary>
-    public DagVersion At(DagVersion version) => Log.VersionOf(HeadsOf([.. version.Tips.ToArray().SelectMany(tip => _innerHeads[tip])]));
+    public DagVersion At(DagVersion version) => Log.VersionOf(_innerHeads.Of(version.Tips));
 
     /// <summary>
     /// Returns true if no entry in this version of the encrypted log still waits to be decrypted.
@@ -153,11 +151,6 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
 
     private DagVersion OuterVersionOf(DagVersion version) => _sealed.Scope.Log.VersionOf([.. version.Tips.ToArray().Select(tip => _outerNumbers[tip])]);
 
-    private int[] InnerHeadsBefore(int entry) => _sealed.Scope.Log.PrevOf(entry) is [var only] ? _innerHeads[only]
-        : HeadsOf([.. _sealed.Scope.Log.PrevOf(entry).ToArray().SelectMany(prev => _innerHeads[prev])]);
-
-    private int[] HeadsOf(int[] entries) => entries.Length < 2 ? entries : Log.MinimalVersionOf(entries).Tips.ToArray();
-
     private bool IsRevocation(int entry) => RightsJudge.RevocationTags.Any(key => _sealed.Scope.TagsOf(entry, key).Any());
 
     // Copies an entry that revokes rights into the decrypted log.
@@ -167,10 +160,10 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     {
         var hash = _sealed.Scope.Log.HashOf(entry);
         if (Log.Count == 0 || Log.Contains(hash)) return;
-        var before = Log.PositionOf(Log.VersionOf(RevocationsIn(InnerHeadsBefore(entry))));
-        int inner = Log.Append(new(hash, before.Count > 0 ? before : [_sealed.Id], hash), [new(ObjectScope.ExternalPermissionsKey, "t")]);
+        var before = Log.PositionOf(Log.VersionOf(RevocationsIn(_innerHeads.Before(entry))));
+        Log.Append(new(hash, before.Count > 0 ? before : [_sealed.Id], hash), [new(ObjectScope.ExternalPermissionsKey, "t")]);
         _outerNumbers.Add(entry);
-        _innerHeads[entry] = HeadsOf([.. InnerHeadsBefore(entry), inner]);
+        _innerHeads.Update(entry);
     }
 
     private int[] RevocationsIn(int[] heads) => [.. Log.Cover(Log.VersionOf(heads), TagFilter.OfKeys(ObjectScope.ExternalPermissionsKey))];
@@ -193,19 +186,20 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
                 || !on.All(each => log.TryIndex(each, out int number) && log.Includes(before, number))) return true;
             if (!Log.TryVersion(on, out var baseVersion)) return !on.Any(each => log.TryIndex(each, out int number) && _waiting.Contains(number));
             if (Log.MinimalCover(baseVersion).Tips.Length != on.Count) return true;
-            predecessors = HeadsOf([.. baseVersion.Tips, .. RevocationsIn(InnerHeadsBefore(entry))]);
+            predecessors = _innerHeads.Minimal([.. baseVersion.Tips, .. RevocationsIn(_innerHeads.Before(entry))]);
         }
         else
         {
             if (!IsFullyDecrypted(before)) return false;
-            predecessors = InnerHeadsBefore(entry);
+            predecessors = _innerHeads.Before(entry);
         }
+        if (!_budget.TryTake(_sealed.AuthorOf(entry), predecessors.Length - log.PrevOf(entry).Length, log.Count)) return false;
         var hash = log.HashOf(entry);
         if (TagsOf(operation, hash, Log.VersionOf(predecessors), entry) is not { } tags) return true;
         if (MentionsAttachment(operation)) AttachmentMentions++;
-        int inner = Log.Append(new(hash, Log.PositionOf(predecessors), hash), tags);
+        Log.Append(new(hash, Log.PositionOf(predecessors), hash), tags);
         _outerNumbers.Add(entry);
-        _innerHeads[entry] = HeadsOf([.. InnerHeadsBefore(entry), inner]);
+        _innerHeads.Update(entry);
         return true;
     }
 
