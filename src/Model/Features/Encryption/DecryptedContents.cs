@@ -45,6 +45,9 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     /// <summary>The number of entries that wait for a key, exceed the <see cref="PredecessorBudget"/>, or that only a newer release can read.</summary>
     public int Waiting => _waiting.Count;
 
+    /// <inheritdoc cref="PredecessorBudget.ExceededBy"/>
+    public string? BudgetExceededBy => _budget.ExceededBy;
+
     /// <summary>
     /// The number of decrypted operations that may refer to an attached file.
     /// They are counted during decryption, so that no entry has to be decrypted again just to look for attachments.

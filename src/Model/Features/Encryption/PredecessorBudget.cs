@@ -10,6 +10,9 @@ internal sealed class PredecessorBudget
     private readonly Dictionary<string, long> _byAuthor = [];
     private long _total;
 
+    /// <summary>The device of the latest entry that had to wait, or null if none had to.</summary>
+    public string? ExceededBy { get; private set; }
+
     /// <summary>Counts an entry's additional predecessors. Returns false, and counts nothing, if the entry must wait.</summary>
     /// <param name="author">The device that has signed the entry.</param>
     /// <param name="predecessors">The number of additional predecessors.</param>
@@ -18,7 +21,12 @@ internal sealed class PredecessorBudget
     {
         if (predecessors <= FreePerEntry) return true;
         long own = _byAuthor.GetValueOrDefault(author) + predecessors;
-        if (own > (long)FreePerEntry * entries || _total + predecessors > TotalMax + ((long)FreePerEntry * entries)) return false;
+        long allowance = (long)FreePerEntry * entries;
+        if (own > allowance || _total + predecessors > TotalMax + allowance)
+        {
+            ExceededBy = author;
+            return false;
+        }
         _byAuthor[author] = own;
         _total += predecessors;
         return true;

@@ -63,6 +63,9 @@ internal sealed class MemberView
     /// <inheritdoc cref="DecryptedContents.AttachmentMentions"/>
     public int AttachmentMentions => UpdatedContents().AttachmentMentions;
 
+    /// <inheritdoc cref="DecryptedContents.BudgetExceededBy"/>
+    public string? BudgetExceededBy => UpdatedContents().BudgetExceededBy;
+
     /// <summary>Returns the number of changes that are not shown, because the key for them or for one of their predecessors is missing.</summary>
     /// <param name="access">This device's access state. The result is 0 for a device that may not read.</param>
     public int WaitingForKeyAt(AccessTracker.AccessState access) =>

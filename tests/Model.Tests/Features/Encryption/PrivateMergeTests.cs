@@ -46,6 +46,7 @@ public sealed class PrivateMergeTests
 
         int shown = _eve.Text.Length;
         Assert.InRange(_eve.Contents.Waiting, 1, 59);
+        Assert.Equal(_eve.Id, _eve.Contents.BudgetExceededBy);
         Assert.Equal(Branches + 60 - _eve.Contents.Waiting, shown);
         Assert.Null(_eve.Say("!"));
         Assert.EndsWith("!", _eve.Text, StringComparison.Ordinal);
