@@ -96,7 +96,7 @@ internal static class ListMessages
         {
             if (target is not ReplicatedRecord record || record.Delta(before, after) is not { IsEmpty: false } delta) return null;
             var changed = MapItems.KeysOf(delta.Fields).Where(key => !MapItems.IsWithdrawal(record, key)).ToList();
-            var changedKeys = new HashSet<string>(changed.Concat(MovedKeys(record, before, after, delta)), StringComparer.Ordinal);
+            var changedKeys = new HashSet<string>(changed.Concat(KeysOfMoves(record, before, after, delta)), StringComparer.Ordinal);
             var placed = InOrder(record, after).Select((item, index) => new Placed(item, index)).Where(each => changedKeys.Remove(each.Item.Key)).ToList();
             // Report a removal only if the item itself changed and no longer exists.
             // A key can appear in the order before its item arrives, and that is not a removal.
@@ -109,7 +109,7 @@ internal static class ListMessages
     public sealed record Placed(StoredItem Item, int Index);
 
     // Returns the keys that have entered or left a place in the order. An item can outlive its place, and then moves to the end of the list.
-    private static IEnumerable<string> MovedKeys(ReplicatedRecord record, DagVersion before, DagVersion after, RecordDelta delta)
+    private static IEnumerable<string> KeysOfMoves(ReplicatedRecord record, DagVersion before, DagVersion after, RecordDelta delta)
     {
         var order = OrderOf(record, after);
         // The whole order is replaced if the write that began it becomes void, or loses against a concurrent one.

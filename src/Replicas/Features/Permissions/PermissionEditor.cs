@@ -67,6 +67,6 @@ internal sealed class PermissionEditor(CapabilitiesHandle permissions, Permissio
         if (key is null) throw HhsException.Invalid($"{user} is not enrolled: give the user's public key instead of the key id");
         if (roster.Holds(author, enroll)) return key;
         throw HhsException.Invalid($"{user} is not enrolled, and this device lacks the permission '{Reject.Excerpt(enroll)}': "
-            + "a creator must grant you your manager permission again, with GrantNowAsync, grantNow or 'hhs grant --now'");
+            + "a creator must grant you your manager permission again, with GrantNowAsync or grantNow");
     }
 }

@@ -1,4 +1,3 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Settings;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
