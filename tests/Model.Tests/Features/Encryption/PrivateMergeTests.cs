@@ -52,6 +52,16 @@ public sealed class PrivateMergeTests
         Assert.EndsWith("!", _eve.Text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Many_devices_together_have_a_budget_too()
+    {
+        var budget = new PredecessorBudget();
+
+        int admitted = Enumerable.Range(0, 3000).Count(device => budget.TryTake($"device {device}", predecessors: 2000, entries: 4000));
+
+        Assert.Equal((4_000_000 + (16 * 4000)) / 2000, admitted);
+    }
+
     private ContentHash Write(Position on) => Add(on, $$"""{"do":{{_insert}}}""");
 
     private ContentHash Merge(params ContentHash[] heads) => Add(Position.Of([.. heads]), "{}");
