@@ -1,3 +1,4 @@
+// Program.cs
 using System.Net;
 using System.Security.Claims;
 using Akka.Hosting;
