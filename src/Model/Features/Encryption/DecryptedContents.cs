@@ -196,7 +196,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
             if (!IsFullyDecrypted(before)) return false;
             predecessors = _innerHeads.Before(entry);
         }
-        if (!_budget.TryTake(_sealed.AuthorOf(entry), predecessors.Length - log.PrevOf(entry).Length, log.Count)) return false;
+        if (!_budget.TrySpend(_sealed.AuthorOf(entry), predecessors.Length - log.PrevOf(entry).Length, log.Count)) return false;
         var hash = log.HashOf(entry);
         if (TagsOf(operation, hash, Log.VersionOf(predecessors), entry) is not { } tags) return true;
         if (MentionsAttachment(operation)) AttachmentMentions++;

@@ -17,7 +17,7 @@ internal sealed class PredecessorBudget
     /// <param name="author">The device that has signed the entry.</param>
     /// <param name="predecessors">The number of additional predecessors.</param>
     /// <param name="entries">The number of entries in the encrypted log.</param>
-    public bool TryTake(string author, int predecessors, int entries)
+    public bool TrySpend(string author, int predecessors, int entries)
     {
         if (predecessors <= FreePerEntry) return true;
         long own = _byAuthor.GetValueOrDefault(author) + predecessors;

@@ -57,7 +57,7 @@ public sealed class PrivateMergeTests
     {
         var budget = new PredecessorBudget();
 
-        int admitted = Enumerable.Range(0, 3000).Count(device => budget.TryTake($"device {device}", predecessors: 2000, entries: 4000));
+        int admitted = Enumerable.Range(0, 3000).Count(device => budget.TrySpend($"device {device}", predecessors: 2000, entries: 4000));
 
         Assert.Equal((4_000_000 + (16 * 4000)) / 2000, admitted);
     }
