@@ -56,11 +56,17 @@ public sealed class MergeMemoryTests
             string address = await AddressOfAsync(relaying);
             Assert.Equal(["True", $"{items}"], await AskPeerAsync(receiver, [address], $"sync {Patience}", "count"));
             await RunAsync(node, "join", $"{id}", "--name", "map", "--peer", address, "--until-synced", "--timeout", Patience);
+            // A new process of the node loads the stored log, to take a further write.
+            Assert.Equal("True", (await AskPeerAsync(receiver, [address], "fill later 1", $"sync {Patience}"))[^1]);
+            items++;
+            await RunAsync(node, "sync", "--peer", address, "--timeout", Patience);
+            using var stored = SqliteJournal.Open(node.Store);
+            Assert.Equal(items + 1, stored.ReadIndex(id).Count());
         }
 
         Assert.Equal($"{items + 1}", (await AskPeerAsync(receiver, [], "fill last 1", "count"))[^1]);
         // The command holds all rows at once, and those of the largest edition exceed the heap.
-        if (items < 100_000) Assert.Contains($"k{items - 1} ", await RunAsync(node, "show", "map"), StringComparison.Ordinal);
+        if (items < 100_000) Assert.Contains($"k{items - 2} ", await RunAsync(node, "show", "map"), StringComparison.Ordinal);
     }
 
     // Gives each record in a store many branches, merges random groups of them, and merges each pair of groups. No two merges can share their clocks.
