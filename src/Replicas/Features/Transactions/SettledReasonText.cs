@@ -18,6 +18,7 @@ internal static class SettledReasonText
         SettledReason.NotAllowed(var capability) => TextTuple.Pack("notAllowed", capability),
         SettledReason.Resolved => TextTuple.Pack("resolved"),
         SettledReason.Revived => TextTuple.Pack("revived"),
+        SettledReason.RuleFails(var map, var key, var why) { Error: var error } => TextTuple.Pack("ruleFails", map, key, why, error),
         _ => throw new UnreachableException(reason.GetType().Name),
     };
 
@@ -30,6 +31,7 @@ internal static class SettledReasonText
         ["notAllowed", var capability] => new SettledReason.NotAllowed(capability!),
         ["resolved"] => new SettledReason.Resolved(),
         ["revived"] => new SettledReason.Revived(),
+        ["ruleFails", { } map, { } key, { } why, var error] => new SettledReason.RuleFails(map, key, why) { Error = error },
         _ => throw new FormatException("the kind of the reason is not known here"),
     };
 

@@ -35,4 +35,14 @@ public abstract record SettledReason
     /// <param name="Index">The zero-based index of the operation.</param>
     /// <param name="Why">The rejection from the member's type.</param>
     public sealed record Inapplicable(int Index, Reject Why) : SettledReason;
+
+    /// <summary>The entry breaks a rule of a space with rules.</summary>
+    /// <param name="Map">The map of the refused item. Empty if the rule is about no item, such as a rule for changing the rules.</param>
+    /// <param name="Key">The key of the refused item, or empty.</param>
+    /// <param name="Reason">The rule's reason, which is meant for the user.</param>
+    public sealed record RuleFails(string Map, string Key, string Reason) : SettledReason
+    {
+        /// <summary>The details for the developer, if the rule has failed with an error or the item does not fit its fields. Otherwise null.</summary>
+        public string? Error { get; init; }
+    }
 }

@@ -22,6 +22,9 @@ namespace Hhs.Model.Json.Converters;
         SettledReason.NotAllowed(var capability) => Literal.Map.Of((Kind, "notAllowed"), (names["Capability"], capability)),
         SettledReason.Resolved => Literal.Map.Of((Kind, "resolved")),
         SettledReason.Revived => Literal.Map.Of((Kind, "revived")),
+        SettledReason.RuleFails(var map, var key, var reason) { Error: var error } =>
+            Literal.Map.Of((Kind, "ruleFails"), (names["Map"], map), (names["Key"], key), (names["Reason"], reason))
+                .WithIf(names["Error"], error is null ? null : (Literal)error),
         _ => throw new UnreachableException(value.GetType().Name),
     };
 
@@ -40,6 +43,10 @@ namespace Hhs.Model.Json.Converters;
             "notAllowed" => new SettledReason.NotAllowed(names.Text(map, "Capability")),
             "resolved" => new SettledReason.Resolved(),
             "revived" => new SettledReason.Revived(),
+            "ruleFails" => new SettledReason.RuleFails(names.Text(map, "Map"), names.Text(map, "Key"), names.Text(map, "Reason"))
+            {
+                Error = map.Text(names["Error"]),
+            },
             _ => throw new JsonException($"the kind of the reason is not known here: '{Kind}' says which it is"),
         };
     }

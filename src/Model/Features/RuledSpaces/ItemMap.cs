@@ -1,0 +1,109 @@
+using System.Collections.Immutable;
+using Hhs.Model.Types.Members;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Model.Types.Ruled;
+
+/// <summary>The immutable items of one map of a ruled space.</summary>
+/// <remarks>
+/// Unlike a record, it stores whole items and merges nothing, because a merge could give an item that no rule has seen.
+/// Source: docs/protocol/ruled-spaces.md#operations.
+/// </remarks>
+internal sealed class ItemMap : MemberState
+{
+    private readonly ImmutableSortedDictionary<string, Literal.Map> _items;
+
+    private ItemMap(ImmutableSortedDictionary<string, Literal.Map> items) => _items = items;
+
+    public static readonly ItemMap Empty = new(ImmutableSortedDictionary.Create<string, Literal.Map>(StringComparer.Ordinal));
+
+    public int Count => _items.Count;
+
+    /// <summary>Returns the item with a key, or null if there is none. An item has no property whose value is null.</summary>
+    public Literal.Map? this[string key] => _items.TryGetValue(key, out var item) ? item : null;
+
+    /// <summary>The items, in ordinal order of their keys.</summary>
+    public IEnumerable<KeyValuePair<string, Literal.Map>> Items => _items;
+
+    /// <summary>Returns a map in which the key has the given item, or has no item if that is null.</summary>
+    public ItemMap With(string key, Literal.Map? item) => new(item is null ? _items.Remove(key) : _items.SetItem(key, item));
+
+    /// <inheritdoc/>
+    public override Reject? Check(Literal.Map operation) => RuledFormats.CheckOperation(operation);
+
+    /// <inheritdoc/>
+    public override MemberState? Apply(in MemberOperation operation, out Reject why) => Apply(operation.Payload, out why);
+
+    /// <summary>Returns the map after a well-formed operation. Returns null and sets the reason if the operation is not possible.</summary>
+    public ItemMap? Apply(Literal.Map operation, out Reject why)
+    {
+        why = default;
+        var (action, key) = (operation.Text("action"), RuledPayloads.KeyOf(operation));
+        if (action == "delete") return With(key, null);
+        var value = (Literal.Map)operation["value"]!;
+        if (action == "put") return With(key, WithoutNulls(value));
+        if (this[key] is not { } item)
+        {
+            why = new(RejectCode.InvalidOperation, $"there is no item '{Reject.Excerpt(key)}'");
+            return null;
+        }
+        var written = action == "increment" ? Sums(item, value, out why) : value;
+        return written is null ? null : With(key, WithoutNulls(Literal.Map.FromPairs([.. item.Entries, .. written.Entries])));
+    }
+
+    /// <inheritdoc/>
+    /// <remarks>The conditions are those of a record with the fields <c>KEY/</c> and <c>KEY/PROPERTY</c>.</remarks>
+    public override MemberCondition? ConditionOf(string kind, Literal argument)
+    {
+        if (RecordConditions.Of(kind, argument) is not { } rule) return null;
+        var missing = kind == "equals" ? Null : null;
+        return new(state => rule.Evaluate(field => ((ItemMap)state).CandidatesOf(field, missing)), IsOnSameItem);
+
+        bool IsOnSameItem(Literal.Map operation) => FieldsIn(argument).Any(field => ItemLayout.ParseField(field).Key == RuledPayloads.KeyOf(operation));
+    }
+
+    /// <summary>Returns true for a whole number whose magnitude is below 10^15. Sums of two such numbers are exact.</summary>
+    public static bool IsWhole(Literal? value) => value is Literal.Number { Value: > -1e15 and < 1e15 } number && double.IsInteger(number.Value);
+
+    /// <summary>The stored form of null, which literals lack.</summary>
+    public static readonly Literal Null = Literal.Map.Of(("null", true));
+
+    private IReadOnlyList<ConflictCandidate> CandidatesOf(string field, Literal? missing)
+    {
+        var (key, property) = ItemLayout.ParseField(field);
+        if (key is null || this[key] is not { } item) return [];
+        var value = property.Length == 0 ? Literal.Boolean.True : item[property] ?? missing;
+        return value is null ? [] : [new(default, null, value)];
+    }
+
+    private static IEnumerable<string> FieldsIn(Literal argument) =>
+        argument is Literal.Map fields ? fields.Entries.ToArray().Select(field => field.Key) : [((Literal.String)argument).Value];
+
+    private static Literal.Map? Sums(Literal.Map item, Literal.Map amounts, out Reject why)
+    {
+        why = default;
+        var sums = amounts.Entries.ToArray();
+        foreach (ref var sum in sums.AsSpan())
+        {
+            if (item[sum.Key] is not Literal.Number old || !IsWhole(old))
+            {
+                why = new(RejectCode.InvalidOperation, $"the property '{Reject.Excerpt(sum.Key)}' is not a whole number");
+                return null;
+            }
+            sum = new(sum.Key, old.Value + ((Literal.Number)sum.Value).Value);
+        }
+        return Literal.Map.FromSorted(sums);
+    }
+
+    // A null property and a missing property must be one thing, or a writer could change an item without changing what the rules see.
+    private static Literal.Map WithoutNulls(Literal.Map item)
+    {
+        foreach (var (_, value) in item.Entries)
+        {
+            if (IsNull(value)) return Literal.Map.FromPairs([.. item.Entries.ToArray().Where(property => !IsNull(property.Value))]);
+        }
+        return item;
+    }
+
+    private static bool IsNull(Literal value) => value is Literal.Map && (value.Equals(Null) || value.Equals(ItemLayout.Absent));
+}

@@ -1,0 +1,65 @@
+using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Model.Types.Ruled;
+
+/// <summary>The payload formats of a ruled space. They have no author or signature, because the encrypted entry around them has both.</summary>
+/// <remarks>Source: docs/protocol/ruled-spaces.md#payloads.</remarks>
+internal static class RuledFormats
+{
+    public static readonly Func<Literal, bool> MapName = PayloadFormat.Text(1, SpaceFormats.NameUnitsMax);
+
+    private static readonly Func<Literal, bool> Key = PayloadFormat.Text(1, RecordPayloads.NameUnitsMax - 1);
+    private static readonly Func<Literal, bool> IsText = literal => literal is Literal.String;
+
+    public static readonly PayloadFormat Create = new(
+        ("action", true, PayloadFormat.Constant("create")),
+        ("type", true, PayloadFormat.Constant(RuledPayloads.TypeId)),
+        ("seed", true, PayloadFormat.Text(NativeType.SeedUnitsMax)),
+        ("rules", true, IsText));
+
+    private static readonly PayloadFormat Operation = new(("member", true, MapName), ("payload", true, literal => literal is Literal.Map));
+
+    private static readonly PayloadFormat Rules = Entry(("text", true, IsText), ("key", false, Key));
+
+    private static readonly PayloadFormat Transact = Entry(
+        ("require", true, PayloadFormat.ArrayOf(PayloadFormat.Anything, Limits.TransactionConditionsMax)),
+        ("ops", true, PayloadFormat.ArrayOf(Operation.Accepts, Limits.TransactionOperationsMax)),
+        ("onConflict", true, literal => literal is Literal.String { Value: "void" or "review" }));
+
+    private static readonly PayloadFormat Resolve = Entry(
+        ("transaction", true, PayloadFormat.Hash),
+        ("how", true, literal => literal is Literal.String { Value: "retry" or "dismiss" }));
+
+    private static readonly PayloadFormat Seal = Entry(("sealer", false, PayloadFormat.Hash));
+
+    private static readonly PayloadFormat Delete = new(("action", true, IsText), ("key", true, Key));
+    private static readonly PayloadFormat Write = WithValue(PayloadFormat.Anything), Increment = WithValue(ItemMap.IsWhole);
+
+    /// <summary>Returns the reason why a payload is not an entry of a ruled space, or null. Operations and conditions are checked separately.</summary>
+    public static Reject? CheckEntry(Literal.Map payload) => Check(payload, payload.Text("action") switch
+    {
+        "rules" => Rules,
+        "transact" => Transact,
+        "resolve" => Resolve,
+        "seal" => Seal,
+        _ => null,
+    }, "an entry of a space with rules is transact, resolve, rules or seal, with no field missing, unknown or out of bounds");
+
+    public static Reject? CheckOperation(Literal.Map operation) => Check(operation, operation.Text("action") switch
+    {
+        "put" or "update" => Write,
+        "increment" => Increment,
+        "delete" => Delete,
+        _ => null,
+    }, "an operation is put or update with a key and an object, increment with a key and whole numbers, or delete with a key");
+
+    private static Reject? Check(Literal.Map payload, PayloadFormat? format, string expected) =>
+        format?.Accepts(payload) == true ? null : new(RejectCode.InvalidOperation, format?.ErrorMessage(payload, expected) ?? expected);
+
+    private static PayloadFormat Entry(params (string, bool, Func<Literal, bool>)[] fields) =>
+        new([("action", true, IsText), .. fields, (GuardedObject.Nonce, false, PayloadFormat.Text(GuardedObject.NonceUnitsMax))]);
+
+    private static PayloadFormat WithValue(Func<Literal, bool> property) =>
+        new(("action", true, IsText), ("key", true, Key), ("value", true, PayloadFormat.MapOf(property, RecordPayloads.FieldsMax)));
+}

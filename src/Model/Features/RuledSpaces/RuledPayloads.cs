@@ -1,0 +1,36 @@
+using System.Text;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Model.Types.Ruled;
+
+/// <summary>Builds the payloads of a ruled space that <see cref="SpacePayloads"/> lacks.</summary>
+/// <remarks>Source: docs/protocol/ruled-spaces.md#payloads.</remarks>
+internal static class RuledPayloads
+{
+    public const string TypeId = "hhs-actors/space_v2";
+
+    public static Literal.Map Create(string seed, string rules) => NativeCreate.Of(TypeId, seed).With("rules", rules);
+
+    /// <summary>Builds an amendment. The present rules see <paramref name="key"/>, which can name the item of a vote.</summary>
+    public static Literal.Map Rules(string text, string? key = null) =>
+        Literal.Map.Of(("action", "rules"), ("text", text)).WithIf("key", key is null ? null : (Literal)key);
+
+    /// <summary>Builds a seal that names the next sealer. It counts only if an owner's own key writes it.</summary>
+    public static Literal.Map Appoint(string device) => SpacePayloads.Seal.With("sealer", device);
+
+    public static Literal.Map Put(string key, Literal.Map item) => Operation("put", key).With("value", item);
+
+    public static Literal.Map Delete(string key) => Operation("delete", key);
+
+    public static Literal.Map Update(string key, Literal.Map properties) => Operation("update", key).With("value", properties);
+
+    public static Literal.Map Increment(string key, Literal.Map amounts) => Operation("increment", key).With("value", amounts);
+
+    /// <summary>Returns the key of the item that a well-formed operation changes.</summary>
+    public static string KeyOf(Literal.Map operation) => operation.Text("key")!;
+
+    /// <summary>Returns the id under which callers know a map. Payloads have the name instead.</summary>
+    public static ContentHash MapId(string name) => ContentHash.Of(Encoding.UTF8.GetBytes(name));
+
+    private static Literal.Map Operation(string action, string key) => Literal.Map.Of(("action", action), ("key", key));
+}
