@@ -7,11 +7,11 @@ namespace Hhs.Model.Dag;
 /// <remarks>
 /// A clock is a trie, and merging two large, different clocks allocates a new trie.
 /// The cache stores the result for a pair of subtries, so an entry allocates only for the parts that are new.
-/// Each pair maps to one slot, and a newer result can evict an older one.
+/// A full cache is emptied. No result evicts another, because identity hashes would then make the same log cost more in one run than in the next.
 /// </remarks>
 internal sealed class ClockMergeCache
 {
-    private Slot[]? _slots;   // The cache's table. It is allocated on first use, because the small clocks of most logs never need it.
+    private Dictionary<Pair, object>? _results;   // It is allocated on first use, because the small clocks of most logs never need it.
 
     /// <summary>The pairs of nodes that merges with this cache have compared.</summary>
     public long Steps { get; set; }
@@ -19,28 +19,24 @@ internal sealed class ClockMergeCache
     public bool TryGet(object a, object b, [NotNullWhen(true)] out object? merged)
     {
         merged = null;
-        if (_slots is null) return false;
-        ref var slot = ref _slots[IndexOf(a, b)];
-        if (!ReferenceEquals(slot.A, a) || !ReferenceEquals(slot.B, b)) return false;
-        merged = slot.Merged!;
-        return true;
+        return _results is not null && _results.TryGetValue(new(a, b), out merged);
     }
 
     public void Set(object a, object b, object merged)
     {
-        _slots ??= new Slot[Slots];
-        _slots[IndexOf(a, b)] = new() { A = a, B = b, Merged = merged };
+        _results ??= [];
+        if (_results.Count == Capacity) Clear();
+        _results[new(a, b)] = merged;
     }
 
-    public void Clear() => _slots.AsSpan().Clear();
+    public void Clear() => _results?.Clear();
 
-    private static int IndexOf(object a, object b) =>
-        ((RuntimeHelpers.GetHashCode(a) * 31) + RuntimeHelpers.GetHashCode(b)) & (Slots - 1);
-
-    private struct Slot
+    private readonly record struct Pair(object A, object B)
     {
-        public object? A, B, Merged;
+        public bool Equals(Pair other) => ReferenceEquals(A, other.A) && ReferenceEquals(B, other.B);
+
+        public override int GetHashCode() => (RuntimeHelpers.GetHashCode(A) * 31) + RuntimeHelpers.GetHashCode(B);
     }
 
-    private const int Slots = 1024;
+    internal const int Capacity = 900;   // The table grows to 919 slots for so many, which take 33 KB.
 }
