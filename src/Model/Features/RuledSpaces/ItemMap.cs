@@ -52,32 +52,13 @@ internal sealed class ItemMap : MemberState
     }
 
     /// <inheritdoc/>
-    /// <remarks>The conditions are those of a record with the fields <c>KEY/</c> and <c>KEY/PROPERTY</c>.</remarks>
-    public override MemberCondition? ConditionOf(string kind, Literal argument)
-    {
-        if (RecordConditions.Of(kind, argument) is not { } rule) return null;
-        var missing = kind == "equals" ? Null : null;
-        return new(state => rule.Evaluate(field => ((ItemMap)state).CandidatesOf(field, missing)), IsOnSameItem);
-
-        bool IsOnSameItem(Literal.Map operation) => FieldsIn(argument).Any(field => ItemLayout.ParseField(field).Key == RuledPayloads.KeyOf(operation));
-    }
+    public override MemberCondition? ConditionOf(string kind, Literal argument) => ItemConditions.Of(kind, argument);
 
     /// <summary>Returns true for a whole number whose magnitude is below 10^15. Sums of two such numbers are exact.</summary>
     public static bool IsWhole(Literal? value) => value is Literal.Number { Value: > -1e15 and < 1e15 } number && double.IsInteger(number.Value);
 
     /// <summary>The stored form of null, which literals lack.</summary>
     public static readonly Literal Null = Literal.Map.Of(("null", true));
-
-    private IReadOnlyList<ConflictCandidate> CandidatesOf(string field, Literal? missing)
-    {
-        var (key, property) = ItemLayout.ParseField(field);
-        if (key is null || this[key] is not { } item) return [];
-        var value = property.Length == 0 ? Literal.Boolean.True : item[property] ?? missing;
-        return value is null ? [] : [new(default, null, value)];
-    }
-
-    private static IEnumerable<string> FieldsIn(Literal argument) =>
-        argument is Literal.Map fields ? fields.Entries.ToArray().Select(field => field.Key) : [((Literal.String)argument).Value];
 
     private static Literal.Map? Sums(Literal.Map item, Literal.Map amounts, out Reject why)
     {

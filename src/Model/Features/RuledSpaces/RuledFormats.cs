@@ -1,3 +1,4 @@
+using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Space;
 

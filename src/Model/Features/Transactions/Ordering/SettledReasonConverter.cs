@@ -23,8 +23,7 @@ namespace Hhs.Model.Json.Converters;
         SettledReason.Resolved => Literal.Map.Of((Kind, "resolved")),
         SettledReason.Revived => Literal.Map.Of((Kind, "revived")),
         SettledReason.RuleFails(var map, var key, var reason) { Error: var error } =>
-            Literal.Map.Of((Kind, "ruleFails"), (names["Map"], map), (names["Key"], key), (names["Reason"], reason))
-                .WithIf(names["Error"], error is null ? null : (Literal)error),
+            Literal.Map.Of((Kind, "ruleFails"), (names["Map"], map), (names["Key"], key), (names["Reason"], reason), (names["Error"], error ?? "")),
         _ => throw new UnreachableException(value.GetType().Name),
     };
 
@@ -45,7 +44,7 @@ namespace Hhs.Model.Json.Converters;
             "revived" => new SettledReason.Revived(),
             "ruleFails" => new SettledReason.RuleFails(names.Text(map, "Map"), names.Text(map, "Key"), names.Text(map, "Reason"))
             {
-                Error = map.Text(names["Error"]),
+                Error = names.Text(map, "Error") is [_, ..] error ? error : null,
             },
             _ => throw new JsonException($"the kind of the reason is not known here: '{Kind}' says which it is"),
         };
