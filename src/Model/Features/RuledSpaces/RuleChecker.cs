@@ -1,0 +1,126 @@
+namespace Hhs.Model.Types.Ruled;
+
+/// <summary>Finds mistakes in a well-formed rule before it is stored, by following which map or item each part of the expression stands for.</summary>
+/// <remarks>It reports only parts that can never do what their author meant. No verdict depends on it.</remarks>
+internal sealed class RuleChecker(RuleBook book, string? map, string action)
+{
+    private string? _mistake;
+
+    public static string? FindMistake(RuleBook book)
+    {
+        string? mistake = new RuleChecker(book, null, "amend").FindMistake(book.Amend);
+        foreach (var (name, rules) in book.Maps)
+        {
+            mistake ??= new RuleChecker(book, name, "add").FindMistake(rules.Add)
+                ?? new RuleChecker(book, name, "edit").FindMistake(rules.Edit)
+                ?? new RuleChecker(book, name, "remove").FindMistake(rules.Remove)
+                ?? new RuleChecker(book, name, "check").FindMistake(rules.Check);
+        }
+        return mistake;
+    }
+
+    private string? FindMistake(Rule[]? rules)
+    {
+        foreach (var rule in rules ?? [])
+        {
+            Follow(rule.Expression);
+            if (_mistake is not null) return $"{RuleBook.PlaceOf(map is null ? action : $"{map}.{action}", rule.Reason)}, {_mistake}";
+        }
+        return null;
+    }
+
+    private Shape Follow(RuleExpression? expression)
+    {
+        if (expression is null) return default;
+        var shape = expression.First switch
+        {
+            RuleOperand.Constant { Value.Kind: RuleKind.String } text => new(Form.Text, text.Value.Text),
+            RuleOperand.List list => new(Form.List, Items: [.. list.Items.Select(Follow)]),
+            RuleOperand.Name name => ShapeOf(name),
+            _ => default(Shape),
+        };
+        foreach (var operation in expression.Operations)
+        {
+            var right = Follow(operation.Right);
+            Follow(operation.Otherwise);
+            if (operation.Operator != RuleOperator.Index) Check(operation, shape, right);
+            shape = operation.Operator == RuleOperator.Index ? Select(shape, right.Form == Form.Text ? right.Name : null, operation.Column) : default;
+        }
+        return shape;
+    }
+
+    private Shape ShapeOf(RuleOperand.Name name) => (name.Which, action) switch
+    {
+        (RuleName.Changed or RuleName.New or RuleName.Net, "amend") => Report(name.Column, $"'{RuleParser.TextOf(name.Which)}' is not available in amend"),
+        (RuleName.Before or RuleName.After, "amend") => new(Form.Plain, "the text of the rules"),
+        (RuleName.Before, "add") => new(Form.Plain, "'before' is null in add, so it"),
+        (RuleName.After, "remove") => new(Form.Plain, "'after' is null in remove, so it"),
+        (RuleName.Before or RuleName.After, _) => new(Form.Item, map),
+        (RuleName.Author or RuleName.Key, _) => new(Form.Plain, $"'{RuleParser.TextOf(name.Which)}' is a string, so it"),
+        (RuleName.Right, _) => new(Form.Right),
+        (RuleName.Changed, _) => new(Form.Changed),
+        (RuleName.Old or RuleName.New, _) => new(Form.Maps),
+        (RuleName.Net, _) => new(Form.Net),
+        _ => default,
+    };
+
+    // The key is null if it is not a constant string.
+    private Shape Select(Shape from, string? key, int column) => from.Form switch
+    {
+        Form.Map => new(Form.Item, from.Name),
+        _ when key is null => default,
+        Form.Plain => Report(column, $"{from.Name} has no property '{Reject.Excerpt(key)}'"),
+        Form.Maps or Form.Net when !book.Maps.ContainsKey(key) => Report(column, $"the map '{Reject.Excerpt(key)}' is not declared"),
+        Form.Maps => new(Form.Map, key),
+        Form.Net => new(Form.Totals, key),
+        Form.Item or Form.Totals when !book.Maps[from.Name!].Fields.ContainsKey(key) => ReportUnknown(column, from.Name!, key),
+        Form.Totals when book.Maps[from.Name!].Fields[key].Name != "int" => Report(column, $"'net' sums only int properties, and '{key}' is none"),
+        Form.Item when book.Maps[from.Name!].Fields[key].Name == "map" => new(Form.MapProperty),
+        _ => default,
+    };
+
+    private void Check(RuleOperation operation, Shape left, Shape right)
+    {
+        bool isComparison = operation.Operator is RuleOperator.Equal or RuleOperator.NotEqual or RuleOperator.In;
+        bool isLookup = operation.Operator == RuleOperator.In;
+        if (left.Form == Form.Map || (right.Form == Form.Map && !isLookup && operation.Operator != RuleOperator.Choose))
+            Report(operation.Column, "a map of the space allows only [key] and 'in'");
+        else if (operation.Operator is RuleOperator.All or RuleOperator.Exists && left.Form is Form.Item or Form.MapProperty)
+            Report(operation.Column, $"'{operation.Text}' over a map is not supported");
+        else if (isLookup && left.Form == Form.Text && right.Form == Form.Item && book.Maps[right.Name!].Fields.ContainsKey(left.Name!))
+            Report(operation.Column, $"a declared property is always in its item: compare '{left.Name}' with null");
+        else if (isComparison)
+        {
+            CheckConstants(operation.Column, left, right);
+            CheckConstants(operation.Column, right, left);
+        }
+    }
+
+    // A misspelt constant is dangerous: `right != 'writer'` and `!('By' in changed)` allow everything.
+    private void CheckConstants(int column, Shape subject, Shape constants)
+    {
+        foreach (var constant in constants.Items ?? [constants])
+        {
+            if (constant is not { Form: Form.Text, Name: { } text }) continue;
+            if (subject.Form == Form.Right && text is not ("write" or "manage" or "own"))
+                Report(column, $"'right' is 'write', 'manage' or 'own', and never '{Reject.Excerpt(text)}'");
+            if (subject.Form == Form.Changed && !book.Maps[map!].Fields.ContainsKey(text)) ReportUnknown(column, map!, text);
+        }
+    }
+
+    private Shape ReportUnknown(int column, string of, string property) => Report(column, $"{of} has no property '{Reject.Excerpt(property)}'");
+
+    private Shape Report(int column, string mistake)
+    {
+        _mistake ??= $"column {column}: {mistake}";
+        return default;
+    }
+
+    private enum Form { Unknown, Text, List, Plain, Right, Changed, Maps, Map, Item, MapProperty, Net, Totals }
+
+    /// <summary>The known part of a value.</summary>
+    /// <param name="Form">The thing that the value stands for.</param>
+    /// <param name="Name">The text of a constant, the name of a map, or for a value without properties, the beginning of a message.</param>
+    /// <param name="Items">The items of a list that the rule writes out.</param>
+    private readonly record struct Shape(Form Form, string? Name = null, Shape[]? Items = null);
+}
