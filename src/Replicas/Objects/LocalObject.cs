@@ -138,7 +138,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         var target = replica.Object!;
         target.Scope.Nonces?.Prepare(stamp, followsOwn: FollowsOwnEntry(on));
         if (Encrypted is { } encrypted)
-            return encrypted.Write(command, on, author, batch) is { } refusal ? new(refusal) : null;
+            return encrypted.Write(command, on, author, batch) is { } refusal ? new(refusal) { More = encrypted.Explain(command, on, author) } : null;
 
         // Build the entry's payload.
         if (TryBuild(command, on, author, out var why) is not { } payload) return new(why);

@@ -42,6 +42,12 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     /// <summary>The log of the decrypted entries, which is built from the object's encrypted log.</summary>
     public DagLog Log { get; } = new();
 
+    /// <summary>The encrypted object.</summary>
+    public SealedObject Outer => _sealed;
+
+    /// <summary>Returns the key id with which this device writes. Null if the contents are only read.</summary>
+    public Func<string>? OwnDevice { get; init; }
+
     /// <summary>The number of entries that wait for a key, exceed the <see cref="PredecessorBudget"/>, or that only a newer release can read.</summary>
     public int Waiting => _waiting.Count;
 
@@ -136,6 +142,12 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     public DagVersion? MarkedVersionOf(Position heads) =>
         heads.Count > 1 && heads.Contains(_sealed.Id) && Log.TryVersion(heads, out var version) ? Log.MinimalCover(version) : null;
 
+    /// <summary>Returns the number that an entry of the decrypted log has in the encrypted log.</summary>
+    public int OuterNumberOf(int entry) => _outerNumbers[entry];
+
+    /// <summary>Returns the version of the encrypted log that has the same heads as a version of the decrypted log.</summary>
+    public DagVersion OuterVersionOf(DagVersion version) => _sealed.Scope.Log.VersionOf([.. version.Tips.ToArray().Select(tip => _outerNumbers[tip])]);
+
     // A revocation can cancel an entry by taking away its author's right to write.
     // Returns a predicate that is true for the entries of the encrypted log that still take effect.
     // Only the revocations in version `from` count. Returns null if there are none.
@@ -151,8 +163,6 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
         return entry => known.TryGetValue(entry, out bool counts) ? counts
             : known[entry] = entry == 0 || judge.Of(_sealed.AuthorOf(entry), _sealed.Scope.Log.VersionOf(entry)) >= Right.Write;
     }
-
-    private DagVersion OuterVersionOf(DagVersion version) => _sealed.Scope.Log.VersionOf([.. version.Tips.ToArray().Select(tip => _outerNumbers[tip])]);
 
     private bool IsRevocation(int entry) => RightsJudge.RevocationTags.Any(key => _sealed.Scope.TagsOf(entry, key).Any());
 
@@ -231,8 +241,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     private Tag[]? OpenInnerObject(Literal.Map create)
     {
         var types = _sealed.Scope.Types;
-        if (create.Text("type") is not { } typeId || RuleSet.IsTypeScriptType(typeId) || !types.TryGet(typeId, out var type) || !type.CanBeNested
-            || type.CheckCreate(create, types, null) is not null
+        if (types.FindPrivate(create.Text("type") ?? "") is not { } type || type.CheckCreate(create, types, null) is not null
             || Authority.AuthorityRules.Read(create) is not null) return null;
         var scope = new ObjectScope(_sealed.Id, Log, this, types, NoForeignObjects.Instance)
         {

@@ -9,17 +9,19 @@ namespace Hhs.Model.Types.Space;
 /// <see cref="Explanation.Winners"/> and <see cref="Explanation.Lost"/> define which entries are listed.
 /// The lists are only informative, and never affect what is rolled back.
 /// </remarks>
-internal sealed class Explainer(ReplicatedSpace space, Settlement settlement, SpaceEntryReader reader, SpaceAuthority? authority)
+internal sealed class Explainer(ReplicatedSpace space, Settlement settlement)
 {
     private readonly DagLog _log = space.Scope.Log;
+    private readonly ISpaceFormat _format = space.Format;
 
     public Explanation Explain(Settled<SpaceState> node)
     {
-        var entry = reader.EntryAt(node.Entry);
+        var entry = _format.EntryAt(node.Entry);
         var payload = space.Scope.PayloadOf(node.Entry);
         var resolved = entry is SpaceEntry.Resolve { Transaction: var number } ? number : (int?)null;
-        var transaction = (resolved is { } t ? reader.EntryAt(t) : entry) as SpaceEntry.Transact;
-        var explanation = new Explanation(_log.HashOf(node.Entry), payload.Text("action")!, entry.Author, node.Verdict, settlement.IsFinal(node.Entry))
+        var transaction = (resolved is { } t ? _format.EntryAt(t) : entry) as SpaceEntry.Transact;
+        string action = payload.Text("action") ?? "revoke";   // In a private object, an entry that takes a right away has no contents.
+        var explanation = new Explanation(_log.HashOf(node.Entry), action, _format.AuthorOf(node.Entry), node.Verdict, settlement.IsFinal(node.Entry))
         {
             Require = (space.Scope.PayloadOf(resolved ?? node.Entry)["require"] as Literal.Array)?.Items.ToArray() ?? [],
             Operations = entry is SpaceEntry.Resolve { IsRetried: false } ? [] : OperationsOf(entry).ToArray(),
@@ -42,7 +44,7 @@ internal sealed class Explainer(ReplicatedSpace space, Settlement settlement, Sp
     {
         MemberDefinition[] members = [.. condition.Members.Distinct()];
         var winners = Rivals(node, members).Where(rival => settlement.Find(rival) is { Verdict.IsLive: true } other && other.Place < node.Place
-            && OperationsOf(reader.EntryAt(rival)).Any(op => condition.CanFalsify(settlement.State, op.Member, op.Payload)));
+            && OperationsOf(_format.EntryAt(rival)).Any(op => condition.CanFalsify(settlement.State, op.Member, op.Payload)));
         var barriers = condition.Capabilities.SelectMany(pair => Barriers(node, pair.KeyId, pair.Capability));
         return explanation with { Winners = InOrder(winners.Concat(barriers)), Lost = InOrder(LostAncestors(node, Touching(members))) };
     }
@@ -71,11 +73,11 @@ internal sealed class Explainer(ReplicatedSpace space, Settlement settlement, Sp
         settlement.State.NotLive.Where(entry => entry != node.Entry && _log.Precedes(entry, node.Entry) && concerns(entry));
 
     private IEnumerable<int> Barriers(Settled<SpaceState> node, string keyId, string capability) =>
-        (authority?.BarriersAgainst(keyId, capability, node.Authority) ?? [])
+        (_format.Authority?.BarriersAgainst(keyId, capability, node.Authority) ?? [])
             .Where(entry => !_log.Precedes(entry, node.Entry) && !_log.Precedes(node.Entry, entry));
 
     private Func<int, bool> Touching(MemberDefinition[] members) =>
-        entry => members.Any(member => member.Entry == entry) || OperationsOf(reader.EntryAt(entry)).Any(op => members.Contains(op.Member));
+        entry => members.Any(member => member.Entry == entry) || OperationsOf(_format.EntryAt(entry)).Any(op => members.Contains(op.Member));
 
     private Named InOrder(IEnumerable<int> entries)
     {
@@ -94,7 +96,7 @@ internal sealed class Explainer(ReplicatedSpace space, Settlement settlement, Sp
     {
         SpaceEntry.Operation operation => [(operation.Target, operation.Payload)],
         SpaceEntry.Transact transaction => transaction.Ops,
-        SpaceEntry.Resolve { IsRetried: true } resolve => OperationsOf(reader.EntryAt(resolve.Transaction)),
+        SpaceEntry.Resolve { IsRetried: true } resolve => OperationsOf(_format.EntryAt(resolve.Transaction)),
         _ => [],
     };
 }

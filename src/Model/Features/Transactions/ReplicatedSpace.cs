@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Hhs.Model.Identity;
 using Hhs.Model.Settling;
 using Hhs.Model.States;
@@ -12,28 +11,18 @@ namespace Hhs.Model.Types.Space;
 /// <remarks>Source: docs/protocol/spaces.md.</remarks>
 public sealed class ReplicatedSpace : ReplicatedObject
 {
-    private readonly SpaceEntryReader _reader;
-    private readonly SpaceAuthority? _authority;
-    private readonly SpaceRules _rules;
-    private readonly Settler<SpaceState> _settler;
-
-    internal ReplicatedSpace(ObjectScope scope, SpaceCreate create) : base(scope)
-    {
-        Create = create;
-        _reader = new(scope, create);
-        _authority = create.Capabilities is { } capabilities ? new(scope, _reader, capabilities) : null;
-        _rules = new(scope, create, _reader, _authority);
-        _settler = new(scope.Log, _rules);
-    }
+    internal ReplicatedSpace(ObjectScope scope, ISpaceFormat format) : base(scope) => Format = format;
 
     /// <inheritdoc/>
-    public override string TypeId => SpaceType.Id;
+    public override string TypeId => Format.TypeId;
 
     /// <summary>The parsed create payload.</summary>
-    public SpaceCreate Create { get; }
+    public SpaceCreate Create => Format.Create;
 
     /// <summary>The capability object, whose entries are in the space's own log. Null if the space has no permissions.</summary>
-    public ReplicatedCapabilities? Capabilities => _authority?.Capabilities;
+    public ReplicatedCapabilities? Capabilities => Format.Authority?.Capabilities;
+
+    internal ISpaceFormat Format { get; }
 
     /// <summary>
     /// Puts the entries of a version into the total order that all replicas agree on, and applies them.
@@ -41,9 +30,9 @@ public sealed class ReplicatedSpace : ReplicatedObject
     /// </summary>
     public Settlement Settle(DagVersion at)
     {
-        _rules.CatchUp();
-        var last = _settler.At(at);
-        return new(this, _reader, _authority, at, last, last is null ? SpaceState.Empty : _settler.StateOf(last));
+        var settler = Format.SettlerAt(at);
+        var last = settler.At(at);
+        return new(this, at, last, last is null ? SpaceState.Empty : settler.StateOf(last));
     }
 
     /// <summary>Returns the latest seals if they are concurrent with each other. A seal is an entry that makes all entries in its history final.</summary>
@@ -56,7 +45,7 @@ public sealed class ReplicatedSpace : ReplicatedObject
     /// </remarks>
     public IReadOnlyList<ContentHash> ContradictingSeals(DagVersion at)
     {
-        var latest = Scope.Log.Cover(at, Seals);
+        var latest = Format.LatestSeals(at);
         return latest.Count < 2 ? [] : latest.Take(Limits.WinnersMax).Select(Scope.Log.HashOf).ToArray();
     }
 
@@ -66,11 +55,7 @@ public sealed class ReplicatedSpace : ReplicatedObject
         if (payload is not Literal.Map map) return Invalid("an entry of a space is a map");
         if (at.Tips.Length == 0) return Invalid("an entry of a space must have predecessors");
         if (Scope.Log.MinimalCover(at).Tips.Length != at.Tips.Length) return Invalid("the predecessors reach one another");
-        if (SpaceEntryReader.KeyOf(map, out var why) is not { } key) return why;
-        _rules.CatchUp();
-        if (_reader.Read(map, at, out why) is not { } entry) return why;
-        if (!BoundSignature.TryVerify(map, key, Scope, TypeId, Scope.Log.PositionOf(at), out why)) return why;
-        return CheckInHistory(entry, at) is { } refused ? refused : Verdict.Valid;
+        return Format.Check(map, at);
     }
 
     internal override bool AffectsConcurrentWrites(Literal.Map payload) => payload.Text("action") is "seal" or "transact" or "resolve"
@@ -86,7 +71,9 @@ public sealed class ReplicatedSpace : ReplicatedObject
         var rights = Capabilities?.RightsOf(author, at) ?? [];
         return payload.Text("member") == SpacePayloads.Capabilities
             ? Capabilities!.RequiredAncestors(((Literal.Map)payload["payload"]!).With(SignedPayload.Author, author), at)
-            : rights.Concat(MembersIn(payload).Distinct().SelectMany(member => Scope.Log.Cover(at, TagFilter.Of(new Tag(MemberKey, member)))));
+            : rights.Concat(SpacePayloads.MembersIn(payload).Distinct().SelectMany(LatestChangesOf));
+
+        IEnumerable<int> LatestChangesOf(string member) => Scope.Log.Cover(at, TagFilter.Of(new Tag(MemberKey, member)));
     }
 
     /// <summary>
@@ -107,31 +94,6 @@ public sealed class ReplicatedSpace : ReplicatedObject
     internal override SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes) =>
         SpaceEntryReader.KeyOf(payload, out _) is { } key ? new(payload, key, new(Scope, TypeId, prevEntryHashes)) : null;
 
-    // Refuses an entry that could not be applied directly after its own history.
-    // So an accepted transaction's conditions held when it was written, and only concurrent entries can cause its rollback.
-    private Reject? CheckInHistory(SpaceEntry entry, DagVersion at)
-    {
-        if (entry is SpaceEntry.Seal && entry.Author != Create.SealAuthority) return Invalid("only the seal authority may seal");
-        if (entry is SpaceEntry.Capability operation) return _authority!.Capabilities.CheckAuthored(operation.Payload, at);
-        var before = _settler.StateOf(_settler.At(at)!);
-        if (entry is SpaceEntry.Member && before.Members.Count >= Create.MembersMax)
-            return new(RejectCode.OverLimit, $"the space has {Create.MembersMax} members, which is its limit");
-        if (entry is SpaceEntry.Transact transaction && transaction.Require.Select(c => c.Check(before)).FirstOrDefault(c => c is not null) is { } unsupported)
-            return unsupported;
-        return _rules.JudgeNew(entry, at, before).Reason switch
-        {
-            null => null,
-            SettledReason.NotAllowed("") => Invalid("only the transaction's author and creators may resolve it"),
-            SettledReason.NotAllowed(var capability) => Invalid($"the author does not have capability '{capability}'"),
-            SettledReason.ConditionFails(var index, _) => Invalid($"condition {index} does not hold"),
-            SettledReason.Inapplicable(var index, var reason) => reason with { Detail = $"operation {index}: {reason.Detail}" },
-            SettledReason.MemberVoid => Invalid("a member is void"),
-            SettledReason.Revived => Invalid("the transaction is live: there is nothing to resolve"),
-            SettledReason.Resolved => Invalid("the transaction has been resolved"),
-            var other => Invalid(other.ToString()),
-        };
-    }
-
     /// <summary>
     /// Predicts whether a new entry could be applied on top of a version. Returns the reason why it could not.
     /// Returns null if it could, and also if the payload is not a valid entry at that version.
@@ -140,11 +102,10 @@ public sealed class ReplicatedSpace : ReplicatedObject
     /// <param name="at">The version that the entry would be based on.</param>
     public SettledReason? Foresee(Literal.Map payload, DagVersion at)
     {
-        _rules.CatchUp();
-        var before = _settler.StateOf(_settler.At(at)!);
-        if (_reader.Read(payload, at, out _) is not { } entry || entry is SpaceEntry.Capability) return null;
+        var before = Settle(at).State;
+        if (Format.Read(payload, at, out _) is not { } entry || entry is SpaceEntry.Capability) return null;
         bool hasUnsupportedCondition = entry is SpaceEntry.Transact transaction && transaction.Require.Any(condition => condition.Check(before) is not null);
-        return hasUnsupportedCondition ? null : _rules.JudgeNew(entry, at, before).Reason;
+        return hasUnsupportedCondition ? null : Format.Preview(entry, default, at, before).Verdict.Reason;
     }
 
     /// <summary>Parses a transaction that is not in the log. Returns null and sets the reason if it is malformed, or is another kind of entry.</summary>
@@ -152,14 +113,14 @@ public sealed class ReplicatedSpace : ReplicatedObject
     {
         why = Invalid("the entry is not a transaction");
         if (payload.Text("action") != "transact") return null;
-        if (_reader.Read(payload, at.Version, out why) is not SpaceEntry.Transact transaction) return null;
+        if (Format.Read(payload, at.Version, out why) is not SpaceEntry.Transact transaction) return null;
         why = transaction.Require.Select(condition => condition.Check(at.State)).FirstOrDefault(error => error is not null) ?? default;
         return why == default ? transaction : null;
     }
 
-    /// <inheritdoc cref="SpaceRules.Preview"/>
+    /// <inheritdoc cref="ISpaceFormat.Preview"/>
     internal (SettledVerdict Verdict, SpaceState After) Preview(SpaceEntry.Transact transaction, ContentHash hash, Settlement at) =>
-        _rules.Preview(transaction, hash, at.Version, at.State);
+        Format.Preview(transaction, hash, at.Version, at.State);
 
     /// <summary>Returns the entry that replaces a transaction which was signed again, or else the given entry.</summary>
     internal ContentHash CurrentEntryOf(ContentHash transaction)
@@ -182,20 +143,10 @@ public sealed class ReplicatedSpace : ReplicatedObject
     }
 
     /// <inheritdoc/>
-    protected override IEnumerable<Tag> DescribeCreate() => _authority?.Capabilities.TagsOfCreate() ?? [];
+    protected override IEnumerable<Tag> DescribeCreate() => Capabilities?.TagsOfCreate() ?? [];
 
     /// <inheritdoc/>
-    public override IEnumerable<Tag> Describe(Literal.Map payload, ContentHash entry)
-    {
-        if (payload.Text("action") == "seal") yield return SealTag;
-        if (payload.Text("how") == "dismiss") yield return new Tag(DismissesKey, payload.Text("transaction")!);
-        if (SpacePayloads.OriginalOf(payload) is { } original) yield return new Tag(ReplacesKey, original);
-        var touched = payload.Text("how") == "retry" ? Scope.PayloadOf(NumberOf(payload.Text("transaction")!)) : payload;
-        foreach (string member in MembersIn(touched).Distinct()) yield return new Tag(MemberKey, member);
-        if (payload.Text("member") != SpacePayloads.Capabilities) yield break;
-        var operation = ((Literal.Map)payload["payload"]!).With(SignedPayload.Author, payload.Text(SignedPayload.Author)!);
-        foreach (var tag in _authority!.Capabilities.Describe(operation, entry)) yield return tag;
-    }
+    public override IEnumerable<Tag> Describe(Literal.Map payload, ContentHash entry) => Format.Describe(payload, entry);
 
     /// <inheritdoc/>
     public override SpaceDelta Delta(DagVersion start, DagVersion end) =>
@@ -204,25 +155,15 @@ public sealed class ReplicatedSpace : ReplicatedObject
     internal override IEnumerable<StateCollection> StateAt(DagVersion at)
     {
         var settled = Settle(at);
-        return SpaceStateCollections.Of(this, settled, before => _reader.DivergingOperations(_settler.At(before), settled.Last));
+        return SpaceStateCollections.Of(this, settled, before => settled.DivergingOperations(Settle(before)));
     }
 
     /// <summary>Adds a nonce and a signature, and returns the payload to append on top of a version.</summary>
-    public Literal.Map Sign(Literal.Map payload, DagVersion at, SecretKey author) =>
-        SpacePayloads.Sign(Scope.WithNonce(payload), author, Scope, Scope.Log.PositionOf(at));
-
-    private int NumberOf(string hash) =>
-        Scope.Log.TryIndex(ContentHash.Parse(hash), out int number) ? number : throw new UnreachableException("an admitted resolve has no transaction");
-
-    private static IEnumerable<string> MembersIn(Literal.Map payload)
-    {
-        if (payload["ops"] is Literal.Array ops) return ops.Items.ToArray().Select(op => ((Literal.Map)op).Text("member")!);
-        return payload.Text("member") is { } member ? [member] : [];
-    }
+    public Literal.Map Sign(Literal.Map payload, DagVersion at, SecretKey author) => Format.Sign(payload, at, author);
 
     internal static readonly Tag SealTag = new("seal", "t");
 
-    private static readonly TagFilter Seals = TagFilter.Of(SealTag);
+    internal static readonly TagFilter Seals = TagFilter.Of(SealTag);
 
     /// <summary>The key of the index tag that names each object in the space that an entry operates on.</summary>
     internal const string MemberKey = "on";

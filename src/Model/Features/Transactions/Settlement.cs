@@ -13,8 +13,6 @@ namespace Hhs.Model.Types.Space;
 public sealed class Settlement
 {
     private readonly ReplicatedSpace _space;
-    private readonly SpaceEntryReader _reader;
-    private readonly SpaceAuthority? _authority;
     private readonly Settled<SpaceState>? _last;
     private readonly SpaceState _state;
     private readonly Dictionary<int, Settled<SpaceState>> _byEntry = [];
@@ -22,18 +20,12 @@ public sealed class Settlement
     private readonly Explainer _explainer;
     private Settled<SpaceState>? _unindexed;   // The last node that is not in _byEntry yet.
 
-    internal Settlement(
-        ReplicatedSpace space,
-        SpaceEntryReader reader,
-        SpaceAuthority? authority,
-        DagVersion version,
-        Settled<SpaceState>? last,
-        SpaceState state)
+    internal Settlement(ReplicatedSpace space, DagVersion version, Settled<SpaceState>? last, SpaceState state)
     {
-        (_space, _reader, _authority, Version, _last, _state) = (space, reader, authority, version, last, state);
+        (_space, Version, _last, _state) = (space, version, last, state);
         _unindexed = last;
         _finality = new(() => SealFinality.Of(space.Scope.Log, last), isThreadSafe: false);
-        _explainer = new(space, this, reader, authority);
+        _explainer = new(space, this);
     }
 
     /// <summary>The version whose entries were ordered and applied.</summary>
@@ -44,7 +36,7 @@ public sealed class Settlement
 
     /// <summary>The objects that the space contains at this version, in the agreed order of the entries that added them.</summary>
     public IReadOnlyList<MemberDefinition> Members =>
-        [.. _state.Places.OrderBy(member => member.Value).Select(member => ((SpaceEntry.Member)_reader.EntryAt(member.Key)).Definition)];
+        [.. _state.Places.OrderBy(member => member.Value).Select(member => _space.Format.MemberAt(member.Key))];
 
     /// <summary>
     /// The pairs of concurrent seals (entries that make their history final), in ascending order. At most <see cref="Limits.WinnersMax"/> pairs are listed.
@@ -70,7 +62,7 @@ public sealed class Settlement
     public bool IsFinal(ContentHash entry) => _space.Scope.Log.TryIndex(entry, out int number) && IsFinal(number);
 
     /// <summary>Returns the state of the object with the given id in the space, or null if there is no such object.</summary>
-    public MemberState? Member(ContentHash id) => _space.Scope.Log.TryIndex(id, out int number) ? _state.Members.GetValueOrDefault(number) : null;
+    public MemberState? Member(ContentHash id) => _space.Format.NumberOfMember(id) is { } number ? _state.Members.GetValueOrDefault(number) : null;
 
     /// <summary>Returns an entry's outcome and the reasons for it, or null if the entry is not in this version.</summary>
     public Explanation? Explain(ContentHash entry) => Find(entry) is { } node ? _explainer.Explain(node) : null;
@@ -91,7 +83,7 @@ public sealed class Settlement
     internal SpaceState State => _state;
 
     /// <summary>Returns the same order with the state that a previewed transaction would leave, so that the next one can be previewed.</summary>
-    internal Settlement With(SpaceState state) => new(_space, _reader, _authority, Version, _last, state);
+    internal Settlement With(SpaceState state) => new(_space, Version, _last, state);
 
     internal Settled<SpaceState>? Last => _last;
 
@@ -109,7 +101,37 @@ public sealed class Settlement
 
     // A seal's authority combines the histories of all seals up to that one. If it has one head, the last seal follows all others,
     // and the earlier seals need not be compared.
-    private DagVersion FinalVersion => _last?.Seal?.Authority is { Tips.Length: 1 } history ? history : _finality.Value.FinalVersion;
+    internal DagVersion FinalVersion => _last?.Seal?.Authority is { Tips.Length: 1 } history ? history : _finality.Value.FinalVersion;
+
+    /// <summary>
+    /// Returns the operations that can make two orders of a space's entries give different states. Both orders start with the same entries.
+    /// All operations after that common start are returned.
+    /// </summary>
+    /// <remarks>
+    /// The operations are grouped by target object. A group's key is the object's number.
+    /// An object's creation counts as an operation.
+    /// </remarks>
+    internal ILookup<int, Literal.Map> DivergingOperations(Settlement from)
+    {
+        var (one, other) = (from._last, _last);
+        var entries = new HashSet<int>();
+        while (!ReferenceEquals(one, other))
+        {
+            if ((one?.Place ?? -1) < (other?.Place ?? -1)) (one, other) = (other, one);
+            entries.Add(one!.Entry);
+            one = one.Before;
+        }
+        return entries.SelectMany(entry => OperationsOf(_space.Format.EntryAt(entry))).ToLookup(op => op.Target.Entry, op => op.Payload);
+    }
+
+    private (MemberDefinition Target, Literal.Map Payload)[] OperationsOf(SpaceEntry entry) => entry switch
+    {
+        SpaceEntry.Member(_, var definition) => [(definition, definition.Create)],
+        SpaceEntry.Operation operation => [(operation.Target, operation.Payload)],
+        SpaceEntry.Transact transaction => transaction.Ops,
+        SpaceEntry.Resolve { IsRetried: true } retry => OperationsOf(_space.Format.EntryAt(retry.Transaction)),
+        _ => [],
+    };
 
     private IEnumerable<Settled<SpaceState>> Nodes()
     {

@@ -56,7 +56,7 @@ public sealed record SpaceDelta(IReadOnlyList<ChangedFate> Fates, IReadOnlyList<
         var members = start.State.Members.Keys.Union(end.State.Members.Keys)
             .Where(member => !ReferenceEquals(start.State.Members.GetValueOrDefault(member), end.State.Members.GetValueOrDefault(member)));
         bool isSealed = DiffersInSeals(start.Last?.Seal, end.Last?.Seal);
-        return new(fates, members.Order().Select(log.HashOf).ToArray(), isSealed, bound)
+        return new(fates, members.Order().Select(member => space.Format.MemberAt(member).Id).ToArray(), isSealed, bound)
         {
             ContradictingSeals = isSealed ? space.ContradictingSeals(end.Version) : [],
         };

@@ -1,5 +1,4 @@
 using Hhs.Model.Identity;
-using Hhs.Model.Settling;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Conditions;
@@ -25,35 +24,6 @@ internal sealed class SpaceEntryReader(ObjectScope scope, SpaceCreate create)
         _recent.Add(number, entry);
         return entry;
     }
-
-    /// <summary>
-    /// Returns the operations that can make two orders of a space's entries give different states. Both orders start with the same entries.
-    /// All operations after that common start are returned.
-    /// </summary>
-    /// <remarks>
-    /// The operations are grouped by target object. A group's key is the number of the entry that added the object.
-    /// An object's creation counts as an operation.
-    /// </remarks>
-    public ILookup<int, Literal.Map> DivergingOperations(Settled<SpaceState>? one, Settled<SpaceState>? other)
-    {
-        var entries = new HashSet<int>();
-        while (!ReferenceEquals(one, other))
-        {
-            if ((one?.Place ?? -1) < (other?.Place ?? -1)) (one, other) = (other, one);
-            entries.Add(one!.Entry);
-            one = one.Before;
-        }
-        return entries.SelectMany(entry => OperationsOf(EntryAt(entry))).ToLookup(op => op.Target.Entry, op => op.Payload);
-    }
-
-    private (MemberDefinition Target, Literal.Map Payload)[] OperationsOf(SpaceEntry entry) => entry switch
-    {
-        SpaceEntry.Member(_, var definition) => [(definition, definition.Create)],
-        SpaceEntry.Operation operation => [(operation.Target, operation.Payload)],
-        SpaceEntry.Transact transaction => transaction.Ops,
-        SpaceEntry.Resolve { IsRetried: true } retry => OperationsOf(EntryAt(retry.Transaction)),
-        _ => [],
-    };
 
     /// <summary>
     /// Parses a new entry. Returns null and sets the reason if it is malformed, exceeds a limit, or names a member or transaction outside its history.

@@ -91,6 +91,13 @@ namespace Hhs.Model.Types.Space;
         return ContentHash.TryParse(nonce.AsSpan(OriginalPrefix.Length), out var original) ? original : null;
     }
 
+    /// <summary>Returns the members that the operations of a well-formed payload name.</summary>
+    internal static IEnumerable<string> MembersIn(Literal.Map payload)
+    {
+        if (payload["ops"] is Literal.Array ops) return ops.Items.ToArray().Select(op => ((Literal.Map)op).Text("member")!);
+        return payload.Text("member") is { } member ? [member] : [];
+    }
+
     internal const string PublicKeyField = "publicKey";
 
     private const string OriginalPrefix = "replaces:";

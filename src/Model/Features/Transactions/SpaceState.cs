@@ -9,7 +9,7 @@ namespace Hhs.Model.Types.Space;
 /// <param name="Open">The rolled-back transactions that nobody has retried or dismissed, by entry number, with their positions in the sequence.</param>
 /// <param name="Closed">The rolled-back transactions that were retried or dismissed.</param>
 /// <param name="Others">The rolled-back entries that are not transactions.</param>
-internal sealed record SpaceState(
+internal record SpaceState(
     ImmutableDictionary<int, MemberState> Members,
     ImmutableDictionary<int, int> Places,
     ImmutableDictionary<int, int> Open,

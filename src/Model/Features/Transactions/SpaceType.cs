@@ -31,5 +31,7 @@ namespace Hhs.Model.Types.Space;
 
     /// <inheritdoc/>
     public ReplicatedObject Open(ObjectScope scope, Literal.Map create) =>
-        new ReplicatedSpace(scope, SpaceCreate.TryRead(create, out var why) ?? throw new ArgumentException(why.ToString(), nameof(create)));
+        SpaceCreate.TryRead(create, out var why) is { } read
+            ? new ReplicatedSpace(scope, new SignedSpace(scope, read))
+            : throw new ArgumentException(why.ToString(), nameof(create));
 }

@@ -7,6 +7,7 @@ using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Opaque;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;
@@ -24,6 +25,14 @@ public sealed partial class TypeRegistry
         new SetType(), CapabilityType.Original, CapabilityType.Ours,
         new CounterType(), new GrowSetType(), new LogType(), new NativeSetType(), new RecordType(), new RegisterType(), new SealedType(), new SequenceType(),
             new SpaceType(), new TextType(), new AttachmentType());
+
+    /// <summary>Returns the type with an id if a private object can contain it, and otherwise null.</summary>
+    /// <remarks>A space with rules is in no registry, because it cannot exist outside a private object.</remarks>
+    internal IReplicatedType? FindPrivate(string typeId)
+    {
+        if (typeId == RuledSpaceType.Id) return RuledSpaceType.Instance;
+        return !RuleSet.IsTypeScriptType(typeId) && TryGet(typeId, out var type) && type.CanBeNested ? type : null;
+    }
 }
 
 [JsonDerivedType(typeof(CapabilityDelta), "capabilities")]

@@ -5,6 +5,7 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Private;
@@ -68,8 +69,9 @@ internal static class PrivateObjects
     public static Reject? WhyNotPrivate(Literal.Map create, TypeRegistry types)
     {
         string type = create.Text("type") ?? "";
-        if (RuleSet.IsTypeScriptType(type) || !types.TryGet(type, out var known) || !known.CanBeNested)
+        if (types.FindPrivate(type) is not { } known)
             return new(RejectCode.Unsupported, $"an object of the type '{Reject.Excerpt(type)}' cannot be private");
+        if (known is RuledSpaceType) return known.CheckCreate(create, types, null);
         return AuthorityRules.Read(create) is null ? null
             : new(RejectCode.InvalidOperation, "a private object has members with roles, and cannot use a permissions object");
     }

@@ -26,6 +26,7 @@ public static class SpaceMessages
         internal override Literal.Map PayloadFor(ReplicatedSpace space, DagVersion at)
         {
             var now = space.Settle(at);
+            if (space.Create.HasRules) return RuledTransactions.PayloadOf(this, now);
             var (operations, written) = (new List<(string, Literal.Map)>(), new Dictionary<ContentHash, MemberState?>());
             foreach (var op in Operations)
             {
@@ -143,6 +144,8 @@ public static class SpaceMessages
             var payload = PayloadFor(space, at);
             bool isUserOfServer = ServedSpace.IsServed(space.Create) && !space.Create.IsCreator(author.KeyId.ToString());
             if (isUserOfServer && payload.Text("action") != "transact") return CommandHelpers.Refuse(ServedSpace.OnlyTransactions, out why);
+            // Admission does not apply the rules of a space. The entry would be stored and synced, only to be void on every device.
+            if (space.Create.HasRules && RefusalOf(space, payload, at, author) is { } refusal) return CommandHelpers.Refuse(refusal.Text, out why);
             why = default;
             return space.Sign(payload, at, author);
         }
@@ -150,7 +153,13 @@ public static class SpaceMessages
         // Explains a refusal, because the caller needs to know which condition failed and which value was found.
         object? IObjectCommand.Explain(ReplicatedObject target, DagVersion at, SecretKey author)
         {
-            if (target is not ReplicatedSpace space || Build(target, at, author, out _) is not Literal.Map payload) return null;
+            if (target is not ReplicatedSpace space) return null;
+            var payload = space.Create.HasRules ? PayloadFor(space, at) : Build(target, at, author, out _) as Literal.Map;
+            return payload is null ? null : RefusalOf(space, payload, at, author);
+        }
+
+        private static SpaceRefusal? RefusalOf(ReplicatedSpace space, Literal.Map payload, DagVersion at, SecretKey author)
+        {
             Literal.Map? PayloadOf(string id) =>
                 ContentHash.TryParse(id, out var hash) && space.Scope.Log.TryIndex(hash, out int number) ? space.Scope.PayloadOf(number) : null;
             var nameOf = SpaceText.NamesIn(space);
@@ -168,6 +177,8 @@ public static class SpaceMessages
                     return new SpaceRefusal(reason, null, $"operation {index} is not possible: {rejected.Detail}");
                 case SettledReason.MemberVoid(var member) reason:
                     return new SpaceRefusal(reason, null, $"member '{nameOf(member.ToString())}' is void: its author lost the permission to add it");
+                case SettledReason.RuleFails reason:
+                    return new SpaceRefusal(reason, null, reason.Reason);
                 case SettledReason.Revived reason:
                     return new SpaceRefusal(reason, null, "the transaction is live: there is nothing to resolve");
                 case SettledReason.Dismissed(var by) reason:

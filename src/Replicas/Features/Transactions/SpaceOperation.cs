@@ -1,5 +1,6 @@
 using Hhs.Model.Json;
 using Hhs.Model.Types.Members;
+using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Actors.Spaces;
 
@@ -32,11 +33,17 @@ public sealed class SpaceOperation
     internal abstract record Edit
     {
         public abstract IEnumerable<Literal.Map> Make(MemberState state);
+
+        /// <summary>Builds the operation for a map of a space with rules.</summary>
+        /// <exception cref="ArgumentException">Such a map has no operation of this kind.</exception>
+        public virtual Literal.Map MakeRuled(ItemMap items) => throw new ArgumentException("a space with rules has only maps");
     }
 
     private sealed record FixedPayload(Literal.Map Payload) : Edit
     {
         public override IEnumerable<Literal.Map> Make(MemberState state) => [Payload];
+
+        public override Literal.Map MakeRuled(ItemMap items) => RuledTransactions.FromRecordOperation(Payload);
     }
 
     private sealed record InWords(string Word, Literal[] Arguments) : Edit

@@ -13,6 +13,7 @@ using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Space;
 
@@ -104,6 +105,7 @@ public sealed class SpaceSnapshot
     /// <summary>Returns the non-empty fields of one item of a map.</summary>
     internal IReadOnlyList<RecordField> FieldsOf(RecordMember map, string key)
     {
+        if (Get<object>(map) is ItemMap items) return items[key] is { } item ? [.. FieldsOfItem(key, item)] : [];
         if (Get<object>(map) is not RecordState state) return [.. FieldsOf(map).Where(field => ItemLayout.ParseField(field.Name).Key == key)];
         var names = state.PropertiesOf(key).Prepend("").Select(property => ItemLayout.Field(key, property));
         return [.. names.Where(name => state.Value(name) is not null).Select(name => new RecordField(name, state.Candidates(name)))];
@@ -116,8 +118,13 @@ public sealed class SpaceSnapshot
         SetState set => set.Elements().ToArray(),
         GrowSetState set => set.Elements().ToArray(),
         RecordState record => record.FieldsWithValues().Select(field => new RecordField(field.Key, field.Value)).ToArray(),
+        ItemMap map => map.Items.SelectMany(item => FieldsOfItem(item.Key, item.Value)).ToArray(),
         var plain => plain,
     };
+
+    // Shows an item of a space with rules as the fields that it would have in any other space.
+    private static IEnumerable<RecordField> FieldsOfItem(string key, Literal.Map item) =>
+        item.Entries.ToArray().Prepend(new("", true)).Select(each => new RecordField(ItemLayout.Field(key, each.Key), [new(default, null, each.Value)]));
 
     private T Get<T>(SpaceMember member)
     {

@@ -61,6 +61,7 @@ public static class SpaceText
         SettledReason.MemberVoid(var member) => $"member {nameOf(member.ToString())} is void",
         SettledReason.Inapplicable(var index, var why) => $"operation {index} is not possible: {why.Detail}",
         SettledReason.Dismissed(var by) => $"it was given up by {by}",
+        SettledReason.RuleFails broken => broken.Reason,
         SettledReason.Resolved => "the transaction was already resolved by another entry",
         SettledReason.Revived => "the transaction is live again",
         var other => other.ToString()!,

@@ -59,6 +59,19 @@ internal sealed class EncryptedObject(LocalObject local)
             : WriteEdit(command, members, on, author, batch);
     }
 
+    /// <summary>Returns the details of a refusal by <see cref="Write"/>, such as the rule that a transaction breaks, or null.</summary>
+    public object? Explain(IObjectCommand command, DagVersion on, SecretKey author)
+    {
+        try
+        {
+            return ContentsAt(on) is var (contents, at) ? command.Explain(contents, at, author) : null;
+        }
+        catch (Exception error) when (LocalObject.IsCallerError(error))
+        {
+            return null;   // The command could not be built, which the refusal says already.
+        }
+    }
+
     /// <summary>
     /// Runs a query at a version of the encrypted log. Returns <see cref="ObjectProtocol.Answered"/> or <see cref="ObjectProtocol.Refused"/>.
     /// </summary>

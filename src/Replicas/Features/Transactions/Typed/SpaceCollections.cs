@@ -6,6 +6,7 @@ using Hhs.Actors.Spaces;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Actors.Collections;
 
@@ -152,6 +153,13 @@ public static class SpaceCollections
                 yield return RecordPayloads.Set([.. fields]);
             }
         }
+
+        public override Literal.Map MakeRuled(ItemMap items)
+        {
+            ItemFields.RequireNoAttachment(Item);
+            if (!Literal.Boolean.True.Equals(Item.Itself)) throw new ArgumentException("an item of a space with rules is an object with properties");
+            return IsWhole || items[Item.Key] is null ? RuledPayloads.Put(Item.Key, Item.Properties) : RuledPayloads.Update(Item.Key, Item.Properties);
+        }
     }
 
     /// <summary>
@@ -166,6 +174,8 @@ public static class SpaceCollections
             var written = new StoredItem(Key, true, Literal.Map.Of((Name, Value))).SpelledAs(known, known.Contains).Properties;
             return [RecordPayloads.Set([.. written.Entries.ToArray().Select(property => (StoredItem.Field(Key, property.Key), property.Value))])];
         }
+
+        public override Literal.Map MakeRuled(ItemMap items) => RuledPayloads.Update(Key, Literal.Map.Of((Name, Value)));
     }
 
     private static IEnumerable<StoredItem> ItemsAmong<T>(IReadOnlyList<RecordField> fields, MapMember<T> map) where T : notnull =>

@@ -1,0 +1,64 @@
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Model.Types.Ruled;
+
+/// <summary>Tells which device and person wrote an entry of a space with rules, and with which right. It asks the private object around the space.</summary>
+/// <remarks>The numbers and versions that callers pass are those of the decrypted log. Source: docs/protocol/ruled-spaces.md#authors.</remarks>
+internal sealed class EntryAuthors(DecryptedContents contents)
+{
+    private readonly SealedObject _outer = contents.Outer;
+
+    /// <summary>The device that created the space.</summary>
+    public string Founder => _outer.AuthorOf(0);
+
+    /// <summary>The key id with which this device writes, or null if it only reads.</summary>
+    public string? OwnDevice => contents.OwnDevice?.Invoke();
+
+    /// <summary>The author of an entry that this device would write now. Null if the device may not write.</summary>
+    public RuleAuthor? Own
+    {
+        get
+        {
+            var latest = _outer.Scope.Log.FrontierVersion;
+            return OwnDevice is { } device ? Find(device, latest, _outer.JudgeFrom(latest)) : null;
+        }
+    }
+
+    /// <summary>Returns an entry's author as the rules see her, or null if her device may not write.</summary>
+    /// <param name="entry">The entry.</param>
+    /// <param name="from">The version whose revocations count. They can be concurrent with the entry.</param>
+    public RuleAuthor? Of(int entry, DagVersion from)
+    {
+        var at = _outer.Scope.Log.VersionOf(contents.OuterNumberOf(entry));
+        return Find(DeviceOf(entry), at, _outer.JudgeFrom(contents.OuterVersionOf(from)));
+    }
+
+    public string DeviceOf(int entry) => _outer.AuthorOf(contents.OuterNumberOf(entry));
+
+    /// <summary>Returns the person who wrote an entry, even if she was removed later.</summary>
+    public string PersonOf(int entry) => _outer.PersonOf(contents.OuterNumberOf(entry));
+
+    /// <summary>Returns true for an owner's own key, which comes from her recovery phrase.</summary>
+    public bool IsOwnerKey(string key) => _outer.Owners.ContainsKey(key);
+
+    private RuleAuthor? Find(string device, DagVersion at, RightsJudge judge)
+    {
+        var right = judge.Of(device, at);
+        if (right < Right.Write) return null;
+        string person = IsOwnerKey(device) ? device : judge.DeviceOf(device, at)!.Value.Person;
+        return new(person, NameOf(right), LinksOf(person, at, judge));
+    }
+
+    private string[] LinksOf(string person, DagVersion at, RightsJudge judge)
+    {
+        var joins = _outer.EntriesTagged(at, SealedTags.Person, person).Where(entry => _outer.JoinIn(entry) is not null && judge.Counts(entry));
+        return [.. joins.Select(entry => _outer.JoinIn(entry)!.Link).Distinct().Order(StringComparer.Ordinal)];
+    }
+
+    private static string NameOf(Right right) => right switch
+    {
+        Right.Own => "own",
+        Right.Manage => "manage",
+        _ => "write",
+    };
+}

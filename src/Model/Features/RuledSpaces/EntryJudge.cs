@@ -1,0 +1,104 @@
+using Hhs.Model.Settling;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Model.Types.Ruled;
+
+/// <summary>Decides whether an entry of a space with rules takes effect at its place in the settled order.</summary>
+/// <remarks>
+/// Every verdict starts here. A transaction is live if its author may write, its conditions hold, its operations apply,
+/// and <see cref="RuleJudge"/> accepts each changed item. Source: docs/protocol/ruled-spaces.md#verdicts.
+/// </remarks>
+internal sealed class EntryJudge(RuledEntryReader reader, MapNames maps, EntryAuthors authors)
+{
+    /// <summary>Returns the verdict on an entry, and the state after it.</summary>
+    /// <param name="entry">The entry.</param>
+    /// <param name="author">Its author, or null if her device may not write.</param>
+    /// <param name="number">The entry's number in the log.</param>
+    /// <param name="place">The number of entries before it in the settled order.</param>
+    /// <param name="before">The state after those entries.</param>
+    public (SettledVerdict Verdict, RuledState After) Judge(SpaceEntry entry, RuleAuthor? author, int number, int place, RuledState before)
+    {
+        var after = before;
+        var reason = author is null ? MayNotWrite : entry switch
+        {
+            SpaceEntry.Transact transaction => Transact(transaction, author, ref after),
+            SpaceEntry.Resolve resolve => Resolve(resolve, author, ref after),
+            RuledEntry.Amendment amendment => Amend(amendment, author, ref after),
+            _ => null,
+        };
+        if (reason is null) return (SettledVerdict.Live, after);
+        if (entry is not SpaceEntry.Transact lost) return (new(Fate.Void, reason), before with { Others = before.Others.Add(number) });
+        return (new(lost.IsReviewed ? Fate.Pending : Fate.Void, reason), before with { Open = before.Open.SetItem(number, place) });
+    }
+
+    /// <summary>Returns the state in which the given rules count, and all their maps exist.</summary>
+    public RuledState WithRules(RuledState state, RuleBook rules) => (state with { Rules = rules }).WithMaps(rules.Maps.Keys.Select(name => maps[name]));
+
+    private SettledReason? Transact(SpaceEntry.Transact transaction, RuleAuthor author, ref RuledState state)
+    {
+        var before = state;
+        if (FindUndeclaredMap(transaction, before.Rules) is { } undeclared) return new SettledReason.RuleFails(undeclared, "", "The rules have no such map.");
+        if (FindFailedCondition(transaction, before) is { } failed) return failed;
+        if (Apply(transaction, ref state) is { } inapplicable) return inapplicable;
+        var touched = transaction.Ops.Select(operation => (operation.Target.Name, RuledPayloads.KeyOf(operation.Payload)));
+        return RuleJudge.JudgeTransaction(before.Rules, author, MapsOf(before), MapsOf(state), touched);
+    }
+
+    // A dismissal only clears the review. Until it is final, the transaction can still come back to life, and the dismissal is then void.
+    private SettledReason? Resolve(SpaceEntry.Resolve resolve, RuleAuthor author, ref RuledState state)
+    {
+        if (authors.PersonOf(resolve.Transaction) != author.Person) return NotOwnTransaction;
+        if (state.Closed.Contains(resolve.Transaction)) return new SettledReason.Resolved();
+        if (!state.Open.ContainsKey(resolve.Transaction)) return new SettledReason.Revived();
+        if (resolve.IsRetried && Transact((SpaceEntry.Transact)reader.EntryAt(resolve.Transaction), author, ref state) is { } reason) return reason;
+        state = state with { Open = state.Open.Remove(resolve.Transaction), Closed = state.Closed.Add(resolve.Transaction) };
+        return null;
+    }
+
+    private SettledReason.RuleFails? Amend(RuledEntry.Amendment amendment, RuleAuthor author, ref RuledState state)
+    {
+        if (RuleJudge.JudgeAmendment(state.Rules, author, MapsOf(state), amendment.Key, amendment.Rules.Text) is { } reason) return reason;
+        state = WithRules(state, amendment.Rules);
+        return state.Members.Count > MapsEverMax ? TooManyMaps : null;
+    }
+
+    private static string? FindUndeclaredMap(SpaceEntry.Transact transaction, RuleBook rules) =>
+        transaction.Members.FirstOrDefault(map => !rules.Maps.ContainsKey(map.Name))?.Name;
+
+    private static SettledReason.ConditionFails? FindFailedCondition(SpaceEntry.Transact transaction, RuledState state)
+    {
+        for (int i = 0; i < transaction.Require.Length; i++)
+        {
+            var (holds, seen) = transaction.Require[i].Evaluate(state, hasCapability: (_, _) => false);
+            if (!holds) return new(i, seen);
+        }
+        return null;
+    }
+
+    private static SettledReason.Inapplicable? Apply(SpaceEntry.Transact transaction, ref RuledState state)
+    {
+        var members = state.Members;
+        for (int i = 0; i < transaction.Ops.Length; i++)
+        {
+            var (map, operation) = transaction.Ops[i];
+            if (((ItemMap)members[map.Entry]).Apply(operation, out var why) is not { } items) return new(i, why);
+            members = members.SetItem(map.Entry, items);
+        }
+        state = state with { Members = members };
+        return null;
+    }
+
+    private Func<string, ItemMap> MapsOf(RuledState state) => name => state.ItemsOf(maps[name]);
+
+    /// <summary>The maximum number of maps of a space, including those that the rules no longer declare. An amendment beyond it is void.</summary>
+    public const int MapsEverMax = 256;
+
+    /// <summary>The reason for an entry whose author was removed, or has only the right to read.</summary>
+    public static readonly SettledReason MayNotWrite = Refusal("The author may not write to this space.");
+
+    private static readonly SettledReason NotOwnTransaction = Refusal("Only its author may retry or dismiss a transaction.");
+    private static readonly SettledReason.RuleFails TooManyMaps = Refusal($"A space has at most {MapsEverMax} maps, including those of earlier rules.");
+
+    /// <summary>Returns the reason for breaking a rule that every space has.</summary>
+    public static SettledReason.RuleFails Refusal(string reason) => new("", "", reason);
+}

@@ -1,0 +1,129 @@
+using Hhs.Model.Identity;
+using Hhs.Model.Settling;
+using Hhs.Model.Types.Sealed;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Model.Types.Ruled;
+
+/// <summary>The format <c>space_v2</c>: a space inside a private object, whose rules are data in its own log, and are enforced by every member.</summary>
+/// <remarks>
+/// <para>
+/// Admission checks only the form of an entry. Relays store the ciphertext anyway, so an entry that breaks a rule stays in the log without effect.
+/// <see cref="RuledOrder"/> puts the entries into the order on which all members agree, and <see cref="EntryJudge"/> judges each at its place.
+/// </para>
+/// <para>All versions are those of the decrypted log. Not thread-safe. Source: docs/protocol/ruled-spaces.md.</para>
+/// </remarks>
+internal sealed class RuledSpace : ISpaceFormat
+{
+    private readonly ObjectScope _scope;
+    private readonly RuleBook _firstRules;
+    private readonly MapNames _maps = new();
+    private readonly RuledEntryReader _reader;
+    private readonly EntryAuthors _authors;
+    private readonly EntryJudge _judge;
+    private readonly RuledOrder _order;
+
+    public RuledSpace(ObjectScope scope, RuleBook firstRules)
+    {
+        (_scope, _firstRules) = (scope, firstRules);
+        _reader = new(scope, _maps);
+        _authors = new((DecryptedContents)scope.ExternalPermissions!);
+        _judge = new(_reader, _maps, _authors);
+        _order = new(scope, _reader, _authors, _judge, firstRules);
+        Create = SpaceCreate.WithRules(_authors.Founder);
+        Space = new(scope, this);
+    }
+
+    /// <summary>Returns null if the object is no space with rules.</summary>
+    public static RuledSpace? Of(ReplicatedObject? target) => (target as ReplicatedSpace)?.Format as RuledSpace;
+
+    public ReplicatedSpace Space { get; }
+
+    /// <inheritdoc cref="EntryAuthors.Own"/>
+    public RuleAuthor? OwnAuthor => _authors.Own;
+
+    public RuleBook RulesAt(DagVersion at) => (Space.Settle(at).State as RuledState)?.Rules ?? _firstRules;
+
+    /// <summary>Returns the items of a map, or null if no rules have declared it.</summary>
+    public ItemMap? MapAt(string name, DagVersion at) => ItemsOf(name, Space.Settle(at));
+
+    /// <summary>Returns the keys of the items of a map that differ between two versions. It reads only the entries whose places differ.</summary>
+    public IReadOnlyList<string> ChangedKeys(string name, DagVersion before, DagVersion after)
+    {
+        var (start, end) = (Space.Settle(before), Space.Settle(after));
+        var (old, now) = (ItemsOf(name, start) ?? ItemMap.Empty, ItemsOf(name, end) ?? ItemMap.Empty);
+        if (old == now) return [];
+        if (old.Count == 0 || now.Count == 0) return [.. old.Items.Concat(now.Items).Select(item => item.Key)];
+        var written = end.DivergingOperations(start)[_maps[name].Entry].Select(RuledPayloads.KeyOf);
+        return [.. written.Distinct().Where(key => !Equals(old[key], now[key])).Order(StringComparer.Ordinal)];
+    }
+
+    /// <summary>Returns the part of a version whose verdicts are final.</summary>
+    public DagVersion FinalVersionAt(DagVersion at) => Space.Settle(at).FinalVersion;
+
+    /// <summary>Returns the key id of the device that may seal on top of a version.</summary>
+    public string SealerAt(DagVersion at) => _order.Appointments.SealerAt(at);
+
+    /// <summary>Returns the number of transactions, amendments, retries and dismissals of a version that are not final.</summary>
+    public int UnsealedAt(DagVersion at) => _scope.Log.EntriesBetween(FinalVersionAt(at), at).Count(_order.HasContents);
+
+    // The members of ISpaceFormat.
+
+    public string TypeId => RuledPayloads.TypeId;
+
+    public SpaceCreate Create { get; }
+
+    public SpaceAuthority? Authority => null;
+
+    public SpaceEntry EntryAt(int number) => _reader.EntryAt(number);
+
+    public string AuthorOf(int entry) => _authors.PersonOf(entry);
+
+    public MemberDefinition MemberAt(int number) => _maps.At(number);
+
+    public int? NumberOfMember(ContentHash id) => _maps.Find(id)?.Entry;
+
+    public Settler<SpaceState> SettlerAt(DagVersion at) => _order.SettlerAt(at);
+
+    public IReadOnlyList<int> LatestSeals(DagVersion at)
+    {
+        int[] appointments = _order.Appointments.In(at);
+        return _scope.Log.Cover(at, ReplicatedSpace.Seals, entry => _order.Appointments.IsSeal(entry, appointments));
+    }
+
+    public Verdict Check(Literal.Map payload, DagVersion at) => Read(payload, at, out var why) is null ? why : Verdict.Valid;
+
+    public SpaceEntry? Read(Literal.Map payload, DagVersion at, out Reject why) => _reader.Read(payload, at, out why);
+
+    /// <summary>Judges an entry as if this device wrote it now.</summary>
+    public (SettledVerdict Verdict, SpaceState After) Preview(SpaceEntry entry, ContentHash hash, DagVersion at, SpaceState before)
+    {
+        if (WhySealIsIgnored(entry, at) is { } reason) return (new(Fate.Void, EntryJudge.Refusal(reason)), before);
+        return _judge.Judge(entry, OwnAuthor, _scope.Log.Count, int.MaxValue, (RuledState)before);
+    }
+
+    public IEnumerable<Tag> Describe(Literal.Map payload, ContentHash entry) => payload.Text("action") switch
+    {
+        "transact" => [RuledEntryReader.TransactionTag, .. SpacePayloads.MembersIn(payload).Distinct().Select(TagOfMap)],
+        "resolve" when payload.Text("how") == "retry" && _scope.Log.TryIndex(ContentHash.Parse(payload.Text("transaction")!), out int retried) =>
+            [.. _scope.TagsOf(retried, ReplicatedSpace.MemberKey).Take(EntryJudge.MapsEverMax)],
+        "seal" when payload.Text("sealer") is { } device => [ReplicatedSpace.SealTag, new(Appointments.SealerKey, device)],
+        "seal" => [ReplicatedSpace.SealTag],
+        _ => [],
+    };
+
+    /// <summary>Returns the payload unchanged. The encrypted entry around it has the signature, and a salt in place of a nonce.</summary>
+    public Literal.Map Sign(Literal.Map payload, DagVersion at, SecretKey author) => payload;
+
+    private Tag TagOfMap(string name) => new(ReplicatedSpace.MemberKey, _maps[name].Id);
+
+    private ItemMap? ItemsOf(string name, Settlement settled) =>
+        _maps.Find(name) is { } map ? (ItemMap?)settled.State.Members.GetValueOrDefault(map.Entry) : null;
+
+    private string? WhySealIsIgnored(SpaceEntry entry, DagVersion at) => entry switch
+    {
+        SpaceEntry.Seal when _authors.OwnDevice != SealerAt(at) => "Only the appointed device may seal.",
+        RuledEntry.Appointment when !_authors.IsOwnerKey(_authors.OwnDevice ?? "") => "Only an owner's recovery phrase appoints a sealer.",
+        _ => null,
+    };
+}

@@ -1,0 +1,25 @@
+namespace Hhs.Model.Types.Ruled;
+
+/// <summary>The type of spaces with rules, <c>hhs-actors/space_v2</c>. It exists only as the contents of a private object.</summary>
+/// <remarks>Source: docs/protocol/ruled-spaces.md.</remarks>
+internal sealed class RuledSpaceType : IReplicatedType
+{
+    public const string Id = RuledPayloads.TypeId;
+
+    public static readonly RuledSpaceType Instance = new();
+
+    public string TypeId => Id;
+
+    public bool CanBeNested => false;
+
+    public Reject? CheckCreate(Literal create, TypeRegistry types, ObjectScope? parent)
+    {
+        if (!RuledFormats.Create.Accepts(create)) return new(RejectCode.InvalidOperation, "a space with rules is created with a seed and its rules");
+        return RulesOf((Literal.Map)create, out var why) is null ? why : null;
+    }
+
+    public ReplicatedObject Open(ObjectScope scope, Literal.Map create) =>
+        new RuledSpace(scope, RulesOf(create, out var why) ?? throw new ArgumentException(why.ToString(), nameof(create))).Space;
+
+    private static RuleBook? RulesOf(Literal.Map create, out Reject why) => RuleBook.TryRead(create.Text("rules")!, out why);
+}

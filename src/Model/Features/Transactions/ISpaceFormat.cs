@@ -1,0 +1,47 @@
+using Hhs.Model.Settling;
+
+namespace Hhs.Model.Types.Space;
+
+/// <summary>The parts in which a space with signed entries and a space with rules differ. <see cref="ReplicatedSpace"/> has the rest.</summary>
+internal interface ISpaceFormat
+{
+    string TypeId { get; }
+
+    SpaceCreate Create { get; }
+
+    /// <summary>The permissions in the space's own log, or null.</summary>
+    SpaceAuthority? Authority { get; }
+
+    /// <summary>Returns the parsed entry with the given number.</summary>
+    SpaceEntry EntryAt(int number);
+
+    /// <summary>Returns the key id of an entry's author.</summary>
+    string AuthorOf(int entry);
+
+    /// <summary>Returns the member with a number. The numbers are the keys of <see cref="SpaceState.Members"/>.</summary>
+    MemberDefinition MemberAt(int number);
+
+    /// <summary>Returns the number of the member with an id, or null if the id is unknown.</summary>
+    int? NumberOfMember(ContentHash id);
+
+    /// <summary>Returns the settler that orders a version.</summary>
+    Settler<SpaceState> SettlerAt(DagVersion at);
+
+    /// <summary>Returns the latest seals that count at a version.</summary>
+    IReadOnlyList<int> LatestSeals(DagVersion at);
+
+    /// <summary>Decides whether a new entry is added to the log.</summary>
+    Verdict Check(Literal.Map payload, DagVersion at);
+
+    /// <summary>Parses a new entry. Returns null and sets the reason if it is malformed.</summary>
+    SpaceEntry? Read(Literal.Map payload, DagVersion at, out Reject why);
+
+    /// <summary>Returns the verdict on an entry that is not in the log, and the resulting state, if the entry came directly after a version.</summary>
+    (SettledVerdict Verdict, SpaceState After) Preview(SpaceEntry entry, ContentHash hash, DagVersion at, SpaceState before);
+
+    /// <summary>Returns the index tags of an entry that has passed <see cref="Check"/>.</summary>
+    IEnumerable<Tag> Describe(Literal.Map payload, ContentHash entry);
+
+    /// <summary>Returns the payload to append on top of a version.</summary>
+    Literal.Map Sign(Literal.Map payload, DagVersion at, Identity.SecretKey author);
+}

@@ -1,0 +1,50 @@
+using Hhs.Actors.Objects;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Actors.Spaces;
+
+/// <summary>Turns a <see cref="Transaction"/> into the payload for a space with rules, which names maps by name and changes whole items.</summary>
+internal static class RuledTransactions
+{
+    /// <exception cref="ArgumentException">The transaction is empty, or names a map or an operation that the space does not have.</exception>
+    public static Literal.Map PayloadOf(SpaceMessages.Transact transaction, Settlement now)
+    {
+        var names = now.Members.ToDictionary(map => map.Id.ToString(), map => map.Name, StringComparer.Ordinal);
+        var (operations, written) = (new List<(string, Literal.Map)>(), new Dictionary<ContentHash, ItemMap>());
+        foreach (var each in transaction.Operations)
+        {
+            string name = NameOf(each.Member.ToString());
+            // An operation is built on the earlier ones, because a put of an existing item keeps the properties that the app does not know.
+            var items = written.GetValueOrDefault(each.Member) ?? (ItemMap)now.Member(each.Member)!;
+            var operation = each.Change.MakeRuled(items);
+            operations.Add((name, operation));
+            if (items.Check(operation) is null) written[each.Member] = items.Apply(operation, out _) ?? items;
+        }
+        if (operations.Count == 0) throw new ArgumentException("the transaction does nothing: give it at least one operation");
+        var conditions = transaction.Require.Select(condition => WithNames(EqualValues.WithStoredValues(condition, now)));
+        return SpacePayloads.Transact(conditions, operations, transaction.OnConflict == OnConflict.Review);
+
+        string NameOf(string id) => names.GetValueOrDefault(id) ?? throw new ArgumentException($"the space has no map {id}");
+
+        Literal WithNames(Literal condition) => condition switch
+        {
+            Literal.Map { Entries: [{ Key: "allOf" or "anyOf", Value: Literal.Array parts } only] } =>
+                Literal.Map.Of((only.Key, new Literal.Array([.. parts.Items.ToArray().Select(WithNames)]))),
+            Literal.Map one when one.Text("member") is { } id => one.With("member", NameOf(id)),
+            _ => condition,
+        };
+    }
+
+    /// <summary>Translates a record's operation on one field of an item. Any other payload is returned unchanged.</summary>
+    public static Literal.Map FromRecordOperation(Literal.Map payload)
+    {
+        if (payload.Text("action") is not ("set" or "remove") || RecordPayloads.FieldsOf(payload).ToArray() is not [var field]) return payload;
+        if (ItemLayout.ParseField(field) is not ({ } key, var property)) return payload;
+        var value = (payload["fields"] as Literal.Map)?[field];
+        if (property.Length > 0) return RuledPayloads.Update(key, Literal.Map.Of((property, value ?? ItemMap.Null)));
+        return value is null ? RuledPayloads.Delete(key) : payload;
+    }
+}
