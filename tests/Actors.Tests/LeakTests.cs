@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
@@ -47,7 +49,8 @@ public sealed class LeakTests
     [Fact(Timeout = Hang.Test)]
     public async Task Starting_and_stopping_a_node_50_times_frees_its_port_and_leaks_no_memory()
     {
-        var address = Loopback;
+        // The port is below those that the system hands out, so no other test gets it between two starts.
+        var address = new Uri($"ws://127.0.0.1:{Enumerable.Range(9_100 + (Environment.ProcessId % 800), 100).First(IsFree)}");
         long before = 0;
         await using var dialled = await HhsNode.StartAsync(new() { Listen = [Loopback] });
         await MeshNet.NewSet(dialled, "s");
@@ -56,7 +59,6 @@ public sealed class LeakTests
             if (i == 10) before = GC.GetTotalMemory(forceFullCollection: true);
             await using var node = await HhsNode.StartAsync(new() { Listen = [address], Peers = [dialled.Address()] });
             await MeshNet.NewSet(node, "s");
-            address = node.Peers.Listening[0];
         }
         await Eventually.Holds(() => GC.GetTotalMemory(forceFullCollection: true) - before < 8 << 20, "forty nodes leave less than 8 MiB");
     }
@@ -84,5 +86,11 @@ public sealed class LeakTests
         await PassivatingNodeTests.Asleep(bob, list.Id);
         Assert.Single(await alice.Peers.ListAsync());   // one connection has carried all of it
         await Eventually.Holds(() => GC.GetTotalMemory(forceFullCollection: true) - heap < 2 << 20, "the memory of eighty more rounds is given back");
+    }
+
+    private static bool IsFree(int port)
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, port);
+        return Record.Exception(listener.Start) is null;
     }
 }
