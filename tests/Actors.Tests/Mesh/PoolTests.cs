@@ -188,7 +188,7 @@ public sealed class PoolTests : IAsyncLifetime
         var one = await _net.StartAsync("one");
         var set = await MeshNet.NewSet(one, "s");
         var shared = await MeshNet.NewSet(one, "shared");
-        one.Peers.SetMode(set.Id, Actors.Discovery.TopicMode.Dormant);
+        await one.MakeDormantAsync(set.Id);
         var other = await _net.StartAsync("other", new() { Peers = [one.Address()], Objects = new() { FetchTimeout = Hang.Wait } });
         await other.OpenAsync<SetHandle>(shared.Id);
         await MeshNet.IsNotGiven(other, set.Id);

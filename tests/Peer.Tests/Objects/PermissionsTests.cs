@@ -69,7 +69,7 @@ public sealed class PermissionsTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Entries_stay_pending_until_their_permissions_object_arrives()
     {
-        _node.Peers.SetMode(_caps.Id, TopicMode.Dormant);
+        await _node.MakeDormantAsync(_caps.Id);
         _tab.AddPeer(_node.Address());
         var copy = new SetHandle(await _tab.FollowAsync(_set.Id));
         await copy.WhenHereAsync().WaitAsync(Hang.Wait);

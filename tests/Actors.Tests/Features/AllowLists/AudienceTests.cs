@@ -149,7 +149,7 @@ public sealed class AudienceTests : IAsyncLifetime
         var forbidden = await MeshNet.NewSet(node, "forbidden");
         var dormant = await MeshNet.NewSet(node, "dormant");
         await node.Peers.OfferToAsync(forbidden.Id, new Audience.Keys([MeshNet.NewKey().KeyId]));
-        node.Peers.SetMode(dormant.Id, Actors.Discovery.TopicMode.Dormant);
+        await node.MakeDormantAsync(dormant.Id);
         var transcripts = new List<string>();
         foreach (var topic in new[] { forbidden.Id, dormant.Id, ContentHash.Of("unknown"u8) })
         {

@@ -93,7 +93,7 @@ public sealed class PermissionsTests
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [alice.Address()] });
         var caps = await alice.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
         var set = await alice.Objects.CreateTypeScriptSetAsync(Guarded(caps));
-        alice.Peers.SetMode(caps.Id, TopicMode.Dormant);
+        await alice.MakeDormantAsync(caps.Id);
         var copy = await bob.OpenAsync<SetHandle>(set.Id);
         var asked = copy.ContainsAsync("anything");
         // Who has less patience is told at the next look for it. So that has been, and the other still waits.
