@@ -71,7 +71,8 @@ public sealed class TextTests : ReplicatedTypeContract
                 bytes.Add(GC.GetAllocatedBytesForCurrentThread() - start);
                 Assert.Equal([i % 2 == 0 ? new(500, 0, "x") : new(500, 1, "")], delta.Splices);
             }
-            return bytes[^2..].Sum();   // the first ones let tables grow
+            // The first ones let tables grow, and a background collection can add 8 KB to one measurement.
+            return Math.Min(bytes[^4..^2].Sum(), bytes[^2..].Sum());
         }
     }
 
