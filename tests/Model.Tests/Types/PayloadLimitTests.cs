@@ -7,6 +7,7 @@ using Hhs.Model.Tests.Json;
 using Hhs.Model.Tests.Types.Attachments;
 using Hhs.Model.Tests.Types.Capabilities;
 using Hhs.Model.Tests.Types.Conditions;
+using Hhs.Model.Tests.Types.Ruled;
 using Hhs.Model.Tests.Types.Sealed;
 using Hhs.Model.Tests.Types.Space;
 using Hhs.Model.Types;
@@ -140,6 +141,15 @@ public sealed class PayloadLimitTests
             nameof(GuestTests.Writes_concurrent_with_the_removal_of_their_author_can_be_restored_for_at_most_16_removals_at_once),
         ["PieceCodec.FileBytesMax"] = nameof(AttachmentTypeTests.An_attachment_of_the_maximum_size_has_the_maximum_number_of_pieces),
         ["ContentCipher.TextBytesMax"] = nameof(PrivateLimitTests.The_longest_allowed_plaintext_fits_into_an_entry_when_encrypted),
+        ["RuleBook.FieldsMax"] = nameof(RuleLimitTests.A_map_declares_at_most_64_properties),
+        ["RuleBook.MapsMax"] = nameof(RuleLimitTests.The_rules_declare_at_most_64_maps),
+        ["RuleBook.NameCharactersMax"] = nameof(RuleLimitTests.The_name_of_a_map_or_a_property_has_at_most_64_characters),
+        ["RuleBook.ReasonCharactersMax"] = nameof(RuleLimitTests.A_reason_has_at_most_200_code_points),
+        ["RuleBook.RulesMax"] = nameof(RuleLimitTests.An_action_has_at_most_64_rules),
+        ["RuleBook.TextBytesMax"] = nameof(RuleLimitTests.The_rules_have_at_most_65536_bytes),
+        ["RuleEvaluator.StepsMax"] = nameof(RuleLimitTests.A_transaction_has_at_most_100000_steps),
+        ["RuleParser.CharactersMax"] = nameof(RuleLimitTests.An_expression_has_at_most_2048_code_points),
+        ["RuleParser.DepthMax"] = nameof(RuleLimitTests.An_expression_nests_at_most_32_deep),
         ["SealedEntry.ChangesMax"] = nameof(PrivateLimitTests.An_entry_of_an_encrypted_object_has_at_most_64_membership_changes_and_16_key_requests),
         ["SealedEntry.NeedsMax"] = nameof(PrivateLimitTests.An_entry_of_an_encrypted_object_has_at_most_64_membership_changes_and_16_key_requests),
         ["SealedEntry.OwnersMax"] = nameof(PrivateLimitTests.An_encrypted_object_has_at_most_8_owners),
@@ -156,7 +166,7 @@ public sealed class PayloadLimitTests
     [
         "DecryptedContents.CachedVersionsMax", "KeyRotation.BoxesBytesMax", "KeyRotation.UncarriedEpochsMax", "SealedObject.CachedEntriesMax", "SealedObject.JudgesMax", "EncryptionMaintenance.RequestsMax",
         "ChainDecomposition.IdleProbesMax", "ExactNumberConverter.DigitsMax", "SyntheticEntry.InsertBytesMax", "SyntheticEntry.SumDigitsMax", "SyntheticEntry.SumOperationsMax", "JsonBuffer.RetainedBytesMax",
-        "Map.InsertionSortMax", "RecentSnapshot.ElementsMax",
+        "RuledEntryReader.RecentMax", "RuledOrder.SettlersMax", "Map.InsertionSortMax", "RecentSnapshot.ElementsMax",
         "NumberText.BytesMax", "NumberText.DigitsMax", "NumberText.ExactDigitsMax", "Reject.ExcerptUnitsMax", "ReplicatedCapabilities.CachedJudgesMax", "ReplicatedCapabilities.CachedKeysMax",
         "ReplicatedRecord.ChildrenOpenMax", "ReplicatedSet.ChildrenOpenMax", "Settlement.ReviewedMax", "Settler`1.CachedStatesMax", "Settler`1.RecentMax",
         "Settler`1.NodesPerEntryMax",

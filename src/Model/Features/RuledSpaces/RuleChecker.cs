@@ -4,6 +4,7 @@ namespace Hhs.Model.Types.Ruled;
 /// <remarks>It reports only parts that can never do what their author meant. No verdict depends on it.</remarks>
 internal sealed class RuleChecker(RuleBook book, string? map, string action)
 {
+    private readonly List<Shape> _variables = [];
     private string? _mistake;
 
     public static string? FindMistake(RuleBook book)
@@ -35,17 +36,27 @@ internal sealed class RuleChecker(RuleBook book, string? map, string action)
         var shape = expression.First switch
         {
             RuleOperand.Constant { Value.Kind: RuleKind.String } text => new(Form.Text, text.Value.Text),
+            RuleOperand.Constant { Value.Kind: RuleKind.Null } => new(Form.Null),
             RuleOperand.List list => new(Form.List, Items: [.. list.Items.Select(Follow)]),
             RuleOperand.Name name => ShapeOf(name),
+            RuleOperand.Variable variable => _variables[variable.Slot],
             _ => default(Shape),
         };
         foreach (var operation in expression.Operations)
         {
-            var right = Follow(operation.Right);
+            var right = operation.Operator is RuleOperator.All or RuleOperator.Exists ? FollowBody(operation.Right, shape) : Follow(operation.Right);
             Follow(operation.Otherwise);
             if (operation.Operator != RuleOperator.Index) Check(operation, shape, right);
             shape = operation.Operator == RuleOperator.Index ? Select(shape, right.Form == Form.Text ? right.Name : null, operation.Column) : default;
         }
+        return shape;
+    }
+
+    private Shape FollowBody(RuleExpression? body, Shape list)
+    {
+        _variables.Add(list.Form == Form.Changed ? new(Form.ChangedName) : default);
+        var shape = Follow(body);
+        _variables.RemoveAt(_variables.Count - 1);
         return shape;
     }
 
@@ -67,15 +78,15 @@ internal sealed class RuleChecker(RuleBook book, string? map, string action)
     // The key is null if it is not a constant string.
     private Shape Select(Shape from, string? key, int column) => from.Form switch
     {
-        Form.Map => new(Form.Item, from.Name),
+        Form.Map => new(Form.FoundItem, from.Name),
         _ when key is null => default,
         Form.Plain => Report(column, $"{from.Name} has no property '{Reject.Excerpt(key)}'"),
         Form.Maps or Form.Net when !book.Maps.ContainsKey(key) => Report(column, $"the map '{Reject.Excerpt(key)}' is not declared"),
         Form.Maps => new(Form.Map, key),
         Form.Net => new(Form.Totals, key),
-        Form.Item or Form.Totals when !book.Maps[from.Name!].Fields.ContainsKey(key) => ReportUnknown(column, from.Name!, key),
+        Form.Item or Form.FoundItem or Form.Totals when !book.Maps[from.Name!].Fields.ContainsKey(key) => ReportUnknown(column, from.Name!, key),
         Form.Totals when book.Maps[from.Name!].Fields[key].Name != "int" => Report(column, $"'net' sums only int properties, and '{key}' is none"),
-        Form.Item when book.Maps[from.Name!].Fields[key].Name == "map" => new(Form.MapProperty),
+        Form.Item or Form.FoundItem when book.Maps[from.Name!].Fields[key].Name == "map" => new(Form.MapProperty),
         _ => default,
     };
 
@@ -85,10 +96,12 @@ internal sealed class RuleChecker(RuleBook book, string? map, string action)
         bool isLookup = operation.Operator == RuleOperator.In;
         if (left.Form == Form.Map || (right.Form == Form.Map && !isLookup && operation.Operator != RuleOperator.Choose))
             Report(operation.Column, "a map of the space allows only [key] and 'in'");
-        else if (operation.Operator is RuleOperator.All or RuleOperator.Exists && left.Form is Form.Item or Form.MapProperty)
+        else if (operation.Operator is RuleOperator.All or RuleOperator.Exists && (left.IsItem || left.Form == Form.MapProperty))
             Report(operation.Column, $"'{operation.Text}' over a map is not supported");
-        else if (isLookup && left.Form == Form.Text && right.Form == Form.Item && book.Maps[right.Name!].Fields.ContainsKey(left.Name!))
+        else if (isLookup && left.Form == Form.Text && right.IsItem && book.Maps[right.Name!].Fields.ContainsKey(left.Name!))
             Report(operation.Column, $"a declared property is always in its item: compare '{left.Name}' with null");
+        else if (isComparison && (left.Form, right.Form) is (Form.FoundItem, Form.Null) or (Form.Null, Form.FoundItem))
+            Report(operation.Column, "a missing item is an error, and never null: test its key with 'in'");
         else if (isComparison)
         {
             CheckConstants(operation.Column, left, right);
@@ -104,8 +117,12 @@ internal sealed class RuleChecker(RuleBook book, string? map, string action)
             if (constant is not { Form: Form.Text, Name: { } text }) continue;
             if (subject.Form == Form.Right && text is not ("write" or "manage" or "own"))
                 Report(column, $"'right' is 'write', 'manage' or 'own', and never '{Reject.Excerpt(text)}'");
-            if (subject.Form == Form.Changed && !book.Maps[map!].Fields.ContainsKey(text)) ReportUnknown(column, map!, text);
+            if (subject.Form is Form.Changed or Form.ChangedName && !book.Maps[map!].Fields.ContainsKey(text)) ReportUnknown(column, map!, text);
         }
+        if (subject.Form != Form.Changed || constants.Items?.All(item => item.Form == Form.Text) != true) return;
+
+        string[] written = [.. constants.Items.Select(item => item.Name!)], sorted = [.. written.Order(StringComparer.Ordinal)];
+        if (!written.SequenceEqual(sorted)) Report(column, $"'changed' is sorted: write ['{string.Join("', '", sorted)}']");
     }
 
     private Shape ReportUnknown(int column, string of, string property) => Report(column, $"{of} has no property '{Reject.Excerpt(property)}'");
@@ -116,11 +133,14 @@ internal sealed class RuleChecker(RuleBook book, string? map, string action)
         return default;
     }
 
-    private enum Form { Unknown, Text, List, Plain, Right, Changed, Maps, Map, Item, MapProperty, Net, Totals }
+    private enum Form { Unknown, Null, Text, List, Plain, Right, Changed, ChangedName, Maps, Map, Item, FoundItem, MapProperty, Net, Totals }
 
     /// <summary>The known part of a value.</summary>
     /// <param name="Form">The thing that the value stands for.</param>
     /// <param name="Name">The text of a constant, the name of a map, or for a value without properties, the beginning of a message.</param>
     /// <param name="Items">The items of a list that the rule writes out.</param>
-    private readonly record struct Shape(Form Form, string? Name = null, Shape[]? Items = null);
+    private readonly record struct Shape(Form Form, string? Name = null, Shape[]? Items = null)
+    {
+        public bool IsItem => Form is Form.Item or Form.FoundItem;
+    }
 }

@@ -128,6 +128,7 @@ internal sealed class RuleParser
         if (Skip("[")) return List(token.Column);
         if (Skip("true") || Skip("false")) return Constant(RuleValue.Of(token.Text == "true"));
         if (Skip("null")) return Constant(RuleValue.Null);
+        if (token.Text == ".") _tokens.Fail(token.Column, "a name with a leading dot is not supported");
 
         var word = Word("a value");
         if (!Skip("(")) return Named(word);
