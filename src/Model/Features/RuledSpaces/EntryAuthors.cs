@@ -7,6 +7,8 @@ namespace Hhs.Model.Types.Ruled;
 internal sealed class EntryAuthors(DecryptedContents contents)
 {
     private readonly SealedObject _outer = contents.Outer;
+    private readonly Dictionary<string, RuleAuthor?> _byDevice = new(StringComparer.Ordinal);   // For entries that know all of _cachedJudge's version.
+    private RightsJudge? _cachedJudge;
 
     /// <summary>The device that created the space.</summary>
     public string Founder => _outer.AuthorOf(0);
@@ -30,7 +32,13 @@ internal sealed class EntryAuthors(DecryptedContents contents)
     public RuleAuthor? Of(int entry, DagVersion from)
     {
         var at = _outer.Scope.Log.VersionOf(contents.OuterNumberOf(entry));
-        return Find(DeviceOf(entry), at, _outer.JudgeFrom(contents.OuterVersionOf(from)));
+        var (device, judge) = (DeviceOf(entry), _outer.JudgeFrom(contents.OuterVersionOf(from)));
+        if (!_outer.Scope.Log.Includes(at, judge.From)) return Find(device, at, judge);
+
+        // The entry follows every change of rights that counts, as most do. So its author is that of the device's other such entries.
+        if (judge != _cachedJudge) _byDevice.Clear();
+        _cachedJudge = judge;
+        return _byDevice.TryGetValue(device, out var known) ? known : _byDevice[device] = Find(device, at, judge);
     }
 
     public string DeviceOf(int entry) => _outer.AuthorOf(contents.OuterNumberOf(entry));

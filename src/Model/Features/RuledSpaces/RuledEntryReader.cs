@@ -16,11 +16,22 @@ internal sealed class RuledEntryReader(ObjectScope scope, MapNames maps)
         if (number == 0) return new SpaceEntry.Create();
         if (IsRevocation(number)) return new RuledEntry.Revocation();
         var entry = Read(scope.PayloadOf(number), scope.Log.VersionOf(number), out var why) ?? throw new UnreachableException(why.ToString());
-        if (_recent.Count >= RecentMax) _recent.Clear();
-        return _recent[number] = entry;
+        Cache(number, entry);
+        return entry;
     }
 
-    public bool IsRevocation(int entry) => scope.TagsOf(entry, ObjectScope.ExternalPermissionsKey).Any();
+    /// <summary>The number of parsed entries in the cache. Any other entry has to be decrypted again.</summary>
+    public int CachedCount => _recent.Count;
+
+    public void Cache(int number, SpaceEntry entry)
+    {
+        if (_recent.Count >= RecentMax) _recent.Clear();
+        _recent[number] = entry;
+    }
+
+    public void ClearCache() => _recent.Clear();
+
+    public bool IsRevocation(int entry) => scope.Log.TagsOf(entry).Contains(RevocationTag);
 
     /// <summary>Parses a payload that is based on a version. Returns null and sets the reason if it is malformed.</summary>
     public SpaceEntry? Read(Literal.Map payload, DagVersion at, out Reject why)
@@ -82,6 +93,8 @@ internal sealed class RuledEntryReader(ObjectScope scope, MapNames maps)
 
     /// <summary>The index tag of each transaction.</summary>
     public static readonly Tag TransactionTag = new("transact", "t");
+
+    private static readonly Tag RevocationTag = new(ObjectScope.ExternalPermissionsKey, "t");
 
     private const int RecentMax = 4096;
 }

@@ -22,6 +22,7 @@ internal sealed class RuledSpace : ISpaceFormat
     private readonly EntryAuthors _authors;
     private readonly EntryJudge _judge;
     private readonly RuledOrder _order;
+    private (Literal.Map? Payload, SpaceEntry? Entry) _lastChecked;
 
     public RuledSpace(ObjectScope scope, RuleBook firstRules)
     {
@@ -91,7 +92,11 @@ internal sealed class RuledSpace : ISpaceFormat
         return _scope.Log.Cover(at, ReplicatedSpace.Seals, entry => _order.Appointments.IsSeal(entry, appointments));
     }
 
-    public Verdict Check(Literal.Map payload, DagVersion at) => Read(payload, at, out var why) is null ? why : Verdict.Valid;
+    public Verdict Check(Literal.Map payload, DagVersion at)
+    {
+        _lastChecked = (payload, Read(payload, at, out var why));
+        return _lastChecked.Entry is null ? why : Verdict.Valid;
+    }
 
     public SpaceEntry? Read(Literal.Map payload, DagVersion at, out Reject why) => _reader.Read(payload, at, out why);
 
@@ -102,7 +107,28 @@ internal sealed class RuledSpace : ISpaceFormat
         return _judge.Judge(entry, OwnAuthor, _scope.Log.Count, int.MaxValue, (RuledState)before);
     }
 
-    public IEnumerable<Tag> Describe(Literal.Map payload, ContentHash entry) => payload.Text("action") switch
+    public IEnumerable<Tag> Describe(Literal.Map payload, ContentHash entry)
+    {
+        SettleSealedBacklog();
+        // The entry is appended next. Its parsed form is kept, because decrypting it again costs more than judging it.
+        if (ReferenceEquals(_lastChecked.Payload, payload)) _reader.Cache(_scope.Log.Count, _lastChecked.Entry!);
+        return TagsOf(payload);
+    }
+
+    /// <summary>Returns the payload unchanged. The encrypted entry around it has the signature, and a salt in place of a nonce.</summary>
+    public Literal.Map Sign(Literal.Map payload, DagVersion at, SecretKey author) => payload;
+
+    // While a long log is loaded, this judges its sealed entries before they leave the cache. No later entry makes that work useless.
+    private void SettleSealedBacklog()
+    {
+        int last = _scope.Log.Count - 1;
+        if (_reader.CachedCount < BacklogEntriesMin || _order.HasContents(last)) return;
+        if (!_order.Appointments.IsSeal(last, _order.Appointments.In(_scope.Log.FrontierVersion))) return;
+        Space.Settle(_scope.Log.VersionOf(last));
+        _reader.ClearCache();
+    }
+
+    private IEnumerable<Tag> TagsOf(Literal.Map payload) => payload.Text("action") switch
     {
         "transact" => [RuledEntryReader.TransactionTag, .. SpacePayloads.MembersIn(payload).Distinct().Select(TagOfMap)],
         "resolve" when payload.Text("how") == "retry" && _scope.Log.TryIndex(ContentHash.Parse(payload.Text("transaction")!), out int retried) =>
@@ -111,9 +137,6 @@ internal sealed class RuledSpace : ISpaceFormat
         "seal" => [ReplicatedSpace.SealTag],
         _ => [],
     };
-
-    /// <summary>Returns the payload unchanged. The encrypted entry around it has the signature, and a salt in place of a nonce.</summary>
-    public Literal.Map Sign(Literal.Map payload, DagVersion at, SecretKey author) => payload;
 
     private Tag TagOfMap(string name) => new(ReplicatedSpace.MemberKey, _maps[name].Id);
 
@@ -126,4 +149,6 @@ internal sealed class RuledSpace : ISpaceFormat
         RuledEntry.Appointment when !_authors.IsOwnerKey(_authors.OwnDevice ?? "") => "Only an owner's recovery phrase appoints a sealer.",
         _ => null,
     };
+
+    private const int BacklogEntriesMin = 1024;
 }
