@@ -15,6 +15,7 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Counter;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;
@@ -57,6 +58,9 @@ public sealed class EveryMessageTests : IAsyncLifetime
 
         var diary = await ElsewhereAsync(() => Here.Objects.CreateAsync(new ObjectsProtocol.Create(CounterPayloads.Create("private")) { IsPrivate = true }));
         _targets.Add(Of(diary));
+        const string Rules = """{ "amend": {}, "maps": { "x": { "fields": {}, "add": {} } } }""";
+        var ruled = new ObjectsProtocol.Create(RuledPayloads.Create("ruled", Rules)) { IsPrivate = true };
+        _targets.Add(Of(await ElsewhereAsync(() => Here.Objects.CreateAsync(ruled))));
 
         void Say<T>(T value) where T : notnull => _values.Add(typeof(T), value);
         Say<Conflict>(new("", [new(space.Id, null, "x")]));
@@ -76,6 +80,7 @@ public sealed class EveryMessageTests : IAsyncLifetime
         Say<SpaceMember>(stock);
         Say<StoredItem>(new("key", true, Literal.Map.Of(("Text", "x"))));
         Say<SpaceOperation>(SpaceOperation.Of(stock.Id, CounterPayloads.Add(1)));
+        Say(new SpaceMessages.Transact([], new[] { SpaceOperation.Of(RuledPayloads.MapId("x"), RuledPayloads.Put("x", Literal.Map.Empty)) }, OnConflict.Review));
         Say<TextSplice>(new(0, 1, "x"));
         Say<ValueTuple<string, decimal>>(("x", 1));
         Say<ValueTuple<string, Literal>>(("x", "y"));

@@ -1,3 +1,4 @@
+using System.Text;
 using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Attachments;
@@ -14,6 +15,7 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Ruled;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.Node;
@@ -84,11 +86,7 @@ internal sealed class NodeDeviceHost(NodeRuntime node) : IDeviceHost
 
     public async Task<ObjectHandle> CreateAsync(string name, Func<string, Literal.Map> create, RuleSet? rules, bool isPrivate, CancellationToken cancel)
     {
-        // Refuse to create an encrypted object on demand in a cluster.
-        // Its id cannot be derived from its name, so two nodes that got the same request at once would create two different objects.
-        if (isPrivate && node.IsShared)
-            throw HhsException.Invalid(
-                $"'{name}' does not exist, and a cluster cannot create a private object on demand: create it once with 'hhs create ... {name} --private'");
+        if (isPrivate && node.IsShared) return await CreatePrivateInClusterAsync(name, create(HhsNode.NewSeed())).ConfigureAwait(false);
         // The seed determines the new object's id. In a cluster, derive the seed from the name, so that two nodes that get the same request
         // at once create the same object.
         string seed = node.IsShared
@@ -110,6 +108,22 @@ internal sealed class NodeDeviceHost(NodeRuntime node) : IDeviceHost
         // Delete the object's allow list too. The way to do that is to set it to Everyone.
         // This step comes last, because the list must keep other peers out until the object is gone.
         await node.Peers.OfferToAsync(id, new Audience.Everyone()).ConfigureAwait(false);
+    }
+
+    // The id of an encrypted object cannot be derived from its name, so nodes that get the same request at once create different objects.
+    // They agree on the first one that gets the name. The others stay empty and without a name.
+    private async Task<ObjectHandle> CreatePrivateInClusterAsync(string name, Literal.Map payload)
+    {
+        // The hhs tool creates every other private object, but an app has its rules in its own code.
+        if (payload.Text("type") != RuledSpaceType.Id)
+            throw HhsException.Invalid(
+                $"'{name}' does not exist, and a cluster cannot create a private object on demand: create it once with 'hhs create ... {name} --private'");
+        var created = await node.Objects.CreateAsync(new ObjectsProtocol.Create(payload) { IsPrivate = true }, CancellationToken.None).ConfigureAwait(false);
+        var (setting, value) = new LocalNames(Journal).SettingFor(name, created.Id);
+        var first = created.Id;
+        await WithStoreAsync(() => first = ContentHash.Parse(Encoding.ASCII.GetString(FirstSetting.ReadOrCreate(Journal, setting, () => value!).Span)))
+            .ConfigureAwait(false);
+        return first == created.Id ? created : await FollowAsync(first).ConfigureAwait(false);
     }
 
     // Logs expected failures at Info level, and all others as errors.

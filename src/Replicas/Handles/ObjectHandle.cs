@@ -7,7 +7,9 @@ using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
+using Hhs.Model.Types.Space;
 using Hhs.Protocols.Presence;
 using Hhs.Protocols.Sync;
 
@@ -663,6 +665,7 @@ public sealed partial class ObjectHandle
         // Skip the check for a private object that this device cannot decrypt yet. Its real type becomes visible only when the device is a member.
         if (typeId == SealedType.Id) return;
         if (expected.Length == 0) return;
+        if (typeId == RuledSpaceType.Id && expected == SpaceType.Id) return;   // Both kinds of space have the same handle.
         if (TypeRegistry.BuiltIn.Describe(expected) is not { } type) return;
         if (TypeRegistry.BuiltIn.Describe(typeId) != type)
             throw new HhsException(new(RejectCode.InvalidOperation, $"object {id} is a {Reject.Excerpt(typeId)}, not {type.Title}"));

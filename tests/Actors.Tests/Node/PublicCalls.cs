@@ -34,6 +34,8 @@ internal sealed class PublicCalls
 
     public sealed record Shop(MapMember<Item> Items, ListMember<Item> Queue, LogMember<Item> Sales, CountersMember Stock);
 
+    public sealed record Town(MapMember<Item> Items);
+
     public sealed record Call(object? Target, MethodInfo Method, object?[] Arguments)
     {
         public Call With(int position, object? argument) => this with { Arguments = [.. Arguments[..position], argument, .. Arguments[(position + 1)..]] };
@@ -86,6 +88,7 @@ internal sealed class PublicCalls
         calls._targets.AddRange([(null, typeof(HhsNode)), (null, typeof(Requirement))]);
         calls._targets.Add((await node.LogAsync<Item>("log"), typeof(IReplicatedLog<Item>)));
         calls._targets.Add((await node.SpaceAsync<Shop>("shop"), typeof(IReplicatedSpace<Shop>)));
+        calls._targets.Add((await node.RuledSpaceAsync<Town>("town", Rules), typeof(IRuledSpace<Town>)));
         calls._values.AddRange([.. members, .. handles, (await space.TransactAsync(tx => tx.Increment(counter))).Account, counter.AtLeast(0)]);
         await set.AddAsync("changed");
         calls._values.Add((await set.Object.HistoryAsync())[0]);
@@ -108,6 +111,8 @@ internal sealed class PublicCalls
             (Func<Shop, MapMember<Item>>)(shop => shop.Items), (Func<Shop, ListMember<Item>>)(shop => shop.Queue),
             (Func<Shop, LogMember<Item>>)(shop => shop.Sales), (Func<Shop, CountersMember>)(shop => shop.Stock),
             (Func<Shop, SpaceSnapshot, Item>)((_, _) => new(1)), (Action<Shop, Transaction>)((shop, tx) => tx.Increment(shop.Stock, "x")),
+            (Func<Town, MapMember<Item>>)(town => town.Items), (Func<Town, SpaceSnapshot, Item>)((_, _) => new(1)),
+            (Action<Town, Transaction>)((town, tx) => tx.Put(town.Items, "x", new(1))),
             (Action<Transaction>)(tx => tx.Increment(_values.OfType<CounterMember>().First())), (Func<SpaceOptions, SpaceOptions>)(options => options),
         ]);
         Assert.True(ObjectInvitations.TryWrite(some.Id, "", node.KeyId.Hash, [], [], out byte[] invitation, out _));
@@ -115,6 +120,7 @@ internal sealed class PublicCalls
         _byName["card"] = CardText.Write(Card.Create(new MemberSecret(SecretKey.Generate(SystemRandom.Instance)), new(node.Identity)));
         _byName["original"] = RuleSet.Newest.Name;
         _byName["part"] = "all";
+        _byName["rules"] = Rules;
     }
 
     // An overload for programs that were built before calls took a token.
@@ -127,6 +133,7 @@ internal sealed class PublicCalls
         (_, "TValue") => typeof(int),
         (nameof(SpaceHandle.MemberAsync), _) => typeof(CounterMember),
         (nameof(HhsNode.SpaceAsync), _) => typeof(Shop),
+        (nameof(HhsNode.RuledSpaceAsync) or nameof(HhsNode.JoinSpaceAsync), _) => typeof(Town),
         _ => typeof(Item),
     };
 
@@ -150,4 +157,6 @@ internal sealed class PublicCalls
     /// <summary>The type of the items of a list; null for all else.</summary>
     public static Type? ItemTypeOf(Type type) =>
         type.GetElementType() ?? (type.GenericTypeArguments is [var item] && type.IsAssignableFrom(item.MakeArrayType()) ? item : null);
+
+    private const string Rules = """{ "amend": {}, "maps": { "Items": { "fields": { "n": "int" }, "add": {} } } }""";
 }

@@ -4,6 +4,7 @@ using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 using Hhs.Protocols.Invitation;
 
@@ -116,7 +117,8 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
         else throw new HhsException(new(RejectCode.InvalidOperation, DescribeHiddenData?.Invoke(localCount) ?? DescribeHiddenItems(localCount)));
     }
 
-    private async Task SwitchToAsync(ObjectInvitation invitation, string? part, CancellationToken cancel)
+    /// <summary>Gives this collection's name to the object of an invitation. It neither opens nor creates a local object first.</summary>
+    public async Task SwitchToAsync(ObjectInvitation invitation, string? part, CancellationToken cancel)
     {
         var joined = await objects.JoinAsync(invitation, name, part, cancel).ConfigureAwait(false);
         if (invitation.Link is null || part is not null || joined.Host.Runtime.Entrance is not { } entrance) return;
@@ -206,6 +208,7 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
         // Check the object's type, but accept any encrypted object. Its real type is hidden until this device has become a member and can decrypt it.
         if (target.Current.Object.TypeId is { Length: > 0 } type && type != typeId && type != SealedType.Id)
         {
+            if (type == RuledSpaceType.Id) throw HhsException.Invalid($"'{name}' is a space that has rules: open it with RuledSpaceAsync");
             string wanted = typeId[(typeId.IndexOf('/', StringComparison.Ordinal) + 1)..typeId.LastIndexOf('_')];
             throw new HhsException(new(RejectCode.InvalidOperation, $"'{name}' is a {Reject.Excerpt(type)}, not a {wanted}: take another name"));
         }

@@ -19,15 +19,16 @@ internal static class ItemJson
     /// <summary>Converts JSON to a literal.</summary>
     /// <param name="value">The JSON.</param>
     /// <param name="path">The name of the value in error messages.</param>
+    /// <param name="isExact">True to store each number as a number, because rules compare it. The price 1.10 then becomes 1.1.</param>
     /// <exception cref="HhsException">A part of the value cannot be stored without loss. The message names that part.</exception>
-    public static Literal Read(JsonElement value, string path) => value.ValueKind switch
+    public static Literal Read(JsonElement value, string path, bool isExact = false) => value.ValueKind switch
     {
         JsonValueKind.True => true,
         JsonValueKind.False => false,
-        JsonValueKind.Number => ReadNumber(value.GetRawText()),
+        JsonValueKind.Number => isExact ? ReadExactNumber(value.GetRawText(), path) : ReadNumber(value.GetRawText()),
         JsonValueKind.String => ReadString(value, path),
-        JsonValueKind.Array => new Literal.Array([.. value.EnumerateArray().Select((item, i) => Read(item, $"{path}[{i}]"))]),
-        JsonValueKind.Object => ReadObject(value, path),
+        JsonValueKind.Array => new Literal.Array([.. value.EnumerateArray().Select((item, i) => Read(item, $"{path}[{i}]", isExact))]),
+        JsonValueKind.Object => ReadObject(value, path, isExact),
         _ => Null,
     };
 
@@ -70,6 +71,16 @@ internal static class ItemJson
         return fitsDouble ? number : text;
     }
 
+    private static Literal ReadExactNumber(string text, string path)
+    {
+        if (ReadNumber(text) is Literal.Number same) return same;
+        double number = double.Parse(text, CultureInfo.InvariantCulture);
+        if (DecimalOf(text) is { } wanted && wanted == DecimalOf(number.ToString(CultureInfo.InvariantCulture))) return number;
+        throw CannotStore(path, $"{Reject.Excerpt(text)} has more digits than the numbers of rules have. Round it to 15 digits, or take a string");
+
+        static decimal? DecimalOf(string text) => decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out decimal value) ? value : null;
+    }
+
     private static Literal ReadString(JsonElement value, string path)
     {
         string text;
@@ -84,9 +95,9 @@ internal static class ItemJson
         return text;
     }
 
-    private static Literal ReadObject(JsonElement value, string path)
+    private static Literal ReadObject(JsonElement value, string path, bool isExact)
     {
-        var pairs = value.EnumerateObject().Select(property => KeyValuePair.Create(property.Name, Read(property.Value, $"{path}.{property.Name}")));
+        var pairs = value.EnumerateObject().Select(property => KeyValuePair.Create(property.Name, Read(property.Value, $"{path}.{property.Name}", isExact)));
         var map = Literal.Map.FromPairs([.. pairs]);
         if (map.Equals(Null)) throw CannotStore(path, "an object with only 'null': true is reserved, because it stands for null");
         if (map.Equals(Absent)) throw CannotStore(path, "an object with only 'absent': true is reserved for removed properties");

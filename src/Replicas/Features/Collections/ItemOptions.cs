@@ -42,6 +42,23 @@ internal static class ItemOptions
         return (JsonTypeInfo<T>)web.GetTypeInfo(typeof(T));
     }
 
+    /// <summary>Returns the JSON metadata for a space with rules, in which the app must read exactly the values that the rules have judged.</summary>
+    /// <remarks>
+    /// Names are in camelCase, and are case-sensitive at every depth. Otherwise an unchecked <c>By</c> could override a checked <c>by</c>.
+    /// For the same reason, a string never reads as a number, and an enum's value has only one spelling.
+    /// </remarks>
+    public static JsonTypeInfo<T> Exact<T>(JsonTypeInfo<T>? generated)
+    {
+        var lenient = MakeLenient(new(ForWeb(generated).Options));
+        var exact = new JsonSerializerOptions(lenient)
+        {
+            NumberHandling = JsonNumberHandling.Strict,
+            TypeInfoResolver = lenient.TypeInfoResolver!.WithAddedModifier(IgnoreNumberHandling),
+        };
+        exact.Converters.Insert(0, new ExactEnumConverter(lenient));
+        return (JsonTypeInfo<T>)exact.GetTypeInfo(typeof(T));
+    }
+
     /// <summary>Returns true if a property has an attribute. In a positional record, the attribute is on the constructor's parameter.</summary>
     public static bool Has<TAttribute>(this JsonPropertyInfo property) where TAttribute : Attribute =>
         property.AttributeProvider?.IsDefined(typeof(TAttribute), true) == true
@@ -104,6 +121,37 @@ internal static class ItemOptions
             // A collection without a setter is populated. A collection with a setter is replaced.
             if (property.Set is not null) property.ObjectCreationHandling = JsonObjectCreationHandling.Replace;
         }
+    }
+
+    private static void IgnoreNumberHandling(JsonTypeInfo type)
+    {
+        type.NumberHandling = null;
+        foreach (var property in type.Properties) property.NumberHandling = null;
+    }
+
+    /// <summary>Reads only the spelling of an enum's value that it would write. System.Text.Json also reads "admin", " Admin" and "1" as Admin.</summary>
+    private sealed class ExactEnumConverter(JsonSerializerOptions lenient) : JsonConverter<object>
+    {
+        public override bool CanConvert(Type typeToConvert) => QueryExpressions.NonNullable(typeToConvert).IsEnum;
+
+        public override object Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            Parse(JsonElement.ParseValue(ref reader), typeToConvert);
+
+        public override void Write(Utf8JsonWriter writer, object value, JsonSerializerOptions options) => JsonOf(value).WriteTo(writer);
+
+        public override object ReadAsPropertyName(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            Parse(JsonElement.Parse(JsonText.Write(reader.GetString()!)), typeToConvert);
+
+        public override void WriteAsPropertyName(Utf8JsonWriter writer, object value, JsonSerializerOptions options) =>
+            writer.WritePropertyName(JsonOf(value).ToString());
+
+        private object Parse(JsonElement stored, Type type)
+        {
+            object value = stored.Deserialize(lenient.GetTypeInfo(QueryExpressions.NonNullable(type)))!;
+            return JsonElement.DeepEquals(stored, JsonOf(value)) ? value : throw new JsonException($"it is not the exact name of a {value.GetType().Name}");
+        }
+
+        private JsonElement JsonOf(object value) => JsonSerializer.SerializeToElement(value, lenient.GetTypeInfo(value.GetType()));
     }
 
     /// <summary>Refuses a string with a lone surrogate, which System.Text.Json would silently replace.</summary>

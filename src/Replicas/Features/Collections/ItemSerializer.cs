@@ -29,9 +29,13 @@ internal sealed class ItemSerializer<T> where T : notnull
     private readonly HashSet<string> _notStored = new(StringComparer.Ordinal);
 
     /// <param name="known">The source-generated metadata of the type, or null to use reflection.</param>
-    public ItemSerializer(JsonTypeInfo<T>? known = null)
+    public ItemSerializer(JsonTypeInfo<T>? known = null) : this(ItemOptions.Of(known), isExact: false)
     {
-        _type = ItemOptions.Of(known);
+    }
+
+    private ItemSerializer(JsonTypeInfo<T> type, bool isExact)
+    {
+        (_type, IsExact) = (type, isExact);
         _version = VersionProperty.Of(_type);
         if (_version is not null) _notStored.Add(_version.Name);
         foreach (var property in _type.Properties)
@@ -42,7 +46,7 @@ internal sealed class ItemSerializer<T> where T : notnull
                 if (at?.GetCustomAttributes(typeof(FormerNamesAttribute), true) is not [FormerNamesAttribute former, ..]) continue;
                 _formerNames[property.Name] = former.Names;
             }
-            if (!_type.Options.PropertyNameCaseInsensitive) _formerNames.TryAdd(property.Name, []);
+            if (!isExact && !_type.Options.PropertyNameCaseInsensitive) _formerNames.TryAdd(property.Name, []);
             bool isReadOnly = property is { Set: null, AssociatedParameter: null, IsExtensionData: false };
             if (isReadOnly && _type.Options.GetTypeInfo(property.PropertyType).Kind is JsonTypeInfoKind.None or JsonTypeInfoKind.Object)
                 _notStored.Add(property.Name);
@@ -53,7 +57,13 @@ internal sealed class ItemSerializer<T> where T : notnull
     public static ItemSerializer<T> ForWeb(JsonTypeInfo<T>? known) =>
         WebSerializers.GetValue((object?)known ?? typeof(T), _ => new(ItemOptions.ForWeb(known)));
 
+    /// <summary>Returns the serializer for a space with rules. See <see cref="ItemOptions.Exact"/>.</summary>
+    public static ItemSerializer<T> Exact(JsonTypeInfo<T>? known) => new(ItemOptions.Exact(known), isExact: true);
+
     // The following members describe the type and its properties.
+
+    /// <summary>True if each value has only one spelling, so that the app reads exactly the values that rules have judged.</summary>
+    public bool IsExact { get; }
 
     /// <summary>The JSON metadata of the type.</summary>
     public JsonTypeInfo<T> TypeInfo => _type;
@@ -139,12 +149,16 @@ internal sealed class ItemSerializer<T> where T : notnull
     {
         try
         {
-            return ItemJson.Read(JsonSerializer.SerializeToElement(value, _type), typeof(T).Name);
+            return ItemJson.Read(JsonSerializer.SerializeToElement(value, _type), typeof(T).Name, IsExact);
         }
         catch (Exception failure) when (failure is JsonException or NotSupportedException or InvalidOperationException)
         {
             string where = failure is JsonException { Path: ['$', '.', .. var path] } ? $".{path}" : "";
             throw ItemJson.CannotStore(typeof(T).Name + where, failure.Message.Split(" Path: ")[0]);
+        }
+        catch (ArgumentException failure) when (IsExact)   // JSON has no number for NaN or infinity.
+        {
+            throw ItemJson.CannotStore(typeof(T).Name, failure.Message.Split(". ")[0]);
         }
     }
 
@@ -166,8 +180,11 @@ internal sealed class ItemSerializer<T> where T : notnull
         ArgumentNullException.ThrowIfNull(value);
         if (StoredItem.ValidateKey(key) is { } why) throw new HhsException(new(Model.RejectCode.InvalidOperation, why));
         var written = ToLiteral(value);
+        if (IsExact && written is not Literal.Map) throw ItemJson.CannotStore(typeof(T).Name, "an item in a space with rules is a JSON object");
         if (written is not Literal.Map map) return new(key, Write(value), Literal.Map.Empty);
-        var roundTripped = RoundTrip(() => Read(new StoredItem(key, true, map))) as Literal.Map ?? Literal.Map.Empty;
+        // A space with rules stores no null property, so a null must also read back from a missing one.
+        var stored = IsExact ? Literal.Map.FromPairs([.. map.Entries.ToArray().Where(property => !property.Value.Equals(ItemJson.Null))]) : map;
+        var roundTripped = RoundTrip(() => Read(new StoredItem(key, true, stored))) as Literal.Map ?? Literal.Map.Empty;
         var properties = new List<KeyValuePair<string, Literal>>(map.Count);
         foreach (var (name, literal) in map.Entries)
         {
@@ -254,16 +271,22 @@ internal sealed class ItemSerializer<T> where T : notnull
     /// <exception cref="ArgumentException">The expression does not select a stored property of the type.</exception>
     public (IReadOnlyList<string> Names, Func<TValue, Literal> Write) Property<TValue>(Expression<Func<T, TValue>> property)
     {
-        var found = ArgumentChecks.NotNull(property).Body is MemberExpression { Member: var member, Expression: ParameterExpression }
-            ? _type.Properties.FirstOrDefault(p => p.AttributeProvider is MemberInfo own && own.Name == member.Name && !_notStored.Contains(p.Name))
-            : null;
-        if (found is null)
-            throw new ArgumentException("select a stored property, as in todo => todo.Done. For other conditions, use Where", nameof(property));
+        var found = StoredProperty(ArgumentChecks.NotNull(property).Body);
         // TValue can be a base type or an interface of the property's type.
         var valueType = found.CustomConverter is null ? found.Options.GetTypeInfo(typeof(TValue)) : ItemOptions.ForValueOf(found);
         return ([found.Name, .. _formerNames.GetValueOrDefault(found.Name, [])], ToLiteral);
 
-        Literal ToLiteral(TValue value) => ItemJson.Read(JsonSerializer.SerializeToElement(value, valueType), $"{typeof(T).Name}.{found.Name}");
+        Literal ToLiteral(TValue value) => ItemJson.Read(JsonSerializer.SerializeToElement(value, valueType), $"{typeof(T).Name}.{found.Name}", IsExact);
+    }
+
+    /// <summary>Returns the property that the body of a lambda such as <c>todo => todo.Done</c> selects.</summary>
+    /// <exception cref="ArgumentException">The expression does not select a stored property of the type.</exception>
+    public JsonPropertyInfo StoredProperty(Expression property)
+    {
+        var found = property is MemberExpression { Member: var member, Expression: ParameterExpression }
+            ? _type.Properties.FirstOrDefault(p => p.AttributeProvider is MemberInfo own && own.Name == member.Name && !_notStored.Contains(p.Name))
+            : null;
+        return found ?? throw new ArgumentException("select a stored property, as in todo => todo.Done. For other conditions, use Where", nameof(property));
     }
 
     /// <summary>

@@ -2,6 +2,7 @@ using System.Globalization;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Space;
 
@@ -67,6 +68,8 @@ internal static class EqualValues
         {
             RecordState record when map["equals"] is Literal.Map { Entries: [var field] } fields
                 && record.Value(field.Key) is { } stored && AreEqual(field.Value, pattern, stored) => map.With("equals", fields.With(field.Key, stored)),
+            ItemMap items when map["equals"] is Literal.Map { Entries: [var field] } fields && ItemLayout.ParseField(field.Key) is ({ } key, var name)
+                && items[key]?[name] is { } stored && AreEqual(field.Value, pattern, stored) => map.With("equals", fields.With(field.Key, stored)),
             ReplayedState list when map["elementAt"] is Literal.Map element
                 && ItemOf(list, element) is { } stored && AreEqual(element["value"]!, pattern, stored) => map.With("elementAt", element.With("value", stored)),
             _ => map,

@@ -145,7 +145,8 @@ public static class SpaceMessages
             bool isUserOfServer = ServedSpace.IsServed(space.Create) && !space.Create.IsCreator(author.KeyId.ToString());
             if (isUserOfServer && payload.Text("action") != "transact") return CommandHelpers.Refuse(ServedSpace.OnlyTransactions, out why);
             // Admission does not apply the rules of a space. The entry would be stored and synced, only to be void on every device.
-            if (space.Create.HasRules && RefusalOf(space, payload, at, author) is { } refusal) return CommandHelpers.Refuse(refusal.Text, out why);
+            if (space.Create.HasRules && RefusalOf(space, payload, at, author.KeyId) is { } refusal)
+                return CommandHelpers.Refuse(refusal.Text, out why);
             why = default;
             return space.Sign(payload, at, author);
         }
@@ -155,10 +156,11 @@ public static class SpaceMessages
         {
             if (target is not ReplicatedSpace space) return null;
             var payload = space.Create.HasRules ? PayloadFor(space, at) : Build(target, at, author, out _) as Literal.Map;
-            return payload is null ? null : RefusalOf(space, payload, at, author);
+            return payload is null ? null : RefusalOf(space, payload, at, author.KeyId);
         }
 
-        private static SpaceRefusal? RefusalOf(ReplicatedSpace space, Literal.Map payload, DagVersion at, SecretKey author)
+        /// <summary>Returns the reason why a payload would have no effect, or null. <paramref name="author"/> is named if a permission is missing.</summary>
+        internal static SpaceRefusal? RefusalOf(ReplicatedSpace space, Literal.Map payload, DagVersion at, KeyId author)
         {
             Literal.Map? PayloadOf(string id) =>
                 ContentHash.TryParse(id, out var hash) && space.Scope.Log.TryIndex(hash, out int number) ? space.Scope.PayloadOf(number) : null;
@@ -172,7 +174,7 @@ public static class SpaceMessages
                     return new SpaceRefusal(reason, condition, message);
                 case SettledReason.NotAllowed(var capability) reason:
                     return new SpaceRefusal(reason, null, capability.Length == 0
-                        ? "only the transaction's author and creators may resolve it" : $"author '{author.KeyId}' does not have capability '{capability}'");
+                        ? "only the transaction's author and creators may resolve it" : $"author '{author}' does not have capability '{capability}'");
                 case SettledReason.Inapplicable(var index, var rejected) reason:
                     return new SpaceRefusal(reason, null, $"operation {index} is not possible: {rejected.Detail}");
                 case SettledReason.MemberVoid(var member) reason:

@@ -102,6 +102,9 @@ public sealed class SpaceSnapshot
     internal static SpaceSnapshot Deferred(IReadOnlyList<SpaceMember> members, Func<ContentHash, MemberState> stateOf, Position version, int openCount) =>
         new(members, members.ToDictionary(member => member.Id, member => DeferredValueFrom(stateOf(member.Id))), version, openCount);
 
+    /// <summary>Returns the items of a map in a space with rules. Returns null for another space, and for a snapshot from another node.</summary>
+    internal ItemMap? RuledItemsOf(RecordMember map) => _values.GetValueOrDefault(map.Id) as ItemMap;
+
     /// <summary>Returns the non-empty fields of one item of a map.</summary>
     internal IReadOnlyList<RecordField> FieldsOf(RecordMember map, string key)
     {

@@ -27,6 +27,11 @@ public sealed class TransactionRefusedException : HhsException
 
     /// <summary>The value that the failed condition found; null if the refusal has another reason.</summary>
     public Literal? Seen => (Reason as SettledReason.ConditionFails)?.Seen;
+
+    /// <summary>Describes the exception for a developer. If a rule has failed with an error, the text has that error, which the message lacks.</summary>
+    public override string ToString() => Reason is SettledReason.RuleFails { Error: { } error } rule
+        ? $"{base.ToString()}{Environment.NewLine}The error of the rule, at {rule.Map}['{rule.Key}']: {error}"
+        : base.ToString();
 }
 
 /// <summary>Describes why a space refused an entry.</summary>

@@ -1,5 +1,6 @@
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;
@@ -42,6 +43,7 @@ internal static class UnchangedItemCondition
     public static Literal? WithStoredValues(Literal.Map item, Settlement state)
     {
         var map = new RecordMember(ContentHash.Parse(item.Text("member")!), "");
+        if (state.Member(map.Id) is ItemMap items) return InRuledMap(map, item, items);
         if (state.Member(map.Id) is not RecordState stored) return null;
         string key = item.Text("key")!, itemField = ItemLayout.Field(key, "");
         var equal = new Dictionary<string, Literal>(StringComparer.Ordinal) { [itemField] = stored.Value(itemField) as Literal.Map ?? item["itself"]! };
@@ -69,6 +71,26 @@ internal static class UnchangedItemCondition
 
         IEnumerable<string> SpellingsOf(string name) =>
             values.ContainsKey(name) ? [name] : values.Keys.Where(other => !isDictionary && other.Equals(name, StringComparison.OrdinalIgnoreCase));
+    }
+
+    // In a space with rules, a property has one spelling, and a missing property equals null.
+    private static Literal InRuledMap(RecordMember map, Literal.Map item, ItemMap items)
+    {
+        string key = item.Text("key")!;
+        var stored = items[key] ?? Literal.Map.Empty;
+        var equal = new Dictionary<string, Literal>(StringComparer.Ordinal) { [ItemLayout.Field(key, "")] = true };
+        if (item["isWhole"]!.Equals(Literal.Boolean.True))
+            foreach (var (name, _) in stored.Entries) equal[ItemLayout.Field(key, name)] = ItemMap.Null;
+        foreach (var property in ((Literal.Array)item["properties"]!).Items.ToArray().Cast<Literal.Map>())
+        {
+            string name = NamesOf(property)[0];
+            var wanted = property["value"]!.Equals(ItemLayout.Absent) ? ItemMap.Null : property["value"]!;
+            bool isSame = stored[name] is { } value
+                ? EqualValues.AreEqual(wanted, property["pattern"], value)
+                : property["isDefault"]!.Equals(Literal.Boolean.True);
+            equal[ItemLayout.Field(key, name)] = isSame ? stored[name] ?? ItemMap.Null : wanted;
+        }
+        return Condition(map, equal, []).Literal;
     }
 
     // Returns the current properties of a map item. The item's main field holds the properties as first added.

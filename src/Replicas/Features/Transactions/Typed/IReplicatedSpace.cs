@@ -50,6 +50,7 @@ public interface IReplicatedSpace<T> where T : class
     /// <summary>
     /// Returns the rolled-back transactions that have been neither retried nor dismissed, whichever node wrote them.
     /// Only transactions that were written with <see cref="OnConflict.Review"/> are listed, in the order on which all replicas agree.
+    /// In a space with rules, your own come first.
     /// </summary>
     /// <param name="skip">The number of results to skip.</param>
     /// <param name="most">The maximum number of results.</param>

@@ -29,6 +29,7 @@ public sealed class LostTransaction<T> where T : class
     /// <summary>
     /// Whether this node's identity wrote the transaction. Every node lists all rolled-back transactions.
     /// To notify a customer only once, do so only on the node where this is true.
+    /// In a space with rules, it is true on all devices of the person who wrote the transaction.
     /// </summary>
     public bool IsOwn { get; private init; }
 
@@ -75,6 +76,7 @@ public sealed class LostTransaction<T> where T : class
     }
 
     /// <summary>Retries the transaction at the latest local version. Only its author and the space's creator may do this.</summary>
+    /// <remarks>In a space with rules, only its author may, and the rules judge the retry like a new transaction.</remarks>
     /// <exception cref="TransactionRefusedException">
     /// A condition still fails, or the transaction is in effect, is already resolved, or belongs to another node.
     /// </exception>
@@ -85,7 +87,7 @@ public sealed class LostTransaction<T> where T : class
         return new(Origin.Space, await Origin.Space.ExplainAsync(retry, CancellationToken.None).ConfigureAwait(false));
     }
 
-    /// <summary>Dismisses the transaction. Only its author and the space's creator may do this.</summary>
+    /// <summary>Dismisses the transaction. Only its author may do this, and in a space without rules also the space's creator.</summary>
     /// <exception cref="TransactionRefusedException">The transaction is in effect, is already resolved, or belongs to another node.</exception>
     public Task DismissAsync(CancellationToken cancel = default) => Origin.Space.DismissAsync(Entry, cancel);
 

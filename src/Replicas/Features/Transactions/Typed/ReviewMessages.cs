@@ -4,6 +4,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Settling;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Collections;
@@ -21,7 +22,29 @@ internal static class ReviewMessages
         {
             var now = target.Settle(at);
             var pending = now.State.Open.OrderBy(open => open.Value).Select(open => open.Key).Where(entry => now.Find(entry)!.Verdict.Fate == Fate.Pending);
-            return pending.Skip(Skip).Take(Most).Select(entry => LostOf(target, now, entry)).ToArray();
+            if (RuledSpace.Of(target) is not { } ruled) return pending.Skip(Skip).Take(Most).Select(entry => LostOf(target, now, entry)).ToArray();
+            // Only its author can clear a transaction. So a member who writes many void ones must not push a user's own off the first page.
+            string? own = ruled.OwnAuthor?.Person;
+            return pending.OrderBy(entry => ruled.AuthorOf(entry) != own).Skip(Skip).Take(Most).Select(entry => LostOf(ruled, now, entry)).ToArray();
+        }
+
+        // A modified client's transaction may never have been in effect. So its operations are applied to the items that its author saw,
+        // without the rules, and without those that are impossible.
+        private static Lost LostOf(RuledSpace ruled, Settlement now, int entry)
+        {
+            var log = ruled.Space.Scope.Log;
+            var account = now.Explain(log.HashOf(entry))!;
+            var written = new List<Written>();
+            foreach (var map in account.Operations.GroupBy(done => done.Member.Name, done => done.Payload))
+            {
+                bool readsItems = map.Any(operation => operation.Text("action") is "update" or "increment");
+                var seen = readsItems ? ruled.MapAt(map.Key, log.VersionOf(log.PrevOf(entry))) : null;
+                var items = map.Aggregate(seen ?? ItemMap.Empty, (before, operation) => before.Apply(operation, out _) ?? before);
+                var keys = map.Select(RuledPayloads.KeyOf).Distinct().Where(key => items[key] is not null);
+                var fields = keys.Select(key => new RecordField(StoredItem.Field(key, ""), [new(default, null, items[key])]));
+                written.Add(new(RuledPayloads.MapId(map.Key), [.. fields]));
+            }
+            return new(account, [.. written]);
         }
 
         // Describes a rolled-back transaction with the complete map items that it wrote. Its operations hold only the changed properties.

@@ -88,6 +88,29 @@ public static class SpaceCollections
             : transaction.Do(new SpaceOperation(map.Record.Id, new SetProperty(key, names[0], write(value))));
     }
 
+    /// <summary>
+    /// Adds to a whole number of an existing item in a space with rules: <c>Increment(accounts, me, a => a.Minutes, -60)</c>.
+    /// Concurrent increments add up.
+    /// </summary>
+    /// <exception cref="ArgumentException">The map is not in a space with rules, or the amount has more than 15 digits.</exception>
+    public static Transaction Increment<T>(
+        this Transaction transaction,
+        MapMember<T> map,
+        string key,
+        Expression<Func<T, long?>> property,
+        long amount = 1) where T : notnull
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        if (!ArgumentChecks.NotNull(map).Format.IsExact)
+            throw new ArgumentException("only a space with rules increments an item: take CountersMember", nameof(map));
+        if (!ItemMap.IsWhole(amount)) throw new ArgumentOutOfRangeException(nameof(amount), amount, "an amount has at most 15 digits");
+        // The compiler wraps the property in conversions to the lambda's type.
+        var selected = ArgumentChecks.NotNull(property).Body;
+        while (selected is UnaryExpression { NodeType: ExpressionType.Convert } conversion) selected = conversion.Operand;
+        string name = map.Format.StoredProperty(selected).Name;
+        return transaction.Do(map.Record, RuledPayloads.Increment(key, Literal.Map.Of((name, amount))));
+    }
+
     /// <summary>Removes an item.</summary>
     public static Transaction Remove<T>(this Transaction transaction, MapMember<T> map, string key) where T : notnull =>
         transaction.Remove(map.Record, StoredItem.Field(ArgumentChecks.NotNull(key), ""));
@@ -108,7 +131,8 @@ public static class SpaceCollections
     public static IReadOnlyDictionary<string, T> ItemsOf<T>(this SpaceSnapshot snapshot, MapMember<T> map) where T : notnull
     {
         var items = new Dictionary<string, T>(StringComparer.Ordinal);
-        foreach (var item in ItemsAmong(snapshot.FieldsOf(map.Record), map))
+        var stored = snapshot.RuledItemsOf(map.Record)?.Items.Select(item => new StoredItem(item.Key, true, item.Value));
+        foreach (var item in stored ?? ItemsAmong(snapshot.FieldsOf(map.Record), map))
             if (map.Format.TryRead(item, out var value, out _)) items.Add(item.Key, value);
         return items;
     }
@@ -158,7 +182,14 @@ public static class SpaceCollections
         {
             ItemFields.RequireNoAttachment(Item);
             if (!Literal.Boolean.True.Equals(Item.Itself)) throw new ArgumentException("an item of a space with rules is an object with properties");
-            return IsWhole || items[Item.Key] is null ? RuledPayloads.Put(Item.Key, Item.Properties) : RuledPayloads.Update(Item.Key, Item.Properties);
+            var stored = items[Item.Key];
+            bool isReplaced = IsWhole || stored is null;
+            // An update has only the differences, so that it neither reverts a concurrent edit nor drops a property that the class lacks.
+            var old = isReplaced ? Literal.Map.Empty : stored!;
+            var written = Literal.Map.FromPairs([.. Item.Properties.Entries.ToArray().Where(property => !Equals(OrNull(property.Value), old[property.Key]))]);
+            return isReplaced ? RuledPayloads.Put(Item.Key, written) : RuledPayloads.Update(Item.Key, written);
+
+            static Literal? OrNull(Literal value) => value.Equals(ItemJson.Null) || value.Equals(ItemJson.Absent) ? null : value;
         }
     }
 

@@ -1,0 +1,90 @@
+using Hhs.Actors.Spaces;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Sealed;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>The commands and queries that only a space with rules has. <see cref="SpaceMessages"/> has the others.</summary>
+internal static class RuledMessages
+{
+    /// <summary>Replaces the rules. The present rules see <paramref name="Key"/> as <c>key</c>.</summary>
+    public sealed record SetRules(string Text, string? Key) : SpaceMessages.Command
+    {
+        internal override Literal.Map PayloadFor(ReplicatedSpace space, DagVersion at) =>
+            RuledSpace.Of(space) is null ? throw new ArgumentException(NoRules.Detail) : RuledPayloads.Rules(Text, Key);
+    }
+
+    /// <summary>A query for the text of the rules.</summary>
+    public sealed record GetRules : Query
+    {
+        protected override object AnswerFor(ReplicatedSpace space, RuledSpace ruled, DagVersion at) => ruled.RulesAt(at).Text;
+    }
+
+    /// <summary>A query for the key id of this device's person, as a string.</summary>
+    public sealed record GetAuthor : Query
+    {
+        protected override object AnswerFor(ReplicatedSpace space, RuledSpace ruled, DagVersion at)
+        {
+            if (ruled.OwnAuthor is { } writer) return writer.Person;
+            // The rules never see a reader or a removed member, but her app still wants to know her items.
+            var contents = (DecryptedContents)space.Scope.ExternalPermissions!;
+            string device = contents.OwnDevice!();
+            return contents.Outer.CardsOf(device, contents.Outer.Scope.Log.FrontierVersion).FirstOrDefault()?.Person.KeyId.ToString() ?? device;
+        }
+    }
+
+    /// <summary>A query that judges a transaction without writing it. It returns the <see cref="SpaceRefusal"/>, or true if there is none.</summary>
+    public sealed record Foresee(SpaceMessages.Transact Transaction) : Query
+    {
+        protected override object AnswerFor(ReplicatedSpace space, RuledSpace ruled, DagVersion at)
+        {
+            Literal.Map payload;
+            try
+            {
+                payload = Transaction.PayloadFor(space, at);
+            }
+            catch (ArgumentException impossible)
+            {
+                return new Reject(RejectCode.InvalidOperation, impossible.Message);
+            }
+            if (space.Check(payload, at) is Verdict.Refused(var malformed)) return malformed;
+            return SpaceMessages.Command.RefusalOf(space, payload, at, author: default) ?? (object)true;
+        }
+    }
+
+    /// <summary>A query for maps with only the final transactions. It returns a <see cref="SpaceSnapshot"/>.</summary>
+    /// <param name="Members">The maps to read; an empty list selects all maps. A map is empty as long as its declaration is not final.</param>
+    public sealed record ReadFinal(IReadOnlyList<SpaceMember> Members) : Query
+    {
+        protected override object AnswerFor(ReplicatedSpace space, RuledSpace ruled, DagVersion at)
+        {
+            var final = ruled.FinalVersionAt(at);
+            var maps = Members.Count > 0 ? Members : (IReadOnlyList<SpaceMember>)new SpaceMessages.GetMembers().AnswerFor(space, at);
+            var items = maps.DistinctBy(map => map.Id).ToDictionary(map => map.Id, map => (object?)(ruled.MapAt(map.Name, final) ?? ItemMap.Empty));
+            return new SpaceSnapshot(maps, items, space.Scope.Log.PositionOf(final), space.Settle(final).OpenCount);
+        }
+    }
+
+    /// <summary>A query that returns true if an item, or its absence, is the same with only the final transactions.</summary>
+    public sealed record IsFinal(string Map, string Key) : Query
+    {
+        protected override object AnswerFor(ReplicatedSpace space, RuledSpace ruled, DagVersion at) =>
+            Equals(ruled.MapAt(Map, at)?[Key], ruled.MapAt(Map, ruled.FinalVersionAt(at))?[Key]);
+    }
+
+    /// <summary>A query that refuses a space without rules.</summary>
+    public abstract record Query : ObjectQuery<ReplicatedSpace>
+    {
+        internal sealed override object AnswerFor(ReplicatedSpace target, DagVersion at) =>
+            RuledSpace.Of(target) is { } ruled ? AnswerFor(target, ruled, at) : NoRules;
+
+        protected abstract object AnswerFor(ReplicatedSpace space, RuledSpace ruled, DagVersion at);
+    }
+
+    private static readonly Reject NoRules = new(RejectCode.InvalidOperation, "the space has no rules");
+}

@@ -1,0 +1,65 @@
+using System.Text.Json.Serialization.Metadata;
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Node;
+using Hhs.Model.Types.Ruled;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>Compares the class of a map's items with the <c>fields</c> of the map's rules, so that a mistake shows before the first write.</summary>
+/// <remarks>A value whose JSON cannot be told from its type, such as one with a converter of the app, passes. The rules check it at each write.</remarks>
+internal static class ItemClassFit
+{
+    /// <exception cref="HhsException">The class uses a feature that a space with rules lacks.</exception>
+    public static void RequireSupported<T>(ItemSerializer<T> format) where T : notnull
+    {
+        if (FieldTypeOf(format.TypeInfo) is { } type and not "map")
+            throw HhsException.Invalid($"an item in a space with rules is an object with properties, and {typeof(T).Name} is stored as {type}: take a record");
+        if (format.VersionName is { } version)
+            throw HhsException.Invalid($"{typeof(T).Name}.{version} has [Version], which a space with rules cannot fill: require Is(key, item) instead");
+        // The app would read the value of a property that the rules see under another name.
+        if (format.Names.FirstOrDefault(name => format.FormerNamesOf(name).Count > 0) is { } renamed)
+            throw HhsException.Invalid($"{typeof(T).Name}.{renamed} has [FormerNames], but rules know a property by one name: take [JsonPropertyName]");
+    }
+
+    /// <summary>Describes the first property that does not fit the rules of a map. Returns null if all fit.</summary>
+    public static string? FindMisfit(JsonTypeInfo item, IReadOnlyList<JsonPropertyInfo> properties, string map, MapRules rules)
+    {
+        if (item is not { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null }) return null;
+        foreach (var property in properties)
+        {
+            string subject = $"the property '{property.Name}' of {item.Type.Name}";
+            if (!rules.Fields.TryGetValue(property.Name, out var declared)) return $"{subject} is not in the fields of {map}";
+            if (FieldTypeOf(property) is { } type && type != declared.Name) return $"{subject} is stored as {type}, but {map} declares it as {declared}";
+        }
+        if (item.Properties.Any(property => property.IsExtensionData)) return null;
+        string? missing = rules.FieldNames.FirstOrDefault(name => !rules.Fields[name].IsOptional && properties.All(property => property.Name != name));
+        return missing is null ? null : $"{item.Type.Name} lacks the property '{missing}', which {map} requires";
+    }
+
+    private static string? FieldTypeOf(JsonPropertyInfo property) => property.CustomConverter is null
+        ? FieldTypeOf(property.Options.GetTypeInfo(QueryExpressions.NonNullable(property.PropertyType)))
+        : null;
+
+    // Returns the type in `fields` whose values the class can hold, or null if that is unknown.
+    private static string? FieldTypeOf(JsonTypeInfo value)
+    {
+        var type = value.Type;
+        if (QueryProperty.HasConverter(type, value.Options)) return null;
+        if (value.Kind == JsonTypeInfoKind.Enumerable) return "list";
+        if (value.Kind != JsonTypeInfoKind.None || type == typeof(Attachment)) return "map";
+        if (type.IsEnum || Texts.Contains(type)) return "string";
+        return Type.GetTypeCode(type) switch
+        {
+            TypeCode.Boolean => "bool",
+            >= TypeCode.SByte and <= TypeCode.UInt64 => "int",
+            TypeCode.Single or TypeCode.Double or TypeCode.Decimal => "number",
+            _ => null,
+        };
+    }
+
+    private static readonly Type[] Texts =
+    [
+        typeof(byte[]), typeof(char), typeof(DateOnly), typeof(DateTime), typeof(DateTimeOffset), typeof(Guid), typeof(string), typeof(TimeOnly),
+        typeof(TimeSpan), typeof(Uri),
+    ];
+}

@@ -1,0 +1,145 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
+using Hhs.Model;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>Implements <see cref="IRuledSpace{T}"/>: a named space with rules, whose maps a class declares.</summary>
+/// <remarks>Without a text of rules, it never creates a space. So a guest cannot found a second one by accident.</remarks>
+internal class TypedRuledSpace<T> : TypedSpace<T>, IRuledSpace<T> where T : class
+{
+    private readonly string _name;
+    private readonly string? _rules;
+    private readonly RuledShape<T> _shape;
+    private readonly CollectionObject _named;
+
+    /// <param name="name">The local name of the space.</param>
+    /// <param name="rules">The rules of a new space, or null to create none.</param>
+    /// <param name="objects">Resolves the name to an object.</param>
+    /// <param name="shape">The declared maps.</param>
+    /// <exception cref="HhsException">The rules have a mistake, or the class does not fit them.</exception>
+    public TypedRuledSpace(string name, string? rules, INamedObjects objects, RuledShape<T> shape)
+    {
+        shape.RequireFit(rules);
+        (_name, _rules, _shape) = (ArgumentChecks.NotNull(name), rules, shape);
+        _named = new(name, RuledSpaceType.Id, Create, objects, isPrivate: true) { DescribeHiddenData = count => DescribeHiddenData(name, count) };
+    }
+
+    public override async Task OpenAsync(CancellationToken cancel)
+    {
+        try
+        {
+            var space = await HandleAsync(cancel).ConfigureAwait(false);
+            string text = await space.WarnIfRulesDifferAsync(_name, _rules, cancel).ConfigureAwait(false);
+            // The members may have changed the rules since this version of the app was built. It must still open, and can do what still fits.
+            if (text != _rules && _shape.FindMisfit(RuleBook.TryRead(text, out _)!) is { } misfit)
+                space.Object.Host.Runtime.Warn($"the app's classes do not fit the rules of the space '{_name}': {misfit}");
+        }
+        catch (HhsException refused) when (IsNotSyncedYet(refused))
+        {
+            // This is no error: the space and its key will arrive later from a peer.
+        }
+    }
+
+    public async Task<IRuledSpace<T>> OpenedAsync(CancellationToken cancel)
+    {
+        await OpenAsync(cancel).ConfigureAwait(false);
+        return this;
+    }
+
+    public async Task<IRuledSpace<T>> JoinedAsync(string invitation, CancellationToken cancel)
+    {
+        await JoinAsync(invitation, cancel).ConfigureAwait(false);
+        return this;
+    }
+
+    /// <summary>Opens the space when a host starts. A host without a text of rules starts without the space, and can join it later.</summary>
+    public async Task OpenIfAnyAsync(CancellationToken cancel)
+    {
+        if (_rules is not null || await ExistsAsync(cancel).ConfigureAwait(false)) await OpenAsync(cancel).ConfigureAwait(false);
+    }
+
+    public override async Task JoinAsync(string invitation, CancellationToken cancel = default)
+    {
+        var parsed = ObjectInvitations.Read(invitation);
+        if (parsed.TypeName is { Length: > 0 } type and not (SealedType.Id or RuledSpaceType.Id))
+            throw HhsException.Invalid($"the invitation is to a {Reject.Excerpt(type)}, not to a space with rules");
+        bool exists = await ExistsAsync(cancel).ConfigureAwait(false);
+        if (exists) await _named.JoinAsync(invitation, new NamedMemberMessages.CountWrites(), null, cancel).ConfigureAwait(false);
+        else await _named.SwitchToAsync(parsed, null, cancel).ConfigureAwait(false);
+        await OpenAsync(cancel).ConfigureAwait(false);
+    }
+
+    public Task<string> AuthorAsync(CancellationToken cancel = default) => _named.AskAsync<string>(new RuledMessages.GetAuthor(), cancel);
+
+    public async Task<string> InviteAsync(MemberRight right, int uses = 1, TimeSpan? expires = null, CancellationToken cancel = default) =>
+        await (await _named.OpenAsync(cancel).ConfigureAwait(false)).InviteAsync(right, uses, expires, cancel).ConfigureAwait(false);
+
+    public Task<string> RulesAsync(CancellationToken cancel = default) => _named.AskAsync<string>(new RuledMessages.GetRules(), cancel);
+
+    public async Task<TransactionOutcome> SetRulesAsync(string rules, string? key = null, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(rules);
+        return await (await HandleAsync(cancel).ConfigureAwait(false)).SetRulesAsync(rules, key, cancel).ConfigureAwait(false);
+    }
+
+    public async Task<string?> WhyRefusedAsync(Action<T, Transaction> build, CancellationToken cancel = default)
+    {
+        var transaction = new Transaction();
+        ArgumentChecks.NotNull(build)(_shape.Maps, transaction);
+        var space = await HandleAsync(cancel).ConfigureAwait(false);
+        return (await space.RefusalOfAsync(transaction, cancel).ConfigureAwait(false))?.Text;
+    }
+
+    public async Task<TResult> ReadFinalAsync<TResult>(Func<T, SpaceSnapshot, TResult> read, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(read);
+        return read(_shape.Maps, await _named.AskAsync<SpaceSnapshot>(new RuledMessages.ReadFinal(Array.Empty<SpaceMember>()), cancel).ConfigureAwait(false));
+    }
+
+    public async Task<IReadOnlyDictionary<string, TItem>> ReadFinalAsync<TItem>(Func<T, MapMember<TItem>> map, CancellationToken cancel = default)
+        where TItem : notnull
+    {
+        var member = Select(map);
+        SpaceMember[] one = [member.Record];
+        return (await _named.AskAsync<SpaceSnapshot>(new RuledMessages.ReadFinal(one), cancel).ConfigureAwait(false)).ItemsOf(member);
+    }
+
+    public Task<bool> IsFinalAsync<TItem>(Func<T, MapMember<TItem>> map, string key, CancellationToken cancel = default) where TItem : notnull =>
+        _named.AskAsync<bool>(new RuledMessages.IsFinal(Select(map).Record.Name, ArgumentChecks.NotNull(key)), cancel);
+
+    protected override Task<CollectionObject> GetNamedObjectAsync(CancellationToken cancel) => Task.FromResult(_named);
+
+    // The rules declare the maps, so none is ever added, and the class needs no list of them.
+    protected override Task<NamedMembers> MembersOfAsync(SpaceHandle space, CancellationToken cancel) => Task.FromResult(new NamedMembers([]));
+
+    protected override T Make(NamedMembers members) => _shape.Maps;
+
+    protected override Task<string> OwnAuthorAsync(SpaceHandle space, CancellationToken cancel) => AuthorAsync(cancel);
+
+    private MapMember<TItem> Select<TItem>(Func<T, MapMember<TItem>> map) where TItem : notnull => ArgumentChecks.NotNull(map)(_shape.Maps);
+
+    private Literal.Map Create(string seed) => _rules is null
+        ? throw new HhsException(NoSpace, $"this device has no space '{_name}': join it by an invitation, or pass its rules to create it")
+        : RuledPayloads.Create(seed, _rules);
+
+    // With a text of rules, this creates the space.
+    private async Task<bool> ExistsAsync(CancellationToken cancel)
+    {
+        try
+        {
+            await _named.OpenAsync(cancel).ConfigureAwait(false);
+            return true;
+        }
+        catch (HhsException refused) when (refused.Why == NoSpace)
+        {
+            return false;
+        }
+    }
+
+    private static readonly Reject NoSpace = new(RejectCode.Declined, "this device has no space of that name");
+}
