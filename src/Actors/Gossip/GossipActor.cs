@@ -40,6 +40,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     // The number of received entries that got trace spans. It is capped at TracedMax, and reset whenever few entries are pending.
     private int _tracedCount;
     private int? _piecesMax;   // If the object is being fetched only as an attachment, the maximum number of pieces that it may have. Otherwise null.
+    private bool _owesProgress;
     private ObjectSync _sync;
     private TopicSync? _machine;   // The sync state machine. Null until the object's first entry is stored.
 
@@ -109,6 +110,8 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         base.PostRestart(reason);
         // The restart may have lost a Leave (passivation) request. Reply Stays, so that the parent does not wait forever.
         Context.Parent.Tell(Stays.Instance);
+        // It may also have lost a request for the progress. An empty report makes the parent ask again.
+        Context.Parent.Tell(default(SyncProgress));
         if (_replica.Count == 0) Context.Parent.Tell(new FetchFailed(new(RejectCode.TimedOut, "the fetch failed on this node, whose log says why")));
     }
 
@@ -187,6 +190,11 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         Receive<ObjectProtocol.Judged>(OnJudged);
         ReceiveWaiters();
         Receive<ObjectEffect.SendToPartialCopy>(tell => Advance(new SyncInput.PartResponse(tell.Peer, tell.Message, Now) { Duration = tell.Took }));
+        Receive<ObjectEffect.ReportProgress>(_ =>
+        {
+            _owesProgress = true;
+            ReportProgressIfOwed();
+        });
         Receive<Retry>(_ => Advance(new SyncInput.RetryDeferred(Now)));
         Receive<Fetch>(_ => { });   // Nothing to fetch: the object has arrived since the request was sent.
         Receive<ObjectProtocol.Applied>(_ => { });
@@ -316,7 +324,15 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         foreach (var effect in effects) CarryOut(effect);
         _peers.Flush();
         _waiters.Answer(isTimeUp: false);
+        ReportProgressIfOwed();
         if (_unannounced.Count > 0) TraceAnnouncements(effects);
+    }
+
+    private void ReportProgressIfOwed()
+    {
+        if (!_owesProgress || _machine!.ProgressAt(Now) is not { Peers: > 0 } progress) return;
+        _owesProgress = false;
+        Context.Parent.Tell(progress);
     }
 
     private void TraceAnnouncements(IReadOnlyList<SyncEffect> effects)

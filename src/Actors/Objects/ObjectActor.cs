@@ -238,7 +238,7 @@ namespace Hhs.Actors.Objects;
             IsFrozen = opened.IsFrozen,
             Admit = _traced.Admit,
         };
-        _seals = new(local);
+        _seals = new(_machine);
         Become(_note.Enter(Open));
         _gossip = Context.StartActor(GossipActor.Props(Durable, _services.ForGossip).OnStoreThreads(_services.Journal), "gossip");
         if (_observed.Ids.Count > 0) StartFollowing();
@@ -283,6 +283,7 @@ namespace Hhs.Actors.Objects;
         Receive<ObjectTimer>(timer => _machine.TimerFired(timer));
         Receive<ObjectEffect.Await>(finished => finished.Then());
         Receive<SyncEffect.HeadersFetched>(fetched => _machine.OnHeaders(fetched));
+        Receive<SyncProgress>(progress => _machine.OnProgress(progress));
         Receive<CheckUpkeep>(_ => _machine.CheckUpkeep());
         Receive<string>(_ => Sender.Tell(_sentChanges.CountOf(Sender)), text => text == SentChanges.Question);
         Receive<object>(message =>
@@ -323,7 +324,7 @@ namespace Hhs.Actors.Objects;
                 _sentChanges.OnSent(to);
                 to.Tell(new ObjectProtocol.Changed(_id, change));
                 break;
-            case ObjectEffect.SendToPartialCopy: _gossip.Tell(effect); break;
+            case ObjectEffect.SendToPartialCopy or ObjectEffect.ReportProgress: _gossip.Tell(effect); break;
             case ObjectEffect.Warn(var warning): Context.GetLogger().Warning("Object {0}: {1}", _id, warning); break;
             case ObjectEffect.Wrote: break;
             // Reached only if a new kind of ObjectEffect was added without a case in this switch.
@@ -349,7 +350,7 @@ namespace Hhs.Actors.Objects;
     private void ReportContradictingSeals()
     {
         if (!_seals.TryFindNewContradiction(out string? authority, out var seals)) return;
-        Context.Parent.Tell(new ObjectsProtocol.Contradicted(_id, authority, seals));
+        Context.Parent.Tell(new ObjectsProtocol.Contradicted(_id, authority, seals) { HasRules = _machine.SpaceWithRules is not null });
     }
 
     private void CountPartFollowers(int count)
@@ -419,6 +420,8 @@ namespace Hhs.Actors.Objects;
         var entries = _storing!;
         _storing = null;
         _machine.Stored(entries);
+        // Only now is it known whether the entries have made a space with rules readable.
+        if (_machine.SpaceWithRules is not null) ReportContradictingSeals();
         StopIfReleased();
         ReloadIfStored();
     }

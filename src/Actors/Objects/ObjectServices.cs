@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using Akka.Actor;
 using Hhs.Actors.Gossip;
@@ -78,6 +79,9 @@ public sealed record ObjectServices(
     /// <summary>The passivation actor, which talks to peers on behalf of passivated objects. The registry sets this property.</summary>
     internal IActorRef Passivation { get; init; } = ActorRefs.Nobody;
 
+    /// <inheritdoc cref="ObjectMachineSetup.SyncedSpaces"/>
+    internal ConcurrentDictionary<ContentHash, ContentHash> SyncedSpaces { get; } = [];
+
     internal GossipSetup ForGossip => new(Mesh, Passivation, Random, Sync, WaitingRoom, Settings.FetchTimeout);
 
     /// <summary>Returns the dependencies of one object's state machine, with a clock that starts now.</summary>
@@ -87,6 +91,7 @@ public sealed record ObjectServices(
         return new(observed, Identity, Random, () => Stopwatch.GetElapsedTime(started))
         {
             IsOffline = IsOffline,
+            SyncedSpaces = SyncedSpaces,
             StampFor = StampFor,
             OnAttachmentReferences = MayName,
             Checks = Checks ?? (IsShared ? CheckedObjects.RequireUnchecked : null),

@@ -64,7 +64,7 @@ namespace Hhs.Actors.Objects;
         Receive<ObjectsProtocol.ToObject>(OnToObject);
         Receive<ObjectsProtocol.GetObjects>(_ => ListStored(_services.Journal));
         Receive<ObjectsProtocol.OfferStored>(OnOfferStored);
-        Receive<ObjectsProtocol.Contradicted>(space => _contradictions.Report(space.Id, space.SealAuthority, space.Seals));
+        Receive<ObjectsProtocol.Contradicted>(space => _contradictions.Report(space.Id, space.SealAuthority, space.Seals, space.HasRules));
         Receive<ChildStopped>(gone => OnChildStopped(gone.Id));
         ReceivePassivation();
         ReceiveParts();
@@ -166,7 +166,7 @@ namespace Hhs.Actors.Objects;
     {
         // Refuse to create an object of an unknown type.
         // Unknown types are allowed only for objects from peers, which the node passes on without validating them.
-        if (create.Payload.Text("type") is { } type && !_services.Types.TryGet(type, out _))
+        if (create.Payload.Text("type") is { } type && !IsKnown(type))
         {
             Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.Unsupported, $"the type '{type}' is not known here")));
             return;
@@ -175,6 +175,8 @@ namespace Hhs.Actors.Objects;
         var rules = _services.Types.RulesOf(create.Payload, create.Rules, id => _services.Journal.Contains(id, id));
         var entry = _services.Types.CreateEntry(create.Payload, rules);
         if (!_drops.TryHold(entry.Hash, create, Sender)) Deliver(entry.Hash, new ObjectProtocol.CreateWith(entry) { Rules = create.Rules });
+
+        bool IsKnown(string typeId) => _services.Types.TryGet(typeId, out _) || (create.IsPrivate && _services.Types.FindPrivate(typeId) is not null);
     }
 
     // Subscribes the sender to an object, and fetches the object if needed.

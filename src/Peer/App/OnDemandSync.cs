@@ -72,7 +72,7 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
         await peer.PrivateIndex.UpdateAsync().ConfigureAwait(false);
         for (int pass = 0; pass < MaintenancePassesMax; pass++)
         {
-            if (await peer.KeyUpkeep.MaintainAsync(cancel).ConfigureAwait(false)) break;
+            if (await peer.KeyUpkeep.MaintainAsync(sealsNow: true, cancel).ConfigureAwait(false)) break;
         }
         await SyncAsync([.. own.Concat(needed).Where(id => PrivateObjects.IsPrivate(peer.Journal, id))]).ConfigureAwait(false);
 

@@ -19,7 +19,7 @@ internal sealed class FullCopyDriver : ObjectDriver
     private readonly EntryIntake _intake;
     private readonly LoopTimers<ObjectTimer> _timers;
     private readonly Dictionary<PeerId, ReceivedHeads> _received = [];
-    private bool _isCreatedLocally, _isInCommit;
+    private bool _isCreatedLocally, _isInCommit, _owesProgress;
 
     public FullCopyDriver(ContentHash id, OpenObjects objects) : base(id, objects)
     {
@@ -142,6 +142,7 @@ internal sealed class FullCopyDriver : ObjectDriver
         if (input is SyncInput.MessageArrived message) UpdateReceived(message.Peer);
         else if (input is SyncInput.EntriesAdmitted) UpdateReceived();
         ExecuteAll(effects);
+        ReportProgressIfOwed();
     }
 
     protected override void Execute(ObjectEffect effect)
@@ -160,6 +161,10 @@ internal sealed class FullCopyDriver : ObjectDriver
                 task.ContinueWith(_ => Loop.Post(then), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
                 break;
             case ObjectEffect.Fetch: Seek(); break;
+            case ObjectEffect.ReportProgress:
+                _owesProgress = true;
+                ReportProgressIfOwed();
+                break;
             case ObjectEffect.Store:
                 if (!IsStored) Objects.RegisterIfAttachment(this);
                 Objects.MarkForCommit(this);
@@ -186,6 +191,16 @@ internal sealed class FullCopyDriver : ObjectDriver
             case SyncEffect.PartRequested(var from, var asked): Machine.OnPartMessage(from, asked); break;
             default: base.Execute(effect); break;
         }
+    }
+
+    private void ReportProgressIfOwed()
+    {
+        if (!_owesProgress || GetProgress(null) is not { Peers: > 0 } progress) return;
+        _owesProgress = false;
+        Loop.Post(() =>
+        {
+            if (Objects.FindOpen(Id) == this) Machine.OnProgress(progress);
+        });
     }
 
     // A held request goes to the object's driver at that later time. It is dropped if its caller has given up meanwhile.

@@ -14,6 +14,9 @@ namespace Hhs.Actors.Node;
 /// </remarks>
 internal sealed class MembershipEditor(ObjectHandle handle)
 {
+    /// <summary>Receives warnings about the consequences of a change. With null, they go to the app.</summary>
+    public Action<string>? Warn { get; init; }
+
     /// <summary>Adds a member from a card, which holds the public keys of a person and of one device. Returns the member's record after the change.</summary>
     public async Task<MembershipResult> AddAsync(Card card, MemberRight right, CancellationToken cancel)
     {
@@ -44,9 +47,12 @@ internal sealed class MembershipEditor(ObjectHandle handle)
     {
         var entry = await handle.RootHandle.ApplyAsync(new LinkMessages.SendAway(key.ToString()), cancel).ConfigureAwait(false);
         var people = await handle.AllPeopleAsync(cancel).ConfigureAwait(false);
-        if (people.Member(key.ToString()) is not { } remaining) return new(entry, people.AnyKnown(key.ToString()) ?? new(key.ToString(), Right.None, []));
-        if (remaining.Devices.Any(device => handle.Host.Notes.IsOwnKey(KeyId.Parse(device)))) return new(entry, remaining) { IsLeaving = true };
-        throw ConflictError($"{key} can still read as the member {remaining.Person}");
+        var remaining = people.Member(key.ToString());
+        if (remaining is not null && !remaining.Devices.Any(device => handle.Host.Notes.IsOwnKey(KeyId.Parse(device))))
+            throw ConflictError($"{key} can still read as the member {remaining.Person}");
+        await Sealing.WarnIfSealerIsGoneAsync(handle, Warn, leaving: remaining?.Person).ConfigureAwait(false);
+        if (remaining is not null) return new(entry, remaining) { IsLeaving = true };
+        return new(entry, people.AnyKnown(key.ToString()) ?? new(key.ToString(), Right.None, []));
     }
 
     /// <summary>Raises or lowers a member's right. Returns the member's record after the change.</summary>
@@ -60,6 +66,7 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         var lowering = new MemberMessages.Decide(new Change.Takes(member.Person, (Right)right + 1));
         var entry = await handle.RootHandle.ApplyAsync(lowering, cancel).ConfigureAwait(false);
         var after = (await handle.AllPeopleAsync(cancel).ConfigureAwait(false)).Member(member.Person);
+        await Sealing.WarnIfSealerIsGoneAsync(handle, Warn).ConfigureAwait(false);
         return after?.Right == (Right)right ? new(entry, after) : throw ConflictError($"{key} has another role");
     }
 

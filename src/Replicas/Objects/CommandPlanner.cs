@@ -2,6 +2,7 @@ using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Actors.Objects;
 
@@ -23,6 +24,7 @@ internal static class CommandPlanner
         if (local.Replica.Object!.Scope.PartialData is not null) return NeedsFullCopy;
         if (local.WhyNoBaseVersion(outerCommand, default, out var on) is { } unknown) return unknown;
         if (local.ContentsAt(on) is not var (root, now)) return LocalObject.NoReadAccess;
+        if (RuledSpace.Of(root) is not null) return NoUndoWithRules;
         try
         {
             var patch = BuildPatch(local, request, root.Scope.Log, on, now);
@@ -138,5 +140,6 @@ internal static class CommandPlanner
         _ => operation,
     };
 
+    private static readonly Reject NoUndoWithRules = new(RejectCode.InvalidOperation, "a space with rules has no undo: write a transaction that its rules allow");
     private static readonly Reject NeedsFullCopy = new(RejectCode.Declined, "only a part of the object is here, which has no history: an undo needs all of it");
 }

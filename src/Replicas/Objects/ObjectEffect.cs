@@ -56,6 +56,12 @@ internal abstract record ObjectEffect
     /// </summary>
     public sealed record RefuseSoon(object To, ObjectProtocol.Refused Refusal) : ObjectEffect;
 
+    /// <summary>Call <see cref="ObjectMachine.OnProgress"/> once, in a later work item, as soon as a peer has announced its heads.</summary>
+    public sealed record ReportProgress : ObjectEffect
+    {
+        public static readonly ReportProgress Instance = new();
+    }
+
     /// <summary>Some entries were waiting for another object. Tells the sync state machine to resubmit them for validation.</summary>
     public sealed record RetryDeferred : ObjectEffect
     {
@@ -103,7 +109,7 @@ internal abstract record ObjectEffect
 
     /// <summary>Reports that entries were written locally and added to the log. They may not be durable yet.</summary>
     /// <param name="Entries">The entries; at least one.</param>
-    /// <param name="By">The caller that requested the write. Null for automatic writes that maintain a private object's keys and invitations.</param>
+    /// <param name="By">The caller that requested the write. Null for automatic writes: a private object's keys, invitations and seals.</param>
     public sealed record Wrote(IReadOnlyList<ContentHash> Entries, object? By) : ObjectEffect;
 }
 
@@ -124,4 +130,10 @@ internal enum ObjectTimer
 
     /// <summary>Fires regularly while the object waits for the rest of a transaction. See <see cref="PartialTransactions"/>.</summary>
     Parts,
+
+    /// <summary>Fires when it is time to seal a space with rules. See <see cref="SealUpkeep"/>.</summary>
+    Seal,
+
+    /// <summary>Fires regularly while a space with rules catches up with its peers for the first time.</summary>
+    SyncPoll,
 }

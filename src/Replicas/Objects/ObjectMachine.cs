@@ -5,6 +5,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Ruled;
 using Hhs.Protocols;
 using Hhs.Protocols.Parts;
 using Hhs.Protocols.Sync;
@@ -33,6 +34,7 @@ namespace Hhs.Actors.Objects;
 /// <para>Threading: not thread-safe. The driver calls it from one actor or event loop, and may call it again while carrying out an effect.</para>
 /// <para>
 /// Neighbours: <see cref="LocalObject"/> writes, validates and queries. <see cref="MemberUpkeep"/> maintains a private object's keys and invitations.
+/// <see cref="SealUpkeep"/> seals a space with rules.
 /// <see cref="PartialCopyServer"/> serves partial copies, and <see cref="AttachmentReferenceWatcher"/> notices references to attachments.
 /// <see cref="ObjectAdmission"/> decides whether the object takes entries, and passes those from peers through the check of an app's server.
 /// </para>
@@ -46,6 +48,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     private readonly List<(object To, ObjectProtocol.Applied Applied)> _pendingAcks = [];
     private readonly AttachmentReferenceWatcher _references = new(local, setup);
     private readonly MemberUpkeep _upkeep = new(local, setup, carryOut);
+    private readonly SealUpkeep _seals = new(local, setup, carryOut);
     private PartialCopyServer? _partHolders;
     private ReadBarrier<Request>? _barrier;   // Null unless the object has a check.
     private int _entriesToStore;   // The length of the log when the driver was last asked to store it.
@@ -81,7 +84,8 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         {
             bool hasListeners = HasSubscribers || HasWaiting || PartFollowers > 0;
             bool isAllStored = Durable.Count > 0 && Durable.Count == Replica.Log.Count;
-            return hasListeners || !isAllStored || _upkeep.IsScheduled || ReadOnlyReason is not null || Admission.Gate is { IsEmpty: false };
+            bool hasUpkeep = _upkeep.IsScheduled || _seals.IsPending;
+            return hasListeners || !isAllStored || hasUpkeep || ReadOnlyReason is not null || Admission.Gate is { IsEmpty: false };
         }
     }
 
@@ -90,6 +94,9 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     /// The driver must then call <see cref="CheckUpkeep"/> once, after it has handled the requests that caused the object to be loaded.
     /// </summary>
     public bool MayNeedUpkeep => _upkeep.MayBeNeeded;
+
+    /// <inheritdoc cref="SealUpkeep.Space"/>
+    public RuledSpace? SpaceWithRules => _seals.Space;
 
     /// <summary>Creates the object from its create entry, unless the log already has entries.</summary>
     /// <param name="create">The create entry.</param>
@@ -110,8 +117,13 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     {
         bool mayBeMap = Replica.Object is null or ReplicatedRecord { HasTransactions: true };
         var ready = mayBeMap && Admission.TakesEntries ? PartialTransactions.Pass(offered, from) : offered;
+        int count = Replica.Log.Count;
         Admission.Judge(ready, from, admit, sender);
+        if (Replica.Log.Count > count) _seals.OnReceived(count);
     }
+
+    /// <inheritdoc cref="SealUpkeep.OnProgress"/>
+    public void OnProgress(SyncProgress progress) => _seals.OnProgress(progress);
 
     /// <summary>Handles the result of a request for <see cref="ObjectProtocol.Judged.WantedHeaders"/>.</summary>
     public void OnHeaders(SyncEffect.HeadersFetched fetched) => Admission.Gate?.OnHeaders(fetched);
@@ -134,6 +146,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         TellSubscribers();
         // Schedule a check of keys and invitations. After the new entries, a member may lack the encryption key, or an invitation may be used up.
         _upkeep.Schedule();
+        if (_upkeep.IsScheduled) _seals.Schedule();
         _references.OnStored(isMember: _upkeep.IsScheduled);
         _barrier?.Release(HandleNow);
         Admission.OnStored();
@@ -165,29 +178,31 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         else if (timer == ObjectTimer.Commit) Admission.Gate?.OnCommitTimer();
         else if (timer == ObjectTimer.Hold) Admission.Gate?.OnHoldTimer();
         else if (timer == ObjectTimer.Parts) PartialTransactions.OnTimer();
-        else RunScheduledUpkeep();
+        else if (timer == ObjectTimer.SyncPoll) Do(ObjectEffect.ReportProgress.Instance);
+        else if (timer == ObjectTimer.Seal) SealIfDue();
+        else MaintainMembers();
     }
 
     /// <summary>
-    /// Schedules the maintenance of a private object's keys and invitations, if any is outstanding.
+    /// Schedules the maintenance of a private object's keys, invitations and seals, if any is outstanding.
     /// Call it after loading, because the object may have been unloaded before its maintenance timer fired.
     /// </summary>
     public void CheckUpkeep()
     {
-        if (!Admission.IsClosed) _upkeep.ScheduleIfNeeded();
+        if (Admission.IsClosed) return;
+        _upkeep.ScheduleIfNeeded();
+        if (local.HasJoined) _seals.Schedule();
     }
 
-    /// <summary>Runs the maintenance of a private object's keys and invitations now, if it is scheduled.</summary>
+    /// <summary>Runs the maintenance of a private object's keys, invitations and seals now, if it is scheduled.</summary>
     public void RunScheduledUpkeep()
     {
-        if (!_upkeep.TakeScheduled()) return;
-        if (!Admission.TakesEntries) return;
-        _upkeep.Run(Admit);
-        StoreNext(ObjectEffect.Store.Later);
+        MaintainMembers();
+        SealIfDue();
     }
 
     /// <summary>
-    /// Stops accepting entries from peers, and stops the automatic writes for keys and invitations.
+    /// Stops accepting entries from peers, and stops the automatic writes for keys, invitations and seals.
     /// The pending entries can then all be stored, so that the object can shut down.
     /// </summary>
     public void Close() => Admission.Close();
@@ -251,6 +266,21 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     private ObjectAdmission Admission => field ??= new(local, Setup, Do, StoreNext, FetchFailed);
 
     private PartialTransactions PartialTransactions => field ??= new(Setup.Now, Do);
+
+    private void MaintainMembers()
+    {
+        if (!_upkeep.TakeScheduled()) return;
+        if (!Admission.TakesEntries) return;
+        _upkeep.Run(Admit);
+        StoreNext(ObjectEffect.Store.Later);
+    }
+
+    private void SealIfDue()
+    {
+        if (!_seals.IsPending) return;
+        _seals.Run(Admission.TakesEntries, Admit);
+        StoreNext(ObjectEffect.Store.Later);
+    }
 
     private bool TryAdmitCreate(ObjectProtocol.CreateWith create, object? caller)
     {

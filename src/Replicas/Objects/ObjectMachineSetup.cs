@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Hhs.Model;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
@@ -13,6 +14,9 @@ internal sealed record ObjectMachineSetup(IForeignObjects Foreign, SecretKey Ide
 {
     /// <summary>True if no peer will ever connect, so that missing data cannot arrive.</summary>
     public bool IsOffline { get; init; }
+
+    /// <summary>The spaces with rules that have synced since the device started, each with its latest entry. It outlives a loaded object.</summary>
+    public ConcurrentDictionary<ContentHash, ContentHash> SyncedSpaces { get => field ??= []; init; }
 
     /// <summary>Returns the time and author name for a caller's write. If this is null, writes get neither.</summary>
     public Func<object, Stamp>? StampFor { get; init; }

@@ -1,6 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;
@@ -11,11 +13,12 @@ namespace Hhs.Actors.Spaces;
 /// </summary>
 /// <remarks>
 /// Contradictions that exist when the watcher is created are not new, because they were reported when they were stored.
+/// A space with rules is decrypted later, so its contradictions count as new once after each load.
 /// For an object that is not a space, the watcher finds nothing.
 /// </remarks>
-internal sealed class SealWatcher(LocalObject local)
+internal sealed class SealWatcher(ObjectMachine machine)
 {
-    private IReadOnlyList<ContentHash> _known = ContradictingSealsOf(local);
+    private IReadOnlyList<ContentHash> _known = ContradictingSealsOf(machine);
 
     /// <summary>
     /// Returns true if the space's seals contradict each other in a new way. A seal is an entry that makes the order of transactions final.
@@ -24,13 +27,23 @@ internal sealed class SealWatcher(LocalObject local)
     /// <param name="seals">The seals that contradict each other. They count as new if the previous call found a different list.</param>
     public bool TryFindNewContradiction([NotNullWhen(true)] out string? authority, out IReadOnlyList<ContentHash> seals)
     {
-        seals = ContradictingSealsOf(local);
+        seals = ContradictingSealsOf(machine);
         bool isNew = seals.Count > 0 && !seals.SequenceEqual(_known);
         _known = seals;
-        authority = isNew ? ((ReplicatedSpace)local.Replica.Object!).Create.SealAuthority! : null;
+        authority = isNew ? AuthorityOf(SpaceOf(machine)!.Value) : null;
         return isNew;
     }
 
-    private static IReadOnlyList<ContentHash> ContradictingSealsOf(LocalObject local) =>
-        (local.Replica.Object as ReplicatedSpace)?.ContradictingSeals(local.Durable.Version) ?? [];
+    private static IReadOnlyList<ContentHash> ContradictingSealsOf(ObjectMachine machine) =>
+        SpaceOf(machine) is var (space, at) ? space.ContradictingSeals(at) : [];
+
+    private static string AuthorityOf((ReplicatedSpace Space, DagVersion At) found) =>
+        RuledSpace.Of(found.Space)?.SealerAt(found.At) ?? found.Space.Create.SealAuthority!;
+
+    private static (ReplicatedSpace Space, DagVersion At)? SpaceOf(ObjectMachine machine)
+    {
+        var local = machine.Local;
+        var space = machine.SpaceWithRules?.Space ?? local.Replica.Object as ReplicatedSpace;
+        return space is null ? null : (space, local.ContentsAt(local.Durable.Version)!.Value.At);
+    }
 }

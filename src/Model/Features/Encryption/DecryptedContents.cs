@@ -51,6 +51,9 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     /// <summary>The number of entries that wait for a key, exceed the <see cref="PredecessorBudget"/>, or that only a newer release can read.</summary>
     public int Waiting => _waiting.Count;
 
+    /// <summary>The entries of the encrypted log that <see cref="Waiting"/> counts.</summary>
+    public IReadOnlyList<int> WaitingEntries => _waiting;
+
     /// <inheritdoc cref="PredecessorBudget.ExceededBy"/>
     public string? BudgetExceededBy => _budget.ExceededBy;
 

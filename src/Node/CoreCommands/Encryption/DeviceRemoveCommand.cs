@@ -35,7 +35,7 @@ internal static class DeviceRemoveCommand
         if (needsConsent && (report.Json || !YesNoPrompt.Confirm(ThisDeviceQuestion)))
             throw new CommandException(ExitCode.Refused, "that is the device that you are using, so nothing was removed. If you mean it, add --yes");
 
-        var removed = await new DeviceRemoval(node.Runtime.Host, home, phraseKey).RunAsync(device, cancel);
+        var removed = await new DeviceRemoval(node.Runtime.Host, home, phraseKey) { Warn = report.Warn }.RunAsync(device, cancel);
         foreach (var one in removed.Objects) PrintResult(report, one);
         foreach (var one in removed.Elsewhere) PrintResult(report, one);
         PrintWrittenNames(report, removed.Written);

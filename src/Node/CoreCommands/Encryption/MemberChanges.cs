@@ -42,7 +42,7 @@ internal sealed class MemberChanges(CommandContext context, string target)
     {
         await using var sync = await RemovalSync.BeginAsync(context, target, peers, cancel);
         var people = await PersonNames.OfAsync(sync.Object);
-        var (entry, changed) = await new MembershipEditor(sync.Object).SetRightAsync(people.Parse(user, target), right, cancel);
+        var (entry, changed) = await EditorOf(sync.Object).SetRightAsync(people.Parse(user, target), right, cancel);
         var member = ObjectMember.Of(changed);
         string rightText = MemberTable.RightOf(member);
         context.Report.Write(() => new JsonObject
@@ -60,7 +60,7 @@ internal sealed class MemberChanges(CommandContext context, string target)
         var handle = removal.Object;
         var people = await PersonNames.OfAsync(handle);
         var before = await handle.LinksAsync(cancel);
-        var result = await handle.RemoveAsync(people.Parse(user, target), cancel);
+        var result = await EditorOf(handle).RemoveAsync(people.Parse(user, target), cancel);
         var (entry, removed) = result;
         if (result.IsLeaving)
         {
@@ -118,6 +118,8 @@ internal sealed class MemberChanges(CommandContext context, string target)
         context.Report.Write(() => new JsonObject { ["done"] = done, ["person"] = found.Person, ["name"] = given }, () => done);
         return ExitCode.Ok;
     }
+
+    private MembershipEditor EditorOf(ObjectHandle handle) => new(handle) { Warn = context.Report.Warn };
 
     private string StillOpenText(ObjectLink link) => $"still open: an invitation to {MemberTable.NameOf(link.Right)}, used {link.Used} of {link.Uses}. "
         + $"'hhs members {target} close {link.Link}' revokes it";

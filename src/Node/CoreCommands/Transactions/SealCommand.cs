@@ -1,21 +1,70 @@
 using System.Text.Json.Nodes;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Space;
+using Hhs.Node.Commands.Members;
+using Hhs.Node.Commands.Nodes;
 
 namespace Hhs.Node.Commands.Spaces;
 
-/// <summary><c>hhs seal</c>: makes the stored transactions of a space final.</summary>
+/// <summary><c>hhs seal</c>: makes the stored transactions of a space final, or appoints the device that does so.</summary>
 internal static class SealCommand
 {
     public static Command Make()
     {
-        var command = new Command("seal", "Make all locally stored transactions of a space final. Only its --seal-authority may do that");
-        return SpaceCommand.On(command, async (_, context, space) =>
+        var target = SpaceCommand.Target();
+        var appoint = new Option<bool>("--appoint") { Description = "In a space with rules, make this device the sealer. Asks for an owner's recovery phrase" };
+        var device = new Option<string>("--device") { Description = "With --appoint: another device, as 'hhs members' shows it", HelpName = "KEYID" };
+        var peer = KnownPeers.Option();
+        var command = new Command("seal", "Make all locally stored transactions of a space final. Only its sealer (--seal-authority) may do that")
         {
-            if (!space.HasFinality)
-                throw new CommandException(ExitCode.Refused, "this space was made with --seal-authority none, so nothing in it is ever final");
-            Write(context, await space.SealAsync(), "sealed");
+            target, appoint, device, peer,
+        };
+        command.SetAction(async (parsed, cancel) =>
+        {
+            var (context, name, peers) = (new CommandContext(parsed), parsed.GetValue(target)!, parsed.GetValue(peer)!);
+            KeyId? sealer = parsed.GetValue(device) is { } key ? Keys.ParseId(key) : null;
+            if (parsed.GetValue(appoint)) await AppointAsync(context, name, sealer, peers, cancel);
+            else if (sealer is not null) throw CommandException.BadInput("--device needs --appoint");
+            else if (!await TrySealWithoutRulesAsync(context, name, peers)) await SealWithRulesAsync(context, name, peers, cancel);
             return ExitCode.Ok;
         });
+        return command;
+    }
+
+    // Returns false for a space with rules, which must sync first.
+    private static async Task<bool> TrySealWithoutRulesAsync(CommandContext context, string target, string[] peers)
+    {
+        await using var store = await context.OpenStoredAsync();
+        var handle = await ObjectCommand.OpenAsync(store, target, null);
+        if (handle.TypeId == RuledSpaceType.Id) return false;
+        if (handle.TypeId != SpaceType.Id) throw TypeNames.WrongTypeError(handle, "seal", "space");
+        if (peers.Length > 0) throw CommandException.BadInput("--peer is for a space with rules: sync this one first, with 'hhs join'");
+        var space = await SpaceCommand.OpenAsync(handle);
+        if (!space.HasFinality)
+            throw new CommandException(ExitCode.Refused, "this space was made with --seal-authority none, so nothing in it is ever final");
+        Write(context, await space.SealAsync(), "sealed");
+        return true;
+    }
+
+    private static async Task SealWithRulesAsync(CommandContext context, string target, string[] peers, CancellationToken cancel)
+    {
+        await using var sync = await RemovalSync.BeginAsync(context, target, peers, cancel);
+        Write(context, await sync.Object.ApplyAsync(new SpaceMessages.Write(SpacePayloads.Seal), cancel), "sealed");
+        await sync.EndAsync("this seal contradicts any that this store has lost, for example by a restore from a backup");
+    }
+
+    private static async Task AppointAsync(CommandContext context, string target, KeyId? device, string[] peers, CancellationToken cancel)
+    {
+        var phraseKey = RecoveryPhraseInput.ReadPhrase(context.Report);
+        await using var sync = await RemovalSync.BeginAsync(context, target, peers, cancel);
+        var entry = await OwnNotes.Of(sync.Object).AppointmentFor(sync.Object).WriteAsync(phraseKey, device, cancel);
+        var sealer = await sync.Object.SealerAsync(cancel);
+        Write(context, entry, $"{(sealer.IsThisDevice ? "this device" : $"the device {sealer.Device}")} is the sealer");
+        await sync.EndAsync("the seals that had not arrived here yet stop counting");
     }
 
     private static void Write(CommandContext context, ContentHash entry, string done) =>

@@ -60,6 +60,12 @@ internal sealed class MemberView
     /// <summary>The objects that were announced as replacements for this object, each with the device that wrote the announcement. Usually empty.</summary>
     public IReadOnlyList<(ContentHash To, string Author)> Moves => UpdatedContents().Moves;
 
+    /// <inheritdoc cref="DecryptedContents.Object"/>
+    public ReplicatedObject? Contents => UpdatedContents().Object;
+
+    /// <inheritdoc cref="DecryptedContents.WaitingEntries"/>
+    public IReadOnlyList<int> WaitingEntries => UpdatedContents().WaitingEntries;
+
     /// <inheritdoc cref="DecryptedContents.AttachmentMentions"/>
     public int AttachmentMentions => UpdatedContents().AttachmentMentions;
 
@@ -115,6 +121,22 @@ internal sealed class MemberView
         for (bool isDone = operation is null && !ChooseKey().Sealer.ShouldDistributeKeys(on()); !isDone;)
         {
             (var payload, isDone) = Next(operation, [], on());
+            yield return payload;
+        }
+    }
+
+    /// <summary>Yields the payloads of an operation that a certain key must sign. Append each payload before requesting the next.</summary>
+    /// <param name="key">One of the view's keys.</param>
+    /// <param name="operation">The operation to encrypt.</param>
+    /// <param name="heads">See <see cref="SealedWriter.WriteOn"/>.</param>
+    /// <param name="on">Returns the version that the next entry is based on.</param>
+    public IEnumerable<Literal.Map> EntriesBy(MemberSecret key, Literal.Map operation, Position heads, Func<DagVersion> on)
+    {
+        var writer = (ChooseKey() is var active && active.Key.Id == key.Id ? active : CreateKeyContext(key)).Sealer;
+        for (bool isDone = false; !isDone;)
+        {
+            UpdatedContents();
+            (var payload, isDone) = writer.WriteOn(heads, operation, on(), Random());
             yield return payload;
         }
     }

@@ -16,6 +16,9 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
     private readonly MemberSecret _person = new(phraseKey);
     private readonly HomeFetch _fetch = home.Fetch;
 
+    /// <inheritdoc cref="MembershipEditor.Warn"/>
+    public Action<string>? Warn { get; init; }
+
     /// <summary>Revokes a device in the local objects. The user's other devices then copy the revocation into the objects that they have.</summary>
     /// <param name="device">A member key of the device, or its node key.</param>
     /// <param name="cancel">Cancels the operation before anything is revoked.</param>
@@ -105,6 +108,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         await RevokeAsync(obj, revokedKeys).ConfigureAwait(false);
         // Run the object's automatic maintenance, which closes the invitations that the revoked device created.
         await OwnDevices.TryApplyAsync(obj, new LinkMessages.Tend()).ConfigureAwait(false);
+        await Sealing.WarnIfSealerIsGoneAsync(obj, Warn).ConfigureAwait(false);
 
         var open = await obj.LinksAsync().ConfigureAwait(false);
         var remainingMember = (await obj.MembersAsync().ConfigureAwait(false)).FirstOrDefault(one => one.Devices.Any(keys.Contains));

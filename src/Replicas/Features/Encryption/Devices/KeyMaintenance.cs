@@ -2,12 +2,13 @@ using System.Buffers.Binary;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
+using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Node;
 
 /// <summary>
 /// Background maintenance of all private objects, including those that are not loaded.
-/// It distributes encryption keys to members who requested them, and closes expired or used-up invitations.
+/// It distributes encryption keys to members who requested them, and closes expired or used-up invitations. It also loads the spaces that must be sealed.
 /// </summary>
 /// <remarks>
 /// A loaded object does this itself a few seconds after new entries arrive, but the node may stop before then. So whenever an object has no work left,
@@ -48,7 +49,12 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
     /// Distributes missing keys and closes used-up invitations in each private object that has new entries since the last check.
     /// Returns false if an object must be checked again.
     /// </summary>
-    public async Task<bool> MaintainAsync(CancellationToken cancel = default)
+    public Task<bool> MaintainAsync(CancellationToken cancel = default) => MaintainAsync(sealsNow: false, cancel);
+
+    /// <summary>Works like <see cref="MaintainAsync(CancellationToken)"/>.</summary>
+    /// <param name="sealsNow">True to seal each synced space at once, because the app may end before the space does so itself.</param>
+    /// <param name="cancel">Cancels the maintenance.</param>
+    public async Task<bool> MaintainAsync(bool sealsNow, CancellationToken cancel)
     {
         var marks = host.Journal.Settings(StoreKeys.UpkeepDone).ToDictionary(setting => setting.Key, setting => setting.Value);
         var named = new LocalNames(host.Journal).All.Select(name => name.Id).ToHashSet();
@@ -60,7 +66,8 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
             if (marks.Remove(StoreKeys.UpkeepDone + one.ObjectId, out var mark) && mark.Span.SequenceEqual(count)) continue;
             // Skip an object that this node only stores as a relay for other people.
             if (!named.Contains(one.ObjectId) && host.Journal.TryGetSetting(StoreKeys.Relay + one.ObjectId, out _)) continue;
-            if (await MaintainObjectAsync(one.ObjectId, cancel).ConfigureAwait(false)) host.Journal.PutSetting(StoreKeys.UpkeepDone + one.ObjectId, count);
+            bool isFinished = await MaintainObjectAsync(one.ObjectId, sealsNow, cancel).ConfigureAwait(false);
+            if (isFinished) host.Journal.PutSetting(StoreKeys.UpkeepDone + one.ObjectId, count);
             else isDone = false;
         }
         foreach (string dropped in marks.Keys) host.Journal.PutSetting(dropped, null);
@@ -69,11 +76,17 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
 
     // Distributes an object's missing keys and closes its used-up invitations. Returns true if there was nothing to write.
     // One write can make another necessary, so the object is finished only after a pass that writes nothing.
-    private async Task<bool> MaintainObjectAsync(ContentHash id, CancellationToken cancel)
+    private async Task<bool> MaintainObjectAsync(ContentHash id, bool sealsNow, CancellationToken cancel)
     {
         try
         {
-            return await new ObjectHandle(objects, id).ApplyAsync(new LinkMessages.Tend(), cancel).ConfigureAwait(false) == id;
+            var handle = new ObjectHandle(objects, id);
+            if (await handle.ApplyAsync(new LinkMessages.Tend(), cancel).ConfigureAwait(false) != id) return false;
+            if (await handle.FindSealerAsync(cancel).ConfigureAwait(false) is not { IsThisDevice: true, MayWrite: true, Unsealed: > 0 }) return true;
+            if (sealsNow && (await handle.ProgressAsync(cancel).ConfigureAwait(false)).IsSynced)
+                await handle.ApplyAsync(new SpaceMessages.Write(SpacePayloads.Seal), cancel).ConfigureAwait(false);
+            // A loaded space seals by itself. Until it has, the next start must load it again.
+            return false;
         }
         catch (HhsException)   // The store is full, or the object is moving to another node.
         {

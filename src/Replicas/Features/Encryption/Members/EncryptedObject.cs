@@ -6,6 +6,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Sealed;
+using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Objects;
 
@@ -53,6 +54,7 @@ internal sealed class EncryptedObject(LocalObject local)
     {
         if (command is ObjectMessages.At at) command = at.Command;
         if (Members is not { } members) return LocalObject.NoReadAccess;
+        if (IsSeal(command) && SealWriter.Of(local) is { } seals) return WriteSeal(command, seals, on, batch);
         on = LimitHeads(on);
         return command is IMemberCommand change
             ? WriteMemberChange(change, members, on, batch)
@@ -62,6 +64,7 @@ internal sealed class EncryptedObject(LocalObject local)
     /// <summary>Returns the details of a refusal by <see cref="Write"/>, such as the rule that a transaction breaks, or null.</summary>
     public object? Explain(IObjectCommand command, DagVersion on, SecretKey author)
     {
+        if (IsSeal(command)) return null;   // The refusal of a seal already has its details.
         try
         {
             return ContentsAt(on) is var (contents, at) ? command.Explain(contents, at, author) : null;
@@ -89,6 +92,7 @@ internal sealed class EncryptedObject(LocalObject local)
                 return new ObjectProtocol.Answered(new ObjectMessages.Changed(null, unchanged));
             return new ObjectProtocol.Refused(LocalObject.NoReadAccess);
         }
+        if (query is SealMessages.GetSealer && SealWriter.Of(local) is { } seals) return new ObjectProtocol.Answered(seals.StatusAt(version));
         if (query is not ObjectMessages.Since since) return new ObjectProtocol.Answered(query.Answer(contents, at));
 
         // The caller's version refers to the encrypted log. Convert it to the matching version of the decrypted contents.
@@ -137,6 +141,15 @@ internal sealed class EncryptedObject(LocalObject local)
         return why == default ? null : why;
     }
 
+    private static bool IsSeal(IObjectCommand command) =>
+        command is SealMessages.Appoint || (command is SpaceMessages.Write(var payload) && payload.Equals(SpacePayloads.Seal));
+
+    private Reject? WriteSeal(IObjectCommand command, SealWriter seals, DagVersion on, LocalObject.Batch batch)
+    {
+        if (!Log.Includes(on, Log.FrontierVersion)) return SealNeedsLatest;
+        return command is SealMessages.Appoint appoint ? seals.Appoint(appoint.Device, appoint.By, batch) : seals.Seal(batch);
+    }
+
     private Reject? WriteEdit(IObjectCommand command, MemberView members, DagVersion on, SecretKey author, LocalObject.Batch batch)
     {
         if (members.AccessAt(Log.FrontierVersion).End is { } removed) return removed.Refusal;
@@ -176,5 +189,6 @@ internal sealed class EncryptedObject(LocalObject local)
     private DagVersion LimitHeads(DagVersion version) =>
         version.Tips.Length > local.TipsMax ? Members!.Sealed.LimitHeads(version, local.TipsMax, local.LastOwnEntry) : version;
 
+    private static readonly Reject SealNeedsLatest = new(RejectCode.InvalidOperation, "a seal must be based on all that is known, not on an earlier version");
     private static readonly Reject NoWriter = new(RejectCode.InvalidOperation, "the author may not write");
 }

@@ -1,0 +1,32 @@
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>The command and the query for the sealer of a space with rules. <see cref="EncryptedObject"/> passes them to <see cref="SealWriter"/>.</summary>
+internal static class SealMessages
+{
+    /// <summary>Command that makes a device the sealer.</summary>
+    /// <param name="Device">The device's key id, or an empty string for this device.</param>
+    public sealed record Appoint(string Device) : IObjectCommand
+    {
+        /// <summary>The key of an owner's recovery phrase. It is never sent to another process.</summary>
+        public MemberSecret? By { get; init; }
+
+        /// <inheritdoc/>
+        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) => CommandHelpers.Refuse(NoRules, out why);
+    }
+
+    /// <summary>Query for the sealer. The response is <see cref="Node.SealerStatus"/>.</summary>
+    public sealed record GetSealer : IObjectQuery
+    {
+        /// <inheritdoc/>
+        public object Answer(ReplicatedObject target, DagVersion at) => NoRules;
+    }
+
+    private static readonly Reject NoRules = new(RejectCode.InvalidOperation, "only a space with rules has a sealer that can be appointed");
+}

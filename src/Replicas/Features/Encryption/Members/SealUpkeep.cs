@@ -1,0 +1,112 @@
+using Hhs.Model.Dag;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Space;
+using Hhs.Protocols.Sync;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>Decides when the sealer of a space with rules seals by itself.</summary>
+/// <remarks>
+/// <para>
+/// A seal comes a second after new entries, so that one seal covers a burst of writes. <see cref="ObjectMachine"/> owns this class, and stores
+/// each seal before peers learn of it.
+/// </para>
+/// <para>
+/// A store may have been restored from a backup, and a new seal would then contradict the lost ones. So the first seal after the device's start
+/// waits until the space has synced with a peer. An entry of this device that comes from a peer proves such a loss, and starts that wait again.
+/// </para>
+/// </remarks>
+/// <param name="local">The object.</param>
+/// <param name="setup">The driver's settings.</param>
+/// <param name="carryOut">Carries out each effect.</param>
+internal sealed class SealUpkeep(LocalObject local, ObjectMachineSetup setup, Action<ObjectEffect> carryOut)
+{
+    private bool _isTypeKnown, _isArmed, _isAwaitingProgress, _isHeldBack;
+    private int _polls;
+    private int _entriesAtLastSeal;
+
+    /// <summary>The decrypted contents, once they are known to be a space with rules. Otherwise null.</summary>
+    public RuledSpace? Space { get; private set; }
+
+    /// <summary>True if a seal may be due, so that the object must stay loaded.</summary>
+    public bool IsPending => _isArmed || _isHeldBack;
+
+    /// <summary>Arms the timer, if the object is a space with rules. Call it on a member's device, after loading and after each commit.</summary>
+    public void Schedule()
+    {
+        if (!IsRuled()) return;
+        if (HasSynced) MarkSynced();
+        else AwaitProgress();
+        if (_isArmed) return;
+        _isArmed = true;
+        carryOut(new ObjectEffect.ArmTimer(ObjectTimer.Seal, Delay));
+    }
+
+    /// <summary>Checks the entries that a peer has sent, which begin at the given log index.</summary>
+    public void OnReceived(int first)
+    {
+        if (!setup.SyncedSpaces.ContainsKey(local.Replica.Id) && _polls == 0) return;
+        var members = local.Members!;
+        var authors = Enumerable.Range(first, local.Replica.Log.Count - first).Select(members.Sealed.AuthorOf);
+        if (!authors.Intersect(members.Keys.Select(key => key.Id)).Any()) return;
+        setup.SyncedSpaces.TryRemove(local.Replica.Id, out _);
+        _polls = 0;
+    }
+
+    /// <summary>Handles the response to <see cref="ObjectEffect.ReportProgress"/>.</summary>
+    public void OnProgress(SyncProgress progress)
+    {
+        if (!_isAwaitingProgress) return;
+        // The wait is bounded, because busy or hostile peers could keep the sync from ever ending.
+        if (!progress.IsSynced && ++_polls < PollsMax)
+        {
+            carryOut(new ObjectEffect.ArmTimer(ObjectTimer.SyncPoll, PollInterval));
+            return;
+        }
+        (_isAwaitingProgress, _polls) = (false, 0);
+        MarkSynced();
+        Schedule();
+    }
+
+    /// <summary>Seals if the timer is armed and a seal is due.</summary>
+    /// <param name="mayWrite">False if the object takes no entries.</param>
+    /// <param name="admit">See <see cref="ObjectMachine.Admit"/>.</param>
+    public void Run(bool mayWrite, Func<Entry, Judgement>? admit)
+    {
+        if (!_isArmed) return;
+        bool isDue = mayWrite && local.Replica.Log.Count > _entriesAtLastSeal && new SealWriter(local, Space!).IsDue;
+        (_isArmed, _isHeldBack) = (false, isDue && !HasSynced);
+        if (!isDue || _isHeldBack) return;
+        var result = local.Write([new SpaceMessages.Write(SpacePayloads.Seal)], setup.Identity, admit);
+        _entriesAtLastSeal = local.Replica.Log.Count;
+        if (result.Admitted.Count > 0) carryOut(new ObjectEffect.Wrote(result.Admitted, By: null));
+        if (result.Refused is { } refused) carryOut(new ObjectEffect.Warn($"this device could not seal: {refused.Why.Detail}"));
+    }
+
+    // The mark is an entry, so that it is void for a copy that was deleted and fetched again, or has lost entries.
+    private bool HasSynced => setup.SyncedSpaces.TryGetValue(local.Replica.Id, out var latest) && local.Replica.Log.Contains(latest);
+
+    private void MarkSynced() => setup.SyncedSpaces[local.Replica.Id] = local.Replica.Log.HashOf(local.Durable.Count - 1);
+
+    private void AwaitProgress()
+    {
+        if (_isAwaitingProgress) return;
+        _isAwaitingProgress = true;
+        carryOut(ObjectEffect.ReportProgress.Instance);
+    }
+
+    // Other private objects are decrypted only until their type is known.
+    private bool IsRuled()
+    {
+        if (_isTypeKnown) return Space is not null;
+        if (local.Members?.Contents is not { } contents) return false;
+        (_isTypeKnown, Space) = (true, RuledSpace.Of(contents));
+        return Space is not null;
+    }
+
+    /// <summary>The number of reports of an unfinished sync after which the sealer stops waiting. They take a minute.</summary>
+    public const int PollsMax = 600;
+
+    private static readonly TimeSpan Delay = TimeSpan.FromSeconds(1), PollInterval = TimeSpan.FromMilliseconds(100);
+}

@@ -1,0 +1,148 @@
+using System.Diagnostics;
+using Hhs.Actors.Node;
+using Hhs.Actors.Private;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Sealed;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>Writes the seals and appointments of a space with rules, always on the latest version.</summary>
+/// <remarks>
+/// Concurrent seals contradict each other. So a seal always follows the previous seals, even if that leaves no room for all other heads.
+/// Further seals then cover those. "Outer" means the encrypted log, and "inner" the decrypted log. Source: docs/protocol/private.md#reading.
+/// </remarks>
+/// <param name="local">The private object.</param>
+/// <param name="space">Its decrypted contents.</param>
+internal sealed class SealWriter(LocalObject local, RuledSpace space)
+{
+    private readonly MemberView _members = local.Members!;
+
+    /// <summary>Returns the writer for an object, or null if this device cannot read the object as a space with rules.</summary>
+    public static SealWriter? Of(LocalObject local) => RuledSpace.Of(local.Members?.Contents) is { } space ? new(local, space) : null;
+
+    /// <summary>True if this device is the sealer, may seal now, and has a reason to.</summary>
+    public bool IsDue => WhyNotSealer(out _) is null && space.UnsealedAt(Latest) > 0 && !HaveSealsAnsweredEachOther();
+
+    /// <summary>Returns the sealer and its backlog at a version of the outer log.</summary>
+    public SealerStatus StatusAt(DagVersion version)
+    {
+        var at = _members.At(version)!.Value.At;
+        string device = space.SealerAt(at);
+        var judge = Sealed.JudgeFrom(version);
+        string person = judge.DeviceOf(device, version)?.Person ?? Sealed.CardOf(device, version)?.Person.KeyId.ToString() ?? device;
+        bool mayWrite = judge.Of(device, version) >= Right.Write;
+        return new(KeyId.Parse(device), KeyId.Parse(person), OwnKey(device) is not null, mayWrite, space.UnsealedAt(at));
+    }
+
+    /// <summary>Writes as many seals as it takes to cover all decrypted entries. Returns the reason for a refusal, or null on success.</summary>
+    public Reject? Seal(LocalObject.Batch batch)
+    {
+        if (WhyNotSealer(out var key) is { } why) return why;
+        do
+        {
+            if (Append(_members, key!, SpacePayloads.Seal, batch) is { } refusal) return refusal;
+        }
+        while (Latest.Tips.Length > 1);
+        return null;
+    }
+
+    /// <summary>Writes an appointment. Returns the reason for a refusal, or null on success.</summary>
+    /// <param name="device">The new sealer's key id, or an empty string for this device.</param>
+    /// <param name="owner">The key of an owner's recovery phrase.</param>
+    /// <param name="batch">Appends the entries.</param>
+    public Reject? Appoint(string device, MemberSecret? owner, LocalObject.Batch batch)
+    {
+        if (owner is null || !Sealed.Owners.ContainsKey(owner.Id)) return Invalid("only the recovery phrase of an owner of this space can appoint a sealer");
+        if (device.Length == 0 || OwnKey(device) is not null) device = _members.WritingKey.Id;
+        var member = MemberList.Of(Sealed, Outer.FrontierVersion).Member(device);
+        if (member is null) return Invalid($"{device} cannot be the sealer: it is not a device of a member, as far as this device knows");
+        if (member.Person == device) return Invalid($"{device} is a person: appoint one of this person's devices ({string.Join(", ", member.Devices)})");
+        if (Sealed.JudgeFrom(Outer.FrontierVersion).Of(device, Outer.FrontierVersion) < Right.Write)
+            return Invalid($"{device} cannot be the sealer, because it may not write");
+        // The phrase gets a view of its own, so that the device's lasting view never holds it.
+        return Append(new(Sealed, owner, [.. _members.Keys]), owner, RuledPayloads.Appoint(device), batch);
+    }
+
+    private SealedObject Sealed => _members.Sealed;
+
+    private DagLog Outer => Sealed.Scope.Log;
+
+    private DagLog Inner => space.Space.Scope.Log;
+
+    private DagVersion Latest => _members.At(Outer.FrontierVersion)!.Value.At;
+
+    private MemberSecret? OwnKey(string device) => _members.Keys.FirstOrDefault(key => key.Id == device);
+
+    private Reject? WhyNotSealer(out MemberSecret? key)
+    {
+        string sealer = space.SealerAt(Latest);
+        key = OwnKey(sealer);
+        if (key is null) return Invalid($"only the sealer may seal this space, which is the device {sealer}. An owner can appoint another device");
+        if (Sealed.JudgeFrom(Outer.FrontierVersion).Of(sealer, Outer.FrontierVersion) < Right.Write)
+            return Invalid($"the key that was appointed as the sealer may no longer write: {MessageHints.AppointSealer}");
+        return MayHaveUnreadSeal(sealer) ? Invalid("an earlier seal may be among the entries that this device cannot decrypt yet: sync, and try again") : null;
+    }
+
+    // A seal that an appointment has passed over will never count. So a new appointment ends the wait for a key that never arrives.
+    private bool MayHaveUnreadSeal(string sealer)
+    {
+        int[] unread = [.. _members.WaitingEntries.Where(entry => Sealed.AuthorOf(entry) == sealer || IsByOwner(entry))];
+        if (unread.Length == 0) return false;
+        var appointments = Inner.Cover(Latest, ReplicatedSpace.Seals, seal => IsByOwner(OuterEntryOf(seal)));
+        var appointed = Outer.VersionOf([.. appointments.Select(OuterEntryOf)]);
+        return unread.Any(entry => !Outer.Includes(appointed, entry));
+    }
+
+    // Two machines with one key both try to end their contradiction, and so make the next one. Only new contents are a reason to try again.
+    private bool HaveSealsAnsweredEachOther()
+    {
+        int[] seals = [.. space.LatestSeals(Latest)];
+        if (seals.Length < 2) return false;
+        var covered = seals.SelectMany(seal => Inner.PrevOf(seal).ToArray());
+        var uncovered = Inner.EntriesBetween(Inner.VersionOf(seals), Latest);
+        return covered.Concat(uncovered).All(entry => Inner.TagsOf(entry).Contains(ReplicatedSpace.SealTag));
+    }
+
+    private Reject? Append(MemberView view, MemberSecret key, Literal.Map seal, LocalObject.Batch batch)
+    {
+        var heads = ChooseInnerHeads();
+        var on = ChooseOuterHeads(heads);
+        foreach (var payload in view.EntriesBy(key, seal, Inner.PositionOf(heads), () => on))
+        {
+            int entry = batch.Append(payload, on, out var why);
+            if (entry < 0) return why;
+            on = Outer.VersionOf(entry);
+        }
+        return Inner.PositionOf(Latest).Contains(batch.Last) ? null : Invalid("this device cannot read its own seal");
+    }
+
+    // The oldest heads go first, so that new ones cannot keep them unsealed.
+    private DagVersion ChooseInnerHeads()
+    {
+        var latest = Latest;
+        int countMax = Math.Max(2, local.TipsMax / 2);
+        if (latest.Tips.Length <= countMax) return latest;
+        return Inner.MinimalVersionOf(space.LatestSeals(latest).Union(latest.Tips.ToArray()).Take(countMax));
+    }
+
+    // The remaining room goes to removals first. Without them, the seal would make a removed member's writes final.
+    private DagVersion ChooseOuterHeads(DagVersion innerHeads)
+    {
+        var latest = Outer.FrontierVersion;
+        if (latest.Tips.Length <= local.TipsMax) return latest;
+        var others = Sealed.LimitHeads(latest, local.TipsMax - innerHeads.Tips.Length, local.LastOwnEntry);
+        return Outer.MinimalVersionOf(innerHeads.Tips.ToArray().Select(OuterEntryOf).Union(others.Tips.ToArray()));
+    }
+
+    private bool IsByOwner(int outerEntry) => Sealed.Owners.ContainsKey(Sealed.AuthorOf(outerEntry));
+
+    private int OuterEntryOf(int innerEntry) =>
+        Outer.TryIndex(Inner.HashOf(innerEntry), out int number) ? number : throw new UnreachableException("a decrypted entry has no encrypted one");
+
+    private static Reject Invalid(string detail) => new(RejectCode.InvalidOperation, detail);
+}

@@ -1,0 +1,62 @@
+using Hhs.Actors.Objects;
+using Hhs.Model.Identity;
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Actors.Node;
+
+/// <summary>The calls on a handle that concern the sealer of a space with rules.</summary>
+internal static class Sealing
+{
+    /// <summary>Returns the sealer, and the number of changes that it has yet to seal.</summary>
+    /// <exception cref="HhsException">The object is not a space with rules, or this device cannot read it.</exception>
+    public static Task<SealerStatus> SealerAsync(this ObjectHandle space, CancellationToken cancel = default) =>
+        space.AskAsync<SealerStatus>(new SealMessages.GetSealer(), null, cancel);
+
+    /// <summary>Returns the sealer, or null if this device cannot read the object as a space with rules.</summary>
+    public static async Task<SealerStatus?> FindSealerAsync(this ObjectHandle handle, CancellationToken cancel = default) =>
+        await HasRulesAsync(handle, cancel).ConfigureAwait(false) ? await handle.RootHandle.SealerAsync(cancel).ConfigureAwait(false) : null;
+
+    /// <summary>Makes a device the sealer, and returns the entry. It syncs first, because the seals that the appointment misses stop counting.</summary>
+    /// <param name="space">The space.</param>
+    /// <param name="words">The recovery phrase of an owner, or null for the phrase that is stored on this device.</param>
+    /// <param name="device">The key id of a device that may write, or null for this device.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The phrase is mistyped or not an owner's, or the device may not write.</exception>
+    public static async Task<ContentHash> AppointSealerAsync(this ObjectHandle space, string? words, KeyId? device = null, CancellationToken cancel = default)
+    {
+        var (phraseKey, notes) = (words is null ? null : OwnDevices.ParsePhrase(words), OwnNotes.Of(space));
+        await space.WhenHereAsync(cancel).ConfigureAwait(false);
+        await notes.CatchUpAsync(space.Root, cancel).ConfigureAwait(false);
+        return await notes.AppointmentFor(space).WriteAsync(phraseKey, device, cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>Seals any space now. The sealer of a space with rules syncs first, because its store may have lost earlier seals.</summary>
+    public static async Task<ContentHash> SealAsync(ObjectHandle space, CancellationToken cancel)
+    {
+        bool isRuled = space.TypeId != SpaceType.Id && await HasRulesAsync(space, cancel).ConfigureAwait(false);
+        if (isRuled) await OwnNotes.Of(space).CatchUpAsync(space.Root, cancel).ConfigureAwait(false);
+        return await space.ApplyAsync(new SpaceMessages.Write(SpacePayloads.Seal), cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>Warns if a change of the members has left a space with rules without a sealer. For other objects, it does nothing.</summary>
+    /// <param name="handle">The private object.</param>
+    /// <param name="warn">Receives the warning. With null, it goes to the app.</param>
+    /// <param name="leaving">The key id of a person who has asked to be removed, or null.</param>
+    public static async Task WarnIfSealerIsGoneAsync(ObjectHandle handle, Action<string>? warn, string? leaving = null)
+    {
+        if (await handle.FindSealerAsync().ConfigureAwait(false) is not { } sealer) return;
+        if (sealer.MayWrite && sealer.Person.ToString() != leaving) return;
+        (warn ?? handle.Host.Runtime.Warn)(
+            $"the device {sealer.Device} was the sealer of the space {handle.Root}. Nothing becomes final now: {MessageHints.AppointSealer}");
+    }
+
+    /// <summary>Returns a warning about contradicting seals in a space with rules, with instructions for the user.</summary>
+    public static string Contradiction(string sealer, IReadOnlyList<ContentHash> seals) =>
+        $"seals were written on branches that do not know of each other ({string.Join(", ", seals)}): what only one of them made final is not final. "
+        + $"The sealer {sealer} was restored from a backup or runs on two machines, or two sealers were appointed at the same time. "
+        + $"Its next seal ends the contradiction. If this happens again, {MessageHints.AppointSealer}.";
+
+    private static async Task<bool> HasRulesAsync(ObjectHandle handle, CancellationToken cancel) =>
+        (await handle.StatusAsync(cancel).ConfigureAwait(false)).TypeId == RuledSpaceType.Id;
+}
