@@ -3,6 +3,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.States;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;
@@ -27,7 +28,8 @@ internal static class NamingMessages
             bool isWhole = target.Scope is { PartialData: null, ExternalPermissions: not DecryptedContents { Waiting: > 0 } };
             try
             {
-                if (target.SupportsSnapshots) SearchState(target, before, at, finder);
+                if (RuledSpace.Of(target) is { } ruled) RuledReferences.Search(ruled, before, at, finder);
+                else if (target.SupportsSnapshots) SearchState(target, before, at, finder);
                 else SearchLog(target, before, at, finder);
             }
             catch (MissingDependencyException)

@@ -1,0 +1,41 @@
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Actors.Attachments;
+
+/// <summary>Finds the attachments that a ruled space needs now, or may need again.</summary>
+/// <remarks>
+/// An entry that is not final can be rolled back, so the items and the review of the final version count, too.
+/// Such an entry can also revive, so its own references count whatever its present outcome is.
+/// </remarks>
+internal static class RuledReferences
+{
+    /// <summary>Searches the whole space, or only the entries after <paramref name="before"/> if that is not null.</summary>
+    public static void Search(RuledSpace ruled, DagVersion? before, DagVersion at, ReferenceFinder finder)
+    {
+        var (space, since) = (ruled.Space, before ?? ruled.FinalVersionAt(at));
+        foreach (int entry in space.Scope.Log.EntriesBetween(since, at)) SearchEntry(space, entry, finder);
+        if (before is null) SearchSettled(space, space.Settle(since), finder);
+    }
+
+    private static void SearchSettled(ReplicatedSpace space, Settlement settled, ReferenceFinder finder)
+    {
+        foreach (var map in settled.Members)
+        {
+            foreach (var (key, item) in ((ItemMap)settled.Member(map.Id)!).Items) finder.SearchPayload(JsonText.Write(new Literal.Array([key, item])));
+        }
+        foreach (int transaction in settled.State.Open.Keys) SearchEntry(space, transaction, finder);
+    }
+
+    // A retry has no operations of its own, and names the transaction that has them.
+    private static void SearchEntry(ReplicatedSpace space, int entry, ReferenceFinder finder)
+    {
+        var text = space.Scope.TextOf(entry).Span;
+        finder.SearchPayload(text);
+        if (text.IndexOf("\"action\":\"resolve\""u8) < 0) return;
+        if (ContentHash.TryParse(space.Scope.PayloadOf(entry).Text("transaction"), out var hash) && space.Scope.Log.TryIndex(hash, out int resolved))
+            finder.SearchPayload(space.Scope.TextOf(resolved).Span);
+    }
+}
