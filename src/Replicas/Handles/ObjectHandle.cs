@@ -76,7 +76,7 @@ public sealed partial class ObjectHandle
     /// <param name="version">A version from <see cref="ObjectDelta.Version"/> or <see cref="ObjectProtocol.Status.Frontier"/>.</param>
     public ObjectHandle At(Position version) => new(_host, Id)
     {
-        Root = Root, Path = Path, TypeId = TypeId, ExpectedTypeId = ExpectedTypeId,
+        Root = Root, Path = Path, TypeId = TypeId, ExpectedTypeId = ExpectedTypeId, View = View,
         _pinned = new(ArgumentChecks.NotNull(version)), _isPrivate = _isPrivate,
     };
 
@@ -111,8 +111,17 @@ public sealed partial class ObjectHandle
     /// </summary>
     internal ObjectHandle RequirePrivate() => new(_host, Id)
     {
-        Root = Root, Path = Path, TypeId = TypeId, ExpectedTypeId = ExpectedTypeId, _pinned = _pinned, _isPrivate = false,
+        Root = Root, Path = Path, TypeId = TypeId, ExpectedTypeId = ExpectedTypeId, View = View, _pinned = _pinned, _isPrivate = false,
     };
+
+    /// <summary>Returns another handle to this object, whose commands, queries and subscriptions concern only the part that the view shows.</summary>
+    internal ObjectHandle Through(IObjectView view) => new(_host, Id)
+    {
+        Root = Root, Path = Path, TypeId = TypeId, ExpectedTypeId = ExpectedTypeId, View = view, _pinned = _pinned, _isPrivate = _isPrivate,
+    };
+
+    /// <summary>The view that was passed to <see cref="Through"/>; null for a handle of a whole object.</summary>
+    internal IObjectView? View { get; private init; }
 
     /// <summary>
     /// Returns a handle that shows the root object as its remaining members see it, for use on a device that was removed as a member.
@@ -200,7 +209,7 @@ public sealed partial class ObjectHandle
     public async Task<T> AskAsync<T>(IObjectQuery query, Position? at, CancellationToken cancel)
     {
         var wrapped = Path.Reverse()
-            .Aggregate(ArgumentChecks.NotNull(query), (inner, child) => new ObjectMessages.AskNested(child, inner));
+            .Aggregate(WrapForView(ArgumentChecks.NotNull(query)), (inner, child) => new ObjectMessages.AskNested(child, inner));
         if (IsAsMembersSee) wrapped = new AccessMessages.AsMembersSee(wrapped);
         var request = new ObjectProtocol.Ask(wrapped, at ?? Version);
         try
@@ -733,8 +742,15 @@ public sealed partial class ObjectHandle
     private Task<IReadOnlyList<ContentHash>> PatchAsync(PatchMessages.Patching patch, CancellationToken cancel) =>
         ApplyAllAsync([patch], new Byline(Mark: Stamp.NewUndoMark(SystemRandom.Instance)), cancel);
 
+    // Since must stay outermost, because a private object translates its version.
+    private IObjectQuery WrapForView(IObjectQuery query)
+    {
+        if (View is null) return query;
+        return query is ObjectMessages.Since since ? since with { Delta = View.Wrap(since.Delta) } : View.Wrap(query);
+    }
+
     private IObjectDelta WrapForRoot(IObjectDelta delta) =>
-        Path.Reverse().Aggregate(delta, (inner, child) => new ObjectMessages.ChangesNested(child, inner));
+        Path.Reverse().Aggregate(View?.Wrap(delta) ?? delta, (inner, child) => new ObjectMessages.ChangesNested(child, inner));
 
     // Wraps a command for a nested object in one Update for each level, so that it can be sent to the root object.
     // A Marked command sets the nonce of the log entry. Only the root has a log, so Marked must stay outside the Updates.
@@ -742,6 +758,7 @@ public sealed partial class ObjectHandle
     {
         var marked = command as ObjectMessages.Marked;
         var wrapped = marked?.Command ?? ArgumentChecks.NotNull(command);
+        if (View is not null) wrapped = View.Wrap(wrapped);
         for (int i = Path.Count - 1; i >= 0; i--) wrapped = new ObjectMessages.Update(Path[i], wrapped);
         if (marked is not null) wrapped = marked with { Command = wrapped };
         return _pinned is null ? wrapped : new ObjectMessages.At(_pinned.Version, wrapped);

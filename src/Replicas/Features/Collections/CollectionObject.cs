@@ -32,6 +32,12 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
     /// </summary>
     public Func<int, string>? DescribeHiddenData { get; init; }
 
+    /// <summary>The part of the object that this instance reads and writes; null for the whole object.</summary>
+    public IObjectView? View { get; private init; }
+
+    /// <summary>Returns an instance for the part of the same object that a view shows. The object must be private.</summary>
+    public CollectionObject Through(IObjectView view) => new(name, typeId, create, objects, isPrivate: true) { View = view };
+
     public async Task<ObjectHandle> OpenAsync(CancellationToken cancel)
     {
         var current = (await TargetAsync(cancel).ConfigureAwait(false)).Current.Object;
@@ -221,7 +227,7 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
     {
         if (!isPrivate) return target;
         if (_privateHandle is { } known && known.Id == target.Id) return known;
-        return _privateHandle = target.RequirePrivate();
+        return _privateHandle = (View is null ? target : target.Through(View)).RequirePrivate();
     }
 
     private static async Task<bool> NextAsync<T>(IAsyncEnumerator<T> changes, CancellationToken replaced, CancellationToken cancel)

@@ -1,3 +1,4 @@
+using Hhs.Actors.Node;
 using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
@@ -11,6 +12,10 @@ namespace Hhs.Actors.Collections;
 /// </remarks>
 internal static class ItemBatches
 {
+    /// <summary>Returns the batches for a map. In a view of a ruled space, each whole item is a batch, because the rules judge whole items.</summary>
+    public static IEnumerable<IReadOnlyList<StoredItem>> For(IObjectView? view, IEnumerable<StoredItem> items) =>
+        view is null ? Of(items) : items.Select(item => new[] { item });
+
     public static IEnumerable<IReadOnlyList<StoredItem>> Of(IEnumerable<StoredItem> items)
     {
         var batch = new List<StoredItem>();

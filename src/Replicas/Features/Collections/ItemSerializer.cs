@@ -264,7 +264,8 @@ internal sealed class ItemSerializer<T> where T : notnull
             _type,
             members,
             name => _formerNames.GetValueOrDefault(name, []),
-            sample => TryRead(new StoredItem("sample", true, sample), out var item, out _) ? item : null);
+            sample => TryRead(new StoredItem("sample", true, sample), out var item, out _) ? item : null,
+            IsExact);
     }
 
     /// <summary>Returns the names under which a property may be stored, the current name first, and a function that serializes its values.</summary>

@@ -6,7 +6,7 @@ namespace Hhs.Actors.Collections;
 /// <remarks>An index is dropped when it is the least recently used of too many, when too many items have changed, or with its map's cache.</remarks>
 /// <param name="items">The cache that owns these indexes, and reports its changes to them.</param>
 /// <param name="cached">That cache's items by key.</param>
-internal sealed class MapIndexes(MapItems items, Dictionary<string, CachedItem> cached)
+internal sealed class MapIndexes(IItemTexts items, Dictionary<string, CachedItem> cached)
 {
     private readonly List<ItemIndex> _indexes = [];   // The most recently used index is last.
     private DagVersion _movedFrom = DagVersion.Empty;

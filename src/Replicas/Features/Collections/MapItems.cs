@@ -18,7 +18,7 @@ namespace Hhs.Actors.Collections;
 /// Otherwise alternating writes and queries would switch the cache back and forth between two versions.
 /// Each <see cref="MapTable"/> has a further cache with only its items, so that its reads and indexes do not grow with the other tables.
 /// </remarks>
-internal sealed class MapItems
+internal sealed class MapItems : IItemTexts
 {
     private static readonly ConditionalWeakTable<ReplicatedRecord, MapItems> Caches = [];
 
@@ -130,7 +130,7 @@ internal sealed class MapItems
     /// <summary>The beginning of a withdrawal's key.</summary>
     public const string WithdrawalPrefix = "~hhs-withdrawn-";
 
-    /// <summary>Returns the JSON text for a key that the cache knows. The text is empty if the item does not exist.</summary>
+    /// <inheritdoc/>
     public byte[] TextOf(string key) => TextOf(_items[key]);
 
     /// <summary>Reads all unread items into the cache. That is much faster than reading them one by one.</summary>

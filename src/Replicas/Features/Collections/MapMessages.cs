@@ -177,7 +177,8 @@ internal static class MapMessages
             }
         }
 
-        private bool Has(Literal.Map properties) => Names.Select(name => properties[name]).FirstOrDefault(value => value is not null)?.Equals(Value) != false;
+        /// <summary>Returns true if an item with these properties belongs to the result.</summary>
+        public bool Has(Literal.Map properties) => Names.Select(name => properties[name]).FirstOrDefault(value => value is not null)?.Equals(Value) != false;
 
         private static bool ContainsAny(byte[][] parts, ReadOnlySpan<byte> text)
         {
@@ -244,6 +245,21 @@ internal static class MapMessages
                 : MapItems.At(record, after, Table);
             return (IReadOnlyList<StoredItem>)[.. changed.Select(key => now.Get(key) ?? new(key, null, Literal.Map.Empty))];
         }
+    }
+
+    /// <summary>
+    /// Works like <see cref="Changes"/>, but reports an empty list for the initial state of an empty map.
+    /// Otherwise a web page that waits for its first list of items would wait forever.
+    /// </summary>
+    public sealed record ChangesFromStart : IObjectDelta
+    {
+        /// <summary>The table to read, or null for the whole map.</summary>
+        [field: NonSerialized]
+        public MapTable? Table { get; init; }
+
+        /// <inheritdoc/>
+        public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) =>
+            new Changes { Table = Table }.Between(target, before, after) ?? (before.Tips.Length == 0 ? Array.Empty<StoredItem>() : null);
     }
 
     /// <summary>Returns a list of <see cref="Conflict"/> for the items with the given keys, or for all items if <c>Keys</c> is null.</summary>

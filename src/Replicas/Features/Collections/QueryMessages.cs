@@ -21,7 +21,7 @@ internal static class QueryMessages
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
         {
             var search = MapItems.At(target, at, Table).Indexes.Search(Query);
-            return new FoundItems(search.Found.ConvertAll(ItemOf), search.Undecided.ConvertAll(ItemOf));
+            return FoundItems.Of(search, ItemOf);
 
             StoredItem ItemOf(IndexRow row) => WithVersions ? ItemVersions.Fill(target, at, new(row.Key, row.Text)) : new(row.Key, row.Text);
         }
@@ -64,4 +64,8 @@ internal static class QueryMessages
 /// Items whose JSON alone does not show whether or where they belong in the result. The caller must deserialize and check them.
 /// The list is empty for untyped queries from JavaScript.
 /// </param>
-internal sealed record FoundItems(IReadOnlyList<StoredItem> Items, IReadOnlyList<StoredItem> Undecided);
+internal sealed record FoundItems(IReadOnlyList<StoredItem> Items, IReadOnlyList<StoredItem> Undecided)
+{
+    public static FoundItems Of(IndexSearch search, Converter<IndexRow, StoredItem> itemOf) =>
+        new(search.Found.ConvertAll(itemOf), search.Undecided.ConvertAll(itemOf));
+}

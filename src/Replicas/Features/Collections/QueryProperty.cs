@@ -30,13 +30,15 @@ internal sealed class QueryProperty
     /// <param name="members">The member path, starting at the item.</param>
     /// <param name="formerNames">Returns the former names of a property of the item.</param>
     /// <param name="read">Deserializes an item, or returns null if that fails.</param>
+    /// <param name="isExact">True for the items of a ruled space, whose names are case-sensitive.</param>
     public static QueryProperty? Of(
         JsonTypeInfo type,
         IReadOnlyList<MemberInfo> members,
         Func<string, IReadOnlyList<string>> formerNames,
-        Func<Literal.Map, object?> read)
+        Func<Literal.Map, object?> read,
+        bool isExact)
     {
-        if (!type.Options.PropertyNameCaseInsensitive || PathOf(type, members) is not { } path) return null;
+        if (!(isExact || type.Options.PropertyNameCaseInsensitive) || PathOf(type, members) is not { } path) return null;
         if (TypedValues.KindOf(NonNullableTypeOf(path[^1])) is not { } kind || (kind != ValueKind.Listed && HasConverter(path[^1]))) return null;
         var former = formerNames(path[0].Name);
         if (type.Properties.Any(other => former.Contains(other.Name, StringComparer.OrdinalIgnoreCase))) return null;
@@ -47,7 +49,8 @@ internal sealed class QueryProperty
             depth == 0
                 ? [step.Name, .. former]
                 : [step.Name], property.ConstantSortKey(depth, null, kind), property.ConstantSortKey(depth, ItemJson.Null, kind)));
-        property.Field = new([.. steps], kind, kind == ValueKind.Listed ? property.ListValues() : [], TimeZoneInfo.Local.Id);
+        var (listed, zone) = (kind == ValueKind.Listed ? property.ListValues() : [], TimeZoneInfo.Local.Id);
+        property.Field = isExact ? new ExactField([.. steps], kind, listed, zone) : new TypedField([.. steps], kind, listed, zone);
         return property;
     }
 

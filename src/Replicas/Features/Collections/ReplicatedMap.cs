@@ -95,9 +95,9 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
             var renamed = await UnderStoredNamesAsync(last, cancel).ConfigureAwait(false);
             var changed = await FindChangedAsync(renamed, cancel).ConfigureAwait(false);
             count += changed.Count;
-            foreach (var batch in ItemBatches.Of(changed))
+            foreach (var batch in ItemBatches.For(record.View, changed))
             {
-                pendingWrites.Enqueue(WriteAsync(batch, cancel));
+                pendingWrites.Enqueue(record.View is null ? WriteAsync(batch, cancel) : WritePartAsync(batch, cancel));
                 if (pendingWrites.Count >= PendingWritesMax) await pendingWrites.Dequeue().ConfigureAwait(false);
             }
         }
@@ -121,7 +121,8 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
         changed = change(item);
         if (Differences(before, format.WriteWithoutCounterLimits(seen.Key, changed)) is not { } written) return null;
         written = format.Counters.WithAdditions(seen, before, format.Counters.RequireWithinLimits(written));
-        return format.IsCaseSensitive ? written.InOwnSpelling(seen) : written;
+        // In a ruled space, another spelling is another property.
+        return format.IsCaseSensitive && record.View is null ? written.InOwnSpelling(seen) : written;
     }
 
     public async Task<T> SaveAsync(string key, T item, CancellationToken cancel = default)
@@ -277,7 +278,7 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
         WholeMap().JoinAsync(invitation, new MapMessages.Count(), ArgumentChecks.NotNull(part), cancel);
 
     // An invitation or the record would give access to the other tables, too.
-    private CollectionObject WholeMap([CallerMemberName] string method = "") =>
+    private protected virtual CollectionObject WholeMap([CallerMemberName] string method = "") =>
         Table is null ? record : throw new NotSupportedException($"{method} needs a whole map, and {Table.Name} is a table within one: open the map with Map");
 
     // Private helpers for the methods that write.
@@ -295,8 +296,7 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
         {
             one = await UnderStoredNamesAsync(one, cancel).ConfigureAwait(false);
             var changed = await FindChangedAsync(one, cancel).ConfigureAwait(false);
-            if (changed.Count > 0)
-                return Task.WhenAll(ItemBatches.Of(changed).Select(part => record.ApplyAsync(new MapMessages.Put(part), cancel)));
+            if (changed.Count > 0) return Task.WhenAll(ItemBatches.For(record.View, changed).Select(part => WritePartAsync(part, cancel)));
 
             // The item equals the one on disk, but a pending write may be about to change it.
             // Queries do not see pending writes, but commands do. So send a command that compares again.
@@ -305,6 +305,10 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
         }, cancel).ConfigureAwait(false);
         await stored.ConfigureAwait(false);
     }
+
+    // A map of a ruled space refuses a write that changes nothing, which a pending write of the same item can cause.
+    private Task<bool> WritePartAsync(IReadOnlyList<StoredItem> part, CancellationToken cancel) =>
+        record.TryApplyAsync(new MapMessages.Put(part), MapMessages.NothingToDo, cancel);
 
     // Writes a batch, and halves it if it needs more fields than one operation can have.
     private async Task WriteAsync(IReadOnlyList<StoredItem> items, CancellationToken cancel)
@@ -350,7 +354,7 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
     // The later operations cannot be cancelled, because the item would be left half changed.
     private async Task<bool> TryChangeAsync(StoredItem seen, StoredItem written, CancellationToken cancel)
     {
-        var parts = ItemBatches.Of([written]).ToList();
+        var parts = ItemBatches.For(record.View, [written]).ToList();
         var first = new MapMessages.Change(seen, parts[0][0]);
         if (!await record.TryApplyAsync(first, MapMessages.ChangedMeanwhile, cancel).ConfigureAwait(false)) return false;
         foreach (var part in parts.Skip(1))

@@ -13,7 +13,9 @@ namespace Hhs.Actors.Collections;
 /// <param name="kind">The kind of the property's type.</param>
 /// <param name="listed">For <see cref="ValueKind.Listed"/>, the JSON of each possible value, followed by its <see cref="SortKey"/>.</param>
 /// <param name="zone">The id of the app's time zone.</param>
-internal sealed class TypedField(FieldStep[] steps, ValueKind kind, byte[][] listed, string zone) : ItemField(IdOf(steps, kind, listed, zone))
+/// <param name="idPrefix">Keeps the indexes of a subtype apart.</param>
+internal class TypedField(FieldStep[] steps, ValueKind kind, byte[][] listed, string zone, string idPrefix = "")
+    : ItemField(idPrefix + IdOf(steps, kind, listed, zone))
 {
     /// <inheritdoc/>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
@@ -23,7 +25,7 @@ internal sealed class TypedField(FieldStep[] steps, ValueKind kind, byte[][] lis
         {
             int count = 0;
             var value = item;
-            for (int i = 0; i < step.Names.Length && count == 0; i++) count = JsonMembers.FindIgnoringCase(item, step.Names[i], out value);
+            for (int i = 0; i < step.Names.Length && count == 0; i++) count = Find(item, step.Names[i], out value);
             if (count > 1) return false;
             if (count == 0) return TryAddKnown(step.IfMissing, key);
             if (JsonMembers.IsNull(value)) return TryAddKnown(step.IfNull, key);
@@ -31,6 +33,10 @@ internal sealed class TypedField(FieldStep[] steps, ValueKind kind, byte[][] lis
         }
         return TryAddValue(item, key);
     }
+
+    /// <summary>Finds the value of a member of a JSON object. Returns the number of members that have the name.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    protected virtual int Find(ReadOnlySpan<byte> json, string name, out ReadOnlySpan<byte> value) => JsonMembers.FindIgnoringCase(json, name, out value);
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool TryAddValue(ReadOnlySpan<byte> json, SortKey key)

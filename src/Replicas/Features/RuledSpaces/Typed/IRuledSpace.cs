@@ -21,6 +21,13 @@ namespace Hhs.Actors.Collections;
 /// </typeparam>
 public interface IRuledSpace<T> : IReplicatedSpace<T> where T : class
 {
+    /// <summary>Returns one map for single items, queries, live lists and change streams, which all follow rollbacks: <c>Map(t => t.Posts)</c>.</summary>
+    /// <remarks>
+    /// Each write of an item is a transaction of its own, which waits in the review if it is rolled back. A map has no conflicts.
+    /// Its calls for invitations, joining, permissions, authors and its record throw <see cref="NotSupportedException"/>.
+    /// </remarks>
+    IReplicatedMap<TItem> Map<TItem>(Func<T, MapMember<TItem>> map) where TItem : notnull;
+
     /// <summary>Returns your id as the rules see it in <c>author</c>. It is the same on all your devices.</summary>
     Task<string> AuthorAsync(CancellationToken cancel = default);
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
@@ -16,6 +17,8 @@ internal class TypedRuledSpace<T> : TypedSpace<T>, IRuledSpace<T> where T : clas
     private readonly string? _rules;
     private readonly RuledShape<T> _shape;
     private readonly CollectionObject _named;
+    // One instance for each map, because it keeps the calls on an item in order.
+    private readonly ConcurrentDictionary<string, object> _maps = new(StringComparer.Ordinal);
 
     /// <param name="name">The local name of the space.</param>
     /// <param name="rules">The rules of a new space, or null to create none.</param>
@@ -72,6 +75,12 @@ internal class TypedRuledSpace<T> : TypedSpace<T>, IRuledSpace<T> where T : clas
         if (exists) await _named.JoinAsync(invitation, new NamedMemberMessages.CountWrites(), null, cancel).ConfigureAwait(false);
         else await _named.SwitchToAsync(parsed, null, cancel).ConfigureAwait(false);
         await OpenAsync(cancel).ConfigureAwait(false);
+    }
+
+    public IReplicatedMap<TItem> Map<TItem>(Func<T, MapMember<TItem>> map) where TItem : notnull
+    {
+        var member = Select(map);
+        return (IReplicatedMap<TItem>)_maps.GetOrAdd(member.Record.Name, name => new RuledMap<TItem>(_named, name, member.Format));
     }
 
     public Task<string> AuthorAsync(CancellationToken cancel = default) => _named.AskAsync<string>(new RuledMessages.GetAuthor(), cancel);

@@ -1,0 +1,117 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>Applies the messages of an ordinary map to one map of a ruled space. Each message here wraps one of those with the map's name.</summary>
+internal static class RuledMapMessages
+{
+    /// <summary>Makes a handle of a ruled space a handle of one of its maps.</summary>
+    public sealed record View(string Map) : IObjectView
+    {
+        public IObjectCommand Wrap(IObjectCommand command) => new Write(Map, command);
+
+        public IObjectQuery Wrap(IObjectQuery query) => new Read(Map, query);
+
+        public IObjectDelta Wrap(IObjectDelta delta) => new Changes(Map, delta);
+    }
+
+    /// <summary>Writes a command of an ordinary map as a transaction, which stays in the review if it is rolled back.</summary>
+    public sealed record Write(string Map, IObjectCommand Command) : IObjectCommand
+    {
+        /// <inheritdoc/>
+        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) =>
+            TransactionAt(target, at, out why)?.Build(target, at, author, out why);
+
+        /// <inheritdoc/>
+        public object? Explain(ReplicatedObject target, DagVersion at, SecretKey author) => TransactionAt(target, at, out _)?.Explain(target, at, author);
+
+        private IObjectCommand? TransactionAt(ReplicatedObject target, DagVersion at, out Reject why)
+        {
+            why = NotRuled(target);
+            if (RuledSpace.Of(target) is not { } space) return null;
+            if (RuledItemWrites.OperationsOf(Command, ItemsAt(space, Map, at), out why) is not { } operations) return null;
+            return new SpaceMessages.Write(SpacePayloads.Transact([], operations.Select(operation => (Map, operation)), true));
+        }
+    }
+
+    /// <summary>Answers a query of an ordinary map. Items come in the ordinal order of their keys.</summary>
+    public sealed record Read(string Map, IObjectQuery Query) : IObjectQuery
+    {
+        /// <inheritdoc/>
+        public object Answer(ReplicatedObject target, DagVersion at)
+        {
+            if (RuledSpace.Of(target) is not { } space) return NotRuled(target);
+            var items = ItemsAt(space, Map, at);
+            return Query switch
+            {
+                ListMessages.HasOrder => false,
+                MapMessages.Count => items.Count,
+                MapMessages.Find find => All(items).Where(item => find.Has(item.Properties)).ToArray(),
+                MapMessages.Get(null) => All(items).ToArray(),
+                MapMessages.Get({ } keys) => keys.Select(key => ItemIn(items, key)).Where(item => item.Itself is not null).ToArray(),
+                MapMessages.New wanted => RuledItemWrites.Changed(wanted, items),
+                QueryMessages.Count count => Search(count.Query).Found.Count,
+                QueryMessages.Find find => FoundItems.Of(Search(find.Query), row => new(row.Key, row.Text)),
+                // Transactions have one order, so their writes never compete for a property.
+                ObjectMessages.Conflicts => Array.Empty<Conflict>(),
+                ObjectMessages.GetTypeId => target.TypeId,
+                _ => Unsupported(Query),
+            };
+
+            IndexSearch Search(ItemQuery query) => RuledItemCache.IndexesAt(space, Map, at).Search(query);
+        }
+
+        private static IEnumerable<StoredItem> All(ItemMap items) => items.Items.Select(item => new StoredItem(item.Key, true, item.Value));
+    }
+
+    /// <summary>Reports the changes of the map as an ordinary map does. A rollback is a change like any other.</summary>
+    public sealed record Changes(string Map, IObjectDelta Delta) : IObjectDelta
+    {
+        /// <inheritdoc/>
+        public object? Between(ReplicatedObject target, DagVersion before, DagVersion after)
+        {
+            if (RuledSpace.Of(target) is not { } space) return null;
+            return Delta switch
+            {
+                FormMessages.Batches batches => (batches with { Delta = this with { Delta = batches.Delta } }).Between(target, before, after),
+                MapMessages.Changes => ChangedItems(space, before, after) is [_, ..] items ? items : null,
+                MapMessages.ChangesFromStart => ChangedItems(space, before, after) is var items && (items.Length > 0 || before.Tips.Length == 0) ? items : null,
+                QueryMessages.Concerns(var query) => MayAffect(query) ? true : null,
+                _ => Delta.Between(target, before, after),
+            };
+
+            bool MayAffect(ItemQuery query)
+            {
+                if (before.Tips.Length == 0) return true;
+                if (space.ChangedKeys(Map, before, after).Count == 0) return false;
+                return !RuledItemCache.HasIndexes(space, Map) || RuledItemCache.IndexesAt(space, Map, after).MayAffect(query.Where, before);
+            }
+        }
+
+        private StoredItem[] ChangedItems(RuledSpace space, DagVersion before, DagVersion after)
+        {
+            var now = ItemsAt(space, Map, after);
+            return [.. space.ChangedKeys(Map, before, after).Select(key => ItemIn(now, key))];
+        }
+    }
+
+    /// <summary>Returns the refusal of a message that only an ordinary map understands.</summary>
+    public static Reject Unsupported(object message) =>
+        new(RejectCode.InvalidOperation, $"{message.GetType().Name} does not apply to a map of a ruled space");
+
+    // A map that no rules have declared yet reads as empty, because its amendment may be on its way.
+    private static ItemMap ItemsAt(RuledSpace space, string map, DagVersion at) => space.MapAt(map, at) ?? ItemMap.Empty;
+
+    private static StoredItem ItemIn(ItemMap items, string key) => items[key] is { } item ? new(key, true, item) : new(key, null, Literal.Map.Empty);
+
+    private static Reject NotRuled(ReplicatedObject target) =>
+        new(RejectCode.InvalidOperation, $"object {target.Id} is a {Reject.Excerpt(target.TypeId)}, not a space with rules");
+}
