@@ -53,7 +53,7 @@ internal sealed class AddBatch
         for (int i = 0; i < lines.Length; i++)
         {
             var item = Parse(parser, i, keys[i], lines[i]);
-            if (item is null || !ItemFields.FitsMainField(item))
+            if (item is null || !PageItemWriter.CanAdd(_map, item))
             {
                 FlushGroup();
                 if (item is not null) _writes.Add(WriteAloneAsync(i, item));

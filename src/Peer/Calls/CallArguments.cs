@@ -6,6 +6,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Peer.Calls;
@@ -17,7 +18,10 @@ internal sealed class CallArguments(LoopPeer peer, Literal.Map arguments)
     public LoopPeer Peer => peer;
 
     /// <summary>Returns a handle for the object that the argument <c>id</c> names, or for the nested object at <c>path</c>.</summary>
-    /// <remarks>If the argument <c>private</c> is true, the handle refuses an object that is not encrypted.</remarks>
+    /// <remarks>
+    /// If the argument <c>private</c> is true, the handle refuses an object that is not encrypted.
+    /// If the argument <c>ruledMap</c> is given, the handle shows only that map of a space with rules.
+    /// </remarks>
     public async Task<ObjectHandle> GetObjectAsync()
     {
         // Following a closed collection would make the peer search for it without end.
@@ -26,12 +30,17 @@ internal sealed class CallArguments(LoopPeer peer, Literal.Map arguments)
         var handle = await peer.FollowAsync(Id("id")).ConfigureAwait(false);
         if (Flag("private")) handle = handle.RequirePrivate();
         if (Has("path")) foreach (string child in Texts("path")) handle = await handle.NestedAsync(ParseId(child)).ConfigureAwait(false);
-        return handle;
+        return TextOrNull("ruledMap") is { } map ? handle.Through(new RuledMapMessages.View(map)) : handle;
     }
 
     /// <summary>Returns the name that pages use for a data type, or the id of the type if it has no name.</summary>
     /// <remarks>The result is empty for a private object that this device cannot read, because only members know its type.</remarks>
-    public string TypeNameOf(string typeId) => typeId == SealedType.Id ? "" : peer.Types.Describe(typeId)?.Name ?? typeId;
+    public string TypeNameOf(string typeId) => typeId switch
+    {
+        SealedType.Id => "",
+        RuledPayloads.TypeId => "space",
+        _ => peer.Types.Describe(typeId)?.Name ?? typeId,
+    };
 
     /// <summary>Returns the id, type and name of an object, which a page needs for further calls.</summary>
     public Literal Describe(ObjectHandle handle, string? name = null) =>
@@ -44,7 +53,8 @@ internal sealed class CallArguments(LoopPeer peer, Literal.Map arguments)
     public async Task<ObjectHandle> GetObjectAtVersionAsync()
     {
         var handle = await GetObjectAsync().ConfigureAwait(false);
-        return At is { } version ? handle.At(version) : handle;
+        if (At is not { } version) return handle;
+        return handle.View is null ? handle.At(version) : throw InvalidArgument("at", "does not apply to a space with rules, which judges the present items");
     }
 
     /// <summary>Applies a command at the version in the argument <c>at</c>, and returns the id of the new entry.</summary>

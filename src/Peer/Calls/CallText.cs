@@ -2,8 +2,10 @@ using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
 using Hhs.Model;
 using Hhs.Model.Json;
+using Hhs.Model.Settling;
 
 namespace Hhs.Peer.Calls;
 
@@ -26,6 +28,8 @@ internal static class CallText
     {
         // A closed collection has its own code, because views take it as their normal end.
         HhsException refused when refused.Why == OpenViews.Closed => $"-Dropped {failure.Message}",
+        // The page shows the reason to its user, and keeps the rest for the developer.
+        TransactionRefusedException { Reason: SettledReason.RuleFails rule } => $"-RuleFails {RuledSpaceCalls.FailureToJson(rule)}",
         HhsException refused => $"-{refused.Why.Code} {failure.Message}",
         JournalException => $"-{RejectCode.NotStored} {failure.Message}",
         _ => $"-Failed {failure.Message}",

@@ -21,7 +21,7 @@ internal static class FamilyCalls
     public static async IAsyncEnumerable<Literal> ChangesAsync(CallArguments call, [EnumeratorCancellation] CancellationToken cancel)
     {
         var items = new PageItems(call);
-        var delta = items.WithVersions(new PageChanges.ItemChanges());
+        var delta = items.WithVersions(new MapMessages.ChangesFromStart());
         var watch = new FamilyWatch(call.Peer, call.Text("family"), (_, map, stop) => map.ChangesAsync<IReadOnlyList<StoredItem>>(delta, Position.Empty, stop));
         await foreach (var updates in watch.UpdatesAsync(cancel).ConfigureAwait(false))
             yield return Literal.Map.Of(("updates", CallResults.List(updates.Select(ToJson))));

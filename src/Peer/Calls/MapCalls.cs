@@ -23,7 +23,9 @@ internal static class MapCalls
         {
             if (await ReadStoredItemAsync(call).ConfigureAwait(false) is not { } old) return false;
             var changes = ParseItem(call, call.Text("key"));
-            await WriteAsync(call, changes.InOwnSpelling(old), replacesItem: IsNull(old) || IsNull(changes)).ConfigureAwait(false);
+            // In a ruled space, another spelling is another property.
+            var written = call.Has("ruledMap") ? changes : changes.InOwnSpelling(old);
+            await WriteAsync(call, written, replacesItem: IsNull(old) || IsNull(changes)).ConfigureAwait(false);
             return true;
         }),
         Once("map.increment", IncrementAsync),
@@ -60,7 +62,7 @@ internal static class MapCalls
     {
         var item = ParseItem(call, new PageItems(call).Table?.NewKey() ?? StoredItem.NewKey());
         var map = await call.GetObjectAtVersionAsync().ConfigureAwait(false);
-        bool isAdded = ItemFields.FitsMainField(item) && await PageItemWriter.TryAddAsync(map, [item]).ConfigureAwait(false);
+        bool isAdded = PageItemWriter.CanAdd(map, item) && await PageItemWriter.TryAddAsync(map, [item]).ConfigureAwait(false);
         if (!isAdded) await PageItemWriter.WriteAsync(map, item, replacesItem: true).ConfigureAwait(false);
         return item.Key;
     }

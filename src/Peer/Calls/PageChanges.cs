@@ -4,7 +4,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sealed;
@@ -73,7 +72,7 @@ internal static class PageChanges
         }
         IObjectDelta delta = (call.TextOrNull("as") ?? call.TypeNameOf(handle.TypeId)) switch
         {
-            "map" => items.WithVersions(new ItemChanges(items.Table)),
+            "map" => items.WithVersions(new MapMessages.ChangesFromStart { Table = items.Table }),
             "set" => new SetMessages.Changes(),
             // "any" only signals that something has changed, for a web page that then reloads the whole value.
             // It also fires for an empty object, and for conflicts.
@@ -115,12 +114,4 @@ internal static class PageChanges
 
     private static Literal SpliceToJson(int index, int removed, Literal inserted) =>
         Literal.Map.Of(("index", index), ("removed", removed), ("inserted", inserted));
-
-    // Computes the changed items of a map. For the initial state of an empty map, it returns an empty list instead of "no change".
-    // Otherwise a web page that waits for its first list of items would wait forever.
-    public sealed record ItemChanges(MapTable? Table = null) : IObjectDelta
-    {
-        public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) =>
-            new MapMessages.Changes { Table = Table }.Between(target, before, after) ?? (before.Tips.Length == 0 ? Array.Empty<StoredItem>() : null);
-    }
 }

@@ -17,12 +17,15 @@ internal static class PageItemWriter
     public static async Task WriteAsync(ObjectHandle map, StoredItem item, bool replacesItem)
     {
         var changed = await map.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.New([item], replacesItem)).ConfigureAwait(false);
-        foreach (var part in ItemBatches.Of(changed)) await map.ApplyAsync(new MapMessages.Put(part)).ConfigureAwait(false);
+        foreach (var part in ItemBatches.For(map.View, changed)) await map.ApplyAsync(new MapMessages.Put(part)).ConfigureAwait(false);
     }
+
+    /// <summary>Returns true if <see cref="TryAddAsync"/> can write an item. A map of a ruled space takes each item as a transaction of its own.</summary>
+    public static bool CanAdd(ObjectHandle map, StoredItem item) => map.View is null && ItemFields.FitsMainField(item);
 
     /// <summary>Writes items with new random keys in one entry. Such items need no comparison, which is a large part of a write's cost.</summary>
     /// <param name="map">The map.</param>
-    /// <param name="items">Items that pass <see cref="ItemFields.FitsMainField"/>.</param>
+    /// <param name="items">Items that pass <see cref="CanAdd"/>.</param>
     /// <returns>False if the entry was refused. <see cref="WriteAsync"/> then gives each item its own result.</returns>
     public static async Task<bool> TryAddAsync(ObjectHandle map, StoredItem[] items)
     {

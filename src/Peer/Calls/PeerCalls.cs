@@ -36,7 +36,7 @@ internal static class PeerCalls
     private static async Task<Literal> CreateAsync(CallArguments call)
     {
         string? name = call.TextOrNull("name");
-        var create = await WithManagersAsync(call, CreatePayloads.Create(call, "local")).ConfigureAwait(false);
+        var create = await WithManagersAsync(call, CreatePayloads.Create(call, "local", "rules")).ConfigureAwait(false);
         var created = await call.Peer.Names.CreateAsync(create, name, CreatePayloads.ParseRuleSet(call), call.Flag("private")).ConfigureAwait(false);
         return call.Describe(created, name);
     }
@@ -64,7 +64,7 @@ internal static class PeerCalls
             bool isJoined = await call.Peer.Loop.GetAsync(() => new StoredInviters(call.Peer.Journal).Of(found.Id) is not null).ConfigureAwait(false);
             await ExistingPermissions.RequireAsync(name, found, wanted, isJoined, default).ConfigureAwait(false);
         }
-        return DescribeWithWarning(call, found, name, refusal);
+        return await DescribeWithWarningAsync(call, found, name, refusal).ConfigureAwait(false);
     }
 
     // A seed must give the id that it gave in earlier releases, so the rules of such an object stay as the page has written them.
@@ -76,7 +76,7 @@ internal static class PeerCalls
     {
         try
         {
-            return (CreatePayloads.Create(call, "invitation", "local", "withItems"), null);
+            return (CreatePayloads.Create(call, "invitation", "local", "rules", "withItems"), null);
         }
         catch (HhsException refusal)
         {
@@ -84,9 +84,10 @@ internal static class PeerCalls
         }
     }
 
-    private static Literal DescribeWithWarning(CallArguments call, ObjectHandle found, string name, HhsException? refusal)
+    private static async Task<Literal> DescribeWithWarningAsync(CallArguments call, ObjectHandle found, string name, HhsException? refusal)
     {
         var description = (Literal.Map)call.Describe(found, name);
+        await RuledSpaceCalls.WarnIfRulesDifferAsync(call, found, name).ConfigureAwait(false);
         if (refusal is null) return description;
         string warning = $"'{name}' exists already, and is opened as it is. It may lack the protection that you ask for, "
             + $"because a new object with these options is refused: {refusal.Why.Detail}";
@@ -98,7 +99,7 @@ internal static class PeerCalls
         string expectedType = call.Text("type");
         var (wanted, refusal) = ParseNamedOptions(call);
         var (found, name) = await call.Peer.Names.OpenInvitedAsync(invitation, call.Text("name"), RequireAsync, call.Flag("withItems")).ConfigureAwait(false);
-        return DescribeWithWarning(call, found, name, refusal);
+        return await DescribeWithWarningAsync(call, found, name, refusal).ConfigureAwait(false);
 
         async Task RequireAsync(ObjectHandle handle)
         {

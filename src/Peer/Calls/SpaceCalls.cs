@@ -5,6 +5,7 @@ using Hhs.Actors.Spaces;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 using static Hhs.Peer.Calls.PageCall;
 
@@ -54,7 +55,7 @@ internal static class SpaceCalls
         Once("space.seal", call => WriteAsync(call, space => space.SealAsync())),
     ];
 
-    private static async Task<SpaceHandle> GetSpaceAsync(CallArguments call) => new(await call.GetObjectAsync().ConfigureAwait(false), null);
+    public static async Task<SpaceHandle> GetSpaceAsync(CallArguments call) => new(await call.GetObjectAsync().ConfigureAwait(false), null);
 
     private static async Task<Literal> WriteAsync(CallArguments call, Func<SpaceHandle, Task<ContentHash>> write)
     {
@@ -62,12 +63,20 @@ internal static class SpaceCalls
         return await CallResults.EntryAsync(write(space)).ConfigureAwait(false);
     }
 
-    // Runs a transaction over the objects in a space. Each item of 'require' is a precondition: [object, condition, argument].
-    // Each item of 'do' is a write: [object, operation, ...]. Source: docs/protocol/types.md.
     private static async Task<Literal> TransactAsync(CallArguments call)
     {
         var space = await GetSpaceAsync(call).ConfigureAwait(false);
         var members = await space.MembersAsync().ConfigureAwait(false);
+        // An author who loses against a rule must learn of it, so the review is the default there.
+        bool isReviewed = call.Has("review") ? call.Flag("review") : members.Any(IsRuled);
+        var outcome = await space.TransactAsync(ParseTransaction(call, members), isReviewed ? OnConflict.Review : OnConflict.Void).ConfigureAwait(false);
+        return ExplanationToJson(outcome.Account, members);
+    }
+
+    /// <summary>Parses a transaction over the objects in a space. Source: docs/protocol/types.md.</summary>
+    /// <remarks>Each item of <c>require</c> is a precondition: [object, condition, argument]. Each item of <c>do</c> is a write: [object, operation, ...].</remarks>
+    public static Transaction ParseTransaction(CallArguments call, IReadOnlyList<SpaceMember> members)
+    {
         var transaction = new Transaction();
         if (call.Has("require"))
         {
@@ -86,9 +95,13 @@ internal static class SpaceCalls
             throw CallArguments.InvalidArgument("do",
                 $"is to hold arrays of a member, an operation of its type and the arguments, not {Reject.Excerpt(literal.ToString())}");
         }
-        var outcome = await space.TransactAsync(transaction, call.Flag("review") ? OnConflict.Review : OnConflict.Void).ConfigureAwait(false);
-        return ExplanationToJson(outcome.Account, members);
+        return transaction;
     }
+
+    private static bool IsRuled(SpaceMember member) => IsRuled(member.Id, member.Name);
+
+    // Only a map of a ruled space has an id that its name gives. Other members have the hash of an entry.
+    private static bool IsRuled(ContentHash id, string name) => id == RuledPayloads.MapId(name);
 
     private static SpaceMember FindMember(IReadOnlyList<SpaceMember> members, string name) =>
         members.Where(member => member.Name == name || member.Id.ToString() == name).ToArray() is [var only]
@@ -107,6 +120,10 @@ internal static class SpaceCalls
     {
         switch (member, operationName, arguments)
         {
+            case var _ when IsRuled(member):
+                if (RuledSpaceCalls.ParseOperation(call, operationName, arguments) is not { } payload) return false;
+                transaction.Do(member, payload);
+                return true;
             case (RecordMember map, "put", [Literal.String key, var item]):
                 transaction.Put(map, new PageItems(new(call.Peer, Literal.Map.Of(("item", item)))).ParseItem(key.Value));
                 return true;
@@ -125,7 +142,8 @@ internal static class SpaceCalls
         var space = await GetSpaceAsync(call).ConfigureAwait(false);
         var members = await space.MembersAsync().ConfigureAwait(false);
         var map = FindMember(members, call.Text("member")) as RecordMember ?? throw CallArguments.InvalidArgument("member", "is not a map");
-        var snapshot = await space.ReadAsync(map).ConfigureAwait(false);
+        IObjectQuery read = call.Flag("final") ? new RuledMessages.ReadFinal([map]) : new SpaceMessages.Read([map]);
+        var snapshot = await space.Object.AskAsync<SpaceSnapshot>(read).ConfigureAwait(false);
         return Literal.Map.FromPairs([.. ItemsOf(call, snapshot.FieldsOf(map))]);
     }
 
@@ -162,7 +180,14 @@ internal static class SpaceCalls
             ("id", CallResults.Of(member.Id)), ("name", member.Name), ("type", call.TypeNameOf(member.TypeId)),
             ("value", CallResults.OrNull(snapshot.ValueOf(member))))))));
 
-    private static Literal ExplanationToJson(Explanation explanation, IReadOnlyList<SpaceMember> members) => Literal.Map.Of(
+    public static Literal ExplanationToJson(Explanation explanation, IReadOnlyList<SpaceMember> members)
+    {
+        var account = AccountToJson(explanation, members);
+        if (!explanation.Operations.Any(one => IsRuled(one.Member.Id, one.Member.Name))) return account;
+        return account.With("do", CallResults.List(explanation.Operations.Select(one => RuledSpaceCalls.OperationToJson(one.Member.Name, one.Payload))));
+    }
+
+    private static Literal.Map AccountToJson(Explanation explanation, IReadOnlyList<SpaceMember> members) => Literal.Map.Of(
         ("entry", CallResults.Of(explanation.Entry)),
         ("action", explanation.Action),
         ("author", explanation.Author),

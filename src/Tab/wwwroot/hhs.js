@@ -8,6 +8,7 @@ import { followStoreSync } from './listen.js';
 import { Login } from './login.js';
 import { ItemList, ReplicatedMap, versionProperty } from './map.js';
 import { kinds, ReplicatedObject } from './objects.js';
+import { RuledSpace, withRulesText } from './ruled.js';
 import { guardWaitingWrites, readResults, StoredResults } from './stored-results.js';
 import { defaultStore, SharedLink } from './tabs.js';
 import { stepsOf } from './undo.js';
@@ -24,6 +25,9 @@ import './stored-state.js';
 export { live } from './live.js';
 export { isCurrent } from './stored-results.js';
 export { HhsError, ReplicatedObject };
+
+// objects.js cannot import this class, because it needs map.js, which imports objects.js.
+kinds.space = RuledSpace;
 
 /** Opens the store of this site, and starts a peer, or joins the one that another tab has started. */
 export async function open({
@@ -168,7 +172,7 @@ class Hhs {
   space(name, options) { return this.#named(name, 'space', options); }
 
   async create(type, options) {
-    const given = checkedOptions(options, { name: options?.name, type });
+    const given = withRulesText(options, { name: options?.name, type });
     return this.#object(await this.#link.call('peer.create', { ...given, name: normal(options?.name), type }));
   }
 
@@ -259,7 +263,7 @@ class Hhs {
   }
 
   async #named(name, type, options, kind = kinds[type], more) {
-    const given = checkedOptions(options, { name, type });
+    const given = withRulesText(options, { name, type });
     if (this.#login && !(given.local || given.private || given.invitation)) {
       refuseForServer(name, given, ['withItems']);
       return this.#ofServer(normal(name), type, kind, more);
@@ -274,7 +278,7 @@ class Hhs {
       if (!told.type || told.type === type || kind === ItemList) return told;
       throw new HhsError('InvalidOperation', `'${told.name}' is of the type ${told.type}, not ${type}. ${OtherApp}`);
     };
-    return this.#object({ ...await find(), ...more, private: options?.private, find }, kind);   // what was joined may still have to come, and be open
+    return this.#object({ ...await find(), ...more, private: given.private, find }, kind);   // what was joined may still have to come, and be open
   }
 
   async #ofServer(name, type, kind, more) {

@@ -447,6 +447,10 @@ export const copyOf = args => read(write(args));
 
 function errorOf(answer) {
   const [code] = answer.slice(1).split(' ', 1);
+  if (code === 'RuleFails') {
+    const rule = read(answer.slice(code.length + 2));
+    return Object.assign(new HhsError(code, rule.reason), { rule });
+  }
   // .NET's own texts are left out of the runtime: in their place are the names of the texts, and what they would tell.
   const message = answer.slice(code.length + 2).replace(/^ArgumentOutOfRange_\w+, (\w+), ([^\s,]+).*/s, "'$1' is out of range: $2").replace(/ Arg_ParamName_Name, .*/s, '');
   return new HhsError(code, message);

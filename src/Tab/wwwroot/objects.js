@@ -362,20 +362,17 @@ class Capabilities extends ReplicatedObject {
   all({ at } = {}) { return this.askAll('capabilities.all', { at }); }
 }
 
-class Space extends ReplicatedObject {
+export class Space extends ReplicatedObject {
   get capabilities() { return this.viewAs(Capabilities); }
   async add(name, type, options) { return this.ask('space.add', { ...checkedOptions(options, { name, type }), name, type }); }
-  transact({ require, ...rest }) {
-    // A counter's bounds are texts, since they can be larger than a number of JavaScript holds.
-    return this.ask('space.transact', { ...rest, require: require?.map(([member, kind, value]) => [member, kind, /^at(Least|Most)$/.test(kind) ? String(value) : value ?? true]) });
-  }
+  transact(transaction) { return this.ask('space.transact', transactionArguments(transaction)); }
   all({ at } = {}) { return this.askAll('space.all', { at }); }
   async values({ at } = {}) {
     const members = await this.askAll('space.values', { at });
     const sumOf = text => Number.isSafeInteger(Number(text)) ? Number(text) : BigInt(text);
     return Object.fromEntries(members.map(({ name, isCounter, value }) => [name, isCounter ? sumOf(value) : value]));
   }
-  items(member) { return this.ask('space.items', { member }); }
+  items(member, options) { return this.ask('space.items', { member, final: options?.final }); }
   nothing() { return { members: [], fates: 0 }; }
   review() { return this.ask('space.review'); }
   explain(entry) { return this.ask('space.explain', { entry }); }
@@ -383,6 +380,12 @@ class Space extends ReplicatedObject {
   retry(entry) { return this.ask('space.retry', { entry }); }
   seal() { return this.ask('space.seal'); }
   dismiss(entry) { return this.ask('space.dismiss', { entry }); }
+}
+
+/** @param {import('./hhs.js').SpaceTransaction} transaction */
+export function transactionArguments({ require, ...rest }) {
+  // A counter's bounds are texts, since they can be larger than a number of JavaScript holds.
+  return { ...rest, require: require?.map(([member, kind, value]) => [member, kind, /^at(Least|Most)$/.test(kind) ? String(value) : value ?? true]) };
 }
 
 export const kinds = {

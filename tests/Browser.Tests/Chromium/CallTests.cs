@@ -277,6 +277,30 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             const opened = await a.space('old bank', { governedBy: team.id, requires: { all: 'write' } }).finally(() => { console.warn = warn; });
             return [opened.id === made.id, warnings.map(warning => warning.includes("'governedBy' does not apply to a space"))];
             """, "[true,[true]]"),
+        ("Space, with rules", """
+            const check = { 'Not enough time.': 'after.minutes >= 0' }, fields = { minutes: 'int' };
+            const rules = { amend: {}, maps: { Accounts: { fields, add: {}, edit: {}, check } } };
+            const it = await a.space('time bank', { rules });
+            await it.transact({ do: [['Accounts', 'put', '__proto__', { minutes: 5 }]] });
+            const spend = { do: [['Accounts', 'increment', '__proto__', { minutes: -6 }]] };
+            const refused = await it.transact(spend).catch(e => [e.code, e.message, e.rule.key]);
+            await it.appointSealer(await a.words());
+            const final = Object.entries(await it.items('Accounts', { final: true }));
+            await it.setRules({ ...rules, amend: undefined });
+            const again = await a.space('time bank');
+            return [refused, (await it.check(spend)).reason, final, Object.keys(JSON.parse(await again.rules())), await it.author() === await a.personId(),
+              (await it.sealing()).isThisDevice, it.map('Accounts') === it.map('Accounts')];
+            """, """[["RuleFails","Not enough time.","__proto__"],"Not enough time.",[["__proto__",{"minutes":5}]],["maps"],true,true,true]"""),
+        ("RuledMap", """
+            const space = await a.space('notes with rules', { rules: { maps: { Notes: { fields: { text: 'string' }, add: {}, edit: {}, remove: {} } } } });
+            const it = space.map('Notes'), [one, two] = await Promise.all([it.add({ text: 'one' }), it.add({ text: 'two' })]);
+            await it.update(two, { text: 'second' });
+            await it.delete(one);
+            let shown;
+            for await (shown of it.watch({ orderBy: 'text', take: 9 })) break;
+            await space.seal();
+            return [[...shown.values()], await it.isFinal(two), await it.save(two, {}).catch(e => e.code)];
+            """, """[[{"text":"second"}],true,"InvalidOperation"]"""),
         ("Space, values", """
             const it = await a.space('store');
             for (const [name, type] of [['Stock/pen', 'counter'], ['Orders', 'record'], ['seats', 'record'], ['note', 'register']]) await it.add(name, type);

@@ -27,6 +27,19 @@ internal sealed class PageMap : IAsyncDisposable
         return page;
     }
 
+    /// <summary>A page that has founded a space with rules, under the name <c>town</c>.</summary>
+    public static async Task<PageMap> FoundAsync(string rules)
+    {
+        var page = new PageMap();
+        var options = Literal.Map.Of(("name", "town"), ("type", "space"), ("private", true), ("rules", rules));
+        var made = (Literal.Map)await CallTable.InvokeAsync(page.Tab, "peer.named", options);
+        page._about = Literal.Map.Of(("id", made["id"]!), ("private", true));
+        return page;
+    }
+
+    /// <summary>The page's object.</summary>
+    public Task<ObjectHandle> ObjectAsync() => new CallArguments(Tab, _about).GetObjectAsync();
+
     /// <summary>A page that has the map of an invitation, and stays connected.</summary>
     public static async Task<PageMap> JoinAsync(string invitation, string? versionIn = null)
     {
@@ -67,6 +80,9 @@ internal sealed class PageMap : IAsyncDisposable
     }
 
     public Task<Literal> AskAsync(string call, string arguments = "{}") => CallTable.InvokeAsync(Tab, call, With(arguments));
+
+    /// <summary>Makes a call with an argument that must stay as it is.</summary>
+    public Task<Literal> AskAsync(string call, string name, Literal value) => CallTable.InvokeAsync(Tab, call, _about.With(name, value));
 
     public async Task<string> DoAsync(string call, string arguments = "{}") => Text(await AskAsync(call, arguments));
 

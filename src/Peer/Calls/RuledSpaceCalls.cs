@@ -1,0 +1,100 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
+using Hhs.Model;
+using Hhs.Model.Json;
+using Hhs.Model.Settling;
+using Hhs.Model.Types.Ruled;
+using static Hhs.Peer.Calls.PageCall;
+
+namespace Hhs.Peer.Calls;
+
+/// <summary>Handles the calls of a web page that only a space with rules has. <see cref="SpaceCalls"/> and <see cref="MapCalls"/> have its other calls.</summary>
+internal static class RuledSpaceCalls
+{
+    public static readonly IReadOnlyList<PageCall> All =
+    [
+        Idempotent("ruled.author", async call => await call.AskAsync<string>(new RuledMessages.GetAuthor()).ConfigureAwait(false)),
+        Idempotent("ruled.rules", async call => await call.AskAsync<string>(new RuledMessages.GetRules()).ConfigureAwait(false)),
+        Once("ruled.setRules", SetRulesAsync),
+        Idempotent("ruled.check", CheckAsync),
+        Idempotent("ruled.checkMap", CheckMapAsync),
+        Idempotent("ruled.isFinal", async call =>
+            await call.AskAsync<bool>(new RuledMessages.IsFinal(call.Text("member"), call.Text("key"))).ConfigureAwait(false)),
+        Idempotent("ruled.sealing", SealingAsync),
+        Once("ruled.appoint", AppointAsync),
+    ];
+
+    /// <summary>Returns the payload of an item of <c>do</c> in a transaction, or null if the item has no such form.</summary>
+    public static Literal.Map? ParseOperation(CallArguments call, string action, Literal[] arguments) => (action, arguments) switch
+    {
+        ("delete", [Literal.String key]) => RuledPayloads.Delete(ParseKey(key)),
+        ("increment", [Literal.String key, Literal.Map amounts]) => RuledPayloads.Increment(ParseKey(key), amounts),
+        ("put", [Literal.String key, var item]) => RuledPayloads.Put(ParseKey(key), ParseItem(call, key, item)),
+        ("update", [Literal.String key, var item]) => RuledPayloads.Update(ParseKey(key), ParseItem(call, key, item)),
+        _ => null,
+    };
+
+    /// <summary>Returns an operation in the form that <see cref="ParseOperation"/> reads, after the name of its map.</summary>
+    public static Literal OperationToJson(string map, Literal.Map operation) =>
+        CallResults.List(new[] { map, operation["action"], operation["key"], operation["value"] }.OfType<Literal>());
+
+    /// <summary>Describes a failed rule: its reason for the user, and its error for the developer.</summary>
+    public static Literal.Map FailureToJson(SettledReason.RuleFails rule) =>
+        Literal.Map.Of(("map", rule.Map), ("key", rule.Key), ("reason", rule.Reason), ("error", CallResults.OrNull(rule.Error)));
+
+    /// <summary>Warns the developer if a space that the call has opened has other rules than its argument <c>rules</c>.</summary>
+    public static Task WarnIfRulesDifferAsync(CallArguments call, ObjectHandle found, string name) => call.Has("rules") && found.TypeId == RuledPayloads.TypeId
+        ? new SpaceHandle(found, null).WarnIfRulesDifferAsync(name, call.Text("rules"), default)
+        : Task.CompletedTask;
+
+    private static async Task<Literal> SetRulesAsync(CallArguments call)
+    {
+        var space = await SpaceCalls.GetSpaceAsync(call).ConfigureAwait(false);
+        var outcome = await space.SetRulesAsync(call.Text("rules"), call.TextOrNull("key"), default).ConfigureAwait(false);
+        return SpaceCalls.ExplanationToJson(outcome.Account, []);
+    }
+
+    private static async Task<Literal> CheckAsync(CallArguments call)
+    {
+        var space = await SpaceCalls.GetSpaceAsync(call).ConfigureAwait(false);
+        var transaction = SpaceCalls.ParseTransaction(call, await space.MembersAsync().ConfigureAwait(false));
+        var refusal = await space.RefusalOfAsync(transaction, default).ConfigureAwait(false);
+        var rule = refusal?.Reason as SettledReason.RuleFails;
+        return Literal.Map.Of(
+            ("isAllowed", refusal is null), ("reason", CallResults.OrNull(rule?.Reason ?? refusal?.Text)), ("error", CallResults.OrNull(rule?.Error)));
+    }
+
+    // A misspelled map would otherwise look empty. It is no error, because an amendment that declares the map may be on its way.
+    private static async Task<Literal> CheckMapAsync(CallArguments call)
+    {
+        var space = await SpaceCalls.GetSpaceAsync(call).ConfigureAwait(false);
+        string[] maps = [.. (await space.MembersAsync().ConfigureAwait(false)).Select(member => member.Name)];
+        string name = call.Text("member");
+        return maps.Contains(name) ? "" : $"the rules have no map '{Reject.Excerpt(name)}', only {string.Join(", ", maps)}";
+    }
+
+    private static async Task<Literal> SealingAsync(CallArguments call)
+    {
+        var sealer = await (await call.GetObjectAsync().ConfigureAwait(false)).SealerAsync().ConfigureAwait(false);
+        return Literal.Map.Of(
+            ("device", sealer.Device.ToString()), ("person", sealer.Person.ToString()),
+            ("isThisDevice", sealer.IsThisDevice), ("isMember", sealer.MayWrite), ("unsealed", sealer.Unsealed));
+    }
+
+    private static async Task<Literal> AppointAsync(CallArguments call)
+    {
+        var space = await call.GetObjectAsync().ConfigureAwait(false);
+        return await CallResults.EntryAsync(space.AppointSealerAsync(call.Text("words"), call.Has("key") ? call.Key("key") : null)).ConfigureAwait(false);
+    }
+
+    private static string ParseKey(Literal.String key) =>
+        StoredItem.ValidateKey(key.Value) is { } error ? throw CallArguments.InvalidArgument("key", error) : key.Value;
+
+    private static Literal.Map ParseItem(CallArguments call, Literal.String key, Literal json)
+    {
+        var item = new PageItems(call).ParseItem(key.Value, json);
+        return RuledItemWrites.IsObject(item) ? item.Properties : throw new HhsException(RuledItemWrites.NoObject);
+    }
+}
