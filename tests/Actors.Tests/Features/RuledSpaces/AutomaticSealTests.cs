@@ -189,6 +189,22 @@ public sealed class AutomaticSealTests
     }
 
     [Fact]
+    public void Many_heads_behind_one_merge_without_contents_get_sealed()
+    {
+        var ann = SealingDevice.Founder();
+        var bob = ann.Add(Right.Manage);
+        var start = bob.Log.Frontier;
+        ContentHash[] notes = [.. Enumerable.Range(0, 40).Select(_ => bob.Note(start))];
+        bob.Add();
+        ann.Receive(bob);
+        Assert.Single(ann.Log.Frontier);
+        ann.ReportSynced();
+        Assert.Equal(1, ann.Idle());
+        bob.Receive(ann);
+        Assert.All(notes, note => Assert.True(bob.IsFinal(note)));
+    }
+
+    [Fact]
     public void Among_too_many_heads_the_first_seal_knows_the_removal_of_their_author()
     {
         var ann = SealingDevice.Founder(tipsMax: 4);

@@ -1,5 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
+using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Collections;
 
@@ -57,4 +58,15 @@ public interface IRuledSpace<T> : IReplicatedSpace<T> where T : class
 
     /// <summary>Returns true if an item, or its absence, is the same with only the final transactions.</summary>
     Task<bool> IsFinalAsync<TItem>(Func<T, MapMember<TItem>> map, string key, CancellationToken cancel = default) where TItem : notnull;
+
+    /// <summary>Returns the device that makes transactions final, and how many are waiting for it. The first sealer is the device that created the space.</summary>
+    Task<SealerStatus> SealerAsync(CancellationToken cancel = default);
+
+    /// <summary>Makes a device the sealer, for example after the former one was lost.</summary>
+    /// <remarks>The former sealer's seals that have not arrived here stop counting. So the call first syncs with the peers that it can reach.</remarks>
+    /// <param name="words">The recovery phrase of an owner, or null for the phrase that is still stored on this device.</param>
+    /// <param name="device">The key id of a member's device, from <see cref="ObjectMember.Devices"/>, or null for this device.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The phrase is mistyped or not an owner's, or the device may not write.</exception>
+    Task AppointSealerAsync(string? words = null, KeyId? device = null, CancellationToken cancel = default);
 }

@@ -3,6 +3,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Model;
+using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
@@ -120,6 +121,11 @@ internal class TypedRuledSpace<T> : TypedSpace<T>, IRuledSpace<T> where T : clas
 
     public Task<bool> IsFinalAsync<TItem>(Func<T, MapMember<TItem>> map, string key, CancellationToken cancel = default) where TItem : notnull =>
         _named.AskAsync<bool>(new RuledMessages.IsFinal(Select(map).Record.Name, ArgumentChecks.NotNull(key)), cancel);
+
+    public Task<SealerStatus> SealerAsync(CancellationToken cancel = default) => _named.AskAsync<SealerStatus>(new SealMessages.GetSealer(), cancel);
+
+    public async Task AppointSealerAsync(string? words = null, KeyId? device = null, CancellationToken cancel = default) =>
+        await (await _named.OpenAsync(cancel).ConfigureAwait(false)).AppointSealerAsync(words, device, cancel).ConfigureAwait(false);
 
     protected override Task<CollectionObject> GetNamedObjectAsync(CancellationToken cancel) => Task.FromResult(_named);
 
