@@ -140,6 +140,8 @@ public sealed class PayloadLimitTests
         ["LateTextRecovery.RemovalsMax"] =
             nameof(GuestTests.Writes_concurrent_with_the_removal_of_their_author_can_be_restored_for_at_most_16_removals_at_once),
         ["PieceCodec.FileBytesMax"] = nameof(AttachmentTypeTests.An_attachment_of_the_maximum_size_has_the_maximum_number_of_pieces),
+        ["ItemMap.PropertiesMax"] = nameof(RuledCostTests.An_update_cannot_give_an_item_more_than_128_properties),
+        ["EntryJudge.FailedRetriesMax"] = nameof(RuledCostTests.After_four_failed_retries_by_its_author_a_transaction_can_only_be_dismissed),
         ["ContentCipher.TextBytesMax"] = nameof(PrivateLimitTests.The_longest_allowed_plaintext_fits_into_an_entry_when_encrypted),
         ["RuleBook.FieldsMax"] = nameof(RuleLimitTests.A_map_declares_at_most_64_properties),
         ["RuleBook.MapsMax"] = nameof(RuleLimitTests.The_rules_declare_at_most_64_maps),

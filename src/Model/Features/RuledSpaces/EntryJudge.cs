@@ -27,6 +27,7 @@ internal sealed class EntryJudge(RuledEntryReader reader, MapNames maps, EntryAu
             _ => null,
         };
         if (reason is null) return (SettledVerdict.Live, after);
+        if (entry is SpaceEntry.Resolve { IsRetried: true } retry && IsOwnTransaction(retry, author)) before = before.WithFailedRetry(retry.Transaction);
         if (entry is not SpaceEntry.Transact lost) return (new(Fate.Void, reason), before with { Others = before.Others.Add(number) });
         return (new(lost.IsReviewed ? Fate.Pending : Fate.Void, reason), before with { Open = before.Open.SetItem(number, place) });
     }
@@ -47,13 +48,16 @@ internal sealed class EntryJudge(RuledEntryReader reader, MapNames maps, EntryAu
     // A dismissal only clears the review. Until it is final, the transaction can still come back to life, and the dismissal is then void.
     private SettledReason? Resolve(SpaceEntry.Resolve resolve, RuleAuthor author, ref RuledState state)
     {
-        if (authors.PersonOf(resolve.Transaction) != author.Person) return NotOwnTransaction;
+        if (!IsOwnTransaction(resolve, author)) return NotOwnTransaction;
         if (state.Closed.Contains(resolve.Transaction)) return new SettledReason.Resolved();
         if (!state.Open.ContainsKey(resolve.Transaction)) return new SettledReason.Revived();
+        if (resolve.IsRetried && state.FailedRetries.GetValueOrDefault(resolve.Transaction) >= FailedRetriesMax) return TooManyRetries;
         if (resolve.IsRetried && Transact((SpaceEntry.Transact)reader.EntryAt(resolve.Transaction), author, ref state) is { } reason) return reason;
         state = state with { Open = state.Open.Remove(resolve.Transaction), Closed = state.Closed.Add(resolve.Transaction) };
         return null;
     }
+
+    private bool IsOwnTransaction(SpaceEntry.Resolve resolve, RuleAuthor? author) => authors.PersonOf(resolve.Transaction) == author?.Person;
 
     private SettledReason.RuleFails? Amend(RuledEntry.Amendment amendment, RuleAuthor author, ref RuledState state)
     {
@@ -93,10 +97,14 @@ internal sealed class EntryJudge(RuledEntryReader reader, MapNames maps, EntryAu
     /// <summary>The maximum number of maps of a space, including those that the rules no longer declare. An amendment beyond it is void.</summary>
     public const int MapsEverMax = 256;
 
+    /// <summary>The void retries of one transaction that are judged. A retry is small, but costs as much as its transaction.</summary>
+    public const int FailedRetriesMax = 4;
+
     /// <summary>The reason for an entry whose author was removed, or has only the right to read.</summary>
     public static readonly SettledReason MayNotWrite = Refusal("The author may not write to this space.");
 
     private static readonly SettledReason NotOwnTransaction = Refusal("Only its author may retry or dismiss a transaction.");
+    private static readonly SettledReason TooManyRetries = Refusal($"{FailedRetriesMax} retries of this transaction have failed. Write a new one.");
     private static readonly SettledReason.RuleFails TooManyMaps = Refusal($"A space has at most {MapsEverMax} maps, including those of earlier rules.");
 
     /// <summary>Returns the reason for breaking a rule that every space has.</summary>

@@ -48,7 +48,11 @@ internal sealed class ItemMap : MemberState
             return null;
         }
         var written = action == "increment" ? Sums(item, value, out why) : value;
-        return written is null ? null : With(key, WithoutNulls(Literal.Map.FromPairs([.. item.Entries, .. written.Entries])));
+        if (written is null) return null;
+        var updated = WithoutNulls(Literal.Map.FromPairs([.. item.Entries, .. written.Entries]));
+        if (updated.Count <= PropertiesMax) return With(key, updated);
+        why = new(RejectCode.OverLimit, $"an item has at most {PropertiesMax} properties");
+        return null;
     }
 
     /// <inheritdoc/>
@@ -59,6 +63,9 @@ internal sealed class ItemMap : MemberState
 
     /// <summary>The stored form of null, which literals lack.</summary>
     public static readonly Literal Null = Literal.Map.Of(("null", true));
+
+    /// <summary>The properties of one item. An update beyond it is not possible, because each update copies the item before any rule sees it.</summary>
+    public const int PropertiesMax = 128;
 
     private static Literal.Map? Sums(Literal.Map item, Literal.Map amounts, out Reject why)
     {

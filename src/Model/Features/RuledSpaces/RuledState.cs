@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Model.Types.Ruled;
@@ -9,6 +10,12 @@ internal sealed record RuledState : SpaceState
 
     /// <summary>The rules that judge the next entry.</summary>
     public RuleBook Rules { get; init; }
+
+    /// <summary>The number of each transaction's retries that its author wrote, and that were void.</summary>
+    public ImmutableDictionary<int, int> FailedRetries { get; init; } = ImmutableDictionary<int, int>.Empty;
+
+    public RuledState WithFailedRetry(int transaction) =>
+        this with { FailedRetries = FailedRetries.SetItem(transaction, FailedRetries.GetValueOrDefault(transaction) + 1) };
 
     public ItemMap ItemsOf(MemberDefinition map) => (ItemMap)Members[map.Entry];
 
