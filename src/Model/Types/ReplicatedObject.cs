@@ -218,6 +218,9 @@ public abstract class ReplicatedObject(ObjectScope scope)
     /// <remarks>False for unknown types and for an app's own types. A snapshot of such an object would wrongly state that the object is empty.</remarks>
     internal virtual bool SupportsSnapshots => GetType().Assembly == typeof(ReplicatedObject).Assembly;
 
+    /// <summary>True if entries can become final. No device may then hold back an entry by a limit that differs between devices.</summary>
+    internal virtual bool HasFinality => false;
+
     /// <summary>
     /// Parses a precondition that a transaction places on this object, such as a minimum for a counter.
     /// <paramref name="at"/> is the version that the transaction is based on. Returns null and the reason if the condition is invalid.

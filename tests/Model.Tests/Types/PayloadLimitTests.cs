@@ -142,6 +142,7 @@ public sealed class PayloadLimitTests
         ["PieceCodec.FileBytesMax"] = nameof(AttachmentTypeTests.An_attachment_of_the_maximum_size_has_the_maximum_number_of_pieces),
         ["ItemMap.PropertiesMax"] = nameof(RuledCostTests.An_update_cannot_give_an_item_more_than_128_properties),
         ["EntryJudge.FailedRetriesMax"] = nameof(RuledCostTests.After_four_failed_retries_by_its_author_a_transaction_can_only_be_dismissed),
+        ["DecryptedContents.InheritedHeadsMax"] = nameof(RuledReadingTests.An_entry_that_inherits_more_than_16_further_heads_without_naming_them_is_ignored),
         ["ContentCipher.TextBytesMax"] = nameof(PrivateLimitTests.The_longest_allowed_plaintext_fits_into_an_entry_when_encrypted),
         ["RuleBook.FieldsMax"] = nameof(RuleLimitTests.A_map_declares_at_most_64_properties),
         ["RuleBook.MapsMax"] = nameof(RuleLimitTests.The_rules_declare_at_most_64_maps),

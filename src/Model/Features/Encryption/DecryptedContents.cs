@@ -114,6 +114,16 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     /// </summary>
     public bool IsFullyDecrypted(DagVersion version) => !_waiting.Exists(entry => _sealed.Scope.Log.Includes(version, entry));
 
+    /// <summary>Returns true if an operation on this version of the encrypted log must list the decrypted entries that it builds on.</summary>
+    public bool MustNameHeads(DagVersion version) => !IsFullyDecrypted(version) || (HasFinality && InheritsTooManyHeads(At(version).Tips.Length, version));
+
+    /// <summary>Returns as many decrypted heads of a version as an operation may list. Those of the given device come first, and then the newest.</summary>
+    public Position HeadsToName(DagVersion version, string device)
+    {
+        var heads = At(version).Tips.ToArray().OrderByDescending(head => (_sealed.AuthorOf(_outerNumbers[head]) == device, head));
+        return Log.PositionOf(Log.VersionOf([.. heads.Take(Limits.PrevEntryHashesMax)]));
+    }
+
     /// <inheritdoc/>
     public Literal.Map PayloadOf(ContentHash entry) =>
         _sealed.Scope.Log.TryIndex(entry, out int number) && Decrypt(number, out var content) == DecryptResult.Decrypted
@@ -167,6 +177,11 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
             : known[entry] = entry == 0 || judge.Of(_sealed.AuthorOf(entry), _sealed.Scope.Log.VersionOf(entry)) >= Right.Write;
     }
 
+    private bool HasFinality => Object is { HasFinality: true };
+
+    // The budget differs between devices and between starts, so it could hold back a seal. An object with seals has this fixed limit instead.
+    private bool InheritsTooManyHeads(int heads, DagVersion before) => HasFinality && heads - before.Tips.Length > InheritedHeadsMax;
+
     private bool IsRevocation(int entry) => RightsJudge.RevocationTags.Any(key => _sealed.Scope.TagsOf(entry, key).Any());
 
     // Copies an entry that revokes rights into the decrypted log.
@@ -200,6 +215,8 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
         {
             if (!Position.TryRead(named, Limits.PrevEntryHashesMax, out var on, out _) || on.Count == 0
                 || !on.All(each => log.TryIndex(each, out int number) && log.Includes(before, number))) return true;
+            // While the first entry waits, the revocations are missing too.
+            if (_waiting is [0, ..]) return false;
             if (!Log.TryVersion(on, out var baseVersion)) return !on.Any(each => log.TryIndex(each, out int number) && _waiting.Contains(number));
             if (Log.MinimalCover(baseVersion).Tips.Length != on.Count) return true;
             predecessors = _innerHeads.Minimal([.. baseVersion.Tips, .. RevocationsIn(_innerHeads.Before(entry))]);
@@ -208,8 +225,9 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
         {
             if (!IsFullyDecrypted(before)) return false;
             predecessors = _innerHeads.Before(entry);
+            if (InheritsTooManyHeads(predecessors.Length, before)) return true;
         }
-        if (!_budget.TrySpend(_sealed.AuthorOf(entry), predecessors.Length - log.PrevOf(entry).Length, log.Count)) return false;
+        if (!HasFinality && !_budget.TrySpend(_sealed.AuthorOf(entry), predecessors.Length - log.PrevOf(entry).Length, log.Count)) return false;
         var hash = log.HashOf(entry);
         if (TagsOf(operation, hash, Log.VersionOf(predecessors), entry) is not { } tags) return true;
         if (MentionsAttachment(operation)) AttachmentMentions++;
@@ -271,6 +289,9 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
         return ContentCipher.Decrypt(content.Text("text")!, seed, entry == 0 ? default
             : _sealed.Id, payload.Text(Identity.SignedPayload.Author)!, ContentHash.Parse(payload.Text("salt")), out said);
     }
+
+    /// <summary>In a space, the decrypted heads that an operation may have beyond the number of its predecessors, without listing them.</summary>
+    public const int InheritedHeadsMax = 16;
 
     private const int CachedVersionsMax = 4;
 }

@@ -60,7 +60,7 @@ internal sealed class SealedWriter(SealedObject obj, DecryptedContents contents,
         var text = Literal.Map.Of(("do", operation));
         // If this device could not decrypt some entries, the author has not seen their contents.
         // The new entry's predecessors would suggest otherwise. So record in the "on" field which decrypted entries the operation is really based on.
-        if (!contents.IsFullyDecrypted(at)) text = text.With("on", contents.Log.PositionOf(contents.At(at)).ToLiteral());
+        if (contents.MustNameHeads(at)) text = text.With("on", contents.HeadsToName(at, own.Id).ToLiteral());
         return Seal(text, changes, at, random);
     }
 
@@ -71,7 +71,7 @@ internal sealed class SealedWriter(SealedObject obj, DecryptedContents contents,
     /// <param name="at">The version that the entry is based on.</param>
     /// <param name="random">32 cryptographically random bytes.</param>
     public (Literal.Map Payload, bool IsSaid) WriteOn(Position heads, Literal.Map operation, DagVersion at, ReadOnlySpan<byte> random) =>
-        Seal(Literal.Map.Of(("do", operation)).WithIf("on", contents.IsFullyDecrypted(at) ? null : heads.ToLiteral()), [], at, random);
+        Seal(Literal.Map.Of(("do", operation)).WithIf("on", contents.MustNameHeads(at) ? heads.ToLiteral() : null), [], at, random);
 
     /// <summary>
     /// Builds the payload that tells members, in encrypted form, that the object <paramref name="to"/> replaces this object.

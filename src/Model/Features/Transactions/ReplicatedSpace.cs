@@ -24,6 +24,8 @@ public sealed class ReplicatedSpace : ReplicatedObject
 
     internal ISpaceFormat Format { get; }
 
+    internal override bool HasFinality => true;
+
     /// <summary>
     /// Puts the entries of a version into the total order that all replicas agree on, and applies them.
     /// The result tells which entries were rolled back, and holds the state of each object in the space.
