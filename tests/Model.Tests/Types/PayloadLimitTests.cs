@@ -144,6 +144,7 @@ public sealed class PayloadLimitTests
         ["EntryJudge.FailedRetriesMax"] = nameof(RuledCostTests.After_four_failed_retries_by_its_author_a_transaction_can_only_be_dismissed),
         ["DecryptedContents.InheritedHeadsMax"] = nameof(RuledReadingTests.An_entry_that_inherits_more_than_16_further_heads_without_naming_them_is_ignored),
         ["ContentCipher.TextBytesMax"] = nameof(PrivateLimitTests.The_longest_allowed_plaintext_fits_into_an_entry_when_encrypted),
+        ["EntryJudge.MapsEverMax"] = nameof(RuledSpaceTests.An_amendment_that_would_give_a_space_more_than_256_maps_is_void),
         ["RuleBook.FieldsMax"] = nameof(RuleLimitTests.A_map_declares_at_most_64_properties),
         ["RuleBook.MapsMax"] = nameof(RuleLimitTests.The_rules_declare_at_most_64_maps),
         ["RuleBook.NameCharactersMax"] = nameof(RuleLimitTests.The_name_of_a_map_or_a_property_has_at_most_64_characters),
