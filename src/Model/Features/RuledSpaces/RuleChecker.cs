@@ -100,7 +100,7 @@ internal sealed class RuleChecker(RuleBook book, string? map, string action)
             Report(operation.Column, $"'{operation.Text}' over a map is not supported");
         else if (isLookup && left.Form == Form.Text && right.IsItem && book.Maps[right.Name!].Fields.ContainsKey(left.Name!))
             Report(operation.Column, $"a declared property is always in its item: compare '{left.Name}' with null");
-        else if (isComparison && (left.Form, right.Form) is (Form.FoundItem, Form.Null) or (Form.Null, Form.FoundItem))
+        else if (operation.Operator == RuleOperator.Equal && (left.Form, right.Form) is (Form.FoundItem, Form.Null) or (Form.Null, Form.FoundItem))
             Report(operation.Column, "a missing item is an error, and never null: test its key with 'in'");
         else if (isComparison)
         {

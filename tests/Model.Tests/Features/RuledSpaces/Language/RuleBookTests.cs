@@ -121,6 +121,7 @@ public sealed class RuleBookTests
         Assert.Equal($"amend, rule \"R\", {mistake}", Book($$"""{"maps":{},"amend":{"R":"{{expression}}"} }""").FindMistake());
 
     [Theory]
+    [InlineData("add", "old.M[after.text] != null")]
     [InlineData("check", "before == null || before.n < after.n")]
     [InlineData("add", "before == null && after.m.anything.deeper == 1 && 'x' in after.m")]
     [InlineData("edit", "after.v.all(after, after.anything == 1) && changed.all(p, before[p] != null)")]
