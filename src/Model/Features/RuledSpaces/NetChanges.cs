@@ -34,7 +34,8 @@ internal sealed class NetChanges(RuleBook book, List<ItemChange> changes) : Rule
 
         public override IEnumerable<string> Keys => _names;
 
-        public override RuleValue? Find(string key) => Array.BinarySearch(_names, key, StringComparer.Ordinal) is >= 0 and int at ? RuleValue.Of(_sums[at]) : null;
+        public override RuleValue? Find(string key) =>
+            Array.BinarySearch(_names, key, StringComparer.Ordinal) is >= 0 and int at ? RuleValue.Of(_sums[at]) : null;
 
         // An absent value counts as 0, and so does a value of another type that earlier rules allowed.
         private static long Amount(Literal? stored) => RuleValue.Stored(stored) is { Kind: RuleKind.Int } value ? value.Int : 0;

@@ -197,8 +197,11 @@ internal sealed class RuleParser
         _tokens.Fail(_tokens.Next.Column, $"expected {expected}, but found {found}");
     }
 
-    private void FailUnsupported(RuleToken function) =>
-        _tokens.Fail(function.Column, $"'{Reject.Excerpt(function.Text)}' is not supported{(function.Text == "has" ? ": compare with null, or use 'in'" : "")}");
+    private void FailUnsupported(RuleToken function)
+    {
+        string advice = function.Text == "has" ? ": compare with null, or use 'in'" : "";
+        _tokens.Fail(function.Column, $"'{Reject.Excerpt(function.Text)}' is not supported{advice}");
+    }
 
     private static Chain Constant(RuleValue value) => new(new RuleOperand.Constant(value));
 
@@ -240,5 +243,7 @@ internal sealed class RuleParser
 
     // CEL allows these as properties, but not as variables.
     private static readonly string[] Reserved =
-        ["as", "break", "const", "continue", "else", "for", "function", "if", "import", "let", "loop", "namespace", "package", "return", "var", "void", "while"];
+    [
+        "as", "break", "const", "continue", "else", "for", "function", "if", "import", "let", "loop", "namespace", "package", "return", "var", "void", "while",
+    ];
 }
