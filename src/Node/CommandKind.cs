@@ -48,6 +48,9 @@ internal sealed record CommandKind(Func<Command> Make, StoreUse Store, HelpGroup
     /// <summary>Returns whether a running node can execute the command with the given options.</summary>
     public Func<ParseResult, bool> CanForward { get; init; } = _ => true;
 
+    /// <summary>Returns whether a <see cref="StoreUse.ServedOrCopy"/> command writes with the given options. It then never runs on a copy.</summary>
+    public Func<ParseResult, bool> Writes { get; init; } = _ => false;
+
     /// <summary>
     /// Returns whether the command, with the given options, draws a continuously updated display, as <c>hhs top</c> does.
     /// Such a command is not forwarded to the running node. It stays in the process that has the terminal, and polls the node.

@@ -64,6 +64,7 @@ internal static class CommandTable
         ["advance"] = new(PermissionCommands.Advance, StoreUse.Served, HelpGroup.Permissions),
 
         ["member"] = new(MemberCommand.Make, StoreUse.Served, HelpGroup.Spaces),
+        ["rules"] = new(RulesCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Spaces) { CanForward = RulesCommand.NeedsStore, Writes = RulesCommand.Writes },
         ["tx"] = new(TxCommand.Make, StoreUse.Served, HelpGroup.Spaces),
         ["review"] = new(ReviewCommand.Make, StoreUse.Served, HelpGroup.Spaces),
         ["explain"] = new(ExplainCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Spaces),

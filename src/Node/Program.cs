@@ -61,7 +61,7 @@ internal static class Program
     // The loop then tries again.
     private static async Task<int> DispatchAsync(CommandCall call, TimeSpan lockTimeout, CancellationToken cancel)
     {
-        bool canCopy = CommandIo.Current is null && call.ForwardableKind?.Store == StoreUse.ServedOrCopy;
+        bool canCopy = CommandIo.Current is null && call.ForwardableKind is { Store: StoreUse.ServedOrCopy } kind && !kind.Writes(call.Parsed);
         if (canCopy && lockTimeout > StoreCopy.LockTimeout) lockTimeout = StoreCopy.LockTimeout;
         var storeAccess = new StoreAccess(canForward: call.ForwardableKind is not null, lockTimeout, cancel) { WaitsForApp = !canCopy };
         while (true)

@@ -5,8 +5,10 @@ using Akka.Configuration;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
+using Hhs.Actors.Spaces;
 using Hhs.Actors.Transport;
 using Hhs.Model;
+using Hhs.Model.Settling;
 
 namespace Hhs.Node.Output;
 
@@ -25,6 +27,7 @@ internal static class Failure
             (ExitCode.Store, $"{timedOut.Message} ('hhs verify' looks for damaged entries, --verbose shows more)"),
         AskTimeoutException => (ExitCode.Store, "an object did not answer: run 'hhs verify' to look for damaged entries, or repeat with --verbose to see why"),
         HhsException { Why.Code: RejectCode.NotStored } full => (ExitCode.Store, full.Message),
+        TransactionRefusedException { Reason: SettledReason.RuleFails rule } => (ExitCode.Refused, RefusalText.Of(rule)),
         HhsException refused => (ExitCode.Refused, refused.Message),
         JournalException store => (ExitCode.Store, store.Message),
         IdentityFileException { IsPassphraseError: true } wrong => (ExitCode.BadInput, wrong.Message),

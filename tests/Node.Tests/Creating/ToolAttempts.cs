@@ -34,6 +34,9 @@ internal sealed class ToolAttempts(DataFolder data)
         {
             // This option only permits a copy of a damaged object. DamageTests has its effect.
             if (option == "--accept-loss") continue;
+
+            // This hidden option carries the text of --rules to a running node.
+            if (option == "--rules-content") continue;
             var (arguments, effect) = SampleOf(option, type);
             yield return new($"create {type} {arguments}", () => CreateAsync(type, arguments), [effect]);
         }
@@ -79,6 +82,11 @@ internal sealed class ToolAttempts(DataFolder data)
             ("text", "--private --seed fixed", "exclude each other"),
             ("text", $"--owner {CoOwner.Write()}", "needs --private"),
             ("set", "--private --for-originals", "cannot be private"),
+            ("space", "--private", "needs --rules"),
+            ("space", "--rules RULES --seed fixed", "exclude each other"),
+            ("space", "--rules RULES --cap write", "exclude each other"),
+            ("space", "--rules RULES --requires all=write", "exclude each other"),
+            ("space", "--rules RULES --seal-authority none", "exclude each other"),
             ("caps", "--cap admin --cap write --cap write=admin", "twice"),
             ("record", "--field title=string --field title=number", "twice"),
             ("record", "--value title=a --value title=b", "twice"),
@@ -106,12 +114,15 @@ internal sealed class ToolAttempts(DataFolder data)
         "--nested" => (option, "\"contentType\""),
         "--open" => ("--field title=string --open", "\"open\":true"),
         "--original" => ($"{option} {Attempt.Release}", Attempt.Release),
+        "--owner" when type == "space" => ($"--rules RULES --owner {CoOwner.Write()}", $"{CoOwner.Owner}"),
         "--owner" => ($"--private --owner {CoOwner.Write()}", $"{CoOwner.Owner}"),
+        "--private" when type == "space" => ("--rules RULES --private", Attempt.Encrypted),
         "--private" => (option, Attempt.Encrypted),
         "--ref-advance" => ($"{Governed} --ref-advance write", "\"refAdvance\":[\"write\"]"),
         "--require" => (Governed, Attempt.NeedsWrite),
         "--required" => ("--field title=string --required title --value title=a", "\"required\":true"),
         "--requires" => (type == "space" ? "--cap write --requires all=write" : "--requires all=write", Attempt.NeedsWrite),
+        "--rules" => ("--rules RULES", Attempt.Encrypted),
         "--seal-authority" => ("--seal-authority none", "\"sealAuthority\":\"none\""),
         "--seed" => ($"--seed fixed-{type}", Attempt.Seeded),
         "--value" => ("--value title=4711", "\"4711\""),
@@ -122,10 +133,17 @@ internal sealed class ToolAttempts(DataFolder data)
     {
         string name = $"object{++_names}";
         if (arguments.Contains("SOURCE", StringComparison.Ordinal)) arguments = arguments.Replace("SOURCE", await SourceAsync(type), StringComparison.Ordinal);
-        await RunAsync(["create", type, name, .. arguments.Split(' ')]);
+        await RunAsync(["create", type, name, .. arguments.Split(' ').Select(word => word == "RULES" ? RulesFile() : word)]);
         // The JSON of the tool may escape characters that the samples do not.
         string log = Regex.Unescape(await RunAsync("log", name, "--json"));
         return arguments.StartsWith("--original", StringComparison.Ordinal) ? log + await RunAsync("original", name, "--json") : log;
+    }
+
+    private string RulesFile()
+    {
+        string path = Path.Combine(data.Path, "rules.json");
+        File.WriteAllText(path, """{"maps":{}}""");
+        return path;
     }
 
     // Creates an object that contains the text 4711.

@@ -4,7 +4,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Space;
 using Hhs.Node.Commands.Spaces;
 
 namespace Hhs.Node.Commands.Objects;
@@ -33,7 +32,7 @@ internal static class ConflictCommands
         var command = new Command("resolve", "Resolve a conflict, or retry or dismiss a transaction that was rolled back") { words, subject };
         return ObjectCommand.WithWriteAction(command, async (parsed, store, handle) =>
         {
-            if (handle.TypeId == SpaceType.Id) return await ReviewCommand.ResolveAsync(await SpaceCommand.OpenAsync(handle), parsed.GetValue(words)!);
+            if (TypeNames.IsSpace(handle.TypeId)) return await ReviewCommand.ResolveAsync(await SpaceCommand.OpenAsync(handle), parsed.GetValue(words)!);
             string choice = ParseChoice(parsed.GetValue(words)!);
             var all = await handle.ConflictsAsync();
             string? subjectFilter = parsed.GetValue(subject);
@@ -97,8 +96,8 @@ internal static class ConflictCommands
         await using var store = await context.OpenStoredAsync();
         var handle = await ObjectCommand.OpenAsync(store, target, child);
         var version = (await handle.StatusAsync()).Frontier;
-        var conflicts = handle.TypeId == SpaceType.Id ? await OfSpaceAsync(handle) : await handle.ConflictsAsync(version);
-        if (conflicts.Count > 0 && handle.TypeId != SpaceType.Id) new ConflictListings(store.Journal).Save(handle.Id, version);
+        var conflicts = TypeNames.IsSpace(handle.TypeId) ? await OfSpaceAsync(handle) : await handle.ConflictsAsync(version);
+        if (conflicts.Count > 0 && !TypeNames.IsSpace(handle.TypeId)) new ConflictListings(store.Journal).Save(handle.Id, version);
         if (context.Report.Json)
         {
             foreach (var conflict in conflicts) context.Report.Write(() => Json(conflict), () => "");

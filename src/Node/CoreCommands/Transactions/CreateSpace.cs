@@ -1,5 +1,6 @@
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Node.Commands.Spaces;
@@ -26,9 +27,17 @@ internal static class CreateSpace
             Description = "The user who may make transactions final: a key id, or 'none'. Default: you",
             HelpName = "KEYID|none",
         };
-        var command = new Command("space", "Create a space: objects that change together in transactions. You are its creator") { caps, requires, seals };
+        var rules = Options.Path("--rules", "FILE", "A JSON file of maps, and of rules that every member's device enforces. The space is then private");
+        var text = new Option<string?>("--rules-content") { Hidden = true };
+        var command = new PreparedCommand("space", Description, RulesFile.Pass(rules, text)) { caps, requires, seals, rules, text };
         return CreateOptions.BuildCommand(command, parsed =>
         {
+            if (parsed.GetValue(text) is { } given)
+            {
+                if (((Option[])[caps, requires, seals]).FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } other)
+                    throw CommandException.BadInput($"--rules and {other.Name} exclude each other: the rules say who may write, and this device seals");
+                return made => RuledPayloads.Create(made.Seed, given);
+            }
             var capabilities = CreateOptions.ParseCapabilities(parsed.GetValue(caps)!, "--capability")
                 .ToDictionary(cap => cap.Key, cap => (IReadOnlyList<string>)cap.Value, StringComparer.Ordinal);
             var required = CreateOptions.ParseRequirements(parsed.GetValue(requires)!, "--requires", "action");
@@ -46,8 +55,10 @@ internal static class CreateSpace
                 Seed = made.Seed, Creators = [made.Creator!], SealAuthority = sealer, HasNoSealAuthority = authority == SpaceCreate.NoSealAuthority,
                 Capabilities = capabilities.Count == 0 ? null : capabilities, Requires = required,
             });
-        }, supportsPermissions: false);
+        }, supportsPermissions: false, privateWith: rules);
     }
+
+    private const string Description = "Create a space: objects that change together in transactions. You are its creator";
 
     private static readonly string[] Actions = ["member", "op", "resolve", "transact", AuthorityRules.All];
 }

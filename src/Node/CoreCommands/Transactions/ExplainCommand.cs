@@ -51,6 +51,7 @@ internal static class ExplainCommand
         Line("final", (explanation.IsFinal, space.HasFinality) switch
         {
             (true, _) => "yes: only a contradiction between two seals can change it",
+            (false, true) when space.Create.HasRules => "no: others' changes can still change it, until the sealer has sealed it",
             (false, true) => $"no: others' changes can still change it, until {space.Create.SealAuthority} runs 'hhs seal'",
             (false, false) => "never: this space has no --seal-authority",
         });

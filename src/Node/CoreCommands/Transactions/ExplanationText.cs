@@ -16,7 +16,8 @@ internal sealed class ExplanationText(IReadOnlyList<SpaceMember> members)
     public static string Fate(Fate fate) => fate switch { Model.Settling.Fate.Live => "live", Model.Settling.Fate.Void => "void", _ => "pending" };
 
     /// <summary>Returns the reason why an entry is not committed, or an empty string if it is committed.</summary>
-    public string Reason(Explanation explanation) => Report.Visible(SpaceText.Reason(explanation, Name));
+    public string Reason(Explanation explanation) =>
+        explanation.Verdict.Reason is SettledReason.RuleFails rule ? RefusalText.Of(rule) : Report.Visible(SpaceText.Reason(explanation, Name));
 
     /// <summary>Returns the entry's preconditions as text.</summary>
     public IReadOnlyList<string> Preconditions(Explanation explanation) => [.. explanation.Require.Select(Condition)];
@@ -46,6 +47,7 @@ internal sealed class ExplanationText(IReadOnlyList<SpaceMember> members)
         };
         if (explanation.Transaction is { } transaction) json["transaction"] = transaction.ToString();
         if (explanation.Verdict.Reason is SettledReason.ConditionFails(var index, var seen)) (json["failed"], json["seen"]) = (index, JsonLine.From(seen));
+        if (explanation.Verdict.Reason is SettledReason.RuleFails rule) json["rule"] = RefusalText.Json(rule);
         return json;
     }
 

@@ -22,6 +22,8 @@ internal static class MemberCommand
         initial.AddTo(command);
         return SpaceCommand.On(command, async (parsed, context, space) =>
         {
+            if (space.Create.HasRules)
+                throw CommandException.BadInput("a space with rules has the maps that its rules declare: change them with 'hhs rules SPACE --set FILE'");
             var payload = (parsed.GetValue(create), parsed.GetValue(type)) switch
             {
                 (not null, null) when initial.AreGiven(parsed) =>

@@ -13,24 +13,29 @@ namespace Hhs.Node.Commands.Spaces;
 /// A seal is an entry that makes earlier transactions final, and only one key, the seal authority, may write seals.
 /// Commands that report whether transactions are final print this warning.
 /// </summary>
-internal sealed record SealContradiction(string SealAuthority, IReadOnlyList<ContentHash> Seals)
+internal sealed record SealContradiction(string SealAuthority, IReadOnlyList<ContentHash> Seals, bool HasRules = false)
 {
+    private string Advice => HasRules ? Sealing.Contradiction(SealAuthority, Seals) : SpaceText.Contradiction(SealAuthority, Seals);
+
     /// <summary>The warning as text, which explains the consequence and what to do.</summary>
-    public string Text => $"NOT FINAL: {SpaceText.Contradiction(SealAuthority, Seals)}";
+    public string Text => $"NOT FINAL: {Advice}";
 
     /// <summary>The warning as JSON.</summary>
     public JsonObject Json => new()
     {
         ["sealAuthority"] = SealAuthority,
         ["seals"] = JsonLine.Array(Seals, seal => seal.ToString()),
-        ["says"] = SpaceText.Contradiction(SealAuthority, Seals),
+        ["says"] = Advice,
     };
 
     /// <summary>
     /// Returns the seals of a space that contradict each other, or null in the normal case that there are none.
     /// A seal is an entry that makes earlier transactions final.
     /// </summary>
-    public static async Task<SealContradiction?> FindAsync(ObjectHandle space, Position? at = null) =>
-        await space.AskAsync<IReadOnlyList<ContentHash>>(new SpaceMessages.ContradictingSeals(), at) is { Count: > 0 } seals
-            ? new((await space.AskAsync<SpaceCreate>(new SpaceMessages.GetCreate())).SealAuthority!, seals) : null;
+    public static async Task<SealContradiction?> FindAsync(ObjectHandle space, Position? at = null)
+    {
+        if (await space.AskAsync<IReadOnlyList<ContentHash>>(new SpaceMessages.ContradictingSeals(), at) is not { Count: > 0 } seals) return null;
+        if (await space.FindSealerAsync() is { } sealer) return new(sealer.Device.ToString(), seals, HasRules: true);
+        return new((await space.AskAsync<SpaceCreate>(new SpaceMessages.GetCreate())).SealAuthority!, seals);
+    }
 }

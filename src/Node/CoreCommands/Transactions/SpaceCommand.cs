@@ -1,6 +1,5 @@
 using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types.Space;
 
 namespace Hhs.Node.Commands.Spaces;
 
@@ -21,15 +20,18 @@ internal static class SpaceCommand
     {
         var target = Target();
         command.Arguments.Insert(0, target);
-        command.SetAction(async (parsed, _) =>
-        {
-            var context = new CommandContext(parsed);
-            await using var store = await context.OpenStoredAsync();
-            var handle = await ObjectCommand.OpenAsync(store, parsed.GetValue(target)!, null);
-            if (handle.TypeId != SpaceType.Id) throw TypeNames.WrongTypeError(handle, command.Name, "space");
-            return await run(parsed, context, await OpenAsync(handle));
-        });
+        command.SetAction((parsed, _) => RunAsync(parsed, parsed.GetValue(target)!, command.Name, (context, space) => run(parsed, context, space)));
         return command;
+    }
+
+    /// <summary>Opens a locally stored space, and runs the action of a command on it.</summary>
+    public static async Task<int> RunAsync(ParseResult parsed, string target, string command, Func<CommandContext, SpaceHandle, Task<int>> run)
+    {
+        var context = new CommandContext(parsed);
+        await using var store = await context.OpenStoredAsync();
+        var handle = await ObjectCommand.OpenAsync(store, target, null);
+        if (!TypeNames.IsSpace(handle.TypeId)) throw TypeNames.WrongTypeError(handle, command, "space");
+        return await EndedAccess.WriteAsync(store, handle, async () => await run(context, await OpenAsync(handle)));
     }
 
     /// <summary>Returns a space handle for an object, once the space is available locally.</summary>

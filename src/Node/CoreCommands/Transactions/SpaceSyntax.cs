@@ -14,6 +14,9 @@ namespace Hhs.Node.Commands.Spaces;
 /// <param name="isJson">Whether values are parsed as JSON.</param>
 internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJson)
 {
+    /// <summary>True for a space with rules, whose maps take the words of <see cref="ItemOperations"/>.</summary>
+    public bool HasRules { get; init; }
+
     /// <summary>
     /// Parses a precondition of a transaction. The text has the form <c>OBJECT KIND [ARGUMENT]</c>, such as <c>stock atLeast 1</c>, with
     /// <c>||</c> between alternatives. JSON is accepted too.
@@ -40,6 +43,11 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
             return;
         }
         var (verb, argument) = Split(rest);
+        if (HasRules)
+        {
+            transaction.Do(member, ItemOperations.Operation(verb, argument, $"--do '{text}'"));
+            return;
+        }
         if (Words(text).Operation(member.TypeId, verb, argument) is not var (operation, given))
         {
             throw CommandException.BadInput(
@@ -65,7 +73,7 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
         return named switch
         {
             [var only] => only,
-            [] => throw CommandException.NotFound(members.Count == 0
+            [] => throw CommandException.NotFound(members.Count == 0 && !HasRules
                 ? $"the space has no object '{text}', nor any other: add one with 'hhs member SPACE NAME TYPE'"
                 : $"the space has no object '{text}': it has {string.Join(", ", members.Take(ListedNamesMax).Select(member => member.Name))}"),
             _ => throw CommandException.BadInput(
@@ -88,6 +96,7 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
         }
         var (member, rest) = SplitMember(text, "--require");
         var (word, argument) = Split(rest);
+        if (HasRules) return ItemOperations.Condition(member, word, argument, $"--require '{text}'");
         if (Words(text).ParseCondition(member, word, argument) is { } condition) return condition;
         throw CommandException.BadInput(
             $"--require '{text}': a {TypeNames.Of(member.TypeId)} has no condition '{word}'; "

@@ -15,8 +15,10 @@ internal static class TxCommand
     public static Command Make()
     {
         var require = Options.Repeated("--require", "CONDITION",
-            "A precondition: \"seats absent 12\", \"stock atLeast 1\". Put || between alternatives; repeat for more");
-        var operations = Options.Repeated("--do", "OPERATION", "An operation: \"seats set 12=ann\", \"stock add -1\". Repeat for more, in order");
+            "A precondition: \"seats absent 12\", \"stock atLeast 1\". Put || between alternatives; repeat for more. "
+            + "With rules: \"MAP present KEY\", \"MAP absent KEY\", \"MAP is KEY {JSON}\"");
+        var operations = Options.Repeated("--do", "OPERATION", "An operation: \"seats set 12=ann\", \"stock add -1\". Repeat for more, in order. "
+            + "With rules: \"MAP put KEY {JSON}\", \"MAP update KEY {JSON}\", \"MAP increment KEY {JSON}\", \"MAP delete KEY\"");
         var onConflict = new Option<string>("--on-conflict")
         {
             Description = "If a concurrent transaction wins: void rolls this one back, review also lists it in 'hhs review'",
@@ -30,7 +32,7 @@ internal static class TxCommand
         };
         return SpaceCommand.On(command, async (parsed, context, space) =>
         {
-            var syntax = new SpaceSyntax(await space.MembersAsync(), parsed.GetValue(json));
+            var syntax = new SpaceSyntax(await space.MembersAsync(), parsed.GetValue(json)) { HasRules = space.Create.HasRules };
             var fromFile = parsed.GetValue(File) is { } path ? TransactionFile.Of(parsed.GetValue(Content)!, path) : TransactionFile.Empty;
             var transaction = new Transaction();
             fromFile.AddTo(transaction, syntax);
@@ -38,16 +40,18 @@ internal static class TxCommand
             foreach (string text in parsed.GetValue(operations)!) syntax.Operation(text, transaction);
             if (transaction.Operations.Count == 0)
                 throw CommandException.BadInput("the transaction does nothing: add an operation, such as --do \"stock add -1\"");
-            var outcome = await space.TransactAsync(transaction, OnConflictOf(parsed.GetValue(onConflict) ?? fromFile.OnConflict));
-            string fate = ExplanationText.Fate(outcome.Verdict.Fate);
-            context.Report.Write(
-                () => new JsonObject
-                {
-                    ["entry"] = outcome.Entry.ToString(), ["fate"] = fate, ["final"] = outcome.IsFinal, ["canBeFinal"] = outcome.CanBeFinal,
-                },
-                () => $"{fate}  {outcome.Entry}{(outcome.Verdict.IsLive ? "" : ": 'hhs explain' says why")}");
+            Write(context.Report, await space.TransactAsync(transaction, OnConflictOf(parsed.GetValue(onConflict) ?? fromFile.OnConflict)));
             return ExitCode.Ok;
         });
+    }
+
+    /// <summary>Prints the outcome of an entry that this command has written.</summary>
+    public static void Write(Report report, TransactionOutcome outcome)
+    {
+        string fate = ExplanationText.Fate(outcome.Verdict.Fate);
+        report.Write(
+            () => new JsonObject { ["entry"] = outcome.Entry.ToString(), ["fate"] = fate, ["final"] = outcome.IsFinal, ["canBeFinal"] = outcome.CanBeFinal },
+            () => $"{fate}  {outcome.Entry}{(outcome.Verdict.IsLive ? "" : ": 'hhs explain' says why")}");
     }
 
     private static OnConflict OnConflictOf(string? text) => text switch

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Files;
 using Hhs.Model.Types.Text;
+using Hhs.Node.Commands.Spaces;
 
 namespace Hhs.Node.Commands.Files;
 
@@ -23,10 +24,11 @@ internal static class ExportCommand
         format.HelpName = format.HelpName!.Replace("|xlsx", "", StringComparison.Ordinal);   // Workbooks can be imported, but not exported.
         var separator = ImportCommand.SeparatorOption("Separator between cells");
         var mark = ImportCommand.Choice<DecimalMark>("--decimal", "Decimal mark of numbers. Some spreadsheets need a comma");
+        var map = new Option<string?>("--map") { Description = "The map to export from a space with rules", HelpName = "NAME" };
         var accept = DamageCheck.AcceptOption();
         var command = new PreparedCommand("export", "Export an object as CSV, TSV, JSON or text, or objects as an archive", CallerContext.Prepare)
         {
-            objects, to, archive, without, format, separator, mark, accept,
+            objects, to, archive, without, format, separator, mark, map, accept,
         };
         CallerContext.AddTo(command);
         command.SetAction((parsed, cancel) =>
@@ -34,6 +36,8 @@ internal static class ExportCommand
             string[] named = parsed.GetValue(objects)!;
             bool acceptsLoss = parsed.GetValue(accept);
             if (parsed.GetValue(archive) == "-") throw CommandException.BadInput("an archive cannot be written to standard output: name a file");
+            if (parsed.GetValue(archive) is not null && parsed.GetValue(map) is not null)
+                throw CommandException.BadInput("--archive and --map exclude each other: an archive has the whole space");
             if (parsed.GetValue(archive) is { } archivePath)
                 return ArchiveCommands.ExportAsync(parsed, new(parsed), CallerContext.PathOf(parsed, archivePath),
                     named, !parsed.GetValue(without), acceptsLoss, cancel);
@@ -49,13 +53,13 @@ internal static class ExportCommand
             bool isNamedAsWorkbook = path?.EndsWith(".xlsx", StringComparison.OrdinalIgnoreCase) == true;
             if (options.Format == FileFormat.Xlsx || (options.Format is null && isNamedAsWorkbook))
                 throw CommandException.BadInput("workbooks can only be imported: write a .csv, which spreadsheets open");
-            return RunAsync(new(parsed), named[0], path, options, acceptsLoss, cancel);
+            return RunAsync(new(parsed), named[0], parsed.GetValue(map), path, options, acceptsLoss, cancel);
         });
         return command;
     }
 
     private static async Task<int> RunAsync(
-        CommandContext context, string name, string? path, ExportOptions options, bool acceptsLoss, CancellationToken cancel)
+        CommandContext context, string name, string? map, string? path, ExportOptions options, bool acceptsLoss, CancellationToken cancel)
     {
         await using var node = await context.OpenOfflineAsync();
         var id = new ObjectNames(node.Journal).Resolve(name);
@@ -65,6 +69,7 @@ internal static class ExportCommand
             return node.OpenAsync(id);
         });
         await MissingData.WarnAsync(context.Report, node.PrivateIndex.Home, await source.StatusAsync(cancel), name, "exported");
+        source = await RuledMapChoice.SelectAsync(source, map);
         if (path is null)
         {
             // The export may find new damage after it has printed some rows.

@@ -1,7 +1,9 @@
 using Hhs.Actors.Node;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
+using Hhs.Model.Types.Space;
 
 namespace Hhs.Node.Commands;
 
@@ -14,7 +16,10 @@ internal static class TypeNames
     public static TypeRegistry Types { get; set; } = TypeRegistry.BuiltIn;
 
     /// <summary>Returns the short name of a type, or its id if it has no short name.</summary>
-    public static string Of(string typeId) => Types.Describe(typeId)?.ShortName ?? typeId;
+    public static string Of(string typeId) => typeId == RuledSpaceType.Id ? "space with rules" : Types.Describe(typeId)?.ShortName ?? typeId;
+
+    /// <summary>Returns true for a space, with or without rules.</summary>
+    public static bool IsSpace(string typeId) => typeId is SpaceType.Id or RuledSpaceType.Id;
 
     /// <summary>Returns the type with this name if its objects can be nested in other objects, or else null.</summary>
     public static TypeDescription? Nested(string kind) => Types.Nestable.FirstOrDefault(type => type.IsCalled(kind));
@@ -32,7 +37,8 @@ internal static class TypeNames
 
     /// <summary>Returns the error for a command that does not apply to the type of an object.</summary>
     public static CommandException WrongTypeError(ObjectHandle handle, string command, string supportedTypes) =>
-        UnreadableError(handle) ?? CommandException.BadInput($"object {handle.Id} is a {Of(handle.TypeId)}: 'hhs {command}' is for a {supportedTypes}");
+        UnreadableError(handle) ?? CommandException.BadInput($"object {handle.Id} is a {Of(handle.TypeId)}: 'hhs {command}' is for a {supportedTypes}"
+            + (handle.TypeId == RuledSpaceType.Id ? ". Use 'hhs tx' for its items, and 'hhs members' for its members" : ""));
 
     /// <summary>Returns the error for a private object whose type is unknown because this device cannot decrypt it, or null for other objects.</summary>
     public static CommandException? UnreadableError(ObjectHandle handle) => handle.TypeId == SealedType.Id

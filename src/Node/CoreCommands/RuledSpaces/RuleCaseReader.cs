@@ -1,0 +1,97 @@
+using Hhs.Actors.Collections;
+using Hhs.Model;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Ruled;
+
+namespace Hhs.Node.Commands.Spaces;
+
+/// <summary>Reads the cases file of <c>hhs rules test</c>. It refuses unknown names, because a misspelt one would change what a case tests.</summary>
+/// <remarks>Source: docs/reference/rules.md#testing-rules.</remarks>
+internal sealed class RuleCaseReader(RuleBook rules)
+{
+    public IReadOnlyList<RuleCase> Read(string text, string path)
+    {
+        var file = Fields(ItemOperations.Properties(ItemOperations.Json(text, path), path), path, "items", "cases");
+        var maps = WithItems(rules.Maps.Keys.ToDictionary(name => name, _ => ItemMap.Empty, StringComparer.Ordinal), file["items"], path);
+        if (file["cases"] is not Literal.Array { Items.Length: > 0 } cases) throw Mistake(path, "\"cases\" must be a list of at least one case");
+        return [.. cases.Items.ToArray().Select((each, i) => ReadCase(each, maps, $"case {i + 1}", $"{path}, case {i + 1}"))];
+    }
+
+    private RuleCase ReadCase(Literal literal, Dictionary<string, ItemMap> maps, string defaultName, string place)
+    {
+        var fields = Fields(literal, place, "name", "author", "right", "links", "items", "do", "amend", "key", "refused");
+        if (fields.Has("do") == fields.Has("amend")) throw Mistake(place, "a case has either \"do\" or \"amend\"");
+        if (fields.Has("key") && !fields.Has("amend")) throw Mistake(place, "\"key\" belongs to \"amend\"");
+        var refused = fields["refused"] ?? false;
+        if (refused is not (Literal.Boolean or Literal.String)) throw Mistake(place, "\"refused\" must be a rule's reason, true or false");
+
+        return new(
+            Text(fields, "name", place) ?? defaultName,
+            ReadAuthor(fields, place),
+            WithItems(maps, fields["items"], place),
+            fields["do"] is { } operations ? ReadOperations(operations, place) : [],
+            Text(fields, "amend", place) is { } text ? (text, Text(fields, "key", place)) : null,
+            refused);
+    }
+
+    private static RuleAuthor ReadAuthor(Literal.Map fields, string place)
+    {
+        string person = Text(fields, "author", place) ?? throw Mistake(place, "\"author\" is missing: give any name, such as \"ann\"");
+        string right = Text(fields, "right", place) ?? "write";
+        if (right is not ("write" or "manage" or "own")) throw Mistake(place, "\"right\" must be write, manage or own");
+        if ((fields["links"] ?? new Literal.Array()) is not Literal.Array links || links.Items.ToArray().Any(link => link is not Literal.String))
+            throw Mistake(place, "\"links\" must be a list of strings");
+        return new(person, right, [.. links.Items.ToArray().Select(link => ((Literal.String)link).Value).Order(StringComparer.Ordinal)]);
+    }
+
+    private (string, Literal.Map)[] ReadOperations(Literal literal, string place)
+    {
+        if (literal is not Literal.Array { Items.Length: > 0 and <= Limits.TransactionOperationsMax } operations)
+            throw Mistake(place, $"\"do\" must be a list of 1 to {Limits.TransactionOperationsMax} operations");
+        return [.. operations.Items.ToArray().Select(operation => ReadOperation(operation, place))];
+    }
+
+    private (string, Literal.Map) ReadOperation(Literal literal, string place)
+    {
+        if (literal is not Literal.Array { Items: [Literal.String map, Literal.String verb, Literal.String key, .. ([] or [Literal.Map]) and var rest] })
+            throw Mistake(place, "an operation is a list such as [\"Posts\", \"put\", \"p1\", {...}] or [\"Posts\", \"delete\", \"p1\"]");
+        return (Declared(map.Value, place), ItemOperations.Operation(verb.Value, key.Value, rest is [Literal.Map properties] ? properties : null, place));
+    }
+
+    // Puts items without judging them. A null removes an item that the file's own items have.
+    private Dictionary<string, ItemMap> WithItems(Dictionary<string, ItemMap> maps, Literal? items, string place)
+    {
+        maps = new(maps, StringComparer.Ordinal);
+        foreach (var (name, map) in Entries(items ?? Literal.Map.Empty, place))
+        {
+            Declared(name, place);
+            foreach (var (key, item) in Entries(map, place))
+            {
+                if (item is not Literal.Map properties) throw Mistake(place, ItemsShape);
+                bool isRemoved = item.Equals(ItemJson.Null);
+                maps[name] = maps[name].Apply(ItemOperations.Operation(isRemoved ? "delete" : "put", key, isRemoved ? null : properties, place), out _)!;
+            }
+        }
+        return maps;
+    }
+
+    private string Declared(string map, string place) =>
+        rules.Maps.ContainsKey(map) ? map : throw Mistake(place, $"the rules declare no map '{Values.Excerpt(map)}'");
+
+    private static ReadOnlySpan<KeyValuePair<string, Literal>> Entries(Literal items, string place) =>
+        items is Literal.Map map ? map.Entries : throw Mistake(place, ItemsShape);
+
+    private static Literal.Map Fields(Literal literal, string place, params string[] known)
+    {
+        if (literal is not Literal.Map map) throw Mistake(place, "expected a JSON object");
+        string? unknown = map.Entries.ToArray().Select(entry => entry.Key).Except(known).FirstOrDefault();
+        return unknown is null ? map : throw Mistake(place, $"'{Values.Excerpt(unknown)}' is unknown: the names are {string.Join(", ", known)}");
+    }
+
+    private static string? Text(Literal.Map fields, string name, string place) =>
+        fields.Text(name) ?? (fields.Has(name) ? throw Mistake(place, $"\"{name}\" must be a string") : null);
+
+    private static CommandException Mistake(string place, string mistake) => CommandException.BadInput($"{place}: {mistake}");
+
+    private const string ItemsShape = "\"items\" must have the form {\"Map\": {\"key\": {...}}}";
+}

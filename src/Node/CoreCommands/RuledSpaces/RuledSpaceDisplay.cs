@@ -1,0 +1,62 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Node.Commands.Spaces;
+
+/// <summary>Formats the items of a space with rules as a table and as JSON, for <c>hhs show</c>.</summary>
+internal static class RuledSpaceDisplay
+{
+    public static async Task<ObjectDisplay> ReadAsync(ObjectHandle handle, Position? at)
+    {
+        // The final items are read first. A change between both reads then looks not final, which is the safe error.
+        var final = ItemsOf(await handle.AskAsync<SpaceSnapshot>(new RuledMessages.ReadFinal([]), at)).ToHashSet();
+        var snapshot = await handle.AskAsync<SpaceSnapshot>(new SpaceMessages.Read([]), at);
+        var items = ItemsOf(snapshot).ToList();
+        var contradiction = await SealContradiction.FindAsync(handle, at);
+        var sealer = await handle.SealerAsync();
+        string author = await handle.AskAsync<string>(new RuledMessages.GetAuthor());
+        var json = new StreamingJsonObject
+        {
+            ["maps"] = JsonLine.Array(snapshot.Members, map => map.Name),
+            ["items"] = JsonLine.Each(items, item => new JsonObject
+            {
+                ["map"] = item.Map, ["key"] = item.Key, ["item"] = JsonLine.From(item.Properties), ["final"] = final.Contains(item),
+            }),
+            ["open"] = snapshot.OpenCount,
+            ["author"] = author,
+            ["sealer"] = sealer.Device.ToString(),
+            ["unsealed"] = sealer.Unsealed,
+            ["contradiction"] = contradiction?.Json,
+        };
+        string open = snapshot.OpenCount == 0 ? "" : $"; {snapshot.OpenCount} wait for a decision, see 'hhs review'";
+        string unsealed = sealer.Unsealed == 0 ? "" : $"; {sealer.Unsealed} not sealed yet by {(sealer.IsThisDevice ? "this device" : sealer.Device)}";
+        return new(
+            json,
+            ["map", "key", "item", ""],
+            items.Select(item => (string[])[item.Map, Report.Visible(item.Key), TextOf(item.Properties), final.Contains(item) ? "" : "not final"]),
+            $"{items.Count} items in {snapshot.Members.Count} maps{open}{unsealed}; you write as {author}")
+        {
+            Warning = contradiction?.Text ?? (sealer.MayWrite ? null : NoSealer),
+        };
+    }
+
+    private static IEnumerable<Item> ItemsOf(SpaceSnapshot snapshot) =>
+        from map in snapshot.Members.OfType<RecordMember>().OrderBy(map => map.Name, StringComparer.Ordinal)
+        from fields in snapshot.FieldsOf(map).GroupBy(field => ItemLayout.ParseField(field.Name).Key!, StringComparer.Ordinal)
+        let properties = fields.Select(field => KeyValuePair.Create(ItemLayout.ParseField(field.Name).Property, field.Value!))
+        select new Item(map.Name, fields.Key, Literal.Map.FromPairs([.. properties]).Without(""));
+
+    private static string TextOf(Literal.Map item) =>
+        Report.Visible(Encoding.UTF8.GetString(ItemJson.Write(JsonText.Write(AttachmentNames.RedactReferences(item)))));
+
+    private sealed record Item(string Map, string Key, Literal.Map Properties);
+
+    private const string NoSealer = "the sealer may no longer write, so nothing becomes final: an owner appoints another with 'hhs seal --appoint'";
+}

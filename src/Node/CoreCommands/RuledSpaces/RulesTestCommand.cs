@@ -1,0 +1,62 @@
+using System.Text.Json.Nodes;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Ruled;
+
+namespace Hhs.Node.Commands.Spaces;
+
+/// <summary><c>hhs rules test</c>: checks a file of rules, and judges sample transactions by it. It needs no store and no network.</summary>
+internal static class RulesTestCommand
+{
+    public const string Name = "test";
+
+    public static Command Make()
+    {
+        var rulesFile = new Argument<string?>("RULES") { Description = "The JSON file of the rules", CustomParser = Paths.Parse };
+        var casesFile = new Argument<string?>("CASES")
+        {
+            Description = "JSON: {\"items\":{MAP:{KEY:{...}}}, \"cases\":[{\"author\":\"ann\", \"do\":[[MAP,\"put\",KEY,{...}]], \"refused\":REASON}]}",
+            Arity = ArgumentArity.ZeroOrOne,
+            CustomParser = Paths.Parse,
+        };
+        var command = new Command(Name, "Check a file of rules for mistakes, and judge sample transactions by it. Nothing is stored") { rulesFile, casesFile };
+        command.SetAction(parsed =>
+        {
+            var report = new Report(parsed.GetValue(GlobalOptions.Json));
+            var rules = RulesFile.Read(parsed.GetValue(rulesFile)!);
+            if (parsed.GetValue(casesFile) is { } path) return Run(report, rules, new RuleCaseReader(rules).Read(RulesFile.ReadText(path), path));
+            report.Write(() => new JsonObject { ["maps"] = JsonLine.Array(rules.Maps.Keys, name => name) }, () => "no mistake found");
+            return ExitCode.Ok;
+        });
+        return command;
+    }
+
+    private static int Run(Report report, RuleBook rules, IReadOnlyList<RuleCase> cases)
+    {
+        int failed = cases.Count(each => !Passes(report, rules, each));
+        int passed = cases.Count - failed;
+        report.Write(() => new JsonObject { ["passed"] = passed, ["failed"] = failed }, () => $"{passed} passed, {failed} failed");
+        return failed == 0 ? ExitCode.Ok : ExitCode.Failed;
+    }
+
+    private static bool Passes(Report report, RuleBook rules, RuleCase sample)
+    {
+        var (refusal, steps) = sample.Judge(rules);
+        bool isExpected = sample.Expects(refusal);
+        string outcome = refusal is null ? "allowed" : $"refused: {RefusalText.Of(refusal)}";
+        string verdict = isExpected ? $"ok    {sample.Name}: {outcome}" : $"FAIL  {sample.Name}: expected {Expectation(sample.Refused)}, but it is {outcome}";
+        report.Write(
+            () => new JsonObject
+            {
+                ["case"] = sample.Name, ["ok"] = isExpected, ["refused"] = refusal is null ? null : RefusalText.Json(refusal), ["steps"] = steps,
+            },
+            () => Report.Visible(verdict));
+        return isExpected;
+    }
+
+    private static string Expectation(Literal refused) => refused switch
+    {
+        Literal.String reason => $"the refusal \"{reason.Value}\"",
+        Literal.Boolean { Value: true } => "a refusal",
+        _ => "no refusal",
+    };
+}

@@ -1,0 +1,107 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Hhs.Node.Output;
+
+namespace Hhs.Node.Tests.Commands.Spaces;
+
+public sealed partial class RulesTestCommandTests : IDisposable
+{
+    private readonly DataFolder _files = new();
+
+    public void Dispose() => _files.Dispose();
+
+    [Fact]
+    public async Task The_rules_and_the_cases_of_the_reference_pass_without_a_store()
+    {
+        string[] blocks = [.. JsonBlock().Matches(await File.ReadAllTextAsync(ReferencePath, TestContext.Current.CancellationToken)).Select(block => block.Groups[1].Value)];
+        var outcome = await TestAsync(blocks[0], blocks[1]);
+        Assert.Equal((ExitCode.Ok, ""), (outcome.Code, outcome.Errors));
+        Assert.Contains("ok    Bob edits Ann's post: refused: Edit only your own text. (Posts 'p1')", outcome.Output, StringComparison.Ordinal);
+        Assert.EndsWith("4 passed, 0 failed", outcome.Output.TrimEnd(), StringComparison.Ordinal);
+        Assert.False(Directory.Exists(Store));
+    }
+
+    [Theory]
+    [InlineData("""["M","put","k",{"n":1}]""", "true", "expected a refusal, but it is allowed")]
+    [InlineData("""["M","put","k",{"n":0}]""", "false", "expected no refusal, but it is refused: Positive. (M 'k')")]
+    [InlineData("""["M","put","k",{"n":null}]""", "\"Positive.\"", "expected the refusal \"Positive.\", but it is refused: the item does not fit (M 'k': the property 'n' is required)")]
+    [InlineData("""["M","increment","k",{"n":1}]""", "false", "expected no refusal, but it is refused: there is no item 'k'")]
+    public async Task A_case_with_another_outcome_fails_the_command(string operation, string refused, string says)
+    {
+        var outcome = await TestAsync(Rules, $$"""{"cases":[{"author":"ann","do":[{{operation}}],"refused":{{refused}} }]}""");
+        Assert.Equal(ExitCode.Failed, outcome.Code);
+        Assert.StartsWith($"FAIL  case 1: {says}", outcome.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Each_case_starts_from_the_items_of_the_file_and_its_own()
+    {
+        var outcome = await TestAsync(Rules, """
+            { "items": { "M": { "k": { "n": 1 } } },
+              "cases": [ { "author": "a", "do": [["M", "increment", "k", { "n": 5 }]] },
+                         { "author": "a", "do": [["M", "increment", "k", { "n": -1 }]], "refused": "Positive." },
+                         { "author": "a", "items": { "M": { "k": { "n": 2 } } }, "do": [["M", "increment", "k", { "n": -1 }]] },
+                         { "author": "a", "items": { "M": { "k": null } }, "do": [["M", "update", "k", { "n": 1 }]], "refused": true },
+                         { "author": "a", "links": ["y", "x"], "right": "own", "amend": "new", "key": "k" },
+                         { "author": "a", "links": ["y", "x"], "amend": "new", "key": "k", "refused": "Owners." } ] }
+            """, "--json");
+        Assert.Equal((ExitCode.Ok, 6), (outcome.Code, outcome.Json[^1].GetProperty("passed").GetInt32()));
+        Assert.Equal((5, "M"), (outcome.Json[1].GetProperty("steps").GetInt32(), outcome.Json[1].GetProperty("refused").GetProperty("map").GetString()));
+    }
+
+    [Theory]
+    [InlineData("{", "is not valid JSON")]
+    [InlineData("""{"cases":[],"cases":[]}""", "is not valid JSON")]
+    [InlineData("[]", "must be a JSON object")]
+    [InlineData("""{"cases":[]}""", "at least one case")]
+    [InlineData("""{"items":{"N":{}},"cases":[]}""", "the rules declare no map 'N'")]
+    [InlineData("""{"items":{"M":{"k":1}},"cases":[]}""", "\"items\" must have the form")]
+    [InlineData("""{"cases":[{"author":"a","amend":"","refuse":true}]}""", "case 1: 'refuse' is unknown")]
+    [InlineData("""{"cases":[{"author":"a"}]}""", "either \"do\" or \"amend\"")]
+    [InlineData("""{"cases":[{"amend":""}]}""", "\"author\" is missing")]
+    [InlineData("""{"cases":[{"author":"a","right":"admin","amend":""}]}""", "must be write, manage or own")]
+    [InlineData("""{"cases":[{"author":"a","links":[1],"amend":""}]}""", "a list of strings")]
+    [InlineData("""{"cases":[{"author":"a","do":["M","delete","k"]}]}""", "an operation is a list such as")]
+    [InlineData("""{"cases":[{"author":"a","do":[["M","set","k",{}]]}]}""", "expected put KEY")]
+    [InlineData("""{"cases":[{"author":"a","do":[["M","increment","k",{"n":0.5}]]}]}""", "case 1: ")]
+    public async Task A_mistake_in_the_cases_is_bad_input(string cases, string says)
+    {
+        var outcome = await TestAsync(Rules, cases);
+        Assert.Contains(says, outcome.Errors, StringComparison.Ordinal);
+        Assert.Equal((ExitCode.BadInput, ""), (outcome.Code, outcome.Output));
+    }
+
+    [Fact]
+    public async Task Without_cases_the_rules_are_checked_for_mistakes_in_any_supported_encoding()
+    {
+        var sound = await InProcess.RunAsync("rules", "test", Write("utf16.json", Rules, Encoding.Unicode));
+        Assert.Equal((ExitCode.Ok, "no mistake found"), (sound.Code, sound.Output.TrimEnd()));
+
+        var mistaken = await InProcess.RunAsync("rules", "test", Write("bad.json", Rules.Replace("after.n", "after.N", StringComparison.Ordinal), Encoding.UTF8));
+        Assert.Equal(ExitCode.BadInput, mistaken.Code);
+        Assert.Contains("bad.json: M.check, rule \"Positive.\", column 7: M has no property 'N'", mistaken.Errors, StringComparison.Ordinal);
+        Assert.Equal(ExitCode.BadInput, (await InProcess.RunAsync("rules", "test", Path.Combine(_files.Path, "missing.json"))).Code);
+    }
+
+    private string Store => Path.Combine(_files.Path, "store");
+
+    private Task<HhsProcess.Outcome> TestAsync(string rules, string cases, params string[] more) =>
+        InProcess.RunAsync(["rules", "test", Write("rules.json", rules, Encoding.UTF8), Write("cases.json", cases, Encoding.UTF8), "--data", Store, .. more]);
+
+    private string Write(string name, string text, Encoding encoding)
+    {
+        string path = Path.Combine(Directory.CreateDirectory(_files.Path).FullName, name);
+        File.WriteAllText(path, text, encoding);
+        return path;
+    }
+
+    private static string ReferencePath => Procedure.PathOf("docs/reference/rules.md");
+
+    private const string Rules = """
+        { "amend": { "Owners.": "right == 'own' && links == ['x', 'y'] && after == 'new' && key in old.M" },
+          "maps": { "M": { "fields": { "n": "int" }, "add": {}, "edit": {}, "check": { "Positive.": "after.n > 0" } } } }
+        """;
+
+    [GeneratedRegex("```json(.*?)```", RegexOptions.Singleline)]
+    private static partial Regex JsonBlock();
+}
