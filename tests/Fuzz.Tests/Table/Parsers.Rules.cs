@@ -1,0 +1,89 @@
+using System.Text.Json;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Fuzz.Tests;
+
+internal static partial class Parsers
+{
+    private static IEnumerable<Parser> OfRules() =>
+    [
+        new("rule-expression", ["RuleParser.TryParse"], RuleExpressions, bytes =>
+        {
+            string text = Surrogates.Replace(Text(bytes));
+            if (RuleParser.TryParse(text, out var why) is null) return Reading.Refused(why);
+            string rules = RulesWith(text);
+            return Judged(RuleBook.TryRead(rules, out why) ?? throw new InvalidOperationException($"parsed alone, and then {why}"));
+        }) { BytesPerByte = 1_000, BytesFree = RuleStepBytes, Pace = 5_000, LengthMax = 2_100 },
+        new("rule-book", ["RuleBook.TryRead"], () => Texts(RulesWith("after.by == author && net.Things.count == 2"), """{"maps":{}}"""), bytes =>
+            RuleBook.TryRead(Text(bytes), out var why) is { } book ? Judged(book) : Reading.Refused(why))
+        { BytesPerByte = 1_000, BytesFree = RuleStepBytes, Pace = 5_000 },
+        new("ruled-entry", ["RuledFormats.CheckEntry", "RuledFormats.CheckOperation"], () => RuledEntries().Select(JsonText.Write), Json(literal =>
+        {
+            if (literal is not Literal.Map payload) return Reading.No;
+            if (RuledFormats.CheckEntry(payload) is { } malformed) return Reading.Refused(malformed);
+            var (items, keys) = (Things.Value.Before, new List<(string, string)>());
+            foreach (var each in (payload["ops"] as Literal.Array ?? new()).Items)
+            {
+                var operation = (Literal.Map)((Literal.Map)each)["payload"]!;
+                if (items.Check(operation) is { } wrong) return Reading.Refused(wrong);
+                if (items.Apply(operation, out var why) is not { } next) return Reading.Refused(why);
+                items = next;
+                keys.Add(("Things", RuledPayloads.KeyOf(operation)));
+            }
+            var refusal = RuleJudge.JudgeTransaction(Things.Value.Rules, RuleWriter, _ => Things.Value.Before, _ => items, keys, out int steps);
+            return Reading.Taken(null, $"{payload.Text("action")} {refusal?.Reason} {steps}");
+        })) { BytesPerByte = 1_000, BytesFree = 1 << 20, Pace = 10_000 },
+    ];
+
+    // Checks the rules for mistakes, and judges an amendment and an edit of the same item in each map.
+    private static Reading Judged(RuleBook book)
+    {
+        var (_, before, after) = Things.Value;
+        var edit = RuleJudge.JudgeTransaction(book, RuleWriter, _ => before, _ => after, book.Maps.Keys.Select(map => (map, "t")), out int steps);
+        var amendment = RuleJudge.JudgeAmendment(book, RuleWriter, _ => before, "t", "{}");
+        return Reading.Taken(null, $"{book.FindMistake() is null} {edit is null} {edit?.Error is null} {amendment is null} {Math.Min(steps, 200)}");
+    }
+
+    private static IEnumerable<byte[]> RuleExpressions() => RuleVectors().GetProperty("cases").EnumerateArray()
+        .Where(row => row[2].GetInt32() < 1_000).Select(row => Utf8(row[0].GetString()!));
+
+    private static IEnumerable<Literal.Map> RuledEntries()
+    {
+        Literal.Map[] operations =
+        [
+            RuledPayloads.Increment("t", Literal.Map.Of(("count", 2))), RuledPayloads.Update("t", Literal.Map.Of(("gone", ItemMap.Null), ("by", "bob"))),
+            RuledPayloads.Put("u", Things.Value.After["t"]!.With("hundred", new Literal.Array())), RuledPayloads.Delete("t"),
+        ];
+        return
+        [
+            .. operations.Select(operation => SpacePayloads.Transact([], [("Things", operation)], isReviewed: true)),
+            RuledPayloads.Rules("""{"maps":{}}""", "k"), RuledPayloads.Appoint($"{Alice.KeyId}"), SpacePayloads.Seal,
+        ];
+    }
+
+    private static string RulesWith(string expression)
+    {
+        string rule = $$"""{"R":{{JsonSerializer.Serialize(expression)}} }""";
+        return $$"""{"amend":{{rule}},"maps":{"Things":{"fields":{{ThingFields.Value}},"add":{},"edit":{{rule}},"remove":{},"check":{} } } }""";
+    }
+
+    private static JsonElement RuleVectors() => JsonElement.Parse(File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, "Vectors", "rule-language.json")));
+
+    private static ItemMap ThingsIn(string state)
+    {
+        LiteralReader.TryRead(Utf8(RuleVectors().GetProperty(state).GetProperty("Things").GetProperty("t").GetRawText()), out var item, out _);
+        return ItemMap.Empty.With("t", (Literal.Map)item!);
+    }
+
+    private static readonly Lazy<string> ThingFields = new(() => RuleVectors().GetProperty("fields").GetProperty("Things").GetRawText());
+
+    private static readonly Lazy<(RuleBook Rules, ItemMap Before, ItemMap After)> Things =
+        new(() => (RuleBook.TryRead(RulesWith("before != after && net.Things.count >= 0 && size(changed) < 3"), out _)!, ThingsIn("old"), ThingsIn("new")));
+
+    private static readonly RuleAuthor RuleWriter = new("ann", "write", ["j", "k"]);
+
+    // A short rule may use all its steps, once for the edit and once for the amendment. A step pays for 128 bytes of a string, or for an error's text.
+    private const int RuleStepBytes = 2 * RuleEvaluator.StepsMax * 400;
+}
