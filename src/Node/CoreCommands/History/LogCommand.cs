@@ -41,7 +41,7 @@ internal static class LogCommand
         var entries = await handle.LogAsync(cancel).ToListAsync(cancel);
         // Find out which entries take effect. The others are marked VOID in the output.
         // For an unknown data type this cannot be decided, so no entry is marked.
-        var counts = TypeNames.Types.TryGet(handle.TypeId, out _)
+        var counts = TypeNames.Types.TryGet(handle.TypeId, out _) || TypeNames.IsSpace(handle.TypeId)
             ? await handle.CountingAsync([.. entries.Select(e => e.Hash)])
             : [.. entries.Select(_ => true)];
         // If this device can read a private object, show the decrypted operations.

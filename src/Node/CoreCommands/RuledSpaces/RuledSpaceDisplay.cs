@@ -20,7 +20,7 @@ internal static class RuledSpaceDisplay
         var snapshot = await handle.AskAsync<SpaceSnapshot>(new SpaceMessages.Read([]), at);
         var items = ItemsOf(snapshot).ToList();
         var contradiction = await SealContradiction.FindAsync(handle, at);
-        var sealer = await handle.SealerAsync();
+        var sealer = await handle.AskAsync<SealerStatus>(new SealMessages.GetSealer(), at);
         string author = await handle.AskAsync<string>(new RuledMessages.GetAuthor());
         var json = new StreamingJsonObject
         {

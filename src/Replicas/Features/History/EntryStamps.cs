@@ -4,6 +4,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Space;
@@ -122,6 +123,7 @@ internal sealed class EntryStamps
     {
         GuardedObject guarded => guarded.AuthorOf(entry),
         ReplicatedSet set => set.Authority?.AuthorOf(entry) ?? set.Scope.Container?.AuthorOf(entry),
+        ReplicatedSpace when RuledSpace.Of(_object) is { } ruled => ruled.AuthorOf(entry),
         ReplicatedSpace or ReplicatedCapabilities => _object.Scope.PayloadOf(entry).Text(SignedPayload.Author),
         _ => null,
     };

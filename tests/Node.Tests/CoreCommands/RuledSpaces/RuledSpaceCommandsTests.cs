@@ -28,6 +28,7 @@ public sealed class RuledSpaceCommandsTests
         await Do(ann, "seal", "town");
         Assert.DoesNotContain("not final", (await ann.HhsAsync("show", "town")).Output, StringComparison.Ordinal);
 
+        await Do(ann, "attachments", "town");
         var exported = await ann.HhsAsync("export", "town", "--map", "Posts");
         Assert.Matches("by.*text[^$]*Edited", exported.Output);
         Assert.Contains("my post", exported.Output, StringComparison.Ordinal);
@@ -91,6 +92,9 @@ public sealed class RuledSpaceCommandsTests
         var review = Assert.Single((await bob.HhsAsync("review", "town", "--json")).Json);
         Assert.Equal((lost, "Edit only your own text."), (review.GetProperty("entry").GetString(), review.GetProperty("rule").GetProperty("reason").GetString()));
         Assert.Contains("pending: Edit only your own text. (Posts 'p')", (await bob.HhsAsync("explain", "town", lost[..8])).Output, StringComparison.Ordinal);
+        var log = (await bob.HhsAsync("log", "town", "--json")).Json;
+        Assert.Equal(lost, Assert.Single(log, entry => !entry.GetProperty("counts").GetBoolean()).GetProperty("entry").GetString());
+        Assert.Contains(annId, (await bob.HhsAsync("history", "town", "--json")).Output, StringComparison.Ordinal);
         await Fails(bob, ExitCode.Refused, "Edit only your own text.", "resolve", "town", lost, "retry");
         await Do(bob, "resolve", "town", lost, "dismiss");
         Assert.Empty((await bob.HhsAsync("review", "town", "--json")).Json);
