@@ -219,20 +219,22 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
     public IReadOnlyList<PeerState> Peers => _connections.States;
 
     /// <summary>Returns the addresses of the connected peers that sync an object.</summary>
-    /// <remarks>It waits for peers that are being dialled. It also gives a relay a few seconds to fetch an object that is new to the relay.</remarks>
-    public async Task<IReadOnlyList<PeerAddress>> FindPeersWithAsync(ContentHash id)
+    /// <remarks>It waits for peers that are being dialled. It also gives a relay the timeout to fetch an object that is new to the relay.</remarks>
+    public async Task<IReadOnlyList<PeerAddress>> FindPeersWithAsync(ContentHash id, TimeSpan timeout, CancellationToken cancel)
     {
         IReadOnlyList<PeerAddress> found = [];
-        var (deadline, isDialling) = (Loop.Now + RelayTimeout, false);
+        var (deadline, isDialling) = (Loop.Now + timeout, false);
         var peerKeys = Peers.Select(peer => PeerAddress.TryParse(peer.Address, out var address, out _) ? address.KeyId : default);
         var wait = new SyncWait(SyncGoal.PeerHasOurs) { Keys = [.. peerKeys], ShouldStopAsync = _ => IsKnownAsync() };
-        if (await wait.WaitAsync(new(this, id)).ConfigureAwait(false)) await IsKnownAsync().ConfigureAwait(false);
+        var waiting = wait.WaitAsync(new(this, id), cancel);
+        await WaitNotice.AwaitAsync(waiting, this, () => $"a relay to fetch object {id}, so that an invitation can name it", cancel).ConfigureAwait(false);
+        if (await waiting.ConfigureAwait(false)) await IsKnownAsync().ConfigureAwait(false);
         return found;
 
         async Task<bool> IsKnownAsync()
         {
             await Loop.InvokeAsync(() => (found, isDialling) = (_connections.PeersWith(id), _connections.IsDialling)).ConfigureAwait(false);
-            if (isDialling) deadline = Loop.Now + RelayTimeout;
+            if (isDialling) deadline = Loop.Now + timeout;
             if (found.Count > 0) return true;
             if (isDialling) return false;
             return Loop.Now > deadline || !Peers.Any(peer => peer.IsConnected);
@@ -538,7 +540,10 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
     async Task<ObjectSources> IDeviceHost.SourcesAsync(ContentHash id, CancellationToken cancel)
     {
         var status = await new ObjectHandle(this, id).StatusAsync(cancel).ConfigureAwait(false);
-        var (others, blindRelays) = (await FindPeersWithAsync(id).ConfigureAwait(false), await GetBlindRelaysAsync().ConfigureAwait(false));
+        // Without a blind relay the invitation needs a relay, so a slow one gets more time. An app's server never fetches an object.
+        bool needsRelay = await Loop.GetAsync(() => _blindRelays.States.Count == 0 && !Login.IsDialling).ConfigureAwait(false);
+        var others = await FindPeersWithAsync(id, needsRelay ? NeededRelayTimeout : RelayTimeout, cancel).ConfigureAwait(false);
+        var blindRelays = await GetBlindRelaysAsync().ConfigureAwait(false);
         bool isReachable = others.Count > 0 || blindRelays.Any(blindRelay => blindRelay.IsOpen);
         if (!isReachable) throw new HhsException(new(RejectCode.InvalidOperation, NoPeerMessage ?? DescribeNoPeer(blindRelays)));
         var ownAddresses = blindRelays.Select(blindRelay => blindRelay.Address).Take(InvitationCodec.EndpointsMax);
@@ -619,7 +624,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
         return $"an invitation would not work: no connected peer has the object, and {cause}";
     }
 
-    private static readonly TimeSpan RelayTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan RelayTimeout = TimeSpan.FromSeconds(3), NeededRelayTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan ObjectSearchTimeout = TimeSpan.FromSeconds(10);
 }

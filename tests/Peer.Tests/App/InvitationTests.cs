@@ -68,6 +68,22 @@ public sealed class InvitationTests : SharingUsers
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task An_invitation_to_a_new_map_waits_with_a_warning_for_a_slow_relay()
+    {
+        var (ann, bob) = (await UserAsync("Ann"), await UserAsync("Bob"));
+        ann.Line.Hold();
+        await ann.Forum.PutAsync("welcome", "hello");
+
+        var inviting = ann.Forum.InviteAsync(MemberRight.Write);
+
+        await Eventually.Holds(
+            () => inviting.IsCompleted || Warnings.Any(warning => warning.Contains("to fetch", StringComparison.Ordinal)), "the app is warned");
+        ann.Line.Release();
+        await bob.Forum.JoinAsync(await inviting);
+        Assert.Equal("hello", await bob.Forum.GetAsync("welcome"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task An_invitation_without_a_right_warns_the_inviter_and_tells_the_guest_that_it_gives_no_access()
     {
         var (ann, bob) = (await FounderAsync(), await UserAsync("Bob"));
