@@ -80,7 +80,8 @@ internal sealed class EncryptedObject(LocalObject local)
     /// </summary>
     public object Answer(IObjectQuery query, DagVersion version)
     {
-        bool needsNoKey = query is MemberMessages.GetMembers or LinkMessages.GetLinks or ObjectMessages.Counting;
+        if (query is ObjectMessages.Counting counting) return new ObjectProtocol.Answered(Counts(counting, version));
+        bool needsNoKey = query is MemberMessages.GetMembers or LinkMessages.GetLinks;
         if (needsNoKey) return new ObjectProtocol.Answered(query.Answer(Outer, version));
 
         var readable = query is AccessMessages.AsMembersSee ? Members?.At(version) : ContentsAt(version);
@@ -188,6 +189,16 @@ internal sealed class EncryptedObject(LocalObject local)
 
     private DagVersion LimitHeads(DagVersion version) =>
         version.Tips.Length > local.TipsMax ? Members!.Sealed.LimitHeads(version, local.TipsMax, local.LastOwnEntry) : version;
+
+    // In a space with rules, the settled order decides which contents take effect. Other entries depend only on the rights of their authors.
+    private object Counts(ObjectMessages.Counting query, DagVersion version)
+    {
+        object byRights = query.Answer(Outer, version);
+        if (ContentsAt(version) is not (ReplicatedSpace space, var at) || byRights is not bool[] counts) return byRights;
+        var settled = space.Settle(at);
+        bool HasContents(ContentHash entry) => Outer.Scope.Log.TryIndex(entry, out int number) && Outer.EntryAt(number).Content is not null;
+        return query.Entries.Select((entry, i) => HasContents(entry) ? settled.VerdictOf(entry)?.IsLive ?? counts[i] : counts[i]).ToArray();
+    }
 
     private static readonly Reject SealNeedsLatest = new(RejectCode.InvalidOperation, "a seal must be based on all that is known, not on an earlier version");
     private static readonly Reject NoWriter = new(RejectCode.InvalidOperation, "the author may not write");
