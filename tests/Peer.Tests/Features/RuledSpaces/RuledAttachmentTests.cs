@@ -5,7 +5,7 @@ using Hhs.Model.Json;
 using Hhs.Peer.Calls;
 using Hhs.Peer.Tests.Calls;
 
-namespace Hhs.Peer.Tests.Features.RuledSpaces;
+namespace Hhs.Peer.Tests.RuledSpaces;
 
 /// <summary>The files that the items of a space with rules refer to.</summary>
 public sealed class RuledAttachmentTests

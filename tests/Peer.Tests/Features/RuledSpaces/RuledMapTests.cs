@@ -7,7 +7,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Types.Ruled;
 using Hhs.Peer.Tests.Calls;
 
-namespace Hhs.Peer.Tests.Features.RuledSpaces;
+namespace Hhs.Peer.Tests.RuledSpaces;
 
 /// <summary>The typed map of a space with rules. Two devices sync only when they meet, so each test decides what is concurrent.</summary>
 public sealed class RuledMapTests
