@@ -24,7 +24,7 @@ public sealed class RuledAttachmentTests
         Assert.Equal(1, await FreeAsync(ann));
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task The_file_of_a_rolled_back_transaction_stays_until_its_dismissal_is_final()
     {
         await using var ann = await PageMap.FoundAsync(TownRules.Text);

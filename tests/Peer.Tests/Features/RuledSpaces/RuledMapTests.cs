@@ -119,7 +119,7 @@ public sealed class RuledMapTests
         Assert.Empty((await map.AskAsync<FoundItems>(new QueryMessages.Find(new([], [new(city.Field)])))).Undecided);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Queries_live_lists_and_change_streams_follow_a_rollback()
     {
         await using var ann = await PageMap.FoundAsync(TownRules.Text);
