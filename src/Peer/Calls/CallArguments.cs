@@ -38,7 +38,7 @@ internal sealed class CallArguments(LoopPeer peer, Literal.Map arguments)
     public string TypeNameOf(string typeId) => typeId switch
     {
         SealedType.Id => "",
-        RuledPayloads.TypeId => "space",
+        RuledSpaceType.Id => "space",
         _ => peer.Types.Describe(typeId)?.Name ?? typeId,
     };
 

@@ -10,7 +10,7 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Handles the calls of a web page that only a space with rules has. <see cref="SpaceCalls"/> and <see cref="MapCalls"/> have its other calls.</summary>
+/// <summary>Handles the calls of a page that only a space with rules has. <see cref="SpaceCalls"/> and <see cref="MapCalls"/> have the others.</summary>
 internal static class RuledSpaceCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
@@ -45,7 +45,7 @@ internal static class RuledSpaceCalls
         Literal.Map.Of(("map", rule.Map), ("key", rule.Key), ("reason", rule.Reason), ("error", CallResults.OrNull(rule.Error)));
 
     /// <summary>Warns the developer if a space that the call has opened has other rules than its argument <c>rules</c>.</summary>
-    public static Task WarnIfRulesDifferAsync(CallArguments call, ObjectHandle found, string name) => call.Has("rules") && found.TypeId == RuledPayloads.TypeId
+    public static Task WarnIfRulesDifferAsync(CallArguments call, ObjectHandle found, string name) => call.Has("rules") && found.TypeId == RuledSpaceType.Id
         ? new SpaceHandle(found, null).WarnIfRulesDifferAsync(name, call.Text("rules"), default)
         : Task.CompletedTask;
 

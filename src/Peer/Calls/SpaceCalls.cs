@@ -74,7 +74,7 @@ internal static class SpaceCalls
     }
 
     /// <summary>Parses a transaction over the objects in a space. Source: docs/protocol/types.md.</summary>
-    /// <remarks>Each item of <c>require</c> is a precondition: [object, condition, argument]. Each item of <c>do</c> is a write: [object, operation, ...].</remarks>
+    /// <remarks><c>require</c> has preconditions: [object, condition, argument]. <c>do</c> has writes: [object, operation, ...].</remarks>
     public static Transaction ParseTransaction(CallArguments call, IReadOnlyList<SpaceMember> members)
     {
         var transaction = new Transaction();

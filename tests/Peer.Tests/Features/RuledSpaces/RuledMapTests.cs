@@ -161,7 +161,8 @@ public sealed class RuledMapTests
             ("JoinPartAsync", () => posts.JoinPartAsync("", "all")), ("JoinWithItemsAsync", () => posts.JoinWithItemsAsync("")),
             ("RecordAsync", () => posts.RecordAsync()), ("ResolveAsync", () => posts.ResolveAsync(null!, 0)),
         ];
-        foreach (var (name, call) in calls) Assert.StartsWith($"{name} does not apply to Posts", (await Assert.ThrowsAsync<NotSupportedException>(call)).Message);
+        foreach (var (name, call) in calls)
+            Assert.StartsWith($"{name} does not apply to Posts", (await Assert.ThrowsAsync<NotSupportedException>(call)).Message);
     }
 
     private static async Task<(IReplicatedMap<Post> Posts, string Author)> PostsAsync(PageMap device) =>
