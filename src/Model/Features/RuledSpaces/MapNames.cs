@@ -1,4 +1,3 @@
-using System.Collections.ObjectModel;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Space;
 
@@ -22,13 +21,15 @@ internal sealed class MapNames
 
     private MemberDefinition Add(string name)
     {
-        var map = new MemberDefinition(~_all.Count, RuledPayloads.MapId(name), name, Type, Create, ReadOnlyDictionary<string, string>.Empty);
+        var map = new MemberDefinition(~_all.Count, RuledPayloads.MapId(name), name, Type, Create, NoPermissions);
         _byName.Add(name, map);
         _byId.Add(map.Id, map);
         _all.Add(map);
         return map;
     }
 
+    // An explanation carries this to other nodes of a cluster, which accept only a few kinds of dictionary.
+    private static readonly Dictionary<string, string> NoPermissions = [];
     private static readonly RecordType Type = new();
     private static readonly Literal.Map Create = RecordPayloads.Create("");
 }
