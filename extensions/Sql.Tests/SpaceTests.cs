@@ -20,6 +20,8 @@ public sealed class SpaceTests : IAsyncLifetime
 
     private sealed record Order(string Person, int Total);
 
+    private sealed record Town(MapMember<Play> Plays);
+
     private string File => Path.Combine(_folder, "shop.db");
 
     public async ValueTask InitializeAsync()
@@ -33,6 +35,18 @@ public sealed class SpaceTests : IAsyncLifetime
     {
         await _node.DisposeAsync();
         Directory.Delete(_folder, recursive: true);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_space_with_rules_is_refused_by_name_and_does_not_disturb_other_tables()
+    {
+        await _node.RuledSpaceAsync<Town>("town", """{ "maps": { "Plays": { "fields": { "title": "string", "hour": "int" } } } }""");
+        var refused = await Assert.ThrowsAsync<HhsException>(() => _node.TablesAsync(File, ["town"]));
+        Assert.Contains("a space with rules has no SQL tables", refused.Message, StringComparison.Ordinal);
+        await _theatre.AddCounterAsync("stock", initial: 3);
+        await using var values = await _node.QueryAsync($"select group_concat(name) from hhs_values");
+        Assert.True(await values.ReadAsync());
+        Assert.Equal("theatre_stock", values.GetString(0));
     }
 
     [Fact(Timeout = Hang.Test)]

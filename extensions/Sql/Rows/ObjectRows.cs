@@ -10,6 +10,7 @@ using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Sql;
@@ -30,6 +31,7 @@ internal sealed class ObjectRows : IObjectRows
         RecordType.Id => new ObjectRows(source, await source.AskAsync<bool>(new ListMessages.HasOrder(), null, cancel).ConfigureAwait(false) ? RowKind.List
             : await source.AskAsync<bool>(new MapMessages.HasFields(), null, cancel).ConfigureAwait(false) ? RowKind.Record : RowKind.Map),
         LogType.Id => new ObjectRows(source, RowKind.Log),
+        RuledSpaceType.Id => throw HhsException.Invalid("a space with rules has no SQL tables: query its maps instead"),
         SequenceType.Id => new ObjectRows(source, RowKind.List),
         _ => await GetValueAsync(source, null, cancel).ConfigureAwait(false) is { Row: not null } ? new ObjectRows(source, RowKind.Set) : null,
     };
