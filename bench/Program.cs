@@ -12,6 +12,7 @@ using Hhs.Bench.Mutations;
 using Hhs.Bench.Parts;
 using Hhs.Bench.Peers;
 using Hhs.Bench.Privacy;
+using Hhs.Bench.RuledSpaces;
 using Hhs.Bench.Runner;
 using Hhs.Bench.Soak;
 using Hhs.Bench.Tab;
@@ -126,6 +127,10 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
             a => SignedScenario.RunAsync(output, a.Int("ENTRIES"))),
         new("private ENTRIES=20000", "Storing and reading encrypted entries.",
             a => PrivateScenario.Run(output, a.Int("ENTRIES"))),
+        new("rules TRANSACTIONS=20000 ROUNDS=3", "A space with rules beside a private map, in an app and in a page.",
+            a => RuledSpaceScenario.RunAsync(output, a.Int("TRANSACTIONS"), a.Int("ROUNDS"))),
+        new("rules-log TRANSACTIONS=20000 MEMBERS=5 PER-SEAL=10", "Loading a space with rules, without a store or network.",
+            a => RuledLogScenario.Run(output, a.Int("TRANSACTIONS"), a.Int("MEMBERS"), a.Int("PER-SEAL"))),
         new("phrase OBJECTS=100", "Replacing a recovery phrase.",
             a => PhraseScenario.RunAsync(output, a.Int("OBJECTS"))),
         new("privacy REQUESTS=20000", "Whether timing tells a forbidden object from an unknown one.",
@@ -173,6 +178,8 @@ Scenario[] helpers =
         a => DeviceCrowd.ServeAsync(a.Int("FIRST"), a.Int("COUNT"), a.Int("JOBS"), [.. a.Rest.Select(server => new Uri(server))])),
     new("device-app KIND FOLDER LIST IS-FIRST-PAGE", "Shows one list.",
         a => DeviceScenario.ShowAsync(output, a["KIND"], a["FOLDER"], a["LIST"], bool.Parse(a["IS-FIRST-PAGE"]))),
+    new("rules-app KIND FOLDER COUNT INVITATION", "Shows the newest posts.",
+        a => RuledSpaceScenario.ShowAsync(output, a["KIND"], a["FOLDER"], a.Int("COUNT"), a["INVITATION"])),
     new("doors-relay", "A blind relay.", _ => BlindRelayCosts.RelayAsync()),
     new("fuzz-node FOLDER PARSER MINUTES", "Runs instrumented parsers.", a => FuzzNode.Run(output, a["FOLDER"], a["PARSER"], a.Double("MINUTES"))),
     new("import-node KIND ROWS", "Imports one table.", a => ImportScenario.MeasureAsync(output, a["KIND"], a.Int("ROWS"))),
