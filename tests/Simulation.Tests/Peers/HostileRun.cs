@@ -2,6 +2,7 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols.Tests.Sync;
 using Hhs.Simulation.Tests.Peers.Login;
+using Hhs.Simulation.Tests.Peers.Ruled;
 
 namespace Hhs.Simulation.Tests.Peers;
 
@@ -22,6 +23,7 @@ internal sealed class HostileRun
     /// <summary>Runs a plan; null if nothing is wrong.</summary>
     public static Violation? Of(Plan plan, out string history)
     {
+        if (plan.Seed >= Plan.FirstWithRuledSpace) return RuledRun.Of(plan, out history, new());
         if (plan.Seed >= Plan.FirstWithServer) return ServerRun.Of(plan, out history);
         var found = Once(plan, out history);
         // All else is the same each time. How long something takes is not: three runs have to agree.

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Hhs.Simulation.Tests.Peers.Login;
+using Hhs.Simulation.Tests.Peers.Ruled;
 
 namespace Hhs.Simulation.Tests.Peers;
 
@@ -24,10 +25,11 @@ public static class HostileScenario
     private static int Run(TextWriter to, int count, int first, Func<int, Plan> draw)
     {
         int done = 0, failed = 0;
+        var counters = new RuledCounters();
         Parallel.For(first, first + count, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, seed =>
         {
             var plan = draw(seed);
-            var found = HostileRun.Of(plan, out string history);
+            var found = seed >= Plan.FirstWithRuledSpace ? RuledRun.Of(plan, out string history, counters) : HostileRun.Of(plan, out history);
             lock (to)
             {
                 if (++done % 100 == 0) to.WriteLine($"{done} of {count} runs, {failed} failed");
@@ -40,7 +42,7 @@ public static class HostileScenario
             HostileRun.Of(least, out history);
             lock (to) to.WriteLine($"{(count == 1 ? history : "")}\nseed {seed}, to be kept in tests/Simulation.Tests/Once:\n{least}");
         });
-        to.WriteLine($"{done} runs, {failed} failed");
+        to.WriteLine($"{counters}{done} runs, {failed} failed");
         return failed > 0 ? 1 : 0;
     }
 
@@ -92,6 +94,7 @@ public static class HostileScenario
         if (words.Contains(ServerPlan.WithRules)) first = Plan.FirstWithServer;
         if (words.Intersect([ServerSteps.Delete, ServerSteps.Forget, ServerSteps.MissedGenerations]).Any()) first = Plan.FirstWithGenerations;
         if (words.Intersect(RightsSteps.OfSeveralDevices).Any()) first = Plan.FirstWithSeveralDevices;
+        if (words.Contains(RuledPlan.Kind)) first = Plan.FirstWithRuledSpace;
         var plans = Enumerable.Range(first, count).Except(without ?? []).Select(Plan.Draw);
         return First([.. plans.OrderBy(Lacking).ThenBy(plan => plan.Honest).Take(tried)]);
 

@@ -43,6 +43,9 @@ internal sealed class PeerWorld
     /// <summary>Whether the first peer is a hub. It ranks as a node that listens, and so do some others.</summary>
     public bool HasHub { get; init; }
 
+    /// <summary>Whether each peer must stay within its <see cref="Budgets"/>.</summary>
+    public bool ChecksBudgets { get; init; } = true;
+
     /// <summary>Told of a peer that has done a step.</summary>
     public Action<HonestPeer>? Stepped { get; set; }
 
@@ -169,7 +172,7 @@ internal sealed class PeerWorld
     private void LookAt(HonestPeer peer)
     {
         if (Unfair is not null) return;
-        Unfair = Budgets.Overrun(this, peer) ?? Dials.Haste;
+        Unfair = (ChecksBudgets ? Budgets.Overrun(this, peer) : null) ?? Dials.Haste;
         if (Impostors.Count > 0 && peer.Tab.Peers.FirstOrDefault(one => one.IsConnected && !peer.Tab.Sessions.Any(session => session.Remote is { } there && one.Address.StartsWith(there.KeyId.ToString(), StringComparison.Ordinal))) is { } taken)
             Unfair = new("impostor", $"{peer.Name} takes another one for {taken.Address}");
         foreach (var session in peer.Tab.Sessions)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Hhs.Model.Types.Log;
 using Hhs.Simulation.Tests.Peers.Login;
+using Hhs.Simulation.Tests.Peers.Ruled;
 
 namespace Hhs.Simulation.Tests.Peers;
 
@@ -56,9 +57,13 @@ internal sealed record Plan(int Seed, int Honest, string Guarded, string Open, I
     /// <summary>The first seed in which a device also visits a copy of the server: see <see cref="ServerCopy"/>.</summary>
     public const int FirstWithCopy = 900_000_000;
 
+    /// <summary>The first seed whose runs have a ruled space with cheating members, and nothing else: see <see cref="RuledRun"/>.</summary>
+    public const int FirstWithRuledSpace = 1_000_000_000;
+
     /// <summary>Draws two to six honest peers, which faults happen at all, up to three hostile roles, and how much is written.</summary>
     public static Plan Draw(int seed)
     {
+        if (seed >= FirstWithRuledSpace) return RuledPlan.Draw(seed);
         if (seed >= FirstWithServer) return ServerPlan.Draw(seed);
         if (seed >= FirstWithHub) return DrawWithHub(seed);
         if (seed >= FirstWithAlbum) return DrawWithAlbum(seed);

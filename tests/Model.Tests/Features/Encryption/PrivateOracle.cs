@@ -161,6 +161,11 @@ internal sealed class PrivateOracle
 
         public Right OfPerson(string person) => OfPerson(person, All);
 
+        /// <summary>The invitations by which a person has validly joined in the history of an entry.</summary>
+        public IEnumerable<string> LinksOf(string person, int entry) => Said()
+            .Where(each => each.Change.Kind == "join" && each.Change.Person == person && IsAt(each.Entry, entry) && Counts(each.Entry, each.Change, Right.Read))
+            .Select(each => each.Change.Link);
+
         /// <summary>Whose a device is; null if nobody's.</summary>
         public string? PersonOf(string device) => DeviceOf(device, All).Person;
 
