@@ -280,6 +280,7 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
         ("Space, with rules", """
             const check = { 'Not enough time.': 'after.minutes >= 0' }, fields = { minutes: 'int' };
             const rules = { amend: {}, maps: { Accounts: { fields, add: {}, edit: {}, check } } };
+            const a = await hhs.open({ keep: false });   // other rows forget the shared peer's phrase, and list its private objects
             const it = await a.space('time bank', { rules });
             await it.transact({ do: [['Accounts', 'put', '__proto__', { minutes: 5 }]] });
             const spend = { do: [['Accounts', 'increment', '__proto__', { minutes: -6 }]] };
@@ -292,6 +293,7 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
               (await it.sealing()).isThisDevice, it.map('Accounts') === it.map('Accounts')];
             """, """[["RuleFails","Not enough time.","__proto__"],"Not enough time.",[["__proto__",{"minutes":5}]],["maps"],true,true,true]"""),
         ("RuledMap", """
+            const a = await hhs.open({ keep: false });
             const space = await a.space('notes with rules', { rules: { maps: { Notes: { fields: { text: 'string' }, add: {}, edit: {}, remove: {} } } } });
             const it = space.map('Notes'), [one, two] = await Promise.all([it.add({ text: 'one' }), it.add({ text: 'two' })]);
             await it.update(two, { text: 'second' });
