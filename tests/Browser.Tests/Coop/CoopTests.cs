@@ -1,0 +1,142 @@
+using Hhs.Browser.Tests.Chromium;
+
+namespace Hhs.Browser.Tests.Coop;
+
+/// <summary>Three people in samples/Coop. Ann founds it, so her browser seals.</summary>
+[Trait("Category", "Long")]
+public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
+{
+    private const string Question = "Who mends <b>bicycles</b>?";
+    private const string Advert = "Cheap watches";
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Three_members_post_vote_lend_and_pay_and_offline_work_that_breaks_a_rule_is_rolled_back()
+    {
+        var (anns, bobs, cys) = (await chromium.StartAsync(), await chromium.StartAsync(), await chromium.StartAsync());
+        await using var app = new CoopApp();
+        app.Start();
+
+        var ann = await Neighbour.VisitAsync(anns, app.Address);
+        await ann.SubmitAsync("Found a co-op", new { name = "Ann" });
+        await ann.SeesAsync("This device makes changes final");
+        await ann.SeesAsync("Online");
+        await ann.OpenAsync("Members");
+        string link = await ann.InviteAsync();
+
+        var bob = await Neighbour.VisitAsync(bobs, link);
+        await bob.SubmitAsync("Join the co-op", new { name = "Bob" });
+        var cy = await Neighbour.VisitAsync(cys, link);
+        await cy.SubmitAsync("Join the co-op", new { name = "Cy" });
+        await cy.SeesAsync("Ann’s device makes changes final");
+
+        await PostAsync(ann, bob, cy);
+        await VoteAsync(ann, bob, cy);
+        await PayAsync(ann, bob, cy);
+        await WorkOfflineAsync(app, ann, bob, cy);
+        await ReviewAsync(bob, cy);
+        await RemoveAsync(ann, bob, cy);
+    }
+
+    private static async Task PostAsync(Neighbour ann, Neighbour bob, Neighbour cy)
+    {
+        await (await bob.Page.WaitForSelectorAsync("[type=file]")).UploadFileAsync(Checkout.At("docs/images/desktop.png"));
+        await bob.SubmitAsync("Post", new { text = Question });
+        await cy.SeesAsync("final", within: Question);
+        await cy.SeesPhotoAsync();
+        await cy.SubmitAsync("Post", new { text = Advert });
+        await bob.SeesButtonsAsync(Question, "Edit", "Remove");
+        await bob.SeesButtonsAsync(Advert);
+
+        await ann.ClickAsync("Make moderator", within: "Ann founder");
+        await ann.OpenAsync("Forum");
+        await ann.SeesButtonsAsync(Advert, "Remove");
+    }
+
+    private static async Task VoteAsync(Neighbour ann, Neighbour bob, Neighbour cy)
+    {
+        await OpenAsync("Polls", ann, bob, cy);
+        await ann.ClickAsync("New poll");
+        await ann.SubmitAsync("Ask", new { question = "When do we meet?", answers = "Monday\nFriday" });
+        await bob.ClickAsync("Vote", within: "Monday");
+        await cy.SeesAsync("Monday Vote 1");
+        await cy.ClickAsync("Vote", within: "Friday");
+        await bob.ClickAsync("Vote", within: "Friday");
+        await ann.SeesAsync("Monday Vote 0 Friday Vote 2");
+    }
+
+    private static async Task PayAsync(Neighbour ann, Neighbour bob, Neighbour cy)
+    {
+        await OpenAsync("Time", ann, bob, cy);
+        await bob.SeesButtonsAsync("Time bank");
+        foreach (int opened in (int[])[1, 2, 3])
+        {
+            await ann.ClickAsync("Open account");
+            await ann.SeesButtonsAsync("Time bank", [.. Enumerable.Repeat("Open account", 3 - opened)]);
+        }
+        await bob.SubmitAsync("Pay", new { to = "Cy", minutes = "121", note = "a new wheel" });
+        await bob.SeesAsync("Not enough time.");
+        await bob.SubmitAsync("Pay", new { to = "Cy", minutes = "45", note = "a flat tyre" });
+        await cy.SeesAsync("final 45 min to Cy: a flat tyre");
+        await cy.SeesAsync("Cy 165 min");
+        await cy.SeesAsync("Bob 75 min");
+    }
+
+    // Bob's work reaches the others only after Ann has sealed theirs. So no hash decides the winner.
+    private static async Task WorkOfflineAsync(CoopApp app, Neighbour ann, Neighbour bob, Neighbour cy)
+    {
+        await OpenAsync("Tools", ann, bob, cy);
+        await ann.SubmitAsync("Lend", new { name = "Drill" });
+        await bob.SeesAsync("available final", within: "Drill");
+        await bob.WhenAppIsKeptAsync();
+        app.Disconnect();
+        foreach (var member in (Neighbour[])[ann, bob, cy]) await member.SeesAsync("Offline");
+
+        await bob.ClickAsync("Borrow");
+        await bob.SeesAsync("borrowed by Bob pending");
+        await bob.Page.ReloadAsync();
+        await bob.SeesAsync("borrowed by Bob pending");
+        await bob.OpenAsync("Forum");
+        await bob.SeesPhotoAsync();
+        await bob.SubmitAsync("Reply", new { text = "Is this spam?" }, within: "Cheap watches Reply");
+        await bob.SeesAsync("pending", within: "Is this spam?");
+        await bob.Page.GoToAsync("about:blank");
+
+        app.Connect();
+        await ann.ReconnectAsync();
+        await cy.ReconnectAsync();
+        await ann.OpenAsync("Forum");
+        await ann.ClickAsync("Remove", within: Advert);
+        await ann.NoLongerSeesAsync(Advert);
+        await cy.ClickAsync("Borrow");
+        await cy.SeesAsync("borrowed by Cy final");   // Ann's seal of the loan also covers her earlier removal
+        await bob.Page.GoToAsync($"{app.Address}/#tools");
+    }
+
+    private static async Task ReviewAsync(Neighbour bob, Neighbour cy)
+    {
+        await bob.SeesAsync("Your loan: Drill rolled back Somebody else has borrowed this tool.");
+        await bob.SeesAsync("Your post: Is this spam? rolled back That post is gone.");
+        await bob.SeesButtonsAsync("Your loan", "Dismiss");
+        await bob.SeesButtonsAsync("borrowed by Cy");
+        await bob.ClickAsync("Dismiss", within: "Your post");
+        await bob.NoLongerSeesAsync("Your post");
+
+        // Once all is sealed, Cy's return cannot sort before Bob's loan and revive it.
+        await bob.SeesAsync("all final");
+        await cy.ClickAsync("Return");
+        await bob.ClickAsync("Retry");
+        await bob.NoLongerSeesAsync("rolled back");
+        await cy.SeesAsync("borrowed by Bob final");
+    }
+
+    private static async Task RemoveAsync(Neighbour ann, Neighbour bob, Neighbour cy)
+    {
+        await OpenAsync("Members", ann, bob);
+        await bob.SeesButtonsAsync("Cy member");
+        await ann.ClickAsync("Remove", within: "Cy member");
+        await cy.SeesAsync("You were removed");
+        await cy.SeesButtonsAsync("");
+    }
+
+    private static Task OpenAsync(string tab, params Neighbour[] members) => Task.WhenAll(members.Select(member => member.OpenAsync(tab)));
+}

@@ -1,0 +1,101 @@
+using Hhs.Actors.Tests;
+using Hhs.Browser.Tests.Chromium;
+using PuppeteerSharp;
+
+namespace Hhs.Browser.Tests.Coop;
+
+/// <summary>A member of samples/Coop, with her own browser. She uses only the page's controls.</summary>
+/// <remarks>A <c>within</c> is a text of the card or message that holds the control. Each call waits until the page is ready for it.</remarks>
+internal sealed class Neighbour(IPage page)
+{
+    public IPage Page => page;
+
+    public static async Task<Neighbour> VisitAsync(IBrowserContext browser, string address)
+    {
+        var page = await ChromiumFixture.NewPageAsync(browser);
+        await page.SetViewportAsync(new() { Width = 390, Height = 760 });
+        await page.EvaluateExpressionOnNewDocumentAsync(Helpers);
+        await page.GoToAsync(address);
+        return new(page);
+    }
+
+    public Task OpenAsync(string tab) => UntilAsync("""
+        tab => {
+          const link = [...document.querySelectorAll('nav a')].find(link => link.innerText === tab);
+          link?.click();
+          return link?.ariaCurrent === 'true';
+        }
+        """, tab);
+
+    public Task SeesAsync(string text, string within = "") => UntilAsync("(text, within) => textOf(part(within)).includes(text)", text, within);
+
+    public Task NoLongerSeesAsync(string text) => UntilAsync("text => !textOf(document.body).includes(text)", text);
+
+    public Task SeesButtonsAsync(string within, params string[] labels) => UntilAsync(
+        "(within, labels) => part(within) && controls(within).map(textOf).join() === labels", within, string.Join(',', labels));
+
+    public Task SeesPhotoAsync() => UntilAsync("() => document.querySelector('article img')?.naturalWidth > 0");
+
+    public Task ClickAsync(string label, string within = "") => UntilAsync("""
+        (label, within) => {
+          const control = idleControl(label, within);
+          control?.click();
+          return Boolean(control);
+        }
+        """, label, within);
+
+    /// <summary>Fills a form, and sends it. A list takes the text of an option.</summary>
+    public Task SubmitAsync(string label, object values, string within = "") => UntilAsync("""
+        (label, values, within) => {
+          const button = idleControl(label, within);
+          if (!button) return false;
+          for (const [name, text] of Object.entries(values)) {
+            const field = button.form.elements[name];
+            field.value = field.options ? [...field.options].find(option => option.text === text)?.value : text;
+            if (field.value === '') return false;
+          }
+          button.click();
+          return true;
+        }
+        """, label, values, within);
+
+    public async Task<string> InviteAsync()
+    {
+        await ClickAsync("Invite");
+        await SeesAsync("Copy the link");
+        return await page.EvaluateExpressionAsync<string>("document.querySelector('[readonly]').value");
+    }
+
+    // The service worker keeps the runtime's loader last.
+    public Task WhenAppIsKeptAsync() =>
+        Eventually.Holds(() => page.EvaluateExpressionAsync<bool>("caches.match('/_framework/dotnet.js').then(Boolean)"), "the app is kept");
+
+    public async Task ReconnectAsync()
+    {
+        await page.EvaluateExpressionAsync("dispatchEvent(new Event('online'))");
+        await SeesAsync("Online");
+    }
+
+    // By a timer, because a tab in the background draws no frames.
+    private async Task UntilAsync(string condition, params object[] arguments)
+    {
+        try
+        {
+            await page.WaitForFunctionAsync(condition, new WaitForFunctionOptions { PollingInterval = 100 }, arguments);
+        }
+        catch (WaitTaskTimeoutException)
+        {
+            string shown = await page.EvaluateExpressionAsync<string>("textOf(document.body)");
+            Assert.Fail($"waited for '{string.Join(", ", arguments)}', and the page shows: {shown}");
+        }
+    }
+
+    // A part is the last element with the text, which is the innermost one. A control ignores clicks while it is busy.
+    private const string Helpers = """
+        window.confirm = () => true;
+        window.textOf = element => (element?.innerText ?? '').replace(/\s+/g, ' ').trim();
+        window.part = text => text ? [...document.querySelectorAll('article, .message, .answer')].findLast(one => textOf(one).includes(text)) : document.body;
+        window.controls = within => [...part(within)?.querySelectorAll('button, summary') ?? []].filter(control => control.checkVisibility());
+        window.idleControl = (label, within) => controls(within).find(control => textOf(control) === label && !control.closest('[aria-busy]'));
+        """;
+}
