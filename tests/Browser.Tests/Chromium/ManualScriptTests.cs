@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Hhs.Actors.Node;
 
@@ -7,7 +8,8 @@ namespace Hhs.Browser.Tests.Chromium;
 /// <remarks>
 /// The blocks of a page run in order as one function, under the manual's content security policy.
 /// They get an empty <c>hhs</c> that is reachable through a relay, and another user's
-/// <c>card</c>, <c>keyId</c> and <c>publicKey</c>. <see cref="SampleTests"/> runs the blocks of docs/platforms/browser.md.
+/// <c>card</c>, <c>keyId</c> and <c>publicKey</c>. <c>rules</c> has all maps that docs/peer-to-peer/rules.md declares.
+/// <see cref="SampleTests"/> runs the blocks of docs/platforms/browser.md.
 /// <see cref="EditingPageTests"/> runs those of docs/data/editing.md, and Packages.Tests those of docs/start/tutorial.md.
 /// </remarks>
 [Trait("Category", "Long")]
@@ -27,6 +29,7 @@ public sealed partial class ManualScriptTests(ChromiumFixture chromium) : IClass
         });
         await tab.GoToAsync($"{site.Address}blank.html");
         await tab.EvaluateExpressionAsync("window.blocked = [], addEventListener('securitypolicyviolation', event => blocked.push(event.violatedDirective))");
+        await tab.EvaluateExpressionAsync($"window.rules = {Rules()}");
         var wrong = new List<string>();
         foreach (var (page, code) in scripts)
         {
@@ -37,6 +40,12 @@ public sealed partial class ManualScriptTests(ChromiumFixture chromium) : IClass
         }
         Assert.Empty(await tab.EvaluateExpressionAsync<string[]>("blocked"));
         Assert.True(wrong.Count == 0, string.Join('\n', wrong));
+    }
+
+    private static JsonObject Rules()
+    {
+        var maps = Checkout.Samples("docs/peer-to-peer/rules.md", "json").SelectMany(block => JsonNode.Parse(block)!["maps"]!.AsObject());
+        return new() { ["maps"] = new JsonObject(maps.Select(map => KeyValuePair.Create(map.Key, map.Value?.DeepClone()))) };
     }
 
     private static IEnumerable<string> Pages() => Directory.EnumerateFiles(Checkout.At("docs"), "*.md", SearchOption.AllDirectories)
@@ -72,6 +81,6 @@ public sealed partial class ManualScriptTests(ChromiumFixture chromium) : IClass
     private static partial Regex Prints();
 
     // Private objects and all other calls of hhs can leave keys, names or connections behind.
-    [GeneratedRegex(@"\bprivate\b|\bhhs\.(?!(map|set|growset|record|register|counter|list|text|log|capabilities|space|undo)\()")]
+    [GeneratedRegex(@"\b(private|rules)\b|\bhhs\.(?!(map|set|growset|record|register|counter|list|text|log|capabilities|space|undo)\()")]
     private static partial Regex ChangesThePeer();
 }
