@@ -16,26 +16,29 @@ internal static class RuledReferences
     public static void Search(RuledSpace ruled, DagVersion? before, DagVersion at, ReferenceFinder finder)
     {
         var (space, since) = (ruled.Space, before ?? ruled.FinalVersionAt(at));
-        foreach (int entry in space.Scope.Log.EntriesBetween(since, at)) SearchEntry(space, entry, finder);
-        if (before is null) SearchSettled(space, space.Settle(since), finder);
+        // Each entry is searched once, because any number of small resolves can name one large transaction.
+        var searched = new HashSet<int>();
+        foreach (int entry in space.Scope.Log.EntriesBetween(since, at)) SearchEntry(space, entry, searched, finder);
+        if (before is null) SearchSettled(space, space.Settle(since), searched, finder);
     }
 
-    private static void SearchSettled(ReplicatedSpace space, Settlement settled, ReferenceFinder finder)
+    private static void SearchSettled(ReplicatedSpace space, Settlement settled, HashSet<int> searched, ReferenceFinder finder)
     {
         foreach (var map in settled.Members)
         {
             foreach (var (key, item) in ((ItemMap)settled.Member(map.Id)!).Items) finder.SearchPayload(JsonText.Write(new Literal.Array([key, item])));
         }
-        foreach (int transaction in settled.State.Open.Keys) SearchEntry(space, transaction, finder);
+        foreach (int transaction in settled.State.Open.Keys) SearchEntry(space, transaction, searched, finder);
     }
 
     // A retry has no operations of its own, and names the transaction that has them.
-    private static void SearchEntry(ReplicatedSpace space, int entry, ReferenceFinder finder)
+    private static void SearchEntry(ReplicatedSpace space, int entry, HashSet<int> searched, ReferenceFinder finder)
     {
+        if (!searched.Add(entry)) return;
         var text = space.Scope.TextOf(entry).Span;
         finder.SearchPayload(text);
         if (text.IndexOf("\"action\":\"resolve\""u8) < 0) return;
-        if (ContentHash.TryParse(space.Scope.PayloadOf(entry).Text("transaction"), out var hash) && space.Scope.Log.TryIndex(hash, out int resolved))
-            finder.SearchPayload(space.Scope.TextOf(resolved).Span);
+        if (!ContentHash.TryParse(space.Scope.PayloadOf(entry).Text("transaction"), out var hash)) return;
+        if (space.Scope.Log.TryIndex(hash, out int resolved) && searched.Add(resolved)) finder.SearchPayload(space.Scope.TextOf(resolved).Span);
     }
 }
