@@ -80,6 +80,14 @@ internal sealed class RuledSpace : ISpaceFormat
 
     public string AuthorOf(int entry) => _authors.PersonOf(entry);
 
+    /// <summary>Moves the entries of this device's person to the front, and keeps the order otherwise.</summary>
+    /// <remarks>Only its author can clear a transaction. So a member who writes many void ones must not push a user's own off a review's first page.</remarks>
+    public IEnumerable<int> OwnFirst(IEnumerable<int> entries)
+    {
+        string? own = OwnAuthor?.Person;
+        return entries.OrderBy(entry => AuthorOf(entry) != own);
+    }
+
     public MemberDefinition MemberAt(int number) => _maps.At(number);
 
     public int? NumberOfMember(ContentHash id) => _maps.Find(id)?.Entry;

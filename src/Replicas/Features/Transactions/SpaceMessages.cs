@@ -7,6 +7,7 @@ using Hhs.Model.Settling;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Objects;
@@ -71,10 +72,17 @@ public static class SpaceMessages
     /// <summary>
     /// A query for the rolled-back transactions that are waiting to be retried or dismissed.
     /// It returns a list of <see cref="Explanation"/>, in the order on which all replicas agree.
+    /// In a space with rules, the transactions of this device's person come first.
     /// </summary>
     public sealed record Review(int Skip, int Most) : ObjectQuery<ReplicatedSpace>
     {
-        internal override object AnswerFor(ReplicatedSpace target, DagVersion at) => target.Settle(at).Review(Skip, Most);
+        internal override object AnswerFor(ReplicatedSpace target, DagVersion at)
+        {
+            var now = target.Settle(at);
+            if (RuledSpace.Of(target) is not { } ruled) return now.Review(Skip, Most);
+            var open = now.State.Open.OrderBy(each => each.Value).Select(each => each.Key);
+            return ruled.OwnFirst(open).Skip(Skip).Take(Most).Select(entry => now.Explain(target.Scope.Log.HashOf(entry))!).ToArray();
+        }
     }
 
     /// <summary>A query that tells whether an entry is in effect or rolled back, and why. It returns an <see cref="Explanation"/>.</summary>

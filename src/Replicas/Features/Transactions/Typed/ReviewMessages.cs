@@ -23,9 +23,7 @@ internal static class ReviewMessages
             var now = target.Settle(at);
             var pending = now.State.Open.OrderBy(open => open.Value).Select(open => open.Key).Where(entry => now.Find(entry)!.Verdict.Fate == Fate.Pending);
             if (RuledSpace.Of(target) is not { } ruled) return pending.Skip(Skip).Take(Most).Select(entry => LostOf(target, now, entry)).ToArray();
-            // Only its author can clear a transaction. So a member who writes many void ones must not push a user's own off the first page.
-            string? own = ruled.OwnAuthor?.Person;
-            return pending.OrderBy(entry => ruled.AuthorOf(entry) != own).Skip(Skip).Take(Most).Select(entry => LostOf(ruled, now, entry)).ToArray();
+            return ruled.OwnFirst(pending).Skip(Skip).Take(Most).Select(entry => LostOf(ruled, now, entry)).ToArray();
         }
 
         // A modified client's transaction may never have been in effect. So its operations are applied to the items that its author saw,
