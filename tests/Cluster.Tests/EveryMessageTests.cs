@@ -32,6 +32,11 @@ public sealed class EveryMessageTests : IAsyncLifetime
     private readonly List<Target> _targets = [];
     private TestCluster _cluster = null!;
 
+    private static readonly object[] RuledValues =
+    [
+        SpaceOperation.Of(RuledPayloads.MapId("x"), RuledPayloads.Put("x", Literal.Map.Empty)), Requirement.On(RuledPayloads.MapId("x"), "absent", "y/"),
+    ];
+
     private HhsNode Here => _cluster[0];
 
     /// <summary>An object at the other node.</summary>
@@ -80,7 +85,7 @@ public sealed class EveryMessageTests : IAsyncLifetime
         Say<SpaceMember>(stock);
         Say<StoredItem>(new("key", true, Literal.Map.Of(("Text", "x"))));
         Say<SpaceOperation>(SpaceOperation.Of(stock.Id, CounterPayloads.Add(1)));
-        Say(new SpaceMessages.Transact([], new[] { SpaceOperation.Of(RuledPayloads.MapId("x"), RuledPayloads.Put("x", Literal.Map.Empty)) }, OnConflict.Review));
+        Say(new SpaceMessages.Transact([], RuledValues.OfType<SpaceOperation>().ToArray(), OnConflict.Review));
         Say<TextSplice>(new(0, 1, "x"));
         Say<ValueTuple<string, decimal>>(("x", 1));
         Say<ValueTuple<string, Literal>>(("x", "y"));
@@ -193,6 +198,8 @@ public sealed class EveryMessageTests : IAsyncLifetime
         type = Nullable.GetUnderlyingType(type) ?? type;
         if (type == typeof(ContentHash)) return target.Hash;
         if (type == typeof(Position)) return Position.Of(target.Object.Id);
+        // A space with rules has other members than the first space, and takes only operations on them.
+        if (target.Object.TypeId == RuledSpaceType.Id && Array.Find(RuledValues, type.IsInstanceOfType) is { } ruled) return ruled;
         if (type == typeof(int)) return name is "Count" or "Most" or "Take" ? 1 : 0;
         if (type.IsEnum) return Enum.GetValues(type).GetValue(0)!;
         if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IReadOnlyList<>))

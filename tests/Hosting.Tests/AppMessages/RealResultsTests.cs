@@ -117,6 +117,24 @@ public sealed class RealResultsTests(AppSerializers serializers) : IClassFixture
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task The_results_of_a_space_with_rules_arrive_unchanged()
+    {
+        const string Rules = """{ "amend": {}, "maps": { "Notes": { "fields": { "text": "string" }, "add": { "No.": "key == 'a' || old.Notes[key].text == ''" } } } }""";
+        await using var node = await HhsNode.StartAsync(new());
+        var books = await node.RuledSpaceAsync<Book>("book", Rules);
+
+        Check("outcome", await books.TransactAsync((book, tx) => tx.Put(book.Notes, "a", new("first"))));
+        Check("amendment", await books.SetRulesAsync(Rules + " "));
+        await (await books.SpaceAsync()).SealAsync();
+        Check("final", await books.ReadFinalAsync(book => book.Notes));
+        var refused = await Assert.ThrowsAsync<TransactionRefusedException>(() => books.TransactAsync((book, tx) => tx.Put(book.Notes, "b", new("second"))));
+        Check("refusal", new Status.Failure(refused));
+        Check("reason", refused.Reason);
+        await CheckCallsAsync(await books.SpaceAsync());
+        MessageTypesTests.AssertNone(_faults);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task The_results_of_a_server_and_its_device_arrive_unchanged()
     {
         await using var server = await new TeamServer
@@ -209,6 +227,10 @@ public sealed class RealResultsTests(AppSerializers serializers) : IClassFixture
     }
 
     private static async Task<Model.Dag.Position> VersionOfAsync(ObjectHandle target) => (await target.StatusAsync()).Frontier;
+
+    private sealed record Note(string Text);
+
+    private sealed record Book(MapMember<Note> Notes);
 
     private sealed record Shop(CountersMember Stock, MapMember<Card> Articles, LogMember<Card> Sales, ListMember<Card> Wishes);
 }

@@ -1,0 +1,65 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Spaces;
+using Hhs.Actors.Tests;
+using Hhs.Model.Settling;
+
+namespace Hhs.Cluster.Tests;
+
+/// <summary>A space with rules in a cluster: one of its two nodes has the space, and the other one asks it.</summary>
+[Trait("Category", "Long")]
+public sealed class RuledSpaceTests
+{
+    [Fact(Timeout = Hang.Test)]
+    public async Task Two_cluster_nodes_create_one_space_at_once_and_both_enforce_its_rules_and_read_final_items()
+    {
+        await using var cluster = await TestCluster.OfAsync(2);
+        var all = await Task.WhenAll(cluster.Nodes.Select(node => node.RuledSpaceAsync<Bank>("bank", Rules)));
+        Assert.Equal((await all[0].SpaceAsync()).Id, (await all[1].SpaceAsync()).Id);
+        string me = await all[0].AuthorAsync();
+        await all[0].TransactAsync((bank, tx) => tx.Put(bank.Accounts, me, new(2)));
+
+        foreach (var banks in all)
+        {
+            var outcome = await banks.TransactAsync(Spend(1));
+            await (await banks.SpaceAsync()).SealAsync();
+            Assert.True(await outcome.WhenFinalAsync());
+            Assert.True(await banks.IsFinalAsync(bank => bank.Accounts, me));
+            Assert.Equal(await banks.ReadAsync(bank => bank.Accounts), await banks.ReadFinalAsync(bank => bank.Accounts));
+            Assert.Equal("Not enough time.", await banks.WhyRefusedAsync(Spend(5)));
+            var refused = await Assert.ThrowsAsync<TransactionRefusedException>(() => banks.TransactAsync(Spend(5)));
+            Assert.Equal(new SettledReason.RuleFails("Accounts", me, "Not enough time."), refused.Reason);
+            await banks.SetRulesAsync(await banks.RulesAsync() + " ");
+        }
+        Assert.Equal(0, await all[1].ReadFinalAsync((bank, final) => final.ItemOf(bank.Accounts, me)!.Minutes));
+
+        Action<Bank, Transaction> Spend(long minutes) => (bank, tx) => tx.Increment(bank.Accounts, me, account => account.Minutes, -minutes);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_cluster_joins_the_space_of_another_node_and_both_of_its_nodes_write_as_one_member()
+    {
+        await using var cluster = await TestCluster.OfAsync(2);
+        await using var founder = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
+        var founders = await founder.RuledSpaceAsync<Bank>("bank", Rules);
+
+        var first = await cluster[0].JoinSpaceAsync<Bank>("bank", await founders.InviteAsync(MemberRight.Write));
+        var second = await cluster[1].RuledSpaceAsync<Bank>("bank");
+
+        string me = await first.AuthorAsync();
+        await first.TransactAsync((bank, tx) => tx.Put(bank.Accounts, me, new(1)));
+        var outcome = await second.TransactAsync((bank, tx) => tx.Put(bank.Accounts, me, new(2)));
+        Assert.True(await outcome.WhenFinalAsync());
+        await Eventually.Holds(async () => (await founders.ReadFinalAsync(bank => bank.Accounts)).GetValueOrDefault(me)?.Minutes == 2, "both writes count");
+    }
+
+    private sealed record Account(long Minutes);
+
+    private sealed record Bank(MapMember<Account> Accounts);
+
+    private const string Rules = """
+        { "amend": {},
+          "maps": { "Accounts": { "fields": { "minutes": "int" }, "add": {}, "edit": {},
+            "check": { "Use your own account.": "key == author", "Not enough time.": "after.minutes >= 0" } } } }
+        """;
+}
