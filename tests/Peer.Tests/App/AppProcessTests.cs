@@ -61,7 +61,7 @@ public sealed class AppProcessTests : Apps
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task NativeAOT_publishes_an_app_without_a_warning_and_its_queries_enums_and_sync_work()
+    public async Task NativeAOT_publishes_an_app_without_a_warning_and_its_queries_enums_rules_and_sync_work()
     {
         // Its own artifacts path leaves the files alone with which other tests run.
         var (code, output) = await AppProcess.RunAsync(
@@ -84,6 +84,7 @@ public sealed class AppProcessTests : Apps
         Assert.Equal(curves, await app.AskAsync("curves"));
         Assert.Equal("9", await app.AskAsync("fill k 9"));
         Assert.Equal("k2 k8 k6; 3 urgent; by name: True", await app.AskAsync("query"));
+        Assert.Equal("Normal; 3 at 1.1; Keep calm.", await app.AskAsync("rules"));
         string invitation = await app.AskAsync("invite");
         Assert.Equal("True", await app.AskAsync(Sync));
         await app.KillAsync();

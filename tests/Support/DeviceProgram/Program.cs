@@ -7,7 +7,7 @@ using Hhs.DeviceProgram;
 using Hhs.Model.Identity;
 using Hhs.Peer;
 
-// An app with one map. Arguments: its folder, then its relays. It reads a command from each line, and answers with one line.
+// An app with one map and a space with rules. Arguments: its folder, then its relays. It reads a command from each line, and answers with one line.
 var pause = new MigrationPause();
 await using var hhs = new HhsPeer { Folder = args[0], Peers = args[1..], MigrationProgress = pause };
 var todos = hhs.Map("todos", AppJson.Default.Todo);
@@ -23,6 +23,7 @@ while (Console.ReadLine() is { } line)
             ["invite"] => await todos.InviteAsync(),
             ["migrate", var step] => await MigrateAsync(int.Parse(step, CultureInfo.InvariantCulture)),
             ["query"] => await QueryAsync(),
+            ["rules"] => await RulesAsync(),
             ["show"] => await ShowAsync(),
             ["sync", var seconds] => $"{await hhs.SyncAsync(TimeSpan.FromSeconds(int.Parse(seconds, CultureInfo.InvariantCulture)))}",
             ["write", var prefix] => await WriteAsync(prefix),
@@ -77,6 +78,28 @@ async Task<string> QueryAsync()
     return $"{string.Join(' ', open.Select(row => row.Key))}; {urgent.Count} urgent; by name: {stored.Contains("\"High\"", StringComparison.Ordinal)}";
 }
 
+// A space with rules finds its maps and their item types through the constructor of a class.
+async Task<string> RulesAsync()
+{
+    const string Rules = """
+        { "maps": {
+            "Todos": { "fields": { "text": "string", "done": "bool", "urgency": "string", "due": "string" },
+              "add": { "Keep calm.": "after.urgency != 'High'" } },
+            "Scores": { "fields": { "points": "int", "price": "number" }, "add": { "Use your own key.": "key == author" }, "edit": {} } } }
+        """;
+    var board = await hhs.RuledSpaceAsync<Board>("board", Rules, AppJson.Default);
+    string me = await board.AuthorAsync();
+    var todo = new Todo("tea", false, Urgency.Normal, DateTime.UnixEpoch);
+    await board.TransactAsync((maps, tx) => tx
+        .Put(maps.Todos, "tea", todo).Put(maps.Scores, me, new(1, 1.10m)).Increment(maps.Scores, me, score => score.Points, 2));
+    await (await board.SpaceAsync()).SealAsync();
+    string? refusal = await board.WhyRefusedAsync((maps, tx) => tx.Put(maps.Todos, "now", todo with { Urgency = Urgency.High }));
+    var (points, price) = (await board.ReadFinalAsync(maps => maps.Scores))[me];
+    using var calm = board.Map(maps => maps.Todos).Where(each => each.Urgency == Urgency.Normal).OrderBy(each => each.Due).Live();
+    await calm.Loaded;
+    return FormattableString.Invariant($"{calm.Single().Item.Urgency}; {points} at {price}; {refusal}");
+}
+
 namespace Hhs.DeviceProgram
 {
     /// <summary>Halts a migration at one of its steps, until the process is killed.</summary>
@@ -96,6 +119,11 @@ namespace Hhs.DeviceProgram
 
     internal sealed record Todo(string Text, bool Done, Urgency Urgency, DateTime Due);
 
+    internal sealed record Score(long Points, decimal Price);
+
+    internal sealed record Board(MapMember<Todo> Todos, MapMember<Score> Scores);
+
+    [JsonSerializable(typeof(Score))]
     [JsonSerializable(typeof(Todo))]
     internal sealed partial class AppJson : JsonSerializerContext;
 }
