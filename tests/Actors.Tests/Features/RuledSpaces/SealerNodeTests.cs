@@ -112,5 +112,6 @@ public sealed class SealerNodeTests : IAsyncLifetime
         Assert.Null(await diary.FindSealerAsync(Cancel));
     }
 
-    private static Task<ContentHash> NoteAsync(ObjectHandle space, string key) => space.ApplyAsync(new SpaceMessages.Write(SealingDevice.NotePayload(key)), Cancel);
+    private static Task<ContentHash> NoteAsync(ObjectHandle space, string key) =>
+        space.ApplyAsync(new SpaceMessages.Write(SealingDevice.NotePayload(key)), Cancel);
 }

@@ -51,8 +51,8 @@ public sealed class SealerRestartTests
         return app;
     }
 
-    private static Task<ContentHash> NoteAsync(ObjectHandle space, string key) =>
-        space.ApplyAsync(new SpaceMessages.Write(SpacePayloads.Transact([], [("Notes", RuledPayloads.Put(key, Literal.Map.Empty))], isReviewed: false)), Cancel);
+    private static Task<ContentHash> NoteAsync(ObjectHandle space, string key) => space.ApplyAsync(
+        new SpaceMessages.Write(SpacePayloads.Transact([], [("Notes", RuledPayloads.Put(key, Literal.Map.Empty))], isReviewed: false)), Cancel);
 
     private static Task WhenFinalAsync(ObjectHandle space, ContentHash entry) =>
         Eventually.Holds(async () => (await new SpaceHandle(space, null).ExplainAsync(entry, Cancel)).IsFinal, "the entry is final");

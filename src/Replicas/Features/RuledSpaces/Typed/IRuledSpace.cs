@@ -59,7 +59,7 @@ public interface IRuledSpace<T> : IReplicatedSpace<T> where T : class
     /// <summary>Returns true if an item, or its absence, is the same with only the final transactions.</summary>
     Task<bool> IsFinalAsync<TItem>(Func<T, MapMember<TItem>> map, string key, CancellationToken cancel = default) where TItem : notnull;
 
-    /// <summary>Returns the device that makes transactions final, and how many are waiting for it. The first sealer is the device that created the space.</summary>
+    /// <summary>Returns the device that makes transactions final, and how many are waiting for it. At first, it is the creating device.</summary>
     Task<SealerStatus> SealerAsync(CancellationToken cancel = default);
 
     /// <summary>Makes a device the sealer, for example after the former one was lost.</summary>
