@@ -11,7 +11,9 @@ internal static class DemoCommand
     public static Command Make()
     {
         var scenario = new Option<string>("--scenario") { Description = Scenarios, DefaultValueFactory = _ => "sync", HelpName = "NAME" };
-        scenario.AcceptOnlyFromAmong("sync", "permissions", "diary", "swarm", "box-office", "cluster", "archive", "photos");
+        var name = new Argument<string?>("NAME") { Description = "The same as --scenario NAME", Arity = ArgumentArity.ZeroOrOne, HelpName = "NAME" };
+        scenario.AcceptOnlyFromAmong(Names);
+        name.AcceptOnlyFromAmong(Names);
         var entries = Options.Number("--entries", "N",
             "Entries that each node writes offline (2000), or cards of the archive (1000000)", "2000", 10, 1_000_000);
         var nodes = Options.Number("--nodes", "K", "Nodes, each a process with its own store (3, in the swarm 25)", "3", 2, 64);
@@ -22,7 +24,7 @@ internal static class DemoCommand
         var keep = new Option<bool>("--keep") { Description = "Leave the stores in place, and say where they are" };
         var command = new Command("demo", "Watch nodes edit offline and sync; --verbose shows the commands that they run")
         {
-            scenario, entries, nodes, objects, seats, seed, keep,
+            name, scenario, entries, nodes, objects, seats, seed, keep,
         };
         command.SetAction(async (parsed, cancel) =>
         {
@@ -35,7 +37,7 @@ internal static class DemoCommand
             int chosenSeed = parsed.GetValue(seed) ?? Random.Shared.Next(1, 100_000);
             try
             {
-                return await (parsed.GetValue(scenario) switch
+                return await ((parsed.GetValue(name) ?? parsed.GetValue(scenario)) switch
                 {
                     "archive" => new ArchiveDemo(stage, parsed.GetValue(entries) ?? 1_000_000).RunAsync(),
                     "box-office" => new BoxOfficeDemo(stage, parsed.GetValue(seats) ?? 100, chosenSeed).RunAsync(),
@@ -43,6 +45,7 @@ internal static class DemoCommand
                     "diary" => new DiaryDemo(stage).RunAsync(),
                     "permissions" => new PermissionsDemo(stage).RunAsync(),
                     "photos" => new PhotosDemo(stage).RunAsync(),
+                    "rules" => new RulesDemo(stage).RunAsync(),
                     "swarm" => SwarmDemo.RunAsync(stage, parsed.GetValue(nodes) ?? 25, parsed.GetValue(objects) ?? 200),
                     _ => new SyncDemo(stage, parsed.GetValue(nodes) ?? 3, parsed.GetValue(entries) ?? 2000).RunAsync(),
                 });
@@ -57,10 +60,13 @@ internal static class DemoCommand
         return command;
     }
 
+    private static readonly string[] Names = ["sync", "permissions", "diary", "rules", "swarm", "box-office", "cluster", "archive", "photos"];
+
     private const string Scenarios = """
         sync: nodes edit one set offline and meet; one is killed and restarted.
         permissions: an editor writes while the permission is being revoked.
         diary: an end-to-end encrypted diary on four devices, of which one is lost.
+        rules: a forum and a time bank hold against a member with a modified app.
         swarm: 25 nodes with 200 objects find each other by a tracker, crash, and are split.
         box-office: three offices sell the same seats offline; each seat gets one owner.
         cluster: three nodes on one PostgreSQL act as one peer; one is killed, one leaves.

@@ -4,7 +4,10 @@ using Akka.Actor;
 using Hhs.Actors.Gossip;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Model;
 using Hhs.Model.Dag;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Space;
 using Hhs.Node.Commands;
@@ -29,6 +32,7 @@ internal static class DemoHelperCommand
                 case ["trace"]: await TraceAsync(io, cancel); break;
                 case ["bytes"]: Print(io, new() { ["sent"] = DemoNodeCommand.BytesSent }); break;   // 'hhs top' shows only rates, not this total.
                 case ["settled", var name]: await PrintSettledAsync(io, await OpenAsync(io.Node, name)); break;
+                case ["unchecked", var name, var json]: await WriteUncheckedAsync(io, await OpenAsync(io.Node, name), json); break;
                 case ["fill", var count]: await ArchiveCards.FillAsync(io.Node, Number(count), cancel); break;
                 case ["cards", var count]: Print(io, await ArchiveCards.ReadAsync(await OpenAsync(io.Node, ArchiveCards.Name), Number(count))); break;
                 default: throw CommandException.BadInput("a node of a demo has no such order");
@@ -76,6 +80,10 @@ internal static class DemoHelperCommand
         Print(io, new() { ["entries"] = JsonLine.Array(await handle.AskAsync<List<Explanation>>(new Settled()), text.Json) });
     }
 
+    // Writes to a space with rules as a modified app would, without asking the rules first.
+    private static async Task WriteUncheckedAsync(CommandIo io, ObjectHandle space, string json) =>
+        Print(io, new() { ["entry"] = (await space.ApplyAsync(new Unchecked(Values.ParseJson(json, "the payload")))).ToString() });
+
     private static Task<ObjectHandle> OpenAsync(HhsNode node, string name) => node.OpenAsync(new ObjectNames(node.Journal).Resolve(name));
 
     private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
@@ -86,6 +94,15 @@ internal static class DemoHelperCommand
     {
         public Arrivals(CommandIo io) => Receive<GossipProtocol.Arrived>(arrived =>
             Print(io, new() { ["from"] = arrived.From.ToString(), ["entries"] = JsonLine.Array(arrived.Entries, entry => entry.Hash.ToString()) }));
+    }
+
+    private sealed record Unchecked(Literal Payload) : IObjectCommand
+    {
+        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
+        {
+            why = default;
+            return Payload;
+        }
     }
 
     private sealed record Settled : IObjectQuery

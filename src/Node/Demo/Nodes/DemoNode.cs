@@ -114,10 +114,13 @@ internal sealed class DemoNode(string name, string folder, string start, Cancell
     public async Task<CommandReply> DoAsync(string command, string? input = null) => (await TryAsync(command, input)).EnsureSuccess();
 
     /// <summary>Echoes and runs a command that must succeed, and resolves its relative paths against the node's folder.</summary>
-    public async Task<CommandReply> DoInFolderAsync(string command)
+    public Task<CommandReply> DoInFolderAsync(string command) => DoWithArgumentAsync(command, CallerContext.FolderArgument(folder));
+
+    /// <summary>Echoes and runs a command that must succeed. It gets one more argument, which is neither split nor echoed.</summary>
+    public async Task<CommandReply> DoWithArgumentAsync(string command, string argument)
     {
         Screen?.EchoCommand(name, $"hhs {command}");
-        return (await RunAsync(command, extraArguments: [CallerContext.FolderArgument(folder)])).EnsureSuccess();
+        return (await RunAsync(command, extraArguments: [argument])).EnsureSuccess();
     }
 
     /// <summary>Runs a command that must succeed, without echoing it. Use this for polling.</summary>
