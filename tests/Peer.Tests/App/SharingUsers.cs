@@ -12,6 +12,8 @@ public abstract class SharingUsers : Apps
 {
     private HhsNode? _relay;
 
+    private protected HhsNode Relay => _relay!;
+
     private protected async Task<User> UserAsync(string name, bool isNode = false, TimeProvider? clock = null)
     {
         _relay ??= await RelayAsync();

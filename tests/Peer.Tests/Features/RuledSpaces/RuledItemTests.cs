@@ -77,7 +77,8 @@ public sealed class RuledItemTests : Apps
         foreach (var known in (TicketJson?[])[null, TicketJson.Default])
         {
             ItemSerializer<Ticket>.Exact(known?.Ticket).TryRead(new StoredItem("key", true, value), out var ticket, out _);
-            ItemSerializer<Order>.Exact(known?.Order).TryRead(new StoredItem("key", true, Literal.Map.Of(("tickets", new Literal.Array(value)))), out var order, out _);
+            var nested = new StoredItem("key", true, Literal.Map.Of(("tickets", new Literal.Array(value))));
+            ItemSerializer<Order>.Exact(known?.Order).TryRead(nested, out var order, out _);
             Assert.All([ticket, order?.Tickets[0]], read => Assert.Equal(expected, read is null ? null : $"{read.By} {read.Cost} {read.Role}"));
         }
     }
@@ -137,8 +138,10 @@ public sealed class RuledItemTests : Apps
         var (items, note) = ((await box.MembersAsync()).Items, new LikedNote("ann", "hello", 0));
         await box.TransactAsync((_, tx) => tx.Do(items.Record, RuledPayloads.Put("a", Literal.Map.Of(("by", "ann"), ("text", "hello")))));
 
-        Requirement[] hold = [items.Has("a"), items.Lacks("b"), items.Is("a", item => item.By, "ann"), items.Is("a", item => item.Tag, null), items.Is("a", note)];
-        Requirement[] fail = [items.Has("b"), items.Lacks("a"), items.Is("a", item => item.By, "eve"), items.Is("a", note with { Likes = 1 }), items.Is("b", note)];
+        Requirement[] hold =
+            [items.Has("a"), items.Lacks("b"), items.Is("a", item => item.By, "ann"), items.Is("a", item => item.Tag, null), items.Is("a", note)];
+        Requirement[] fail =
+            [items.Has("b"), items.Lacks("a"), items.Is("a", item => item.By, "eve"), items.Is("a", note with { Likes = 1 }), items.Is("b", note)];
 
         foreach (var condition in hold) Assert.Null(await box.WhyRefusedAsync((_, tx) => tx.Require(condition).Remove(items, "a")));
         foreach (var condition in fail) Assert.Contains("does not hold: ", await box.WhyRefusedAsync((_, tx) => tx.Require(condition).Remove(items, "a")));
@@ -203,7 +206,8 @@ public sealed class RuledItemTests : Apps
         var box = await OpenAsync<LikedNote>("""{ "by": "string", "text": "string", "likes": "int", "tag": "string?" }""");
 
         await Assert.ThrowsAsync<ArgumentException>(() => plain.TransactAsync((b, tx) => tx.Increment(b.Items, "a", note => note.Likes, 1)));
-        await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => box.TransactAsync((b, tx) => tx.Increment(b.Items, "a", note => note.Likes, long.MinValue)));
+        await Assert.ThrowsAsync<ArgumentOutOfRangeException>(
+            () => box.TransactAsync((b, tx) => tx.Increment(b.Items, "a", note => note.Likes, long.MinValue)));
     }
 
     private HhsPeer Peer => field ??= Start("app");

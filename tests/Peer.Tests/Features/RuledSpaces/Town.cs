@@ -34,7 +34,8 @@ internal sealed record Town(
               "check": { "Not enough time.": "after.minutes >= 0" } },
             "Proposals": { "fields": { "text": "string", "votes": "int" },
               "add": { "A proposal starts without votes.": "after.votes == 0" },
-              "edit": { "Vote once.": "changed == ['votes'] && after.votes == before.votes + 1 && !(key + author in old.Votes) && key + author in new.Votes" } },
+              "edit": { "Vote once.":
+                "changed == ['votes'] && after.votes == before.votes + 1 && !(key + author in old.Votes) && key + author in new.Votes" } },
             "Votes": { "fields": {},
               "add": { "Vote in your own name.": "key.endsWith(author)" } } } }
         """;
