@@ -12,7 +12,7 @@ namespace Hhs.Actors.Collections;
 /// </para>
 /// <para>
 /// To list and remove members, use the <c>Object</c> of <see cref="IReplicatedSpace{T}.SpaceAsync"/>.
-/// Until a joined space and its key have arrived, its maps are empty, and other calls throw an <see cref="HhsException"/> that says what is missing.
+/// Until a joined space and its key have arrived, streams wait, and other calls throw an <see cref="HhsException"/> that says what is missing.
 /// Source: docs/reference/rules.md.
 /// </para>
 /// </remarks>
