@@ -18,6 +18,7 @@ public sealed class RuledMapTests
     public async Task Both_nodes_write_query_and_watch_the_map()
     {
         await using var cluster = await TestCluster.OfAsync(2);
+        await cluster.ReadyAsync();
         foreach (var node in cluster.Nodes)
         {
             var tools = (await node.RuledSpaceAsync<Library>("library", Rules)).Map(library => library.Tools);
