@@ -99,10 +99,8 @@ internal sealed class RuleBookReader
     private SortedList<string, JsonElement> Parts(JsonElement element, string place, params string[] known)
     {
         var parts = Entries(element, place, RuleBook.MapsMax);
-        foreach (string name in parts.Keys)
-        {
-            if (!known.Contains(name)) Refuse($"{place}: '{Reject.Excerpt(name)}' is unknown: the names are {string.Join(", ", known)}");
-        }
+        foreach (string name in parts.Keys.Except(known))
+            Refuse($"{place}: '{Reject.Excerpt(name)}' is unknown{RuleAdvice.ForAction(name) ?? $": the names are {string.Join(", ", known)}"}");
         return parts;
     }
 

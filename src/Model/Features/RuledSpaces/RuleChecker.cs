@@ -80,14 +80,21 @@ internal sealed class RuleChecker(RuleBook book, string? map, string action)
     {
         Form.Map => new(Form.FoundItem, from.Name),
         _ when key is null => default,
-        Form.Plain => Report(column, $"{from.Name} has no property '{Reject.Excerpt(key)}'"),
+        Form.Plain or Form.NotText => Report(column, $"{from.Name} has no property '{Reject.Excerpt(key)}'"),
         Form.Maps or Form.Net when !book.Maps.ContainsKey(key) => Report(column, $"the map '{Reject.Excerpt(key)}' is not declared"),
         Form.Maps => new(Form.Map, key),
         Form.Net => new(Form.Totals, key),
         Form.Item or Form.FoundItem or Form.Totals when !book.Maps[from.Name!].Fields.ContainsKey(key) => ReportUnknown(column, from.Name!, key),
         Form.Totals when book.Maps[from.Name!].Fields[key].Name != "int" => Report(column, $"'net' sums only int properties, and '{key}' is none"),
-        Form.Item or Form.FoundItem when book.Maps[from.Name!].Fields[key].Name == "map" => new(Form.MapProperty),
+        Form.Item or Form.FoundItem => ShapeOf(key, book.Maps[from.Name!].Fields[key]),
         _ => default,
+    };
+
+    private static Shape ShapeOf(string property, FieldType type) => type.Name switch
+    {
+        "map" => new(Form.MapProperty),
+        "list" => default,
+        _ => new(type.Name == "string" ? Form.Plain : Form.NotText, $"'{property}' is declared as {type.Name}, so it"),
     };
 
     private void Check(RuleOperation operation, Shape left, Shape right)
@@ -117,6 +124,7 @@ internal sealed class RuleChecker(RuleBook book, string? map, string action)
             if (constant is not { Form: Form.Text, Name: { } text }) continue;
             if (subject.Form == Form.Right && text is not ("write" or "manage" or "own"))
                 Report(column, $"'right' is 'write', 'manage' or 'own', and never '{Reject.Excerpt(text)}'");
+            if (subject.Form == Form.NotText) Report(column, $"{subject.Name} never equals the string '{Reject.Excerpt(text)}'");
             if (subject.Form is Form.Changed or Form.ChangedName && !book.Maps[map!].Fields.ContainsKey(text)) ReportUnknown(column, map!, text);
         }
         if (subject.Form != Form.Changed || constants.Items?.All(item => item.Form == Form.Text) != true) return;
@@ -133,7 +141,7 @@ internal sealed class RuleChecker(RuleBook book, string? map, string action)
         return default;
     }
 
-    private enum Form { Unknown, Null, Text, List, Plain, Right, Changed, ChangedName, Maps, Map, Item, FoundItem, MapProperty, Net, Totals }
+    private enum Form { Unknown, Null, Text, List, Plain, NotText, Right, Changed, ChangedName, Maps, Map, Item, FoundItem, MapProperty, Net, Totals }
 
     /// <summary>The known part of a value.</summary>
     /// <param name="Form">The thing that the value stands for.</param>

@@ -140,7 +140,8 @@ internal sealed class RuleParser
     {
         if (_variables.LastIndexOf(word.Text) is >= 0 and int slot) return new(new RuleOperand.Variable(slot));
         if (Array.IndexOf(Names, word.Text) is >= 0 and int name) return new(new RuleOperand.Name((RuleName)name, word.Column));
-        _tokens.Fail(word.Column, $"the name '{Reject.Excerpt(word.Text)}' is unknown: the names are {string.Join(", ", Names)}");
+        string advice = RuleAdvice.ForName(word.Text) ?? $": the names are {string.Join(", ", Names)}";
+        _tokens.Fail(word.Column, $"the name '{Reject.Excerpt(word.Text)}' is unknown{advice}");
         return Constant(RuleValue.Null);
     }
 
@@ -197,11 +198,8 @@ internal sealed class RuleParser
         _tokens.Fail(_tokens.Next.Column, $"expected {expected}, but found {found}");
     }
 
-    private void FailUnsupported(RuleToken function)
-    {
-        string advice = function.Text == "has" ? ": compare with null, or use 'in'" : "";
-        _tokens.Fail(function.Column, $"'{Reject.Excerpt(function.Text)}' is not supported{advice}");
-    }
+    private void FailUnsupported(RuleToken function) =>
+        _tokens.Fail(function.Column, $"'{Reject.Excerpt(function.Text)}' is not supported{RuleAdvice.ForFunction(function.Text)}");
 
     private static Chain Constant(RuleValue value) => new(new RuleOperand.Constant(value));
 
