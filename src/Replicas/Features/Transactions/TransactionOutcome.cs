@@ -51,11 +51,18 @@ public sealed class TransactionOutcome
     {
         if (IsFinal) return IsLive;
         if (!CanBeFinal) throw HhsException.Invalid("the space has no seal authority, so no transaction becomes final");
-        await foreach (var fate in FatesAsync(cancel).ConfigureAwait(false))
+        try
         {
-            if (fate is TransactionFate.Final) return fate.Account.Verdict.IsLive;
+            await foreach (var fate in FatesAsync(cancel).ConfigureAwait(false))
+            {
+                if (fate is TransactionFate.Final) return fate.Account.Verdict.IsLive;
+            }
+            cancel.ThrowIfCancellationRequested();
         }
-        cancel.ThrowIfCancellationRequested();
+        catch (OperationCanceledException cancelled) when (cancel.IsCancellationRequested && Space.Create.HasRules)
+        {
+            throw WaitNotice.Cancelled("the sealer, which seals only while it runs, and after it has synced with a peer", cancelled, cancel);
+        }
         throw HhsException.Invalid("the space was closed before the transaction became final");
     }
 

@@ -27,6 +27,17 @@ public sealed class RuledItemTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_cancelled_wait_for_finality_says_that_the_sealer_needs_a_peer()
+    {
+        var town = await Peer.RuledSpaceAsync<Town>("town", Town.Rules);
+        string me = await town.AuthorAsync();
+        var outcome = await town.TransactAsync((t, tx) => tx.Put(t.Accounts, me, new(120)));
+
+        var cancelled = await Assert.ThrowsAnyAsync<OperationCanceledException>(() => outcome.WhenFinalAsync(new(canceled: true)));
+        Assert.Contains("after it has synced with a peer", cancelled.Message, StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task Mistakes_in_the_rules_and_in_the_class_of_the_space_are_reported_by_name_before_anything_is_stored()
     {
         string misspelled = Town.Rules.Replace("after.by ==", "after.bye ==", StringComparison.Ordinal);
