@@ -123,7 +123,7 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
     public Task<string?> WhyNotReadyAsync(CancellationToken cancel = default) => Runtime.WhyNotReadyAsync(cancel);
 
     /// <summary>Returns a reference to this node for code that must not stop it. Disposing of that reference does nothing.</summary>
-    public HhsNode Borrow() => new(Runtime, isBorrowed: true);
+    [EditorBrowsable(Never)] public HhsNode Borrow() => new(Runtime, isBorrowed: true);
 
     /// <summary>
     /// Stops the node and closes its connections. Calls in progress get up to five seconds to finish, and all acknowledged writes are stored.
@@ -373,7 +373,7 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
     // Objects of each built-in type, by their local names. Source: docs/types/README.md.
 
     /// <summary>Returns a random string to pass as the seed when you create an object. The object then gets a unique id that cannot be guessed.</summary>
-    public static string NewSeed() => SystemRandom.NewSeed();
+    [EditorBrowsable(Never)] public static string NewSeed() => SystemRandom.NewSeed();
 
     /// <summary>Opens the shared text with the given local name, or creates it if the name is new.</summary>
     /// <remarks>
