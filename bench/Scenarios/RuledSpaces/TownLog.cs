@@ -39,7 +39,7 @@ internal sealed class TownLog
     public string PersonOf(int member) => _persons[member].Id;
 
     /// <summary>Decrypts the log, as the owner's device does at its start.</summary>
-    public DecryptedContents Open() => new(Outer, new(Outer, _devices[0])) { OwnDevice = () => _devices[0].Id };
+    public DecryptedContents Open() => new(Outer, new(Outer, _devices[0])) { WritingDevice = () => _devices[0].Id };
 
     /// <summary>Appends a member's operation. All members use the owner's copy of the key, which saves a keyring for each.</summary>
     public void Write(int member, Literal.Map operation, Position? on = null)

@@ -46,7 +46,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     public SealedObject Outer => _sealed;
 
     /// <summary>Returns the key id with which this device writes. Null if the contents are only read.</summary>
-    public Func<string>? OwnDevice { get; init; }
+    public Func<string>? WritingDevice { get; init; }
 
     /// <summary>The number of entries that wait for a key, exceed the <see cref="PredecessorBudget"/>, or that only a newer release can read.</summary>
     public int Waiting => _waiting.Count;

@@ -14,7 +14,7 @@ internal sealed class EntryAuthors(DecryptedContents contents)
     public string Founder => _outer.AuthorOf(0);
 
     /// <summary>The key id with which this device writes, or null if it only reads.</summary>
-    public string? OwnDevice => contents.OwnDevice?.Invoke();
+    public string? WritingDevice => contents.WritingDevice?.Invoke();
 
     /// <summary>The author of an entry that this device would write now. Null if the device may not write.</summary>
     public RuleAuthor? Own
@@ -22,7 +22,7 @@ internal sealed class EntryAuthors(DecryptedContents contents)
         get
         {
             var latest = _outer.Scope.Log.FrontierVersion;
-            return OwnDevice is { } device ? Find(device, latest, _outer.JudgeFrom(latest)) : null;
+            return WritingDevice is { } device ? Find(device, latest, _outer.JudgeFrom(latest)) : null;
         }
     }
 

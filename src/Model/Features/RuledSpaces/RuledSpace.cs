@@ -153,8 +153,8 @@ internal sealed class RuledSpace : ISpaceFormat
 
     private string? WhySealIsIgnored(SpaceEntry entry, DagVersion at) => entry switch
     {
-        SpaceEntry.Seal when _authors.OwnDevice != SealerAt(at) => "Only the appointed device may seal.",
-        RuledEntry.Appointment when !_authors.IsOwnerKey(_authors.OwnDevice ?? "") => "Only an owner's recovery phrase appoints a sealer.",
+        SpaceEntry.Seal when _authors.WritingDevice != SealerAt(at) => "Only the appointed device may seal.",
+        RuledEntry.Appointment when !_authors.IsOwnerKey(_authors.WritingDevice ?? "") => "Only an owner's recovery phrase appoints a sealer.",
         _ => null,
     };
 

@@ -36,7 +36,7 @@ internal sealed class MemberView
     {
         (Sealed, _keys) = (obj, [own]);
         _keyring = new(obj, [own, .. more]);
-        _contents = new(obj, _keyring) { OwnDevice = () => WritingKey.Id };
+        _contents = new(obj, _keyring) { WritingDevice = () => WritingKey.Id };
         _access = new(obj);
         _activeKey = CreateKeyContext(own);
     }

@@ -33,7 +33,7 @@ internal static class RuledMessages
             if (ruled.OwnAuthor is { } writer) return writer.Person;
             // The rules never see a reader or a removed member, but her app still wants to know her items.
             var contents = (DecryptedContents)space.Scope.ExternalPermissions!;
-            string device = contents.OwnDevice!();
+            string device = contents.WritingDevice!();
             return contents.Outer.CardsOf(device, contents.Outer.Scope.Log.FrontierVersion).FirstOrDefault()?.Person.KeyId.ToString() ?? device;
         }
     }
