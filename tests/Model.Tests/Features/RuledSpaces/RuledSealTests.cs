@@ -150,6 +150,30 @@ public sealed class RuledSealTests
         Assert.Equal(150, Olga.Item("Accounts", Ann.Me)!["minutes"]);
     }
 
+    [Fact]
+    [Trait("Category", "Long")]
+    public void A_long_log_that_is_judged_while_it_loads_gives_the_same_verdicts_although_an_appointment_ends_its_seals()
+    {
+        _town.Appoint(Eve);
+        _town.Sync();
+        var overdrawn = Eve.Write(Payment(Eve, Ann, 121));
+        for (int i = 1; i <= 1_100; i++)
+        {
+            Eve.Transact(Post($"p{i}", Eve));
+            if (i % 100 == 0) Eve.Seal();
+        }
+        var loaded = Eve.Reload();
+        Assert.Equal((false, true), (loaded.VerdictOf(overdrawn)!.IsLive, loaded.IsFinal(overdrawn)));
+        Assert.Equal(1_100, ((ItemMap)loaded.Member(RuledPayloads.MapId("Posts"))!).Count);
+
+        Olga.Decide(new Change.Takes(Eve.Me, Right.Write));
+        _town.Appoint(Olga);
+        Eve.Hear(Olga);
+        loaded = Eve.Reload();
+        Assert.False(loaded.IsFinal(overdrawn));
+        Assert.Equal(0, ((ItemMap)loaded.Member(RuledPayloads.MapId("Posts"))!).Count);
+    }
+
     private Position AfterAPost()
     {
         Ann.Transact(Post("p", Ann));
