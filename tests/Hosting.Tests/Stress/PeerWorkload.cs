@@ -69,6 +69,12 @@ internal sealed partial class PeerWorkload(HhsPeer app, PeerWorkload.Friend frie
             async (next, key) => (await (await next.SpaceAsync("space")).MembersAsync()).Any(member => member.Name == key)),
         Write(async key => await (await app.SpaceAsync<Shop>("shop")).TransactAsync((shop, transaction) => transaction.Increment(shop.Stock, key)),
             async (next, key) => (await (await next.SpaceAsync<Shop>("shop")).ReadAsync(shop => shop.Stock)).GetValueOrDefault(key) == 1),
+        Write(async key => await Notes(await app.RuledSpaceAsync<Town>("town", TownRules)).PutAsync(key, new(key)),
+            async (next, key) => await Notes(await next.RuledSpaceAsync<Town>("town")).GetAsync(key) is not null),
+        Write(async key => await Notes(await app.RuledSpaceAsync<Town>("town", TownRules, WorkloadJson.Default)).PutAsync(key, new(key)),
+            async (next, key) => await Notes(await next.RuledSpaceAsync<Town>("town")).GetAsync(key) is not null),
+        Of(() => app.JoinSpaceAsync<Town>("other town", friend.Invitation)) with { Refusal = "not to a space with rules" },
+        Of(() => app.JoinSpaceAsync<Town>("other town", friend.Invitation, WorkloadJson.Default)) with { Refusal = "not to a space with rules" },
         Write(AttachAsync, async (next, key) => (await next.Attachments.StatusAsync((await Gifts(next).GetAsync(key))!.File!)).Here == FileBytes),
         Of(() => Task.WhenAll(_board.ToDictionaryAsync(), _board.CountAsync(), _board.ConflictsAsync(), _board.AuthorsAsync(), _board.UnreadableAsync())),
         Of(() => _gifts.OrderBy(card => card.Title).Take(3).WatchAsync().FirstAsync().AsTask()),
@@ -194,6 +200,8 @@ internal sealed partial class PeerWorkload(HhsPeer app, PeerWorkload.Friend frie
 
     private static IReplicatedLog<Card> Log(HhsPeer peer) => peer.Log("log", WorkloadJson.Default.Card, isPrivate: true);
 
+    private static IReplicatedMap<Note> Notes(IRuledSpace<Town> town) => town.Map(maps => maps.Notes);
+
     private static Task<TextHandle> Text(HhsPeer peer) => peer.TextAsync("text", isPrivate: true);
 
     /// <summary>A call, with its source text as the name.</summary>
@@ -207,11 +215,17 @@ internal sealed partial class PeerWorkload(HhsPeer app, PeerWorkload.Friend frie
 
     public sealed record Shop(CountersMember Stock);
 
+    public sealed record Note(string Text);
+
+    public sealed record Town(MapMember<Note> Notes);
+
     [JsonSerializable(typeof(Card))]
+    [JsonSerializable(typeof(Note))]
     private sealed partial class WorkloadJson : JsonSerializerContext;
 
     private static readonly PublicKey Colleague = SecretKey.Generate(SystemRandom.Instance).PublicKey;
 
     private const string BoardName = "boards/a";
+    private const string TownRules = """{ "maps": { "Notes": { "fields": { "text": "string" }, "add": {} } } }""";
     private const int FileBytes = 1000;
 }
