@@ -27,7 +27,7 @@ internal static partial class Page
     /// <summary>Loads the store from its files. Without this call, the peer uses memory only, and loses its data when the page closes.</summary>
     /// <returns>Whether the worker's JavaScript must create a key file for the recovery phrase.</returns>
     [JSExport]
-    internal static bool Load() => new UserSetting(_store = new(WorkerFile.Records, WorkerFile.Pieces, ReservedBytes)).NeedsKey;
+    internal static bool Load() => new UserSetting(_store = new(WorkerFile.Records, WorkerFile.Pieces, WorkerFile.ReservedBytes)).NeedsKey;
 
     /// <summary>Starts the peer.</summary>
     /// <param name="hasKeyFile">Whether the worker's JavaScript could read or create the key file for the recovery phrase.</param>
@@ -172,9 +172,6 @@ internal static partial class Page
     }
 
     private const int PeersChanged = 0;
-    // The number of bytes of the browser's storage quota that attachments must leave free, so that other objects can still be saved.
-    private const long ReservedBytes = 2 << 20;
-
     private sealed class BlobStream(int number) : Stream
     {
         private byte[] _buffer = [];

@@ -25,16 +25,16 @@ internal sealed partial class ScriptCrypto : HostCrypto
     // Casts a read-only span to a writable one, because JavaScript interop accepts only writable spans. This is safe, because the script only reads it.
     private static Span<byte> View(ReadOnlySpan<byte> bytes) => MemoryMarshal.CreateSpan(ref MemoryMarshal.GetReference(bytes), bytes.Length);
 
-    [JSImport("hashAt", "crypto")] private static partial void Sha256(nint bytes, int length, nint digest);
+    [JSImport("hashAt", ScriptModules.Crypto)] private static partial void Sha256(nint bytes, int length, nint digest);
 
-    [JSImport("seal", "crypto")]
+    [JSImport("seal", ScriptModules.Crypto)]
     private static partial void Encrypt(
         [JSMarshalAs<JSType.MemoryView>] Span<byte> key,
         [JSMarshalAs<JSType.MemoryView>] Span<byte> nonce,
         [JSMarshalAs<JSType.MemoryView>] Span<byte> message,
         [JSMarshalAs<JSType.MemoryView>] Span<byte> box);
 
-    [JSImport("open", "crypto")]
+    [JSImport("open", ScriptModules.Crypto)]
     private static partial bool Decrypt(
         [JSMarshalAs<JSType.MemoryView>] Span<byte> key,
         [JSMarshalAs<JSType.MemoryView>] Span<byte> nonce,

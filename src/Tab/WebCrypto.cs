@@ -33,6 +33,6 @@ internal static partial class WebCrypto
 
     /// <summary>Returns '1' for each valid signature and '0' for each other signature, or an empty string if the browser lacks Ed25519.</summary>
     /// <remarks>The keys, the signatures and the messages are each concatenated into one array.</remarks>
-    [JSImport("verify", "crypto")]
+    [JSImport("verify", ScriptModules.Crypto)]
     private static partial Task<string> VerifyAsync(byte[] keys, byte[] signatures, byte[] messages, int[] lengths);
 }

@@ -3,10 +3,13 @@ using Hhs.Peer.Store;
 
 namespace Hhs.Tab;
 
-/// <summary>A store file that the worker has opened in the browser's origin private file system (OPFS).</summary>
-/// <param name="number">The number of the file in the worker's script.</param>
+/// <summary>A store file that a script has opened, in the browser's origin private file system (OPFS) or in IndexedDB.</summary>
+/// <param name="number">The number of the file in the script.</param>
 internal sealed partial class WorkerFile(int number) : IStoreFile
 {
+    /// <summary>The number of bytes of the browser's storage quota that attachments must leave free, so that other objects can still be saved.</summary>
+    public const long ReservedBytes = 2 << 20;
+
     /// <summary>The store's main file, NAME.hhs, which holds everything except the pieces of attachments.</summary>
     public static WorkerFile Records => new(0);
 
@@ -30,13 +33,15 @@ internal sealed partial class WorkerFile(int number) : IStoreFile
         if (error.Length > 0) throw new IOException(error);
     }
 
-    [JSImport("size", "file")] private static partial double Size(int file);
+    [JSImport("size", ScriptModules.Files)] private static partial double Size(int file);
 
-    [JSImport("read", "file")] private static partial string Read(int file, [JSMarshalAs<JSType.MemoryView>] Span<byte> to, double at);
+    [JSImport("read", ScriptModules.Files)]
+    private static partial string Read(int file, [JSMarshalAs<JSType.MemoryView>] Span<byte> to, double at);
 
-    [JSImport("write", "file")] private static partial string Write(int file, [JSMarshalAs<JSType.MemoryView>] Span<byte> bytes, double at);
+    [JSImport("write", ScriptModules.Files)]
+    private static partial string Write(int file, [JSMarshalAs<JSType.MemoryView>] Span<byte> bytes, double at);
 
-    [JSImport("cut", "file")] private static partial string Cut(int file, double length);
+    [JSImport("cut", ScriptModules.Files)] private static partial string Cut(int file, double length);
 
-    [JSImport("close", "file")] private static partial void Close(int file);
+    [JSImport("close", ScriptModules.Files)] private static partial void Close(int file);
 }

@@ -1,4 +1,4 @@
-// Makes wwwroot/noble.js of the versions below: node src/Tab/npm/noble.mjs
+// Makes wwwroot/noble.js of the versions below, and of crypto-calls.js: node src/Tab/npm/noble.mjs
 import { execSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -13,7 +13,11 @@ writeFileSync('package.json', JSON.stringify({ dependencies: { ...libraries, esb
 execSync('npm install --ignore-scripts --no-audit --no-fund', { stdio: 'inherit' });
 
 const notices = Object.entries(libraries).map(([name, version]) => `${name} ${version}\n\n${readFileSync(`node_modules/${name}/LICENSE`, 'utf8').trim()}`);
-const contents = "export { chacha20poly1305 } from '@noble/ciphers/chacha.js'; export { sha256 } from '@noble/hashes/sha2.js';";
+const contents = `import { chacha20poly1305 } from '@noble/ciphers/chacha.js';
+import { sha256 } from '@noble/hashes/sha2.js';
+import { makeCryptoCalls } from '../../src/Tab/npm/crypto-calls.js';
+export { chacha20poly1305, sha256 };
+export const cryptoCalls = runtime => makeCryptoCalls(runtime, sha256, chacha20poly1305);`;
 createRequire(resolve('package.json'))('esbuild').buildSync({
   stdin: { contents, resolveDir: '.' }, bundle: true, format: 'esm', minify: true, lineLimit: 140, legalComments: 'none',
   banner: { js: `/*! Made by src/Tab/npm/noble.mjs: do not edit.\n\n${notices.join('\n\n')}\n*/` },

@@ -1,6 +1,6 @@
 // The peer itself: judges, stores and syncs. A worker, so that the page stays quick, and so that the browser's file system answers at once.
 import { dotnet } from './_framework/dotnet.js';
-import { chacha20poly1305, sha256 } from './noble.js';
+import { cryptoCalls } from './noble.js';
 import * as opfs from './store.js';
 
 const ports = new Map(), listeners = new Map();
@@ -249,8 +249,7 @@ async function start({ store, notKept, isWatched, ...how }) {
   const [runtime, why] = await Promise.race([Promise.all([made, notKept ?? openStoreWithResults(store, how)]), broken]);
   runtime.setModuleImports('worker', { tell, eraseResults, note: what => console.info(`hhs: ${what}`) });
   runtime.setModuleImports('file', storage.calls);
-  const hashAt = (at, length, to) => runtime.localHeapViewU8().set(sha256(runtime.localHeapViewU8().subarray(at, at + length)), to);
-  runtime.setModuleImports('crypto', { verify, hashAt, ...longInputs });
+  runtime.setModuleImports('crypto', cryptoCalls(runtime));
   runtime.setModuleImports('blobs', blobCalls);
   runtime.setModuleImports('ports', portCalls);
   page = (await runtime.getAssemblyExports('Hhs.Tab.dll')).Hhs.Tab.Page;
@@ -264,33 +263,6 @@ async function start({ store, notKept, isWatched, ...how }) {
   // A browser does not tell a page that the data of its site were deleted.
   if (why === '') setInterval(async () => { if (!await storage.isThere()) postMessage({ lost: true }); }, LookMs);
 }
-
-async function verify(keys, signatures, messages, lengths) {
-  const known = new Map();
-  const keyAt = i => {
-    const raw = keys.subarray(32 * i, 32 * i + 32), name = raw.join();
-    if (!known.has(name)) known.set(name, crypto.subtle.importKey('raw', raw, 'Ed25519', false, ['verify']));
-    return known.get(name);
-  };
-  try {
-    let at = 0;
-    return (await Promise.all(Array.from(lengths, async (length, i) => {
-      const message = messages.subarray(at, at += length);
-      return await crypto.subtle.verify('Ed25519', await keyAt(i), signatures.subarray(64 * i, 64 * i + 64), message) ? '1' : '0';
-    }))).join('');
-  } catch {
-    return '';   // no Ed25519 here: the peer verifies itself
-  }
-}
-
-// Each takes views of the runtime's memory, and writes into the last one.
-const longInputs = {
-  seal: (key, nonce, message, box) => box.set(chacha20poly1305(key.slice(), nonce.slice()).encrypt(message.slice())),
-  open: (key, nonce, box, message) => {
-    try { message.set(chacha20poly1305(key.slice(), nonce.slice()).decrypt(box.slice())); } catch { return false; }
-    return true;
-  },
-};
 
 // Connections, by number: WebSockets, and ports to other peers in the same page.
 let numbers = 0;
