@@ -1,6 +1,7 @@
 // Lints JavaScript and TypeScript files with ESLint, and checks the JSDoc types of those in src. `.ci/check-scripts` installs and runs it.
 // The files in exempt.txt were written before these checks existed. Do not add to that list.
 import { readdirSync, readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import js from '@eslint/js';
 import { ESLint } from 'eslint';
@@ -52,6 +53,7 @@ function checkTypes(files) {
     allowJs: true, checkJs: true, strict: true, noEmit: true,
     target: ts.ScriptTarget.ESNext, module: ts.ModuleKind.ESNext, moduleResolution: ts.ModuleResolutionKind.Bundler,
     typeRoots: [types], types: [], paths: { react: [`${types}/react`] },
+    rootDirs: ['src/Blazor/wwwroot', 'src/Tab/wwwroot'].map(folder => resolve(folder)),   // the package serves scripts of both from one folder
   };
   const program = ts.createProgram(files, options);
   const problems = files.flatMap(file => ts.getPreEmitDiagnostics(program, program.getSourceFile(file)));

@@ -111,6 +111,9 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// <remarks>The migration waits for each report. Pass a <see cref="Progress{T}"/>, which forwards the reports to your UI thread.</remarks>
     public IProgress<double>? MigrationProgress { get; init; }
 
+    /// <summary>The browser's tab in which this peer runs; null outside Blazor.</summary>
+    internal IBrowserTab? Tab { get; set; }
+
     // The following members give access to this device's identity, its connections and the peer's features.
 
     /// <summary>Opens the store now instead of on its first use, and starts to sync. Await it to show a start screen, or to catch errors early.</summary>

@@ -45,7 +45,7 @@ export class StoreDatabase {
     const files = [];
     for (let file = 0; file < fileCount; file++) {
       const chunks = await readChunks(transaction.objectStore('chunks'), file);
-      if (!head && chunks.size > 0) throw new Error('its database is damaged: the lengths of its files are missing');
+      if (!head && chunks.size > 0) throw new DOMException('its database is damaged: the lengths of its files are missing', 'DataError');
       files.push({ size: head?.sizes[file] ?? 0, chunks });
     }
     return files;
@@ -60,13 +60,7 @@ export class StoreDatabase {
     await this.#write(async (meta, stored) => {
       const head = await resultOf(meta.get('head'));
       if (head?.revision !== this.#revision) throw new Error('another tab has taken over the store');
-      for (const [file, { chunks }] of files.entries()) {
-        for (const [index, bytes] of chunks) {
-          if (bytes) stored.put(bytes, [file, index]);
-          else stored.delete([file, index]);
-        }
-      }
-      meta.put({ revision, sizes: files.map(({ size }) => size) }, 'head');
+      putChanges(meta, stored, files, revision);
     });
     this.#revision = revision;
   }
@@ -122,6 +116,22 @@ export class StoreDatabase {
 }
 
 /**
+ * @param {IDBObjectStore} meta
+ * @param {IDBObjectStore} stored
+ * @param {FileChunks[]} files
+ * @param {string} revision
+ */
+export function putChanges(meta, stored, files, revision) {
+  for (const [file, { chunks }] of files.entries()) {
+    for (const [index, bytes] of chunks) {
+      if (bytes) stored.put(bytes, [file, index]);
+      else stored.delete([file, index]);
+    }
+  }
+  meta.put({ revision, sizes: files.map(({ size }) => size) }, 'head');
+}
+
+/**
  * @param {IDBObjectStore} stored
  * @param {number} file
  */
@@ -144,7 +154,7 @@ async function readChunks(stored, file) {
  * @param {IDBRequest<T>} request
  * @returns {Promise<T>}
  */
-function resultOf(request) {
+export function resultOf(request) {
   return new Promise((resolve, reject) => {
     request.onsuccess = () => resolve(request.result);
     request.onerror = () => reject(request.error);
@@ -157,7 +167,7 @@ function resultOf(request) {
  * @param {Promise<T>} result
  * @returns {Promise<T>}
  */
-function unlessBlocked(result) {
+export function unlessBlocked(result) {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(reject, BlockedMs, new DOMException('IndexedDB does not answer: close the other tabs of this site', 'TimeoutError'));
     result.then(resolve, reject).finally(() => clearTimeout(timer));

@@ -25,6 +25,8 @@ export class Quota {
     this.#plentyBytes = Math.max(PlentyBytesMin, storedBytes);
   }
 
+  get freeBytes() { return this.#freeBytes; }
+
   /**
    * Accounts for a write, or throws if it does not fit.
    * @param {number} growth In bytes; negative for a file that shrinks.

@@ -12,6 +12,7 @@ const FileMiBMax = 256;
  *
  * @typedef {object} CommitFailure
  * @property {string} reason
+ * @property {unknown} error
  * @property {number} firstLost The first commit number of which certainly nothing is stored.
  * @property {boolean} isRepeated Whether no commit has succeeded since the last failure.
  */
@@ -71,6 +72,11 @@ export class IndexedDbStore {
 
   /** The number of the commit that will have the next write. */
   get nextCommit() { return this.#started + 1; }
+
+  /** Whether all writes up to now are on the disk. */
+  get isCommitted() { return this.#committed === this.#needed; }
+
+  get freeBytes() { return this.#quota.freeBytes; }
 
   /**
    * Runs `send` when all writes up to now are on the disk. Output keeps its order.
@@ -173,6 +179,7 @@ export class IndexedDbStore {
     const isRolledBack = await this.#database.isUnchanged();
     this.#onFailure({
       reason: `the browser cannot write to IndexedDB (${error})`,
+      error,
       firstLost: isRolledBack ? this.#started : this.nextCommit,
       isRepeated: this.#hasFailedBefore && this.#committed === 0,
     });

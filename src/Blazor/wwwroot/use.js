@@ -1,0 +1,13 @@
+/**
+ * Reports each sign that the user works in this tab: it becomes visible, or gets the focus, a click or a key.
+ * @param {() => void} onUse
+ * @param {AbortSignal} signal Ends the reports.
+ */
+export function watchUse(onUse, signal) {
+  const report = () => {
+    if (!document.hidden) onUse();
+  };
+  document.addEventListener('visibilitychange', report, { signal });
+  addEventListener('focus', report, { signal });   // of the window only, because an app may focus its elements by itself
+  for (const input of ['pointerdown', 'keydown']) addEventListener(input, report, { signal, capture: true, passive: true });
+}
