@@ -1,29 +1,44 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Actors.Spaces;
 
 namespace Hhs.Actors.Tests.Samples;
 
 /// <summary>The README's example without a server.</summary>
 public sealed class ReadmeSample
 {
-    record Todo(string Text);
+    record Post(string By, string Text);
+    record Forum(MapMember<Post> Posts);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_that_joins_by_invitation_gets_the_items_and_can_edit_them()
+    public async Task A_post_in_the_name_of_another_member_is_refused_and_an_honest_post_arrives()
     {
+        using var Console = new StringWriter();
+        string rules = """
+            { "maps": { "Posts": {
+                "fields": { "by": "string", "text": "string" },
+                "add": { "Post in your own name.": "after.by == author" } } } }
+            """;
         await using var ann = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
-        var annsTodos = ann.Map<Todo>("todos");
-        await annsTodos.AddAsync(new Todo("milk"));
-        string invitation = await annsTodos.InviteAsync();   // the map's id, and Ann's key and address
+        var annsForum = await ann.RuledSpaceAsync<Forum>("forum", rules);
+        string invitation = await annsForum.InviteAsync(MemberRight.Write);
 
         await using var bob = await HhsNode.StartAsync(new());
-        var bobsTodos = bob.Map<Todo>("todos");
-        await bobsTodos.JoinAsync(invitation);               // from now on, both can edit the map
-        var change = await bobsTodos.ChangesAsync(withAll: true).FirstAsync();
-        Console.WriteLine(change.Item?.Text);                // prints: milk
-        Assert.Equal(new Todo("milk"), change.Item);
+        var bobsForum = await bob.JoinSpaceAsync<Forum>("forum", invitation);
+        var posts = bobsForum.Map(forum => forum.Posts);
+        await posts.AddAsync(new Post(By: await bobsForum.AuthorAsync(), "Hello!"));
+        try
+        {
+            await posts.AddAsync(new Post(By: await annsForum.AuthorAsync(), "I resign."));
+        }
+        catch (TransactionRefusedException refusal)
+        {
+            Console.WriteLine(refusal.Message);   // prints: Post in your own name.
+        }
 
-        await bobsTodos.PutAsync(change.Key, new Todo("oat milk"));
-        await annsTodos.ChangesAsync(withAll: true).FirstAsync(edit => edit.Item?.Text == "oat milk");
-        Assert.Equal(new Todo("oat milk"), await annsTodos.GetAsync(change.Key));
+        Assert.Equal("Post in your own name.", Console.ToString().Trim());
+        Assert.Equal(1, await posts.CountAsync());
+        var arrived = await annsForum.Map(forum => forum.Posts).ChangesAsync(withAll: true).FirstAsync();
+        Assert.Equal("Hello!", arrived.Item?.Text);
     }
 }
