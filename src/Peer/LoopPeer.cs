@@ -310,7 +310,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
     /// <summary>Returns a handle for an object. If the object is not stored yet, it is requested from peers from now on.</summary>
     public Task<ObjectHandle> FollowAsync(ContentHash id) => OpenHandleAsync(id, _objects.Follow);
 
-    /// <summary>Requests a partial copy of an object, and keeps the copy in sync. Source: docs/internals/partial-sync.md.</summary>
+    /// <summary>Requests a partial copy of an object, and keeps the copy in sync. Source: docs/peer-to-peer/partial-sync.md.</summary>
     /// <exception cref="HhsException">A full copy is already stored, or is being fetched.</exception>
     public async Task<ObjectHandle> FollowPartialCopyAsync(ContentHash id, PartTerms terms)
     {

@@ -14,7 +14,7 @@ public sealed partial class DocumentTests
     [Fact]
     [Refuses("README.md", "<!--", Instead = SampleMark)]
     public void The_readme_and_the_tutorial_have_samples() =>
-        Assert.Subset(DocumentsWithSamples.Select(row => row.Data).ToHashSet(), new HashSet<string> { "README.md", "docs/internals/custom-type.md" });
+        Assert.Subset(DocumentsWithSamples.Select(row => row.Data).ToHashSet(), new HashSet<string> { "README.md", "docs/types/custom-type.md" });
 
     [Theory]
     [MemberData(nameof(DocumentsWithSamples))]

@@ -460,7 +460,7 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
     /// <param name="name">The object's name on this node. The <c>hhs</c> tool uses the same name.</param>
     /// <param name="capabilities">For a new object: maps each permission to the names of the permissions that manage it, or to <c>creator</c>.</param>
     /// <param name="forOriginals">
-    /// True creates the type that the TypeScript version understands (docs/internals/peer-details.md#permissions-with-the-typescript-version).
+    /// True creates the type that the TypeScript version understands (docs/internals/typescript.md).
     /// </param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The name belongs to an object of another type.</exception>

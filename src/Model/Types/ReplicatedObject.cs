@@ -26,7 +26,7 @@ namespace Hhs.Model.Types;
 /// A nested object shares its parent's log, and its operations are wrapped in the parent's <c>update</c> operations.
 /// Many of the virtual methods pass such an operation on to the nested object by default.
 /// </para>
-/// Source: docs/internals/custom-type.md.
+/// Source: docs/types/custom-type.md.
 /// </remarks>
 public abstract class ReplicatedObject(ObjectScope scope)
 {

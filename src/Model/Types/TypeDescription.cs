@@ -6,7 +6,7 @@ namespace Hhs.Model.Types;
 /// <summary>Describes a data type to generic tools: its names, how to create and show an object, and the syntax of its operations and conditions.</summary>
 /// <remarks>
 /// The command line, the browser client, export formats and other generic code read the description, so they need no hard-coded list of
-/// types. Source: docs/internals/custom-type.md.
+/// types. Source: docs/types/custom-type.md.
 /// </remarks>
 /// <param name="name">The name in commands and in the browser client, such as <c>counter</c>.</param>
 /// <param name="title">The name with its article, for messages, such as <c>a counter</c>.</param>

@@ -96,7 +96,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// <summary>The author name that other users see in the history of your changes; null for none.</summary>
     public string? Name { get; init; }
 
-    /// <summary>The data types that this peer knows. Add your own with <c>TypeRegistry.BuiltIn.With</c>. Source: docs/internals/custom-type.md.</summary>
+    /// <summary>The data types that this peer knows. Add your own with <c>TypeRegistry.BuiltIn.With</c>. Source: docs/types/custom-type.md.</summary>
     public TypeRegistry Types { get; init; } = TypeRegistry.BuiltIn;
 
     /// <summary>The size in bytes up to which attachments are downloaded automatically. Set it to 0 to save mobile data.</summary>
@@ -192,7 +192,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
 
     /// <summary>
     /// Opens or creates the space with the given name. A space is a group of objects that a transaction can change together.
-    /// The class <typeparamref name="T"/> declares those objects. Source: docs/internals/shop.md.
+    /// The class <typeparamref name="T"/> declares those objects. Source: docs/peer-to-peer/shop.md.
     /// </summary>
     [RequiresUnreferencedCode(SpaceShape.NeedsReflection), RequiresDynamicCode(SpaceShape.NeedsReflection)]
     public async Task<IReplicatedSpace<T>> SpaceAsync<T>(string name, JsonSerializerContext? types = null, CancellationToken cancel = default) where T : class
@@ -425,7 +425,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     public Task<GrowSetHandle> GrowSetAsync(string name, AuthorityRules authority, CancellationToken cancel = default) =>
         OpenProtectedAsync<GrowSetHandle>(name, seed => GrowSetPayloads.Create(seed, []), authority, cancel);
 
-    // Objects of any known type, by their ids, as in HhsNode.Objects. Source: docs/internals/custom-type.md.
+    // Objects of any known type, by their ids, as in HhsNode.Objects. Source: docs/types/custom-type.md.
 
     /// <summary>Creates an object of a type in <see cref="Types"/>. Equal payloads create the same object, unless it is private.</summary>
     /// <param name="createPayload">The payload of the object's first entry.</param>

@@ -45,6 +45,7 @@ public sealed partial class SequenceHandle(ObjectHandle handle) : TypedHandle<Se
     }
 
     /// <summary>Deletes <paramref name="count"/> items, starting at an index.</summary>
+    /// <remarks>It writes several entries if the items come from more than 1,024 inserts, or from more than 64 separate ranges of one insert.</remarks>
     public async Task DeleteAsync(int index, int count, CancellationToken cancel = default)
     {
         // Resolve the indices to item ids first, so that concurrent inserts cannot shift the range.

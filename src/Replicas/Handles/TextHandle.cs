@@ -66,7 +66,7 @@ public sealed partial class TextHandle(ObjectHandle handle) : TypedHandle<TextDe
     public Task<SequenceCursor> CursorAsync(int index, [Optional] bool stickToNext, CancellationToken cancel) =>
         Object.AskAsync<SequenceCursor>(new TextMessages.CursorAt(index, stickToNext), null, cancel);
 
-    /// <summary>Returns the current index of a cursor.</summary>
+    /// <summary>Returns the current index of a cursor, or 0 if the character that it is attached to has not arrived yet.</summary>
     public Task<int> IndexOfAsync(SequenceCursor cursor, CancellationToken cancel = default) =>
         Object.AskAsync<int>(new TextMessages.IndexOf(cursor), null, cancel);
 

@@ -3,7 +3,7 @@ using Hhs.Actors.Settings;
 
 namespace Hhs.Actors.Tests.Samples;
 
-/// <summary>The samples of docs/internals/partial-sync.md.</summary>
+/// <summary>The samples of docs/peer-to-peer/partial-sync.md.</summary>
 public sealed class PartSample
 {
     private sealed record Contact(string Town);

@@ -7,7 +7,7 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Actors.Tests.Samples;
 
-/// <summary>The tutorial's poll (docs/internals/custom-type.md) between nodes that know the type, and through one that does not.</summary>
+/// <summary>The tutorial's poll (docs/types/custom-type.md) between nodes that know the type, and through one that does not.</summary>
 public sealed class PollSample
 {
     private static readonly TypeRegistry Types = TypeRegistry.BuiltIn.With(new PollType());

@@ -8,7 +8,7 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Actors.Tests.Samples;
 
-/// <summary>The tutorial's type (docs/internals/custom-type.md): a poll with one vote a person, and a closing that counts as a barrier.</summary>
+/// <summary>The tutorial's type (docs/types/custom-type.md): a poll with one vote a person, and a closing that counts as a barrier.</summary>
 public sealed class PollType() : NativeType(Id, ["vote", "close"], ("options", true, AreOptions))
 {
     public const string Id = "example/poll_v1";

@@ -12,7 +12,7 @@ using static Hhs.Model.Tests.Types.Capabilities.CapabilityScript;
 
 namespace Hhs.Model.Tests.Samples;
 
-/// <summary>The tutorial's type (docs/internals/custom-type.md) under the contract of every type, and its own rules.</summary>
+/// <summary>The tutorial's type (docs/types/custom-type.md) under the contract of every type, and its own rules.</summary>
 public sealed class PollTests : ReplicatedTypeContract
 {
     private static readonly AuthorityRules Nobody = new(CanonicalJson.Hash("no object").ToString(), new Dictionary<string, string>(), [], true);

@@ -9,7 +9,7 @@ using Hhs.Model.States;
 namespace Hhs.Actors.Node;
 
 /// <summary>Fetches, lists and drops a node's partial copies. A partial copy holds only a selection of a large object.</summary>
-/// <remarks>Source: docs/internals/partial-sync.md.</remarks>
+/// <remarks>Source: docs/peer-to-peer/partial-sync.md.</remarks>
 public sealed class NodeParts
 {
     private readonly NodeClient _client;

@@ -2,7 +2,7 @@ namespace Hhs.Model.Types.Record;
 
 /// <summary>The schema rule for one field of a record.</summary>
 /// <param name="Type">The kind of value: string, number, integer, boolean, array, map, any or object.</param>
-/// <param name="IsRequired">True if the field must exist when the record is created and can never be removed.</param>
+/// <param name="IsRequired">True if the field must exist when the record is created and can never be removed. A nested object cannot be required.</param>
 /// <param name="Min">The lowest allowed number, or the minimum length of a string (in UTF-16 code units), array or map.</param>
 /// <param name="Max">The highest allowed number, or the maximum length of a string (in UTF-16 code units), array or map.</param>
 /// <param name="ContentType">The type id of the nested object, for a field of the kind object.</param>

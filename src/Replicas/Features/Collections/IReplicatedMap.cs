@@ -106,7 +106,10 @@ public interface IReplicatedMap<T> where T : notnull
     IAsyncEnumerable<ItemChange<T>> ChangesAsync(bool withAll, CancellationToken cancel = default);
 
     /// <summary>Streams batches of changes until cancelled. The first batch has all changes since a version that you stored from an earlier batch.</summary>
-    /// <remarks>If the version is null, the first batch has all items.</remarks>
+    /// <remarks>
+    /// If the version is null, the first batch has all items. Each node of a cluster gets all changes, so run the loop on only one of them.
+    /// While the map has more than 1,024 concurrent writes, the version does not advance, so those batches come again after a restart.
+    /// </remarks>
     /// <exception cref="HhsException">The text is not a valid version, or this device does not have that version.</exception>
     IAsyncEnumerable<ChangeBatch<ItemChange<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default) => throw new NotSupportedException();
 
@@ -161,6 +164,7 @@ public interface IReplicatedMap<T> where T : notnull
     /// <remarks>
     /// If there are items to copy, the call waits until the joined map has arrived. This map stays unchanged until the call completes.
     /// Repeating the call creates no duplicates.
+    /// The copied items have no history. The old map stays on the device without a name, until you drop it.
     /// </remarks>
     /// <exception cref="HhsException">
     /// You may not write to the joined map, or this map is private and the joined map is not, or the text is not an invitation to a map.
@@ -172,7 +176,7 @@ public interface IReplicatedMap<T> where T : notnull
     /// <remarks>
     /// The task completes when the partial copy has arrived. This device trusts the inviter about the map's contents.
     /// A read of all items returns only the items in the partial copy. A read of a key outside the partial copy is refused.
-    /// Source: docs/internals/partial-sync.md.
+    /// Source: docs/peer-to-peer/partial-sync.md.
     /// </remarks>
     /// <exception cref="HhsException">As for <see cref="JoinAsync"/>, or the selection is not valid, or no peer has sent the data in time.</exception>
     Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) =>

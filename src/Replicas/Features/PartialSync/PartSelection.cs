@@ -8,7 +8,7 @@ using Hhs.Model.Types;
 namespace Hhs.Actors.Parts;
 
 /// <summary>Selects the data of a partial copy by a text such as <c>last 100</c> or <c>fields a..f</c>.</summary>
-/// <remarks>The meaning depends on the object's type, which is known only after the object has been found. Source: docs/internals/partial-sync.md.</remarks>
+/// <remarks>The meaning depends on the object's type, which is known only after the object has been found. Source: docs/peer-to-peer/partial-sync.md.</remarks>
 public sealed record PartSelection
 {
     private PartSelection(string text, Kind kind, string from, string upTo, int count) =>

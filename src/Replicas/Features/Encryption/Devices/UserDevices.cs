@@ -52,6 +52,8 @@ public sealed class UserDevices
     /// Your other devices add this device to objects that are created later.
     /// A named private object that was never written or shared is replaced by the object of that name from your other devices.
     /// Maps, lists and logs that are open switch to the replacement.
+    /// If those devices have no such name, or no peer answers, the replacement is a new, empty object that the phrase can recover.
+    /// Items that are added during the call are copied to the replacement, and also stay in <c>NAME-old</c>.
     /// An object that you joined while your phrase was not on the device becomes readable when another member's device is online.
     /// </remarks>
     /// <param name="words">Your recovery phrase.</param>
