@@ -1,4 +1,4 @@
-# A cluster of three nodes that are one peer, and their database. See docs/internals/cluster-details.md.
+# A cluster of three nodes that are one peer, and their database. See docs/operations/clusters.md#a-cluster-of-hhs-serve.
 # Peers on this machine use any of 127.0.0.1:4001, 4002 and 4003. Choose a password, and try it. The commands that begin with hhs need it installed:
 #   export HHS_DB_PASSWORD=change-me
 #   docker compose up --build --wait
