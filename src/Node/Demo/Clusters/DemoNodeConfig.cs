@@ -28,7 +28,7 @@ internal sealed record DemoNodeConfig(string Folder, int ClusterPort, int PeerPo
     /// <summary>The path of the node's configuration file.</summary>
     public string ConfigFile => Path.Combine(Folder, "hhs.conf");
 
-    /// <summary>Writes the node's configuration file as in docs/operations/clusters.md#a-cluster-of-hhs-serve, but with shorter timeouts. Returns the file's path.</summary>
+    /// <summary>Writes the node's configuration file as in docs/operations/clusters.md, but with shorter timeouts. Returns the file's path.</summary>
     /// <param name="all">All nodes of the cluster, which become the seed nodes.</param>
     /// <param name="connectionString">The connection string of the shared database.</param>
     /// <param name="userConfigFile">The path of the user's configuration file, whose settings the demo's settings override, or null.</param>
