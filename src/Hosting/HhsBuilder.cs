@@ -226,7 +226,7 @@ public sealed class HhsBuilder
     }
 
     /// <summary>
-    /// Tells your code which collections of the family that was just registered are open on devices. Source: docs/internals/server-details.md.
+    /// Tells your code which collections of the family that was just registered are open on devices. Source: docs/server/many-collections.md.
     /// </summary>
     /// <remarks>
     /// The callback runs when the first device on this instance opens a collection, and its token is cancelled when the last one has gone.

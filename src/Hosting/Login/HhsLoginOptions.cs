@@ -43,7 +43,7 @@ public sealed class HhsLoginOptions
 
     /// <summary>
     /// The maximum memory, in bytes, that one user's merges of many concurrent branches can take in all collections together. The default is 32 MiB.
-    /// Further such writes stay unsaved on the devices. See docs/internals/server-details.md#the-limit-for-merges.
+    /// Further such writes stay unsaved on the devices. See docs/server/login.md#the-limit-for-merges.
     /// </summary>
     public long MergeBytesMax { get; set; } = 32L << 20;
 
