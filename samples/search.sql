@@ -1,4 +1,4 @@
--- Full-text search in a live SQLite table (docs/data/tables.md). These triggers keep an FTS5 index current. Refill it after a vacuum.
+-- Full-text search in a live SQLite table (docs/data/sql-copies.md). These triggers keep an FTS5 index current. Refill it after a vacuum.
 create virtual table people_text using fts5(name, city);
 insert into people_text (rowid, name, city) select rowid, name, city from people;
 create trigger people_in after insert on people begin

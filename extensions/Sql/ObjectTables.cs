@@ -11,7 +11,7 @@ namespace Hhs.Sql;
 /// <remarks>
 /// The table <c>hhs_tables</c> records which version of its object each table shows.
 /// A table differs from that version only by SQL edits that are not yet written to the object.
-/// This holds after every commit in the database. Source: docs/data/tables.md.
+/// This holds after every commit in the database. Source: docs/data/sql-copies.md.
 /// </remarks>
 public sealed class ObjectTables : IAsyncDisposable
 {

@@ -49,7 +49,7 @@ public sealed class TableChoice
     /// <remarks>
     /// Each column contains only values of its property's type. Other values appear in the column <c>more</c>.
     /// An edit of a property with <see cref="CounterAttribute"/> is applied as an increment.
-    /// An existing table gets the new columns and types, and is refilled. Source: docs/data/tables.md.
+    /// An existing table gets the new columns and types, and is refilled. Source: docs/data/sql-copies.md.
     /// </remarks>
     /// <typeparam name="T">The type of the items.</typeparam>
     /// <param name="name">The object's name. For the object <c>seats</c> in the space <c>theatre</c>, use <c>theatre_seats</c>.</param>

@@ -10,7 +10,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Sql.Tests.Samples;
 
-/// <summary>The sample of docs/internals/sql-details.md: a web app whose DbContext reads and writes a synced map.</summary>
+/// <summary>The sample of docs/data/sql-copies.md: a web app whose DbContext reads and writes a synced map.</summary>
 public sealed class EfCoreSample
 {
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Hhs.Sql.Tests.Samples;
 
-/// <summary>The sample of docs/data/tables.md: a host app that keeps tables.</summary>
+/// <summary>The sample of docs/data/sql-copies.md: a host app that keeps tables.</summary>
 public sealed class HostedSample
 {
     private sealed record Todo(string Text, bool Done);
