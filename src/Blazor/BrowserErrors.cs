@@ -19,15 +19,20 @@ internal static class BrowserErrors
     }
 
     /// <summary>Explains the failure of a journal to read its files.</summary>
-    public static JournalException OfJournal(string folder, JournalException failure) =>
-        new(failure.Fault, $"The browser cannot open the store '{folder}' ({failure.Message.TrimEnd('.')}).{AdviceFor(failure.Fault)}", failure);
+    public static JournalException OfJournal(string folder, JournalException failure)
+    {
+        // No other program writes this database, so a file of another kind is a damaged one.
+        bool isForeign = failure.Fault == JournalFault.ForeignSchema;
+        var (fault, advice) = isForeign ? (JournalFault.Corrupt, AdviceFor(JournalFault.Corrupt)) : (failure.Fault, "");
+        return new(fault, $"The browser cannot open the store '{folder}' ({failure.Message}).{advice}", failure);
+    }
 
     public static JournalException OfErasing(string folder, string error) =>
         new(JournalFault.Unwritable, $"The browser cannot delete the store '{folder}' ({error}). Clear this site's data in the browser's settings.");
 
     private static string AdviceFor(JournalFault fault) => fault switch
     {
-        JournalFault.Corrupt or JournalFault.NotADatabase => " Clear this site's data in the browser's settings, and sync again.",
+        JournalFault.Corrupt => " Clear this site's data in the browser's settings, and sync again.",
         JournalFault.Full => " Free some space, and try again.",
         JournalFault.NewerSchema => " A newer release of the app has used it: close all tabs of this site, and open it again.",
         JournalFault.Unwritable => " The page needs https or localhost, and a browser that lets it store data.",

@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Private;
 using Hhs.Peer.App;
 using Hhs.Peer.Store;
 using Hhs.Tab;
@@ -29,13 +28,13 @@ internal sealed partial class BrowserStore : ITabStore
     public Task<CommitFailure> Failed => _failed.Task;
 
     /// <inheritdoc cref="IBrowserTab.OpenStoreAsync"/>
-    public static async Task<ITabStore> OpenAsync(string folder, Action<string> warn)
+    public static async Task<ITabStore> OpenAsync(string folder)
     {
         var store = new BrowserStore(folder);
         if (await Open(store._turn, folder, store.OnFailure).ConfigureAwait(false) is { } error) throw BrowserErrors.OfOpening(folder, error);
         try
         {
-            store.ReadJournal(warn);
+            store.ReadJournal();
             return store;
         }
         catch
@@ -60,7 +59,7 @@ internal sealed partial class BrowserStore : ITabStore
 
     public Task CloseAsync() => _closed ??= Close(_turn);
 
-    private void ReadJournal(Action<string> warn)
+    private void ReadJournal()
     {
         try
         {
@@ -70,10 +69,9 @@ internal sealed partial class BrowserStore : ITabStore
         {
             throw BrowserErrors.OfJournal(_folder, failure);
         }
-        new UserSetting(_journal).Recover(warn);
     }
 
-    private WorkerFile FileOf(int index) => new(_turn * FileCount + index);
+    private TurnFile FileOf(int index) => new(new WorkerFile(_turn * FileCount + index), () => _closed is not null);
 
     private void OnFailure(string reason, bool isTakenOver) => _failed.SetResult(new(reason, isTakenOver));
 

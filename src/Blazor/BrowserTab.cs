@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
 using Hhs.Actors.Objects;
+using Hhs.Peer;
 using Hhs.Peer.App;
 using Hhs.Tab;
 
@@ -9,9 +10,8 @@ namespace Hhs.Blazor;
 
 /// <summary>Passes the calls of one peer to its <c>Tab</c> in tab.js, and the events back.</summary>
 /// <param name="folder">The name of the store.</param>
-/// <param name="warn">Receives the store's warnings.</param>
 [SupportedOSPlatform("browser")]
-internal sealed partial class BrowserTab(string folder, Action<string> warn) : IBrowserTab
+internal sealed partial class BrowserTab(string folder) : IBrowserTab
 {
     private JSObject? _tab;
     private bool _isStopped;
@@ -24,14 +24,14 @@ internal sealed partial class BrowserTab(string folder, Action<string> warn) : I
     public async Task<bool> StartAsync(Action<TabEvent> report)
     {
         await ScriptModules.LoadAsync().ConfigureAwait(false);
-        ObjectDisposedException.ThrowIf(_isStopped, typeof(Peer.HhsPeer));
+        ObjectDisposedException.ThrowIf(_isStopped, typeof(HhsPeer));
         _tab ??= Create(folder);
         string? error = await Start(_tab, name =>
         {
             // A tab of a later release may send a message that this release does not know.
             if (Enum.TryParse<TabEvent>(name, out var known)) report(known);
         }).ConfigureAwait(false);
-        ObjectDisposedException.ThrowIf(_isStopped, typeof(Peer.HhsPeer));
+        ObjectDisposedException.ThrowIf(_isStopped, typeof(HhsPeer));
         return error is null ? IsVisible() : throw BrowserErrors.OfOpening(folder, error);
     }
 
@@ -41,7 +41,7 @@ internal sealed partial class BrowserTab(string folder, Action<string> warn) : I
 
     public void ReleaseLock() => ReleaseLock(Tab);
 
-    public Task<ITabStore> OpenStoreAsync() => BrowserStore.OpenAsync(folder, warn);
+    public Task<ITabStore> OpenStoreAsync() => BrowserStore.OpenAsync(folder);
 
     public Task? YieldIfDue() => Stopwatch.GetElapsedTime(_resumedAt) < Slice ? null : YieldAsync();
 

@@ -24,7 +24,7 @@ public static class HhsPeerServiceCollectionExtensions
         {
             if (!OperatingSystem.IsBrowser()) throw new InvalidOperationException(NotInBrowser);
             var peer = create(provider);
-            peer.Tab = new BrowserTab(peer.Folder, peer.Warn);
+            peer.Tab = new BrowserTab(peer.Folder);
             return peer;
         });
     }

@@ -8,7 +8,6 @@ import { TurnStore } from './turn-store.js';
 /** @typedef {import('./indexeddb-store.js').MemoryView} MemoryView */
 
 const FileCount = 3;   // as in BrowserStore.cs
-const Closed = 'this tab has closed the store';
 
 /** @type {Map<number, TurnStore>} The open stores, by the numbers of their turns. */
 const stores = new Map();
@@ -64,13 +63,13 @@ const storeCalls = {
 /** The imports of WorkerFile.cs. A file's number holds its turn, and its index in the store. */
 const fileCalls = {
   /** @type {(file: number) => number} */
-  size: file => filesOf(file)?.size(file % FileCount) ?? 0,
+  size: file => filesOf(file).size(file % FileCount),
   /** @type {(file: number, view: MemoryView, position: number) => string} */
-  read: (file, view, position) => filesOf(file)?.read(file % FileCount, view, position) ?? Closed,
+  read: (file, view, position) => filesOf(file).read(file % FileCount, view, position),
   /** @type {(file: number, view: MemoryView, position: number) => string} */
-  write: (file, view, position) => filesOf(file)?.write(file % FileCount, view, position) ?? Closed,
+  write: (file, view, position) => filesOf(file).write(file % FileCount, view, position),
   /** @type {(file: number, size: number) => string} */
-  cut: (file, size) => filesOf(file)?.cut(file % FileCount, size) ?? Closed,
+  cut: (file, size) => filesOf(file).cut(file % FileCount, size),
   close: () => {},   // the files end with their store
 };
 
@@ -78,7 +77,7 @@ const fileCalls = {
 const storeOf = turn => /** @type {TurnStore} */ (stores.get(turn));
 
 /** @param {number} file */
-const filesOf = file => stores.get(Math.floor(file / FileCount))?.calls;
+const filesOf = file => storeOf(Math.floor(file / FileCount)).calls;
 
 /**
  * The name of a store's database, lock and channel. The stores of hhs.js have another prefix.
