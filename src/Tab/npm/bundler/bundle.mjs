@@ -3,6 +3,7 @@
 //
 // hhs.js contains every module that it imports. The address of each such module gets a stub that forwards to hhs.js.
 // So react.js, the editors and a page's own imports share their state and classes with hhs.js. All other scripts are copied unchanged.
+// The worker imports its scripts together with the runtime's loader, so joining those would save no round trip.
 /// <reference types="node" />
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
