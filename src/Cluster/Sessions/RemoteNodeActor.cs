@@ -17,8 +17,7 @@ namespace Hhs.Cluster.Sessions;
 /// They travel as one <see cref="ToSessions"/> with the acknowledgements, once the other node has shown that it reads batches by sending one.
 /// Akka delivers at most once. So this actor repeats <see cref="CheckRoutes"/> for as long as a session's report of sent bytes is overdue.
 /// Akka's DistributedPubSub is not used to announce new entries.
-/// It would gossip a registry entry for each object and node, lose messages silently, reorder a session's messages, and lack flow control
-/// (decision 064).
+/// It would gossip a registry entry for each object and node, lose messages silently, reorder a session's messages, and lack flow control.
 /// </remarks>
 internal sealed class RemoteNodeActor : ReceiveActor, IWithTimers
 {
