@@ -51,7 +51,8 @@ async function makeBundle(modules) {
   });
   return [
     '// Generated from hhs.js and the modules that it imports. Types: hhs.d.ts.',
-    'const bundleUrl = import.meta.url;',
+    '// Without the comment, webpack writes the path of the build machine here. Without the variable, Vite takes the URL for an asset.',
+    "const samePlace = '', bundleUrl = new URL(/* webpackIgnore: true */ samePlace, import.meta.url).href;",
     '// A page may import hhs.js?v=2, while the stubs import hhs.js. The browser then runs this file twice, and both must have the same modules.',
     'const bundleKey = Symbol.for(`hhs modules ${bundleUrl}`.split(/[?#]/)[0]);',
     '/** Not part of the API: it is for the stubs beside this file. */',
