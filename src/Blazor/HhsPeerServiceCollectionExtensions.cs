@@ -1,5 +1,6 @@
 using Hhs.Blazor;
 using Hhs.Peer;
+using Hhs.Peer.App;
 using Hhs.Tab;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -24,7 +25,7 @@ public static class HhsPeerServiceCollectionExtensions
         {
             if (!OperatingSystem.IsBrowser()) throw new InvalidOperationException(NotInBrowser);
             var peer = create(provider);
-            peer.Tab = new BrowserTab(peer.Folder);
+            TabLifetime.Attach(peer, new BrowserTab(peer.Folder));
             return peer;
         });
     }

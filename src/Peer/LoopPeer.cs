@@ -183,6 +183,9 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
     /// <summary>Cancelled when the disposal begins.</summary>
     public CancellationToken Closing => _closing.Token;
 
+    /// <summary>Cancelled on the event loop after the last commit, while the objects are still open.</summary>
+    public CancellationToken Ended => _calls.Ended;
+
     /// <inheritdoc/>
     public ProtectedObjects Protected => Device.Protected;
 
@@ -381,8 +384,11 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
     });
 
     /// <inheritdoc/>
-    public Task<T> AskAsync<T>(ContentHash id, object message, CancellationToken cancel = default) =>
-        RunIfAllowedAsync(() => _calls.RequestAsync<T>(id, response => RequestRouter.Route(_objects, id, message, response), RequestTimeout, cancel));
+    public Task<T> AskAsync<T>(ContentHash id, object message, CancellationToken cancel = default) => AskAsync<T>(id, message, null, cancel);
+
+    /// <summary>Sends a message to an object, and tells <paramref name="tracker"/> whether it has caused a write.</summary>
+    public Task<T> AskAsync<T>(ContentHash id, object message, CallWrites? tracker, CancellationToken cancel) => RunIfAllowedAsync(
+        () => _calls.RequestAsync<T>(id, response => RequestRouter.Route(_objects, id, message, response), RequestTimeout, cancel), tracker);
 
     /// <inheritdoc/>
     public Task<ObjectProtocol.Status> WhenHereAsync(ContentHash id, CancellationToken cancel)
@@ -568,7 +574,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
             Rank = environment.Rank,
             IsStepped = environment.IsStepped,
             IsShared = environment.IsStoreShared,
-        }, isInOrder: true, environment.WakeUp);
+        }, isInOrder: true, environment.WakeUp, environment.Names);
     }
 
     private void OnEntriesLost(ContentHash id)
@@ -584,7 +590,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
         return new(this, id) { ExpectedTypeId = "", TypeId = (status as ObjectProtocol.Status)?.TypeId ?? "" };
     }
 
-    private Task<T> RunIfAllowedAsync<T>(Func<Task<T>> work)
+    private Task<T> RunIfAllowedAsync<T>(Func<Task<T>> work, CallWrites? tracker = null)
     {
         try
         {
@@ -594,7 +600,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
         {
             return Task.FromException<T>(refused);
         }
-        return RunAndCommitAsync(work);
+        return _calls.RunAsync(work, null, tracker);
     }
 
     private ContentHash Resolve(ContentHash id) => _objects.Redirects.Resolve(id);

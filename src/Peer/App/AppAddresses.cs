@@ -1,11 +1,9 @@
-using System.Runtime.Versioning;
 using Hhs.Actors.Mesh;
 using Hhs.Peer.Sessions;
 
 namespace Hhs.Peer.App;
 
 /// <summary>The parsed addresses of an <see cref="HhsPeer"/>. The constructor throws <see cref="ArgumentException"/> for an invalid one.</summary>
-[UnsupportedOSPlatform("browser")]
 internal sealed class AppAddresses(HhsPeer app)
 {
     private readonly Uri? _serverSocket = app.Server is null ? null : SocketOf(app.Server);

@@ -1,4 +1,3 @@
-using System.Runtime.Versioning;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
@@ -9,9 +8,10 @@ using Hhs.Protocols.Invitation;
 namespace Hhs.Peer.App;
 
 /// <summary>Connects an app's local collections, attachments, devices and members to its peer. Each of their calls awaits the opening of the store.</summary>
-[UnsupportedOSPlatform("browser")]
 internal sealed class AppObjects(HhsPeer app) : INamedObjects
 {
+    public CallScope Scope => app.Lifetime.Scope;
+
     public async Task<NameBinding> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
     {
         var peer = await app.Lifetime.OpenForUserAsync(cancel);
@@ -34,7 +34,7 @@ internal sealed class AppObjects(HhsPeer app) : INamedObjects
 
     /// <summary>Returns the resolver for one name whose object must have permissions.</summary>
     public INamedObjects Protect(AuthorityRules? authority) =>
-        new ProtectedNames(async cancel => (await app.Lifetime.OpenForUserAsync(cancel)).Device, authority);
+        new ProtectedNames(async cancel => (await app.Lifetime.OpenForUserAsync(cancel)).Device, authority) { Scope = Scope };
 
     /// <summary>Like <see cref="Protect"/>, for a map, list, log or text. With a server, such a name means the server's collection.</summary>
     public INamedObjects ProtectCollection(string name, AuthorityRules authority)
@@ -48,7 +48,7 @@ internal sealed class AppObjects(HhsPeer app) : INamedObjects
     public AttachmentStore CreateAttachments()
     {
         app.Lifetime.OpenInBackground();
-        return new(async cancel => (await app.Lifetime.OpenAsync(cancel)).Peer);
+        return new(async cancel => (await app.Lifetime.OpenAsync(cancel)).Peer, Scope);
     }
 
     public UserDevices CreateDevices()
@@ -58,7 +58,7 @@ internal sealed class AppObjects(HhsPeer app) : INamedObjects
         {
             var peer = await app.Lifetime.OpenForUserAsync(cancel);
             return (peer, peer.PrivateIndex);
-        });
+        }, Scope);
     }
 
     public PrivateMembers CreateMembers()
@@ -68,6 +68,6 @@ internal sealed class AppObjects(HhsPeer app) : INamedObjects
         {
             var peer = await app.Lifetime.OpenForUserAsync(cancel);
             return (peer, peer);
-        });
+        }, Scope);
     }
 }

@@ -13,8 +13,24 @@ internal sealed class AppWarnings(Action<string> callback)
         lock (_lock)
         {
             if (_held is not null) _held.Add(warning);
-            else _last = _last.ContinueWith(_ => Send(warning), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+            else Enqueue(() => Send(warning));
         }
+    }
+
+    /// <summary>Runs another callback of the app in the same way. Its exception becomes a warning.</summary>
+    public void Run(Action other)
+    {
+        lock (_lock) Enqueue(() =>
+        {
+            try
+            {
+                other();
+            }
+            catch (Exception failure)   // App code can throw anything.
+            {
+                Send($"an event handler of the app has failed: {failure}");
+            }
+        });
     }
 
     /// <summary>Invokes the callback on the current thread for the warnings that were held back.</summary>
@@ -24,6 +40,8 @@ internal sealed class AppWarnings(Action<string> callback)
         lock (_lock) (held, _held) = (_held, null);
         held?.ForEach(Send);
     }
+
+    private void Enqueue(Action work) => _last = _last.ContinueWith(_ => work(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
 
     private void Send(string warning)
     {

@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
-using System.Runtime.Versioning;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Attachments;
@@ -29,7 +28,7 @@ using Hhs.Peer.Sessions;
 namespace Hhs.Peer;
 
 /// <summary>
-/// A complete peer for a desktop or phone app. It stores data in a folder, and syncs with relays or your server. Source: docs/platforms/devices.md.
+/// A complete peer for a desktop, phone or Blazor app. It stores data on the device, and syncs with relays or your server. Source: docs/platforms/devices.md.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -52,13 +51,13 @@ namespace Hhs.Peer;
 /// Calls that are pending when the peer is disposed of, and all later calls, throw <see cref="ObjectDisposedException"/>.
 /// </para>
 /// </remarks>
-[UnsupportedOSPlatform("browser")]
 public sealed class HhsPeer : IAsyncDisposable, IDisposable
 {
     // The following properties configure the peer.
 
     /// <summary>
     /// The folder for the store; <c>~</c> stands for the home folder. The folder contains the private key, so exclude it from cloud backups.
+    /// In Blazor WebAssembly, it names a database of the browser.
     /// </summary>
     public required string Folder { get; init; }
 
@@ -111,9 +110,6 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// <remarks>The migration waits for each report. Pass a <see cref="Progress{T}"/>, which forwards the reports to your UI thread.</remarks>
     public IProgress<double>? MigrationProgress { get; init; }
 
-    /// <summary>The browser's tab in which this peer runs; null outside Blazor.</summary>
-    internal IBrowserTab? Tab { get; set; }
-
     // The following members give access to this device's identity, its connections and the peer's features.
 
     /// <summary>Opens the store now instead of on its first use, and starts to sync. Await it to show a start screen, or to catch errors early.</summary>
@@ -122,7 +118,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     public async Task OpenAsync(CancellationToken cancel = default) => await Lifetime.OpenAsync(cancel);
 
     /// <summary>The id of this device's key.</summary>
-    /// <remarks>The key is in the store, so the first read waits for the disk. On a UI thread, await <see cref="OpenAsync"/> first.</remarks>
+    /// <remarks>The key is in the store, so the first read waits for the disk. On a UI thread, await <see cref="OpenAsync"/> first. A browser requires that.</remarks>
     public KeyId KeyId => PublicKey.KeyId;
 
     /// <summary>This device's public key.</summary>
@@ -131,6 +127,13 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
 
     /// <summary>The state of the connection to each peer and to the server, with the reason if a connection fails or the store is not open.</summary>
     public IReadOnlyList<PeerState> Connections => Lifetime.OpenInBackground()?.Connections ?? new AppAddresses(this).Disconnected(Lifetime.WhyNotOpen);
+
+    /// <summary>Whether this tab of a browser has given the store to another tab, so that its live lists and streams may show old data.</summary>
+    /// <remarks>The tab catches up when the user returns to it, or when it makes a call. Outside a browser, it is false. Source: docs/platforms/blazor.md.</remarks>
+    public bool IsPaused => Lifetime.IsPaused;
+
+    /// <summary>Raised after <see cref="IsPaused"/> has changed.</summary>
+    public event EventHandler? PausedChanged;
 
     /// <summary>Adds and reads photos, PDFs and other files that items refer to.</summary>
     public AttachmentStore Attachments => LazyInitializer.EnsureInitialized(ref field, Objects.CreateAttachments);
@@ -197,7 +200,8 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     [RequiresUnreferencedCode(SpaceShape.NeedsReflection), RequiresDynamicCode(SpaceShape.NeedsReflection)]
     public async Task<IReplicatedSpace<T>> SpaceAsync<T>(string name, JsonSerializerContext? types = null, CancellationToken cancel = default) where T : class
     {
-        var space = new ReplicatedSpace<T>(name, (await Lifetime.OpenForUserAsync(cancel)).Device, _ => Task.FromResult(PublicKey), new(types));
+        await Lifetime.OpenAsync(cancel);   // Reading the public key would otherwise block.
+        var space = new ReplicatedSpace<T>(name, Objects, _ => Task.FromResult(PublicKey), new(types));
         await space.OpenAsync(cancel).ConfigureAwait(false);
         return space;
     }
@@ -292,27 +296,26 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// <summary>Joins the object of an invitation, and returns when the object has arrived.</summary>
     /// <remarks>To get a typed handle, pass the id of the result to <see cref="FollowAsync{THandle}"/>.</remarks>
     /// <exception cref="HhsException">The invitation is invalid, or no longer admits new members.</exception>
-    public async Task<ObjectHandle> JoinAsync(string invitation, CancellationToken cancel = default)
+    public Task<ObjectHandle> JoinAsync(string invitation, CancellationToken cancel = default) => Lifetime.Scope.RunAsync(async stop =>
     {
-        var device = (await Lifetime.OpenForUserAsync(cancel)).Device;
-        return await device.JoinAsMemberAsync(ObjectInvitations.Read(invitation), cancel).ConfigureAwait(false);
-    }
+        var device = (await Lifetime.OpenForUserAsync(stop)).Device;
+        return Lifetime.Scope.ForApp(await device.JoinAsMemberAsync(ObjectInvitations.Read(invitation), stop).ConfigureAwait(false));
+    }, cancel);
 
     /// <summary>
     /// Returns a handle, such as a <see cref="TextHandle"/>, for an object. If the object is not stored yet, it is requested from peers from now on.
     /// </summary>
     public async Task<THandle> FollowAsync<THandle>(ContentHash id, CancellationToken cancel = default) where THandle : class
     {
-        var peer = await Lifetime.OpenForUserAsync(cancel);
-        var handle = await peer.FollowAsync(id).ConfigureAwait(false);
+        var handle = await FollowAsync(id, cancel).ConfigureAwait(false);
         if (handle.TypeId.Length > 0) ObjectHandle.RequireType(id, handle.TypeId, TypedHandles.TypeIdOf<THandle>());
         return await TypedHandles.OfAsync<THandle>(handle, cancel).ConfigureAwait(false);
     }
 
     /// <summary>Deletes an object from this device, if connected peers have all of its changes and attachments. Source: docs/server/erasing.md.</summary>
     /// <exception cref="HhsException">This device may have the only copy of a change or an attachment.</exception>
-    public async Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default) =>
-        await (await Lifetime.OpenForUserAsync(cancel)).Device.DropIfSyncedAsync(id, cancel).ConfigureAwait(false);
+    public Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default) => Lifetime.Scope.RunAsync(
+        async stop => await (await Lifetime.OpenForUserAsync(stop)).Device.DropIfSyncedAsync(id, stop).ConfigureAwait(false), cancel);
 
     // Objects with permissions, as in HhsNode. An existing or joined object is refused if it lacks them. Source: docs/peer-to-peer/permissions.md.
     // These overloads have a lower priority. Otherwise a call such as TextAsync(name, default) would be ambiguous.
@@ -367,7 +370,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     public async Task<IReplicatedSpace<T>> SpaceAsync<T>(
         string name, Func<SpaceOptions, SpaceOptions> options, JsonSerializerContext? types = null, CancellationToken cancel = default) where T : class
     {
-        await Lifetime.OpenForUserAsync(cancel);
+        await Lifetime.OpenAsync(cancel);
         var space = new ReplicatedSpace<T>(name, Objects.Protect(null), _ => Task.FromResult(PublicKey), new(types))
         {
             Options = ArgumentChecks.NotNull(options),
@@ -436,28 +439,31 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     {
         string type = ArgumentChecks.NotNull(createPayload).Text("type") ?? "";
         if (!Types.TryGet(type, out _)) throw HhsException.Invalid($"the type '{Reject.Excerpt(type)}' is unknown: add it to {nameof(Types)}");
-        return await (await Lifetime.OpenForUserAsync(cancel)).CreateAsync(createPayload, null, isPrivate).ConfigureAwait(false);
+        return Lifetime.Scope.ForApp(await Lifetime.Scope.RunToEndAsync(CreateOnceAsync, cancel).ConfigureAwait(false));
+
+        async Task<ObjectHandle> CreateOnceAsync(CancellationToken stop) =>
+            await (await Lifetime.OpenForUserAsync(stop)).CreateAsync(createPayload, null, isPrivate).ConfigureAwait(false);
     }
 
     /// <summary>Gives an object on this device a name, by which <see cref="IdOfAsync"/> finds it after a restart.</summary>
     /// <exception cref="HhsException">The name is invalid or belongs to another object, or the object is not on this device.</exception>
-    public async Task NameAsync(ContentHash id, string name, CancellationToken cancel = default)
+    public Task NameAsync(ContentHash id, string name, CancellationToken cancel = default) => Lifetime.Scope.RunAsync(async stop =>
     {
-        var peer = await Lifetime.OpenForUserAsync(cancel);
-        await peer.Device.AssignNameAsync(name, new(peer, id), cancel).ConfigureAwait(false);
-    }
+        var peer = await Lifetime.OpenForUserAsync(stop);
+        await peer.Device.AssignNameAsync(name, new(peer, id), stop).ConfigureAwait(false);
+    }, cancel);
 
     /// <summary>Returns the id of the object with the given local name, or null if no object has that name.</summary>
-    public async Task<ContentHash?> IdOfAsync(string name, CancellationToken cancel = default)
+    public Task<ContentHash?> IdOfAsync(string name, CancellationToken cancel = default) => Lifetime.Scope.RunAsync(async stop =>
     {
         ArgumentNullException.ThrowIfNull(name);
-        var peer = await Lifetime.OpenForUserAsync(cancel);
+        var peer = await Lifetime.OpenForUserAsync(stop);
         return await peer.Loop.GetAsync(() => new LocalNames(peer.Journal).TryFind(name, out var id) ? id : (ContentHash?)null).ConfigureAwait(false);
-    }
+    }, cancel);
 
     /// <summary>Returns the untyped handle of an object. If the object is not stored yet, it is requested from peers from now on.</summary>
-    public async Task<ObjectHandle> FollowAsync(ContentHash id, CancellationToken cancel = default) =>
-        await (await Lifetime.OpenForUserAsync(cancel)).FollowAsync(id).ConfigureAwait(false);
+    public Task<ObjectHandle> FollowAsync(ContentHash id, CancellationToken cancel = default) => Lifetime.Scope.RunAsync(
+        async stop => Lifetime.Scope.ForApp(await (await Lifetime.OpenForUserAsync(stop)).FollowAsync(id).ConfigureAwait(false)), cancel);
 
     // The following methods sync on demand, report the sync state, and sign out at the server.
 
@@ -480,7 +486,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
         OnDemandSync? sync = null;
         try
         {
-            return await RunAsync(timeout.Token).WaitAsync(timeout.Token).ConfigureAwait(false);
+            return await Lifetime.Scope.RunAsync(RunAsync, timeout.Token).WaitAsync(timeout.Token).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException && !cancel.IsCancellationRequested)
         {
@@ -541,18 +547,28 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     public async Task SignOutAsync(bool lose = false)
     {
         if (Server is null) throw new InvalidOperationException("only a peer with a Server has a user who can sign out");
-        var running = await Lifetime.OpenAsync(CancellationToken.None);
-        running.Guard!.ExemptCurrentTask();
-        await running.Peer.Login.SignOutAsync(lose).ConfigureAwait(false);
+        RunningPeer? signedOut = null;
+        Task signingOut = Lifetime.Scope.RunToEndAsync(BeginAsync, CancellationToken.None);
+        await signingOut.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // A browser's last commit can fail afterwards. That does not matter, because the store is deleted.
+        if (signedOut is null) await signingOut.ConfigureAwait(false);
         await DisposeAsync().ConfigureAwait(false);
-        await running.Erased.ConfigureAwait(false);
+        await signedOut!.Erased.ConfigureAwait(false);
+
+        async Task<RunningPeer> BeginAsync(CancellationToken stop)
+        {
+            var running = await Lifetime.OpenAsync(stop);
+            running.Guard!.ExemptCurrentTask();
+            await running.Peer.Login.SignOutAsync(lose).ConfigureAwait(false);
+            return signedOut = running;
+        }
     }
 
     /// <summary>Closes the connections and the store. If the app is killed without this call, no write that has returned is lost.</summary>
     public ValueTask DisposeAsync() => new(Lifetime.CloseAsync());
 
     /// <inheritdoc cref="DisposeAsync"/>
-    public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
+    public void Dispose() => Lifetime.Close();
 
     // The remaining members are not part of the public API.
 
@@ -565,9 +581,11 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// <summary>Blocks until the store is open, and returns the internal peer. Only tests use it.</summary>
     internal LoopPeer Opened => Lifetime.OpenAsync(CancellationToken.None).GetAwaiter().GetResult().Peer;
 
-    internal AppLifetime Lifetime => LazyInitializer.EnsureInitialized(ref field, () => new(this));
+    internal AppLifetime Lifetime { get => LazyInitializer.EnsureInitialized(ref field, () => new FolderLifetime(this)); set; }
 
     internal AppCollections ServerCollections => LazyInitializer.EnsureInitialized(ref field, () => new(this));
+
+    internal void RaisePausedChanged() => PausedChanged?.Invoke(this, EventArgs.Empty);
 
     private AppObjects Objects => new(this);
 
@@ -585,11 +603,8 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     private ItemSerializer<T> CreateSerializer<T>(JsonTypeInfo<T>? type, bool isPrivate) where T : notnull =>
         Server is not null && !isPrivate ? ItemSerializer<T>.ForWeb(type) : new(type);
 
-    private async Task<THandle> OpenNamedAsync<THandle>(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
-    {
-        var peer = await Lifetime.OpenForUserAsync(cancel);
-        return await TypedHandles.NamedAsync<THandle>(peer.Device, name, create, isPrivate, cancel).ConfigureAwait(false);
-    }
+    private Task<THandle> OpenNamedAsync<THandle>(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel) =>
+        TypedHandles.NamedAsync<THandle>(Objects, name, create, isPrivate, cancel);
 
     private Task<THandle> OpenProtectedAsync<THandle>(string name, Func<string, Literal.Map> create, AuthorityRules authority, CancellationToken cancel) =>
         TypedHandles.NamedAsync<THandle>(Objects.Protect(ArgumentChecks.NotNull(authority)), name, create, isPrivate: false, cancel);

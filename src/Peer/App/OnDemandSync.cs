@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Runtime.Versioning;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -15,7 +14,6 @@ namespace Hhs.Peer.App;
 /// <param name="app">The app's <c>HhsPeer</c>, which knows the collections that the server hosts.</param>
 /// <param name="peer">The internal peer that does the work for <paramref name="app"/>.</param>
 /// <param name="server">The client for the app's server; null if the app has no server.</param>
-[UnsupportedOSPlatform("browser")]
 internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? server)
 {
     private readonly ConcurrentDictionary<ContentHash, bool> _unsynced = [];

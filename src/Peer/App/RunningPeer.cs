@@ -1,24 +1,22 @@
-using System.Runtime.Versioning;
-using Hhs.Actors.Objects;
 using Hhs.Peer.Sessions;
 
 namespace Hhs.Peer.App;
 
 /// <summary>Starts and stops the parts of an <see cref="HhsPeer"/> that need an open store: the event loop's peer, and the server's client.</summary>
-[UnsupportedOSPlatform("browser")]
 internal sealed class RunningPeer
 {
     private readonly HhsPeer _app;
-    private readonly DeviceJournal _store;
+    private readonly IAppStore _store;
+    private readonly PeerPlatform _platform;
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public RunningPeer(HhsPeer app, AppAddresses addresses, DeviceJournal store, Action<string> warn)
+    public RunningPeer(HhsPeer app, AppAddresses addresses, IAppStore store, Action<string> warn, PeerPlatform platform)
     {
-        (_app, _store) = (app, store);
-        if (app.Server is not null) (Guard, Server) = (new(store, app.RequireLogin), new(app.Server, app.Token));
+        (_app, _store, _platform) = (app, store, platform);
+        if (app.Server is not null) (Guard, Server) = (new(store.Journal, app.RequireLogin), new(app.Server, app.Token));
         // The event loop and the background work inherit this exemption, so they can use the store while the app's calls are refused.
         Guard?.ExemptCurrentTask();
-        Peer = new(store, ConnectAsync, EntryIntake.VerifyInParallelAsync, app.Types, CreateEnvironment())
+        Peer = new(store.Journal, ConnectAsync, platform.Verify, app.Types, CreateEnvironment())
         {
             NoPeerMessage = NoPeerMessage,
             CheckCaller = () => Guard?.ThrowIfRefused(),
@@ -48,9 +46,13 @@ internal sealed class RunningPeer
     public Task Erased { get; private set; } = Task.CompletedTask;
 
     /// <summary>Waits a limited time until the server has reported who is logged in.</summary>
-    public Task WaitForLoginAsync(CancellationToken cancel) => Server?.WaitForLoginAsync(Peer, _app.LoginTimeout, cancel) ?? Task.CompletedTask;
+    public Task WaitForLoginAsync(CancellationToken cancel)
+    {
+        bool isKnown = _platform.IsResumed && Guard?.Refusal is null;
+        return Server is null || isKnown ? Task.CompletedTask : Server.WaitForLoginAsync(Peer, _app.LoginTimeout, cancel);
+    }
 
-    /// <summary>Stops the peer, erases the store after a sign-out, and unlocks the folder. Call it only once.</summary>
+    /// <summary>Stops the peer, erases the store after a sign-out, and closes it. Call it only once.</summary>
     public async Task StopAsync()
     {
         try
@@ -58,17 +60,17 @@ internal sealed class RunningPeer
             await Peer.DisposeAsync().ConfigureAwait(false);
             Server?.Dispose();
             if (Server is null || !Peer.Login.IsSignedOut) return;
-            Erased = Task.Run(_store.Folder.Erase);
+            Erased = _store.EraseAsync();
             // SignOutAsync awaits the same task, and throws its error to the app.
             await Erased.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         finally
         {
-            _store.Folder.Unlock();
+            await _store.CloseAsync().ConfigureAwait(false);
         }
     }
 
-    private PeerEnvironment CreateEnvironment() => PeerEnvironment.Default with
+    private PeerEnvironment CreateEnvironment() => _platform.Environment with
     {
         Stamps = new(_app.Name, includesTime: true),
         Attachments = new() { FetchMax = _app.FetchMax },
@@ -77,7 +79,9 @@ internal sealed class RunningPeer
         DisposedName = typeof(HhsPeer).FullName,
     };
 
-    private async Task<IFrameTransport> ConnectAsync(Uri address)
+    private async Task<IFrameTransport> ConnectAsync(Uri address) => _platform.WrapConnection(await DialAsync(address).ConfigureAwait(false));
+
+    private async Task<IFrameTransport> DialAsync(Uri address)
     {
         if (address != Server?.SocketAddress) return await _app.Connect(address).ConfigureAwait(false);
         await _started.Task.ConfigureAwait(false);   // The event loop may dial before the constructor has finished.

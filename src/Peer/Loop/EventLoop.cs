@@ -154,7 +154,11 @@ internal sealed class EventLoop
         await Task.Yield();   // Yield first, so that the owner can finish its constructor.
         while (await _queue.Reader.WaitToReadAsync().ConfigureAwait(false))
         {
-            while (_queue.Reader.TryRead(out var next)) Execute(next);
+            while (_queue.Reader.TryRead(out var next))
+            {
+                Execute(next);
+                if (_environment.Tab?.YieldIfDue() is { } yielding) await yielding.ConfigureAwait(false);
+            }
             Execute(_onIdle);
         }
         if (_last is not null) Execute(_last);

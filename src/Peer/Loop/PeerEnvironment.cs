@@ -1,10 +1,12 @@
 using Hhs.Actors.Attachments;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Model;
 using Hhs.Model.Identity;
+using Hhs.Peer.App;
 using Hhs.Protocols.Mux;
 using Hhs.Protocols.Pool;
 using Hhs.Protocols.Sync;
@@ -80,6 +82,15 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
     /// If it is null, such calls are cancelled or throw <c>HhsException</c> instead.
     /// </summary>
     public string? DisposedName { get; init; }
+
+    /// <summary>The browser's tab on whose UI thread the peer runs; null outside Blazor.</summary>
+    public IBrowserTab? Tab { get; init; }
+
+    /// <summary>The store of a peer in such a tab, which commits after the journal's calls have returned; null outside Blazor.</summary>
+    public ITabStore? TabStore { get; init; }
+
+    /// <summary>The bindings of the local names, if they must outlast the peer.</summary>
+    public NameBindings? Names { get; init; }
 
     /// <summary>The default environment: the system's clock and randomness, and the dial settings that suit a web page.</summary>
     public static readonly PeerEnvironment Default = new(TimeProvider.System, SystemRandom.Instance) { Dialling = new MeshSettings().Dialling.ForPage() };

@@ -26,11 +26,12 @@ internal sealed class CallRunner(EventLoop loop, OpenObjects objects, TimeSpan? 
     /// The call. If it wrote nothing and the commit fails, it is run again, because it may have read data that the commit discarded.
     /// </param>
     /// <param name="stamps">The author name and time settings for its writes; null to use those of the enclosing call, or else those of the peer.</param>
-    public Task<T> RunAsync<T>(Func<Task<T>> work, StampSettings? stamps)
+    /// <param name="tracker">Learns whether the call has written; null for the tracker of the enclosing call.</param>
+    public Task<T> RunAsync<T>(Func<Task<T>> work, StampSettings? stamps, CallWrites? tracker = null)
     {
         if (loop.IsOnLoop) return work();   // This is a nested call, so run it directly. The enclosing call waits for the commit.
         var response = new TaskCompletionSource<T>(loop.IsSerial ? TaskCreationOptions.RunContinuationsAsynchronously : TaskCreationOptions.None);
-        var writes = new CallWrites(_currentWrites.Value) { Stamps = stamps };
+        var writes = new CallWrites(tracker ?? _currentWrites.Value) { Stamps = stamps };
         return loop.Post(() => _ = RunUntilStoredAsync(work, writes, response)) ? response.Task : loop.EndedResult<T>();
     }
 
@@ -76,7 +77,14 @@ internal sealed class CallRunner(EventLoop loop, OpenObjects objects, TimeSpan? 
                 var task = work();
                 await ((Task)task).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 var stored = Task.FromResult<Reject?>(null);
-                await loop.InvokeAsync(() => stored = objects.WhenStoredAsync()).ConfigureAwait(false);
+                try
+                {
+                    await loop.InvokeAsync(() => stored = objects.WhenStoredAsync()).ConfigureAwait(false);
+                }
+                catch (ObjectDisposedException) when (writes.HasWritten)
+                {
+                    await loop.Ended.ConfigureAwait(false);   // The loop's last commit stores the entries, so the caller must get its result.
+                }
                 var error = await stored.ConfigureAwait(false);
                 // Run the call again, because it may have read entries that the failed commit discarded.
                 if (error is not null && !writes.HasWritten) continue;

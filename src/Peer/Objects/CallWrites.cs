@@ -1,5 +1,6 @@
 using Hhs.Actors.Objects;
 using Hhs.Model;
+using Hhs.Peer.App;
 
 namespace Hhs.Peer.Objects;
 
@@ -19,6 +20,9 @@ internal sealed class CallWrites(CallWrites? outer)
     /// <summary>The reason why the store refused an entry of this call; null if no entry was refused.</summary>
     public Reject? StoreError { get; set; }
 
+    /// <summary>In a browser's tab, the commit of the call's entries; null until the journal has got them.</summary>
+    public Task<CommitFailure?>? Commit { get; private set; }
+
     /// <summary>
     /// Returns the <c>CallWrites</c> of the call that sent a request to an object; null if the sender is something else, such as a subscription.
     /// </summary>
@@ -28,5 +32,11 @@ internal sealed class CallWrites(CallWrites? outer)
     {
         HasWritten = true;
         outer?.MarkWritten();
+    }
+
+    public void OnAppended(Task<CommitFailure?> commit)
+    {
+        Commit ??= commit;
+        outer?.OnAppended(commit);
     }
 }

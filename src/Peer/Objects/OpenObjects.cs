@@ -332,6 +332,7 @@ internal sealed class OpenObjects(
         call.MarkWritten();
         // Remember the call, so that it fails if the next commit fails. A partial copy does not need this, because it has already stored its entries.
         if (target is FullCopyDriver) (isAttachment ? _pieceWriters : _writers).Add(call);
+        else TrackCommit(call);
     }
 
     /// <summary>Waits until all entries that have been accepted so far are stored. Returns the error of the commit, or null on success.</summary>
@@ -458,11 +459,18 @@ internal sealed class OpenObjects(
             foreach (var lost in stored) Reload(lost, reason);
             return reason;
         }
+        foreach (var call in writers) TrackCommit(call);
         for (int i = 0; i < stored.Length; i++) stored[i].OnStored(batches[i].Entries);
         foreach (var changedObject in stored) OpenDependencies(changedObject);
         NotifyDependents(stored);
         environment.WakeUp?.Signal();
         return null;
+    }
+
+    // Call it right after the append. A later commit could fail although the call's entries are stored, and the call would be repeated.
+    private void TrackCommit(CallWrites call)
+    {
+        if (environment.TabStore is { } store) call.OnAppended(store.WhenCommittedAsync());
     }
 
     private void NotifyDependents(FullCopyDriver[] changedObject)

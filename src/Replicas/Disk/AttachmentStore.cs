@@ -12,11 +12,12 @@ namespace Hhs.Actors.Attachments;
 public sealed class AttachmentStore
 {
     private readonly Func<CancellationToken, Task<IAttachmentHost>> _openHost;
+    private readonly CallScope _scope = CallScope.Direct;
 
     internal AttachmentStore(IAttachmentHost host) => _openHost = _ => Task.FromResult(host);
 
     /// <summary>Creates the attachments of a host whose store may still be opening.</summary>
-    internal AttachmentStore(Func<CancellationToken, Task<IAttachmentHost>> openHost) => _openHost = openHost;
+    internal AttachmentStore(Func<CancellationToken, Task<IAttachmentHost>> openHost, CallScope scope) => (_openHost, _scope) = (openHost, scope);
 
     /// <summary>Adds a file, and returns its reference once the file is stored.</summary>
     /// <remarks>Put the reference into an item, because a file that no object refers to is eventually deleted.</remarks>
@@ -49,10 +50,8 @@ public sealed class AttachmentStore
     {
         ArgumentNullException.ThrowIfNull(content);
         (name, type) = AttachmentWriter.NormalizeNameAndType(ArgumentChecks.NotNull(name), type);
-        var writer = new AttachmentWriter(await _openHost(cancel).ConfigureAwait(false), SystemRandom.Instance);
-        // Run on the thread pool. Reads from a memory stream complete synchronously, so encrypting the file would otherwise block the
-        // caller, which may be a UI thread.
-        if (content.CanSeek) return await Task.Run(() => writer.AddAsync(content, name, type, preview, progress, cancel), cancel).ConfigureAwait(false);
+        if (content.CanSeek) return await WriteAsync(content, name, type, preview, progress, cancel).ConfigureAwait(false);
+        await _openHost(cancel).ConfigureAwait(false);   // A store that cannot be opened fails the call before the stream is used up.
         var copy = await SpoolAsync(content, name, cancel).ConfigureAwait(false);
         await using (copy.ConfigureAwait(false)) return await AddAsync(copy, name, type, preview, progress, cancel).ConfigureAwait(false);
     }
@@ -65,7 +64,10 @@ public sealed class AttachmentStore
     public Task<Stream> OpenAsync(Attachment attachment, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(attachment);
-        return WithHostAsync(host => new AttachmentReader(host).OpenAsync(attachment, cancel), cancel);
+        return WithHostAsync(OpenAtAsync, cancel);
+
+        Task<Stream> OpenAtAsync(IAttachmentHost first, CancellationToken stop) =>
+            new AttachmentReader(first).OpenAsync(attachment, (piece, end) => ReadPieceAsync(first, attachment, piece, end), stop);
     }
 
     /// <summary>
@@ -107,21 +109,42 @@ public sealed class AttachmentStore
     public Task<AttachmentStatus> StatusAsync(Attachment attachment, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(attachment);
-        return WithHostAsync(host => new AttachmentReader(host).StatusAsync(attachment, cancel), cancel);
+        return WithHostAsync((host, stop) => new AttachmentReader(host).StatusAsync(attachment, stop), cancel);
     }
 
     /// <summary>
     /// Deletes the files that no object on this device refers to, without the usual wait of 30 days. Undo does not restore them, and peers keep their copies.
     /// </summary>
     /// <remarks>It reads the whole store. A file that was added within the last hour stays if its reference was never stored.</remarks>
-    public Task<FreedAttachments> FreeAsync(CancellationToken cancel = default) => WithHostAsync(host => host.Manager.FreeForAppAsync(cancel), cancel);
+    public Task<FreedAttachments> FreeAsync(CancellationToken cancel = default) => WithHostAsync((host, stop) => host.Manager.FreeForAppAsync(stop), cancel);
 
     /// <summary>Returns the path for the n-th file with the same name: <c>fern.jpg</c>, <c>fern (2).jpg</c>, and so on.</summary>
     internal static string PathIn(string folder, string name, int number) =>
         Path.Join(folder, number == 1 ? name : $"{Path.GetFileNameWithoutExtension(name)} ({number}){Path.GetExtension(name)}");
 
-    private async Task<T> WithHostAsync<T>(Func<IAttachmentHost, Task<T>> work, CancellationToken cancel) =>
-        await work(await _openHost(cancel).ConfigureAwait(false)).ConfigureAwait(false);
+    private Task<T> WithHostAsync<T>(Func<IAttachmentHost, CancellationToken, Task<T>> work, CancellationToken cancel) =>
+        _scope.RunAsync(async stop => await work(await _openHost(stop).ConfigureAwait(false), stop).ConfigureAwait(false), cancel);
+
+    private Task<Attachment> WriteAsync(Stream content, string name, string? type, Attachment? preview, IProgress<long>? progress, CancellationToken cancel)
+    {
+        long start = content.Position;
+        return _scope.RunToEndAsync(async stop =>
+        {
+            var writer = new AttachmentWriter(await _openHost(stop).ConfigureAwait(false), SystemRandom.Instance);
+            content.Position = start;
+            // Run on the thread pool. Reads from a memory stream complete synchronously, so encrypting the file would otherwise block the
+            // caller, which may be a UI thread.
+            return await Task.Run(() => writer.AddAsync(content, name, type, preview, progress, stop), stop).ConfigureAwait(false);
+        }, cancel);
+    }
+
+    // In a browser, a stream can outlast the peer that opened it. The next peer must be asked for the download again.
+    private Task<ReadOnlyMemory<byte>> ReadPieceAsync(IAttachmentHost first, Attachment attachment, int piece, CancellationToken cancel) =>
+        WithHostAsync(async (host, stop) =>
+        {
+            using var download = host == first ? null : host.Manager.RequestDownload(attachment);
+            return await new AttachmentReader(host).ReadAsync(attachment, piece, stop).ConfigureAwait(false);
+        }, cancel);
 
     private static string ResolvePath(string path) =>
         HomeFolder.Resolve(path) ?? throw new DirectoryNotFoundException($"there is no home folder for {path}: give the whole path");

@@ -28,6 +28,9 @@ internal interface IObjectHost : IPresenceHost
     /// <summary>True if the objects may run in other processes. Only the <see cref="Runtime"/> knows.</summary>
     bool IsCluster => false;
 
+    /// <summary>Runs the calls of a handle that use <see cref="Notes"/>, or other parts of the <see cref="Runtime"/>.</summary>
+    CallScope Scope => CallScope.Direct;
+
     /// <summary>Passes a warning to the app. Call it on the <see cref="Runtime"/>.</summary>
     void Warn(string message)
     {

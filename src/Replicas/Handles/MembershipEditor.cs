@@ -48,7 +48,7 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         var entry = await handle.RootHandle.ApplyAsync(new LinkMessages.SendAway(key.ToString()), cancel).ConfigureAwait(false);
         var people = await handle.AllPeopleAsync(cancel).ConfigureAwait(false);
         var remaining = people.Member(key.ToString());
-        if (remaining is not null && !remaining.Devices.Any(device => handle.Host.Notes.IsOwnKey(KeyId.Parse(device))))
+        if (remaining is not null && !await IsOwnAsync(remaining).ConfigureAwait(false))
             throw ConflictError($"{key} can still read as the member {remaining.Person}");
         await Sealing.WarnIfSealerIsGoneAsync(handle, Warn, leaving: remaining?.Person).ConfigureAwait(false);
         if (remaining is not null) return new(entry, remaining) { IsLeaving = true };
@@ -74,7 +74,7 @@ internal sealed class MembershipEditor(ObjectHandle handle)
     public async Task<string> InviteAsync(AccessInvitationTerms terms, CancellationToken cancel)
     {
         CheckTerms(terms.Right, terms.Uses, terms.Expires);
-        var link = InvitationSecret.Create(handle.Host.Notes.Now, terms.Expires);
+        var link = InvitationSecret.Create(await handle.WithNotesAsync(notes => Task.FromResult(notes.Now)).ConfigureAwait(false), terms.Expires);
         // Create the invitation's text before registering the invitation in the log.
         // If creating the text fails, the log then has no open invitation that nobody can use.
         string invitation = await handle.Host.InviteAsync(handle.Root, link, cancel).ConfigureAwait(false);
@@ -107,11 +107,14 @@ internal sealed class MembershipEditor(ObjectHandle handle)
     /// </summary>
     public async Task OpenInvitationAsync(SecretKey link, AccessInvitationTerms terms, CancellationToken cancel)
     {
-        if (terms.For is { } name && handle.Host.Notes.ValidateName(name) is { } why) throw new HhsException(new(RejectCode.InvalidOperation, why));
+        if (terms.For is { } name && await handle.WithNotesAsync(notes => Task.FromResult(notes.ValidateName(name))).ConfigureAwait(false) is { } why)
+            throw new HhsException(new(RejectCode.InvalidOperation, why));
         string signature = SignedStatement.Sign(Change.OpeningStatement(handle.Root, (Right)terms.Right, terms.Uses), Change.OpeningProtocol, link);
         var opening = new Change.OpenLink(link.PublicKey, new MemberSecret(link).Boxes, (Right)terms.Right, terms.Uses, signature);
         await handle.RootHandle.ApplyAsync(new MemberMessages.Decide(opening), cancel).ConfigureAwait(false);
-        await handle.Host.Notes.SaveInvitationAsync(handle.Root, link.KeyId, terms.For, terms.Expires).ConfigureAwait(false);
+        await handle.Host.Scope.RunAsync(SaveAsync, CancellationToken.None).ConfigureAwait(false);
+
+        Task SaveAsync(CancellationToken _) => handle.Host.Notes.SaveInvitationAsync(handle.Root, link.KeyId, terms.For, terms.Expires);
     }
 
     /// <summary>Closes an invitation, and checks that it is closed afterwards.</summary>
@@ -142,10 +145,13 @@ internal sealed class MembershipEditor(ObjectHandle handle)
     // Otherwise a revoked device of that person could get the encryption key.
     private async Task WriteDeviceRevocationsAsync(string person, string device, CancellationToken cancel)
     {
-        var known = await handle.Host.Notes.RevocationsAsync().ConfigureAwait(false);
+        var known = await handle.WithNotesAsync(notes => notes.RevocationsAsync()).ConfigureAwait(false);
         DeviceRevocation[] revocations = [.. known.Where(revocation => revocation.Person.KeyId.ToString() == person)];
         if (revocations.Length > 0) await handle.RootHandle.ApplyAsync(MemberMessages.BringAlong.Of(revocations, device), cancel).ConfigureAwait(false);
     }
+
+    private Task<bool> IsOwnAsync(MemberList.Listed person) =>
+        handle.WithNotesAsync(notes => Task.FromResult(person.Devices.Any(device => notes.IsOwnKey(KeyId.Parse(device)))));
 
     private static HhsException ConflictError(string problem) =>
         new(new(RejectCode.InvalidOperation, $"{problem}, although this device has written the change: it conflicts with another change to the members"));

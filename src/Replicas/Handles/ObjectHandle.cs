@@ -95,6 +95,8 @@ public sealed partial class ObjectHandle
     /// <summary>The node or peer to which this handle sends its messages.</summary>
     internal IObjectHost Host => _host;
 
+    internal Task<T> WithNotesAsync<T>(Func<IOwnNotes, Task<T>> use) => _host.Scope.RunAsync(_ => use(_host.Notes), CancellationToken.None);
+
     /// <summary>The id of the object that owns the log. It equals <see cref="Id"/> unless this object is nested.</summary>
     internal ContentHash Root { get; private init; }
 
@@ -166,7 +168,8 @@ public sealed partial class ObjectHandle
 
     /// <summary>Returns the permissions that protect the object, for granting and revoking. It waits until they have arrived.</summary>
     /// <exception cref="HhsException">The object was created without permissions.</exception>
-    public Task<CapabilitiesHandle> CapabilitiesAsync(CancellationToken cancel = default) => ProtectedObjects.Of(this).PermissionsOfAsync(this, cancel);
+    public Task<CapabilitiesHandle> CapabilitiesAsync(CancellationToken cancel = default) =>
+        _host.Scope.RunAsync(stop => ProtectedObjects.Of(this).PermissionsOfAsync(this, stop), cancel);
 
     /// <summary>
     /// Writes an operation. <paramref name="by"/> can set the author name to record, and a marker by which the writer can find the entry again.
@@ -770,7 +773,7 @@ public sealed partial class ObjectHandle
 
     private async Task<IReadOnlyList<ObjectMember>> WithNamesAsync(MemberList.Listed[] people)
     {
-        var names = await _host.Notes.NamesAsync(RootHandle).ConfigureAwait(false);
+        var names = await WithNotesAsync(notes => notes.NamesAsync(RootHandle)).ConfigureAwait(false);
         return people.Select(person => ObjectMember.Of(person).Named(names)).ToArray();
     }
 

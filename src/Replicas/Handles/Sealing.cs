@@ -25,17 +25,19 @@ internal static class Sealing
     /// <exception cref="HhsException">The phrase is mistyped or not an owner's, or the device may not write.</exception>
     public static async Task<ContentHash> AppointSealerAsync(this ObjectHandle space, string? words, KeyId? device = null, CancellationToken cancel = default)
     {
-        var (phraseKey, notes) = (words is null ? null : OwnDevices.ParsePhrase(words), OwnNotes.Of(space));
+        var phraseKey = words is null ? null : OwnDevices.ParsePhrase(words);
         await space.WhenHereAsync(cancel).ConfigureAwait(false);
-        await notes.CatchUpAsync(space.Root, cancel).ConfigureAwait(false);
-        return await notes.AppointmentFor(space).WriteAsync(phraseKey, device, cancel).ConfigureAwait(false);
+        await CatchUpAsync(space, cancel).ConfigureAwait(false);
+        return await space.Host.Scope.RunToEndAsync(AppointAsync, cancel).ConfigureAwait(false);
+
+        Task<ContentHash> AppointAsync(CancellationToken stop) => OwnNotes.Of(space).AppointmentFor(space).WriteAsync(phraseKey, device, stop);
     }
 
     /// <summary>Seals any space now. The sealer of a space with rules syncs first, because its store may have lost earlier seals.</summary>
     public static async Task<ContentHash> SealAsync(ObjectHandle space, CancellationToken cancel)
     {
         bool isRuled = space.TypeId != SpaceType.Id && await HasRulesAsync(space, cancel).ConfigureAwait(false);
-        if (isRuled) await OwnNotes.Of(space).CatchUpAsync(space.Root, cancel).ConfigureAwait(false);
+        if (isRuled) await CatchUpAsync(space, cancel).ConfigureAwait(false);
         return await space.ApplyAsync(new SpaceMessages.Write(SpacePayloads.Seal), cancel).ConfigureAwait(false);
     }
 
@@ -56,6 +58,9 @@ internal static class Sealing
         $"seals were written on branches that do not know of each other ({string.Join(", ", seals)}): what only one of them made final is not final. "
         + $"The sealer {sealer} was restored from a backup or runs on two machines, or two sealers were appointed at the same time. "
         + $"Its next seal ends the contradiction. If this happens again, {MessageHints.AppointSealer}.";
+
+    private static Task CatchUpAsync(ObjectHandle space, CancellationToken cancel) =>
+        space.Host.Scope.RunAsync(stop => OwnNotes.Of(space).CatchUpAsync(space.Root, stop), cancel);
 
     private static async Task<bool> HasRulesAsync(ObjectHandle handle, CancellationToken cancel) =>
         (await handle.StatusAsync(cancel).ConfigureAwait(false)).TypeId == RuledSpaceType.Id;

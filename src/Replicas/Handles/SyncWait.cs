@@ -66,6 +66,7 @@ internal sealed class SyncWait(SyncGoal goal)
     private async Task<SyncProgress> PollAfterAsync(ObjectHandle handle, TimeSpan pause, CancellationToken cancel)
     {
         await Task.Delay(pause, handle.Host.Time, cancel).ConfigureAwait(false);
+        await handle.Host.Scope.WhenActiveAsync(cancel).ConfigureAwait(false);
         return await handle.ProgressWithAsync(Keys, cancel).ConfigureAwait(false);
     }
 

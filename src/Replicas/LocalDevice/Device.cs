@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Collections;
@@ -42,16 +41,17 @@ internal sealed class Device : INamedObjects
     private readonly IDeviceHost _host;
     private readonly AttachmentManagerSetup _setup;
     private readonly LocalNames _names;
-    private readonly ConcurrentDictionary<string, NameBinding> _opened = new(StringComparer.Ordinal);
+    private readonly NameBindings _opened;
     private Task _lastQueued = Task.CompletedTask;
 
     /// <param name="host">The driver: a node or an event-loop peer.</param>
     /// <param name="setup">The driver's objects, its clock, and the settings for attachments.</param>
     /// <param name="isInOrder">See <see cref="OwnNotes.ReadsOnCallerThread"/>.</param>
     /// <param name="wakeUp">Signalled when the store has new entries, or a peer has connected. With null, the background work polls at intervals.</param>
-    public Device(IDeviceHost host, AttachmentManagerSetup setup, bool isInOrder = false, WakeUp? wakeUp = null)
+    /// <param name="opened">The bindings of the names, if they outlast this instance.</param>
+    public Device(IDeviceHost host, AttachmentManagerSetup setup, bool isInOrder = false, WakeUp? wakeUp = null, NameBindings? opened = null)
     {
-        (_host, _setup, _names) = (host, setup, new(host.Journal));
+        (_host, _setup, _names, _opened) = (host, setup, new(host.Journal), opened ?? new());
         Attachments = new(setup);
         PrivateIndex = new(
             new(host),
@@ -132,9 +132,7 @@ internal sealed class Device : INamedObjects
     {
         if (!_names.TryFind(name, out var id)) return null;
         var found = await ResumeAsync(id, CancellationToken.None).ConfigureAwait(false);
-        var opened = _opened.GetOrAdd(NameNormalizer.Spellings(name)[^1], _ => new(found));
-        _ = opened.MoveToAsync(found);
-        return (NameBinding?)opened;
+        return (NameBinding?)_opened.Bind(NameNormalizer.Spellings(name)[^1], found).Binding;
     }, CancellationToken.None);
 
     /// <summary>Assigns a name to an object on this device. Throws if another object has that name.</summary>
@@ -324,8 +322,7 @@ internal sealed class Device : INamedObjects
             bool hasName = _names.TryFind(name, out var known) && known == found.Id;
             if (!hasName)
                 await _host.WithStoreAsync(() => _names.Assign(name, found.Id), CancellationToken.None).ConfigureAwait(false);
-            var opened = _opened.GetOrAdd(NameNormalizer.Spellings(name)[^1], _ => new(found));
-            notified = opened.MoveToAsync(found);
+            (var opened, notified) = _opened.Bind(NameNormalizer.Spellings(name)[^1], found);
             if (afterNaming is not null) await afterNaming().ConfigureAwait(false);
             return opened;
         }, cancel).ConfigureAwait(false);

@@ -31,6 +31,7 @@ internal sealed partial class PeerWorkload(HhsPeer app, PeerWorkload.Friend frie
         Sync(() => (app.Folder, app.Peers, app.Via, app.Server, app.Token, app.Name, app.FetchMax, app.Warn, app.MigrationProgress)),
         Sync(() => (app.RequireLogin, app.VerifyAllSignatures, app.Types)),
         Of(() => app.OpenAsync()),
+        Sync(ReadPauseState),
         Sync(() => (app.KeyId, app.PublicKey, app.Connections.Count)),
         Of(() => app.SyncAsync(Hang.Wait)),
         Of(() => app.SyncAsync(TimeSpan.Zero)),
@@ -118,6 +119,14 @@ internal sealed partial class PeerWorkload(HhsPeer app, PeerWorkload.Friend frie
         var lost = new List<string>();
         foreach (var (call, isStored) in _written) if (!await isStored(next)) lost.Add(call);
         return lost;
+    }
+
+    private object ReadPauseState()
+    {
+        EventHandler handler = (_, _) => { };
+        app.PausedChanged += handler;
+        app.PausedChanged -= handler;
+        return app.IsPaused;
     }
 
     private async Task UpdateAsync(string key)

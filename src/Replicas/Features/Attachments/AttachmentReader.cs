@@ -18,9 +18,13 @@ internal sealed class AttachmentReader(IAttachmentHost host)
 
     /// <summary>Opens a stream of the file, once its first piece is stored and decrypts. The download has priority until the stream is disposed of.</summary>
     /// <remarks>Waiting for the first piece lets a web server detect a missing or broken file before it starts its response.</remarks>
-    public async Task<Stream> OpenAsync(Attachment attachment, CancellationToken cancel)
+    public Task<Stream> OpenAsync(Attachment attachment, CancellationToken cancel) =>
+        OpenAsync(attachment, (piece, stop) => ReadAsync(attachment, piece, stop), cancel);
+
+    /// <summary>Opens a stream that gets its pieces from <paramref name="readPiece"/>.</summary>
+    public async Task<Stream> OpenAsync(Attachment attachment, ReadPiece readPiece, CancellationToken cancel)
     {
-        var stream = new AttachmentStream(this, attachment, host.Manager.RequestDownload(attachment));
+        var stream = new AttachmentStream(readPiece, attachment, host.Manager.RequestDownload(attachment));
         try
         {
             if (attachment.Size > 0) await stream.LoadAsync(cancel).ConfigureAwait(false);

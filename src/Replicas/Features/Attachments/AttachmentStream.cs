@@ -2,11 +2,14 @@ using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Attachments;
 
+/// <summary>Returns the decrypted bytes of one piece of a file.</summary>
+internal delegate Task<ReadOnlyMemory<byte>> ReadPiece(int piece, CancellationToken cancel);
+
 /// <summary>Read-only, seekable stream of an attached file. It buffers one piece, and waits for pieces that are still downloading.</summary>
-/// <param name="reader">Reads the pieces.</param>
+/// <param name="readPiece">Reads the pieces.</param>
 /// <param name="attachment">The file.</param>
 /// <param name="download">Keeps the download going until it is disposed of.</param>
-internal sealed class AttachmentStream(AttachmentReader reader, Attachment attachment, IDisposable download) : Stream
+internal sealed class AttachmentStream(ReadPiece readPiece, Attachment attachment, IDisposable download) : Stream
 {
     private ReadOnlyMemory<byte> _piece;
     private int _pieceNumber = -1;
@@ -35,7 +38,7 @@ internal sealed class AttachmentStream(AttachmentReader reader, Attachment attac
     public async ValueTask LoadAsync(CancellationToken cancel)
     {
         int number = (int)(_position / PieceCodec.Bytes);
-        if (number != _pieceNumber) (_piece, _pieceNumber) = (await reader.ReadAsync(attachment, number, cancel).ConfigureAwait(false), number);
+        if (number != _pieceNumber) (_piece, _pieceNumber) = (await readPiece(number, cancel).ConfigureAwait(false), number);
     }
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)

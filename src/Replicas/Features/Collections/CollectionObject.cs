@@ -119,17 +119,17 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
         bool isOther = (await OpenAsync(cancel).ConfigureAwait(false)).Id != parsed.Object;
         int localCount = isOther ? await OrDefaultAsync(AskAsync<int>(count, cancel)).ConfigureAwait(false) : 0;
         if (localCount == 0) await SwitchToAsync(parsed, part, cancel).ConfigureAwait(false);
-        else if (withItems) await objects.JoinWithItemsAsync(parsed, name, cancel).ConfigureAwait(false);
+        else if (withItems) await objects.Scope.RunAsync(stop => objects.JoinWithItemsAsync(parsed, name, stop), cancel).ConfigureAwait(false);
         else throw new HhsException(new(RejectCode.InvalidOperation, DescribeHiddenData?.Invoke(localCount) ?? DescribeHiddenItems(localCount)));
     }
 
     /// <summary>Gives this collection's name to the object of an invitation. It neither opens nor creates a local object first.</summary>
-    public async Task SwitchToAsync(ObjectInvitation invitation, string? part, CancellationToken cancel)
+    public Task SwitchToAsync(ObjectInvitation invitation, string? part, CancellationToken cancel) => objects.Scope.RunAsync(async stop =>
     {
-        var joined = await objects.JoinAsync(invitation, name, part, cancel).ConfigureAwait(false);
+        var joined = await objects.JoinAsync(invitation, name, part, stop).ConfigureAwait(false);
         if (invitation.Link is null || part is not null || joined.Host.Runtime.Entrance is not { } entrance) return;
-        await entrance.WaitForJoinAsync(joined, invitation.Link, cancel).ConfigureAwait(false);
-    }
+        await entrance.WaitForJoinAsync(joined, invitation.Link, stop).ConfigureAwait(false);
+    }, cancel);
 
     private string DescribeHiddenItems(int localCount) =>
         $"'{name}' has {localCount} {(localCount == 1 ? "item" : "items")} of its own, which joining would hide: "
@@ -209,7 +209,7 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
     private async Task<NameBinding> TargetAsync(CancellationToken cancel)
     {
         if (_target is { IsReleased: false } known) return known;
-        var target = await objects.OpenAsync(name, create, isPrivate, cancel).ConfigureAwait(false);
+        var target = await objects.Scope.RunAsync(stop => objects.OpenAsync(name, create, isPrivate, stop), cancel).ConfigureAwait(false);
         if (target.Current.Object.TypeId.Length > 0) await RestrictToPrivate(target.Current.Object).CheckPrivateAsync(cancel).ConfigureAwait(false);
         // Check the object's type, but accept any encrypted object. Its real type is hidden until this device has become a member and can decrypt it.
         if (target.Current.Object.TypeId is { Length: > 0 } type && type != typeId && type != SealedType.Id)

@@ -7,6 +7,9 @@ namespace Hhs.Actors.Collections;
 /// <summary>Finds the objects that store collections, by local name or by invitation.</summary>
 internal interface INamedObjects
 {
+    /// <summary>Runs the calls that open or join an object.</summary>
+    CallScope Scope => CallScope.Direct;
+
     /// <summary>Returns the object that has a name. If there is none, creates an object and gives it the name.</summary>
     /// <param name="name">The local name.</param>
     /// <param name="create">Builds the payload of a new object's create entry from a seed.</param>

@@ -24,6 +24,9 @@ internal sealed class ProtectedNames(Func<CancellationToken, Task<Device>> getDe
     public bool KeepsId { get; init; }
 
     /// <inheritdoc/>
+    public CallScope Scope { get; init; } = CallScope.Direct;
+
+    /// <inheritdoc/>
     public async Task<NameBinding> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
     {
         var device = await getDevice(cancel).ConfigureAwait(false);
@@ -42,9 +45,11 @@ internal sealed class ProtectedNames(Func<CancellationToken, Task<Device>> getDe
     public async Task CheckAsync(string name, ObjectHandle found, CancellationToken cancel)
     {
         if (_checked?.Id == found.Id) return;
-        var device = await getDevice(cancel).ConfigureAwait(false);
-        await RequireAsync(name, found, await device.IsJoinedAsync(found.Id).ConfigureAwait(false), cancel).ConfigureAwait(false);
+        await RequireAsync(name, found, await Scope.RunAsync(IsJoinedAsync, cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
         _checked = found;
+
+        async Task<bool> IsJoinedAsync(CancellationToken stop) =>
+            await (await getDevice(stop).ConfigureAwait(false)).IsJoinedAsync(found.Id).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>

@@ -37,7 +37,7 @@ internal static class TypedHandles
     public static async Task<THandle> NamedAsync<THandle>(
         INamedObjects objects, string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
     {
-        var target = await objects.OpenAsync(name, create, isPrivate, cancel).ConfigureAwait(false);
+        var target = await objects.Scope.RunAsync(stop => objects.OpenAsync(name, create, isPrivate, stop), cancel).ConfigureAwait(false);
         var found = target.Current.Object;
         var (wanted, actual) = (TypeIdOf<THandle>(), found.TypeId);
         if (wanted == SpaceType.Id && actual == RuledSpaceType.Id) wanted = actual;

@@ -55,12 +55,12 @@ public sealed partial class CapabilitiesHandle(ObjectHandle handle)
     /// This device does not manage the permission, and nothing was written. Or the change is stored, but an object that the message names has not applied it.
     /// </exception>
     public Task GrantNowAsync(PublicKey to, string capability, CancellationToken cancel = default) =>
-        ProtectedObjects.Of(handle).GrantAsync(this, ArgumentChecks.NotNull(to).KeyId, to, ArgumentChecks.NotNull(capability), cancel);
+        GrantNowAsync(ArgumentChecks.NotNull(to).KeyId, to, ArgumentChecks.NotNull(capability), cancel);
 
     /// <summary>Grants a permission to an enrolled user, and applies it at once to all protected objects on this device.</summary>
     /// <inheritdoc cref="GrantNowAsync(PublicKey, string, CancellationToken)"/>
     public Task GrantNowAsync(KeyId to, string capability, CancellationToken cancel = default) =>
-        ProtectedObjects.Of(handle).GrantAsync(this, to, null, ArgumentChecks.NotNull(capability), cancel);
+        GrantNowAsync(to, null, ArgumentChecks.NotNull(capability), cancel);
 
     /// <summary>Revokes a permission, and applies that at once to all protected objects on this device.</summary>
     /// <remarks>The user's writes stay if they have reached this device. All others are ignored, so sync first.</remarks>
@@ -71,8 +71,11 @@ public sealed partial class CapabilitiesHandle(ObjectHandle handle)
     /// This device does not manage the permission, or the key is not enrolled or is a creator's, and nothing was written.
     /// Or the change is stored, but an object that the message names has not applied it.
     /// </exception>
-    public Task RevokeNowAsync(KeyId from, string capability, CancellationToken cancel = default) =>
-        ProtectedObjects.Of(handle).RevokeAsync(this, from, ArgumentChecks.NotNull(capability), cancel);
+    public Task RevokeNowAsync(KeyId from, string capability, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(capability);
+        return handle.Host.Scope.RunAsync(stop => ProtectedObjects.Of(handle).RevokeAsync(this, from, capability, stop), cancel);
+    }
 
     /// <summary>Enrolls an identity. Only creators and holders of the enroll permission may do this.</summary>
     public Task<ContentHash> AddIdentityAsync(PublicKey key, CancellationToken cancel = default) =>
@@ -124,4 +127,7 @@ public sealed partial class CapabilitiesHandle(ObjectHandle handle)
 
     // This empty list is recognized by its identity. Require cannot list the managers, because that would change the id of an object with a given seed.
     private static readonly ReadOnlyCollection<string> Managers = new([]);
+
+    private Task GrantNowAsync(KeyId to, PublicKey? key, string capability, CancellationToken cancel) =>
+        handle.Host.Scope.RunAsync(stop => ProtectedObjects.Of(handle).GrantAsync(this, to, key, capability, stop), cancel);
 }

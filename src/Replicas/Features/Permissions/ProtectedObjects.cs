@@ -42,7 +42,7 @@ internal sealed class ProtectedObjects(IPersonHost host, Func<Action, Cancellati
         if (ReferenceOf(create) is not { } id) throw HhsException.Invalid($"object {root.Id} was created without permissions");
         var permissions = await host.FollowAsync(id).ConfigureAwait(false);
         await permissions.WhenHereAsync(cancel).ConfigureAwait(false);
-        return new(permissions);
+        return new(handle.Host.Scope.ForApp(permissions));
     }
 
     /// <summary>Grants a permission. <paramref name="key"/> is needed only for a user who is not enrolled.</summary>

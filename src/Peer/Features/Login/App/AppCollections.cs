@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using System.Runtime.Versioning;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
@@ -12,7 +11,6 @@ namespace Hhs.Peer.App;
 
 /// <summary>Opens the server's collections for an <see cref="HhsPeer"/>. It keeps nothing for a name that is open or closed.</summary>
 /// <remarks>It never creates an object. Otherwise a name that is closed during its opening would become a local collection, which never syncs.</remarks>
-[UnsupportedOSPlatform("browser")]
 internal sealed class AppCollections(HhsPeer app)
 {
     // The kind of each name that the app has asked for, until the name is opened.
@@ -67,13 +65,13 @@ internal sealed class AppCollections(HhsPeer app)
     }
 
     /// <inheritdoc cref="HhsPeer.CloseCollectionAsync"/>
-    public async Task CloseAsync(string name, CancellationToken cancel)
+    public Task CloseAsync(string name, CancellationToken cancel) => Scope.RunAsync(async stop =>
     {
         ArgumentNullException.ThrowIfNull(name);
-        var peer = await OpenStoreAsync(cancel);
-        await peer.Login.Closer.CloseAsync(NameNormalizer.Composed(name), cancel).ConfigureAwait(false);
+        var peer = await OpenStoreAsync(stop);
+        await peer.Login.Closer.CloseAsync(NameNormalizer.Composed(name), stop).ConfigureAwait(false);
         RemovePending(name);
-    }
+    }, cancel);
 
     public void RequireServer()
     {
@@ -87,6 +85,8 @@ internal sealed class AppCollections(HhsPeer app)
         if (Pending.Contains(name)) throw TakesNoInvitation(name);
     }
 
+    private CallScope Scope => app.Lifetime.Scope;
+
     // Loads a stored collection while the server is first asked who is logged in. The caller must still wait for that answer.
     private async Task PreloadAsync(string name, CancellationToken cancel)
     {
@@ -96,13 +96,14 @@ internal sealed class AppCollections(HhsPeer app)
     }
 
     // Loads a collection. Returns null if it is closed, or not downloaded yet.
-    private static Task<NameBinding?> BindAsync(LoopPeer peer, string name) =>
+    private Task<NameBinding?> BindAsync(LoopPeer peer, string name) =>
         peer.Loop.GetAsync(() => BindOnLoopAsync(peer, peer.Login.Find(NameNormalizer.Composed(name)))).Unwrap();
 
-    private static async Task<NameBinding?> BindOnLoopAsync(LoopPeer peer, ServerCollection? collection)
+    private async Task<NameBinding?> BindOnLoopAsync(LoopPeer peer, ServerCollection? collection)
     {
         if (collection is null || !peer.Login.States.IsDownloaded(collection)) return null;
-        return new(await peer.FollowAsync(collection.Id!.Value).ConfigureAwait(false)) { IsClosed = () => collection.IsRemoved };
+        var handle = await peer.FollowAsync(collection.Id!.Value).ConfigureAwait(false);
+        return new(Scope.ForApp(handle)) { IsClosed = app.Lifetime.OrOutdated(peer, () => collection.IsRemoved) };
     }
 
     private void RemovePending(string name) => _pending.TryRemove(NameNormalizer.Composed(name), out _);
@@ -112,6 +113,8 @@ internal sealed class AppCollections(HhsPeer app)
 
     private sealed class Resolver(AppCollections collections, string kind) : INamedObjects
     {
+        public CallScope Scope => collections.Scope;
+
         public async Task<NameBinding> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
         {
             await collections.PreloadAsync(name, cancel).ConfigureAwait(false);
@@ -119,7 +122,7 @@ internal sealed class AppCollections(HhsPeer app)
             while (true)
             {
                 await collections.OpenAsync(name, kind, cancel).ConfigureAwait(false);
-                if (await BindAsync(peer, name).ConfigureAwait(false) is { } binding) return binding;
+                if (await collections.BindAsync(peer, name).ConfigureAwait(false) is { } binding) return binding;
             }
         }
 

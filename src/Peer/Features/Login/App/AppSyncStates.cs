@@ -1,47 +1,23 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
-using System.Runtime.Versioning;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Collections;
 
 namespace Hhs.Peer.App;
 
 /// <summary>Reports an app's sync states and rejected writes. It leaves out the items while another user than the store's owner is logged in.</summary>
-[UnsupportedOSPlatform("browser")]
 internal sealed class AppSyncStates(HhsPeer app)
 {
     /// <inheritdoc cref="HhsPeer.SyncStatesAsync"/>
-    public async IAsyncEnumerable<SyncState> OfCollectionAsync(string name, [EnumeratorCancellation] CancellationToken cancel)
-    {
-        var running = await app.Lifetime.OpenAsync(cancel);
-        var id = await app.ServerCollections.OpenAsync(name, expectedKind: null, cancel).ConfigureAwait(false);
-        await foreach (var state in running.Peer.Login.StatesAsync(id, cancel).ConfigureAwait(false))
-            yield return running.Guard!.Refusal is null ? state : state with { Refused = [], RejectedWrites = [] };
-    }
+    public IAsyncEnumerable<SyncState> OfCollectionAsync(string name, CancellationToken cancel) =>
+        app.Lifetime.WatchAsync(stop => ReadCollectionAsync(name, stop), cancel);
 
     /// <inheritdoc cref="HhsPeer.StoreSyncStatesAsync"/>
-    public async IAsyncEnumerable<StoreSyncState> OfStoreAsync([EnumeratorCancellation] CancellationToken cancel)
-    {
-        app.ServerCollections.RequireServer();
-        var running = await app.Lifetime.OpenAsync(cancel);
-        await running.WaitForLoginAsync(cancel).ConfigureAwait(false);
-        await foreach (var state in running.Peer.Login.StoreStates.StatesAsync(cancel).ConfigureAwait(false))
-            yield return running.Guard!.Refusal is null ? state : state with { Rejected = new Dictionary<string, IReadOnlyList<RejectedWrite>>() };
-    }
+    public IAsyncEnumerable<StoreSyncState> OfStoreAsync(CancellationToken cancel) => app.Lifetime.WatchAsync(ReadStoreAsync, cancel);
 
     /// <inheritdoc cref="HhsPeer.UnsavedKeysAsync"/>
-    public async IAsyncEnumerable<IReadOnlySet<string>> UnsavedKeysAsync(string name, MapTable? table, [EnumeratorCancellation] CancellationToken cancel)
-    {
-        var running = await app.Lifetime.OpenAsync(cancel);
-        var id = await app.ServerCollections.OpenAsync(name, "map", cancel).ConfigureAwait(false);
-        // Successive sets share their nodes, so a change does not copy a long backlog.
-        var keys = ImmutableHashSet<string>.Empty;
-        await foreach (var (added, removed) in running.Peer.Login.States.UnsavedKeysAsync(id, table, cancel).ConfigureAwait(false))
-        {
-            running.Guard!.ThrowIfRefused();
-            yield return keys = keys.Except(removed).Union(added);
-        }
-    }
+    public IAsyncEnumerable<IReadOnlySet<string>> UnsavedKeysAsync(string name, MapTable? table, CancellationToken cancel) =>
+        app.Lifetime.WatchAsync(stop => ReadKeysAsync(name, table, stop), cancel);
 
     /// <inheritdoc cref="HhsPeer.RejectedAsync"/>
     public async Task<IReadOnlyList<RejectedWrite<T>>> RejectedAsync<T>(string name, JsonTypeInfo<T> type, CancellationToken cancel) where T : notnull
@@ -53,18 +29,48 @@ internal sealed class AppSyncStates(HhsPeer app)
     }
 
     /// <summary>Returns the rejected writes of a collection in their stored form.</summary>
-    public async Task<IReadOnlyList<RejectedWrite>> RejectedAsync(string name, CancellationToken cancel)
+    public Task<IReadOnlyList<RejectedWrite>> RejectedAsync(string name, CancellationToken cancel) => app.Lifetime.Scope.RunAsync(async stop =>
     {
-        var peer = await app.Lifetime.OpenForUserAsync(cancel);
-        var id = await app.ServerCollections.OpenAsync(name, expectedKind: null, cancel).ConfigureAwait(false);
+        var peer = await app.Lifetime.OpenForUserAsync(stop);
+        var id = await app.ServerCollections.OpenAsync(name, expectedKind: null, stop).ConfigureAwait(false);
         return await peer.Loop.GetAsync(() => peer.Login.ListRejected(id)).ConfigureAwait(false);
-    }
+    }, cancel);
 
     /// <inheritdoc cref="HhsPeer.DismissRejectedAsync"/>
-    public async Task DismissRejectedAsync(string name, CancellationToken cancel)
+    public Task DismissRejectedAsync(string name, CancellationToken cancel) => app.Lifetime.Scope.RunAsync(async stop =>
     {
-        var peer = await app.Lifetime.OpenForUserAsync(cancel);
-        var id = await app.ServerCollections.OpenAsync(name, expectedKind: null, cancel).ConfigureAwait(false);
+        var peer = await app.Lifetime.OpenForUserAsync(stop);
+        var id = await app.ServerCollections.OpenAsync(name, expectedKind: null, stop).ConfigureAwait(false);
         await peer.Loop.InvokeAsync(() => peer.Login.Dismiss(id)).ConfigureAwait(false);
+    }, cancel);
+
+    private async IAsyncEnumerable<SyncState> ReadCollectionAsync(string name, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        var running = await app.Lifetime.OpenAsync(cancel);
+        var id = await app.ServerCollections.OpenAsync(name, expectedKind: null, cancel).ConfigureAwait(false);
+        await foreach (var state in running.Peer.Login.StatesAsync(id, cancel).ConfigureAwait(false))
+            yield return running.Guard!.Refusal is null ? state : state with { Refused = [], RejectedWrites = [] };
+    }
+
+    private async IAsyncEnumerable<StoreSyncState> ReadStoreAsync([EnumeratorCancellation] CancellationToken cancel)
+    {
+        app.ServerCollections.RequireServer();
+        var running = await app.Lifetime.OpenAsync(cancel);
+        await running.WaitForLoginAsync(cancel).ConfigureAwait(false);
+        await foreach (var state in running.Peer.Login.StoreStates.StatesAsync(cancel).ConfigureAwait(false))
+            yield return running.Guard!.Refusal is null ? state : state with { Rejected = new Dictionary<string, IReadOnlyList<RejectedWrite>>() };
+    }
+
+    private async IAsyncEnumerable<IReadOnlySet<string>> ReadKeysAsync(string name, MapTable? table, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        var running = await app.Lifetime.OpenAsync(cancel);
+        var id = await app.ServerCollections.OpenAsync(name, "map", cancel).ConfigureAwait(false);
+        // Successive sets share their nodes, so a change does not copy a long backlog.
+        var keys = ImmutableHashSet<string>.Empty;
+        await foreach (var (added, removed) in running.Peer.Login.States.UnsavedKeysAsync(id, table, cancel).ConfigureAwait(false))
+        {
+            running.Guard!.ThrowIfRefused();
+            yield return keys = keys.Except(removed).Union(added);
+        }
     }
 }

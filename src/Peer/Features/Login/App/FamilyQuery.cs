@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Runtime.Versioning;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -12,15 +11,13 @@ namespace Hhs.Peer.App;
 
 /// <summary>Reads the items of all maps of a kept family. A repeated run reads only the maps that have changed.</summary>
 /// <remarks>It holds no subscription for each map. It compares the maps' versions, so it needs no special case for a map that is closed or replaced.</remarks>
-[UnsupportedOSPlatform("browser")]
 internal sealed class FamilyQuery<T>(HhsPeer app, string family, ItemSerializer<T> serializer) : QueryRun<T> where T : notnull
 {
     private Dictionary<MapVersion, IReadOnlyList<StoredItem>> _items = [];
 
     public override async Task<List<QueryMatch<T>>> RunAsync(CancellationToken cancel)
     {
-        var peer = await app.ServerCollections.OpenForFamilyAsync(cancel).ConfigureAwait(false);
-        var maps = await peer.Login.States.Signals.WaitUntilAsync(StateSignals.Store, () => ReadItems(peer), cancel).ConfigureAwait(false);
+        var maps = await app.Lifetime.Scope.RunAsync(ReadAsync, cancel).ConfigureAwait(false);
         var matches = new List<QueryMatch<T>>();
         foreach (var (map, items) in maps)
         {
@@ -36,14 +33,7 @@ internal sealed class FamilyQuery<T>(HhsPeer app, string family, ItemSerializer<
         return matches;
     }
 
-    public override async IAsyncEnumerable<object> NotificationsAsync([EnumeratorCancellation] CancellationToken cancel)
-    {
-        var peer = await app.ServerCollections.OpenForFamilyAsync(cancel).ConfigureAwait(false);
-        List<MapVersion>? last = null;
-        while (true) yield return last = await peer.Login.States.Signals.WaitUntilAsync(StateSignals.Store, IfChanged, cancel).ConfigureAwait(false);
-
-        List<MapVersion>? IfChanged() => VersionsOf(peer) is { } now && last?.SequenceEqual(now) != true ? now : null;
-    }
+    public override IAsyncEnumerable<object> NotificationsAsync(CancellationToken cancel) => app.Lifetime.WatchAsync(WatchVersionsAsync, cancel);
 
     /// <summary>Returns the key of the map within the family, and the key of the item.</summary>
     public static (string Map, string Item) SplitKey(string family, string rowKey)
@@ -52,6 +42,21 @@ internal sealed class FamilyQuery<T>(HhsPeer app, string family, ItemSerializer<
         if (slash <= family.Length || !rowKey.StartsWith($"{family}/", StringComparison.Ordinal))
             throw new ArgumentException($"'{Reject.Excerpt(rowKey)}' is not the key of a row of '{family}'", nameof(rowKey));
         return (rowKey[(family.Length + 1)..slash], Uri.UnescapeDataString(rowKey[(slash + 1)..]));
+    }
+
+    private async IAsyncEnumerable<object> WatchVersionsAsync([EnumeratorCancellation] CancellationToken cancel)
+    {
+        var peer = await app.ServerCollections.OpenForFamilyAsync(cancel).ConfigureAwait(false);
+        List<MapVersion>? last = null;
+        while (true) yield return last = await peer.Login.States.Signals.WaitUntilAsync(StateSignals.Store, IfChanged, cancel).ConfigureAwait(false);
+
+        List<MapVersion>? IfChanged() => VersionsOf(peer) is { } now && last?.SequenceEqual(now) != true ? now : null;
+    }
+
+    private async Task<Dictionary<MapVersion, IReadOnlyList<StoredItem>>> ReadAsync(CancellationToken cancel)
+    {
+        var peer = await app.ServerCollections.OpenForFamilyAsync(cancel).ConfigureAwait(false);
+        return await peer.Login.States.Signals.WaitUntilAsync(StateSignals.Store, () => ReadItems(peer), cancel).ConfigureAwait(false);
     }
 
     // Names and keys can both contain slashes, so those of the key are escaped.

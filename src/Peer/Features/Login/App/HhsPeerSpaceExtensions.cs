@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Runtime.Versioning;
 using System.Text.Json.Serialization;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
@@ -8,7 +7,6 @@ using Hhs.Actors.Spaces;
 namespace Hhs.Peer;
 
 /// <summary>Opens the spaces that your server registers with <c>AddSpaces</c>. Source: docs/server/transactions.md.</summary>
-[UnsupportedOSPlatform("browser")]
 public static class HhsPeerSpaceExtensions
 {
     /// <summary>Opens a space of the <see cref="HhsPeer.Server"/>. The first call for a name needs a connection.</summary>

@@ -1,6 +1,5 @@
 using System.Linq.Expressions;
 using System.Runtime.CompilerServices;
-using System.Runtime.Versioning;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
@@ -14,7 +13,6 @@ namespace Hhs.Peer;
 /// Reads cover the maps that have arrived, and work offline. The first read on a new device needs the server's list, or throws <see cref="HhsException"/>.
 /// The key of a query's row names both the map and the item: <see cref="SplitKey"/> separates them. All members are thread-safe.
 /// </remarks>
-[UnsupportedOSPlatform("browser")]
 public sealed class KeptMaps<T> where T : notnull
 {
     private readonly HhsPeer _app;
@@ -44,12 +42,13 @@ public sealed class KeptMaps<T> where T : notnull
     /// <summary>Returns the keys of the maps that have arrived, in ordinal order.</summary>
     public async Task<IReadOnlyList<string>> NamesAsync(CancellationToken cancel = default)
     {
-        var names = await WatchAsync(cancel).FirstAsync(cancel).ConfigureAwait(false);
+        var names = await _app.Lifetime.Scope.RunAsync(stop => WatchAsync(stop).FirstAsync(stop).AsTask(), cancel).ConfigureAwait(false);
         return names.Ready.Select(map => map.Name[(_family.Length + 1)..]).ToArray();
     }
 
     /// <summary>Waits until all maps in the latest list from the server have arrived.</summary>
-    public Task WhenLoadedAsync(CancellationToken cancel = default) => WatchAsync(cancel).FirstAsync(names => names.Loading == 0, cancel).AsTask();
+    public Task WhenLoadedAsync(CancellationToken cancel = default) =>
+        _app.Lifetime.Scope.RunAsync(stop => WatchAsync(stop).FirstAsync(names => names.Loading == 0, stop).AsTask(), cancel);
 
     private async IAsyncEnumerable<KeptNames> WatchAsync([EnumeratorCancellation] CancellationToken cancel)
     {

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.Serialization;
-using System.Runtime.Versioning;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Collections;
@@ -18,7 +17,6 @@ namespace Hhs.Peer;
 /// Each table is used like a map of its own, with whole keys and camelCase property names. All tables sync together, in the order of the writes.
 /// Reuse the instance, because calls that you do not await keep their order only within one instance. All members are thread-safe.
 /// </remarks>
-[UnsupportedOSPlatform("browser")]
 public sealed class ReplicatedRows
 {
     private readonly AppSyncStates _states;

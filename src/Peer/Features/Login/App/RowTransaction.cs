@@ -1,4 +1,3 @@
-using System.Runtime.Versioning;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Peer.Objects;
@@ -7,7 +6,6 @@ namespace Hhs.Peer;
 
 /// <summary>The changes of one <see cref="ReplicatedRows.TransactAsync(Action{RowTransaction}, CancellationToken)"/>.</summary>
 /// <remarks>Each change sees the earlier ones, so you can change a row twice. Use it only within the callback, and from one thread.</remarks>
-[UnsupportedOSPlatform("browser")]
 public sealed class RowTransaction
 {
     private readonly CollectionObject _map;

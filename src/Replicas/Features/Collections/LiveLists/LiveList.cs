@@ -1,5 +1,6 @@
 using System.Collections.ObjectModel;
 using System.ComponentModel;
+using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Collections;
 
@@ -170,10 +171,20 @@ public sealed class LiveList<T> : ReadOnlyObservableCollection<LiveItem<T>>, IDi
 
     private void Report(LiveFeed<T> feed, Exception failure)
     {
+        if (failure is StoreErasedException) RemoveAllRows();
         SetError(failure);
         feed.End(failure);
         _loaded.TrySetException(failure);
         Changed?.Invoke(this, EventArgs.Empty);
+    }
+
+    private void RemoveAllRows()
+    {
+        var (order, update) = (new LiveOrder<T>(this.Select(row => row.Entry)), new LiveUpdate<T>());
+        order.ReplaceAll([]);
+        order.MergeInto(update);
+        Rows.Apply(update, Selected);
+        Selected = null;
     }
 
     private void SetError(Exception? failure)

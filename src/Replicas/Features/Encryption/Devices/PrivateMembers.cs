@@ -12,6 +12,7 @@ namespace Hhs.Actors.Node;
 public sealed class PrivateMembers
 {
     private readonly Func<CancellationToken, Task<(IPersonHost Host, IObjectHost Objects)>> _openHost;
+    private readonly CallScope _scope = CallScope.Direct;
 
     internal PrivateMembers(IPersonHost host, IObjectHost objects, Action throwIfStopped) => _openHost = _ =>
     {
@@ -20,7 +21,7 @@ public sealed class PrivateMembers
     };
 
     /// <summary>Creates an instance for a host whose store may still be opening.</summary>
-    internal PrivateMembers(Func<CancellationToken, Task<(IPersonHost, IObjectHost)>> openHost) => _openHost = openHost;
+    internal PrivateMembers(Func<CancellationToken, Task<(IPersonHost, IObjectHost)>> openHost, CallScope scope) => (_openHost, _scope) = (openHost, scope);
 
     /// <summary>Creates an empty private object that you own together with others. Owners cannot be added or removed later.</summary>
     /// <remarks>Afterwards, open it by its name as usual, with <c>isPrivate: true</c>. The other owners join it by an invitation.</remarks>
@@ -38,7 +39,7 @@ public sealed class PrivateMembers
         {
             var create = type.Create(new(SystemRandom.NewSeed(), null, host.Identity.PublicKey));
             var created = await new SharedOwnership(host).CreateAsync(name, create, cards, cancel).ConfigureAwait(false);
-            return await TypedHandles.OfAsync<THandle>(created, CancellationToken.None).ConfigureAwait(false);
+            return await TypedHandles.OfAsync<THandle>(_scope.ForApp(created), CancellationToken.None).ConfigureAwait(false);
         }, cancel);
     }
 
@@ -97,13 +98,13 @@ public sealed class PrivateMembers
         WithHostAsync((host, objects) => undo(new(host.Journal, host.Identity, new(objects, id))), cancel);
 
     // Runs on the thread pool, because reading the store may block.
-    private Task<T> WithHostAsync<T>(Func<IPersonHost, IObjectHost, Task<T>> work, CancellationToken cancel)
+    private Task<T> WithHostAsync<T>(Func<IPersonHost, IObjectHost, Task<T>> work, CancellationToken cancel) => _scope.RunToEndAsync(stop =>
     {
-        var opening = _openHost(cancel);
+        var opening = _openHost(stop);
         return Task.Run(async () =>
         {
             var (host, objects) = await opening.ConfigureAwait(false);
             return await work(host, objects).ConfigureAwait(false);
-        }, cancel);
-    }
+        }, stop);
+    }, cancel);
 }

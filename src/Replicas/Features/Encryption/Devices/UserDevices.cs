@@ -8,6 +8,7 @@ namespace Hhs.Actors.Node;
 public sealed class UserDevices
 {
     private readonly Func<CancellationToken, Task<(IPersonHost Host, PrivateIndexSync Index)>> _openHost;
+    private readonly CallScope _scope = CallScope.Direct;
 
     internal UserDevices(IPersonHost host, PrivateIndexSync index, Action throwIfStopped) => _openHost = _ =>
     {
@@ -16,7 +17,7 @@ public sealed class UserDevices
     };
 
     /// <summary>Creates an instance for a host whose store may still be opening.</summary>
-    internal UserDevices(Func<CancellationToken, Task<(IPersonHost, PrivateIndexSync)>> openHost) => _openHost = openHost;
+    internal UserDevices(Func<CancellationToken, Task<(IPersonHost, PrivateIndexSync)>> openHost, CallScope scope) => (_openHost, _scope) = (openHost, scope);
 
     /// <summary>
     /// Returns this device's card, a text with its public keys and the proof that it is yours.
@@ -124,13 +125,13 @@ public sealed class UserDevices
         WithHostAsync((host, _) => Task.FromResult(work(new(host.Journal, host.Identity))), cancel);
 
     // Runs on the thread pool, because reading the store may block.
-    private Task<T> WithHostAsync<T>(Func<IPersonHost, PrivateIndexSync, Task<T>> work, CancellationToken cancel)
+    private Task<T> WithHostAsync<T>(Func<IPersonHost, PrivateIndexSync, Task<T>> work, CancellationToken cancel) => _scope.RunAsync(stop =>
     {
-        var opening = _openHost(cancel);
+        var opening = _openHost(stop);
         return Task.Run(async () =>
         {
             var (host, index) = await opening.ConfigureAwait(false);
             return await work(host, index).ConfigureAwait(false);
-        }, cancel);
-    }
+        }, stop);
+    }, cancel);
 }

@@ -11,6 +11,7 @@ internal enum TabEvent
     LockUnavailable,
     /// <summary>Another tab has stolen the lock.</summary>
     LockLost,
+    OtherUsed,
     OtherWantsStore,
     /// <summary>The holder of the lock has answered, so it is not frozen.</summary>
     OtherHoldsStore,

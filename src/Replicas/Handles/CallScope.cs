@@ -1,0 +1,23 @@
+namespace Hhs.Actors.Node;
+
+/// <summary>Runs an app's call that uses the node or peer in several steps. This class runs it directly.</summary>
+/// <remarks>In a browser, tabs take turns with one store, and each turn has a new peer. A derived class keeps the steps of a call in one turn.</remarks>
+internal class CallScope
+{
+    /// <summary>Runs a call that can begin again after an interruption, as after a crash. The interruption cancels the call's token.</summary>
+    public virtual Task<T> RunAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancel) => call(cancel);
+
+    /// <inheritdoc cref="RunAsync{T}"/>
+    public virtual Task RunAsync(Func<CancellationToken, Task> call, CancellationToken cancel) => call(cancel);
+
+    /// <summary>Runs a call that waits for no peer. Only a frozen tab is interrupted in it, and then begins it again.</summary>
+    public virtual Task<T> RunToEndAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancel) => call(cancel);
+
+    /// <summary>Waits while another tab has the store. A loop that polls must await it, because each poll would take the store back.</summary>
+    public virtual Task WhenActiveAsync(CancellationToken cancel) => Task.CompletedTask;
+
+    /// <summary>Returns a handle that the app can keep, for one that a call has made.</summary>
+    public virtual ObjectHandle ForApp(ObjectHandle handle) => handle;
+
+    public static readonly CallScope Direct = new();
+}
