@@ -38,7 +38,9 @@ public sealed class AttachmentStore
     }
 
     /// <summary>Adds the rest of a stream as a file, and returns its reference once the file is stored. The stream stays open.</summary>
-    /// <param name="content">The bytes. A stream that cannot seek, such as an upload, is copied to a temporary file first.</param>
+    /// <param name="content">
+    /// The bytes. A stream that cannot seek, such as an upload, is copied first: to an encrypted temporary file, or in a browser to memory.
+    /// </param>
     /// <param name="name">The file's name. If it is a path, only its last segment is used.</param>
     /// <param name="type">The media type, or null to derive it from the file's name.</param>
     /// <param name="preview">A smaller picture that was added before. Other devices fetch it first.</param>
@@ -52,7 +54,7 @@ public sealed class AttachmentStore
         (name, type) = AttachmentWriter.NormalizeNameAndType(ArgumentChecks.NotNull(name), type);
         if (content.CanSeek) return await WriteAsync(content, name, type, preview, progress, cancel).ConfigureAwait(false);
         await _openHost(cancel).ConfigureAwait(false);   // A store that cannot be opened fails the call before the stream is used up.
-        var copy = await SpoolAsync(content, name, cancel).ConfigureAwait(false);
+        var copy = await UploadSpool.Create().CopyAsync(content, name, cancel).ConfigureAwait(false);
         await using (copy.ConfigureAwait(false)) return await AddAsync(copy, name, type, preview, progress, cancel).ConfigureAwait(false);
     }
 
@@ -148,28 +150,6 @@ public sealed class AttachmentStore
 
     private static string ResolvePath(string path) =>
         HomeFolder.Resolve(path) ?? throw new DirectoryNotFoundException($"there is no home folder for {path}: give the whole path");
-
-    private static async Task<FileStream> SpoolAsync(Stream content, string name, CancellationToken cancel)
-    {
-        string path = TempFiles.PathNextTo(Path.Join(Path.GetTempPath(), "hhs-attachment"));
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, BufferSize = 0 };
-        if (OperatingSystem.IsWindows()) options.Options = FileOptions.DeleteOnClose;
-        else options.UnixCreateMode = TempFiles.OwnerOnly;
-        var copy = new FileStream(path, options);
-        try
-        {
-            // Unlink the open file, so that it disappears even if the process is killed.
-            if (!OperatingSystem.IsWindows()) File.Delete(path);
-            await CopyAsync(content, copy, bytes => AttachmentWriter.CheckSize(name, bytes, isFinalSize: false), cancel).ConfigureAwait(false);
-            copy.Position = 0;
-            return copy;
-        }
-        catch
-        {
-            await copy.DisposeAsync().ConfigureAwait(false);
-            throw;
-        }
-    }
 
     private static async Task CopyAsync(Stream from, Stream to, Action<long> copied, CancellationToken cancel)
     {

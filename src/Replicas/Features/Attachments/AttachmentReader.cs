@@ -24,7 +24,7 @@ internal sealed class AttachmentReader(IAttachmentHost host)
     /// <summary>Opens a stream that gets its pieces from <paramref name="readPiece"/>.</summary>
     public async Task<Stream> OpenAsync(Attachment attachment, ReadPiece readPiece, CancellationToken cancel)
     {
-        var stream = new AttachmentStream(readPiece, attachment, host.Manager.RequestDownload(attachment));
+        var stream = new AttachmentStream(attachment.Size, readPiece, host.Manager.RequestDownload(attachment));
         try
         {
             if (attachment.Size > 0) await stream.LoadAsync(cancel).ConfigureAwait(false);

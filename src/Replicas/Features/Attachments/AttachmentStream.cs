@@ -6,10 +6,10 @@ namespace Hhs.Actors.Attachments;
 internal delegate Task<ReadOnlyMemory<byte>> ReadPiece(int piece, CancellationToken cancel);
 
 /// <summary>Read-only, seekable stream of an attached file. It buffers one piece, and waits for pieces that are still downloading.</summary>
-/// <param name="readPiece">Reads the pieces.</param>
-/// <param name="attachment">The file.</param>
-/// <param name="download">Keeps the download going until it is disposed of.</param>
-internal sealed class AttachmentStream(ReadPiece readPiece, Attachment attachment, IDisposable download) : Stream
+/// <param name="length">The file's size.</param>
+/// <param name="readPiece">Returns the content of the piece with a number.</param>
+/// <param name="source">Keeps the pieces available until it is disposed of, such as a download.</param>
+internal sealed class AttachmentStream(long length, ReadPiece readPiece, IDisposable source) : Stream
 {
     private ReadOnlyMemory<byte> _piece;
     private int _pieceNumber = -1;
@@ -22,7 +22,7 @@ internal sealed class AttachmentStream(ReadPiece readPiece, Attachment attachmen
 
     public override bool CanWrite => false;
 
-    public override long Length => attachment.Size;
+    public override long Length => length;
 
     public override long Position
     {
@@ -61,7 +61,12 @@ internal sealed class AttachmentStream(ReadPiece readPiece, Attachment attachmen
     }
 
     // Blocking reads are supported because image decoders read synchronously.
-    public override int Read(byte[] buffer, int offset, int count) => ReadAsync(buffer, offset, count, CancellationToken.None).GetAwaiter().GetResult();
+    public override int Read(byte[] buffer, int offset, int count)
+    {
+        bool wouldWait = _position < Length && _position / PieceCodec.Bytes != _pieceNumber;
+        if (wouldWait && OperatingSystem.IsBrowser()) throw new NotSupportedException("a browser cannot wait for a file: use ReadAsync or CopyToAsync");
+        return ReadAsync(buffer, offset, count, CancellationToken.None).GetAwaiter().GetResult();
+    }
 
     public override long Seek(long offset, SeekOrigin origin)
     {
@@ -86,7 +91,7 @@ internal sealed class AttachmentStream(ReadPiece readPiece, Attachment attachmen
 
     protected override void Dispose(bool disposing)
     {
-        if (disposing && !_isClosed) download.Dispose();
+        if (disposing && !_isClosed) source.Dispose();
         (_isClosed, _piece) = (true, default);
         base.Dispose(disposing);
     }

@@ -134,6 +134,8 @@ internal sealed class AttachmentWriter(IAttachmentHost host, IRandomSource rando
 
         public async Task<byte[]> EncryptPieceAsync(int piece, CancellationToken cancel)
         {
+            // A browser has one thread, and a stream in memory would keep it for the whole file.
+            if (OperatingSystem.IsBrowser()) await Task.Yield();
             cancel.ThrowIfCancellationRequested();
             int filled = PieceCodec.ContentLengthOf(Size, piece);
             int read = await _content.ReadAtLeastAsync(_piece.AsMemory(0, filled), filled, throwOnEndOfStream: false, cancel).ConfigureAwait(false);
