@@ -24,6 +24,7 @@ public static class HhsPeerServiceCollectionExtensions
         return services.AddScoped(provider =>
         {
             if (!OperatingSystem.IsBrowser()) throw new InvalidOperationException(NotInBrowser);
+            BrowserNames.Install();
             var peer = create(provider);
             TabLifetime.Attach(peer, new BrowserTab(peer.Folder));
             return peer;

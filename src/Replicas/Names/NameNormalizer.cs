@@ -9,6 +9,9 @@ namespace Hhs.Actors.Node;
 /// </summary>
 internal static class NameNormalizer
 {
+    /// <summary>The browser's own normalization, which takes a text and the name of a form. A Blazor app sets it, to download no Unicode tables.</summary>
+    public static Func<string, string, string>? BrowserNormalize { get; set; }
+
     /// <summary>
     /// Returns a name's Unicode spellings: unchanged, composed (NFC, as typed on Linux and Windows), and decomposed (NFD, as in macOS file
     /// names). The last spelling is the normalized one, so use it to compare two names.
@@ -16,11 +19,11 @@ internal static class NameNormalizer
     public static IReadOnlyList<string> Spellings(string name)
     {
         if (Clean(name) is var cleaned && cleaned != name) return [name, .. Spellings(cleaned)];
-        // An ASCII name has only one spelling. In a browser, the JavaScript side has already normalized the name, so that visitors need not
-        // download Unicode tables for .NET.
-        if (OperatingSystem.IsBrowser() || Ascii.IsValid(name)) return [name];
-        // Avoid string.Normalize, because it does nothing on a system without culture data.
+        if (Ascii.IsValid(name)) return [name];
         string wellFormed = string.Concat(name.EnumerateRunes());
+        // hhs.js sets no function, because it normalizes each name before .NET gets it.
+        if (OperatingSystem.IsBrowser()) return BrowserNormalize is { } normalize ? [name, normalize(wellFormed, "NFC"), normalize(wellFormed, "NFD")] : [name];
+        // Avoid string.Normalize, because it does nothing on a system without culture data.
         return [name, ENSNormalize.NF.NFC(wellFormed), ENSNormalize.NF.NFD(wellFormed)];
     }
 
