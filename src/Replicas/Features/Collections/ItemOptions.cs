@@ -10,15 +10,11 @@ namespace Hhs.Actors.Collections;
 /// <summary>The System.Text.Json options for items. Source-generated metadata and reflection produce the same JSON.</summary>
 internal static class ItemOptions
 {
-    private static JsonSerializerOptions ByReflection => field ??= MakeLenient(new() { TypeInfoResolver = ReflectionResolver });
+    private static JsonSerializerOptions ByReflection => field ??= MakeLenient(new() { TypeInfoResolver = new ReflectionResolver() });
 
     private static JsonSerializerOptions ByReflectionIgnoringCase => field ??= new(ByReflection) { PropertyNameCaseInsensitive = true };
 
-    private static JsonSerializerOptions ByReflectionForWeb => field ??= new(JsonSerializerDefaults.Web) { TypeInfoResolver = ReflectionResolver };
-
-    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Only nodes take a type without its metadata, and they are never trimmed.")]
-    private static DefaultJsonTypeInfoResolver ReflectionResolver =>
-        RuntimeFeature.IsDynamicCodeSupported ? new() : throw new NotSupportedException("a NativeAOT app must pass a JsonSerializerContext");
+    private static JsonSerializerOptions ByReflectionForWeb => field ??= new(JsonSerializerDefaults.Web) { TypeInfoResolver = new ReflectionResolver() };
 
     /// <summary>Returns the JSON metadata of an item type, based on the app's own options if given, and otherwise on reflection.</summary>
     /// <remarks>Property names are case-insensitive, unless the type or a type inside it has two properties that differ only in case.</remarks>
