@@ -1,20 +1,20 @@
 using System.Net.WebSockets;
-using System.Runtime.Versioning;
 using System.Text;
 using Hhs.Peer.Sessions;
 
 namespace Hhs.Peer.App;
 
 /// <summary>Adapts a .NET <see cref="WebSocket"/> to <see cref="IFrameTransport"/>.</summary>
-[UnsupportedOSPlatform("browser")]
-internal sealed class WebSocketFrames(WebSocket socket) : IFrameTransport
+internal sealed class WebSocketFrames(WebSocket socket, int unsentBytesMax = WebSocketFrames.UnsentBytesMax) : IFrameTransport
 {
     private readonly CancellationTokenSource _closed = new();
     private Task _sending = Task.CompletedTask;
+    private long _unsentBytes;
     private volatile string? _closeReason;
 
     /// <summary>Opens a WebSocket connection.</summary>
     /// <exception cref="WebSocketException">The connection fails.</exception>
+    /// <exception cref="IOException">The connection fails in a browser.</exception>
     public static Task<IFrameTransport> ConnectAsync(Uri address) => ConnectAsync(address, null);
 
     /// <summary>
@@ -22,10 +22,11 @@ internal sealed class WebSocketFrames(WebSocket socket) : IFrameTransport
     /// </summary>
     public static async Task<IFrameTransport> ConnectAsync(Uri address, string? origin)
     {
+        using var timeout = new CancellationTokenSource(ConnectTimeout);
+        if (OperatingSystem.IsBrowser()) return await BrowserFrames.ConnectAsync(address, [], timeout.Token).ConfigureAwait(false);
         // WebSocket keep-alive is turned off, because the sync protocol sends its own pings.
         var client = new ClientWebSocket { Options = { KeepAliveInterval = TimeSpan.Zero } };
         if (origin is not null) client.Options.SetRequestHeader("Origin", origin);
-        using var timeout = new CancellationTokenSource(ConnectTimeout);
         await client.ConnectAsync(address, timeout.Token).ConfigureAwait(false);
         return new WebSocketFrames(client);
     }
@@ -33,6 +34,12 @@ internal sealed class WebSocketFrames(WebSocket socket) : IFrameTransport
     // The sends are chained, because a WebSocket allows only one send at a time.
     public Task SendAsync(ReadOnlyMemory<byte> frame)
     {
+        // A peer that sends pings but never reads could otherwise make this side queue replies without end.
+        if (Interlocked.Add(ref _unsentBytes, frame.Length + FrameCost) > unsentBytesMax)
+        {
+            if (_closeReason is null) Close("the peer does not read what it is sent");
+            return Task.FromException(new IOException(_closeReason));
+        }
         lock (_closed) return _sending = SendAfterAsync(_sending, frame);
     }
 
@@ -42,6 +49,7 @@ internal sealed class WebSocketFrames(WebSocket socket) : IFrameTransport
         try
         {
             await socket.SendAsync(frame, WebSocketMessageType.Binary, true, _closed.Token).ConfigureAwait(false);
+            Interlocked.Add(ref _unsentBytes, -(frame.Length + FrameCost));
         }
         catch (Exception failure) when (IsCausedByClose(failure))
         {
@@ -106,7 +114,12 @@ internal sealed class WebSocketFrames(WebSocket socket) : IFrameTransport
 
     public static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(15);
 
-    private const string ClosedMessage = "the connection has ended";
+    /// <summary>The bytes that each queued frame counts for in addition to its size.</summary>
+    public const int FrameCost = 256;
+
+    public const string ClosedMessage = "the connection has ended";
+
+    private const int UnsentBytesMax = 64 << 20;
     private const int ReasonBytesMax = 120;
     private const int InitialBufferBytes = 16 << 10;
     private const int FrameBytesMax = 8 << 20;

@@ -1,21 +1,15 @@
 using System.Net;
-using System.Net.WebSockets;
-using System.Runtime.Versioning;
 using Hhs.Actors.Mesh;
 using Hhs.Peer.Login;
 using Hhs.Peer.Sessions;
 
 namespace Hhs.Peer.App;
 
-/// <summary>
-/// The HTTP and WebSocket client for the <c>MapHhs</c> endpoint of an app's server. It sends a bearer token. Source: docs/protocol/login.md.
-/// </summary>
-[UnsupportedOSPlatform("browser")]
+/// <summary>The client for the <c>MapHhs</c> endpoint of an app's server. It asks who is logged in, and dials. Source: docs/protocol/login.md.</summary>
 internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task<string?>>? token) : IDisposable
 {
-    // Redirects are not followed, because they lead to the app's login page.
-    // SocketsHttpHandler is used because, on Android, HttpClientHandler is the system's handler, which lacks WebSockets.
-    private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false });
+    private readonly IServerChannel _channel =
+        OperatingSystem.IsBrowser() ? new BrowserChannel(endpoint, new(), ChallengeLimiter.OfPage(endpoint)) : new DeviceChannel(endpoint);
     private readonly CancellationTokenSource _disposed = new();
     private int _requests, _newestAnswered;
     private LoginGuard _guard = null!;
@@ -33,6 +27,7 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
         _guard = guard;
         peer.Loop.Post(() => (_login = peer.Login).UserReported = guard.OnUser);
         _firstLoginCheck = CheckLoginAsync(peer, CancellationToken.None);
+        if (_channel is BrowserChannel browser) new BrowserLoginKeeper(this, browser, peer).Start();
     }
 
     /// <summary>
@@ -77,6 +72,9 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
         return response.Outcome is LoginOutcome.LoggedIn or LoginOutcome.NotLoggedIn;
     }
 
+    /// <summary>Sends a request that renews a sliding cookie. The socket stays open, so a failure is not reported.</summary>
+    public Task RenewAsync() => RequestLoginAsync(CancellationToken.None);
+
     /// <summary>Asks the server again if the last attempt to log in or to connect has failed. Call it before a call that needs the server.</summary>
     public async Task RetryIfFailedAsync(LoopPeer peer, CancellationToken cancel)
     {
@@ -88,25 +86,27 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
     public async Task<IFrameTransport> ConnectAsync(LoopPeer peer, bool mayRetry = true)
     {
         int requestNumber = Interlocked.Increment(ref _requests);
+        if (!_channel.CanDial && await RequestLoginAsync(CancellationToken.None).ConfigureAwait(false) is { Welcome: null } noUser)
+        {
+            peer.Loop.Post(() => OnDialFailed(peer, requestNumber, noUser, noUser.Why));
+            throw new IOException(noUser.Why);
+        }
         using var deadline = CreateDeadline(CancellationToken.None);
-        string? bearer = await GetBearerHeaderForDialAsync(peer, requestNumber, deadline.Token).ConfigureAwait(false);
-        var socket = new ClientWebSocket { Options = { CollectHttpResponseDetails = true, KeepAliveInterval = TimeSpan.Zero } };
-        socket.Options.SetRequestHeader("User-Agent", UserAgent);
-        if (bearer is not null) socket.Options.SetRequestHeader("Authorization", bearer);
+        string? bearer = await GetTokenForDialAsync(peer, requestNumber, deadline.Token).ConfigureAwait(false);
         try
         {
-            await socket.ConnectAsync(SocketAddress, _http, deadline.Token).ConfigureAwait(false);
+            var frames = await _channel.DialAsync(bearer, deadline.Token).ConfigureAwait(false);
             peer.Loop.Post(() => AcceptIfNewest(requestNumber));
-            return new WebSocketFrames(socket);
+            return frames;
         }
-        catch (WebSocketException) when (LoginAnswer.RefusalOf(socket.HttpStatusCode) is { } refusal)
+        catch (HttpRequestException failure) when (failure.StatusCode is { } status && LoginAnswer.RefusalOf(status) is { } refusal)
         {
             peer.Loop.Post(() => OnDialFailed(peer, requestNumber, refusal, refusal.Why));
             throw;
         }
-        catch (Exception failure) when (failure is WebSocketException or OperationCanceledException)
+        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
         {
-            bool isLimited = socket.HttpStatusCode == HttpStatusCode.TooManyRequests;
+            bool isLimited = failure is HttpRequestException { StatusCode: HttpStatusCode.TooManyRequests };
             if (isLimited && !_guard.NeedsConfirmation) throw new IOException(TooManyConnections, failure);
             // A plain HTTP request distinguishes a server that is down from one that is busy, or from a proxy that blocks only WebSockets.
             var response = await RequestLoginAsync(CancellationToken.None).ConfigureAwait(false);
@@ -122,7 +122,7 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
     public void Dispose()
     {
         _ = _disposed.CancelAsync();   // Cancel on another thread, because the app's token callback may have registered cancellation handlers.
-        _http.Dispose();
+        _channel.Dispose();
     }
 
     // Runs on the event loop. Returns false if a later request, which may carry a newer token, has already been answered.
@@ -146,21 +146,22 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
     private async Task<LoginAnswer> RequestLoginAsync(CancellationToken cancel)
     {
         using var deadline = CreateDeadline(cancel);
-        var (isSent, isAnswered) = (false, false);
+        bool isSent = false;
         try
         {
-            string? bearer = await GetBearerHeaderAsync(deadline.Token).ConfigureAwait(false);
+            string? bearer = await GetTokenAsync(deadline.Token).ConfigureAwait(false);
             isSent = true;
-            using var response = await GetAsync(bearer, deadline.Token).ConfigureAwait(false);
-            isAnswered = true;
-            return await LoginAnswer.ReadAsync(response, deadline.Token).ConfigureAwait(false);
+            var answer = await _channel.AskAsync(bearer, deadline.Token).ConfigureAwait(false);
+            cancel.ThrowIfCancellationRequested();
+            return answer;
         }
         // Catch every exception type, because the app's token callback runs in this block and can throw anything.
         catch (Exception failure) when (!cancel.IsCancellationRequested)
         {
-            string why = failure is OperationCanceledException && deadline.IsCancellationRequested ? "there was no answer in time" : failure.Message;
-            if (!isSent && _guard.NeedsConfirmation) isAnswered = await AnswersWithoutTokenAsync(cancel).ConfigureAwait(false);
-            return new(isAnswered ? LoginOutcome.Outage : LoginOutcome.Offline, why);
+            bool isLate = failure is OperationCanceledException && deadline.IsCancellationRequested;
+            bool mayBeAnswered = !isSent || (_channel.HidesAnswers && !isLate);
+            bool isAnswered = mayBeAnswered && _guard.NeedsConfirmation && await AnswersWithoutTokenAsync(cancel).ConfigureAwait(false);
+            return new(isAnswered ? LoginOutcome.Outage : LoginOutcome.Offline, isLate ? LoginAnswer.NoAnswerInTime : failure.Message);
         }
     }
 
@@ -170,7 +171,7 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
         using var deadline = CreateDeadline(cancel);
         try
         {
-            using var response = await GetAsync(bearer: null, deadline.Token).ConfigureAwait(false);
+            await _channel.PingAsync(deadline.Token).ConfigureAwait(false);
             return true;
         }
         catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException or ObjectDisposedException)
@@ -180,14 +181,6 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
         }
     }
 
-    private async Task<HttpResponseMessage> GetAsync(string? bearer, CancellationToken cancel)
-    {
-        using var request = new HttpRequestMessage(HttpMethod.Get, endpoint);
-        request.Headers.Add("User-Agent", UserAgent);
-        if (bearer is not null) request.Headers.Add("Authorization", bearer);
-        return await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancel).ConfigureAwait(false);
-    }
-
     private CancellationTokenSource CreateDeadline(CancellationToken cancel)
     {
         var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel, _disposed.Token);
@@ -195,11 +188,11 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
         return deadline;
     }
 
-    private async Task<string?> GetBearerHeaderForDialAsync(LoopPeer peer, int requestNumber, CancellationToken cancel)
+    private async Task<string?> GetTokenForDialAsync(LoopPeer peer, int requestNumber, CancellationToken cancel)
     {
         try
         {
-            return await GetBearerHeaderAsync(cancel).ConfigureAwait(false);
+            return await GetTokenAsync(cancel).ConfigureAwait(false);
         }
         catch (Exception failure) when (_guard.NeedsConfirmation)
         {
@@ -210,18 +203,17 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
         }
     }
 
-    // Returns the Authorization header value, or null if there is no token.
+    // Returns null if there is no token.
     // The app's token callback runs on the thread pool, so that it cannot block the event loop.
     // The token's characters are checked here, because .NET's exception for an invalid header would reveal the token in its message.
-    private async Task<string?> GetBearerHeaderAsync(CancellationToken cancel)
+    private async Task<string?> GetTokenAsync(CancellationToken cancel)
     {
         string? text = token is null ? null : await Task.Run(() => token(cancel), cancel).WaitAsync(cancel).ConfigureAwait(false);
         if (string.IsNullOrWhiteSpace(text)) return null;
         if (text.AsSpan().Trim().ContainsAnyExceptInRange('!', '~')) throw new FormatException("the token has a character that a header cannot carry");
-        return $"Bearer {text.Trim()}";
+        return text.Trim();
     }
 
-    private const string UserAgent = "Hhs.Peer";   // Firewalls such as AWS WAF answer 403 to a request without a user agent.
     private const string NoAnswerYet = "the server has not answered yet";
     private const string NoWebSockets = "the server answers requests, but the WebSocket fails: a proxy probably does not forward WebSockets";
     private const string TooManyConnections = "it answers 429: there are too many connections";

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using Hhs.Model.Identity;
@@ -30,16 +31,32 @@ internal enum LoginOutcome
 /// <param name="Welcome">The user and the server's key, if a user is logged in.</param>
 internal sealed record LoginAnswer(LoginOutcome Outcome, string Why, LoginMessage.Welcome? Welcome = null)
 {
-    /// <summary>Classifies a response whose headers have arrived. Throws if its body breaks off.</summary>
+    /// <summary>The secret that a page of another origin must show to connect.</summary>
+    public string? Pass { get; private init; }
+
+    /// <summary>The remaining life of the login; null if it is unknown.</summary>
+    public TimeSpan? ExpiresIn { get; private init; }
+
+    /// <summary>Classifies a response whose headers have arrived. A body that breaks off is an outage.</summary>
     public static async Task<LoginAnswer> ReadAsync(HttpResponseMessage response, CancellationToken cancel)
     {
         if (RefusalOf(response.StatusCode) is { } refusal) return refusal;
         int status = (int)response.StatusCode;
         if (status is 408 or 429 or >= 500) return new(LoginOutcome.Outage, $"it answers {status}");
-        var welcome = response.IsSuccessStatusCode ? await ReadWelcomeAsync(response.Content, cancel).ConfigureAwait(false) : null;
-        if (welcome is not null) return new(LoginOutcome.LoggedIn, "", welcome);
-        return new(LoginOutcome.OtherPage, $"it answers {status}, and the response is not that of a MapHhs endpoint");
+        try
+        {
+            var login = response.IsSuccessStatusCode ? ReadLogin(await ReadTextsAsync(response.Content, cancel).ConfigureAwait(false)) : null;
+            return login ?? new(LoginOutcome.OtherPage, $"it answers {status}, and the response is not that of a MapHhs endpoint");
+        }
+        catch (Exception failure) when (failure is IOException or HttpRequestException or OperationCanceledException)
+        {
+            return new(LoginOutcome.Outage, cancel.IsCancellationRequested ? NoAnswerInTime : failure.Message);
+        }
     }
+
+    /// <summary>Reads the response of the route <c>hhs-login</c>: a text that differs for each login, and is empty without one.</summary>
+    public static async Task<string> ReadProbeAsync(HttpContent content, CancellationToken cancel) =>
+        (await ReadTextsAsync(content, cancel).ConfigureAwait(false)).GetValueOrDefault("login", "");
 
     /// <summary>Returns the answer for a status that means "not logged in", and null for any other.</summary>
     public static LoginAnswer? RefusalOf(HttpStatusCode status) => (int)status switch
@@ -50,7 +67,16 @@ internal sealed record LoginAnswer(LoginOutcome Outcome, string Why, LoginMessag
         _ => null,
     };
 
-    private static async Task<LoginMessage.Welcome?> ReadWelcomeAsync(HttpContent content, CancellationToken cancel)
+    private static LoginAnswer? ReadLogin(Dictionary<string, string> texts)
+    {
+        if (texts.GetValueOrDefault("user") is not { Length: > 0 } user || !KeyId.TryParse(texts.GetValueOrDefault("key"), out var key)) return null;
+        bool expires = int.TryParse(texts.GetValueOrDefault("expiresIn"), CultureInfo.InvariantCulture, out int seconds);
+        var expiresIn = expires ? TimeSpan.FromSeconds(seconds) : (TimeSpan?)null;
+        return new(LoginOutcome.LoggedIn, "", new(user, key)) { Pass = texts.GetValueOrDefault("pass"), ExpiresIn = expiresIn };
+    }
+
+    // Returns the string members of a JSON object, and none for any other body.
+    private static async Task<Dictionary<string, string>> ReadTextsAsync(HttpContent content, CancellationToken cancel)
     {
         byte[] body = new byte[BodyBytesMax];
         var stream = await content.ReadAsStreamAsync(cancel).ConfigureAwait(false);
@@ -58,15 +84,17 @@ internal sealed record LoginAnswer(LoginOutcome Outcome, string Why, LoginMessag
         try
         {
             using var json = JsonDocument.Parse(body.AsMemory(0, length));
-            if (json.RootElement.GetProperty("user").GetString() is not { Length: > 0 } user) return null;
-            return KeyId.TryParse(json.RootElement.GetProperty("key").GetString(), out var key) ? new(user, key) : null;
+            var members = json.RootElement.EnumerateObject().Where(member => member.Value.ValueKind == JsonValueKind.String);
+            return members.ToDictionary(member => member.Name, member => member.Value.GetString()!);
         }
-        catch (Exception failure) when (failure is JsonException or KeyNotFoundException or InvalidOperationException)
+        catch (Exception failure) when (failure is JsonException or ArgumentException or InvalidOperationException)
         {
-            return null;
+            return [];
         }
     }
 
+    public const string NoAnswerInTime = "there was no answer in time";
+    public const string TokenRefused = "the server does not accept your token: log in again";
+
     private const int BodyBytesMax = 16 * 1024;   // MapHhs sends a few hundred bytes, so a longer body is another page.
-    private const string TokenRefused = "the server does not accept your token: log in again";
 }
