@@ -70,6 +70,7 @@ public static class HhsServiceCollectionExtensions
         services.TryAddSingleton(provider => provider.GetRequiredService<HhsNode>().Attachments);
         services.TryAddSingleton(provider => new HhsStorage(provider.GetRequiredService<HostedNode>(), provider.GetServices<ScrubStep>()));
         services.AddHostedService<PendingStepsService>();
+        BrowserComponentGuard.AddIfNeeded(services);
         return new(services);
     }
 
