@@ -155,7 +155,11 @@ public sealed partial class TidyTests
     public void Every_project_is_in_the_solution()
     {
         // WebAssembly and Avalonia take a minute and downloads of their own: .ci/run or a test publishes them, and nobody else waits.
-        string[] apart = ["samples/Blazor/Hhs.Samples.Blazor.csproj", "samples/Desktop/Hhs.Samples.Desktop.csproj", "src/Tab/Hhs.Tab.csproj"];
+        string[] apart =
+        [
+            "samples/Blazor/Hhs.Samples.Blazor.csproj", "samples/Desktop/Hhs.Samples.Desktop.csproj", "src/Tab/Hhs.Tab.csproj",
+            "tests/Support/BlazorLab/Hhs.BlazorLab.csproj",
+        ];
         string solution = Repository.Read("Hhs.Actors.sln").Replace('\\', '/');
         var projects = Repository.Files.Except(apart).Where(f => f.EndsWith(".csproj", StringComparison.Ordinal)).Some();
         NoneOf(projects.Where(f => !solution.Contains(f, StringComparison.Ordinal)),

@@ -5,7 +5,7 @@ using Hhs.Browser.Tests.Chromium;
 namespace Hhs.Browser.Tests.Engines;
 
 /// <summary>A page in Firefox and in WebKit writes, reloads, syncs with a node, and types beside Chromium.</summary>
-/// <remarks>.ci/release-tests installs these browsers.</remarks>
+/// <remarks>.ci/install installs Firefox, and .ci/release-tests WebKit.</remarks>
 [Trait("Category", "Long"), Trait("Category", "Release")]
 public sealed class EngineTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {

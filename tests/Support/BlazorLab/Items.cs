@@ -1,0 +1,18 @@
+using System.Text.Json.Serialization;
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Collections;
+
+namespace Hhs.BlazorLab;
+
+// The tests compile this file too.
+
+public sealed record Todo(string Text, bool Done = false, Attachment? File = null);
+
+public sealed record Visit(string Notes);
+
+public sealed record Post(string By, string Text);
+
+public sealed record Forum(MapMember<Post> Posts);
+
+[JsonSerializable(typeof(Todo)), JsonSerializable(typeof(Visit)), JsonSerializable(typeof(Post))]
+public sealed partial class LabJson : JsonSerializerContext;
