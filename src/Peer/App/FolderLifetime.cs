@@ -86,6 +86,7 @@ internal sealed class FolderLifetime(HhsPeer app) : AppLifetime(app)
             Progress = share => App.MigrationProgress?.Report(share),
             OldKeyRead = key => _keyOfOldStore.TrySetResult(key),
             Cancel = Closing,
+            Key = App.StoreKey,
         };
         var platform = new PeerPlatform(PeerEnvironment.Default, EntryIntake.VerifyInParallelAsync);
         return folder.Open(journal => new RunningPeer(App, addresses, new FolderStore(journal), warn, platform));

@@ -61,6 +61,18 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// </summary>
     public required string Folder { get; init; }
 
+    /// <summary>
+    /// The key that encrypts the store: 32 random bytes from the system's key store, or null for no encryption. Source: docs/platforms/encrypted-store.md.
+    /// </summary>
+    /// <remarks>The app needs the package <c>SQLite3MC.PCLRaw.bundle</c>. The peer keeps a copy of the key, so you can clear your array.</remarks>
+    /// <exception cref="ArgumentException">The key does not have 32 bytes, or has only zeros.</exception>
+    /// <exception cref="PlatformNotSupportedException">The app runs in a browser.</exception>
+    public byte[]? StoreKey
+    {
+        get => field?.AsSpan().ToArray();
+        init => field = value is null ? null : StoreKeyArgument.CheckedCopy(value);
+    }
+
     /// <summary>Relays and other nodes to stay connected to, each as <c>KEYID@wss://host</c>.</summary>
     public IReadOnlyList<string> Peers { get; init; } = [];
 

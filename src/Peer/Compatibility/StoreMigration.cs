@@ -29,6 +29,9 @@ internal sealed class StoreMigration(DeviceFiles files)
     /// <summary>Receives the finished share after each step, from 0 to 1. It is not called if there is nothing to migrate.</summary>
     public Action<double>? Progress { get; init; }
 
+    /// <summary>Receives the locked <c>store.hhs</c> before any file is changed. It may throw to refuse the folder.</summary>
+    public Action<IStoreFile>? Locked { get; init; }
+
     /// <summary>Cancels a migration that has not committed yet.</summary>
     public CancellationToken Cancel { get; init; }
 
@@ -40,6 +43,7 @@ internal sealed class StoreMigration(DeviceFiles files)
         var marker = new StoreFile(files.Marker);
         try
         {
+            Locked?.Invoke(marker);
             Run(marker);
             return marker;
         }

@@ -21,6 +21,15 @@ internal sealed class DeviceFiles(string folder)
     /// <summary>The database while a migration writes it.</summary>
     public string Draft => Database + ".migrating";
 
+    /// <summary>The new database while a repair writes it.</summary>
+    public string RepairDraft => Database + ".repairing";
+
+    /// <summary>The complete result of a repair, until it replaces the database.</summary>
+    public string Repaired => Database + ".repaired";
+
+    /// <summary>The database that a repair has replaced.</summary>
+    public string DamagedDatabase => Database + ".damaged";
+
     public string OldPieces => Path.Join(folder, OldPiecesName);
 
     /// <summary>The copy that a migration keeps of a damaged old store.</summary>

@@ -31,6 +31,14 @@ public enum JournalFault
     Overloaded,
     /// <summary>The directory or file cannot be written.</summary>
     Unwritable,
+    /// <summary>The app has set <c>HhsPeer.StoreKey</c>, but its SQLite has no cipher.</summary>
+    NoCipher,
+    /// <summary>The app has set <c>HhsPeer.StoreKey</c>, but the folder has a store that is not encrypted.</summary>
+    NotEncrypted,
+    /// <summary>The store is encrypted, but the app has not set <c>HhsPeer.StoreKey</c>.</summary>
+    KeyMissing,
+    /// <summary>The store is encrypted with another key than <c>HhsPeer.StoreKey</c>.</summary>
+    WrongKey,
 }
 
 /// <summary>A failure of the store. The message says how to fix it.</summary>

@@ -109,7 +109,7 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
             // Open no new connection if the store's files were deleted, moved or replaced. It would read a different database than the writer has open.
             ThrowIfReplaced();
             var mode = IsReadOnly ? SessionMode.ReadOnly : SessionMode.ReadWrite;
-            session = new(path, mode, ReaderCacheKibibytes, immutable: IsReadOnly);
+            session = new(path, mode, ReaderCacheKibibytes, immutable: IsReadOnly, cipher: Writer.Cipher);
             if (NeedsOverlay) SchemaOverlay.Apply(session);
             session.Execute("PRAGMA query_only = 1");
         }
@@ -131,8 +131,12 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
         try
         {
             _lockFile = StoreLock.Take(path);
-            if (!isSameFile) SqliteWal.SetAsideIfForeign(path);
-            reopened = new(path, SessionMode.ReadWrite, WriterCacheKibibytes);
+            if (!isSameFile)
+            {
+                StoreHeader.Check(path, Writer.Cipher);
+                SqliteWal.SetAsideIfForeign(path, Writer.Cipher);
+            }
+            reopened = new(path, SessionMode.ReadWrite, WriterCacheKibibytes, cipher: Writer.Cipher);
             bool isComplete = hasAllEntries(reopened);
             reopened.EndRead();
             if (!isComplete) throw _files.MissingError("it was replaced by another store, which lacks some of the stored entries");

@@ -21,7 +21,7 @@ internal static class SqliteLibrary
         catch (Exception failure) when (failure is DllNotFoundException or BadImageFormatException)
         {
             string message = "SQLite's native library e_sqlite3 cannot be loaded. Ship it beside the program, for this system and processor. "
-                + $"On Linux, it needs musl, or glibc 2.28 or newer. {failure.Message}";
+                + $"On Linux, it needs musl, or glibc 2.28 or newer (2.34 for the SQLite3MC bundle). {failure.Message}";
             throw new JournalException(JournalFault.InputOutput, message, failure);
         }
     }

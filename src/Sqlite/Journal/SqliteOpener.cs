@@ -33,9 +33,9 @@ internal static class SqliteOpener
                     + "use it from only one machine, or keep it on a local disk");
             }
             if (options.RefusesEmpty) EmptyStoreGuard.BeforeOpening(path);
-            string? logSetAside = SqliteWal.SetAsideIfForeign(path);
+            string? logSetAside = SqliteWal.SetAsideIfForeign(path, options.Cipher);
             if (options.IsDevice && !File.Exists(path)) CreateForOwner(path);
-            writer = new(path, SessionMode.ReadWriteCreate, SqliteConnections.WriterCacheKibibytes);
+            writer = new(path, SessionMode.ReadWriteCreate, SqliteConnections.WriterCacheKibibytes, cipher: options.Cipher);
             if (options.IsDevice && writer.IsReadOnly) throw JournalFaults.Of(JournalFault.Unwritable, path, "the file is read-only");
             int? migratedFrom = SqliteConnections.Prepare(writer, path, options.BytesMax, options.IsDevice);
             if (options.IsDevice && writer.IsDeviceStore) CheckIndexes(writer, path);
@@ -63,7 +63,7 @@ internal static class SqliteOpener
         SqliteSession? reader = null;
         try
         {
-            reader = new(path, SessionMode.ReadOnly, SqliteConnections.WriterCacheKibibytes, immutable: true);
+            reader = new(path, SessionMode.ReadOnly, SqliteConnections.WriterCacheKibibytes, immutable: true, cipher: options.Cipher);
             // A read-only store cannot be migrated. But one old schema version can still be read, because it lacks only the compressed
             // blocks. Temporary tables make such a store look current.
             bool predatesBlocks = SqliteSchema.VersionOf(reader, path) == SqliteSchema.BlocksSince - 1;

@@ -9,6 +9,9 @@ internal sealed record SqliteOptions
     /// <summary>Whether an app uses the store. A new store then gets the tables for devices, and the journal compacts as it appends.</summary>
     internal bool IsDevice { get; private init; }
 
+    /// <summary>The key, or null for a plain store. The caller has checked it with <see cref="StoreHeader.Check"/>.</summary>
+    internal StoreCipher? Cipher { get; init; }
+
     /// <summary>Whether the store keeps a <see cref="DiskReserve"/> beside its file.</summary>
     internal bool KeepsReserve { get; init; }
 

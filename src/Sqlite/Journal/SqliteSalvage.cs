@@ -18,13 +18,16 @@ namespace Hhs.Actors.Journal;
     /// <summary>Copies the intact entries and the settings of one store into a store that does not exist yet.</summary>
     /// <exception cref="JournalException">The old file is in use, or too damaged to list its objects. The fault says which.</exception>
     /// <exception cref="ArgumentException">A file already exists at the new path.</exception>
-    public static Report Copy(string damagedPath, string freshPath)
+    public static Report Copy(string damagedPath, string freshPath) => Copy(damagedPath, freshPath, cipher: null);
+
+    /// <summary>Copies a store. With a cipher, both stores are encrypted with it.</summary>
+    internal static Report Copy(string damagedPath, string freshPath, StoreCipher? cipher)
     {
         damagedPath = Path.GetFullPath(damagedPath);
         if (File.Exists(freshPath)) throw new ArgumentException($"{freshPath} exists already; salvage writes a new file", nameof(freshPath));
         using var lockFile = StoreLock.Take(damagedPath);
-        SqliteWal.SetAsideIfForeign(damagedPath);
-        using var old = new SqliteSession(damagedPath, SessionMode.ReadWrite, CacheKibibytes, salvage: true);
+        SqliteWal.SetAsideIfForeign(damagedPath, cipher);
+        using var old = new SqliteSession(damagedPath, SessionMode.ReadWrite, CacheKibibytes, salvage: true, cipher: cipher);
         old.Execute("PRAGMA query_only = 1");
         if (old.QueryNumber("PRAGMA application_id") != SqliteSchema.ApplicationId)
             throw JournalFaults.Of(JournalFault.ForeignSchema, damagedPath, "the database is not an Hhs store");
@@ -33,7 +36,8 @@ namespace Hhs.Actors.Journal;
         bool hasBlocks = old.QueryNumber("PRAGMA user_version") >= SqliteSchema.BlocksSince;
         Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(freshPath))!);
         TempFiles.CreateForOwner(freshPath);
-        using var fresh = SqliteJournal.Open(freshPath, old.IsDeviceStore ? SqliteOptions.Device : new());
+        var options = old.IsDeviceStore ? SqliteOptions.Device : new();
+        using var fresh = SqliteJournal.Open(freshPath, options with { Cipher = cipher });
         long lost = CountQuarantined(old);
         foreach (var (id, hash, counted) in objects) lost += Math.Max(0, counted - CopyObject(old, id, hash, hasBlocks, fresh));
         fresh.Import(SettingsOf(old), old.IsDeviceStore ? LossesOf(old, fresh) : []);

@@ -14,10 +14,10 @@ internal sealed class SqliteSession : IDisposable
     private readonly string _path;
     private bool? _isDeviceStore;
 
-    internal SqliteSession(string path, SessionMode mode, int cacheKibibytes, bool salvage = false, bool immutable = false)
+    internal SqliteSession(string path, SessionMode mode, int cacheKibibytes, bool salvage = false, bool immutable = false, StoreCipher? cipher = null)
     {
         SqliteLibrary.Load();
-        _path = path;
+        (_path, Cipher) = (path, cipher);
         int flags = mode switch
         {
             SessionMode.ReadOnly => raw.SQLITE_OPEN_READONLY,
@@ -33,6 +33,7 @@ internal sealed class SqliteSession : IDisposable
             Check(code);
             Check(raw.sqlite3_busy_timeout(Handle, BusyMilliseconds));
             Check(raw.sqlite3_db_config(Handle, raw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, out _));
+            cipher?.Apply(this, readsDamagedPages: salvage);
             // For salvaging, this pragma makes SQLite accept a file that is shorter than its header says. It must be set before the first read.
             if (salvage) Execute("PRAGMA writable_schema = 1");
             // Without these, a commit on macOS reaches only the drive's cache. They have no effect on other systems.
@@ -41,12 +42,15 @@ internal sealed class SqliteSession : IDisposable
         }
         catch (JournalException)
         {
-            _handle.Dispose();
+            Dispose();
             throw;
         }
     }
 
     private sqlite3 Handle => _handle.IsClosed ? throw new ObjectDisposedException(nameof(SqliteSession)) : _handle;
+
+    /// <summary>The key of the database, or null if it is not encrypted.</summary>
+    internal StoreCipher? Cipher { get; }
 
     /// <summary>Whether the store has the tables for devices. The answer is cached, so ask only once the tables exist.</summary>
     internal bool IsDeviceStore => _isDeviceStore ??= SqliteSchema.IsDeviceStore(this);
@@ -74,6 +78,9 @@ internal sealed class SqliteSession : IDisposable
     /// Call it only after checking that the log belongs to this database.
     /// </summary>
     internal void EnableCheckpointOnClose() => Check(raw.sqlite3_db_config(Handle, raw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 0, out _));
+
+    /// <summary>Passes the key outside SQL, because SQLite can quote the text of a statement in its errors and logs.</summary>
+    internal void SetKey(ReadOnlySpan<byte> key) => Check(raw.sqlite3_key(Handle, key));
 
     /// <summary>Aborts the running statement. Another thread may call this.</summary>
     internal void Interrupt() => raw.sqlite3_interrupt(Handle);
@@ -128,6 +135,8 @@ internal sealed class SqliteSession : IDisposable
     {
         if (code is raw.SQLITE_OK or raw.SQLITE_ROW or raw.SQLITE_DONE) return;
         if (code == raw.SQLITE_IOERR) code = raw.sqlite3_extended_errcode(Handle);   // The extended code says which kind of I/O error it was.
+        // StoreHeader has checked the key, so a first page that cannot be decrypted is damaged.
+        if (code == raw.SQLITE_NOTADB && Cipher is not null) code = raw.SQLITE_CORRUPT;
         var failure = JournalFaults.FromSqlite(code, raw.sqlite3_errmsg(Handle).utf8_to_string(), _path, null);
         HasFailed |= failure.Fault == JournalFault.InputOutput;
         throw failure;

@@ -17,7 +17,7 @@ internal static class SqliteVacuum
             ChangeFile(copyPath, TempFiles.CreateForOwner);
             connections.Writer.EndRead();
             connections.Writer["VACUUM INTO ?"].Bind(copyPath).Run();
-            using var copy = new SqliteSession(copyPath, SessionMode.ReadOnly, CacheKibibytes);
+            using var copy = new SqliteSession(copyPath, SessionMode.ReadOnly, CacheKibibytes, cipher: connections.Writer.Cipher);
             connections.Writer.ReplaceWith(copy);
         }
         finally

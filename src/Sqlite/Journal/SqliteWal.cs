@@ -9,18 +9,18 @@ namespace Hhs.Actors.Journal;
 internal static class SqliteWal
 {
     /// <summary>Renames a log that belongs to another database. Returns its new path, or null if nothing was renamed.</summary>
-    internal static string? SetAsideIfForeign(string path)
+    internal static string? SetAsideIfForeign(string path, StoreCipher? cipher = null)
     {
         string log = path + "-wal";
         if (!File.Exists(path) || !File.Exists(log) || new FileInfo(log).Length <= HeaderBytes) return null;
-        if (IsInWalMode(path) && (WalStamp.Matches(path) || IsIntact(path))) return null;
+        if (IsInWalMode(path) && (WalStamp.Matches(path, cipher) || IsIntact(path, cipher))) return null;
         string aside = UnusedPath(path + "-wal.foreign");
         File.Move(log, aside);
         bool isIntact = false;
         try
         {
             File.Delete(path + "-shm");
-            isIntact = IsIntact(path);
+            isIntact = IsIntact(path, cipher);
             return isIntact ? aside : null;
         }
         finally
@@ -32,11 +32,11 @@ internal static class SqliteWal
     }
 
     /// <summary>Returns whether the database passes SQLite's <c>quick_check</c>.</summary>
-    internal static bool IsIntact(string path)
+    internal static bool IsIntact(string path, StoreCipher? cipher = null)
     {
         try
         {
-            using var session = new SqliteSession(path, SessionMode.ReadWrite, CacheKibibytes);
+            using var session = new SqliteSession(path, SessionMode.ReadWrite, CacheKibibytes, cipher: cipher);
             var result = session["PRAGMA quick_check(1)"];
             return result.Step() && result.Text(0) == "ok";
         }

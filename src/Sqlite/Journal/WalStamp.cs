@@ -22,15 +22,15 @@ internal static class WalStamp
     internal static void Renew(SqliteSession writer) => writer["UPDATE wal_stamp SET previous = latest, latest = random()"].Run();
 
     /// <summary>Returns true if the log belongs to the database. False means that the stamps differ, are absent or cannot be read.</summary>
-    internal static bool Matches(string path)
+    internal static bool Matches(string path, StoreCipher? cipher = null)
     {
         try
         {
             // An immutable connection ignores the log.
-            using var withoutLog = new SqliteSession(path, SessionMode.ReadOnly, CacheKibibytes, immutable: true);
+            using var withoutLog = new SqliteSession(path, SessionMode.ReadOnly, CacheKibibytes, immutable: true, cipher: cipher);
             if (!withoutLog.IsDeviceStore) return false;
             long stamp = withoutLog.QueryNumber("SELECT latest FROM wal_stamp");
-            using var withLog = new SqliteSession(path, SessionMode.ReadWrite, CacheKibibytes);
+            using var withLog = new SqliteSession(path, SessionMode.ReadWrite, CacheKibibytes, cipher: cipher);
             return withLog["SELECT ? IN (previous, latest) FROM wal_stamp"].Bind(stamp).First() == 1;
         }
         catch (JournalException)

@@ -122,6 +122,7 @@ public sealed class PeerStressTests : IAsyncLifetime
         Token = _ => Task.FromResult<string?>(TeamServer.TokenOf("ann")),
         Name = "Ann",
         FetchMax = 1 << 20,
+        StoreKey = null,
         MigrationProgress = new Progress<double>(),
         RequireLogin = true,
         VerifyAllSignatures = true,

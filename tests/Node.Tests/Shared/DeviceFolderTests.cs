@@ -55,6 +55,24 @@ public sealed class DeviceFolderTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task Commands_refuse_an_encrypted_folder_and_change_nothing()
+    {
+        await MigrateAsync();
+        // This process has no cipher, but the commands need only the header.
+        using (var database = File.OpenHandle(Path.Join(Folder, "device.db"), FileMode.Open, FileAccess.Write))
+            RandomAccess.Write(database, StoreHeader.SaltFor([1, 2, 3]), 0);
+        string[] before = AllFiles();
+
+        foreach (string[] command in (string[][])[["list"], ["show", "gifts"], ["verify"], ["backup", Backup]])
+            await AssertRefusedAsync(4, "is encrypted with HhsPeer.StoreKey", command);
+
+        Assert.Equal(before, AllFiles());
+        Assert.False(Path.Exists(Backup));
+
+        string[] AllFiles() => [.. Directory.GetFiles(Folder).Order().Select(file => $"{file} {ContentHash.Of(File.ReadAllBytes(file))}")];
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task The_verify_and_backup_commands_find_a_damaged_entry_in_the_folder_of_a_device()
     {
         await MigrateAsync();

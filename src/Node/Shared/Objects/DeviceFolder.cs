@@ -23,6 +23,12 @@ internal sealed class DeviceFolder(DeviceFiles files)
                 $"{files.Folder} has the store of an earlier HhsPeer, which is not migrated yet: start the app once with the current Hhs.Peer. "
                 + "For a backup before that, close the app and copy the folder");
         }
+        if (StoreHeader.IsEncrypted(files.Database))
+        {
+            throw new CommandException(ExitCode.Store,
+                $"{files.Folder} is encrypted with HhsPeer.StoreKey, so hhs cannot read it: open it in the app. "
+                + "For a backup, close the app and copy the folder");
+        }
         return File.Exists(files.Database) ? files.Database : throw CommandException.NotFound($"there is no {DeviceFiles.DatabaseName} in {files.Folder}");
     }
 

@@ -26,7 +26,7 @@ internal sealed class DeviceJournal : IPersistentJournal, IReplacingJournal
     {
         (Folder, _warn, _repair) = (folder, warn, new(folder.Files, warn));
         RecoveryKey = new StoreKeyFile(KeyFile.In(folder.Files.Folder)!, this);
-        var options = SqliteOptions.Device with { RefusesEmpty = true, KeepsReserve = true, Log = warn, Repaired = OnQuarantined };
+        var options = SqliteOptions.Device with { RefusesEmpty = true, KeepsReserve = true, Log = warn, Repaired = OnQuarantined, Cipher = folder.Cipher };
         _database = SqliteJournal.Open(folder.Files.Database, options);
     }
 

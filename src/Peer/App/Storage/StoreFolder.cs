@@ -27,6 +27,12 @@ internal sealed class StoreFolder(string folder, Action<string> warn)
     /// <inheritdoc cref="StoreMigration.Cancel"/>
     public CancellationToken Cancel { get; init; }
 
+    /// <summary>The bytes of <see cref="HhsPeer.StoreKey"/>, or null for a plain store.</summary>
+    public byte[]? Key { get; init; }
+
+    /// <summary>The cipher with the <see cref="Key"/>. It is set when the store is opened.</summary>
+    public StoreCipher? Cipher { get; private set; }
+
     /// <summary>Opens the store, and passes it to its owner. The store is first created, migrated or repaired if necessary.</summary>
     /// <param name="start">Creates the owner. If its first reads meet a corrupt database, it is called again after the repair.</param>
     /// <exception cref="JournalException">The store cannot be opened. The message names the cause, and the folder is unlocked.</exception>
@@ -64,14 +70,18 @@ internal sealed class StoreFolder(string folder, Action<string> warn)
 
     private void LockAndPrepare()
     {
+        Cipher = Key is null ? null : new(Key);
         bool wasUsed = new FileInfo(Files.Marker) is { Exists: true, Length: > 0 };
         bool hasDatabase = File.Exists(Files.Database);
         if (File.Exists(Path.Join(Files.Folder, KeyFile.NodeStore)) && !wasUsed && !hasDatabase)
             throw new JournalException(JournalFault.ForeignSchema, $"{Files.Folder} is the folder of a node: choose another one, and sync with the node.");
         Directory.CreateDirectory(Files.Folder);
-        if (wasUsed && !hasDatabase && OldStoreKey.Read(Files.Marker) is { } key) OldKeyRead(key);
-        _folderLock = new StoreMigration(Files) { Warn = warn, Progress = Progress, Cancel = Cancel }.LockAndRun();
-        new StoreRepair(Files, warn).RunIfRequested();
+        // The check runs under the lock. But taking the lock would add the marker to a folder that is then refused.
+        var check = new StoreKeyCheck(Files, Cipher);
+        if (!File.Exists(Files.Marker)) check.Run(marker: null);
+        if (wasUsed && !hasDatabase && Cipher is null && OldStoreKey.Read(Files.Marker) is { } key) OldKeyRead(key);
+        _folderLock = new StoreMigration(Files) { Warn = warn, Progress = Progress, Cancel = Cancel, Locked = check.Run }.LockAndRun();
+        new StoreRepair(Files, warn, Cipher).RunIfRequested();
         if (wasUsed && !File.Exists(Files.Database))
             warn($"{Files.Database} is missing, so the app starts with an empty store and a new key. A backup must include the whole folder.");
     }
@@ -84,7 +94,7 @@ internal sealed class StoreFolder(string folder, Action<string> warn)
         }
         catch (JournalException failure) when (failure.Fault == JournalFault.Corrupt)
         {
-            new StoreRepair(Files, warn).Run();
+            new StoreRepair(Files, warn, Cipher).Run();
             return Start(start);
         }
     }

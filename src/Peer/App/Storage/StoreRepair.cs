@@ -9,15 +9,15 @@ namespace Hhs.Peer.App;
 /// It writes a draft, and commits by renaming the draft. After a crash, the next start begins again or finishes the exchange of the files.
 /// </remarks>
 [UnsupportedOSPlatform("browser")]
-internal sealed class StoreRepair(DeviceFiles files, Action<string> warn)
+internal sealed class StoreRepair(DeviceFiles files, Action<string> warn, StoreCipher? cipher = null)
 {
     private string RequestFile => files.Database + ".needs-repair";
 
-    private string Draft => files.Database + ".repairing";
+    private string Draft => files.RepairDraft;
 
-    private string Repaired => files.Database + ".repaired";
+    private string Repaired => files.Repaired;
 
-    private string DamagedCopy => files.Database + ".damaged";
+    private string DamagedCopy => files.DamagedDatabase;
 
     /// <summary>Has the next start repair the database.</summary>
     public void Request()
@@ -54,7 +54,7 @@ internal sealed class StoreRepair(DeviceFiles files, Action<string> warn)
         DeleteWithSideFiles(Draft);
         try
         {
-            SqliteSalvage.Copy(files.Database, Draft);
+            SqliteSalvage.Copy(files.Database, Draft, cipher);
             // Closing a database moves its write-ahead log into the file, unless the disk is full.
             if (SqliteJournal.HasLog(Draft)) throw new JournalException(JournalFault.Full, "the repaired copy is incomplete");
             DeleteWithSideFiles(DamagedCopy);

@@ -1,0 +1,39 @@
+using System.Runtime.Versioning;
+using Hhs.Actors.Journal;
+using Hhs.Peer.Store;
+
+namespace Hhs.Peer.App;
+
+/// <summary>Refuses a folder that does not fit <see cref="HhsPeer.StoreKey"/>, before a migration, a repair or SQLite can change a file in it.</summary>
+/// <param name="files">The folder.</param>
+/// <param name="cipher">The key, or null if the app has set none.</param>
+[UnsupportedOSPlatform("browser")]
+internal sealed class StoreKeyCheck(DeviceFiles files, StoreCipher? cipher)
+{
+    /// <param name="marker">The locked file <see cref="DeviceFiles.Marker"/>, or null if it does not exist.</param>
+    /// <exception cref="JournalException">The key is wrong or missing, or the folder has plain data.</exception>
+    public void Run(IStoreFile? marker)
+    {
+        StoreHeader.Check(files.Database, cipher);
+        StoreHeader.Check(files.Repaired, cipher);
+        if (cipher is null) return;
+        if (marker is not null && HasOldStore(marker)) throw File.Exists(files.Database) ? Leftover(files.Marker) : StoreHeader.NotEncrypted(files.Marker);
+        if (PlainLeftovers().FirstOrDefault() is { } plain) throw Leftover(plain);
+    }
+
+    // Beside a database, a short file with other content is a damaged marker.
+    private bool HasOldStore(IStoreFile marker)
+    {
+        if (marker.Length > FolderMarker.Text.Length) return true;
+        return marker.Length >= RecordFraming.FileHeaderBytes && !FolderMarker.IsIn(marker) && !File.Exists(files.Database);
+    }
+
+    // A migration or a repair of a plain store leaves copies, which remain if the user deletes only the database.
+    private IEnumerable<string> PlainLeftovers() =>
+        ((string[])[files.Draft, files.RepairDraft, files.DamagedDatabase]).Where(StoreHeader.IsPlain)
+            .Concat(((string[])[files.OldPieces, files.DamagedCopy]).Where(File.Exists));
+
+    private static JournalException Leftover(string path) => new(
+        JournalFault.NotEncrypted,
+        $"HhsPeer.StoreKey is set, but {path} is a part of an earlier store, and is not encrypted. Move {Path.GetFileName(path)}* out of the folder.");
+}
