@@ -42,8 +42,10 @@ internal sealed class AwaitedDevices(IJournal journal)
         var all = _records.AllDevices().ToList();
         var last = all.Select(device => device.Used).Where(used => used < instanceStarted).DefaultIfEmpty(instanceStarted).Max();
         var recent = all.Where(device => last - device.Used < RecentPeriod).Select(device => AwaitedDevice.Of(device.User, device.Key)).ToList();
-        lock (_lock) _settings.Write([.. journal.Settings(ServerKeys.AwaitedDevice).Select(old => (old.Key, (byte[]?)null)), .. recent.Select(ToSetting)]);
+        lock (_lock) _settings.Write([.. DeletionsOf(ServerKeys.AwaitedDevice), .. DeletionsOf(ServerKeys.EmptyDevice), .. recent.Select(ToSetting)]);
         return recent.Count;
+
+        IEnumerable<(string, byte[]?)> DeletionsOf(string prefix) => journal.Settings(prefix).Select(old => (old.Key, (byte[]?)null));
     }
 
     /// <summary>Adds devices, and adds the new facts to those that are stored.</summary>
@@ -62,10 +64,17 @@ internal sealed class AwaitedDevices(IJournal journal)
         }
     }
 
+    /// <summary>Notes devices that have connected without a copy. The recovery does not wait for them, even if a mark names them later.</summary>
+    /// <remarks>They are kept apart, because they must not end the recovery of a store that knows no device.</remarks>
+    public void AddEmpty(IEnumerable<AwaitedDevice> devices)
+    {
+        lock (_lock) _settings.Write(devices.Select(device => (ServerKeys.EmptyDevice + device.Id, (byte[]?)"1"u8.ToArray())));
+    }
+
     /// <summary>Returns true if a device has not synced, and still can: it has not signed out, and its login is not revoked.</summary>
     public bool IsMissing(AwaitedDevice device)
     {
-        if (device.HasSynced || device.HasLeft) return false;
+        if (device.HasSynced || device.HasLeft || _settings.Get(ServerKeys.EmptyDevice + device.Id) is not null) return false;
         if (device.Login is not var (user, key)) return true;
         return _records.FindDevice(user, key) is { } stored && !RightsRules.IsLoginRevoked(stored.Issued, _records.RevokedAt(user));
     }

@@ -79,42 +79,60 @@ internal sealed partial class RecoveryMonitor(LoginServer server)
         List<LoginSocket> sockets = [.. server.Sockets];
         while (_ended.TryDequeue(out var ended)) sockets.Add(ended);
         sockets.RemoveAll(socket => socket.Link.Key is null || socket.Address.HasRefused || socket.CatchUp.DoneFor == state.CoveredUntil);
-        NoteDevices(state, sockets);
+        var empty = NoteDevices(state, sockets);
         if (!Recovery.Work.IsEmpty)
         {
             foreach (var socket in sockets.Where(socket => socket.Link.IsClosed).Distinct()) _ended.Enqueue(socket);
             return;
         }
         await NoteSyncedAsync(state, sockets).ConfigureAwait(false);
+        await NoteEmptyAsync(state, empty).ConfigureAwait(false);
         if (!state.IsRunning || !HaveAllSynced(out int deviceCount) || !AreFilesSettled(state, deviceCount)) return;
         if (Recovery.Work.IsEmpty) Recovery.Apply(new RecoveryInput.AllSynced(state.CoveredUntil));
     }
 
-    // A running recovery also waits for each device that arrives with a copy. A device without one can bring nothing back.
-    private void NoteDevices(RecoveryState state, List<LoginSocket> sockets)
+    // A running recovery also waits for each device that arrives with a copy. Returns its unknown devices without one, which can bring no write back.
+    private List<LoginSocket> NoteDevices(RecoveryState state, List<LoginSocket> sockets)
     {
-        var (records, awaited) = (new LoginRecords(Host.Journal), new List<LoginSocket>());
+        var (records, awaited, empty) = (new LoginRecords(Host.Journal), new List<LoginSocket>(), new List<LoginSocket>());
         foreach (var socket in sockets.Where(socket => socket.CatchUp.NotedFor != state.CoveredUntil))
         {
             // A device that is not registered yet would look as if it had signed out.
             if (!socket.Link.IsClosed && !records.HasDevice(socket.Link.User, socket.Link.Key!.Value)) continue;
-            bool isAwaited = Recovery.Devices.Find(DeviceOf(socket).Id) is { } known ? !known.HasSynced : state.IsRunning && socket.CatchUp.HasCopies;
-            if (isAwaited) awaited.Add(socket);
-            else socket.CatchUp.DoneFor = state.CoveredUntil;
+            var known = Recovery.Devices.Find(DeviceOf(socket).Id);
+            if (known?.HasSynced ?? !state.IsRunning) socket.CatchUp.DoneFor = state.CoveredUntil;
+            else if (known is not null || socket.CatchUp.HasCopies) awaited.Add(socket);
+            else empty.Add(socket);
         }
         Recovery.Devices.Merge(awaited.Select(DeviceOf));
         foreach (var socket in awaited) socket.CatchUp.NotedFor = state.CoveredUntil;
+        return empty;
     }
 
     private async Task NoteSyncedAsync(RecoveryState state, List<LoginSocket> sockets)
     {
-        var synced = new List<LoginSocket>();
-        foreach (var socket in sockets.Where(socket => socket.CatchUp.NotedFor == state.CoveredUntil))
-        {
-            if (await socket.Loop.CallAsync(socket.CatchUp.HasSynced).ConfigureAwait(false)) synced.Add(socket);
-        }
+        var noted = sockets.Where(socket => socket.CatchUp.NotedFor == state.CoveredUntil);
+        var synced = await FindAsync(noted, catchUp => catchUp.HasSynced()).ConfigureAwait(false);
         Recovery.Devices.Merge(synced.Select(socket => DeviceOf(socket) with { HasSynced = true }));
         foreach (var socket in synced) socket.CatchUp.DoneFor = state.CoveredUntil;
+    }
+
+    // The mark of a later device can name such a device, which may have left again by then.
+    private async Task NoteEmptyAsync(RecoveryState state, List<LoginSocket> sockets)
+    {
+        var answered = await FindAsync(sockets, catchUp => !catchUp.HasCopies && catchUp.HasSynced()).ConfigureAwait(false);
+        Recovery.Devices.AddEmpty(answered.Select(DeviceOf));
+        foreach (var socket in answered) socket.CatchUp.DoneFor = state.CoveredUntil;
+    }
+
+    private static async Task<List<LoginSocket>> FindAsync(IEnumerable<LoginSocket> sockets, Func<DeviceCatchUp, bool> condition)
+    {
+        var found = new List<LoginSocket>();
+        foreach (var socket in sockets)
+        {
+            if (await socket.Loop.CallAsync(() => condition(socket.CatchUp)).ConfigureAwait(false)) found.Add(socket);
+        }
+        return found;
     }
 
     // An empty store knows no device, and must wait for the first one.

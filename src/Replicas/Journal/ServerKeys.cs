@@ -147,6 +147,9 @@ internal static class ServerKeys
     /// <summary>The start of DEVICE: 1 if it has synced, 1 if it has left, and USER and DEVICE if they are known. See <c>AwaitedDevices</c>.</summary>
     public const string AwaitedDevice = StoreKeys.Recovery + "device/";
 
+    /// <summary>The start of DEVICE: 1 if it has connected without a copy before the recovery knew of it. See <c>AwaitedDevices</c>.</summary>
+    public const string EmptyDevice = StoreKeys.Recovery + "empty-device/";
+
     /// <summary>DEVICE: 1 until a device that has proved a restore has compared all its copies.</summary>
     public const string DeviceAhead = StoreKeys.Recovery + "ahead/";
 
