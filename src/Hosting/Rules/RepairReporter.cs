@@ -35,6 +35,9 @@ internal static class RepairReporter
             $"The saved write {entries} came back, but conflicts with newer data, and does not count."),
         RepairOutcome.Voided => (RecoveryFindingKind.WriteNotApplied,
             $"The write {entries} was saved after the restore, but no longer counts, because a lost revocation of its key came back."),
+        RepairOutcome.CountsThoughRetired => (RecoveryFindingKind.Other,
+            $"The saved write {entries} came back and counts, but the restored server had retired its key and refused it. "
+            + "If its author had lost the right to write, her device lists it as rejected, and she may repeat it."),
         _ => (RecoveryFindingKind.Other,
             $"The saved write {entries} came back and counts, but the restored server had refused it. Its author sees it as rejected, and may repeat it. "
             + "If its author has since changed or removed the item, that later change wins."),

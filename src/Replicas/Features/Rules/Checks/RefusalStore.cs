@@ -37,6 +37,9 @@ internal sealed class RefusalStore(IJournal journal, ContentHash id, int bytesPe
         return index.Bytes < bytesPerKeyMax ? null : new([new(entry, "", TooManyRefusals)], IsKeyRetired: false);
     }
 
+    /// <summary>Returns the first entry of each stored part of an author's rounds.</summary>
+    public IReadOnlySet<ContentHash> RootsOf(KeyId author) => IndexOf(author).Roots;
+
     /// <summary>Stores the parts of a round, and returns their size. They are durable when the call returns.</summary>
     public int Add(KeyId author, IReadOnlyList<RefusalRound> parts)
     {

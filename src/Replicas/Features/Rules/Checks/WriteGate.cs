@@ -342,7 +342,8 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         _historyEnd = local.Replica.Log.Count;
     }
 
-    private void Repair(List<int> entries, bool isHistory) => check.Repair(new(local, setup.Identity, _verdicts, entries, isHistory));
+    private void Repair(List<int> entries, bool isHistory) =>
+        check.Repair(new(local, setup.Identity, _verdicts, entries, isHistory) { Refusals = _refusals });
 
     // Takes an entry out of the queue, and passes it to the object like an entry that needs no check.
     private void Finish(OfferedEntry offer, Func<Entry, Judgement>? admit)

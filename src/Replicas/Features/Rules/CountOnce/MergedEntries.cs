@@ -16,6 +16,9 @@ internal sealed record MergedEntries(LocalObject Local, SecretKey Server, Earlie
     /// <summary>True if the entries are revocations. They need a repair even if a later entry has already merged the log's heads.</summary>
     public bool AreRevocations { get; init; }
 
+    /// <summary>The server's refusals, or null if no device has offered these entries.</summary>
+    public RefusalStore? Refusals { get; init; }
+
     /// <summary>The index of the log by write id.</summary>
     public AcceptedReplays Replays => Verdicts.Accepted;
 }

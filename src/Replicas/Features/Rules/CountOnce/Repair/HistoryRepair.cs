@@ -32,6 +32,9 @@ internal static class HistoryRepair
         if (log.Count > count) writer.Findings.Add(new(RepairOutcome.Corrected, [], null));
         if (!merged.IsHistory) return writer.Findings;
         foreach (int entry in merged.Verdicts.FindRefused(merged.Entries)) writer.Report(RepairOutcome.CountsThoughRefused, entry);
+        var reported = writer.Findings.SelectMany(finding => finding.Entries).ToHashSet();
+        foreach (int entry in new RetiredKeyWrites(merged).FindRejected().Where(entry => !reported.Contains(log.HashOf(entry))))
+            writer.Report(RepairOutcome.CountsThoughRetired, entry);
         return writer.Findings;
     }
 }

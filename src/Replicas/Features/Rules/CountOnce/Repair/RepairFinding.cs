@@ -20,6 +20,9 @@ internal enum RepairOutcome
 
     /// <summary>The write counts, although the restored server had refused it, so its author sees it as rejected.</summary>
     CountsThoughRefused,
+
+    /// <summary>The write counts, although the restored server had retired its key and refused it. No replay of it has arrived.</summary>
+    CountsThoughRetired,
 }
 
 /// <summary>A line for the report of a recovery.</summary>
