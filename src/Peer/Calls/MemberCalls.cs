@@ -72,7 +72,8 @@ internal static class MemberCalls
     private static Literal MemberToJson(ObjectMember member) => Literal.Map.Of(
         ("person", member.Person.ToString()), ("right", NameOf(member.Right)),
         ("devices", CallResults.Texts(member.Devices.Select(device => device.ToString()))),
-        ("name", CallResults.OrNull(member.Name)), ("claimedName", CallResults.OrNull(member.ClaimedName)), ("isExtra", member.IsExtra));
+        ("name", CallResults.OrNull(member.Name)), ("claimedName", CallResults.OrNull(member.ClaimedName)), ("isExtra", member.IsExtra),
+        ("isShutOut", member.IsShutOut));
 
     private static Literal OutcomeToJson(MemberUndo outcome) => Literal.Map.Of(
         ("undone", CallResults.List(outcome.Undone.Select(CallResults.Of))), ("before", CallResults.List(outcome.Before.Select(MemberToJson))),

@@ -43,6 +43,38 @@ public sealed class KeyRequestTests
         Assert.All(all, peer => Assert.Equal(quiet, CountOf(peer, id)));
     }
 
+    [Fact]
+    public void A_manager_is_warned_once_of_a_member_whose_removal_is_void_and_adding_that_member_gives_the_keys()
+    {
+        HonestPeer ann = _world.AddHonest("ann"), bob = _world.AddHonest("bob"), carol = _world.AddHonest("carol");
+        var id = ann.Create(new DeviceUser(ann.Tab.Journal, ann.Tab.Identity).Seal(TextPayloads.Create("notes")));
+        ann.Write(id, new MemberMessages.LetIn(CardOf(bob), Right.Manage));
+        ann.Write(id, new MemberMessages.LetIn(CardOf(carol), Right.Read));
+        foreach (var peer in (HonestPeer[])[bob, carol])
+        {
+            peer.Dial(ann);
+            peer.Follow(id);
+        }
+        _world.Pass(20);
+        List<string> warnings = [];
+        ann.Tab.Logged += warnings.Add;
+
+        bob.Tab.SetOnline(false);
+        bob.Write(id, new LinkMessages.SendAway(PersonOf(carol)));
+        ann.Write(id, new MemberMessages.Decide(new Change.Takes(PersonOf(bob), Right.Manage)));
+        bob.Tab.SetOnline(true);
+        _world.Pass(60);
+        bob.Write(id, new TextMessages.Insert(0, "zebras"));
+        _world.Pass(60);
+
+        Assert.Equal(("zebras", ""), (TextOf(ann, id), TextOf(carol, id)));
+        Assert.EndsWith($"Add or remove each of: {PersonOf(carol)}", Assert.Single(warnings, line => line.Contains("cannot read new changes")));
+        ann.Write(id, new MemberMessages.LetIn(CardOf(carol), Right.Read));
+        Assert.True(_world.Until(60, () => TextOf(carol, id) == "zebras"));
+    }
+
+    private static string PersonOf(HonestPeer peer) => CardOf(peer).Person.KeyId.ToString();
+
     private static Card CardOf(HonestPeer peer) => new DeviceUser(peer.Tab.Journal, peer.Tab.Identity).GetOrCreate().Card;
 
     private static int CountOf(HonestPeer peer, ContentHash id) => peer.Find(id)!.Replica.Log.Count;

@@ -34,6 +34,7 @@ internal sealed record KeyRecipient(ContentHash Id, BoxKeys Boxes)
     /// For example, the manager Ann removes Bob, while an owner concurrently removes Ann.
     /// Ann's entry is then ignored, so Bob has read access again.
     /// But nobody has decided that Bob may read new contents, so he gets no new keys.
+    /// A key cannot be taken back, and the log does not show whether Ann was honest. Her entry even counts again if the owner undoes her removal.
     /// That ends when an owner undoes Ann's entry, or when a manager grants Bob access again.
     /// Such a grant also overrides concurrent removals. Otherwise Ann could exclude Bob again and again, by basing new removals on an old version.
     /// </remarks>

@@ -48,6 +48,10 @@ internal sealed class MemberRoster(SealedObject obj, DagVersion at)
     public IEnumerable<Change.Joins> LateJoins => Links.Where(link => !link.IsOpen && WasOpen(link)).SelectMany(link => link.Joins)
         .Where(entry => !_judge.Counts(entry)).Select(entry => obj.JoinIn(entry)!).Where(join => IsUndecided(join.Card));
 
+    /// <summary>The members who get no new keys, because their removal is void. Each is listed until a manager adds or removes that member.</summary>
+    public IEnumerable<string> ShutOutMembers =>
+        TagValues(SealedTags.TakenOf(Right.Read)).Where(person => Reads(person) && KeyRecipient.IsRemovalVoid(obj, person, at));
+
     /// <summary>Returns true if a manager has given the person a right directly, not through an invitation link.</summary>
     public bool IsAdded(string person) => GrantsTo(person).Any(entry => obj.JoinIn(entry) is null && _judge.Counts(entry));
 

@@ -169,6 +169,38 @@ public sealed class PrivateAttackTests
     }
 
     [Fact]
+    public void A_removed_member_gets_no_new_key_when_the_owner_revokes_the_lost_device_that_wrote_the_removal()
+    {
+        var phrase = new Member("ann's words", _ann, _create, secret: _ann);
+        phrase.Hear(_laptop);
+        Assert.Null(_laptop.Decide(new Change.Takes(_bob.Id, Right.Read)));
+        Assert.Null(phrase.Decide(new Change.Strikes(DeviceRevocation.Create(_ann, _laptop.Id))));   // on a device that lacks the removal
+        _mallory.Hear(_laptop, phrase);
+        Assert.Equal(Right.Write, RightOfBobOn(_mallory));
+
+        Assert.Null(_mallory.Say("b"));
+
+        _phone.Hear(_mallory);
+        Assert.Equal("a", _phone.Text);
+    }
+
+    [Fact]
+    public void A_member_whose_void_removal_counts_again_has_read_nothing_that_was_written_in_between()
+    {
+        int demotion = _laptop.Replica.Log.Count;
+        Assert.Null(_laptop.Decide(new Change.Takes(_eve.Id, Right.Manage)));
+        Assert.Null(_mallory.Decide(new Change.Takes(_bob.Id, Right.Read)));
+        _laptop.Hear(_mallory);
+        Assert.Equal(Right.Write, RightOfBobOn(_laptop));
+        Assert.Null(_laptop.Say("b"));
+
+        Assert.Null(_laptop.Decide(new Change.UndoEntry(_laptop.Replica.Log.HashOf(demotion))));
+
+        _phone.Hear(_laptop);
+        Assert.Equal((Right.None, "a"), (RightOfBobOn(_laptop), _phone.Text));
+    }
+
+    [Fact]
     public void False_encryption_keys_from_a_manager_do_not_lock_out_a_member_after_that_manager_is_removed()
     {
         var eve = Member.SecretOf("eve's phone");
@@ -286,5 +318,11 @@ public sealed class PrivateAttackTests
     {
         Member[] all = [_laptop, _phone, _mallory, .. others];
         foreach (var one in all.Concat(all)) one.Hear(all);
+    }
+
+    private Right RightOfBobOn(Member device)
+    {
+        var at = device.Replica.Log.FrontierVersion;
+        return device.Sealed.JudgeFrom(at).OfPerson(_bob.Id, at);
     }
 }

@@ -14,7 +14,7 @@ namespace Hhs.Actors.Objects;
 /// <param name="carryOut">Carries out each effect.</param>
 internal sealed class MemberUpkeep(LocalObject local, ObjectMachineSetup setup, Action<ObjectEffect> carryOut)
 {
-    private GuestWarnings? _guests;
+    private ManagerWarnings? _warnings;
     private bool _hasWarnedOfBudget;
 
     /// <summary>True while the timer for the upkeep is armed.</summary>
@@ -47,14 +47,14 @@ internal sealed class MemberUpkeep(LocalObject local, ObjectMachineSetup setup, 
 
     /// <summary>
     /// Distributes missing keys and closes used-up invitations, which usually needs no write.
-    /// It also warns a manager about guests who used an invitation beyond its limit, or used a revoked one.
+    /// It also warns a manager about people who need a decision.
     /// </summary>
     /// <param name="admit">See <see cref="ObjectMachine.Admit"/>.</param>
     public void Run(Func<Entry, Judgement>? admit)
     {
         var admitted = local.Write([new LinkMessages.Tend()], setup.Identity, admit).Admitted;
         if (admitted.Count > 0) carryOut(new ObjectEffect.Wrote(admitted, By: null));
-        (_guests ??= new(local, carryOut)).Check();
+        (_warnings ??= new(local, carryOut)).Check();
         WarnOfBudget();
     }
 

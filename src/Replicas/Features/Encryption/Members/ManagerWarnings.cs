@@ -2,17 +2,12 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>
-/// Warns a manager of a private object about guests who need a decision: those who used an invitation beyond its limit, or used a revoked
-/// one. Each warning is given once, and only on a manager's device.
-/// </summary>
-internal sealed class GuestWarnings(LocalObject local, Action<ObjectEffect> emit)
+/// <summary>Warns a manager of a private object about people who need a decision. Other devices give no warning.</summary>
+internal sealed class ManagerWarnings(LocalObject local, Action<ObjectEffect> emit)
 {
-    private string _extra = "", _late = "";
+    private string _extra = "", _late = "", _shutOut = "";
 
-    /// <summary>
-    /// Warns about guests who used an invitation beyond its limit, or used a revoked one. A warning is repeated only if its list of guests has changed.
-    /// </summary>
+    /// <summary>Gives the warnings that are due. A warning is repeated only if its list of people has changed.</summary>
     public void Check()
     {
         var (obj, at) = (local.Members!.Sealed, local.Replica.Log.FrontierVersion);
@@ -20,6 +15,7 @@ internal sealed class GuestWarnings(LocalObject local, Action<ObjectEffect> emit
         var roster = new MemberRoster(obj, at);
         Warn(ref _extra, roster.ExcessGuests, "an invitation was used by more people than it was for");
         Warn(ref _late, roster.LateJoins.Select(join => join.Card.Person.KeyId.ToString()), "guests joined by a revoked invitation, and have no access");
+        Warn(ref _shutOut, roster.ShutOutMembers, "members cannot read new changes, because a device that has lost its right had removed them");
     }
 
     private void Warn(ref string warned, IEnumerable<string> persons, string message)
