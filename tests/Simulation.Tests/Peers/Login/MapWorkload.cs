@@ -88,8 +88,13 @@ internal class MapWorkload : Workload
     }
 
     /// <summary>Edits an item that the server is about to erase. Returns null if the device does not show the item.</summary>
-    public WriteCall? Annotate(SimulatedDevice device, string key, Random random) =>
-        Read(device.Copy!).ContainsKey(key) ? new($"annotates '{key}'", [new MapMessages.Put([Item(key, (Last, NewToken(device, random)))])]) : null;
+    /// <remarks>It uses the command of <c>UpdateAsync</c>, because the removal can arrive while the request is held.</remarks>
+    public WriteCall? Annotate(SimulatedDevice device, string key, Random random)
+    {
+        var copy = device.Copy!;
+        var seen = ItemsOf(copy.Replica.Object!, copy.Replica.Log.FrontierVersion).FirstOrDefault(item => item.Key == key);
+        return seen is null ? null : new($"annotates '{key}'", [new MapMessages.Change(seen, Item(key, (Last, NewToken(device, random))))]);
+    }
 
     /// <summary>Adds to the counter of a shared item.</summary>
     public WriteCall Add(SimulatedDevice device, Random random)
