@@ -77,7 +77,7 @@ internal sealed class OutcomeCheck(ServerWorld world)
         // A device's backup can propose a write again in another generation, where it is judged anew.
         if (write.Device.WasRestored && write.ObjectId != world.Server.Id) return true;
         // A device's backup does not know that the device itself has rejected a transaction since.
-        bool isOwnVerdict = world.Workload.IsFailedPrecondition(rejected.Reason) && !write.Device.ServerReasons.Contains(rejected.Reason);
+        bool isOwnVerdict = world.Workload.IsFailedPrecondition(rejected.Reason) && !write.Device.HasServerRefused(write, rejected.Reason);
         if (write.Device.WasRestored && isOwnVerdict) return true;
         // The server reports its newest entries of the device, which the device's backup can lack.
         return write.Device is { WasRestored: true, WasDemoted: true } && world.Options.WipeOnLostAccess

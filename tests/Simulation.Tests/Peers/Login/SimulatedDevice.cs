@@ -7,6 +7,7 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Peer;
 using Hhs.Peer.Login;
+using Hhs.Protocols.Login;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 
@@ -14,6 +15,7 @@ namespace Hhs.Simulation.Tests.Peers.Login;
 internal class SimulatedDevice : SimulatedProcess
 {
     private readonly List<RejectedWrite> _dismissed = [];
+    private readonly List<(string? Payload, string Reason)> _serverRefusals = [];
     private OpenViewCheck? _view;
     private bool _isSignedOut;
 
@@ -65,8 +67,15 @@ internal class SimulatedDevice : SimulatedProcess
     /// <summary>The refused writes that the user was shown, including the dismissed ones. A lost device may have closed its copy for good.</summary>
     public IEnumerable<RejectedWrite> Refused => IsLost && State is null ? _dismissed : _dismissed.Concat(State!.Refused);
 
-    /// <summary>The reasons of the refusals that the server has sent to this device.</summary>
-    public HashSet<string> ServerReasons { get; } = [];
+    /// <summary>Returns true if the server has sent this device a refusal of the write, or of an entry that the device no longer had.</summary>
+    public bool HasServerRefused(TrackedWrite write, string reason) =>
+        _serverRefusals.Exists(refusal => refusal.Reason == reason && refusal.Payload?.Contains(write.Token, StringComparison.Ordinal) != false);
+
+    public void OnRefused(LoginMessage.Refused refused)
+    {
+        var scope = IsUp ? CopyOf(refused.Name)?.Replica.Object?.Scope : null;
+        _serverRefusals.Add((scope is not null && scope.Log.TryIndex(refused.Entry, out int entry) ? $"{scope.PayloadOf(entry)}" : null, refused.Reason));
+    }
 
     /// <summary>True if the app can show the collection with its items.</summary>
     public bool IsOpen => IsShown(Collection) && Copy?.Count > 1;

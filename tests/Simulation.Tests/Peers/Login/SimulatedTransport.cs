@@ -103,7 +103,7 @@ internal sealed class SimulatedTransport : ILoginTransport
     private void Check(LoginMessage message)
     {
         _world.Rights.OnSent(this, message);
-        if (message is LoginMessage.Refused { Reason: var reason }) Device.ServerReasons.Add(reason);
+        if (message is LoginMessage.Refused refused) Device.OnRefused(refused);
         if (message is LoginMessage.Opened) _world.Decisions.OnOpened(this);
         // A device whose whole connection is refused, such as one device too many, keeps its writes but cannot bring them back yet.
         if (message is LoginMessage.Opened or LoginMessage.Trouble { Name.Length: > 0 } or LoginMessage.Gone) _world.Saved.OnAnswering(Device);
