@@ -16,8 +16,13 @@ var people = new ConcurrentDictionary<string, Person>
 Person? PersonOf(ClaimsPrincipal user) => people.GetValueOrDefault(user.Identity?.Name ?? "");
 
 var builder = WebApplication.CreateBuilder(args);
-builder.Services.AddHhs(builder.Configuration.GetSection("Hhs")).AddMaps<Card>("boards");   // boards/a, boards/b
-builder.Services.Configure<HhsLoginOptions>(options => options.WipeOnLostAccess = true);   // a removed user's browser erases the board
+// The section names the data folder. Without it, as after a start in another folder, the data would be only in memory.
+builder.Services.AddHhs(builder.Configuration.GetRequiredSection("Hhs")).AddMaps<Card>("boards");   // boards/a, boards/b
+builder.Services.Configure<HhsLoginOptions>(options =>
+{
+    options.WipeOnLostAccess = true;             // a removed user's browser erases the board
+    options.DailyBytesMax = 16 * 1024 * 1024;    // for each user, because the server holds an open board in memory
+});
 builder.Services.AddAuthentication().AddCookie(cookie => cookie.Events.OnRedirectToLogin = login => Results.Unauthorized().ExecuteAsync(login.HttpContext));
 builder.Services.AddAuthorization();
 var app = builder.Build();

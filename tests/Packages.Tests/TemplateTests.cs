@@ -46,6 +46,30 @@ public sealed class TemplateTests(Packed packed, SharedChromium chromium)
         await vic.ShowsAsync("bread");
     }
 
+    // It installs React and esbuild with npm, too.
+    [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
+    public async Task A_published_team_app_is_compiled_ahead_stores_in_its_data_folder_and_does_not_start_without_its_settings()
+    {
+        Assert.SkipWhen(Site.Folder is null, "the tab's files are not built: dotnet publish src/Tab -c Release -o artifacts/tab");
+        Assert.SkipWhen(Site.Libraries is null, Site.NoLibraries);
+        var outside = packed.Outside;
+        await packed.NewAsync("hhs-team", "Squad");
+        await outside.DotnetAsync("Squad", "publish", "-o", outside.At("squad-app"));
+        Assert.True(ReadyToRun.IsIn(outside.At("squad-app/Hhs.Hosting.dll")));
+
+        string[] arguments = [outside.At("squad-app/Squad.dll"), "--urls", "http://127.0.0.1:0"];
+        await using (var app = new SampleApp(outside.Start(Outside.Dotnet, outside.At("squad-app"), arguments)))
+        {
+            await app.ReadBehindAsync("Now listening on: ");
+            Assert.True(File.Exists(outside.At("squad-app/team.hhs-data/identity.json")));
+        }
+
+        var failure = await Assert.ThrowsAsync<Xunit.Sdk.TrueException>(() => outside.DotnetAsync("feed", arguments));
+        Assert.Contains("Section 'Hhs' not found", failure.Message, StringComparison.Ordinal);
+    }
+
     private async Task<Visitor> LogInAsync(string site, string name)
     {
         var visitor = await Visitor.StartAsync(chromium);

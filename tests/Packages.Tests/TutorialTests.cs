@@ -57,6 +57,7 @@ public sealed class TutorialTests(Packed packed, SharedChromium chromium)
 
         await using var deployed = Start(commands[2], port: 0);
         await CheckBehindProxyAsync(new(await deployed.ReadBehindAsync("Now listening on: ")));
+        Assert.True(ReadyToRun.IsIn(packed.Outside.At("tutorial/board-app/Hhs.Hosting.dll")));
         Assert.True(File.Exists(packed.Outside.At("tutorial/board-data/identity.json")));
         Assert.Empty(Directory.GetFiles(packed.Outside.At("tutorial/board-app"), "identity.json", SearchOption.AllDirectories));
     }
