@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Private;
 using Hhs.Peer.App;
 using Hhs.Peer.Store;
 using Hhs.Tab;
@@ -28,13 +29,14 @@ internal sealed partial class BrowserStore : ITabStore
     public Task<CommitFailure> Failed => _failed.Task;
 
     /// <inheritdoc cref="IBrowserTab.OpenStoreAsync"/>
-    public static async Task<ITabStore> OpenAsync(string folder)
+    public static async Task<ITabStore> OpenAsync(string folder, Action<string> warn)
     {
         var store = new BrowserStore(folder);
         if (await Open(store._turn, folder, store.OnFailure).ConfigureAwait(false) is { } error) throw BrowserErrors.OfOpening(folder, error);
         try
         {
             store.ReadJournal();
+            new UserSetting(store.Journal).Recover(warn);
             return store;
         }
         catch

@@ -10,8 +10,9 @@ namespace Hhs.Blazor;
 
 /// <summary>Passes the calls of one peer to its <c>Tab</c> in tab.js, and the events back.</summary>
 /// <param name="folder">The name of the store.</param>
+/// <param name="warn">Receives the store's warnings.</param>
 [SupportedOSPlatform("browser")]
-internal sealed partial class BrowserTab(string folder) : IBrowserTab
+internal sealed partial class BrowserTab(string folder, Action<string> warn) : IBrowserTab
 {
     private JSObject? _tab;
     private bool _isStopped;
@@ -41,7 +42,7 @@ internal sealed partial class BrowserTab(string folder) : IBrowserTab
 
     public void ReleaseLock() => ReleaseLock(Tab);
 
-    public Task<ITabStore> OpenStoreAsync() => BrowserStore.OpenAsync(folder);
+    public Task<ITabStore> OpenStoreAsync() => BrowserStore.OpenAsync(folder, warn);
 
     public Task? YieldIfDue() => Stopwatch.GetElapsedTime(_resumedAt) < Slice ? null : YieldAsync();
 

@@ -26,7 +26,7 @@ public static class HhsPeerServiceCollectionExtensions
             if (!OperatingSystem.IsBrowser()) throw new InvalidOperationException(NotInBrowser);
             BrowserNames.Install();
             var peer = create(provider);
-            TabLifetime.Attach(peer, new BrowserTab(peer.Folder));
+            TabLifetime.Attach(peer, new BrowserTab(peer.Folder, peer.Warn));
             return peer;
         });
     }
