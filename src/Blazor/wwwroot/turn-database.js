@@ -6,9 +6,13 @@ const Version = 1;
 const AllStores = ['chunks', 'meta', 'holder'];
 const Holder = { role: 'holder' };
 
+/** @type {boolean | undefined} Whether `commit()` aborts after a failed request. Firefox stores the other requests, so there it must not be called. */
+let isExplicitCommitSafe;
+
 /**
  * Each commit stores its turn as the holder again, which the unique index refuses after another turn has claimed the store.
- * So the browser finishes a commit without calling back. A check in JavaScript would block all tabs if this tab froze before the check.
+ * So a browser with a safe `commit()` finishes without calling back.
+ * A check in JavaScript would block all tabs if this tab froze before the check.
  */
 export class TurnDatabase extends StoreDatabase {
   #connection;
@@ -49,6 +53,7 @@ export class TurnDatabase extends StoreDatabase {
       if (!isNamed(error, 'QuotaExceededError')) throw error;
       this.#holderAtLoad = await this.#readHolder();   // a full store still opens for reading
     }
+    if (this.#holderAtLoad === this.#turn) isExplicitCommitSafe ??= await unlessBlocked(this.#tryExplicitCommit());
     return super.load(fileCount);
   }
 
@@ -68,6 +73,18 @@ export class TurnDatabase extends StoreDatabase {
   /** @returns {Promise<'unchanged' | 'takenOver' | 'unreadable'>} A connection that still reads has survived, so its failed commits are not stored. */
   check() {
     return this.#readHolder().then(holder => holder === this.#holderAtLoad || holder === this.#turn ? 'unchanged' : 'takenOver', () => 'unreadable');
+  }
+
+  /** @returns {Promise<boolean>} Whether a refused request aborts a transaction. The trial stores nothing in either case. */
+  #tryExplicitCommit() {
+    return new Promise(resolve => {
+      const transaction = this.#connection.transaction('holder', 'readwrite', { durability: 'relaxed' });
+      transaction.oncomplete = () => resolve(false);
+      transaction.onabort = () => resolve(isNamed(transaction.error, 'ConstraintError'));
+      transaction.objectStore('holder').put(Holder, 'trial');
+      transaction.objectStore('holder').delete('trial');
+      transaction.commit();
+    });
   }
 
   async #readHolder() {
@@ -98,8 +115,7 @@ export class TurnDatabase extends StoreDatabase {
       transaction.onabort = () => reject(transaction.error ?? new DOMException('the transaction was aborted', 'AbortError'));
       try {
         addRequests(transaction);
-        // WebKit keeps its automatic commit, which waits for the results: no test shows that its explicit one stops at a refused request.
-        if (!navigator.vendor.startsWith('Apple')) transaction.commit();
+        if (isExplicitCommitSafe) transaction.commit();
       } catch (error) {
         reject(error);
         transaction.abort();
