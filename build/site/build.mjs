@@ -14,7 +14,7 @@ const usage = `Usage: node build/site/build.mjs [--no-build] [--serve]
 const tools = 'artifacts/site-tools';
 const input = `${tools}/input`;
 // The output folders of these projects together contain every package's assembly.
-const topProjects = ['src/Node', 'extensions/EntityFrameworkCore'];
+const topProjects = ['src/Blazor', 'src/Node', 'extensions/EntityFrameworkCore'];
 
 /**
  * @param {string} folder
