@@ -12,9 +12,9 @@ namespace Hhs.Packages.Tests;
 public sealed partial class PackageTests(Packed packed)
 {
     [Fact]
-    public void Packing_produces_exactly_eleven_libraries_the_templates_and_the_tool() => Assert.Equal(
-        ["Hhs.Actors", "Hhs.Cluster", "Hhs.EntityFrameworkCore", "Hhs.Files", "Hhs.Hosting", "Hhs.Model", "Hhs.Peer", "Hhs.Protocols", "Hhs.Replicas",
-            "Hhs.Sql", "Hhs.Sqlite", "Hhs.Templates", "hhs"],
+    public void Packing_produces_exactly_twelve_libraries_the_templates_and_the_tool() => Assert.Equal(
+        ["Hhs.Actors", "Hhs.Blazor", "Hhs.Cluster", "Hhs.EntityFrameworkCore", "Hhs.Files", "Hhs.Hosting", "Hhs.Model", "Hhs.Peer", "Hhs.Protocols",
+            "Hhs.Replicas", "Hhs.Sql", "Hhs.Sqlite", "Hhs.Templates", "hhs"],
         packed.Packages.Keys.Order(StringComparer.Ordinal));
 
     [Fact]
@@ -49,6 +49,7 @@ public sealed partial class PackageTests(Packed packed)
     [InlineData("Hhs.Replicas")]
     [InlineData("Hhs.Sqlite")]
     [InlineData("Hhs.Peer")]
+    [InlineData("Hhs.Blazor")]
     [InlineData("Hhs.Actors")]
     [InlineData("Hhs.Cluster")]
     [InlineData("Hhs.Hosting")]
@@ -79,6 +80,7 @@ public sealed partial class PackageTests(Packed packed)
     [InlineData("Hhs.Protocols", "Hhs.Protocols.Invitation.InvitationCodec")]
     [InlineData("Hhs.Actors", "Hhs.Actors.Node.HhsNode")]
     [InlineData("Hhs.Peer", "Hhs.Peer.HhsPeer")]
+    [InlineData("Hhs.Blazor", "Microsoft.Extensions.DependencyInjection.HhsPeerServiceCollectionExtensions")]
     [InlineData("Hhs.Cluster", "Hhs.Cluster.ClusterNode")]
     [InlineData("Hhs.Hosting", "Microsoft.Extensions.DependencyInjection.HhsServiceCollectionExtensions")]
     [InlineData("Hhs.EntityFrameworkCore", "Hhs.EntityFrameworkCore.RowSync")]
@@ -92,6 +94,7 @@ public sealed partial class PackageTests(Packed packed)
     [InlineData("Hhs.Protocols", "Hhs.Model")]
     [InlineData("Hhs.Replicas", "ADRaffy.ENSNormalize", "Hhs.Model", "Hhs.Protocols")]
     [InlineData("Hhs.Peer", "Hhs.Model", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Sqlite")]
+    [InlineData("Hhs.Blazor", "Hhs.Peer", "Microsoft.Extensions.DependencyInjection.Abstractions")]
     [InlineData("Hhs.Sqlite", "Hhs.Model", "Hhs.Replicas", "SQLitePCLRaw.bundle_e_sqlite3", "SQLitePCLRaw.core")]
     [InlineData("Hhs.Actors", "Akka", "Hhs.Model", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Sqlite",
         "Microsoft.Data.Sqlite", "NSec.Cryptography", "Npgsql", "SQLitePCLRaw.bundle_e_sqlite3", "SQLitePCLRaw.core")]
