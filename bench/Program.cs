@@ -34,6 +34,8 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
             a => TabScenario.RunAsync(output, a.Int("ENTRIES"), a.Int("CHANGES"))),
         new("tab-writes RUNTIME...", "A page's own writes, and the size of its download.",
             a => WritesScenario.RunAsync(output, a.Rest)),
+        new("blazor-tabs APP=artifacts/blazor-lab WRITES=80", "A Blazor app's writes in one tab, and in two at once.",
+            a => BlazorTabsScenario.RunAsync(output, a["APP"], a.Int("WRITES"))),
         new("tab-find ITEMS=100000", "A page's queries, beside Dexie.",
             a => FindScenario.RunAsync(output, a.Int("ITEMS"))),
         new("collections COUNT=200 ROUNDS=3 RUNTIME...", "A page opens many collections of a server.",

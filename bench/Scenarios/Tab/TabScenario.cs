@@ -45,9 +45,12 @@ internal static class TabScenario
         return null;
     }
 
-    public static Task<IBrowser> LaunchAsync() => Puppeteer.LaunchAsync(new LaunchOptions
+    public static Task<IBrowser> LaunchAsync(bool throttlesHiddenTabs = false) => Puppeteer.LaunchAsync(new LaunchOptions
     {
         ExecutablePath = Chromium,
+        IgnoredDefaultArgs = throttlesHiddenTabs
+            ? ["--disable-background-timer-throttling", "--disable-backgrounding-occluded-windows", "--disable-renderer-backgrounding"]
+            : [],
         ProtocolTimeout = (int)TimeSpan.FromMinutes(20).TotalMilliseconds,   // Dexie takes minutes to store many items
         // It visits this machine alone, and says nothing to anybody else.
         Args = ["--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
