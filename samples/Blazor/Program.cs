@@ -3,7 +3,8 @@ using Microsoft.AspNetCore.Components.WebAssembly.Hosting;
 
 var builder = WebAssemblyHostBuilder.CreateDefault(args);
 builder.RootComponents.Add<App>("main");
-builder.Services.AddSingleton(new HhsOptions("blazor-todos", Peers: Addresses("Peers"), Via: Addresses("Via"))).AddSingleton<HhsStore>();
+builder.Services.AddHhsPeer(_ => new() { Folder = "todos", Peers = Addresses("Peers"), Via = Addresses("Via") });
 await builder.Build().RunAsync();
 
+// An address is KEYID@wss://HOST, as a relay prints it.
 string[] Addresses(string key) => [.. builder.Configuration.GetSection(key).GetChildren().Select(address => address.Value!)];

@@ -5,12 +5,11 @@ using PuppeteerSharp;
 
 namespace Hhs.Browser.Tests.Chromium;
 
-/// <summary>samples/Blazor, published as docs/platforms/blazor.md says, and used by clicks and keys.</summary>
+/// <summary>samples/Blazor, published and used by clicks and keys.</summary>
 [Trait("Category", "Long")]
 [Trait("Category", "Release")]
 public sealed class BlazorSampleTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>, IDisposable
 {
-    // Within the repository, whose properties and package versions the sample takes.
     private readonly string _folder = Directory.CreateDirectory(Checkout.At($"artifacts/blazor-{Guid.NewGuid():N}")).FullName;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
@@ -51,13 +50,14 @@ public sealed class BlazorSampleTests(ChromiumFixture chromium) : IClassFixture<
         await ShowsAsync(bob, "[ ] milk, [ ] salt");
     }
 
-    // A copy, so that nothing is left in the sample's folder.
+    // All intermediate files go into the test's folder, so the build of the checkout stays as it is.
     private async Task<string> PublishAsync()
     {
-        Copy(Checkout.At("samples/Blazor"), "app", SearchOption.TopDirectoryOnly);
-        Copy(Checkout.At("samples/Blazor/wwwroot"), "app/wwwroot", SearchOption.TopDirectoryOnly);
-        Copy(Site.Folder!, "app/wwwroot/hhs", SearchOption.AllDirectories);
-        string[] arguments = ["publish", "app", "-o", "site", "--disable-build-servers", "-m:1", "-p:CompressionEnabled=false"];
+        string[] arguments =
+        [
+            "publish", Checkout.At("samples/Blazor"), "-o", "site", "--artifacts-path", _folder, "--disable-build-servers", "-m:1",
+            "-p:CompressionEnabled=false", "-p:AnalyzeOnly=Hhs.Samples.Blazor",
+        ];
         var start = new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = _folder, RedirectStandardOutput = true };
         // "dotnet test" tells its children by these which build they are in.
         foreach (string name in start.Environment.Keys.Where(name => name.StartsWith("MSBUILD", StringComparison.OrdinalIgnoreCase)).ToArray())
@@ -71,16 +71,6 @@ public sealed class BlazorSampleTests(ChromiumFixture chromium) : IClassFixture<
         Assert.SkipWhen(isNotRestored, $"the packages of Blazor cannot be restored: {output}");
         Assert.True(dotnet.ExitCode == 0, output);
         return Path.Combine(_folder, "site/wwwroot");
-    }
-
-    private void Copy(string from, string to, SearchOption depth)
-    {
-        foreach (string file in Directory.EnumerateFiles(from, "*", depth))
-        {
-            string copy = Path.Combine(_folder, to, Path.GetRelativePath(from, file));
-            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-            File.Copy(file, copy);
-        }
     }
 
     private static async Task AddAsync(IPage page, string text)
