@@ -100,6 +100,18 @@ public sealed class PlainDataTests : KeyedApps
         AssertFound(hasKey, "text in unlinked-0");
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_unlinked_copy_of_an_upload_that_cannot_seek_has_no_plain_data()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "only Linux shows unlinked files");
+        var app = await FillAsync(Key);
+
+        await PauseAndKeepUnlinkedFilesAsync(app, $"upload\t{Canary}\tpaused");
+
+        Assert.True(new FileInfo(Path.Join(TempFolder, "unlinked-0")).Length > 200_000);
+        AssertFound(hasKey: true);
+    }
+
     private static string KeyIf(bool hasKey) => hasKey ? Key : "";
 
     // Compression and the encryption of attachments hide a text from the search. So it also looks for such bytes as they are stored.
