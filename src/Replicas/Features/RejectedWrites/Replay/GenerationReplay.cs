@@ -19,6 +19,7 @@ namespace Hhs.Actors.Replay;
 internal sealed class GenerationReplay(ReplicatedObject source, IReplayRules rules, UndoRecords undos, ReplayWriter writer)
 {
     private readonly Dictionary<string, bool> _isGone = new(StringComparer.Ordinal);
+    private readonly Dictionary<int, HashSet<string>> _savedKeys = [];   // For each entry of which the new object has only some items.
     private readonly UndoFilter _undoFilter = new(undos);
     private readonly ItemRebaser _items = new();
     private readonly UnseenValues _unseen = new(source, writer);
@@ -40,7 +41,8 @@ internal sealed class GenerationReplay(ReplicatedObject source, IReplayRules rul
     {
         // A text's edits are replayed together, under the id of the last one. So a replayed write stands for its ancestors too.
         var done = Log.MinimalVersionOf(unsaved.Where(entry => replayedIds.Contains(rules.WriteIdOf(source, entry))));
-        int[] entries = [.. unsaved.Where(entry => !Log.Includes(done, entry))];
+        foreach (int last in done.Tips) NoteIfPartlySaved(last);
+        int[] entries = [.. unsaved.Where(entry => !Log.Includes(done, entry) || _savedKeys.ContainsKey(entry))];
         if (entries.Length == 0) return;
         var written = Log.MinimalVersionOf(entries);
         var before = Log.Meet(written, Log.VersionWithout(entries.Select(Log.HashOf), Log.Count));
@@ -53,6 +55,18 @@ internal sealed class GenerationReplay(ReplicatedObject source, IReplayRules rul
     }
 
     private DagLog Log => source.Scope.Log;
+
+    // The replay of several items can take several entries, and the server may have saved only the first of them.
+    private void NoteIfPartlySaved(int entry)
+    {
+        if (source is not ReplicatedRecord) return;
+        var intents = rules.Read(source, entry);
+        if (intents.Count < 2 || !intents.All(intent => intent is ItemWriteIntent { IsInTransaction: false })) return;
+        string writeId = rules.WriteIdOf(source, entry);
+        var copies = Enumerable.Range(0, writer.Target.Scope.Log.Count).Where(copy => rules.WriteIdOf(writer.Target, copy) == writeId);
+        var saved = copies.SelectMany(copy => rules.Read(writer.Target, copy)).Select(intent => intent.Key).ToHashSet(StringComparer.Ordinal);
+        if (saved.Count > 0 && intents.Any(intent => !saved.Contains(intent.Key))) _savedKeys[entry] = saved;
+    }
 
     private void Begin(int entry, bool isUndo) =>
         writer.Begin(Log.HashOf(entry), WriteIds.NonceFor(source, entry), writer.Target.Scope.Log.FrontierVersion, isUndo);
@@ -74,6 +88,7 @@ internal sealed class GenerationReplay(ReplicatedObject source, IReplayRules rul
         string writeId = rules.WriteIdOf(source, entry);
         var original = new OriginalWrite(source, rules, entry);
         var intents = _undoFilter.Filter(entry, writeId, original.MarkedBy(_unseen));
+        if (_savedKeys.TryGetValue(entry, out var saved)) intents = [.. intents.Where(intent => !saved.Contains(intent.Key))];
         writer.Steps = OwnSteps(original, before);
         var remaining = source is ReplicatedRecord record ? [.. intents.Select(intent => Rebase(intent, record, before)).OfType<WriteIntent>()] : intents;
         if (remaining.Count > 0) rules.Write(remaining, writer);
