@@ -34,7 +34,7 @@ internal sealed class SavedWriteCheck(ServerWorld world)
         if (world.Server.Copy is not { } copy || copy.Count != copy.Durable.Count || _seen == (copy, copy.Count)) return;
         _seen = (copy, copy.Count);
         var items = world.Workload.Read(copy);
-        foreach (var write in world.Writes.Where(write => IsIn(items, write)))
+        foreach (var write in world.Writes.Where(write => IsIn(items, write) || IsBelowCorrection(copy, items, write)))
         {
             // An item is also absent while a restore has lost it.
             if (write.IsRemoval && _missing.Keys.Any(earlier => earlier.OverwrittenBy == write)) continue;
@@ -76,6 +76,12 @@ internal sealed class SavedWriteCheck(ServerWorld world)
         return Enumerable.Range(0, copy.Count)
             .Any(entry => $"{target.Scope.PayloadOf(entry)}".Contains($"[\"{key}/\"]", StringComparison.Ordinal) && !isIgnored(entry));
     }
+
+    // A write that is stored together with its correction never shows in the items.
+    private bool IsBelowCorrection(LocalObject copy, OrderedDictionary<string, Literal> items, TrackedWrite write) =>
+        write is { Entry: { } entry, OverwrittenBy: { IsRemoval: false } next }
+        && copy.Replica.Log.Contains(entry)
+        && (IsIn(items, next) || IsBelowCorrection(copy, items, next));
 
     private bool IsIn(OrderedDictionary<string, Literal> items, TrackedWrite write)
     {
