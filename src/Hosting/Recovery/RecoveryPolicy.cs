@@ -30,6 +30,9 @@ internal sealed class RecoveryPolicy(ServerRecovery recovery)
         return state.IsRunning || now - state.Ended <= LateDevicesPeriod ? state.Started : null;
     }
 
+    /// <summary>Returns true if a recent recovery has not heard from all its devices.</summary>
+    public bool MayLackSavedWrites(DateTimeOffset now) => recovery.Current.Status != RecoveryStatus.Completed && ExpectsLostDataSince(now) is not null;
+
     /// <summary>Returns true if a key may lose its permission. That voids its saved writes that have not come back yet.</summary>
     public bool MayEndRight() => !recovery.Read().IsRunning;
 

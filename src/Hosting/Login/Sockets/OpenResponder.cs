@@ -104,7 +104,8 @@ internal sealed class OpenResponder(LoginSocket socket, ILoginHost host)
         if (copy is not null && _generations.LastTimeOf(name, copy.Generation, writers) is { } time)
             await socket.Link.SendAsync(new LoginMessage.LastWrite(name, time)).On(socket.Loop);
         if (socket.Link.Version < LoginMessage.RecoveryVersion) return;
-        var record = ReturningGenerations.RecordOf(host.Journal, name, generation, host.Time.GetUtcNow());
+        var now = host.Time.GetUtcNow();
+        var record = ReturningGenerations.RecordOf(host.Journal, name, generation, now, host.Recovery.Policy.MayLackSavedWrites(now));
         await socket.Link.SendAsync(new LoginMessage.GenerationRecord(name, new TokenCipher(host.TokenKey).Encrypt(name, record))).On(socket.Loop);
     }
 

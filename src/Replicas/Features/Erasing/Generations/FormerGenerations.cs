@@ -38,7 +38,7 @@ internal sealed class FormerGenerations(IJournal journal)
     }
 
     /// <summary>Returns the generation below which no copy is asked for lost writes, because it may have erased data. It is 0 if there is none.</summary>
-    /// <remarks>That is the latest generation that the server has got back after a restore, or the oldest one whose landmarks are kept.</remarks>
+    /// <remarks>That is the latest generation that the server has got back after a restore, or the oldest one whose landmarks are known.</remarks>
     public long SettledOf(string name) => journal.TryGetSetting(SettledKey(GenerationStore.HashOf(name)), out var value) ? ParseNumber(Split(value)[0]) : 0;
 
     public void SetSettled(ContentHash nameHash, long generation)

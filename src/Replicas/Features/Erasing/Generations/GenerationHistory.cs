@@ -24,6 +24,7 @@ internal sealed record GenerationHistory(NameGeneration State, long Time, long C
         foreach (var generation in forgotten)
         {
             bytes += generation.Writers.Values.Sum(writer => WriterBytes + (HashBytes * writer.Entries.Count));
+            bytes += HashBytes * generation.Landmarks.Count;
             if (bytes > BytesMax || kept.Count == GenerationsMax)
                 return new(state, time, Math.Max(completeFrom, kept.LastOrDefault()?.Number ?? state.Number), kept);
             kept.Add(generation);
@@ -55,6 +56,12 @@ internal sealed record GenerationHistory(NameGeneration State, long Time, long C
                 foreach (var entry in last.Entries) writer.Write(entry.ToBytes());
             }
         }
+        // The landmarks come last, so that earlier releases skip them.
+        foreach (var generation in Forgotten.Any(each => each.Landmarks.Count > 0) ? Forgotten : [])
+        {
+            writer.Write(generation.Landmarks.Count);
+            foreach (var entry in generation.Landmarks) writer.Write(entry.ToBytes());
+        }
         return bytes.ToArray();
     }
 
@@ -64,7 +71,9 @@ internal sealed record GenerationHistory(NameGeneration State, long Time, long C
         using var reader = new BinaryReader(new MemoryStream(bytes));
         var (number, origin, time, completeFrom) = (reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64());
         var state = new NameGeneration { Number = number, Origin = origin, PreviousEnd = reader.ReadString(), CopyEnd = reader.ReadString() };
-        return new(state, time, completeFrom, ReadList(() => new ForgottenGeneration(reader.ReadInt64(), ReadList(ReadWriter).ToDictionary())));
+        var forgotten = ReadList(() => new ForgottenGeneration(reader.ReadInt64(), ReadList(ReadWriter).ToDictionary()));
+        if (reader.BaseStream.Position < bytes.Length) forgotten = forgotten.ConvertAll(each => each with { Landmarks = Position.Of([.. ReadList(ReadHash)]) });
+        return new(state, time, completeFrom, forgotten);
 
         (KeyId, LastWrites) ReadWriter()
         {
@@ -82,7 +91,11 @@ internal sealed record GenerationHistory(NameGeneration State, long Time, long C
 }
 
 /// <summary>A generation whose history was forgotten, with the last writes of each key except the server's.</summary>
-internal sealed record ForgottenGeneration(long Number, IReadOnlyDictionary<KeyId, LastWrites> Writers);
+internal sealed record ForgottenGeneration(long Number, IReadOnlyDictionary<KeyId, LastWrites> Writers)
+{
+    /// <summary>The generation's <see cref="Objects.Landmarks"/> if a missing device may have saved writes that the server lacked. Otherwise empty.</summary>
+    public Position Landmarks { get; init; } = Position.Empty;
+}
 
 /// <summary>A key's newest entries that a copy includes, and the latest time of its entries. An earlier release has stored no time.</summary>
 internal sealed record LastWrites(Position Entries, long? Time);

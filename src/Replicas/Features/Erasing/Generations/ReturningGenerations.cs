@@ -16,11 +16,20 @@ internal sealed class ReturningGenerations(IGenerationHost host)
     private readonly FormerGenerations _former = new(host.Journal);
 
     /// <summary>Describes a name's generation, for a device to keep.</summary>
-    public static GenerationHistory RecordOf(IJournal journal, string name, NameGeneration state, DateTimeOffset now)
+    /// <param name="journal">The server's store.</param>
+    /// <param name="name">The collection.</param>
+    /// <param name="state">The name's state.</param>
+    /// <param name="now">The present time.</param>
+    /// <param name="mayLackWrites">True if devices have missed a recovery. The record then lets the server ask them even after a second restore.</param>
+    public static GenerationHistory RecordOf(IJournal journal, string name, NameGeneration state, DateTimeOffset now, bool mayLackWrites)
     {
         var (former, writers) = (new FormerGenerations(journal), new GenerationStore(journal).WritersOf(name));
         var numbers = former.NumbersOf(name).Union(writers.Keys).Where(number => number >= state.Origin && number < state.Number).OrderDescending();
-        var forgotten = numbers.Select(number => new ForgottenGeneration(number, writers.GetValueOrDefault(number) ?? []));
+        long askedFrom = mayLackWrites ? former.SettledOf(name) : state.Number;
+        var forgotten = numbers.Select(number => new ForgottenGeneration(number, writers.GetValueOrDefault(number) ?? [])
+        {
+            Landmarks = (number >= askedFrom ? former.LandmarksOf(name, number) : null) ?? Position.Empty,
+        });
         return GenerationHistory.Of(state, Math.Max(now.ToUnixTimeMilliseconds(), state.Number), former.GapOf(name)?.Generation ?? 0, forgotten);
     }
 
@@ -64,8 +73,9 @@ internal sealed class ReturningGenerations(IGenerationHost host)
     {
         var lost = record.Forgotten.Where(generation => generation.Number >= state.Number).ToList();
         _store.AddWriters(name, lost);
-        foreach (var generation in lost) _former.PutLandmarks(name, generation.Number, Position.Empty);
+        foreach (var generation in lost) _former.PutLandmarks(name, generation.Number, generation.Landmarks);
         if (record.CompleteFrom > state.Number) _former.SetGap(name, record.CompleteFrom, record.Time);
-        _former.SetSettled(GenerationStore.HashOf(name), record.State.Number);
+        var oldestAsked = lost.TakeWhile(generation => generation.Landmarks.Count > 0).LastOrDefault();
+        _former.SetSettled(GenerationStore.HashOf(name), oldestAsked?.Number ?? record.State.Number);
     }
 }
