@@ -25,30 +25,35 @@ internal sealed class ReflectionResolver : IJsonTypeInfoResolver
         {
             described = _resolver.GetTypeInfo(type, options);
         }
-        catch (NotSupportedException) when (type.GetConstructors().SelectMany(create => create.GetParameters()).Any(each => string.IsNullOrEmpty(each.Name)))
+        catch (NotSupportedException) when (LackParameterNames(type.GetConstructors()))
         {
             throw Trimmed(type, "the names of its constructor's parameters");
         }
         for (var part = type; described.Kind == JsonTypeInfoKind.Object && part is not null; part = part.BaseType)
         {
-            if (FindTrimmedAccessor(part) is { } accessor) throw Trimmed(type, accessor);
+            foreach (var field in part.GetFields(Declared))
+            {
+                if (FindTrimmedAccessor(described, part, field) is { } accessor) throw Trimmed(type, accessor);
+            }
         }
         return described;
     }
 
     // The compiler gives each automatic property a getter. Its field is writable only if it also has a setter.
-    private static string? FindTrimmedAccessor(Type type)
+    private static string? FindTrimmedAccessor(JsonTypeInfo described, Type part, FieldInfo field)
     {
-        const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
-        foreach (var field in type.GetFields(Declared).Where(field => field.Name.StartsWith('<') && field.Name.EndsWith(Suffix, StringComparison.Ordinal)))
-        {
-            string name = field.Name[1..^Suffix.Length];
-            if (type.GetProperty(name, Declared) is not { } property) continue;
-            if (property is { GetMethod: null, SetMethod.IsPublic: true }) return $"the getter of {name}";
-            if (property is { SetMethod: null, GetMethod: { IsPublic: true } getter } && !field.IsInitOnly && OnlyReadsField(getter)) return $"the setter of {name}";
-        }
-        return null;
+        if (!field.Name.StartsWith('<') || !field.Name.EndsWith(Suffix, StringComparison.Ordinal)) return null;
+        string name = field.Name[1..^Suffix.Length];
+        var property = part.GetProperty(name, Declared);
+        if (property is { GetMethod: null, SetMethod.IsPublic: true }) return $"the getter of {name}";
+        if (property is not { SetMethod: null, GetMethod: { IsPublic: true } getter } || !OnlyReadsField(getter)) return null;
+        if (described.Properties.Any(each => each.AssociatedParameter is not null && (each.AttributeProvider as MemberInfo)?.Name == name)) return null;
+        // A read-only field may have had "init". That is assumed only if the class shows other signs of trimming.
+        return !field.IsInitOnly || LackParameterNames(part.GetMethods(Declared)) ? $"the setter of {name}" : null;
     }
+
+    private static bool LackParameterNames(IEnumerable<MethodBase> methods) =>
+        methods.SelectMany(method => method.GetParameters()).Any(parameter => string.IsNullOrEmpty(parameter.Name));
 
     // A getter such as "field ??= ..." writes its field itself.
     private static bool OnlyReadsField(MethodInfo getter) => getter.GetMethodBody()?.GetILAsByteArray() is [LoadThis, LoadField, _, _, _, _, Return];
@@ -57,6 +62,7 @@ internal sealed class ReflectionResolver : IJsonTypeInfoResolver
         $"{type.Name} cannot be serialized by reflection, because trimming has removed {part}. "
         + "Pass the item's JsonTypeInfo from a JsonSerializerContext, such as AppJson.Default.Todo");
 
+    private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
     private const string Suffix = ">k__BackingField";
     private const byte LoadThis = 0x02, LoadField = 0x7b, Return = 0x2a;
     private const string Reason = "The methods that take a type without its metadata warn of trimming, and this class looks for its effects.";
