@@ -148,8 +148,11 @@ public sealed class AttachmentStore
             return await new AttachmentReader(host).ReadAsync(attachment, piece, stop).ConfigureAwait(false);
         }, cancel);
 
-    private static string ResolvePath(string path) =>
-        HomeFolder.Resolve(path) ?? throw new DirectoryNotFoundException($"there is no home folder for {path}: give the whole path");
+    private static string ResolvePath(string path)
+    {
+        if (OperatingSystem.IsBrowser()) throw new PlatformNotSupportedException("a browser has no folders: add a stream, and read with OpenAsync");
+        return HomeFolder.Resolve(path) ?? throw new DirectoryNotFoundException($"there is no home folder for {path}: give the whole path");
+    }
 
     private static async Task CopyAsync(Stream from, Stream to, Action<long> copied, CancellationToken cancel)
     {

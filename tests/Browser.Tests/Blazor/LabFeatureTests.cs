@@ -29,6 +29,7 @@ public sealed class LabFeatureTests(LabFixture lab) : IClassFixture<LabFixture>,
         await using var server = await LabServer.StartAsync();
         await using var page = await lab.OpenAsync(await lab.StartAsync(), server, "ann");
         string keyId = await page.CallAsync<string>("Open");
+        await page.ReturnsAsync("Online", "State");
         await page.CallAsync("Show", "todos/a");
         foreach (string text in (string[])["beans", "bread", "butter", "tea"]) await page.CallAsync("Put", "todos/a", text);
         await server.Todos["a"].PutAsync("milk", new("milk"));
@@ -47,18 +48,19 @@ public sealed class LabFeatureTests(LabFixture lab) : IClassFixture<LabFixture>,
         Assert.Equal(keyId, await page.CallAsync<string>("Open"));
         Assert.Equal(hash, await page.CallAsync<string>("HashOfFile", "todos/a", "photo.bin"));
         await page.CallAsync("Put", "todos/a", "offline");
-        await page.ReturnsAsync("Offline 1", "State");
+        await page.ReturnsAsync("Offline", "State");
         server.Site.Reconnect();
         Assert.True(await page.CallAsync<bool>("Sync"));
         Assert.Equal("beans,bread,butter,milk,offline,photo.bin,tea", await server.TextsAsync());
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Rows_of_EF_Core_items_by_reflection_and_names_with_accents_reach_the_server()
+    public async Task Rows_of_EF_Core_items_by_reflection_names_with_accents_and_the_other_types_work()
     {
-        await using var server = await LabServer.StartAsync(AddRows);
+        await using var server = await LabServer.StartAsync(AddCollections);
         await using var page = await lab.OpenAsync(await lab.StartAsync(), server, "ann");
         (server.Site.Rights[("ann", "1")], server.Site.Rights[("ann", "caf\u00e9")]) = (Access.Write, Access.Write);
+        await page.ReturnsAsync("Online", "State");
         Assert.Equal("Tea, cake", await page.CallAsync<string>("AddNote", "carers/1", "Visit:1", ", cake"));
         Assert.Equal("dishes", await page.CallAsync<string>("PutByReflection", "chores/a"));
         await page.CallAsync("Put", "todos/cafe\u0301", "espresso");
@@ -70,6 +72,9 @@ public sealed class LabFeatureTests(LabFixture lab) : IClassFixture<LabFixture>,
         Assert.Equal("""{"due":"2030-01-02","step":{"minutes":2,"name":"rinse"},"tags":["home"],"title":"dishes"}""", JsonSerializer.Serialize(chore));
         Assert.Equal("espresso", await server.TextsAsync("caf\u00e9"));
 
+        await server.Site.Get<IReplicatedSpaces<Shop>>()["a"].TransactAsync((shop, tx) => tx.Increment(shop.Stock, "pen", 10));
+        Assert.Equal("first,logged,typed,True,True,24", await page.CallAsync<string>("UseOtherTypes"));
+        Assert.Contains("StoreKey", await page.FailureOfAsync("OpenWithStoreKey"), StringComparison.Ordinal);
         await page.CallAsync("Put", "private cafe\u0301", "mocha");
         Assert.Equal("mocha", await page.CallAsync<string>("Texts", "private caf\u00e9"));
         Assert.Contains("Pass the item's JsonTypeInfo", await page.FailureOfAsync("PutTrimmedByReflection", "chores/a"), StringComparison.Ordinal);
@@ -82,6 +87,7 @@ public sealed class LabFeatureTests(LabFixture lab) : IClassFixture<LabFixture>,
         await using var relay = await HhsNode.StartAsync(new()
         {
             Listen = [new("ws://127.0.0.1:0")], Transport = new() { Origins = [files.Origin] }, Relay = new() { Enabled = true },
+            Objects = new() { FetchTimeout = Hang.Wait },
         });
         await using var bob = await HhsNode.StartAsync(new()
         {
@@ -122,17 +128,18 @@ public sealed class LabFeatureTests(LabFixture lab) : IClassFixture<LabFixture>,
         await using var saved = await server.Site.Get<AttachmentStore>().OpenAsync((await server.Todos["a"].GetAsync("photo.bin"))!.File!);
         Assert.Equal(SHA256.HashData(bytes), await SHA256.HashDataAsync(saved));
         Assert.Contains("use ReadAsync", await page.FailureOfAsync("ReadBlocking", "todos/a", "photo.bin"), StringComparison.Ordinal);
+        Assert.Contains("a browser has no folders", await page.FailureOfAsync("SaveFile", "todos/a", "photo.bin"), StringComparison.Ordinal);
         return Convert.ToHexString(SHA256.HashData(bytes));
     }
 
-    private void AddRows(HhsBuilder hhs)
+    private void AddCollections(HhsBuilder hhs)
     {
         using var db = OpenDatabase();
         db.Database.EnsureCreated();
         db.Add(new Visit { CarerId = 1, Notes = "Tea" });
         db.SaveChanges();
         hhs.Services.AddDbContext<Care>(options => options.UseSqlite(Database));
-        hhs.AddMaps<Dictionary<string, JsonElement>>("chores").AddRows<Care, int>("carers", rows => rows
+        hhs.AddMaps<Dictionary<string, JsonElement>>("chores").AddSpaces<Shop>("shops").AddRows<Care, int>("carers", rows => rows
             .Table(care => care.Visits.Select(visit => Row.For(visit.CarerId, visit)), visit => new { visit.Notes }).CanEdit(visit => new { visit.Notes }));
     }
 

@@ -16,6 +16,7 @@ public sealed class LabFirefoxTests
         await firefox.GoToAsync(server.PageOf("ann"));
         await ShowsAsync("#ready", "Ready");
         string keyId = await CallAsync("Open");
+        await Eventually.Holds(async () => await CallAsync("State") == "Online 0", "the app is connected");
         await CallAsync("Show", "todos/a");
         await CallAsync("Put", "todos/a", "bread");
         await server.Todos["a"].PutAsync("milk", new("milk"));

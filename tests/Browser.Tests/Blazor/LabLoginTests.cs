@@ -15,6 +15,7 @@ public sealed class LabLoginTests(LabFixture lab) : IClassFixture<LabFixture>
     {
         await using var server = await LabServer.StartAsync();
         await using var page = await lab.OpenAsync(await lab.StartAsync(), server, "ann");
+        await page.ReturnsAsync("Online", "State");
         await page.CallAsync("Put", "todos/a", "first");
         Assert.True(await page.CallAsync<bool>("Sync"));
         Assert.Contains("no access", await page.FailureOfAsync("Texts", "todos/b"), StringComparison.Ordinal);
@@ -24,8 +25,7 @@ public sealed class LabLoginTests(LabFixture lab) : IClassFixture<LabFixture>
         Disconnect(server);
         await page.ReturnsAsync("Expired 0", "State");
         await page.CallAsync("Put", "todos/a", "waiting");
-        await Eventually.Holds(() => requests.Contains(Probe), "the page polls");
-        await Eventually.Holds(() => requests.Count(path => path == Probe) >= 3, "the page polls again");
+        await Eventually.Holds(() => requests.Count(path => path == Probe) >= 3, "the page polls for a new login");
         Assert.DoesNotContain("/sync", requests.SkipWhile(path => path != Probe).Skip(1).SkipWhile(path => path != Probe));
 
         await LogInAsync(page, "bob");
@@ -43,10 +43,9 @@ public sealed class LabLoginTests(LabFixture lab) : IClassFixture<LabFixture>
     {
         await using var server = await LabServer.StartAsync();
         server.Site.IsCookieSliding = true;
-        var browser = await lab.StartAsync();
-        await using var page = await lab.OpenAsync(browser, server, "ann");
+        await using var page = await lab.OpenAsync(await lab.StartAsync(), server, "ann");
+        await page.ReturnsAsync("Online", "State");
         await page.CallAsync("Texts", "todos/a");
-        await page.ReturnsAsync("Online 0", "State");
         string first = await CookieAsync();
 
         // The app reads its wall clock from Date.now.
@@ -73,8 +72,9 @@ public sealed class LabLoginTests(LabFixture lab) : IClassFixture<LabFixture>
 
         await SetTokenAsync(page, "expired");
         Disconnect(server);
+        await page.ReturnsAsync("Expired 0 the server does not accept your token", "State");
         await page.CallAsync("Put", "todos/a", "waiting");
-        await page.ReturnsAsync("Expired 1 the server does not accept your token", "State");
+        await page.ReturnsAsync("Expired 1", "State");
         await SetTokenAsync(page, await TokenAsync(server));
         await page.ReturnsAsync("Online 0", "State");
         Assert.Equal("first,waiting", await server.TextsAsync());

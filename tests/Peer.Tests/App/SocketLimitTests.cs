@@ -15,12 +15,12 @@ public sealed class SocketLimitTests
         for (byte number = 0; number < 5; number++)
         {
             arriving.Writer.TryWrite([number]);
-            Assert.Equal([number], await frames.ReceiveAsync());
+            Assert.Equal([number], (await frames.ReceiveAsync())!);
         }
         for (byte number = 5; number < 8; number++) arriving.Writer.TryWrite([number]);
         await sent.Reader.Completion;
-        Assert.Equal([5], await frames.ReceiveAsync());
-        Assert.Equal([6], await frames.ReceiveAsync());
+        Assert.Equal([5], (await frames.ReceiveAsync())!);
+        Assert.Equal([6], (await frames.ReceiveAsync())!);
         Assert.Equal("data arrives faster than it can be processed", (await Assert.ThrowsAsync<IOException>(frames.ReceiveAsync)).Message);
     }
 

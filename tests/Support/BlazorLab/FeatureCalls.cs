@@ -4,6 +4,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Tests.Samples;
 using Hhs.Model.Types.Authority;
+using Hhs.Peer;
 using Microsoft.JSInterop;
 
 namespace Hhs.BlazorLab;
@@ -95,6 +96,33 @@ public static class FeatureCalls
     /// <summary>The same with a class of .NET, which is trimmed.</summary>
     [JSInvokable]
     public static Task PutTrimmedByReflection(string name) => Lab.Peer.Map<Tuple<string, int>>(name).PutAsync("pair", new("one", 1));
+
+    /// <summary>Uses the other data types once, and returns what each of them reads.</summary>
+    [JSInvokable]
+    public static async Task<string> UseOtherTypes()
+    {
+        var list = Lab.Peer.List("steps/a", LabJson.Default.Todo);
+        await list.AddAsync(new("second"));
+        await list.InsertAsync(0, new("first"));
+        var log = Lab.Peer.Log("private log", LabJson.Default.Todo, isPrivate: true);
+        await log.AppendAsync(new("logged"));
+        var text = await Lab.Peer.TextAsync("notes/a");
+        await text.InsertAsync(0, "typed");
+        var shop = await Lab.Peer.ServerSpaceAsync<Shop>("shops/a");
+        var sale = await shop.TransactAsync((members, tx) => tx.Increment(members.Stock, "pen", 2).Put(members.Orders, "pens", new Todo("pens")));
+        object?[] results =
+        [
+            (await list.ToListAsync())[0].Item?.Text, (await log.ReadAsync())[0].Item?.Text, await text.TextAsync(), await sale.WhenFinalAsync(),
+            (await text.Object.HistoryAsync()).Count > 0, (await Lab.Peer.Devices.WordsAsync())?.Split(' ').Length,
+        ];
+        return string.Join(',', results);
+    }
+
+    [JSInvokable]
+    public static async Task SaveFile(string name, string key) => await Lab.Peer.Attachments.SaveAsync((await Lab.Map(name).GetAsync(key))!.File!, "/");
+
+    [JSInvokable]
+    public static Task OpenWithStoreKey() => new HhsPeer { Folder = "encrypted", StoreKey = new byte[32] }.OpenAsync();
 
     private sealed class Chore
     {

@@ -14,5 +14,7 @@ public sealed record Post(string By, string Text);
 
 public sealed record Forum(MapMember<Post> Posts);
 
+public sealed record Shop(CountersMember Stock, MapMember<Todo> Orders);
+
 [JsonSerializable(typeof(Todo)), JsonSerializable(typeof(Visit)), JsonSerializable(typeof(Post))]
 public sealed partial class LabJson : JsonSerializerContext;
