@@ -64,6 +64,8 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
             a => CompanyDevices(a, options => FirstSyncScenario.RunSignedAsync(output, a.Int("WRITES"), a.Int("STARTS"), options))),
         new("catalogue ITEMS=100000 STARTS=3 OPTION...", "The same with a catalogue, and a page's start with a small map beside it.",
             a => CompanyDevices(a, options => FirstSyncScenario.RunCatalogueAsync(output, a.Int("ITEMS"), a.Int("STARTS"), options))),
+        new("blazor-sync LAB EMPTY WRITES=20000 ROUNDS=3 OPTION...", "The UI thread of a Blazor app in a first sync, beside an empty app's start.",
+            a => Company(a, options => BlazorSyncScenario.RunAsync(output, a["LAB"], a["EMPTY"], a.Int("WRITES"), a.Int("ROUNDS"), options))),
         new("page-login AWAITED=300 UNAWAITED=5000 ROUNDS=3 OPTION...", "A page's start and adds, with and without a login.",
             a => CompanyDevices(a, options => PageLoginScenario.RunAsync(output, a.Int("AWAITED"), a.Int("UNAWAITED"), a.Int("ROUNDS"), options))),
     ],

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.FileProviders;
 
 namespace Hhs.CompanyApp;
 
@@ -7,7 +8,7 @@ namespace Hhs.CompanyApp;
 /// <remarks>
 /// Each page times itself from its navigation, because a script that the benchmark injects would start late.
 /// The promise <c>visit</c> has the times and the titles. With <c>items=N</c> in its address, a page first downloads that many items.
-/// With <c>write</c>, its second time includes a change of the first item.
+/// With <c>write</c>, its second time includes a change of the first item. The setting <c>Site</c> names a folder with a further app, for /site.
 /// </remarks>
 internal static class Pages
 {
@@ -15,6 +16,15 @@ internal static class Pages
     {
         app.MapGet("/hhs.html", () => Page(WithHhs));
         app.MapGet("/indexeddb.html", () => Page(WithIndexedDb));
+        if (app.Configuration["Site"] is { } folder) Serve(app, folder);
+    }
+
+    // A cookie works only for an app of the server's own origin.
+    private static void Serve(WebApplication app, string folder)
+    {
+        var options = new FileServerOptions { FileProvider = new PhysicalFileProvider(folder), RequestPath = "/site" };
+        options.StaticFileOptions.ServeUnknownFileTypes = true;
+        app.UseFileServer(options);
     }
 
     private static IResult Page(string script) => Results.Content($"""

@@ -12,13 +12,19 @@ internal static class FirstSyncScenario
     {
         foreach (int size in options.Sizes(writes))
         {
-            int itemsPerWriter = Math.Max(1, size / Writers / 2);
-            var map = new MeasuredMap($"shared/board-{size}", itemsPerWriter * Writers, AppAim: "3x", PageAim: "4x", IsWritable: true);
-            var report = new Report(output, $"{2 * map.Items} signed writes");
             using var server = new CompanyServer(options);
-            await StartFilledAsync(server, map, () => WriteOnDevicesAsync(server, map.Name, itemsPerWriter));
-            await CompareAsync(report, server, map, starts, options, withSmallMap: false);
+            var map = await StartSignedAsync(server, size);
+            await CompareAsync(new(output, $"{2 * map.Items} signed writes"), server, map, starts, options, withSmallMap: false);
         }
+    }
+
+    /// <summary>Starts a server with a checked map that five devices have written. Half of the writes add an item, and the others change one.</summary>
+    public static async Task<MeasuredMap> StartSignedAsync(CompanyServer server, int writes)
+    {
+        int itemsPerWriter = Math.Max(1, writes / Writers / 2);
+        var map = new MeasuredMap($"shared/board-{writes}", itemsPerWriter * Writers, AppAim: "3x", PageAim: "4x", IsWritable: true);
+        await StartFilledAsync(server, map, () => WriteOnDevicesAsync(server, map.Name, itemsPerWriter));
+        return map;
     }
 
     /// <summary>Measures a read-only map that the server has written in bulk.</summary>
