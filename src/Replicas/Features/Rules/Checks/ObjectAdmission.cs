@@ -167,6 +167,8 @@ internal sealed class ObjectAdmission(
     // Creates the gate if the object has a check. Returns false if that cannot be found out now, so that no entry may pass.
     private bool TryFindCheck()
     {
+        // Only a server has checks. Saying so lets the trimmer leave their code out of a browser's download.
+        if (OperatingSystem.IsBrowser()) return true;
         if (_isCheckKnown || setup.Checks is null) return true;
         if (Replica.Object is null) return false;
         try
