@@ -30,7 +30,7 @@ internal sealed class FullCopyDriver : ObjectDriver
         Machine = new(local, objects.Setup, Execute) { IsFrozen = objects.Setup.Checks is not null && FrozenObjects.Contains(objects.Journal, id) };
         _sync = new(id);
         _syncedLog = new(local.Durable);
-        _intake = new(() => Object, () => Loop.Post(_intake!.ProcessNext), objects.Verify, VerifyBatchMin);
+        _intake = new(() => Object, () => Loop.Post(_intake!.ProcessNext), objects.Verify, VerifyBatchMin) { BatchEntriesMax = objects.BatchEntriesMax };
         _timers = new(Loop, Machine.TimerFired);
         objects.RegisterIfAttachment(this);
         if (IsStored) StartSyncing();

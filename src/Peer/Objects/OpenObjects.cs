@@ -59,6 +59,9 @@ internal sealed class OpenObjects(
 
     public VerifySignatures? Verify => verify;
 
+    /// <summary>The size of a batch of received entries. In a browser's tab, a batch blocks the UI, and 128 entries take about 25 ms.</summary>
+    public int BatchEntriesMax => environment.Tab is null ? EntryIntake.DefaultBatchEntries : 128;
+
     /// <summary>Whether the signatures of entries from the app's server are verified too.</summary>
     public bool VerifiesAllSignatures { get; set; }
 

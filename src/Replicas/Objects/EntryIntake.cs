@@ -43,6 +43,9 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
         public Queue<Offer> Offers { get; } = [];
     }
 
+    /// <summary>The approximate maximum number of entries in a batch. Requests to the object wait for a batch, so this limits their delay.</summary>
+    public int BatchEntriesMax { get; init; } = DefaultBatchEntries;
+
     /// <summary>True if no entry awaits validation.</summary>
     public bool IsEmpty => _waiting.Count + _verifying.Count == 0;
 
@@ -193,8 +196,7 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
         return claims;
     }
 
-    // The approximate maximum number of entries in a batch. Requests to the object wait while a batch is validated, so this limits their delay.
-    private const int BatchEntriesMax = 512;
+    public const int DefaultBatchEntries = 512;
     private const int VerifyingMax = 2;
     private const int VerifyAheadOffersMin = 64;
     private const int TaskSignaturesMax = 128;   // Signatures per task. A larger batch is barely cheaper per signature, and blocks its thread longer.
