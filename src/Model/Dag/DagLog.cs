@@ -540,6 +540,9 @@ public sealed class DagLog
         }
     }
 
+    /// <summary>Builds a part of <see cref="Index"/>, so that a UI thread can pause in between. Returns false if a short log or no part is left.</summary>
+    internal bool IndexMoreTags(int entries) => Count > entries && _unindexed?.AddBlocksTo(_tags, entries) == true;
+
     internal int ChainOf(int entry) => _chainOf[entry];
 
     internal int PositionInChain(int entry) => _positionOf[entry];

@@ -23,6 +23,8 @@ internal sealed class UnindexedTags
     private readonly TagCode.KeyPool _keys = new();
     private readonly long _bytes;
     private long _scanCost;   // The total cost of all scans so far, measured in bytes searched.
+    private int _addedBlocks;   // The number of blocks that the index has so far.
+    private long _addedBytes;
 
     public UnindexedTags(IReadOnlyList<LogBlock> blocks)
     {
@@ -84,19 +86,28 @@ internal sealed class UnindexedTags
     }
 
     /// <summary>Adds the tags of all entries to the index.</summary>
-    /// <param name="to">An empty index.</param>
+    /// <param name="to">An index that has only the entries of <see cref="AddBlocksTo"/>.</param>
     /// <exception cref="InvalidDataException">The stored tags are corrupt.</exception>
     public void AddTo(TagIndex to)
     {
-        long added = 0;
-        foreach (var (number, tags) in _blocks.Index())
-        {
-            if (!to.TryAdd(tags.Span, _keys) || to.EntryCount != _blockStarts[number + 1]) throw Damaged();
-            bool completesSample = added < SampleBytes && added + tags.Length >= SampleBytes;
-            added += tags.Length;
-            if (completesSample) to.Reserve((double)added / _bytes, _blockStarts[^1]);
-        }
+        AddBlocksTo(to, int.MaxValue);
         foreach (var tags in _appended) to.Add(tags);
+    }
+
+    /// <summary>Adds the next stored blocks to the index, with about so many entries. Returns false if it has all blocks already.</summary>
+    /// <exception cref="InvalidDataException">The stored tags are corrupt.</exception>
+    public bool AddBlocksTo(TagIndex to, int entries)
+    {
+        int first = _addedBlocks;
+        for (; _addedBlocks < _blocks.Length && _blockStarts[_addedBlocks] - _blockStarts[first] < entries; _addedBlocks++)
+        {
+            var tags = _blocks[_addedBlocks];
+            if (!to.TryAdd(tags.Span, _keys) || to.EntryCount != _blockStarts[_addedBlocks + 1]) throw Damaged();
+            bool completesSample = _addedBytes < SampleBytes && _addedBytes + tags.Length >= SampleBytes;
+            _addedBytes += tags.Length;
+            if (completesSample) to.Reserve((double)_addedBytes / _bytes, _blockStarts[^1]);
+        }
+        return _addedBlocks > first;
     }
 
     private Postings Search(Tag tag, Func<int, (int Chain, int Position)> locate)

@@ -1,3 +1,5 @@
+using Hhs.Actors.Objects;
+
 namespace Hhs.Actors.Node;
 
 /// <summary>Runs an app's call that uses the node or peer in several steps. This class runs it directly.</summary>
@@ -18,6 +20,15 @@ internal class CallScope
 
     /// <summary>Returns a handle that the app can keep, for one that a call has made.</summary>
     public virtual ObjectHandle ForApp(ObjectHandle handle) => handle;
+
+    /// <summary>Runs a query of a collection. On a UI thread, a query that must first read many items does so in steps.</summary>
+    public virtual Task<T> AskAsync<T>(ObjectHandle target, IObjectQuery query, CancellationToken cancel) => target.AskAsync<T>(query, null, cancel);
+
+    /// <summary>Returns the pause that a UI thread needs after some items of a long loop, such as one that deserializes. Mostly there is none.</summary>
+    public virtual Task? PauseAfter(int items) => null;
+
+    /// <summary>Sorts by the app's comparer. On a UI thread, it pauses in between.</summary>
+    public virtual ValueTask<List<T>> SortAsync<T>(IEnumerable<T> items, IComparer<T> comparer) => new([.. items.Order(comparer)]);
 
     public static readonly CallScope Direct = new();
 }

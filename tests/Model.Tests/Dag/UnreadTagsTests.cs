@@ -59,6 +59,27 @@ public class UnreadTagsTests
         Tag AnyTag() => new(keys[random.Next(keys.Length)], values[random.Next(random.Next(2) == 0 ? texts.Length : values.Length)]);
     }
 
+    [Theory]
+    [InlineData(1), InlineData(2), InlineData(100)]
+    public void A_log_that_is_indexed_in_steps_has_all_tags_also_those_that_were_appended_in_between(int stepsMax)
+    {
+        var source = new DagLog();
+        while (source.Count < 40) Append(source);
+        LogBlock[] blocks = [.. Enumerable.Range(0, 8).Select(block => StoredLogs.Block(source, 5 * block, 5))];
+        var log = new DagLog(new([.. Enumerable.Range(0, 40).Select(source.HashOf)], blocks), (_, _) => default);
+
+        int steps = 0;
+        for (; steps < stepsMax && log.IndexMoreTags(10); steps++) Append(log);
+
+        Assert.Equal(Math.Min(stepsMax, 4), steps);
+        Assert.Equal(Enumerable.Range(0, log.Count).Select(TagOf), log.Index.TagsUnder("k"));
+        Assert.All(Enumerable.Range(0, log.Count), entry => Assert.Equal([TagOf(entry)], log.TagsOf(entry)));
+
+        static Tag TagOf(int entry) => new("k", $"{entry}");
+
+        static void Append(DagLog to) => to.Append(Entry.Make($"{to.Count}", to.Frontier).Header, [TagOf(to.Count)]);
+    }
+
     [Fact]
     public void The_index_refuses_a_block_with_the_tags_of_too_few_entries()
     {

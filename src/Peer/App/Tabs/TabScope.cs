@@ -1,4 +1,5 @@
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 
 namespace Hhs.Peer.App;
 
@@ -20,4 +21,15 @@ internal sealed class TabScope(TabTurns turns, TabObjectHost host) : CallScope
     public override Task WhenActiveAsync(CancellationToken cancel) => turns.Current is null ? turns.NextAsync(CallKind.Passive, cancel) : Task.CompletedTask;
 
     public override ObjectHandle ForApp(ObjectHandle handle) => host.Adopt(handle);
+
+    // A map of a ruled space has its items in memory, and knows only the plain queries.
+    public override Task<T> AskAsync<T>(ObjectHandle target, IObjectQuery query, CancellationToken cancel) =>
+        target.View is null && SteppedQuery.For(query) is { } stepped ? stepped.RunAsync<T>(target, cancel) : base.AskAsync<T>(target, query, cancel);
+
+    public override Task? PauseAfter(int items) => items % ItemsBetweenPausesMin == 0 ? turns.YieldIfDue() : null;
+
+    public override ValueTask<List<T>> SortAsync<T>(IEnumerable<T> items, IComparer<T> comparer) => PausingSort.SortAsync([.. items], comparer, PauseAfter);
+
+    // Reading the browser's clock costs as much as a light item. A short loop never pauses.
+    private const int ItemsBetweenPausesMin = 128;
 }

@@ -27,6 +27,9 @@ internal sealed class TabTurns : ITurnEffects
     /// <summary>The turn that takes calls; null if there is none.</summary>
     public TabTurn? Current => _current;
 
+    /// <inheritdoc cref="IBrowserTab.YieldIfDue"/>
+    public Task? YieldIfDue() => _tab.YieldIfDue();
+
     /// <summary>Runs work in a turn, and returns its result when all that it has written or read is committed.</summary>
     public Task<T> RunAsync<T>(CallKind kind, Func<CallAttempt, Task<T>> work, CancellationToken cancel)
     {

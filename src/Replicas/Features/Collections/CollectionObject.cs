@@ -35,6 +35,9 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
     /// <summary>The part of the object that this instance reads and writes; null for the whole object.</summary>
     public IObjectView? View { get; private init; }
 
+    /// <inheritdoc cref="INamedObjects.Scope"/>
+    public CallScope Scope => objects.Scope;
+
     /// <summary>Returns an instance for the part of the same object that a view shows. The object must be private.</summary>
     public CollectionObject Through(IObjectView view) => new(name, typeId, create, objects, isPrivate: true) { View = view };
 
@@ -50,7 +53,7 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
     public UserIdLookup UserIds() => _target!.Current.Object.UserIds();
 
     public async Task<T> AskAsync<T>(IObjectQuery query, CancellationToken cancel) =>
-        await (await OpenAsync(cancel).ConfigureAwait(false)).AskAsync<T>(query, null, cancel).ConfigureAwait(false);
+        await Scope.AskAsync<T>(await OpenAsync(cancel).ConfigureAwait(false), query, cancel).ConfigureAwait(false);
 
     /// <summary>Awaits a query. Returns the default value if a joined object has not arrived yet, or if this device has no key for the object.</summary>
     public static async Task<T?> OrDefaultAsync<T>(Task<T> query)
@@ -187,7 +190,13 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
             if (change is null && !startsAtOnce) continue;
             startsAtOnce = false;
             since = reached ?? since;   // If the new version is unknown, keep the previous one. Resuming from it repeats changes, but misses none.
-            yield return new(change is null ? [] : read((TDelta)change).ToArray(), string.Join('.', since.Select(ItemVersions.TextOf)));
+            var items = new List<TChange>();
+            foreach (var item in change is null ? [] : read((TDelta)change))
+            {
+                items.Add(item);
+                if (Scope.PauseAfter(items.Count) is { } pause) await pause.ConfigureAwait(false);
+            }
+            yield return new(items.ToArray(), string.Join('.', since.Select(ItemVersions.TextOf)));
         }
 
         async Task<(object?, Position?)> TakeBackAsync(ObjectHandle replaced)

@@ -22,19 +22,21 @@ internal sealed class MapIndexes(IItemTexts items, Dictionary<string, CachedItem
     public IndexSearch Search(ItemQuery query)
     {
         var search = new IndexSearch(query);
-        var index = _indexes.FindLast(candidate => candidate.HasColumns(search.Columns));
-        if (index is null)
-        {
-            items.ReadAll();
-            if (_indexes.Count == IndexesMax) _indexes.RemoveAt(0);
-            index = new(search.Columns, cached);
-        }
-        // Take the index out of the list while it is refreshed. If the refresh fails halfway, the broken index is then never used again.
-        _indexes.Remove(index);
+        var index = Take(search.Columns);
         index.Refresh(items.TextOf);
         _indexes.Add(index);
         search.Run(index);
         return search;
+    }
+
+    /// <summary>Builds a part of a query's index, so that a UI thread can pause in between. Returns false if at most so many rows are left.</summary>
+    public bool BuildStep(ItemQuery query, int rows)
+    {
+        if (cached.Count <= rows) return false;
+        var index = Take(new IndexSearch(query).Columns);
+        bool hasBuilt = index.BuildStep(rows);
+        _indexes.Add(index);
+        return hasBuilt;
     }
 
     /// <summary>
@@ -68,6 +70,19 @@ internal sealed class MapIndexes(IItemTexts items, Dictionary<string, CachedItem
             if (_indexes[i].OutdatedCount > FewItems + (cached.Count / 4)) _indexes.RemoveAt(i);
         }
         if (_oldTexts?.Count > FewItems || _indexes.Count == 0) _oldTexts = null;
+    }
+
+    // The index leaves the list while the caller works on it. If that work fails halfway, the broken index is then never used again.
+    private ItemIndex Take(ItemOrder[] columns)
+    {
+        if (_indexes.FindLast(candidate => candidate.HasColumns(columns)) is { } index)
+        {
+            _indexes.Remove(index);
+            return index;
+        }
+        items.ReadAll();
+        if (_indexes.Count == IndexesMax) _indexes.RemoveAt(0);
+        return new(columns, cached);
     }
 
     private const int IndexesMax = 8;

@@ -32,6 +32,8 @@ internal sealed class MapItems : IItemTexts
     private DagVersion _at = DagVersion.Empty;
     private RecordView _view;
     private int _unreadCount;   // The number of null texts.
+    private int _entriesAtLastMove;   // The length of the log when the cache last changed its version.
+    private int _lastStepItems;
 
     private MapItems(ReplicatedRecord record, MapTable? table = null)
     {
@@ -134,12 +136,51 @@ internal sealed class MapItems : IItemTexts
     public byte[] TextOf(string key) => TextOf(_items[key]);
 
     /// <summary>Reads all unread items into the cache. That is much faster than reading them one by one.</summary>
-    public void ReadAll()
+    public void ReadAll() => ReadSome(_unreadCount);
+
+    /// <summary>
+    /// Does the next step of reading all items at a version, so that a UI thread can pause in between.
+    /// Returns false if the rest is too little for a step of its own.
+    /// </summary>
+    public static bool ReadStep(ReplicatedRecord record, DagVersion at, MapTable? table)
     {
-        if (_unreadCount == 0) return;
-        var unread = new CachedItem[_unreadCount];
-        int count = 0;
-        foreach (var item in _items.Values) if (item.Text is null) unread[count++] = item;
+        if (record.Scope.Log.IndexMoreTags(StepEntries)) return true;
+        var items = Latest(record, table);
+        bool isLongMove = record.Scope.Log.Count - items._entriesAtLastMove > StepEntries && !at.Tips.SequenceEqual(items._at.Tips);
+        items.MoveTo(at);
+        if (isLongMove) return true;
+        if (items._unreadCount <= StepItems) return false;
+        // The first items have their writes in many blocks of the store, which must be unpacked. So the first steps are short.
+        items._lastStepItems = Math.Clamp(2 * items._lastStepItems, FirstStepItems, StepItems);
+        items.ReadSome(items._lastStepItems);
+        return true;
+    }
+
+    /// <summary>Returns the items that have a write at the cache's version, also the removed ones, in order of arrival.</summary>
+    public List<StoredItem> ReadWritten()
+    {
+        ReadAll();
+        var written = new List<StoredItem>(_items.Count);
+        foreach (var item in _items.Values)
+        {
+            if (item.Text!.Length > 0) written.Add(new(item.Key, item.Text));
+            else if (HasWrites(item.Key)) written.Add(new(item.Key, null, Literal.Map.Empty));
+        }
+        return written;
+
+        bool HasWrites(string key) => ChangedPropertiesOf(key).Prepend("").Any(property => _view.LatestWrites(StoredItem.Field(key, property)).Count > 0);
+    }
+
+    private void ReadSome(int count)
+    {
+        if (count == 0) return;
+        var unread = new CachedItem[count];
+        int found = 0;
+        foreach (var item in _items.Values)
+        {
+            if (item.Text is null) unread[found++] = item;
+            if (found == count) break;
+        }
         try
         {
             new ItemTextReader(_record, _view, unread).Read();
@@ -164,9 +205,11 @@ internal sealed class MapItems : IItemTexts
         if (at.Tips.SequenceEqual(_at.Tips)) return;
         Indexes.BeginMove(_at);
         var tags = _record.Scope.Log.Index;
-        if (_at.Tips.Length == 0) MarkUnread(tags.NumbersUnder(_record.FieldTag("").Key));
+        // If most of the log is new, reading all items again is faster than finding the changed ones.
+        int added = tags.EntryCount - _entriesAtLastMove;
+        if (_at.Tips.Length == 0 || added > Math.Max(_entriesAtLastMove, StepEntries)) MarkUnread(tags.NumbersUnder(_record.FieldTag("").Key));
         else MarkUnread(_record.FieldsBetween(_at, at).Select(field => tags.NumberOf(_record.FieldTag(field))).ToArray());
-        (_at, _view) = (at, _record.View(at));
+        (_at, _view, _entriesAtLastMove) = (at, _record.View(at), tags.EntryCount);
     }
 
     // Marks the items of some distinct fields as unread. The fields are given by the numbers of their tags.
@@ -237,4 +280,7 @@ internal sealed class MapItems : IItemTexts
         var writes = new ItemSpellings(_record, _view, key);
         return item.ToText([.. spellings.Select(same => same.Order(StringComparer.Ordinal).Aggregate((a, b) => writes.IsLater(a, b) ? a : b))]);
     }
+
+    // Each takes a browser's interpreter a few dozen milliseconds.
+    private const int StepEntries = 4000, FirstStepItems = 4, StepItems = 1000;
 }

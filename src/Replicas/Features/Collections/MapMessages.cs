@@ -235,6 +235,7 @@ internal static class MapMessages
         {
             if (target is not ReplicatedRecord record) return null;
             Table?.WarnIfUnknown(record);
+            if (before.Tips.Length == 0 && record.Scope is { Parent: null, PartialData: null, ComparedCopy: null }) return FromStart(record, after);
             var changed = MapItems.KeysOf(record.FieldsBetween(before, after));
             changed = [.. changed.Where(key => Table?.Contains(key) != false && !MapItems.IsWithdrawal(record, key))];
             if (changed.Count == 0) return null;
@@ -244,6 +245,14 @@ internal static class MapMessages
                 ? MapItems.At(part, part.Scope.Log.FrontierVersion, Table)
                 : MapItems.At(record, after, Table);
             return (IReadOnlyList<StoredItem>)[.. changed.Select(key => now.Get(key) ?? new(key, null, Literal.Map.Empty))];
+        }
+
+        // The cache knows all keys, and reads all items at once. That is several times faster than comparing each field with the empty version.
+        private List<StoredItem>? FromStart(ReplicatedRecord record, DagVersion at)
+        {
+            var items = MapItems.At(record, at, Table).ReadWritten();
+            items.RemoveAll(item => MapItems.IsWithdrawal(record, item.Key));
+            return items.Count > 0 ? items : null;
         }
     }
 

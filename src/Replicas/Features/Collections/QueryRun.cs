@@ -54,9 +54,10 @@ internal abstract class QueryRun<T> where T : notnull
                 var query = _query with { Take = (int)Math.Min(limit, int.MaxValue) };
                 var find = new QueryMessages.Find(query) { WithVersions = NeedsVersions, Table = _table };
                 var found = await _record.AskAsync<FoundItems>(find, cancel).ConfigureAwait(false);
-                var matches = Matches(found.Items, wanted);
+                var matches = await MatchesAsync(found.Items, wanted).ConfigureAwait(false);
                 if (matches.Count < wanted && found.Items.Count == limit) continue;
-                if (Matches(found.Undecided, long.MaxValue) is [_, ..] undecided) matches = Sorted([.. matches, .. undecided]);
+                var undecided = await MatchesAsync(found.Undecided, long.MaxValue).ConfigureAwait(false);
+                if (undecided.Count > 0) matches = Sorted([.. matches, .. undecided]);
                 return IsSortedByApp ? _terms.SortAndPage(matches) : [.. matches.Skip(_terms.Skip).Take(_terms.Take)];
             }
         }
@@ -64,11 +65,14 @@ internal abstract class QueryRun<T> where T : notnull
         public override IAsyncEnumerable<object> NotificationsAsync(CancellationToken cancel) =>
             _record.ChangesAsync<object>(new QueryMessages.Concerns(_query) { Table = _table }, withAll: true, cancel);
 
-        private List<QueryMatch<T>> Matches(IReadOnlyList<StoredItem> items, long wanted)
+        private async ValueTask<List<QueryMatch<T>>> MatchesAsync(IReadOnlyList<StoredItem> items, long wanted)
         {
             var matches = new List<QueryMatch<T>>();
             for (int i = 0; i < items.Count && matches.Count < wanted; i++)
+            {
                 if (_format.TryRead(items[i], out var item, out _) && _conditions.HoldFor(item)) matches.Add(new(items[i].Key, item, items[i]));
+                if (_record.Scope.PauseAfter(i + 1) is { } pause) await pause.ConfigureAwait(false);
+            }
             return matches;
         }
 

@@ -441,6 +441,7 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
         {
             if (format.TryRead(item, out var value, out string why)) items.Add(item.Key, value);
             else unreadable.Add(item.Key, why);
+            if (record.Scope.PauseAfter(items.Count + unreadable.Count) is { } pause) await pause.ConfigureAwait(false);
         }
         if (unreadable.Count > 0) OnUnreadable?.Invoke(unreadable.Values.First());
         return (items, unreadable);

@@ -66,6 +66,42 @@ public sealed class ItemTextReaderTests : IPayloadSource
         }
     }
 
+    [Theory]
+    [InlineData(1), InlineData(2), InlineData(3)]
+    public void The_changes_from_the_empty_version_name_each_item_that_has_a_changed_field(int seed)
+    {
+        var random = new Random(seed);
+        for (int write = 0; write < 200; write++)
+            Append(RandomOperation(random, $"{random.Next(60)}"), random.Next(4) > 0 ? Log.Frontier : Log.PositionOf([random.Next(Log.Count)]));
+
+        foreach (var at in (DagVersion[])[Log.VersionOf(50), Log.FrontierVersion, Log.VersionOf(120)])
+        {
+            var changes = (IReadOnlyList<StoredItem>)new MapMessages.Changes().Between(Record, DagVersion.Empty, at)!;
+
+            Assert.Equal(MapItems.KeysOf(Record.FieldsBetween(DagVersion.Empty, at)).Order(), changes.Select(item => item.Key).Order());
+            Assert.All(changes, item => Assert.Equal(TextOf(MapItems.At(Record, at).GetEarlier(item.Key, at)), TextOf(item.Itself is null ? null : item)));
+        }
+    }
+
+    [Fact]
+    public void A_cache_that_most_of_the_log_has_passed_by_shows_the_new_version_after_steps()
+    {
+        for (int i = 0; i < 10; i++) Append(RecordPayloads.Set(($"{i}/", Literal.Map.Of(("a", "old")))), Log.Frontier);
+        Assert.Equal(10, MapItems.At(Record, Log.FrontierVersion).CountItems());
+        Append(RecordPayloads.Set(("1/a", "new")), Log.Frontier);
+        Append(RecordPayloads.Remove("2/"), Log.Frontier);
+        for (int i = 10; i < 4100; i++) Append(RecordPayloads.Set(($"{i}/", Literal.Map.Of(("a", "old")))), Log.Frontier);
+
+        do _readEntries.Clear();
+        while (MapItems.ReadStep(Record, Log.FrontierVersion, null) && _readEntries.Count <= 1001);
+        var items = MapItems.At(Record, Log.FrontierVersion);
+
+        Assert.Equal(4099, items.CountItems());
+        Assert.InRange(_readEntries.Count, 1, 1000);
+        Assert.Equal("""{"a":"new"}""", TextOf(items.Get("1")));
+        Assert.Null(items.Get("2"));
+    }
+
     [Fact]
     public void The_scanner_for_browsers_finds_the_end_of_a_JSON_value()
     {

@@ -15,23 +15,21 @@ internal sealed class ItemIndex
     // The items that changed since the index was last refreshed: each key with the item's old JSON text, which is needed to find its old
     // row. An empty text means that the item did not exist.
     private readonly Dictionary<string, byte[]?> _outdated = new(StringComparer.Ordinal);
+    // Until the first refresh: the items as they were when the index was created, and the rows that have been made of them so far.
+    private Queue<(string Key, byte[] Text)>? _unplaced;
+    private List<IndexRow>? _unsorted;
 
     /// <param name="columns">The properties to sort by.</param>
     /// <param name="items">All items by key. They must have been read.</param>
     public ItemIndex(ItemOrder[] columns, Dictionary<string, CachedItem> items)
     {
         _columns = columns;
-        var rows = new List<IndexRow>(items.Count);
-        foreach (var item in items.Values)
-        {
-            if (item.Text!.Length == 0) continue;
-            if (RowOf(item.Key, item.Text) is { } row) rows.Add(row);
-            else Undecided.Add(item.Key, item.Text);
-        }
-        Rows = new(rows);
+        (_unplaced, _unsorted) = (new(items.Count), new(items.Count));
+        foreach (var item in items.Values) if (item.Text!.Length > 0) _unplaced.Enqueue((item.Key, item.Text));
     }
 
-    public SortedRows Rows { get; }
+    /// <summary>The rows, as of the last <see cref="Refresh"/>.</summary>
+    public SortedRows Rows { get; private set; } = null!;
 
     /// <summary>
     /// The items that have no row, because their sort values are known only after deserializing them into the app's type.
@@ -56,8 +54,21 @@ internal sealed class ItemIndex
     /// </summary>
     public void Outdate(string key, byte[]? before) => _outdated.TryAdd(key, before);
 
+    /// <summary>Makes some of the first rows. Returns false, and does nothing, if the rest is at most so many.</summary>
+    public bool BuildStep(int rows)
+    {
+        if (_unplaced is null || _unplaced.Count <= rows) return false;
+        MakeRows(rows);
+        return true;
+    }
+
     public void Refresh(Func<string, byte[]> textOf)
     {
+        if (_unplaced is not null)
+        {
+            MakeRows(_unplaced.Count);
+            (Rows, _unplaced, _unsorted) = (new(_unsorted!), null, null);
+        }
         if (_outdated.Count == 0) return;
         foreach (var (key, before) in _outdated)
         {
@@ -68,6 +79,16 @@ internal sealed class ItemIndex
             else Undecided.Add(key, now);
         }
         _outdated.Clear();
+    }
+
+    private void MakeRows(int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            var (key, text) = _unplaced!.Dequeue();
+            if (RowOf(key, text) is { } row) _unsorted!.Add(row);
+            else Undecided.Add(key, text);
+        }
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

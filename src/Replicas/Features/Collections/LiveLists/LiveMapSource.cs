@@ -1,3 +1,5 @@
+using Hhs.Actors.Node;
+
 namespace Hhs.Actors.Collections;
 
 /// <summary>Keeps the items of a map sorted by a value, and then by their keys. A change costs two binary searches.</summary>
@@ -21,7 +23,7 @@ internal sealed class LiveMapSource<T, TValue>(IReplicatedMap<T> map, Func<T, TV
 
     protected override void Clear() => _byKey.Clear();
 
-    protected override ValueTask ApplyAsync(IReadOnlyList<ItemChange<T>> changes, LiveOrder<T> order, bool isFirst, CancellationToken cancel)
+    protected override async ValueTask ApplyAsync(IReadOnlyList<ItemChange<T>> changes, LiveOrder<T> order, bool isFirst, CancellationToken cancel)
     {
         bool sortsAll = isFirst || changes.Count > Math.Max(LiveRows<T>.SingleEventsMax, order.Count / SortAllDivisor);
         foreach (var change in changes)
@@ -31,9 +33,10 @@ internal sealed class LiveMapSource<T, TValue>(IReplicatedMap<T> map, Func<T, TV
             if (entry is not null) _byKey.Add(change.Key, entry);
             if (!sortsAll) Replace(order, old, entry);
         }
-        if (sortsAll) order.ReplaceAll([.. _byKey.Values.Order<LiveEntry<T>>(this)]);
-        return ValueTask.CompletedTask;
+        if (sortsAll) order.ReplaceAll(await Scope.SortAsync<LiveEntry<T>>(_byKey.Values, this).ConfigureAwait(false));
     }
+
+    private CallScope Scope => (map as ReplicatedMap<T>)?.Stored.Scope ?? CallScope.Direct;
 
     private void Replace(LiveOrder<T> order, SortedEntry? old, SortedEntry? entry)
     {
