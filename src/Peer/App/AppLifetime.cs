@@ -59,7 +59,13 @@ internal abstract class AppLifetime(HhsPeer app)
     /// <summary>Closes the store, and blocks until it is closed if that is possible.</summary>
     public virtual void Close() => CloseAsync().GetAwaiter().GetResult();
 
-    public void ThrowIfClosed() => ObjectDisposedException.ThrowIf(_closed is not null, app);
+    public void ThrowIfClosed()
+    {
+        if (_closed is not null) throw ClosedError();
+    }
+
+    /// <summary>Returns the exception for the calls after the disposal.</summary>
+    public virtual Exception ClosedError() => new ObjectDisposedException(typeof(HhsPeer).FullName);
 
     protected HhsPeer App => app;
 

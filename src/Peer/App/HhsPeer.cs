@@ -559,20 +559,20 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     public async Task SignOutAsync(bool lose = false)
     {
         if (Server is null) throw new InvalidOperationException("only a peer with a Server has a user who can sign out");
-        RunningPeer? signedOut = null;
+        RunningPeer? running = null;
         Task signingOut = Lifetime.Scope.RunToEndAsync(BeginAsync, CancellationToken.None);
         await signingOut.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        // A browser's last commit can fail afterwards. That does not matter, because the store is deleted.
-        if (signedOut is null) await signingOut.ConfigureAwait(false);
+        // In a browser, the call can still fail after the sign-out. That does not matter, because the store is deleted.
+        if (running?.IsSignedOut != true) await signingOut.ConfigureAwait(false);
         await DisposeAsync().ConfigureAwait(false);
-        await signedOut!.Erased.ConfigureAwait(false);
+        await running!.Erased.ConfigureAwait(false);
 
-        async Task<RunningPeer> BeginAsync(CancellationToken stop)
+        async Task<bool> BeginAsync(CancellationToken stop)
         {
-            var running = await Lifetime.OpenAsync(stop);
+            running = await Lifetime.OpenAsync(stop);
             running.Guard!.ExemptCurrentTask();
             await running.Peer.Login.SignOutAsync(lose).ConfigureAwait(false);
-            return signedOut = running;
+            return true;
         }
     }
 

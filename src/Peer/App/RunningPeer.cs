@@ -42,6 +42,8 @@ internal sealed class RunningPeer
     /// <inheritdoc cref="HhsPeer.Connections"/>
     public IReadOnlyList<PeerState> Connections => Server?.WithServer(Peer.Peers) ?? Peer.Peers;
 
+    public bool IsSignedOut => Server is not null && Peer.Login.IsSignedOut;
+
     /// <summary>After <see cref="StopAsync"/>, the outcome of erasing the files of a user who has signed out.</summary>
     public Task Erased { get; private set; } = Task.CompletedTask;
 
@@ -59,7 +61,7 @@ internal sealed class RunningPeer
         {
             await Peer.DisposeAsync().ConfigureAwait(false);
             Server?.Dispose();
-            if (Server is null || !Peer.Login.IsSignedOut) return;
+            if (!IsSignedOut) return;
             Erased = _store.EraseAsync();
             // SignOutAsync awaits the same task, and throws its error to the app.
             await Erased.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

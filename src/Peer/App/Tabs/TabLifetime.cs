@@ -63,6 +63,8 @@ internal sealed class TabLifetime : AppLifetime, ITurnOwner
     // A browser has one thread, which cannot wait.
     public override void Close() => _ = CloseAsync();
 
+    public override Exception ClosedError() => _isErased || _turns.Current?.Running.IsSignedOut == true ? new StoreErasedException() : base.ClosedError();
+
     public void Warn(string message) => _warnings.Post(message);
 
     async Task<TabTurn> ITurnOwner.OpenTurnAsync()
@@ -106,8 +108,6 @@ internal sealed class TabLifetime : AppLifetime, ITurnOwner
     }
 
     void ITurnOwner.OnErasedElsewhere() => OnErasedElsewhere();
-
-    Exception ITurnOwner.ClosedError() => _isErased ? new StoreErasedException() : new ObjectDisposedException(typeof(HhsPeer).FullName);
 
     protected override async Task<RunningPeer> BeginOpening(CancellationToken cancel)
     {

@@ -44,11 +44,7 @@ internal sealed class TabTurns : ITurnEffects
     /// <summary>Ends the turn, and fails the calls that it has not finished.</summary>
     public Task StopAsync()
     {
-        _loop.Post(() =>
-        {
-            _isStopping = true;
-            _machine.Stop();
-        });
+        _loop.Post(BeginStopping);
         return _stopped.Task;
     }
 
@@ -71,13 +67,8 @@ internal sealed class TabTurns : ITurnEffects
 
     private void Add(TabCall call, CancellationToken cancel)
     {
-        if (_isStopping)
-        {
-            call.Fail(_owner.ClosedError());
-            return;
-        }
         _calls.Add(call, cancel);
-        if (_isStarting || _isStarted) return;
+        if (_isStarting || _isStarted || _isStopping) return;
         _isStarting = true;
         _ = StartAsync();
     }
@@ -109,10 +100,23 @@ internal sealed class TabTurns : ITurnEffects
     private void OnEvent(TabEvent happened)
     {
         if (_stopped.Task.IsCompleted) return;
-        if (happened == TabEvent.OtherSignedOut) _owner.OnErasedElsewhere();
+        if (happened == TabEvent.OtherSignedOut) OnOtherSignedOut();
         else if (happened == TabEvent.Online) _current?.Peer.DialNow();
         else if (happened == TabEvent.LockUnavailable && _machine.Phase != TurnPhase.Probing) OnOpenFailed(new JournalException(JournalFault.Locked, NoLock));
         else _machine.OnEvent(happened, _loop.Now);
+    }
+
+    // The lock may be granted next, and opening would create a new store.
+    private void OnOtherSignedOut()
+    {
+        _owner.OnErasedElsewhere();
+        BeginStopping();
+    }
+
+    private void BeginStopping()
+    {
+        _isStopping = true;
+        _machine.Stop();
     }
 
     private async Task OpenAsync()
@@ -170,7 +174,11 @@ internal sealed class TabTurns : ITurnEffects
     // Runs each time the loop has become idle.
     private void Advance()
     {
-        if (_stopped.Task.IsCompleted) return;
+        if (_stopped.Task.IsCompleted)
+        {
+            _calls.FailAll(_owner.ClosedError());   // These calls were posted just before the loop ended.
+            return;
+        }
         var now = _loop.Now;
         // The interrupted calls must be back in the queue before the next turn, so that they keep their order.
         if (_hasClosedStore && !_calls.IsRunning)

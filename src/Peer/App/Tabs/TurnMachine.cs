@@ -40,7 +40,7 @@ internal sealed class TurnMachine(ITurnEffects effects, TurnTimings timings)
             case TabEvent.OtherHoldsStore:
                 _silence = TimeSpan.Zero;
                 break;
-            case TabEvent.LockGranted when Phase is TurnPhase.Probing or TurnPhase.Requesting or TurnPhase.Stealing:
+            case TabEvent.LockGranted when !_isStopping && Phase is TurnPhase.Probing or TurnPhase.Requesting or TurnPhase.Stealing:
                 (_mustClose, _hasFailed) = (false, false);
                 Enter(TurnPhase.Opening, now);
                 effects.OpenStore();

@@ -44,7 +44,7 @@ internal sealed class TurnSubscription(TabTurn turn, ContentHash id, IObjectDelt
     {
         Objects.Commit();   // Commit first, so that earlier writes are not reported as changes.
         var driver = Objects.FindAndPin(CurrentId);
-        if (driver is null) throw from is { IsOfServer: true } ? new HhsException(OpenViews.Closed) : new ObjectNotHereException(id);
+        if (driver is null) throw from is { IsOfServer: true } ? new HhsException(RemovedData.ByOtherTab) : new ObjectNotHereException(id);
         _isOfServer = Collection is not null;
         _shown = from ?? VersionOf(driver.Local);
         if (from is { IsOfServer: true } && driver.Local is { } local && !local.Replica.Log.TryVersion(from.Heads, out _)) ResumeOnOtherLog(driver, from);

@@ -67,7 +67,7 @@ internal abstract class LiveBatchSource<T, TChange>(CollectionObject? stored, IO
         {
             return await steps.MoveNextAsync().ConfigureAwait(false);
         }
-        catch (HhsException) when (stored is not null && !string.IsNullOrEmpty(_version))
+        catch (HhsException failure) when (stored is not null && !string.IsNullOrEmpty(_version) && !RemovedData.IsCauseOf(failure))
         {
             if (await HasChangesAsync(cancel).ConfigureAwait(false) is not null) throw;
             _version = null;

@@ -1,6 +1,5 @@
 using System.Collections.ObjectModel;
 using System.ComponentModel;
-using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Collections;
 
@@ -171,7 +170,7 @@ public sealed class LiveList<T> : ReadOnlyObservableCollection<LiveItem<T>>, IDi
 
     private void Report(LiveFeed<T> feed, Exception failure)
     {
-        if (failure is StoreErasedException) RemoveAllRows();
+        if (RemovedData.IsCauseOf(failure)) RemoveAllRows();
         SetError(failure);
         feed.End(failure);
         _loaded.TrySetException(failure);

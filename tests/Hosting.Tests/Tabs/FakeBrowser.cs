@@ -1,0 +1,127 @@
+using Hhs.Actors.Objects;
+using Hhs.Peer.App;
+
+namespace Hhs.Hosting.Tests.Tabs;
+
+/// <summary>The Web Lock, the broadcast channel and the database that the tabs of one site share.</summary>
+internal sealed class FakeBrowser
+{
+    private readonly List<Tab> _tabs = [], _queue = [];
+    private Tab? _holder;
+
+    public FakeDatabase Database { get; } = new();
+
+    public Tab NewTab()
+    {
+        var tab = new Tab(this);
+        lock (_tabs) _tabs.Add(tab);
+        return tab;
+    }
+
+    private void GrantIfFree()
+    {
+        if (_holder is not null || _queue.Count == 0) return;
+        _holder = _queue[0];
+        _queue.RemoveAt(0);
+        _holder.Raise(TabEvent.LockGranted);
+    }
+
+    public sealed class Tab(FakeBrowser browser) : IBrowserTab
+    {
+        private readonly List<TabEvent> _pending = [];
+        private Action<TabEvent>? _report;
+        private volatile bool _isFrozen;
+        private int _reloads, _turns;
+
+        public VerifySignatures Verify => EntryIntake.VerifyInParallelAsync;
+
+        public int Reloads => Volatile.Read(ref _reloads);
+
+        public int Turns => Volatile.Read(ref _turns);
+
+        /// <summary>The store of the latest turn.</summary>
+        public FakeStore? Store { get; private set; }
+
+        /// <summary>A frozen tab gets no events, and commits nothing. Its peer keeps running, which a real one does only before and after.</summary>
+        public bool IsFrozen => _isFrozen;
+
+        public void Freeze() => _isFrozen = true;
+
+        public void Wake()
+        {
+            lock (browser._tabs)
+            {
+                _isFrozen = false;
+                _pending.ForEach(happened => _report?.Invoke(happened));
+                _pending.Clear();
+            }
+        }
+
+        public void Raise(TabEvent happened)
+        {
+            lock (browser._tabs)
+            {
+                if (_isFrozen) _pending.Add(happened);
+                else _report?.Invoke(happened);
+            }
+        }
+
+        public Task<bool> StartAsync(Action<TabEvent> report)
+        {
+            lock (browser._tabs) _report = report;
+            return Task.FromResult(false);
+        }
+
+        public void Broadcast(TabEvent message)
+        {
+            lock (browser._tabs) foreach (var other in browser._tabs.Where(tab => tab != this)) other.Raise(message);
+        }
+
+        public void RequestLock(LockMode mode)
+        {
+            lock (browser._tabs)
+            {
+                if (mode == LockMode.IfAvailable && browser._holder is not null)
+                {
+                    Raise(TabEvent.LockUnavailable);
+                    return;
+                }
+                if (mode == LockMode.Steal)
+                {
+                    browser._holder?.Raise(TabEvent.LockLost);
+                    browser._holder = null;
+                }
+                browser._queue.Insert(mode == LockMode.Steal ? 0 : browser._queue.Count, this);
+                browser.GrantIfFree();
+            }
+        }
+
+        public void ReleaseLock()
+        {
+            lock (browser._tabs)
+            {
+                _pending.RemoveAll(happened => happened is TabEvent.LockGranted or TabEvent.LockLost or TabEvent.LockUnavailable);
+                browser._queue.Remove(this);
+                if (browser._holder == this) browser._holder = null;
+                browser.GrantIfFree();
+            }
+        }
+
+        public async Task<ITabStore> OpenStoreAsync()
+        {
+            await Task.Yield();
+            Store = new(browser.Database, this);
+            Interlocked.Increment(ref _turns);
+            return Store;
+        }
+
+        public Task? YieldIfDue() => null;
+
+        public void ReloadAfterSignOut() => Interlocked.Increment(ref _reloads);
+
+        public void Stop()
+        {
+            lock (browser._tabs) _report = null;
+        }
+    }
+}
