@@ -343,7 +343,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     }
 
     private void Repair(List<int> entries, bool isHistory) =>
-        check.Repair(new(local, setup.Identity, _verdicts, entries, isHistory) { Refusals = _refusals });
+        check.Repair(new(local, setup.Identity, _verdicts, entries, isHistory) { RefusedRootsOf = _refusals.RootsOf });
 
     // Takes an entry out of the queue, and passes it to the object like an entry that needs no check.
     private void Finish(OfferedEntry offer, Func<Entry, Judgement>? admit)

@@ -16,8 +16,8 @@ internal sealed record MergedEntries(LocalObject Local, SecretKey Server, Earlie
     /// <summary>True if the entries are revocations. They need a repair even if a later entry has already merged the log's heads.</summary>
     public bool AreRevocations { get; init; }
 
-    /// <summary>The server's refusals, or null if no device has offered these entries.</summary>
-    public RefusalStore? Refusals { get; init; }
+    /// <summary>Returns the first entries of the rounds in which the server has refused an author's writes.</summary>
+    public Func<KeyId, IEnumerable<ContentHash>> RefusedRootsOf { get; init; } = _ => [];
 
     /// <summary>The index of the log by write id.</summary>
     public AcceptedReplays Replays => Verdicts.Accepted;

@@ -29,9 +29,9 @@ internal sealed class RetiredKeyWrites(MergedEntries merged)
     // Returns the refused entries of a retired key that have come back.
     private List<int> FindRefusedRoots(string author)
     {
-        if (merged.Refusals is not { } refusals || !KeyId.TryParse(author, out var key)) return [];
+        if (!KeyId.TryParse(author, out var key)) return [];
         var roots = new List<int>();
-        foreach (var root in refusals.RootsOf(key))
+        foreach (var root in merged.RefusedRootsOf(key))
         {
             if (Log.TryIndex(root, out int entry)) roots.Add(entry);
         }
