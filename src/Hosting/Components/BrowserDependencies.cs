@@ -11,13 +11,14 @@ namespace Hhs.Hosting;
 internal sealed class BrowserDependencies(IServiceCollection registered)
 {
     private readonly ConcurrentDictionary<Type, Type?> _byComponent = new();
+    private readonly ConcurrentDictionary<Assembly, bool> _isBrowserCode = new();
 
     /// <summary>Returns such a service that a component of the browser injects, also through other services of the browser; null if there is none.</summary>
     public Type? FindPeerService(Type component) => _byComponent.GetOrAdd(component, type => Find(type, []));
 
     private Type? Find(Type type, HashSet<Type> seen)
     {
-        if (!seen.Add(type) || !IsBrowserCode(type.Assembly)) return null;
+        if (!seen.Add(type) || !_isBrowserCode.GetOrAdd(type.Assembly, IsBrowserCode)) return null;
         var found = InjectedInto(type).Select(service => IsOfPeer(service) ? service : Find(ImplementationOf(service), seen));
         return found.FirstOrDefault(service => service is not null);
     }
