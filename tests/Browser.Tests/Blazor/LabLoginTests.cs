@@ -21,7 +21,7 @@ public sealed class LabLoginTests(LabFixture lab) : IClassFixture<LabFixture>
         Assert.Contains("no access", await page.FailureOfAsync("Texts", "todos/b"), StringComparison.Ordinal);
 
         server.Site.ExpireCookies();
-        var requests = Record(server);
+        var requests = RecordPaths(server);
         Disconnect(server);
         await page.ReturnsAsync("Expired 0", "State");
         await page.CallAsync("Put", "todos/a", "waiting");
@@ -80,7 +80,20 @@ public sealed class LabLoginTests(LabFixture lab) : IClassFixture<LabFixture>
         Assert.Equal("first,waiting", await server.TextsAsync());
     }
 
-    private static ConcurrentQueue<string> Record(LabServer server)
+    [Fact(Timeout = Hang.Test)]
+    public async Task With_RequireLogin_an_answer_without_CORS_headers_refuses_the_store_and_silence_does_not()
+    {
+        await using var files = await Site.StartAsync(folder: LabFixture.Folder);
+        await using var server = await LabServer.StartAsync();
+        await using var page = await lab.OpenAsync(await lab.StartAsync(), new Uri(files.Address, $"?server={server.Site.Address}/sync&requireLogin"));
+        await Eventually.Holds(async () => (await RefusalAsync())?.Contains("CORS policy", StringComparison.Ordinal) == true, "the store is refused");
+        server.Site.CutOff();
+        await Eventually.Holds(async () => await RefusalAsync() is null, "the store opens offline");
+
+        async Task<string?> RefusalAsync() => (await Record.ExceptionAsync(() => page.CallAsync("Texts", "private")))?.Message;
+    }
+
+    private static ConcurrentQueue<string> RecordPaths(LabServer server)
     {
         var paths = new ConcurrentQueue<string>();
         server.Site.Intercept = (http, next) =>
