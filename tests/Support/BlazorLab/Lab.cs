@@ -7,7 +7,7 @@ using Microsoft.JSInterop;
 
 namespace Hhs.BlazorLab;
 
-/// <summary>The page's peer, and the calls that most tests need. A test can call each <see cref="JSInvokableAttribute"/> method of this app by its name.</summary>
+/// <summary>The page's peer, and the calls that most tests need. A test can call each <c>[JSInvokable]</c> method of this app by its name.</summary>
 /// <remarks>
 /// The page's query sets the peer's options: <c>server</c>, <c>peer</c>, <c>folder</c>, <c>requireLogin</c> and <c>verifyAll</c>.
 /// The token is the item <c>token</c> of localStorage. The store opens at the first call.
