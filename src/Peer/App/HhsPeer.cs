@@ -115,6 +115,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
 
     /// <summary>
     /// Receives warnings, for example about a damaged store. It may be called on any thread. By default, warnings are written to standard error.
+    /// It may call this peer.
     /// </summary>
     public Action<string> Warn { get; init; } = Console.Error.WriteLine;
 

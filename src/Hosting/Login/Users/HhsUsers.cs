@@ -78,7 +78,10 @@ public sealed class HhsUsers
         ChangeAsync(HashOf(userId), (server, user) => server.DeleteAsync(user)).WaitAsync(cancel);
 
     /// <summary>Returns a user's devices, the most recently seen first, with the collections in which each is behind.</summary>
-    /// <remarks>The status of a device that is connected to another instance can be as old as <see cref="HhsLoginOptions.CheckEvery"/>.</remarks>
+    /// <remarks>
+    /// A copy also counts as behind if it lacks only a change of somebody's right to write. The call runs your <c>Keep</c>.
+    /// The status of a device that is connected to another instance can be as old as <see cref="HhsLoginOptions.CheckEvery"/>.
+    /// </remarks>
     /// <inheritdoc cref="RefreshAsync" path="/param"/>
     public async Task<IReadOnlyList<DeviceStatus>> DevicesAsync(string userId, CancellationToken cancel = default)
     {

@@ -25,6 +25,11 @@ public sealed partial class CapabilitiesHandle(ObjectHandle handle)
     /// </remarks>
     /// <param name="operations">
     /// Pairs of an operation, such as <c>add</c> or <c>all</c>, and its permission. Every enrolled identity may use unlisted operations.
+    /// A map, a record and a list of items have <c>set</c>, which adds and edits, and <c>remove</c>.
+    /// For their nested objects, they have <c>add</c>, <c>keep</c> and <c>update</c>.
+    /// A text has <c>insert</c> and <c>delete</c>, and a sequence also <c>move</c>.
+    /// A set has <c>add</c>, <c>delete</c> and, for nested objects, <c>update</c>. A register has <c>set</c> and <c>clear</c>.
+    /// A counter and a grow-only set have <c>add</c>, and a log has <c>append</c>.
     /// </param>
     /// <exception cref="InvalidOperationException">
     /// These are the permissions of a space (a group of objects with shared transactions), which cannot govern other objects.
