@@ -66,6 +66,9 @@ public sealed class SeveralTabsTests(LabFixture lab) : IClassFixture<LabFixture>
         await _first.ShowsAsync("#rows", "second");
         await _first.ReturnsAsync("False False", "Paused");
 
+        // Another site's tab keeps the second tab hidden, so it must notice by itself that the store is free.
+        await using var elsewhere = new LabPage(await _first.Page.BrowserContext.NewPageAsync());
+        await elsewhere.SwitchToAsync(from: _first);
         await _first.Page.CloseAsync();
         await Server.Todos["a"].PutAsync("server", new("server"));
         await _second.ShowsAsync("#rows", "second,server");
@@ -87,6 +90,7 @@ public sealed class SeveralTabsTests(LabFixture lab) : IClassFixture<LabFixture>
         Assert.Equal("", await _first.TextAsync("#rows"));
         // The login is still valid. The peer's own query of the locks is its last step before it waits for the user.
         await _first.RunAsync("""
+            await until(async () => (await navigator.locks.query()).held.length === 0);
             const { query } = LockManager.prototype;
             await new Promise(asked => {
               LockManager.prototype.query = function () { asked(); return query.call(this); };
@@ -100,15 +104,12 @@ public sealed class SeveralTabsTests(LabFixture lab) : IClassFixture<LabFixture>
 
     // A runtime that schedules its thread pool in another way would make hidden tabs slow again, and no other test would notice.
     [Fact(Timeout = Hang.Test)]
-    public async Task A_hidden_tab_writes_without_timers_that_have_no_delay_because_browsers_throttle_them() => await _first.RunAsync("""
+    public async Task A_hidden_tab_writes_even_if_the_browser_holds_back_all_timers_without_delay() => await _first.RunAsync("""
         const realTimer = setTimeout;
-        let immediate = 0;
-        window.setTimeout = (work, ms, ...rest) => {
-          if (!ms) immediate++;
-          return realTimer(work, ms, ...rest);
-        };
-        await addMany('a', 3);
-        same([document.hidden, immediate], [true, 0]);
+        window.setTimeout = (work, ms, ...rest) => ms ? realTimer(work, ms, ...rest) : -1;
+        let written = 0;
+        addMany('a', 3, count => { written = count; });
+        await until(() => written === 3);
         """);
 
     private const string Todos = "todos/a";
