@@ -1,3 +1,5 @@
+using System.IO.Compression;
+using System.Security.Cryptography;
 using Hhs.Browser.Tests.Chromium;
 using static Hhs.Repository.Tests.Repository;
 
@@ -43,17 +45,30 @@ public sealed class BlazorPackageTests(Packed packed, SharedChromium chromium)
     {
         const string Sized = "BlazorSized";
         await CreateAsync(Sized);
-        long empty = await DownloadAsync("blazor-empty");
+        var empty = await PublishAsync("blazor-empty");
         await AddPackageAsync(Sized);
-        long added = await DownloadAsync("blazor-sized") - empty;
-        TestContext.Current.TestOutputHelper!.WriteLine($"the package adds {added} bytes to {empty}");
+        var sized = await PublishAsync("blazor-sized");
+        // Brotli is slow, so the files that both sites have are left out.
+        long added = sized.ExceptBy(empty.Select(ContentOf), ContentOf).Sum(BrotliLengthOf)
+            - empty.ExceptBy(sized.Select(ContentOf), ContentOf).Sum(BrotliLengthOf);
+        TestContext.Current.TestOutputHelper!.WriteLine($"the package adds {added} bytes");
         Assert.InRange(added, 1, 1_400_000);
 
-        async Task<long> DownloadAsync(string site)
+        async Task<byte[][]> PublishAsync(string site)
         {
-            await packed.Outside.DotnetAsync(Sized, "publish", "-o", packed.Outside.At(site));
-            return new DirectoryInfo(packed.Outside.At(site)).EnumerateFiles("*.br", SearchOption.AllDirectories).Sum(file => file.Length);
+            await packed.Outside.DotnetAsync(Sized, "publish", "-o", packed.Outside.At(site), "-p:CompressionEnabled=false");
+            var files = Directory.GetFiles(packed.Outside.At($"{site}/wwwroot"), "*", SearchOption.AllDirectories);
+            return [.. files.Where(file => Path.GetExtension(file) is ".js" or ".wasm").Select(File.ReadAllBytes)];
         }
+    }
+
+    private static string ContentOf(byte[] file) => Convert.ToHexString(SHA256.HashData(file));
+
+    private static long BrotliLengthOf(byte[] file)
+    {
+        byte[] compressed = new byte[BrotliEncoder.GetMaxCompressedLength(file.Length)];
+        Assert.True(BrotliEncoder.TryCompress(file, compressed, out int length, quality: 11, window: 22));
+        return length;
     }
 
     private async Task CreateAsync(string app)
