@@ -104,12 +104,15 @@ public sealed class SeveralTabsTests(LabFixture lab) : IClassFixture<LabFixture>
 
     // A runtime that schedules its thread pool in another way would make hidden tabs slow again, and no other test would notice.
     [Fact(Timeout = Hang.Test)]
-    public async Task A_hidden_tab_writes_even_if_the_browser_holds_back_all_timers_without_delay() => await _first.RunAsync("""
+    public async Task A_hidden_tab_writes_without_timers_that_have_no_delay_because_browsers_throttle_them() => await _first.RunAsync("""
         const realTimer = setTimeout;
-        window.setTimeout = (work, ms, ...rest) => ms ? realTimer(work, ms, ...rest) : -1;
-        let written = 0;
-        addMany('a', 3, count => { written = count; });
-        await until(() => written === 3);
+        let immediate = 0;
+        window.setTimeout = (work, ms, ...rest) => {
+          if (!ms) immediate++;
+          return realTimer(work, ms, ...rest);
+        };
+        await addMany('a', 3);
+        same([document.hidden, immediate], [true, 0]);
         """);
 
     private const string Todos = "todos/a";
