@@ -51,6 +51,9 @@ internal abstract class AppLifetime(HhsPeer app)
     /// <summary>Returns a test for a cached result of a peer, which is also true once another peer has taken its place.</summary>
     public virtual Func<bool> OrOutdated(LoopPeer peer, Func<bool> isClosed) => isClosed;
 
+    /// <summary>Throws if another tab has taken the store from a peer, which may then lack that tab's writes.</summary>
+    public virtual Task ConfirmStoreAsync(LoopPeer peer) => Task.CompletedTask;
+
     public Task CloseAsync()
     {
         lock (StateLock) return _closed ??= Task.Run(CancelAndStopAsync, CancellationToken.None);

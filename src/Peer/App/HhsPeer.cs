@@ -131,7 +131,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     public async Task OpenAsync(CancellationToken cancel = default) => await Lifetime.OpenAsync(cancel);
 
     /// <summary>The id of this device's key.</summary>
-    /// <remarks>The key is in the store, so the first read waits for the disk. On a UI thread, await <see cref="OpenAsync"/> first. A browser requires that.</remarks>
+    /// <remarks>The key is in the store, so the first read waits for the disk. On a UI thread or in a browser, await <see cref="OpenAsync"/> first.</remarks>
     public KeyId KeyId => PublicKey.KeyId;
 
     /// <summary>This device's public key.</summary>
@@ -142,7 +142,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     public IReadOnlyList<PeerState> Connections => Lifetime.OpenInBackground()?.Connections ?? new AppAddresses(this).Disconnected(Lifetime.WhyNotOpen);
 
     /// <summary>Whether this tab of a browser has given the store to another tab, so that its live lists and streams may show old data.</summary>
-    /// <remarks>The tab catches up when the user returns to it, or when it makes a call. Outside a browser, it is false. Source: docs/platforms/blazor.md.</remarks>
+    /// <remarks>The tab catches up at its next call, or when the user returns. Outside a browser, it is false. Source: docs/platforms/blazor.md.</remarks>
     public bool IsPaused => Lifetime.IsPaused;
 
     /// <summary>Raised after <see cref="IsPaused"/> has changed.</summary>
@@ -572,6 +572,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
         {
             running = await Lifetime.OpenAsync(stop);
             running.Guard!.ExemptCurrentTask();
+            if (!lose) await Lifetime.ConfirmStoreAsync(running.Peer).ConfigureAwait(false);
             await running.Peer.Login.SignOutAsync(lose).ConfigureAwait(false);
             return true;
         }

@@ -10,6 +10,10 @@ internal sealed record PeerPlatform(PeerEnvironment Environment, VerifySignature
 {
     public Func<IFrameTransport, IFrameTransport> WrapConnection { get; init; } = frames => frames;
 
-    /// <summary>Whether the peer continues the work of an earlier one, for which the app has already awaited the server's answer on the login.</summary>
-    public bool IsResumed { get; init; }
+    /// <summary>The login's progress in the peer whose work this one continues.</summary>
+    public LoginProgress Login { get; init; }
 }
+
+/// <param name="WasAwaited">The app has waited for the server's first answer.</param>
+/// <param name="IsConfirmed">The server has named the store's user.</param>
+internal readonly record struct LoginProgress(bool WasAwaited, bool IsConfirmed);

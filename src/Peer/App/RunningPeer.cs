@@ -9,11 +9,12 @@ internal sealed class RunningPeer
     private readonly IAppStore _store;
     private readonly PeerPlatform _platform;
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile bool _hasAwaitedLogin;
 
     public RunningPeer(HhsPeer app, AppAddresses addresses, IAppStore store, Action<string> warn, PeerPlatform platform)
     {
         (_app, _store, _platform) = (app, store, platform);
-        if (app.Server is not null) (Guard, Server) = (new(store.Journal, app.RequireLogin), new(app.Server, app.Token));
+        if (app.Server is not null) (Guard, Server) = (new(store.Journal, app.RequireLogin, platform.Login.IsConfirmed), new(app.Server, app.Token));
         // The event loop and the background work inherit this exemption, so they can use the store while the app's calls are refused.
         Guard?.ExemptCurrentTask();
         Peer = new(store.Journal, ConnectAsync, platform.Verify, app.Types, CreateEnvironment())
@@ -42,16 +43,19 @@ internal sealed class RunningPeer
     /// <inheritdoc cref="HhsPeer.Connections"/>
     public IReadOnlyList<PeerState> Connections => Server?.WithServer(Peer.Peers) ?? Peer.Peers;
 
+    public LoginProgress LoginProgress => new(_hasAwaitedLogin || _platform.Login.WasAwaited, Guard?.IsConfirmed == true);
+
     public bool IsSignedOut => Server is not null && Peer.Login.IsSignedOut;
 
     /// <summary>After <see cref="StopAsync"/>, the outcome of erasing the files of a user who has signed out.</summary>
     public Task Erased { get; private set; } = Task.CompletedTask;
 
     /// <summary>Waits a limited time until the server has reported who is logged in.</summary>
-    public Task WaitForLoginAsync(CancellationToken cancel)
+    public async Task WaitForLoginAsync(CancellationToken cancel)
     {
-        bool isKnown = _platform.IsResumed && Guard?.Refusal is null;
-        return Server is null || isKnown ? Task.CompletedTask : Server.WaitForLoginAsync(Peer, _app.LoginTimeout, cancel);
+        if (Server is null || (_platform.Login.WasAwaited && Guard!.Refusal is null)) return;
+        await Server.WaitForLoginAsync(Peer, _app.LoginTimeout, cancel).ConfigureAwait(false);
+        _hasAwaitedLogin = true;
     }
 
     /// <summary>Stops the peer, erases the store after a sign-out, and closes it. Call it only once.</summary>

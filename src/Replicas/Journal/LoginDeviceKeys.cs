@@ -12,6 +12,9 @@ internal static class LoginDeviceKeys
     /// <summary>The server's last answer about the logged-in user. See <c>LoginGuard</c>.</summary>
     public const string LastUser = StoreKeys.Login + "last-user";
 
+    /// <summary>An empty value, which a tab writes and removes to learn whether it still has the store. See <c>TabLifetime</c>.</summary>
+    public const string Probe = StoreKeys.Login + "probe";
+
     /// <summary>A family: the names that the device should keep. See <c>KeptFamily</c>.</summary>
     public const string Kept = StoreKeys.Login + "kept/";
 

@@ -30,7 +30,8 @@ internal sealed class FakeBrowser
     {
         private readonly List<TabEvent> _pending = [];
         private Action<TabEvent>? _report;
-        private volatile bool _isFrozen;
+        private volatile TaskCompletionSource? _frozen;
+        private volatile bool _holdsEvents;
         private int _reloads, _turns;
 
         public VerifySignatures Verify => EntryIntake.VerifyInParallelAsync;
@@ -43,15 +44,23 @@ internal sealed class FakeBrowser
         public FakeStore? Store { get; private set; }
 
         /// <summary>A frozen tab gets no events, and commits nothing. Its peer keeps running, which a real one does only before and after.</summary>
-        public bool IsFrozen => _isFrozen;
+        public Task Awake => _frozen?.Task ?? Task.CompletedTask;
 
-        public void Freeze() => _isFrozen = true;
+        public void Freeze()
+        {
+            HoldEvents();
+            _frozen = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        }
+
+        /// <summary>Delays only the events, as in a tab that has just woken.</summary>
+        public void HoldEvents() => _holdsEvents = true;
 
         public void Wake()
         {
             lock (browser._tabs)
             {
-                _isFrozen = false;
+                _frozen?.SetResult();
+                (_frozen, _holdsEvents) = (null, false);
                 _pending.ForEach(happened => _report?.Invoke(happened));
                 _pending.Clear();
             }
@@ -61,7 +70,7 @@ internal sealed class FakeBrowser
         {
             lock (browser._tabs)
             {
-                if (_isFrozen) _pending.Add(happened);
+                if (_holdsEvents) _pending.Add(happened);
                 else _report?.Invoke(happened);
             }
         }

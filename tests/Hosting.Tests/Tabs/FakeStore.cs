@@ -90,7 +90,7 @@ internal sealed class FakeStore : ITabStore
             lock (_lock) (files, _next) = ((_records.Bytes, _pieces.Bytes), null);
         }
         await _database.BeforeCommit();
-        while (_tab.IsFrozen) await Task.Delay(1);
+        await _tab.Awake;
         lock (_database)
         {
             var failure = _database.Owner != this ? TakenOver : _database.IsFull() ? Full : null;

@@ -79,7 +79,7 @@ public abstract class TabTest : IAsyncLifetime
         {
             return [.. rows.Select(row => row?.Item.Title ?? "").Order(StringComparer.Ordinal)];
         }
-        catch (InvalidOperationException)
+        catch (Exception changed) when (changed is InvalidOperationException or ArgumentException or IndexOutOfRangeException)
         {
             return null;
         }

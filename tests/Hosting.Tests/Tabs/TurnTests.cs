@@ -93,6 +93,7 @@ public sealed class TurnTests : TabTest
         Assert.Equal((null, null), (all.Error, query.Error));
 
         first.Tab.Raise(Peer.App.TabEvent.Hidden);
+        await second.TakeOverAsync(first);
         await server.GiveAsync("ann", Access.None);
         await second.App.CloseCollectionAsync("boards/a", Cancel);
         first.Use();
@@ -175,8 +176,9 @@ public sealed class TurnTests : TabTest
         var opening = second.App.OpenAsync(Cancel);
         for (int count = 0; !opening.IsCompleted; count++)
         {
-            await server.Boards["a"].PutAsync("busy", new($"{count}"), Cancel);
-            await Task.WhenAny(opening, Task.Delay(10, Cancel));
+            string title = $"{count}";
+            await server.Boards["a"].PutAsync("busy", new(title), Cancel);
+            await Eventually.Holds(() => opening.IsCompleted || rows[0].Item.Title == title, "the query has run, or the other tab has the store");
         }
 
         await opening;
@@ -202,6 +204,46 @@ public sealed class TurnTests : TabTest
         unaware.Tab.Wake();
         await ShowsAsync(three);
         Assert.Equal((0, 1, 1), (first.Tab.Reloads, second.Tab.Reloads, unaware.Tab.Reloads));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_tab_that_has_not_heard_of_a_takeover_does_not_sign_out_over_the_unsaved_write_of_another()
+    {
+        Timings = Timings with { StealAfter = TimeSpan.FromMilliseconds(100) };
+        var server = await StartServerAsync();
+        await using (var online = Open(server).App)
+        {
+            await online.Map<Card>("boards/a").CountAsync();
+            Assert.True(await online.SyncAsync(Hang.Wait, Cancel));
+        }
+        IsOnline = false;
+        var (blocked, other) = (Open(server), Open(server));
+        await blocked.Board.CountAsync();
+        blocked.Tab.HoldEvents();
+        await other.Board.AddAsync(new("unsaved"));
+        var stale = blocked.Tab.Store!;
+
+        var signOut = blocked.App.SignOutAsync();
+        await Task.WhenAny(signOut, stale.Failed);
+        blocked.Tab.Wake();
+
+        await Assert.ThrowsAsync<HhsException>(() => signOut);
+        Assert.Equal(1, await other.Board.CountAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_range_of_records_keeps_its_order_when_another_tab_takes_a_turn_in_its_middle()
+    {
+        var (first, second) = (Open(), Open());
+        var log = first.App.Log<int>("log");
+
+        await Task.Run(() => log.AppendRangeAsync(Enumerable.Range(0, 1200).Select(number =>
+        {
+            if (number == 10) second.TakeOverAsync(first).GetAwaiter().GetResult();
+            return number;
+        })));
+
+        Assert.Equal(Enumerable.Range(0, 1200), (await log.ReadAsync()).Select(record => record.Item));
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -71,11 +71,12 @@ internal sealed class TabCallQueue(EventLoop loop, TurnTimings timings)
         _running[(int)queued.Call.Kind]--;
         if (isDone) Remove(queued);
         else if (queued.Cancel.IsCancellationRequested) FailIfWaiting(queued, new OperationCanceledException(queued.Cancel));
-        else if (queued.Call.Kind == CallKind.Operation && wasRecalled) DemandLater(queued);
-        else SetDemanding(queued, queued.Call.Kind != CallKind.Passive);
+        else if (queued.Call.Kind == CallKind.Passive) return;
+        else if (wasRecalled) DemandLater(queued);
+        else SetDemanding(queued, true);
     }
 
-    // The operation may wait for a peer that stays away. It must not keep taking the store from the tab in which the user works.
+    // The call may wait for a peer that stays away. It must not keep taking the store from the tab in which the user works.
     private void DemandLater(QueuedCall queued)
     {
         var delay = queued.LastDelay == TimeSpan.Zero ? timings.RecallLimit : 2 * queued.LastDelay;

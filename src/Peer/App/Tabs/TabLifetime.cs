@@ -19,6 +19,7 @@ internal sealed class TabLifetime : AppLifetime, ITurnOwner
     private readonly TabNames _names;
     private volatile PublicKey? _key;
     private volatile string? _lastFailure;
+    private LoginProgress _login;
     private volatile bool _hasBegun, _isPaused, _isErased;
 
     private TabLifetime(HhsPeer app, IBrowserTab tab, TurnTimings timings) : base(app)
@@ -60,6 +61,18 @@ internal sealed class TabLifetime : AppLifetime, ITurnOwner
     public override Func<bool> OrOutdated(LoopPeer peer, Func<bool> isClosed) =>
         _turns.Current is { } turn && turn.Peer == peer ? turn.OrEnded(isClosed) : () => true;
 
+    // Only a commit reveals a takeover for certain.
+    public override async Task ConfirmStoreAsync(LoopPeer peer)
+    {
+        if (_turns.Current is { } turn && turn.Peer == peer)
+        {
+            turn.Journal.PutSetting(LoginDeviceKeys.Probe, ReadOnlyMemory<byte>.Empty);
+            turn.Journal.PutSetting(LoginDeviceKeys.Probe, null);
+            if (await turn.WhenCommittedAsync().ConfigureAwait(false) is null) return;
+        }
+        throw ClosedError();
+    }
+
     // A browser has one thread, which cannot wait.
     public override void Close() => _ = CloseAsync();
 
@@ -97,6 +110,7 @@ internal sealed class TabLifetime : AppLifetime, ITurnOwner
     {
         _host.OnTurnStarted(turn);
         _names.OnTurnStarted(turn);
+        turn.Peer.Ended.Register(() => _login = turn.Running.LoginProgress);
     }
 
     void ITurnOwner.OnOpenFailed(Exception failure) => _lastFailure = failure.Message;
@@ -131,7 +145,7 @@ internal sealed class TabLifetime : AppLifetime, ITurnOwner
     private RunningPeer Start(TabTurn turn, AppAddresses addresses)
     {
         var environment = PeerEnvironment.Default with { Tab = _tab, TabStore = turn, Names = _names.For(turn) };
-        var platform = new PeerPlatform(environment, _tab.Verify) { WrapConnection = frames => new TabFrames(frames, turn), IsResumed = _key is not null };
+        var platform = new PeerPlatform(environment, _tab.Verify) { WrapConnection = frames => new TabFrames(frames, turn), Login = _login };
         return new(App, addresses, turn, Warn, platform);
     }
 

@@ -59,10 +59,10 @@ internal sealed class TabTurns : ITurnEffects
     void ITurnEffects.CloseStore()
     {
         var turn = _current!;
-        _current = null;
         _calls.SetTurn(null);
         turn.HoldFrames(false);
         _ = CloseAsync(turn);
+        _current = null;   // A call that finds no turn must also find that its own is over.
     }
 
     private void Add(TabCall call, CancellationToken cancel)

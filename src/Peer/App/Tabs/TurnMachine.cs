@@ -2,7 +2,7 @@ namespace Hhs.Peer.App;
 
 /// <summary>Decides when this tab takes the store that all tabs share, and when it gives the store up. The time in between is a turn.</summary>
 /// <remarks>
-/// <para>The inputs are the browser's events, the app's calls, and the results of opening and closing. The driver calls <see cref="Advance"/> after each.</para>
+/// <para>The inputs are the browser's events, the app's calls, and the results of opening and closing. <see cref="Advance"/> must follow each.</para>
 /// <para>
 /// A call takes the store, and so does the tab that the user has used last. Any other tab takes it only if it is free, so that syncing goes on.
 /// A holder that does not answer is frozen, and loses the lock. That is safe even if the holder was only slow, because the store refuses its later commits.

@@ -89,11 +89,15 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
     /// <summary>
     /// Writes an operation. Returns false if it is refused for the reason <paramref name="expectedRefusal"/>, and throws for any other reason.
     /// </summary>
-    public async Task<bool> TryApplyAsync(IObjectCommand command, Reject expectedRefusal, CancellationToken cancel)
+    public async Task<bool> TryApplyAsync(IObjectCommand command, Reject expectedRefusal, CancellationToken cancel) =>
+        await TryApplyAsync(await OpenAsync(cancel).ConfigureAwait(false), command, expectedRefusal, cancel).ConfigureAwait(false);
+
+    /// <summary>Writes to an open object. Only such a write keeps its order if it is not awaited, because a name may need opening again.</summary>
+    public static async Task<bool> TryApplyAsync(ObjectHandle target, IObjectCommand command, Reject expectedRefusal, CancellationToken cancel)
     {
         try
         {
-            await ApplyAsync(command, cancel).ConfigureAwait(false);
+            await target.ApplyAsync(command, cancel).ConfigureAwait(false);
             return true;
         }
         catch (HhsException refused) when (refused.Why == expectedRefusal)
@@ -122,12 +126,12 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
         bool isOther = (await OpenAsync(cancel).ConfigureAwait(false)).Id != parsed.Object;
         int localCount = isOther ? await OrDefaultAsync(AskAsync<int>(count, cancel)).ConfigureAwait(false) : 0;
         if (localCount == 0) await SwitchToAsync(parsed, part, cancel).ConfigureAwait(false);
-        else if (withItems) await objects.Scope.RunAsync(stop => objects.JoinWithItemsAsync(parsed, name, stop), cancel).ConfigureAwait(false);
+        else if (withItems) await Scope.RunAsync(stop => objects.JoinWithItemsAsync(parsed, name, stop), cancel).ConfigureAwait(false);
         else throw new HhsException(new(RejectCode.InvalidOperation, DescribeHiddenData?.Invoke(localCount) ?? DescribeHiddenItems(localCount)));
     }
 
     /// <summary>Gives this collection's name to the object of an invitation. It neither opens nor creates a local object first.</summary>
-    public Task SwitchToAsync(ObjectInvitation invitation, string? part, CancellationToken cancel) => objects.Scope.RunAsync(async stop =>
+    public Task SwitchToAsync(ObjectInvitation invitation, string? part, CancellationToken cancel) => Scope.RunAsync(async stop =>
     {
         var joined = await objects.JoinAsync(invitation, name, part, stop).ConfigureAwait(false);
         if (invitation.Link is null || part is not null || joined.Host.Runtime.Entrance is not { } entrance) return;
@@ -218,7 +222,7 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
     private async Task<NameBinding> TargetAsync(CancellationToken cancel)
     {
         if (_target is { IsReleased: false } known) return known;
-        var target = await objects.Scope.RunAsync(stop => objects.OpenAsync(name, create, isPrivate, stop), cancel).ConfigureAwait(false);
+        var target = await Scope.RunAsync(stop => objects.OpenAsync(name, create, isPrivate, stop), cancel).ConfigureAwait(false);
         if (target.Current.Object.TypeId.Length > 0) await RestrictToPrivate(target.Current.Object).CheckPrivateAsync(cancel).ConfigureAwait(false);
         // Check the object's type, but accept any encrypted object. Its real type is hidden until this device has become a member and can decrypt it.
         if (target.Current.Object.TypeId is { Length: > 0 } type && type != typeId && type != SealedType.Id)

@@ -100,13 +100,12 @@ public sealed class MapQuery<T> where T : notnull
     public async IAsyncEnumerable<IReadOnlyList<KeyValuePair<string, T>>> WatchAsync([EnumeratorCancellation] CancellationToken cancel = default)
     {
         if (_resultCountMax > ItemQuery.LiveItemsMax) throw new HhsException(ItemQuery.TooManyLive);
-        await foreach (var result in ResultsAsync(cancel).ConfigureAwait(false)) yield return PairsOf(result);
+        await foreach (var result in ResultsAsync(Prepare(), cancel).ConfigureAwait(false)) yield return PairsOf(result);
     }
 
     /// <summary>Streams the results like <see cref="WatchAsync"/>, but without a size limit, and with the stored form of each item.</summary>
-    internal IAsyncEnumerable<List<QueryMatch<T>>> ResultsAsync(CancellationToken cancel)
+    internal static IAsyncEnumerable<List<QueryMatch<T>>> ResultsAsync(QueryRun<T> run, CancellationToken cancel)
     {
-        var run = _start(_terms);
         ItemSerializer<T>? format = null;
         return LiveQuery.RepeatAsync(run.NotificationsAsync, AskAsync, AreSame, cancel);
 
@@ -125,6 +124,9 @@ public sealed class MapQuery<T> where T : notnull
 
     /// <summary>Returns a query that filters and sorts the items of another source in memory.</summary>
     internal static MapQuery<T> Over(Func<QueryRun<T>> source) => new(terms => new QueryRun<T>.InApp(source(), terms), QueryTerms<T>.None);
+
+    /// <summary>Reads the captured variables of the query.</summary>
+    internal QueryRun<T> Prepare() => _start(_terms);
 
     private int ThenByIndex => _thenByIndex > 0 ? _thenByIndex : throw new InvalidOperationException("ThenBy must follow OrderBy, or another ThenBy");
 

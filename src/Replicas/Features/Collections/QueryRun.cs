@@ -6,6 +6,9 @@ namespace Hhs.Actors.Collections;
 /// <summary>A prepared query, whose captured variables have been read. It can run repeatedly, but not concurrently.</summary>
 internal abstract class QueryRun<T> where T : notnull
 {
+    /// <summary>The scope of the collection's calls.</summary>
+    public virtual CallScope Scope => CallScope.Direct;
+
     public abstract Task<List<QueryMatch<T>>> RunAsync(CancellationToken cancel);
 
     /// <summary>Yields once at the start, and then whenever the result may have changed. No change after the first signal is missed.</summary>
@@ -39,6 +42,8 @@ internal abstract class QueryRun<T> where T : notnull
             if (terms.After is { } last && !IsSortedByApp) _query = new NextItems(_query, RowOf(last));
             if (_query.WhyNot() is { } why) throw new HhsException(why);
         }
+
+        public override CallScope Scope => _record.Scope;
 
         private bool IsSortedByApp => _order.Count < _terms.OrderBy.Length;
 
@@ -90,6 +95,8 @@ internal abstract class QueryRun<T> where T : notnull
     public sealed class InApp(QueryRun<T> inner, QueryTerms<T> terms) : QueryRun<T>
     {
         private readonly QueryConditions<T> _conditions = new(terms.Where, null);
+
+        public override CallScope Scope => inner.Scope;
 
         public override async Task<List<QueryMatch<T>>> RunAsync(CancellationToken cancel) =>
             terms.SortAndPage((await inner.RunAsync(cancel).ConfigureAwait(false)).Where(match => _conditions.HoldFor(match.Item)));

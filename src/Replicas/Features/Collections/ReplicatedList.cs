@@ -41,8 +41,8 @@ internal class ReplicatedList<T> : IReplicatedList<T>, IChangeBatches<ListChange
         ArgumentNullException.ThrowIfNull(key);
         if ((await _record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get([key]), cancel).ConfigureAwait(false)).Count == 0)
             throw new HhsException(new(RejectCode.InvalidOperation, $"there is no item '{Reject.Excerpt(key)}'"));
-        await EnsureOrderAsync(cancel).ConfigureAwait(false);
-        await ChangeOrderAsync(new ListMessages.Move(key, index), cancel).ConfigureAwait(false);
+        var target = await EnsureOrderAsync(cancel).ConfigureAwait(false);
+        await ChangeOrderAsync(target, new ListMessages.Move(key, index), cancel).ConfigureAwait(false);
     }
 
     public Task<T?> UpdateAsync(string key, Func<T, T> change, CancellationToken cancel = default) => _items.UpdateAsync(key, change, cancel);
@@ -93,30 +93,40 @@ internal class ReplicatedList<T> : IReplicatedList<T>, IChangeBatches<ListChange
     private async Task<IReadOnlyList<string>> InsertAsync(int index, IEnumerable<T> items, CancellationToken cancel)
     {
         StoredItem[] added = [.. items.Select(item => _format.Write(StoredItem.NewKey(), item))];
-        var orderWritten = await _record.InOrderAsync(async () =>
-        {
-            await EnsureOrderAsync(cancel).ConfigureAwait(false);
-            return Task.WhenAll(added.Chunk(SequencePayloads.ItemsMax)
-                .Select(chunk => ChangeOrderAsync(new ListMessages.Insert(index, [.. chunk.Select(each => each.Key)]), cancel)));
-        }, cancel).ConfigureAwait(false);
+        var orderWritten = await _record.InOrderAsync(BeginOrderAsync, cancel).ConfigureAwait(false);
         await _items.PutAsync(added, cancel).ConfigureAwait(false);
-        await orderWritten.ConfigureAwait(false);
+        try
+        {
+            await orderWritten.ConfigureAwait(false);
+        }
+        catch (HhsException refused) when (refused.Why.Code == RejectCode.NotStored)
+        {
+            // The items are stored, by a later commit. After an exception, the caller would add them again.
+            await BeginOrderAsync().Unwrap().ConfigureAwait(false);
+        }
         return added.Select(each => each.Key).ToArray();
+
+        async Task<Task> BeginOrderAsync()
+        {
+            var target = await EnsureOrderAsync(cancel).ConfigureAwait(false);
+            return Task.WhenAll(added.Chunk(SequencePayloads.ItemsMax)
+                .Select(chunk => ChangeOrderAsync(target, new ListMessages.Insert(index, [.. chunk.Select(each => each.Key)]), cancel)));
+        }
     }
 
     // A list that the app's server has deleted begins again without an order, although its handle stays the same.
-    private async Task ChangeOrderAsync(IObjectCommand change, CancellationToken cancel)
+    private async Task ChangeOrderAsync(ObjectHandle target, IObjectCommand change, CancellationToken cancel)
     {
-        if (await _record.TryApplyAsync(change, ListMessages.NoOrder, cancel).ConfigureAwait(false)) return;
+        if (await CollectionObject.TryApplyAsync(target, change, ListMessages.NoOrder, cancel).ConfigureAwait(false)) return;
         await _record.TryApplyAsync(new ListMessages.Begin(), MapMessages.NothingToDo, cancel).ConfigureAwait(false);
         await _record.ApplyAsync(change, cancel).ConfigureAwait(false);
     }
 
-    private async Task EnsureOrderAsync(CancellationToken cancel)
+    private async Task<ObjectHandle> EnsureOrderAsync(CancellationToken cancel)
     {
         var target = await _record.OpenAsync(cancel).ConfigureAwait(false);
-        if (ReferenceEquals(_objectWithOrder, target)) return;
-        await _record.TryApplyAsync(new ListMessages.Begin(), MapMessages.NothingToDo, cancel).ConfigureAwait(false);
-        _objectWithOrder = target;
+        if (ReferenceEquals(_objectWithOrder, target)) return target;
+        await CollectionObject.TryApplyAsync(target, new ListMessages.Begin(), MapMessages.NothingToDo, cancel).ConfigureAwait(false);
+        return _objectWithOrder = target;
     }
 }

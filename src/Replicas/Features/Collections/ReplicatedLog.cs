@@ -28,12 +28,13 @@ internal class ReplicatedLog<T>(string name, INamedObjects objects, ItemSerializ
     public async Task AppendRangeAsync(IEnumerable<T> items, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(items);
-        // Open the log before the first append. If each append waited for the log to open, the appends could resume in the wrong order.
         await _log.OpenAsync(cancel).ConfigureAwait(false);
         var pendingWrites = new Queue<Task>();
         foreach (var item in items)
         {
-            pendingWrites.Enqueue(_log.ApplyAsync(new LogMessages.Append(format.Write(item)), cancel));
+            // If the pending appends waited for the log to open, they could resume in the wrong order.
+            var log = await _log.OpenAsync(cancel).ConfigureAwait(false);
+            pendingWrites.Enqueue(log.ApplyAsync(new LogMessages.Append(format.Write(item)), cancel));
             if (pendingWrites.Count >= PendingWritesMax) await pendingWrites.Dequeue().ConfigureAwait(false);
         }
         await Task.WhenAll(pendingWrites).ConfigureAwait(false);

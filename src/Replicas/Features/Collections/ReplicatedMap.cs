@@ -95,9 +95,10 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
             var renamed = await UnderStoredNamesAsync(last, cancel).ConfigureAwait(false);
             var changed = await FindChangedAsync(renamed, cancel).ConfigureAwait(false);
             count += changed.Count;
+            var target = await record.OpenAsync(cancel).ConfigureAwait(false);
             foreach (var batch in ItemBatches.For(record.View, changed))
             {
-                pendingWrites.Enqueue(record.View is null ? WriteAsync(batch, cancel) : WritePartAsync(batch, cancel));
+                pendingWrites.Enqueue(record.View is null ? WriteAsync(batch, cancel) : WritePartAsync(target, batch, cancel));
                 if (pendingWrites.Count >= PendingWritesMax) await pendingWrites.Dequeue().ConfigureAwait(false);
             }
         }
@@ -296,19 +297,20 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
         {
             one = await UnderStoredNamesAsync(one, cancel).ConfigureAwait(false);
             var changed = await FindChangedAsync(one, cancel).ConfigureAwait(false);
-            if (changed.Count > 0) return Task.WhenAll(ItemBatches.For(record.View, changed).Select(part => WritePartAsync(part, cancel)));
+            var target = await record.OpenAsync(cancel).ConfigureAwait(false);
+            if (changed.Count > 0) return Task.WhenAll(ItemBatches.For(record.View, changed).Select(part => WritePartAsync(target, part, cancel)));
 
             // The item equals the one on disk, but a pending write may be about to change it.
             // Queries do not see pending writes, but commands do. So send a command that compares again.
             var put = new MapMessages.Put(one) { OnlyIfDifferent = true };
-            return record.TryApplyAsync(put, MapMessages.NothingToDo, cancel);
+            return CollectionObject.TryApplyAsync(target, put, MapMessages.NothingToDo, cancel);
         }, cancel).ConfigureAwait(false);
         await stored.ConfigureAwait(false);
     }
 
     // A map of a ruled space refuses a write that changes nothing, which a pending write of the same item can cause.
-    private Task<bool> WritePartAsync(IReadOnlyList<StoredItem> part, CancellationToken cancel) =>
-        record.TryApplyAsync(new MapMessages.Put(part), MapMessages.NothingToDo, cancel);
+    private static Task<bool> WritePartAsync(ObjectHandle target, IReadOnlyList<StoredItem> part, CancellationToken cancel) =>
+        CollectionObject.TryApplyAsync(target, new MapMessages.Put(part), MapMessages.NothingToDo, cancel);
 
     // Writes a batch, and halves it if it needs more fields than one operation can have.
     private async Task WriteAsync(IReadOnlyList<StoredItem> items, CancellationToken cancel)

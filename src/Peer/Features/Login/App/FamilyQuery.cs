@@ -15,9 +15,11 @@ internal sealed class FamilyQuery<T>(HhsPeer app, string family, ItemSerializer<
 {
     private Dictionary<MapVersion, IReadOnlyList<StoredItem>> _items = [];
 
+    public override CallScope Scope => app.Lifetime.Scope;
+
     public override async Task<List<QueryMatch<T>>> RunAsync(CancellationToken cancel)
     {
-        var maps = await app.Lifetime.Scope.RunAsync(ReadAsync, cancel).ConfigureAwait(false);
+        var maps = await Scope.RunAsync(ReadAsync, cancel).ConfigureAwait(false);
         var matches = new List<QueryMatch<T>>();
         foreach (var (map, items) in maps)
         {

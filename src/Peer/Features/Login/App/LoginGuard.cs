@@ -13,12 +13,15 @@ namespace Hhs.Peer.App;
 /// An outage says nothing about the login. So it is not stored, and refuses calls only until the server has named the user in this run.
 /// The peer's own work is exempt, because syncing and signing out must still read the store.
 /// </remarks>
-internal sealed class LoginGuard(IJournal journal, bool requireLogin)
+internal sealed class LoginGuard(IJournal journal, bool requireLogin, bool isConfirmed = false)
 {
     private readonly AsyncLocal<bool> _isExempt = new();
     private volatile string _user = journal.TryGetSetting(Key, out var stored) ? Encoding.UTF8.GetString(stored.Span) : Own;
-    private volatile bool _isConfirmed;
+    private volatile bool _isConfirmed = isConfirmed;
     private volatile string? _checkFailure;   // The outage or other page that refuses the calls now.
+
+    /// <summary>Whether the server has named the store's user in this run.</summary>
+    public bool IsConfirmed => _isConfirmed;
 
     /// <summary>Whether an outage refuses the calls, so that it must be told apart from a missing network.</summary>
     public bool NeedsConfirmation => requireLogin && !_isConfirmed;

@@ -13,6 +13,8 @@ internal abstract class LiveBatchSource<T, TChange>(CollectionObject? stored, IO
 {
     private string? _version;
 
+    public sealed override CallScope Scope => stored?.Scope ?? CallScope.Direct;
+
     public sealed override async IAsyncEnumerable<bool> FollowAsync(LiveOrder<T> order, [EnumeratorCancellation] CancellationToken cancel)
     {
         while (true)
@@ -67,7 +69,7 @@ internal abstract class LiveBatchSource<T, TChange>(CollectionObject? stored, IO
         {
             return await steps.MoveNextAsync().ConfigureAwait(false);
         }
-        catch (HhsException failure) when (stored is not null && !string.IsNullOrEmpty(_version) && !RemovedData.IsCauseOf(failure))
+        catch (HhsException failure) when (stored is not null && !string.IsNullOrEmpty(_version) && failure.Why != RemovedData.ByOtherTab)
         {
             if (await HasChangesAsync(cancel).ConfigureAwait(false) is not null) throw;
             _version = null;

@@ -1,5 +1,6 @@
 using System.Collections.ObjectModel;
 using System.ComponentModel;
+using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Collections;
 
@@ -103,12 +104,14 @@ public sealed class LiveList<T> : ReadOnlyObservableCollection<LiveItem<T>>, IDi
     private async Task FollowAsync(Func<LiveSource<T>> newSource)
     {
         await Task.Yield();   // Let the view subscribe before the first event.
-        while (!_end.IsCancellationRequested)
+        for (LiveSource<T>? source = null; !_end.IsCancellationRequested;)
         {
             var feed = _feed;
             try
             {
-                await ShowUpdatesAsync(feed, newSource()).ConfigureAwait(true);
+                // In a browser, a retry must not take the store from the tab in which the user works.
+                await (source?.Scope ?? CallScope.Direct).WhenActiveAsync(_end.Token).ConfigureAwait(true);
+                await ShowUpdatesAsync(feed, source = newSource()).ConfigureAwait(true);
                 _end.Token.ThrowIfCancellationRequested();
                 throw new ObjectDisposedException(null, "The collection was closed, so the list no longer follows it.");
             }

@@ -1,5 +1,3 @@
-using Hhs.Actors.Node;
-
 namespace Hhs.Actors.Collections;
 
 /// <summary>Keeps the items of a map sorted by a value, and then by their keys. A change costs two binary searches.</summary>
@@ -35,8 +33,6 @@ internal sealed class LiveMapSource<T, TValue>(IReplicatedMap<T> map, Func<T, TV
         }
         if (sortsAll) order.ReplaceAll(await Scope.SortAsync<LiveEntry<T>>(_byKey.Values, this).ConfigureAwait(false));
     }
-
-    private CallScope Scope => (map as ReplicatedMap<T>)?.Stored.Scope ?? CallScope.Direct;
 
     private void Replace(LiveOrder<T> order, SortedEntry? old, SortedEntry? entry)
     {

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Collections;
 
@@ -9,13 +10,15 @@ namespace Hhs.Actors.Collections;
 internal sealed class LiveQuerySource<T>(MapQuery<T> query) : LiveSource<T> where T : notnull
 {
     private Dictionary<string, (StoredItem Stored, LiveEntry<T> Entry)> _last = new(StringComparer.Ordinal);
-    // The stream of query results. It is created only once, so that a restart after an interruption does not read the query's captured variables again.
-    private IAsyncEnumerable<List<QueryMatch<T>>>? _results;
+    // The query is prepared only once, so that a restart after an interruption does not read its captured variables again.
+    private QueryRun<T>? _run;
+
+    public override CallScope Scope => _run?.Scope ?? CallScope.Direct;
 
     public override async IAsyncEnumerable<bool> FollowAsync(LiveOrder<T> order, [EnumeratorCancellation] CancellationToken cancel)
     {
-        _results ??= query.ResultsAsync(CancellationToken.None);
-        await foreach (var result in _results.WithCancellation(cancel).ConfigureAwait(false))
+        _run ??= query.Prepare();
+        await foreach (var result in MapQuery<T>.ResultsAsync(_run, cancel).ConfigureAwait(false))
         {
             _last = result.ToDictionary(match => match.Key, StateOf, StringComparer.Ordinal);
             order.ReplaceAll(result.ConvertAll(match => _last[match.Key].Entry));

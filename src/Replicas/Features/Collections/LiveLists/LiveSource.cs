@@ -1,3 +1,5 @@
+using Hhs.Actors.Node;
+
 namespace Hhs.Actors.Collections;
 
 /// <summary>
@@ -6,6 +8,9 @@ namespace Hhs.Actors.Collections;
 /// </summary>
 internal abstract class LiveSource<T>
 {
+    /// <summary>The scope of the collection's calls.</summary>
+    public abstract CallScope Scope { get; }
+
     /// <summary>
     /// Applies the collection's changes to <paramref name="order"/>.
     /// It yields once when all stored changes are applied, and then after each further batch.

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Hhs.Actors.Settings;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
@@ -35,10 +36,11 @@ public sealed class PrivateMembers
         ArgumentNullException.ThrowIfNull(name);
         var cards = ArgumentChecks.CopyNotNull(ownerCards);
         var type = TypeRegistry.BuiltIn.Describe(TypedHandles.TypeIdOf<THandle>())!;
+        var begun = new StrongBox<ContentHash>();
         return WithHostAsync(async (host, _) =>
         {
             var create = type.Create(new(SystemRandom.NewSeed(), null, host.Identity.PublicKey));
-            var created = await new SharedOwnership(host).CreateAsync(name, create, cards, cancel).ConfigureAwait(false);
+            var created = await new SharedOwnership(host).CreateAsync(name, create, cards, cancel, begun).ConfigureAwait(false);
             return await TypedHandles.OfAsync<THandle>(_scope.ForApp(created), CancellationToken.None).ConfigureAwait(false);
         }, cancel);
     }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Hhs.Actors.Private;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
@@ -14,11 +15,15 @@ internal sealed class SharedOwnership(IPersonHost host)
     /// <param name="create">The create payload of the contents.</param>
     /// <param name="ownerCards">The owner cards of the other owners. Several may belong to one person.</param>
     /// <param name="cancel">Cancels the call before anything is stored.</param>
+    /// <param name="begun">Gets the new id. With the same box, a repeated call recognizes the object of its interrupted attempt.</param>
     /// <exception cref="HhsException">The name is invalid or taken, the type cannot be private, a card is invalid, or there are too many owners.</exception>
-    public async Task<ObjectHandle> CreateAsync(string name, Literal.Map create, IEnumerable<string> ownerCards, CancellationToken cancel)
+    public async Task<ObjectHandle> CreateAsync(
+        string name, Literal.Map create, IEnumerable<string> ownerCards, CancellationToken cancel, StrongBox<ContentHash>? begun = null)
     {
         if (LocalNames.WhyInvalid(name) is { } invalid) throw HhsException.Invalid(invalid);
-        if (new LocalNames(host.Journal).TryFind(name, out _))
+        bool isTaken = new LocalNames(host.Journal).TryFind(name, out var named);
+        if (isTaken && named == begun?.Value) return await host.FollowAsync(named).ConfigureAwait(false);
+        if (isTaken)
             throw HhsException.Invalid($"'{name}' exists already, and owners are fixed when an object is created: choose another name");
         if (PrivateObjects.WhyNotPrivate(create, TypeRegistry.BuiltIn) is { } why) throw new HhsException(why);
         OwnerCard[] cards = [.. ownerCards.Select(Parse)];
@@ -29,6 +34,7 @@ internal sealed class SharedOwnership(IPersonHost host)
         cancel.ThrowIfCancellationRequested();
 
         var first = Entry.Make(user.Seal(create, others), Position.Empty);
+        begun?.Value = first.Hash;
         await host.ImportAsync(first.Hash, [first]).ConfigureAwait(false);
         var objects = (await host.FollowAsync(first.Hash).ConfigureAwait(false)).Host;
         var handle = new ObjectHandle(objects, first.Hash) { TypeId = create.Text("type") ?? "" };

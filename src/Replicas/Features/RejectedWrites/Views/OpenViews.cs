@@ -1,3 +1,4 @@
+using Hhs.Actors.Collections;
 using Hhs.Model;
 using Hhs.Model.Dag;
 
@@ -76,7 +77,7 @@ internal sealed class OpenViews
     }
 
     /// <summary>The reason for calls and subscriptions whose collection has left this device.</summary>
-    public static readonly Reject Closed = new(RejectCode.Declined, "the collection is no longer on this device: open its name again");
+    public static readonly Reject Closed = RemovedData.Closed;
 
     private static DagVersion FirstVersionOf(DagLog log) => log.Count == 0 ? DagVersion.Empty : log.VersionOf(0);
 }
