@@ -40,12 +40,11 @@ public sealed class BlazorPackageTests(Packed packed, SharedChromium chromium)
         await AddAsync(visitor, 2);
     }
 
-    // The template's own pages already use HttpClient and JSON. An app without them grows by somewhat more.
     [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
-    public async Task The_package_adds_at_most_1_400_000_bytes_with_Brotli_to_the_unchanged_template()
+    public async Task The_package_adds_at_most_1_400_000_bytes_with_Brotli_to_an_empty_app()
     {
         const string Sized = "BlazorSized";
-        await CreateAsync(Sized);
+        await CreateAsync(Sized, "--empty");
         var empty = await PublishAsync("blazor-empty");
         await AddPackageAsync(Sized);
         var sized = await PublishAsync("blazor-sized");
@@ -62,6 +61,22 @@ public sealed class BlazorPackageTests(Packed packed, SharedChromium chromium)
             return [.. files.Where(file => Path.GetExtension(file) is ".js" or ".wasm").Select(File.ReadAllBytes)];
         }
     }
+
+    [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
+    public async Task An_app_that_uses_BouncyCastle_itself_keeps_its_default_random_generator()
+    {
+        const string User = "BlazorCrypto", Use = "Console.WriteLine(Org.BouncyCastle.Crypto.CryptoServicesRegistrar.GetSecureRandom().Next());\n";
+        await CreateAsync(User, "--empty");
+        await AddPackageAsync(User, Use);
+
+        await packed.Outside.DotnetAsync(User, "publish", "-o", packed.Outside.At("blazor-crypto"), "-p:CompressionEnabled=false");
+
+        Assert.True(HasDefaultRandom(packed.Outside.At("blazor-crypto")));
+    }
+
+    private static bool HasDefaultRandom(string site) =>
+        File.ReadAllBytes(Directory.GetFiles(site, "BouncyCastle*.wasm", SearchOption.AllDirectories).Single())
+            .AsSpan().IndexOf("DigestRandomGenerator"u8) >= 0;
 
     private static string ContentOf(byte[] file) => Convert.ToHexString(SHA256.HashData(file));
 
@@ -80,11 +95,11 @@ public sealed class BlazorPackageTests(Packed packed, SharedChromium chromium)
         await packed.Outside.DotnetAsync(app, ["new", "blazorwasm", .. options, "--no-restore", "--debug:custom-hive", packed.Outside.At("blazor-hive")]);
     }
 
-    private async Task AddPackageAsync(string app)
+    private async Task AddPackageAsync(string app, string code = "")
     {
         await packed.Outside.DotnetAsync(app, "add", "package", "Hhs.Blazor", "--version", packed.Packages["Hhs.Blazor"].Text("version"), "--no-restore");
         string program = await File.ReadAllTextAsync(packed.Outside.At($"{app}/Program.cs"));
-        packed.Outside.Write($"{app}/Program.cs", program.Insert(program.IndexOf("await builder.Build()", StringComparison.Ordinal), Registration));
+        packed.Outside.Write($"{app}/Program.cs", program.Insert(program.IndexOf("await builder.Build()", StringComparison.Ordinal), Registration + code));
         packed.Outside.Write($"{app}/Pages/Home.razor", Read("tests/Packages.Tests/Blazor/Home.razor"));
     }
 
@@ -95,6 +110,7 @@ public sealed class BlazorPackageTests(Packed packed, SharedChromium chromium)
         Assert.DoesNotContain(files, file => file.Name.Contains("sqlite", StringComparison.OrdinalIgnoreCase));
         Assert.Equal([false], HaveSymbols("Hhs.").Distinct());
         Assert.Equal([true], HaveSymbols(App));
+        Assert.False(HasDefaultRandom(site));
 
         IEnumerable<bool> HaveSymbols(string name) => files.Where(file => file.Name.StartsWith(name, StringComparison.Ordinal) && file.Extension == ".wasm")
             .Select(file => File.ReadAllBytes(file.FullName).AsSpan().IndexOf(".pdb\0"u8) >= 0);
