@@ -74,6 +74,8 @@ internal sealed class BlockFile(IStoreFile file, PackingOptions options) : IDisp
             if (isDamaged) foreach (var damaged in Format.BodiesIn(log.AsMemory(from..start))) onDamaged(damaged);
             onRecord(body);
         }
+        // The records have another marker, so they must not be discarded as a commit that was cut off.
+        if (Format.IsBlank && offset == 0 && log.Length > 0) throw HeaderLost();
         _end = _logStart + offset;
         DiscardFailedWrites();
     }
@@ -263,6 +265,9 @@ internal sealed class BlockFile(IStoreFile file, PackingOptions options) : IDisp
     }
 
     private static JournalException NotAStore() => new(JournalFault.ForeignSchema, "the file is not a store of this program");
+
+    private static JournalException HeaderLost() =>
+        new(JournalFault.Corrupt, "the start of the store's file is destroyed. Delete this site's data in the browser to start empty");
 
     private static JournalException CatalogLost() =>
         new(JournalFault.Corrupt, "the end of the store's file is destroyed. Delete this site's data in the browser to start empty");

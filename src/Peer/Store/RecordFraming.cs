@@ -48,6 +48,9 @@ internal sealed class RecordFraming
         return file.StartsWith(BlockMagic) ? [new(first), new(second)] : [];
     }
 
+    /// <summary>Whether the marker is one repeated byte. Such a header was never written, or was overwritten, although its two copies agree.</summary>
+    public bool IsBlank => !_marker.AsSpan().ContainsAnyExcept(_marker[0]);
+
     /// <summary>The framing of the file's catalogs. It has another marker, so that a reader of the log never sees them.</summary>
     public RecordFraming ForCatalogs => new(Masked(_marker));
 

@@ -143,6 +143,30 @@ public sealed class FileJournalTests : JournalContract
         }
     }
 
+    [Theory, InlineData(0x00), InlineData(0xff)]
+    public void A_store_whose_start_is_overwritten_with_one_byte_is_refused_and_left_unchanged(byte filler)
+    {
+        var file = new MemoryFile();
+        using (var journal = new FileJournal(file)) journal.Append(ObjectId(1), [.. Chain(30)]);
+        byte[] damaged = [.. Enumerable.Repeat(filler, 64), .. file.Bytes[64..]];
+        file.Bytes = [.. damaged];
+
+        Assert.Equal(JournalFault.Corrupt, Assert.Throws<JournalException>(() => new FileJournal(file)).Fault);
+
+        Assert.Equal(damaged, file.Bytes);
+    }
+
+    [Fact]
+    public void A_file_whose_header_was_never_written_works_as_a_store()
+    {
+        var file = new MemoryFile { Bytes = new byte[RecordFraming.FileHeaderBytes] };
+        using (var journal = new FileJournal(file)) journal.Append(ObjectId(1), [.. Chain(3)]);
+
+        using var reopened = new FileJournal(file);
+
+        Assert.Equal(3, reopened.Objects.Single().EntryCount);
+    }
+
     [Fact]
     public void Random_bytes_after_the_end_of_a_store_are_ignored()
     {
