@@ -85,6 +85,21 @@ public sealed class CommitTests : TabTest
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_damaged_record_is_reported_to_the_app()
+    {
+        await using (var app = Open().App)
+        {
+            foreach (string title in (string[])["damaged", "later"]) await app.Map<Card>("boards/a").PutAsync(title, new(title));
+        }
+        byte[] records = Browser.Database.Files.Records;
+        records[records.AsSpan().IndexOf("damaged"u8)] ^= 1;
+
+        await Open().App.OpenAsync(Cancel);
+
+        await Eventually.Holds(() => Warnings.Any(warning => warning.Contains("is damaged", StringComparison.Ordinal)), "the app is warned");
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task The_writes_of_a_frozen_tab_count_once_and_keep_their_order_after_a_takeover()
     {
         Timings = Timings with { StealAfter = TimeSpan.FromMilliseconds(100) };

@@ -11,9 +11,10 @@ namespace Hhs.Hosting.Tests.Tabs;
 public abstract class TabTest : IAsyncLifetime
 {
     private readonly List<IAsyncDisposable> _started = [];
-    private readonly ConcurrentQueue<string> _bugs = [];
 
     protected static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    protected ConcurrentQueue<string> Warnings { get; } = [];
 
     private protected FakeBrowser Browser { get; } = new();
 
@@ -33,7 +34,8 @@ public abstract class TabTest : IAsyncLifetime
     {
         foreach (var one in _started) await one.DisposeAsync();
         GC.SuppressFinalize(this);
-        Assert.Empty(_bugs);
+        string[] bugs = ["a step", "a call failed", "the store was not"];
+        Assert.DoesNotContain(Warnings, warning => bugs.Any(start => warning.StartsWith(start, StringComparison.Ordinal)));
     }
 
     protected T Ended<T>(T started) where T : IAsyncDisposable
@@ -58,11 +60,7 @@ public abstract class TabTest : IAsyncLifetime
             Server = server?.Address,
             Peers = relay is null ? [] : [$"{relay.Address()}"],
             Token = _ => IsOnline ? Task.FromResult<string?>(TeamServer.TokenOf("ann")) : throw new IOException("there is no network"),
-            Warn = warning =>
-            {
-                if (((string[])["a step", "a call failed", "the store was not"]).Any(start => warning.StartsWith(start, StringComparison.Ordinal)))
-                    _bugs.Enqueue(warning);
-            },
+            Warn = Warnings.Enqueue,
         });
         var tab = Browser.NewTab();
         TabLifetime.Attach(app, tab, Timings);

@@ -102,6 +102,8 @@ internal sealed class TabLifetime : AppLifetime, ITurnOwner
             await turn.EndAsync().ConfigureAwait(false);
             throw new HhsException(new(RejectCode.NotStored, failure.Reason));
         }
+        if (_key is null && turn.Journal.Quarantine.Count is > 0 and var missing)
+            Warn($"the browser's store is damaged. Missing changes: at least {missing}. They will be fetched again from a peer that has them.");
         (_key, _lastFailure) = (turn.Peer.Identity.PublicKey, null);
         return turn;
     }
