@@ -217,7 +217,7 @@ internal sealed class LoginClient
         }).ConfigureAwait(false);
         string refusal = await _states.Signals.WaitUntilAsync(name, () => _states.IsDownloaded(collection) ? "" : GetOpenError(collection), cancel)
             .ConfigureAwait(false);
-        if (refusal.Length > 0) throw new HhsException(new(RejectCode.Declined, $"'{name}' cannot be opened: {refusal}"));
+        if (refusal.Length > 0) throw new HhsException(RemovedData.CannotOpen(name, refusal));
         return (collection.Id!.Value, collection.Kind);
     }
 

@@ -31,7 +31,7 @@ internal static class LiveQuery
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         var pending = Channel.CreateUnbounded<object>();
-        var listening = ListenAsync(notifications(stop.Token), pending);
+        _ = ListenAsync(notifications(stop.Token), pending);
         try
         {
             TResult? last = null;
@@ -59,11 +59,6 @@ internal static class LiveQuery
             {
                 return null;
             }
-            // The query has tried to open the collection again. The reader must learn that its last result is gone from the device.
-            catch (HhsException) when (listening.IsCompleted && RemovedData.IsCauseOf(listening.Result))
-            {
-                throw listening.Result!;
-            }
         }
     }
 
@@ -75,20 +70,17 @@ internal static class LiveQuery
         return true;
     }
 
-    // Returns the exception that has ended the notifications, or null.
-    private static async Task<Exception?> ListenAsync(IAsyncEnumerable<object> notifications, Channel<object> pending)
+    private static async Task ListenAsync(IAsyncEnumerable<object> notifications, Channel<object> pending)
     {
         try
         {
             // One queued notification is enough. Its query has not run yet, so that query will see this change too.
             await foreach (object notification in notifications.ConfigureAwait(false)) if (pending.Reader.Count == 0) pending.Writer.TryWrite(notification);
             pending.Writer.Complete();
-            return null;
         }
         catch (Exception failure)
         {
             pending.Writer.Complete(failure);   // Pass the exception through the channel, so that the consumer of the results gets it.
-            return failure;
         }
     }
 

@@ -11,6 +11,15 @@ internal static class RemovedData
     /// <summary>Unlike <see cref="Closed"/>, it follows no change that has removed the items.</summary>
     public static readonly Reject ByOtherTab = new(RejectCode.Declined, "the collection has left this device while another tab had the store");
 
-    public static bool IsCauseOf(Exception? failure) =>
-        failure is StoreErasedException || (failure is HhsException { Why: var why } && (why == Closed || why == ByOtherTab));
+    /// <summary>A collection of the server fails to open only if the device has no copy of it.</summary>
+    public static Reject CannotOpen(string name, string why) => new(RejectCode.Declined, $"'{name}{CannotOpenMark}{why}");
+
+    public static bool IsCauseOf(Exception failure) => failure switch
+    {
+        StoreErasedException => true,
+        HhsException { Why: var why } => why == Closed || why == ByOtherTab || why.Detail.Contains(CannotOpenMark, StringComparison.Ordinal),
+        _ => false,
+    };
+
+    private const string CannotOpenMark = "' cannot be opened: ";
 }
