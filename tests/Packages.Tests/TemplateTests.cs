@@ -84,5 +84,6 @@ public sealed class TemplateTests(Packed packed, SharedChromium chromium)
         files.Where(file => file.StartsWith(folder, StringComparison.Ordinal)).Select(file => file[folder.Length..]);
 
     private static Dictionary<string, string> VersionsIn(string xml, string element) =>
-        XElement.Parse(xml).Descendants(element).ToDictionary(e => (string)e.Attribute("Include")!, e => (string)e.Attribute("Version")!);
+        XElement.Parse(xml).Descendants(element).Where(one => one.Attribute("Update") is null)
+            .ToDictionary(e => (string)e.Attribute("Include")!, e => (string)e.Attribute("Version")!);
 }
