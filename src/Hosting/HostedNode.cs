@@ -66,7 +66,10 @@ internal sealed partial class HostedNode(IServiceProvider services, HostedSettin
 
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
-        await NodeAsync(cancellationToken).ConfigureAwait(false);
+        Task starting = NodeAsync(cancellationToken);
+        await starting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // A cancellation resumes here on the thread that cancels, which may be starting the node. Disposing of the host there would wait for itself.
+        await starting.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         // In a cluster, the registered collections are not opened at startup.
         // The node may not have joined the cluster yet, and a cluster syncs all its objects even if nobody opens them.
         if (hosted.Value.Singletons.IsShared) return;
