@@ -85,7 +85,8 @@ public sealed class StoreKeyTests : KeyedApps
         await app.AskAsync("close");
 
         string plainFile = Database;
-        foreach (string leftover in (string[])[files.DamagedDatabase, files.RepairDraft, files.Draft, files.OldPieces, files.DamagedCopy])
+        string oldLog = $"{files.Database}-wal.foreign-1";
+        foreach (string leftover in (string[])[files.DamagedDatabase, files.RepairDraft, files.Draft, files.OldPieces, files.DamagedCopy, oldLog])
         {
             File.Move(plainFile, plainFile = leftover);
             await AssertRefusedAsync(app, Key, JournalFault.NotEncrypted, $"Move {Path.GetFileName(leftover)}* out of the folder");

@@ -31,7 +31,12 @@ internal sealed class StoreKeyCheck(DeviceFiles files, StoreCipher? cipher)
     // A migration or a repair of a plain store leaves copies, which remain if the user deletes only the database.
     private IEnumerable<string> PlainLeftovers() =>
         ((string[])[files.Draft, files.RepairDraft, files.DamagedDatabase]).Where(StoreHeader.IsPlain)
-            .Concat(((string[])[files.OldPieces, files.DamagedCopy]).Where(File.Exists));
+            .Concat(((string[])[files.OldPieces, files.DamagedCopy]).Where(File.Exists))
+            .Concat(LogsOfEarlierStore());
+
+    // The header of a write-ahead log does not show whether it is encrypted. Without a database, one that was set aside is from an earlier store.
+    private string[] LogsOfEarlierStore() =>
+        File.Exists(files.Database) || !Directory.Exists(files.Folder) ? [] : Directory.GetFiles(files.Folder, $"{DeviceFiles.DatabaseName}-wal.foreign*");
 
     private static JournalException Leftover(string path) => new(
         JournalFault.NotEncrypted,
