@@ -70,7 +70,7 @@ public sealed class BrowserStoreTests(LabFixture lab) : IClassFixture<LabFixture
             same(await add('a'), 'a');
             await call('DisposeOther', 'peer');
 
-            // A transaction that does not end blocks the store. The store's patience is cut short here.
+            // A transaction that does not end blocks the store. The test shortens the store's timeout.
             const blocker = await connect(), realTimer = setTimeout;
             let isBlocking = true;
             const spin = meta => { if (isBlocking) meta.get('head').onsuccess = () => spin(meta); };
