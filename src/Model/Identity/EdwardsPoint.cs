@@ -44,8 +44,6 @@ internal readonly struct EdwardsPoint
 
     public bool IsIdentity => _x.IsZero && (_y - _z).IsZero;
 
-    public static EdwardsPoint operator -(in EdwardsPoint p) => new(-p._x, p._y, p._z, -p._t);
-
     public EdwardsPoint Double()
     {
         var a = _x.Square();

@@ -33,20 +33,14 @@ internal static class Zip215
         return false;
     }
 
-    /// <summary>Writes the 64 bytes of SHA-512(R || A || message) to <paramref name="k"/>.</summary>
-    public static void Hash(ReadOnlySpan<byte> r, ReadOnlySpan<byte> a, ReadOnlySpan<byte> message, Span<byte> k)
+    private static BigInteger HashToScalar(ReadOnlySpan<byte> r, ReadOnlySpan<byte> a, ReadOnlySpan<byte> message)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA512);
         hash.AppendData(r);
         hash.AppendData(a);
         hash.AppendData(message);
-        hash.GetHashAndReset(k);
-    }
-
-    private static BigInteger HashToScalar(ReadOnlySpan<byte> r, ReadOnlySpan<byte> a, ReadOnlySpan<byte> message)
-    {
         Span<byte> digest = stackalloc byte[64];
-        Hash(r, a, message, digest);
+        hash.GetHashAndReset(digest);
         return new(digest, isUnsigned: true);
     }
 
@@ -104,8 +98,8 @@ internal static class Zip215
         }
     }
 
-    /// <summary>Returns up to 16 bits of a little-endian number, starting at bit <paramref name="at"/>. Bits past the end are 0.</summary>
-    public static int Bits(ReadOnlySpan<byte> bytes, int at, int count)
+    // Returns up to 16 bits of a little-endian number, starting at the given bit. Bits past the end are 0.
+    private static int Bits(ReadOnlySpan<byte> bytes, int at, int count)
     {
         int buffer = 0;
         for (int i = at >> 3, shift = 0; shift < 24 && i < bytes.Length; i++, shift += 8) buffer |= bytes[i] << shift;
@@ -125,8 +119,8 @@ internal static class Zip215
         0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x10,
     ];
 
-    /// <summary>The order of the base point B.</summary>
-    public static readonly BigInteger L = new(OrderBytes, isUnsigned: true);
+    // The order of the base point B.
+    private static readonly BigInteger L = new(OrderBytes, isUnsigned: true);
 
     private static readonly EdwardsPoint.Addend[] BaseMultiples = OddMultiples(EdwardsPoint.Base, 1 << (BaseWindow - 2));
 }

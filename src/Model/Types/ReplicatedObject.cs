@@ -108,7 +108,7 @@ public abstract class ReplicatedObject(ObjectScope scope)
 
     /// <summary>Returns the signature that <see cref="Check"/> will verify, or null if there is none or the author's key is not known yet.</summary>
     /// <remarks>
-    /// This allows batch verification before the entries are validated. A type that returns null is still validated correctly, only more slowly.
+    /// This lets other threads verify it before the entries are validated. A type that returns null is still validated correctly, only more slowly.
     /// </remarks>
     internal virtual SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes) => null;
 

@@ -4,7 +4,7 @@ namespace Hhs.Model.Types.Authority;
 
 /// <summary>
 /// A signature that is waiting to be verified, with everything that verification needs.
-/// Signatures are verified in batches before their entries are validated.
+/// Signatures are verified before their entries are validated, so that other threads can do that work.
 /// </summary>
 /// <remarks>The record is immutable, so any thread can verify it. A valid signature does not imply a valid entry.</remarks>
 /// <param name="Payload">The signed payload.</param>
@@ -13,20 +13,10 @@ namespace Hhs.Model.Types.Authority;
 internal sealed record SignatureClaim(Literal.Map Payload, PublicKey Key, SignatureBinding Binding)
 {
     /// <summary>Verifies the given signatures, and returns the valid ones.</summary>
-    /// <remarks>
-    /// All signatures are first verified as one batch. If the batch fails, each is verified separately.
-    /// So an invalid signature costs time, but does not affect the other results.
-    /// </remarks>
-    public static IReadOnlyList<SignatureClaim> Verify(IReadOnlyList<SignatureClaim> claims)
-    {
-        var possible = new List<SignatureClaim>(claims.Count);
-        var batch = new SignatureBatch();
-        foreach (var claim in claims)
-        {
-            if (claim.ReadSignature() is { } signature && batch.TryAdd(claim.Key, claim.Message, signature)) possible.Add(claim);
-        }
-        return batch.Verify() ? possible : [.. possible.Where(claim => claim.Key.TryVerify(claim.Message, claim.ReadSignature(), out _))];
-    }
+    public static IReadOnlyList<SignatureClaim> Verify(IReadOnlyList<SignatureClaim> claims) => [.. claims.Where(claim => claim.IsValid())];
+
+    /// <summary>Verifies this signature.</summary>
+    public bool IsValid() => ReadSignature() is { } signature && Key.TryVerify(Message, signature, out _);
 
     /// <summary>The signed bytes.</summary>
     public byte[] Message => Binding.MessageOf(Payload);

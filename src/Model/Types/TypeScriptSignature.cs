@@ -67,7 +67,7 @@ internal static class TypeScriptSignature
     public static RuleSet? RulesOf(Literal.Map payload, PublicKey key, ObjectScope scope, Position prevEntryHashes) =>
         RuleSet.TypeScriptVersions.Reverse().Prepend(scope.Rules).FirstOrDefault(rules => TryVerify(payload, key, rules, scope, prevEntryHashes, out _));
 
-    /// <summary>Describes an operation's signature, so that it can be verified in a batch before the entry is validated.</summary>
+    /// <summary>Describes an operation's signature, so that it can be verified before the entry is validated.</summary>
     public static SignatureClaim ClaimOf(Literal.Map payload, PublicKey key, ObjectScope scope, Position prevEntryHashes) =>
         new(payload, key, BindingOf(scope.Rules, scope, prevEntryHashes));
 

@@ -2,7 +2,7 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Authority;
 
-/// <summary>A cache of signatures that were verified in a batch. Validation checks it before verifying a signature individually.</summary>
+/// <summary>A cache of signatures that were verified ahead of their batch of entries. Validation checks it before it verifies a signature.</summary>
 /// <remarks>A result applies only to the same payload instance, and to the key, object, type and predecessors that it was verified for.</remarks>
 internal sealed class VerifiedSignatureCache
 {

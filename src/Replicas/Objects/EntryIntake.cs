@@ -199,5 +199,5 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
     public const int DefaultBatchEntries = 512;
     private const int VerifyingMax = 2;
     private const int VerifyAheadOffersMin = 64;
-    private const int TaskSignaturesMax = 128;   // Signatures per task. A larger batch is barely cheaper per signature, and blocks its thread longer.
+    private const int TaskSignaturesMax = 128;   // Signatures per task. A longer task would keep other work from its thread.
 }

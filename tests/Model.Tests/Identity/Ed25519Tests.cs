@@ -276,7 +276,7 @@ public class Ed25519Tests
 
     // A = aB + T_i, R = rB + T_j, S = r + ka: right for the equation with the factor 8. A pure torsion part keeps its encoding,
     // canonical or not. A dishonest one has S one too high.
-    internal static (byte[] Key, byte[] Message, byte[] Signature) Mixed(Random random, int torsionOfA, int torsionOfR, bool honest)
+    private static (byte[] Key, byte[] Message, byte[] Signature) Mixed(Random random, int torsionOfA, int torsionOfR, bool honest)
     {
         var message = new byte[random.Next(40)];
         random.NextBytes(message);

@@ -95,7 +95,7 @@ internal sealed class AdditionRuns(Func<ReplicatedObject> target, IObjectCheck c
     }
 
     private SignatureClaim? Verify(Entry entry) =>
-        target().SignatureOf((Literal.Map)entry.Payload, entry.Header.PrevEntryHashes) is { } claim && SignatureClaim.Verify([claim]) is [_] ? claim : null;
+        target().SignatureOf((Literal.Map)entry.Payload, entry.Header.PrevEntryHashes) is { } claim && claim.IsValid() ? claim : null;
 
     /// <summary>The fewest queued entries of a device that count as a backlog. Fewer writes would gain little from a run.</summary>
     public const int BacklogMin = 8;

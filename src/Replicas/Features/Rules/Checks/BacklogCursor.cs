@@ -2,7 +2,6 @@ using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Authority;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Actors.Objects;
@@ -53,6 +52,6 @@ internal sealed class BacklogCursor(ReplicatedObject target, OfferQueue queue, H
         if (EntryReview.AuthorOf(next.Entry) != author) return false;
         if (next.Signature is not null) return true;
         var claim = target.SignatureOf((Literal.Map)next.Entry.Payload, next.Entry.Header.PrevEntryHashes);
-        return claim is not null && SignatureClaim.Verify([claim]).Count == 1;
+        return claim is not null && claim.IsValid();
     }
 }

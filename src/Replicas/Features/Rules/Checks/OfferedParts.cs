@@ -27,6 +27,6 @@ internal static class OfferedParts
         if (PayloadBounds.Check(payload) is not null || !GuardedObject.HasValidNonce(payload)) return false;
         if (RecordPayloads.CheckSet(GuardedObject.WithoutEnvelope(payload), schema: null) is not null) return false;
         if (part.Signature is not null) return true;
-        return target.SignatureOf(payload, part.Entry.Header.PrevEntryHashes) is { } claim && SignatureClaim.Verify([claim]).Count == 1;
+        return target.SignatureOf(payload, part.Entry.Header.PrevEntryHashes) is { } claim && claim.IsValid();
     }
 }
