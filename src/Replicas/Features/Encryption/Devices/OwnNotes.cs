@@ -9,7 +9,7 @@ using Hhs.Model.Types.Sealed;
 namespace Hhs.Actors.Node;
 
 /// <summary>The user's private data about members and invitations: names for people, expiry times of invitations, and revoked devices.</summary>
-/// <remarks>Source: docs/peer-to-peer/sharing.md#adding-and-removing-users.</remarks>
+/// <remarks>Source: docs/peer-to-peer/sharing.md#adding-and-removing-members.</remarks>
 /// <param name="host">The host that runs the objects.</param>
 /// <param name="home">The home object (the private record that the user's devices share) on that host.</param>
 /// <param name="clock">The clock by which invitations expire.</param>
