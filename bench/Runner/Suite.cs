@@ -5,14 +5,14 @@ internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
 {
     private static readonly Step[] CompanySteps =
     [
-        new("rush 100 22 0"),
+        new("rush 100 22 0 --no-tenth"),
         new("rush 1000 3 0", TimeoutMinutes: 5),
-        new("rush 1000 22 60 --alone", TimeoutMinutes: 15),
-        new("writes", TimeoutMinutes: 5),
-        new("warm 50 50 20 --pin", TimeoutMinutes: 10),
-        new("warm 1000 0 20 --pin", TimeoutMinutes: 10),
+        new("rush 1000 22 30 --alone --no-tenth", TimeoutMinutes: 15),
+        new("writes 50 100 10 --no-tenth", TimeoutMinutes: 5),
+        new("warm 50 50 10 --pin", TimeoutMinutes: 10),
+        new("warm 1000 0 10 --pin --only=change", TimeoutMinutes: 10),
         new("backlog", TimeoutMinutes: 5),
-        new("many", TimeoutMinutes: 15),
+        new("many 10000", TimeoutMinutes: 5),
         new("efcore", TimeoutMinutes: 15),
     ];
 
@@ -27,10 +27,14 @@ internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
     [
         new("company", "The figures of a company's server on SQLite.", CompanySteps),
         new("company-devices", "The figures of a company's apps and pages.", CompanyDeviceSteps),
-        new("figures", "Every figure of docs/performance.md and bench/README.md, or those of some scenarios.",
+        new("figures", "The figures of docs/performance.md and bench/README.md, or those of some scenarios.",
         [
             .. CompanySteps,
             .. CompanyDeviceSteps,
+            new("rush 100 22 0 --postgres --alone --no-tenth"),
+            new("writes 50 100 10 --postgres --alone --no-tenth"),
+            new("rush 100 22 0 --cluster --alone --no-tenth", TimeoutMinutes: 5),
+            new("writes 50 40 5 --cluster --alone --no-tenth", TimeoutMinutes: 5),
             new("device", TimeoutMinutes: 5),
             new("tab 10000 20"),
             new("tab-writes"),
@@ -45,8 +49,10 @@ internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
             new("maps 100000"),
             new("login 1000 100 0"),
             new("seals 5000"),
-            new("rules", TimeoutMinutes: 20),
-            new("rules-log 200000 5 10", TimeoutMinutes: 10),
+            new("signed 30000"),
+            new("live"),
+            new("rules 20000 1", TimeoutMinutes: 10),
+            new("rules-log 20000 5 1"),
             new("rules-log 20000 1000 1"),
             new("attachments 100 1"),
             new("load 1000"),
