@@ -58,6 +58,9 @@ public sealed class TemplateTests(Packed packed, SharedChromium chromium)
         await packed.NewAsync("hhs-team", "Squad");
         await outside.DotnetAsync("Squad", "publish", "-o", outside.At("squad-app"));
         Assert.True(ReadyToRun.IsIn(outside.At("squad-app/Hhs.Hosting.dll")));
+        string runtimeConfig = await File.ReadAllTextAsync(outside.At("squad-app/Squad.runtimeconfig.json"), TestContext.Current.CancellationToken);
+        Assert.Contains("TieredPGO\": false", runtimeConfig, StringComparison.Ordinal);
+        Assert.Contains("CallCountingDelayMs\": 5000", runtimeConfig, StringComparison.Ordinal);
 
         string[] arguments = [outside.At("squad-app/Squad.dll"), "--urls", "http://127.0.0.1:0"];
         await using (var app = new SampleApp(outside.Start(Outside.Dotnet, outside.At("squad-app"), arguments)))
