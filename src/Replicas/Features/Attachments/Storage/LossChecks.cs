@@ -44,6 +44,17 @@ internal sealed class LossChecks(
         await queue.Resume(Task.WhenAny(references.ScanChangesAsync(objectId)));
         // This call updates the peers' restart counts. A restarted peer may have been restored from a backup, so its earlier confirmations no longer count.
         await queue.Resume(uploader.PersistentPeersAsync());
+        if (FindUnconfirmed(objectId, peer, confirmed, ignored, canAsk).Count == 0) return 0;
+        // The peer never downloads a file whose reference was removed before it arrived. Such a file would stay unconfirmed.
+        await queue.Resume(Task.WhenAny(references.DropRemovedAsync(objectId)));
+        var unconfirmed = FindUnconfirmed(objectId, peer, confirmed, ignored, canAsk);
+        if (canAsk && askNow) queue.Start(copies.RefreshAsync(unconfirmed.Where(id => !uploader.IsPlanned(id, peer))));
+        return unconfirmed.Count;
+    }
+
+    private List<ContentHash> FindUnconfirmed(
+        ContentHash objectId, KeyId peer, Dictionary<ContentHash, int> confirmed, IReadOnlySet<ContentHash> ignored, bool canAsk)
+    {
         int restarts = records.RestartsOf(peer);
         var candidates = (references.Find(objectId)?.References.Keys.Except(ignored) ?? []).Where(id => confirmed.GetValueOrDefault(id, -1) != restarts);
         var unconfirmed = new List<ContentHash>();
@@ -53,8 +64,7 @@ internal sealed class LossChecks(
                 confirmed[record.Id] = confirmation.Restarts;
             else unconfirmed.Add(record.Id);
         }
-        if (canAsk && askNow) queue.Start(copies.RefreshAsync(unconfirmed.Where(id => !uploader.IsPlanned(id, peer))));
-        return unconfirmed.Count;
+        return unconfirmed;
     }
 
     /// <summary>Counts the attachments that were added locally, that no entry has ever referred to, and that no peer has confirmed.</summary>

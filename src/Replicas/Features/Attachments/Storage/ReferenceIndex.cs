@@ -64,6 +64,9 @@ internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue q
     /// <summary>Scans an object's changes since its last scan.</summary>
     public Task<NamingMessages.Naming> ScanChangesAsync(ContentHash id) => QueueScanAsync(id, obj => new(obj.Version, [], InFull: false));
 
+    /// <summary>Removes the references that an object no longer has. That takes a full scan, so it is skipped until some time after a change.</summary>
+    public Task DropRemovedAsync(ContentHash id) => queue.Now >= Find(id)?.FullScanDue ? ScanAsync(id, []) : Task.CompletedTask;
+
     /// <summary>Scans a whole object.</summary>
     public Task<NamingMessages.Naming> ScanAsync(ContentHash id, IReadOnlyList<ContentHash> searchedIds, bool inFull = false) =>
         QueueScanAsync(id, _ => new(null, searchedIds, inFull));
@@ -129,7 +132,11 @@ internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue q
         if (scanResult.IsAll)
         {
             foreach (var id in before.Keys.Where(id => !found.ContainsKey(id))) downloads.RemoveReference(obj, id);
-            obj.References = [];
+            (obj.References, obj.FullScanDue, obj.FullScanWork) = ([], null, scanResult.Work);
+        }
+        else if (!Equals(scanResult.Version, obj.Version))
+        {
+            obj.FullScanDue ??= queue.Now + FullScanDelay + obj.FullScanWork * ScanScheduler.PausePerItem;
         }
         var batch = new DownloadBatch();
         var referenced = new List<AttachmentRecord>();
@@ -197,4 +204,7 @@ internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue q
         foreach (var range in state.Ranges) finder.SearchItems(new(range.Collection, IsKeyed: false, () => range.Items), range.Items);
         foreach (var (entry, _) in since) finder.SearchPayload(JsonText.Write(entry.Payload));
     }
+
+    // Most uploads end sooner, and so cause no full scan.
+    private static readonly TimeSpan FullScanDelay = TimeSpan.FromSeconds(1);
 }
