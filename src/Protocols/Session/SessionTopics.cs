@@ -140,9 +140,10 @@ internal sealed class SessionTopics
     public void OnAccept(string topic)
     {
         bool isTransfer = _visits.OnAccepted(topic);
-        // The peer may accept an attachment after this node has already ended the transfer. Ignore such a late acceptance.
-        // This node has sent a reject frame, so the peer will stop too.
         if (!IsQuiet(topic) || _requests.Contains(topic) || isTransfer) TryJoin(topic);
+        // This node has given up its request for the attachment, perhaps because it took the end of an earlier transfer for the answer.
+        // Without a reject frame, the peer would go on syncing alone, and would not announce its frontier at the next request.
+        else if (!_joined.Contains(topic) && !_visits.IsRequested(topic)) LeaveAndNotify(topic);
         // The topic may have closed here since the request. Without a reject frame, the peer would believe that it is being synced.
         // A device no longer has the request in that case, because a login server can accept a join long after it has rejected it.
         bool wasRequested = _session.SendsJoins || (_requests.Contains(topic) && !IsQuiet(topic));

@@ -135,6 +135,8 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
 
     public bool Contains(string topic) => _visited.ContainsKey(topic);
 
+    public bool IsRequested(string topic) => _visited.GetValueOrDefault(topic)?.IsRequested == true;
+
     /// <summary>Returns whether this node has started a transfer of the attachment with the peer, and has not ended it yet.</summary>
     public bool IsTransfer(string topic) => _visited.GetValueOrDefault(topic)?.Kind == VisitKind.Transfer;
 

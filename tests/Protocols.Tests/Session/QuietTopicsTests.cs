@@ -74,6 +74,20 @@ public sealed class QuietTopicsTests
     }
 
     [Fact]
+    public void A_request_that_crosses_the_end_of_the_peers_transfer_leaves_neither_side_syncing_the_attachment()
+    {
+        var pair = Pair();
+        pair.Listener.Session.Topics.Visit(Photo, VisitKind.Transfer);
+        Assert.Equal(VisitAnswer.Accepted, Visit(pair, Photo));
+
+        pair.Listener.Session.Topics.EndVisit(Photo, VisitKind.Transfer);
+        pair.Dialler.Session.Topics.EndVisit(Photo, VisitKind.Transfer);
+        Assert.Equal(VisitAnswer.Rejected, Visit(pair, Photo));
+
+        Assert.Equal([List], pair.Dialler.Joined.Union(pair.Listener.Joined));
+    }
+
+    [Fact]
     public void A_relay_without_room_for_an_attachment_is_reported_only_to_that_transfer()
     {
         var pair = Pair();
