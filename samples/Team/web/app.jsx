@@ -32,7 +32,7 @@ function FirstSync({ hhs }) {
 
 function Board({ me, hhs, board }) {
   const cards = useAll(board) ?? [], sync = useSync(board), people = usePeople();
-  const { access, status, unsaved, rejected } = sync;
+  const { access, status, unsaved, rejected, trouble } = sync;
   const [problem, setProblem] = useState(''), fail = error => setProblem(error.message);
   const logOut = async () => {
     const lose = isCurrent(sync) && unsaved > 0;
@@ -44,6 +44,7 @@ function Board({ me, hhs, board }) {
   return <>
     <h1>Team {me.team}</h1>
     <p role="status">{me.name}: {isCurrent(sync) ? `${status}, access: ${access}, ${unsaved} unsaved` : 'starting…'}</p>
+    {trouble && <p>{trouble}</p>}
     {status === 'expired' && <button onClick={() => logIn(me).catch(fail)}>Log in again</button>}
     <button onClick={() => logOut().catch(fail)}>Log out</button> <a href="/report">Report</a>
     <fieldset disabled={access !== 'write'}>
