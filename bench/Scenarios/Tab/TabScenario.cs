@@ -45,17 +45,24 @@ internal static class TabScenario
         return null;
     }
 
-    public static Task<IBrowser> LaunchAsync(bool throttlesHiddenTabs = false) => Puppeteer.LaunchAsync(new LaunchOptions
+    public static Task<IBrowser> LaunchAsync(bool throttlesHiddenTabs = false)
     {
-        ExecutablePath = Chromium,
-        IgnoredDefaultArgs = throttlesHiddenTabs
-            ? ["--disable-background-timer-throttling", "--disable-backgrounding-occluded-windows", "--disable-renderer-backgrounding"]
-            : [],
-        ProtocolTimeout = (int)TimeSpan.FromMinutes(20).TotalMilliseconds,   // Dexie takes minutes to store many items
-        // It visits this machine alone, and says nothing to anybody else.
-        Args = ["--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
-            "--disable-background-networking", "--disable-component-update", "--disable-sync"],
-    });
+        var options = new LaunchOptions
+        {
+            ExecutablePath = Chromium,
+            ProtocolTimeout = (int)TimeSpan.FromMinutes(20).TotalMilliseconds,   // Dexie takes minutes to store many items
+            // It visits this machine alone, and says nothing to anybody else.
+            Args = ["--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
+                "--disable-background-networking", "--disable-component-update", "--disable-sync"],
+        };
+        // Never assign an empty list, because Puppeteer then leaves out all its arguments, including the one for headless mode.
+        if (throttlesHiddenTabs)
+        {
+            options.IgnoredDefaultArgs =
+                ["--disable-background-timer-throttling", "--disable-backgrounding-occluded-windows", "--disable-renderer-backgrounding"];
+        }
+        return Puppeteer.LaunchAsync(options);
+    }
 
     // Each round has a browser that has never been there.
     private static async Task MeasureAsync(TextWriter output, Site site, SetHandle set, string peer, int entries, int changes)
