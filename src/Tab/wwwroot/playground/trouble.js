@@ -32,7 +32,8 @@ export class Trouble {
 
   #conflict(conflict) {
     const writers = [...new Set(conflict.candidates.map(candidate => this.#app.log.entries.get(candidate.entry)?.by?.name ?? 'somebody else'))].join(' and ');
-    return h('fieldset', { class: 'trouble' }, h('legend', {}, `${writers} wrote ${nameOf(conflict)} without seeing each other. Which stays?`), ...conflict.candidates.map((candidate, i) => h('button', {
+    const question = `${writers} changed ${nameOf(conflict)} without seeing each other's change. Which stays?`;
+    return h('fieldset', { class: 'trouble' }, h('legend', {}, question), ...conflict.candidates.map((candidate, i) => h('button', {
       type: 'button', style: { '--own': this.#app.log.colourOf(candidate.entry) },
       onclick: () => this.#replica.attempt(() => this.#replica.object.resolve(conflict, i)),
     }, candidate.value === null ? 'nothing' : short(textOf(candidate.value)))));
