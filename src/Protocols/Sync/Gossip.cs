@@ -371,7 +371,8 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
 
     private Position FrontierFor(SyncPeer peer)
     {
-        if (IsSilent(peer)) return peer.Stage.FullFrontier(context.ReplicaFor(peer));
+        // A partial copy gets no stages. It downloads no history, and would take the old heads of a stage for entries that it lacks.
+        if (IsSilent(peer) || peer.PartRequests.IsFollowing) return peer.Stage.FullFrontier(context.ReplicaFor(peer));
         if (peer.Recovery.Step is not (RecoveryStep.Withdrawn or RecoveryStep.Resting))
             return peer.Stage.FrontierToAnnounce(peer.Announced, context.ReplicaFor(peer));
         return FrontierKnownTo(peer, context.Replica.Id);

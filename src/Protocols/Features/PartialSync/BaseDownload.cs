@@ -138,6 +138,8 @@ internal sealed class BaseDownload(PartContext context, int rebaseAfter)
     /// <summary>Cancels the requests that have timed out. The timeout is shorter if another peer can be asked.</summary>
     public void CheckTimeouts()
     {
+        // The retry shares its timer with the requests, so the timer may have fired for an earlier deadline.
+        if (context.Now < _notBefore) context.ScheduleTimer(PartContext.Fetch, _notBefore);
         foreach (var request in _requests.Values.ToArray())
         {
             bool hasOther = context.Peers.Values.Any(peer => peer != request.Peer && peer.States.Count > 0 && context.CanRequestFrom(peer));

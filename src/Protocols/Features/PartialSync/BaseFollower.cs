@@ -25,10 +25,20 @@ internal sealed class BaseFollower(PartContext context)
     /// <summary>Whether a request for entries is pending.</summary>
     public bool HasPendingRequest => _request is not null;
 
+    /// <summary>Returns true if a trusted peer has announced entries that must still arrive, by a request or in the peer's next snapshot.</summary>
+    /// <remarks>The heads of the peer's latest snapshot do not count, because the snapshot's size shows whether they are ahead of this copy.</remarks>
+    public bool ExpectsMore(PartPeer peer)
+    {
+        if (peer.Claim is not { } claim || !context.Replica.Trusts(claim)) return false;
+        if (peer.HasUnreadAnnouncement) return true;
+        return peer.Announced.Any(tip => !context.Replica.Contains(tip) && !claim.Head.Tips.Contains(tip) && (context.IsBehind || !_skipped.Contains(tip)));
+    }
+
     /// <summary>Handles a peer's announcement of its frontier, and any entries sent with it.</summary>
     public void OnFrontier(PartPeer peer, Position frontier, IReadOnlyList<(Entry Entry, int Bytes)> entries, bool isReplacingBase)
     {
         if (!peer.IsPart) peer.Announced = frontier;
+        peer.HasUnreadAnnouncement = false;
         var newEntries = entries.Where(one => !IsKnown(one.Entry.Hash)).ToList();
         if (isReplacingBase) foreach (var (entry, bytes) in newEntries) Buffer(peer.Id, entry, bytes);
         else if (context.Replica.Base is not null) Offer(peer.Id, newEntries.Select(one => one.Entry), isAll: false);

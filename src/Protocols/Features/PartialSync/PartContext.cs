@@ -13,8 +13,9 @@ internal sealed class PartContext(IPartReplica replica, IRandomSource random, Sy
     public SortedDictionary<PeerId, PartPeer> Peers { get; } = [];
 
     /// <summary>
-    /// Whether the partial copy needs a newer trusted snapshot, because some known entries cannot be applied on top of its current snapshot.
+    /// Whether the partial copy takes the next trusted snapshot, because some known entries cannot be applied on top of its current snapshot.
     /// </summary>
+    /// <remarks>A newer snapshot may never come, because those entries can be older than the current one, or known only to an untrusted peer.</remarks>
     public bool IsBehind { get; set; }
 
     public void Send(PartPeer to, PartMessage message)

@@ -35,6 +35,9 @@ internal sealed class PartPeer(PeerId id, KeyId? keyId)
     /// <summary>The latest frontier that the peer announced.</summary>
     public Position Announced { get; set; } = Position.Empty;
 
+    /// <summary>Whether an announcement was dropped unread, and the peer has sent neither a frontier nor a snapshot since.</summary>
+    public bool HasUnreadAnnouncement { get; set; }
+
     public int PenaltyPoints { get; set; }
 
     public int Failures { get; set; }
@@ -56,7 +59,7 @@ internal sealed class PartPeer(PeerId id, KeyId? keyId)
 
     /// <summary>
     /// The time of the next retry. A retry resends the local entries that no snapshot includes yet.
-    /// It also subscribes again if the peer has sent no usable snapshot.
+    /// It also subscribes again if the peer has sent no usable snapshot, or if its last announcement was dropped unread.
     /// </summary>
     public TimeSpan RetryAt { get; set; }
 
@@ -64,7 +67,7 @@ internal sealed class PartPeer(PeerId id, KeyId? keyId)
 
     public void SetClaim(StateClaim claim)
     {
-        (Claim, ClaimRoot) = (claim, claim.Head.Root);
+        (Claim, ClaimRoot, HasUnreadAnnouncement) = (claim, claim.Head.Root, false);
         States.Remove(ClaimRoot);
         States.Add(ClaimRoot);
         if (States.Count > StatesMax) States.RemoveAt(0);

@@ -18,7 +18,11 @@ internal sealed class PartRequestQueue(SyncContext context, Gossip gossip, SyncR
         if (!PartMessage.TryRead(bytes, out var message, out var why)) return (why, Penalties.Malformed);
         switch (message)
         {
-            case PartMessage.Follow: Follow(peer); break;
+            case PartMessage.Follow:
+                Follow(peer);
+                // On joining, the peer may have been sent the first stage of a long history. Replace those heads with the real ones.
+                gossip.AnnounceIfChanged(peer);
+                break;
             case PartMessage.Stands { Tips.Count: 0 }:
                 peer.HasPartialCopy = peer.PartRequests.IsFollowing = false;
                 peer.PartRequests.Clear();
@@ -30,6 +34,8 @@ internal sealed class PartRequestQueue(SyncContext context, Gossip gossip, SyncR
             case PartMessage.Stands(var tips):
                 peer.HasPartialCopy = true;
                 OnHeads(peer, tips);
+                // A snapshot can overtake the announcement of its heads. The peer then cannot tell that the heads announced earlier are old.
+                if (tips.Equals(context.Replica.Frontier)) gossip.AnnounceIfChanged(peer);
                 break;
             default:
                 if (peer.PartRequests.Count >= RequestsMax)

@@ -63,9 +63,9 @@ internal sealed class PartSync
             var fullPeers = _context.Peers.Values.Where(peer => !peer.IsPart && !_context.IsBanned(peer)).ToList();
             var claims = fullPeers.Select(peer => peer.Claim).OfType<StateClaim>().Where(_replica.Trusts).ToList();
             // Count the peers that are ahead of this copy.
-            // Such a peer's snapshot has more entries than this copy's snapshot, and a head that this copy lacks.
-            int behind = claims.Count(claim => claim.Head.Entries > baseEntries && !claim.Head.Tips.All(_replica.Contains));
-            bool isInProgress = _download.IsReplacingBase || _follower.HasPendingRequest || _context.IsBehind || _replica.HasMissingRanges;
+            // Such a peer's snapshot has at least as many entries as this copy's snapshot, and a head that this copy lacks.
+            int behind = claims.Count(claim => claim.Head.Entries >= baseEntries && !claim.Head.Tips.All(_replica.Contains));
+            bool isInProgress = _download.IsReplacingBase || _follower.HasPendingRequest || _replica.HasMissingRanges || fullPeers.Any(_follower.ExpectsMore);
             return new(claims.Count, fullPeers.Count(peer => peer.Claim is null), behind, 0, isInProgress) { Untaken = _replica.UnconfirmedWrites.Count };
         }
     }
@@ -202,7 +202,7 @@ internal sealed class PartSync
         if (peer.PenaltyPoints > 0) peer.PenaltyPoints--;
         // Resend the entries first. They are sent only while the peer's send buffer is empty, and the messages below would fill it.
         _outbox.Resend(peer);
-        if (HasNoClaim(peer)) Subscribe(peer);
+        if (HasNoClaim(peer) || peer.HasUnreadAnnouncement) Subscribe(peer);
         else if (!_replica.Frontier.Equals(peer.SentFrontier)) SendHeads(peer);
         peer.RetryDelay = Backoff.Next(peer.RetryDelay, RetryDelayMax);
         peer.RetryAt = _context.Now + peer.RetryDelay;
@@ -278,8 +278,12 @@ internal sealed class PartSync
         if (!EntriesMessage.TryOpen(bytes, out var message, out var why)) Charge(peer, why, Penalties.Malformed);
         else if (message.Kind == EntriesMessage.Response) _follower.OnResponse(peer, message, _download.IsReplacingBase);
         else if (message.Kind == EntriesMessage.Announcement && peer.WastedWork.IsOverdrawn(_context.Now))
+        {
             // The peer has caused too much wasted work, so drop its entries unread. The next snapshot will include the valid ones.
-            _context.IsBehind = true;
+            // If none of them was new, no snapshot follows. So the next retry asks for the peer's current one.
+            _context.IsBehind = peer.HasUnreadAnnouncement = true;
+            ResetRetryDelay(peer);
+        }
         else if (message.Kind == EntriesMessage.Announcement)
         {
             if (message.TryRead(out var entries, out var frontier, out why)) _follower.OnFrontier(peer, frontier, entries, _download.IsReplacingBase);

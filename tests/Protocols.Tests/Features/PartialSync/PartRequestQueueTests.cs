@@ -141,6 +141,28 @@ public sealed class PartRequestQueueTests
     }
 
     [Fact]
+    public void A_peer_that_subscribes_to_snapshots_is_sent_the_real_heads_instead_of_a_stage()
+    {
+        var host = new Host(settings: SyncSettings.Default with { NativeStageEntries = 8 });
+        for (int i = 0; i < 40; i++) host.Write($"{i}");
+        var peer = host.Join("part", takesEntries: true, takesParts: true);
+        Assert.NotEqual(host.Replica.Frontier, AnnouncedTo(host, peer));
+        host.Hear(peer, new PartMessage.Follow());
+        Assert.Equal(host.Replica.Frontier, AnnouncedTo(host, peer));
+    }
+
+    [Fact]
+    public void A_partial_copy_that_has_reached_heads_before_their_announcement_is_sent_them_once()
+    {
+        var host = new Host(settings: SyncSettings.Default with { NativeStageEntries = 8 });
+        for (int i = 0; i < 40; i++) host.Write($"{i}");
+        var peer = host.Join("part", takesEntries: true, takesParts: true);
+        host.SentEntries(peer);
+        for (int i = 0; i < 2; i++) host.Hear(peer, new PartMessage.Stands(host.Replica.Frontier));
+        Assert.Equal(host.Replica.Frontier, AnnouncedTo(host, peer));
+    }
+
+    [Fact]
     public void A_peer_that_upgrades_to_a_full_copy_is_sent_the_heads_and_is_asked_for_history()
     {
         _host.Write("ours");
@@ -195,6 +217,12 @@ public sealed class PartRequestQueueTests
             host.Hear(part, copy.Frontier());
             Assert.DoesNotContain(host.Sent(part), message => message is SyncMessage.HeaderRequest);
         }
+    }
+
+    private static Position AnnouncedTo(Host host, PeerId peer)
+    {
+        Assert.True(Assert.Single(host.SentEntries(peer)).TryRead(out _, out var heads, out _));
+        return heads;
     }
 
     private static PartMessage.Ask Ask(int number) => new(number, MemoryReplica.CreateHeader.Hash, "notes", StateRange.All);

@@ -27,6 +27,8 @@ public sealed class PartSyncTests
     private TimeSpan _now;
     private KeyId? _nonsenseOf;   // whose states are none of the object's
     private int _refused;
+    private bool _isHistoryLong;   // A full copy then answers each request for entries with "too many".
+    private bool _isStoreFull;
 
     public PartSyncTests()
     {
@@ -245,6 +247,125 @@ public sealed class PartSyncTests
         Assert.InRange((GC.GetAllocatedBytesForCurrentThread() - start) / bad.Length, 0, 4_000);   // 100,000 if each has all others copied
     }
 
+    [Fact]
+    public void A_partial_copy_that_was_announced_an_old_head_is_synced_once_it_hears_the_real_heads()
+    {
+        Join(Ann, Key);
+        Announce(Ann, _entries.HeaderAt(10).Hash);   // the first stage of a long history
+        _isHistoryLong = true;
+        Answer(Ann);
+        Assert.Equal(10, _part.Shown.Count());
+        Assert.False(_sync.Progress.IsSynced);   // The old head may as well be a new one.
+        Announce(Ann, _entries.Frontier);
+        Assert.True(_sync.Progress.IsSynced);
+    }
+
+    [Fact]
+    public void A_partial_copy_that_is_too_far_behind_to_fetch_the_entries_is_not_synced_until_the_next_snapshot()
+    {
+        Join(Ann, Key);
+        Answer(Ann);
+        _entries.Write("015 news");
+        _isHistoryLong = true;
+        Announce(Ann, _entries.Frontier);
+        Answer(Ann);
+        Pass(TimeSpan.FromMinutes(1));
+        Assert.False(_sync.Progress.IsSynced);
+        Claim(Ann);
+        Answer(Ann);
+        Assert.Contains("015 news", _part.Shown);
+        Assert.True(_sync.Progress.IsSynced);
+    }
+
+    [Fact]
+    public void A_partial_copy_is_synced_after_a_peer_has_left_whose_entry_it_could_not_apply()
+    {
+        Join(Ann, Key);
+        Answer(Ann);
+        Join(Bob, Other);
+        var beside = Entry.Make(Literal.Map.Of(("action", "add"), ("element", "015 beside")), Position.Of(_entries.HeaderAt(10).Hash));
+        Announce(Bob, beside.Hash);
+        Respond(Bob, [beside]);
+        Do(new SyncInput.PeerLeft(Bob, _now));
+        Assert.True(_sync.Progress.IsSynced);
+    }
+
+    [Theory]
+    [InlineData(99, true)]
+    [InlineData(100, false)]
+    public void A_trusted_peer_with_other_heads_is_ahead_only_if_its_snapshot_is_not_smaller(int notes, bool isSynced)
+    {
+        Join(Ann, Key);
+        Answer(Ann);
+        var theirs = MemoryReplica.Fresh();
+        for (int i = 0; i < notes; i++) theirs.Write(i < 99 ? $"{i:D3}" : "another last note");
+        Join(Bob, Other);
+        var head = new StateHead(_entries.Id, "test", theirs.Frontier, theirs.Count, default(ContentHash));
+        Do(new SyncInput.MessageArrived(Bob, BytesOf(new PartMessage.Claim(StateClaim.Make(head, Other))), _now));
+        Announce(Bob, theirs.Frontier);
+        Respond(Bob, [], remaining: 2_048);
+        Assert.Equal((isSynced, false), (_sync.Progress.IsSynced, _sync.Progress.IsUnderWay));
+    }
+
+    [Fact]
+    public void A_partial_copy_is_not_synced_while_it_waits_to_repeat_an_unanswered_request()
+    {
+        Join(Ann, Key);
+        Answer(Ann);
+        _entries.Write("015 news");
+        Announce(Ann, _entries.Frontier);
+        _sent.Clear();
+        Pass(SyncSettings.Default.RequestTimeout);
+        Assert.False(_sync.Progress.IsSynced);
+        Pass(SyncSettings.Default.BackOffMax);
+        Answer(Ann);
+        Assert.Contains("015 news", _part.Shown);
+        Assert.True(_sync.Progress.IsSynced);
+    }
+
+    [Fact]
+    public void A_partial_copy_that_dropped_an_announcement_unread_asks_for_the_snapshot_and_is_synced_again()
+    {
+        Join(Ann, Key);
+        Answer(Ann);
+        byte[] same = NewsOf(Entry.Make(Literal.Map.Of(("action", "add"), ("element", new string('a', 900_000))), _entries.Frontier));
+        for (int i = 0; i < 100; i++) Do(new SyncInput.MessageArrived(Ann, same, _now));
+        Assert.False(_sync.Progress.IsSynced);
+        Pass(TimeSpan.FromSeconds(5));
+        Answer(Ann);
+        Assert.True(_sync.Progress.IsSynced);
+    }
+
+    [Fact]
+    public void A_snapshot_that_could_not_be_stored_is_retried_although_the_timer_fires_early()
+    {
+        _isStoreFull = true;
+        Join(Ann, Key);
+        Answer(Ann);
+        Assert.Null(_part.Base);
+        var effects = _sync.Advance(new SyncInput.TimerFired(new(SyncTimerKind.Fetch), _now + TimeSpan.FromMilliseconds(400)));
+        Assert.Contains(new SyncEffect.ArmTimer(new(SyncTimerKind.Fetch), TimeSpan.FromMilliseconds(600)), effects);
+    }
+
+    private void Announce(PeerId peer, ContentHash head) => Announce(peer, Position.Of(head));
+
+    private void Announce(PeerId peer, Position heads) =>
+        Do(new SyncInput.MessageArrived(peer, BytesOf(new SyncMessage.NewFrontier(_entries.Id, heads)), _now));
+
+    // Answers the last request for entries.
+    private void Respond(PeerId peer, Entry[] entries, int remaining = 0)
+    {
+        Assert.True(SyncMessage.TryDecode(_sent.Last(sent => sent.To == peer).Message.Span, out var request, out _));
+        Respond(peer, Assert.IsType<SyncMessage.HeaderRequest>(request), entries, remaining);
+    }
+
+    private void Respond(PeerId peer, SyncMessage.HeaderRequest request, Entry[] entries, int remaining)
+    {
+        var response = new JsonBuffer();
+        EntriesWriter.WriteResponse(request.RequestId, remaining, [.. entries.Select(one => new EntryText(one.Header, JsonText.Write(one.Payload)))], response);
+        Do(new SyncInput.MessageArrived(peer, response.Written.ToArray(), _now));
+    }
+
     private void Join(PeerId peer, SecretKey key) => Do(new SyncInput.PeerJoined(peer, PeerKind.Native, _now) { TakesEntries = true, TakesParts = true, KeyId = key.KeyId });
 
     private int EntriesSentTo(PeerId peer) => EntriesFor(peer).Count();
@@ -282,6 +403,11 @@ public sealed class PartSyncTests
             }
             else if (SyncMessage.TryDecode(bytes.Span, out var message, out _) && message is SyncMessage.HeaderRequest walk)
             {
+                if (_isHistoryLong)
+                {
+                    Respond(peer, walk, [], remaining: walk.MaxHeaders);
+                    continue;
+                }
                 int[] entries = HistoryTraversal.Difference(_entries, walk.Start, walk.Limits, [], walk.MaxHeaders);
                 var answer = new JsonBuffer();
                 EntriesWriter.WriteResponse(walk.RequestId, 0, [.. entries.Order().Select(entry => _entries.HeaderAt(entry)).Select(header => new EntryText(header, _entries.TryReadPayload(header.Hash, out var json) ? json : default))], answer);
@@ -307,6 +433,7 @@ public sealed class PartSyncTests
                     _refused++;
                     Do(new SyncInput.EntryRefused(claim.Head.Root, new(RejectCode.InvalidOperation, "no state of the object"), _now));
                     break;
+                case SyncEffect.BaseMoved(var claim, _, _) when _isStoreFull: Do(new SyncInput.EntryDeferred(claim.Head.Root, _now)); break;
                 case SyncEffect.BaseMoved(var claim, var ranges, var own): Do(_part.TryMove(claim, ranges, own) ? new SyncInput.EntriesAdmitted([], _now) : new SyncInput.EntryDeferred(claim.Head.Root, _now)); break;
                 case SyncEffect.Misbehaved(var peer, _, var charge): _charges[peer] = _charges.GetValueOrDefault(peer) + charge; break;
                 case SyncEffect.Offer(_, var entries):
