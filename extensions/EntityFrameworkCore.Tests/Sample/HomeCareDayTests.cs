@@ -342,7 +342,8 @@ public sealed class HomeCareDayTests : IAsyncDisposable
         await B.App.NoteAsync("Visit:3", "store lost");
         foreach (string file in Directory.GetFiles(Path.Combine(_day.Folder, "care.hhs-data"), "*.db*")) File.Delete(file);
         Tables.Sql("delete from Audit");
-        await _day.StartServerAsync();
+        // Without this declaration, the forgetting that carer A brings back would wait for the operator, and so would the writes of both carers.
+        await _day.StartServerAsync("Hhs:restored=today");
         await A.ConnectAsync(Server);
         await B.ConnectAsync(Server);
 
