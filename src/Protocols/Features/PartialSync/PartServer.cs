@@ -26,6 +26,7 @@ internal sealed class PartServer(SecretKey key)
     private TimeSpan _lastChangeAt;
     private TimeSpan _cooldownUntil, _elapsed;
     private SnapshotBuilder? _builder;
+    private bool _hasFinishedFirst;   // True from the last step of the first snapshot until that step's duration is recorded.
 
     /// <summary>The number of peers that have subscribed to new snapshots.</summary>
     public int Followers => _followers.Count;
@@ -99,13 +100,14 @@ internal sealed class PartServer(SecretKey key)
     /// <summary>Records how long the last call to this class took, in order to limit the rate of snapshots.</summary>
     /// <remarks>
     /// The next snapshot waits ten times as long as the previous one took to build. So snapshots use at most a tenth of the time of the object's thread.
+    /// The first snapshot causes no pause. It reads the whole object, which happens only once, while the next one reads just the changes.
     /// </remarks>
     public void RecordDuration(TimeSpan time, TimeSpan now)
     {
         _elapsed += time;
         if (_builder is not null) return;
-        if (now + (_elapsed * 10) is var until && until > _cooldownUntil) _cooldownUntil = until;
-        _elapsed = TimeSpan.Zero;
+        if (!_hasFinishedFirst && now + (_elapsed * 10) is var until && until > _cooldownUntil) _cooldownUntil = until;
+        (_elapsed, _hasFinishedFirst) = (TimeSpan.Zero, false);
     }
 
     private IReadOnlyList<(PeerId To, PartMessage Message)> ToAll(PartMessage.Claim claim) =>
@@ -134,6 +136,7 @@ internal sealed class PartServer(SecretKey key)
         }
         var state = _builder.State!;
         _builder = null;
+        _hasFinishedFirst = _newest is null;
         _newest = state;
         // Do not publish a snapshot with this many heads, because earlier releases of this library cannot read it.
         if (state.Head.Tips.Count > Limits.PrevEntryHashesMax) return false;

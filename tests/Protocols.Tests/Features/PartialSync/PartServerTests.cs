@@ -123,6 +123,16 @@ public sealed class PartServerTests
     }
 
     [Fact]
+    public void A_slow_first_snapshot_does_not_delay_the_second()
+    {
+        Follow(Ann);
+        _now += TimeSpan.FromMinutes(1);
+        _server.RecordDuration(TimeSpan.FromMinutes(1), _now);
+        Write("a");
+        Assert.Equal(_now + TimeSpan.FromMilliseconds(200), _server.NextAt);
+    }
+
+    [Fact]
     public void A_large_range_with_long_values_is_downloaded_completely_in_several_responses()
     {
         for (int i = 0; i < 4_000; i++) _entries.Write($"{i:D5}");
