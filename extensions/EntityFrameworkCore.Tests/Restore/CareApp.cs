@@ -91,14 +91,14 @@ internal sealed class CareApp : IAsyncDisposable
     }
 
     /// <summary>Puts the Hhs store back, or empties it if it has no backup. Stop the app first.</summary>
-    public void RestoreHhsStore()
+    public void RestoreHhsStore(bool declare = true)
     {
         foreach (string file in Directory.GetFiles(Server.Folder, "*", SearchOption.AllDirectories))
         {
             if (Path.GetFileName(file) != "identity.json") File.Delete(file);
         }
         CopyFolder(_storeBackup.Path, Server.Folder);
-        _restored = $"{Guid.NewGuid()}";
+        if (declare) _restored = $"{Guid.NewGuid()}";
     }
 
     public Task EndRecoveryAsync() => Server.Services.GetRequiredService<HhsStorage>().EndRecoveryAsync();
