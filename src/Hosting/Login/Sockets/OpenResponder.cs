@@ -29,11 +29,7 @@ internal sealed class OpenResponder(LoginSocket socket, ILoginHost host)
     {
         var (request, name, generation) = (open.Request, open.Request.Name, open.Generation.Number);
         var id = open.Response.Objects is [var first, ..] ? first : (ContentHash?)null;
-        if (id is null && open.IsWaiting)
-        {
-            socket.Progress.SetOpen(name, null);
-            return open;
-        }
+        if (id is null && open.IsWaiting) return Wait(open);
         await socket.LostWrites.CollectAsync(request, open.Allowed, isErasing: WhyErase(open) is not null).On(socket.Loop);
         if (id is not null) await OpenReceiptsAsync(name, id.Value, type!.IsChecked).On(socket.Loop);
         if (id is not null) await SendSchemaAsync(type!).On(socket.Loop);
@@ -41,6 +37,8 @@ internal sealed class OpenResponder(LoginSocket socket, ILoginHost host)
         else await socket.LostAccess.CancelAsync(name).On(socket.Loop);
         if (type is not null && WhyErase(open) is { } why)
         {
+            // A recovery may have begun while the device listed its writes. The device may then have the only copy of saved ones.
+            if (why == AccessLost && host.Recovery.Policy.HoldsAccessChanges) return Wait(open);
             request = request with { Copy = null };
             await socket.Decisions.SendFarewellAsync(new LoginMessage.Gone(name, why)).On(socket.Loop);
         }
@@ -64,6 +62,12 @@ internal sealed class OpenResponder(LoginSocket socket, ILoginHost host)
             if (open is { IsWaiting: true, Response.Access: Access.None }) socket.Upload.Start(open.Request);
             if (open.Response.Access == Access.Write) await socket.Checks.RepeatFailureAsync(open.Request.Name).On(socket.Loop);
         }
+    }
+
+    private OpenCollection Wait(OpenCollection open)
+    {
+        socket.Progress.SetOpen(open.Request.Name, null);
+        return open with { IsWaiting = true };
     }
 
     // A key whose grant is on record gets Retired instead. The mark ignores whether the collection exists, which must stay secret.

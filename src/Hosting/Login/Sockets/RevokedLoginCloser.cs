@@ -66,6 +66,12 @@ internal sealed partial class RevokedLoginCloser(LoginSocket socket, LoginServer
         await TryAsync(socket.Recovery.BeginComparisonAsync).On(socket.Loop);
         foreach (var request in Requests)
             await TryAsync(() => socket.LostWrites.CollectAsync(request, Access.None, isErasing: true)).On(socket.Loop);
+        // A recovery may have begun while the device listed its writes.
+        if (server.Host.Recovery.Policy.HoldsAccessChanges)
+        {
+            await WaitAsync().On(socket.Loop);
+            return;
+        }
         if (server.Host.Options.WipeOnLostAccess) await socket.Decisions.SendFarewellAsync(new LoginMessage.Gone("", Revoked)).On(socket.Loop);
         await socket.Decisions.SendFarewellAsync(new LoginMessage.Ended()).On(socket.Loop);
         await Task.WhenAny(socket.LostAccess.WhenFetchedAsync()).On(socket.Loop);   // A failure must not prevent the end.
