@@ -205,6 +205,6 @@ internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue q
         foreach (var (entry, _) in since) finder.SearchPayload(JsonText.Write(entry.Payload));
     }
 
-    // Most uploads end sooner, and so cause no full scan.
+    // The least time between two full scans of an object that keeps changing while its files are uploaded.
     private static readonly TimeSpan FullScanDelay = TimeSpan.FromSeconds(1);
 }
