@@ -94,6 +94,9 @@ internal sealed class NodeGenerationHost(HhsNode node, IEnumerable<ServedName> r
 
     public void ReportLateWrites(string name, IReadOnlyList<ListedWrite> writes) => LostWriteFindings.ReportLate(Recovery!(), name, writes);
 
+    public void ReportRefusedWrites(string name, ContentHash former, KeyId author, IReadOnlyList<ContentHash> entries) =>
+        LostWriteFindings.ReportRefused(Recovery!(), name, _records.UserIdOf(former, author), entries);
+
     public void OnChanged(string name, IReadOnlyList<ContentHash> obsolete)
     {
         foreach (var id in obsolete) GrowthActor.Announce(node.System, id);   // This makes the feeds look at the name.

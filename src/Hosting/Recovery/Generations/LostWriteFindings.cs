@@ -1,8 +1,9 @@
+using Hhs.Model.Hashing;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;
 
-/// <summary>Adds saved writes that no collection has any more to the report of a recovery.</summary>
+/// <summary>Adds saved writes whose entries no collection has any more to the report of a recovery.</summary>
 internal static class LostWriteFindings
 {
     /// <summary>Reports each write by itself, so that the lists of several devices merge. Many writes share findings, because those are limited.</summary>
@@ -23,9 +24,18 @@ internal static class LostWriteFindings
     public static void ReportLate(ServerRecovery recovery, string name, IReadOnlyList<ListedWrite> writes) =>
         Report(recovery, name, writes, "the restored server did not yet know that the data had been erased");
 
+    /// <summary>Reports refused writes that may count. It names only their entries, because a refused value must not reach the store.</summary>
+    public static void ReportRefused(ServerRecovery recovery, string name, string? userId, IReadOnlyList<ContentHash> entries)
+    {
+        string author = userId is null ? "a user" : $"the user '{userId}'";
+        string description = $"The restored server has refused writes of {author}, whose saved writes came back later in a newer generation. "
+            + "The refused writes may be among them. They then count, although their author sees them as rejected, and may repeat them.";
+        recovery.Report(RecoveryFindingKind.Other, name, description, string.Join('\n', entries.Take(RefusedEntriesMax)));
+    }
+
     public static string ContentsOf(IEnumerable<ListedWrite> writes) => string.Join('\n', writes.Select(LineOf));
 
     private static string LineOf(ListedWrite write) => (write.Key.Length == 0 ? "" : $"{write.Key}: ") + (write.Json.Length == 0 ? "(removed)" : write.Json);
 
-    private const int SingleWritesMax = 50;
+    private const int SingleWritesMax = 50, RefusedEntriesMax = 1000;
 }

@@ -11,6 +11,9 @@ internal static class CheckKeys
     /// <summary>Key prefix, followed by an author's key id and an entry. The setting holds the round that refused the entry.</summary>
     public static string Refusals(ContentHash id) => $"{Of(id)}refused/";
 
+    /// <summary>Key prefix, followed by an author's key id and an entry. The setting holds the time of that round, in Unix milliseconds.</summary>
+    public static string RefusalTimes(ContentHash id) => $"{Of(id)}refused-at/";
+
     /// <summary>Key prefix, followed by a device's key id and an entry. The setting holds that entry's round by the ids of its writes.</summary>
     public static string RefusedWrites(ContentHash id) => $"{Of(id)}write/";
 

@@ -3,6 +3,7 @@ using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using static Hhs.Actors.Tests.Login.GatedLog;
 
@@ -190,12 +191,31 @@ public sealed class WriteGateTests : IDisposable
     public void A_device_that_has_filled_its_quota_of_stored_refusals_keeps_the_old_ones_and_has_new_writes_refused()
     {
         ContentHash id = ContentHash.Of([0]), refused = ContentHash.Of([1]), next = ContentHash.Of([2]);
-        new RefusalStore(_log.Journal, id, bytesPerKeyMax: 100).Add(Ann.KeyId, [new([new(refused, "", "No.")], IsKeyRetired: false)]);
+        RefusalRound round = new([new(refused, "", "No.")], IsKeyRetired: false);
+        new RefusalStore(_log.Journal, id, bytesPerKeyMax: 100).Add(Ann.KeyId, [round], DateTimeOffset.UnixEpoch);
 
         var store = new RefusalStore(_log.Journal, id, bytesPerKeyMax: 100);
         Assert.Equal("No.", store.Find(Ann.KeyId, refused)!.Refusals[0].Reason);
         Assert.StartsWith("Too many", store.Find(Ann.KeyId, next)!.Refusals[0].Reason);
         Assert.Null(store.Find(Bob.KeyId, next));
+    }
+
+    [Fact]
+    public void The_refusals_after_a_time_leave_out_earlier_ones_and_those_of_other_authors()
+    {
+        ContentHash early = ContentHash.Of([1]), late = ContentHash.Of([2]), later = ContentHash.Of([3]), bobs = ContentHash.Of([4]);
+        var store = new RefusalStore(_log.Journal, ContentHash.Of([0]));
+        Refuse(Ann.KeyId, time: 10, early);
+        Refuse(Ann.KeyId, time: 30, late, later);
+        Refuse(Bob.KeyId, time: 30, bobs);
+
+        Assert.Equal([late, later], store.RefusedAfter(Ann.KeyId, 20));
+
+        void Refuse(KeyId author, long time, params ContentHash[] entries)
+        {
+            RefusalRound round = new([.. entries.Select(entry => new EntryRefusal(entry, "", "No."))], IsKeyRetired: false);
+            store.Add(author, [round], DateTimeOffset.FromUnixTimeMilliseconds(time));
+        }
     }
 
     [Fact]

@@ -19,6 +19,8 @@ internal sealed class AppRules(ServerWorld world) : IObjectCheck
 
     public bool IsPaused => world.Server.Host.Recovery.Policy.HoldsCheckedWrites;
 
+    public TimeProvider Time => world.Server.Host.Time;
+
     public HashSet<ItemChange> Approved { get; } = [];
 
     public List<(ItemChange Change, string Reason)> Refused { get; } = [];

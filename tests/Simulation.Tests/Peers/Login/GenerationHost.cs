@@ -89,6 +89,9 @@ internal sealed class GenerationHost(ServerWorld world, LoopPeer peer, IServerOb
     public void ReportLateWrites(string name, IReadOnlyList<ListedWrite> writes) =>
         LostWriteFindings.ReportLate(world.Server.Logins.Host.Recovery, name, writes);
 
+    public void ReportRefusedWrites(string name, ContentHash former, KeyId author, IReadOnlyList<ContentHash> entries) =>
+        LostWriteFindings.ReportRefused(world.Server.Logins.Host.Recovery, name, _records.UserIdOf(former, author), entries);
+
     public void OnChanged(string name, IReadOnlyList<ContentHash> obsolete)
     {
         world.Server.Trace($"has dropped {obsolete.Count} objects");

@@ -41,6 +41,9 @@ internal interface IGenerationHost
     /// <summary>Lists saved writes for the operator, because a returning generation or deletion has no place for them. It may use the store.</summary>
     void ReportLateWrites(string name, IReadOnlyList<ListedWrite> writes);
 
+    /// <summary>Tells the operator of refused writes that a returning generation may include all the same. It may use the store.</summary>
+    void ReportRefusedWrites(string name, ContentHash former, KeyId author, IReadOnlyList<ContentHash> entries);
+
     /// <summary>Reports that a name has moved, was deleted or is in use again, so that devices can be told. It must not block.</summary>
     void OnChanged(string name, IReadOnlyList<ContentHash> obsolete);
 }

@@ -63,10 +63,25 @@ internal sealed class ReturningGenerations(IGenerationHost host)
             _store.AddWriters(name, [new(state.Number, late.Writers)]);
             _store.AddSqlNonces(name, late.SqlNonces);
             if (late.Rejected.Count > 0) host.ReportLateWrites(name, late.Rejected);
+            ReportRefusedWrites(name, formerId, state.Number, record);
         }).ConfigureAwait(false);
         foreach (var batch in late.Batches) await next.SendAsync<ObjectProtocol.Applied>(new ObjectProtocol.Take(batch)).ConfigureAwait(false);
         await host.PrepareFilesAsync(formerId, next.Id).ConfigureAwait(false);
         return record.State;
+    }
+
+    // The restored server can have refused writes that it had saved, if their device lacked the receipt. They come back within the copied items.
+    private void ReportRefusedWrites(string name, ContentHash formerId, long generation, GenerationHistory record)
+    {
+        var refusals = new RefusalStore(host.Journal, formerId);
+        var writers = record.Forgotten.Where(each => each.Number == generation).SelectMany(each => each.Writers);
+        foreach (var (author, last) in writers)
+        {
+            if (last.Entries.All(entry => host.Journal.Contains(formerId, entry))) continue;
+            // The forgetting froze the old object, so only the restored server can have refused a write after it.
+            var refused = refusals.RefusedAfter(author, record.State.Number);
+            if (refused.Count > 0) host.ReportRefusedWrites(name, formerId, author, refused);
+        }
     }
 
     private void StoreRecord(string name, NameGeneration state, GenerationHistory record)

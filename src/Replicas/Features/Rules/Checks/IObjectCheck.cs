@@ -43,6 +43,9 @@ internal interface IObjectCheck
     /// <summary>True while the server recovers from a restore. Saved writes then come back, and all others wait without a verdict.</summary>
     bool IsPaused => false;
 
+    /// <summary>The clock that dates refusals. It must be the one that numbers the collection's generations.</summary>
+    TimeProvider Time => TimeProvider.System;
+
     /// <summary>Asks the app about a write, and returns the refused items. An empty list approves the write.</summary>
     /// <remarks>
     /// The next call comes only after the task has ended, so the task needs a timeout.

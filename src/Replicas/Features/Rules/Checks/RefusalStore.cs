@@ -1,3 +1,4 @@
+using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Model.Identity;
 
@@ -40,15 +41,27 @@ internal sealed class RefusalStore(IJournal journal, ContentHash id, int bytesPe
     /// <summary>Returns the first entry of each stored part of an author's rounds.</summary>
     public IReadOnlySet<ContentHash> RootsOf(KeyId author) => IndexOf(author).Roots;
 
+    /// <summary>Returns the entries of an author that were refused after a time in Unix milliseconds. An earlier release has stored no times.</summary>
+    public List<ContentHash> RefusedAfter(KeyId author, long time)
+    {
+        var roots = journal.SettingsById(TimePrefixOf(author)).Where(stored => long.TryParse(stored.Text.Span, out long at) && at > time).ToList();
+        return [.. roots.SelectMany(root => Find(author, root.Id)?.Refusals ?? []).Select(refusal => refusal.Entry).Distinct()];
+    }
+
     /// <summary>Stores the parts of a round, and returns their size. They are durable when the call returns.</summary>
-    public int Add(KeyId author, IReadOnlyList<RefusalRound> parts)
+    public int Add(KeyId author, IReadOnlyList<RefusalRound> parts, DateTimeOffset now)
     {
         // The first part comes last, because it makes the round count.
         var stored = parts.Reverse().Select(part => (part.Root, Bytes: part.ToBytes())).ToList();
         var index = IndexOf(author);
         // A write that throws may have been stored all the same. The index is then read again.
         _authors.Remove(author);
-        journal.PutSettings([.. stored.Select(part => KeyValuePair.Create(PrefixOf(author) + part.Root, (ReadOnlyMemory<byte>?)part.Bytes))]);
+        byte[] time = Encoding.UTF8.GetBytes($"{now.ToUnixTimeMilliseconds()}");
+        journal.PutSettings(
+        [
+            .. stored.Select(part => KeyValuePair.Create(TimePrefixOf(author) + part.Root, (ReadOnlyMemory<byte>?)time)),
+            .. stored.Select(part => KeyValuePair.Create(PrefixOf(author) + part.Root, (ReadOnlyMemory<byte>?)part.Bytes)),
+        ]);
         foreach (var (root, bytes) in stored) index.Add(root, bytes.Length);
         _authors.Add(author, index);
         return stored.Sum(part => part.Bytes.Length + JournalEntry.OverheadBytes);
@@ -63,6 +76,8 @@ internal sealed class RefusalStore(IJournal journal, ContentHash id, int bytesPe
     }
 
     private string PrefixOf(KeyId author) => $"{CheckKeys.Refusals(id)}{author}/";
+
+    private string TimePrefixOf(KeyId author) => $"{CheckKeys.RefusalTimes(id)}{author}/";
 
     private const string TooManyRefusals = "Too many writes of this device were refused. Sign out, and log in again.";
 }

@@ -371,7 +371,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
             var parts = round.Build();
             // The round is stored last, because a stored round is sent again without another review.
             _verdicts.Add(offer.Device, parts, round.Entries);
-            int bytes = _refusals.Add(review.Author, parts);
+            int bytes = _refusals.Add(review.Author, parts, check.Time.GetUtcNow());
             offer.Quota?.Add(2 * bytes);   // The verdicts take about as much space again.
             SendRefusal(offer, parts);
         }
