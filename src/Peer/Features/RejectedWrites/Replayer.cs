@@ -127,7 +127,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
         var due = _refusals.Where(refusal => !IsOfCurrentKey(refusal) || refusal.Reason != RefusalRound.RetiredKeyReason).ToList();
         due.AddRange(pending.Of(driver.Id));
         var isIgnored = keys.ReplacedCount > 0 ? collection.Rules.FindIgnored(source) : null;
-        var plan = new ReplayPlan(source, RoleOf, collection.Receipts.Covered(log), due, isIgnored);
+        var plan = new ReplayPlan(source, RoleOf, FindConfirmed(source), due, isIgnored);
         if (due.Exists(refusal => log.TryIndex(refusal.Entry, out int entry) && plan.IsAccepted(entry)))
             objects.Log($"'{collection.Name}' has a saved write that the restored server refuses: it waits for a device with a receipt");
 
@@ -145,6 +145,17 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
         KeyRole RoleOf(int entry) => stillValid.Contains(collection.Rules.AuthorOf(source, entry) ?? "") ? KeyRole.Current : collection.RoleOf(source, entry);
 
         bool IsOfCurrentKey(EntryRefusal refusal) => log.TryIndex(refusal.Entry, out int entry) && RoleOf(entry) == KeyRole.Current;
+    }
+
+    // This store signs nothing with a new key before the replay. So entries of that key are from a copy of the store, and came through the server.
+    // They can follow the old key's entries, and a collection without a check has no receipts that would keep them from being replayed.
+    private DagVersion FindConfirmed(ReplicatedObject source)
+    {
+        var log = source.Scope.Log;
+        var receipted = collection.Receipts.Covered(log);
+        if (collection.Keys.ReplacedCount == 0) return receipted;
+        var ofCopy = log.EntriesBetween(receipted, log.FrontierVersion).Where(entry => collection.RoleOf(source, entry) == KeyRole.Current);
+        return log.MinimalVersionOf([.. receipted.Tips, .. ofCopy]);
     }
 
     // The server's first round usually has all refusals of a backlog, so windows would only slow the first replay down.

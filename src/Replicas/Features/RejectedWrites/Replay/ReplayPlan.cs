@@ -33,14 +33,14 @@ internal sealed class ReplayPlan
 
     /// <param name="source">The object. If a key is <see cref="KeyRole.Replaced"/>, the grant of the current key must have arrived.</param>
     /// <param name="roleOf">Returns the role of an entry's key.</param>
-    /// <param name="receipted">The heads of the server's receipts.</param>
+    /// <param name="confirmed">A version that the server is known to have saved, such as the heads of its receipts.</param>
     /// <param name="refusals">The server's refusals. Those of unknown entries are skipped, because the server repeats its rounds.</param>
     /// <param name="isIgnored">Returns whether the permissions void an entry; null if no key is <see cref="KeyRole.Replaced"/>.</param>
     public ReplayPlan(
-        ReplicatedObject source, Func<int, KeyRole> roleOf, DagVersion receipted, IEnumerable<EntryRefusal> refusals, Func<int, bool>? isIgnored)
+        ReplicatedObject source, Func<int, KeyRole> roleOf, DagVersion confirmed, IEnumerable<EntryRefusal> refusals, Func<int, bool>? isIgnored)
     {
         (Source, RoleOf, _log) = (source, roleOf, source.Scope.Log);
-        _accepted = FindAccepted(_log, receipted, roleOf);
+        _accepted = FindAccepted(_log, confirmed, roleOf);
         foreach (var refusal in refusals) Add(refusal);
         foreach (int entry in _log.EntriesBetween(_accepted, _log.FrontierVersion).Order())
         {
