@@ -42,7 +42,8 @@ internal sealed class CopyDeeds(PeerWorld world, Team team, Random random)
     {
         if (!peer.IsUp || !peer.Has(_album.Open)) return;
         var entries = peer.Tab.Journal.ReadIndex(_album.Open).Select(entry => entry.Header.Hash).ToList();
-        bool isTaken = world.Honest.Where(peer.Dials).All(other => entries.TrueForAll(entry => other.Tab.Journal.Contains(_album.Open, entry)));
+        bool isTaken = world.Honest.Where(peer.Dials)
+            .All(other => !other.Disk.IsReplaced && entries.TrueForAll(entry => other.Tab.Journal.Contains(_album.Open, entry)));
         if (isTaken) new AnswerCheck(world, team, peer).UntilSynced();
         else if (tries > 1) world.World.After(TimeSpan.FromMilliseconds(50), () => Sync(peer, tries - 1));
     }

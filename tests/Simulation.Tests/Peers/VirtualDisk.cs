@@ -31,6 +31,9 @@ internal sealed class VirtualDisk(Random random)
     /// <summary>Bytes that this file has allocated, which no real one would.</summary>
     public long Allocated { get; private set; }
 
+    /// <summary>True from <see cref="PutBack"/> until the next start. The dead peer's journal then describes another file, and must not be read.</summary>
+    public bool IsReplaced { get; private set; }
+
     /// <summary>A copy of all that is there.</summary>
     public byte[] Copy() => _bytes[.._length];
 
@@ -42,7 +45,7 @@ internal sealed class VirtualDisk(Random random)
     }
 
     /// <summary>Puts a copy back, which may be older than what was there.</summary>
-    public void PutBack(byte[] copy) => (_bytes, _length) = ([.. copy], copy.Length);
+    public void PutBack(byte[] copy) => (_bytes, _length, IsReplaced) = ([.. copy], copy.Length, true);
 
     /// <summary>One bit is another one.</summary>
     /// <param name="from">Where what may be damaged begins.</param>
@@ -62,7 +65,11 @@ internal sealed class VirtualDisk(Random random)
         _length = (int)length;
     }
 
-    public IStoreFile Open() => new File(this);
+    public IStoreFile Open()
+    {
+        IsReplaced = false;
+        return new File(this);
+    }
 
     private sealed class File(VirtualDisk disk) : IStoreFile
     {
