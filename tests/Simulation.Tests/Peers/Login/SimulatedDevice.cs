@@ -2,9 +2,11 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Replay;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
+using Hhs.Model.Json;
 using Hhs.Peer;
 using Hhs.Peer.Login;
 using Hhs.Protocols.Login;
@@ -92,7 +94,7 @@ internal class SimulatedDevice : SimulatedProcess
     public bool KnowsAsSaved(TrackedWrite write)
     {
         var log = Copy!.Replica.Log;
-        if (write.Entry is not { } hash || !log.TryIndex(hash, out int entry)) return State!.Unsaved == 0;
+        if (FindEntryOrReplay(write) is not { } entry) return State!.Unsaved == 0;
         // The saved version moves back when a restored server announces its heads, but the receipts stay.
         if (log.Includes(Collection!.Receipts.Covered(log), entry)) return true;
         return log.TryVersion(Collection.Saved, out var saved) && log.Includes(saved, entry);
@@ -176,6 +178,20 @@ internal class SimulatedDevice : SimulatedProcess
         _view = null;
         Open();
         Post(StartLogin);
+    }
+
+    private int? FindEntryOrReplay(TrackedWrite write)
+    {
+        if (write.Entry is not { } hash) return null;
+        var (log, target) = (Copy!.Replica.Log, Copy.Replica.Object!);
+        if (log.TryIndex(hash, out int original)) return original;
+        string id = WriteIds.Of(Literal.Map.Empty, hash);
+        for (int entry = log.Count - 1; entry > 0; entry--)
+        {
+            string other = Collection!.Rules.WriteIdOf(target, entry);
+            if (other == $"{hash}" || WriteIds.WithoutRevision(other) == id) return entry;
+        }
+        return null;
     }
 
     // A new store cannot record its owner on a full disk. An app's call then fails, and the app tries again later.
