@@ -29,7 +29,7 @@ internal sealed class AlbumCheck(PeerWorld world, Team team, Plan plan)
         world.Pass(OnlineSeconds);
         if (plan.HasHub) return BehindHub();
         // An attachment that gave way is fetched again after the next daily look.
-        if (_album.Litter.Count > 0 || plan.Has(AlbumDeeds.TightDisk) || plan.Has("full-disk")) PassDay();
+        if (_album.Litter.Count > 0 || plan.HasFullDisk) PassDay();
         HonestPeer[] readers = [_album.Founder, world.Honest[^1]];
         return Arrived() ?? Quiet() ?? (plan.Has(AlbumDeeds.Days) ? FortyDays() : null) ?? Readable(readers) ?? _album.Wrong ?? world.Unfair;
     }

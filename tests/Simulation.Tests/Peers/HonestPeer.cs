@@ -174,7 +174,12 @@ internal sealed class HonestPeer : IListener
 
     public void Count(int bytes) => Traffic += bytes;
 
+    /// <summary>Treats the caller as a peer that this one stays connected to.</summary>
     public void Take(IFrameTransport frames) => Tab.Accept(frames, null);
+
+    /// <summary>Leaves the requests to the caller, as a node does on each incoming connection.</summary>
+    public void TakeFromStranger(IFrameTransport frames) => Tab.Accept(frames, null, (owner, id, accepted, origin, declined) =>
+        new SessionDriver(owner, id, accepted, origin with { RequestedTopics = [] }, declined));
 
     public bool Dials(HonestPeer other) => _dialled.Contains(other.Address);
 

@@ -48,6 +48,12 @@ internal abstract class HostilePeer(PeerWorld world, string name, int seed, Team
     /// <summary>Whether it says that it reads packed entries. Who does not is asked for headers, and then for payloads.</summary>
     protected virtual bool TakesEntries => true;
 
+    /// <summary>Whether it lies that it has a copy of a file.</summary>
+    protected virtual bool ClaimsCopies => false;
+
+    // A full device believes the peers that it stays connected to, and must believe no others. Source: docs/protocol/security.md#attachments.
+    private bool IsStranger => ClaimsCopies && world.HasFullDisk;
+
     public virtual void Enter()
     {
         foreach (var victim in world.All) for (int i = 0; i < CallsToEach; i++) Dial(victim);
@@ -150,7 +156,7 @@ internal abstract class HostilePeer(PeerWorld world, string name, int seed, Team
     {
         if (_isGone) return;
         var address = victim.Address;
-        if (world.Connect(name, address.Endpoint) is { } connected)
+        if (world.Connect(name, address.Endpoint, IsStranger) is { } connected)
         {
             connected.Far.Slowness = Slowness;
             Begin(connected, new InitiatorHandshake(HandshakeSettings.For(Key), new SeededRandom(Random.Next()), new(address.KeyId)), () => world.World.After(world.World.Between(500, 3000), () => Dial(victim)));

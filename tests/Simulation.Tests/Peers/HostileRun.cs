@@ -18,7 +18,8 @@ internal sealed class HostileRun
     private readonly PeerWorld _world;
     private readonly List<HostilePeer> _hostile = [];
 
-    private HostileRun(Plan plan) => (_plan, _world) = (plan, new(plan.Seed) { Attachments = Album.RulesOf(plan), HasHub = plan.HasHub });
+    private HostileRun(Plan plan) =>
+        (_plan, _world) = (plan, new(plan.Seed) { Attachments = Album.RulesOf(plan), HasHub = plan.HasHub, HasFullDisk = plan.HasFullDisk });
 
     /// <summary>Runs a plan; null if nothing is wrong.</summary>
     public static Violation? Of(Plan plan, out string history)

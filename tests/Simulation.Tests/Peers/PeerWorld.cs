@@ -43,6 +43,9 @@ internal sealed class PeerWorld
     /// <summary>Whether the first peer is a hub. It ranks as a node that listens, and so do some others.</summary>
     public bool HasHub { get; init; }
 
+    /// <inheritdoc cref="Plan.HasFullDisk"/>
+    public bool HasFullDisk { get; init; }
+
     /// <summary>Whether each peer must stay within its <see cref="Budgets"/>.</summary>
     public bool ChecksBudgets { get; init; } = true;
 
@@ -154,7 +157,7 @@ internal sealed class PeerWorld
     }
 
     /// <summary>The same for who need not wait; null if nobody is there.</summary>
-    public Wire.End? Connect(string from, Uri address)
+    public Wire.End? Connect(string from, Uri address, bool isStranger = false)
     {
         string to = Impostors.GetValueOrDefault(address.Host, address.Host);
         if (Apart.Contains((from, to)) || Apart.Contains((to, from)) || !_listeners.TryGetValue(to, out var listener) || !listener.IsUp)
@@ -165,7 +168,12 @@ internal sealed class PeerWorld
         if (listener is Roles.Refuser && wire.Other.TamperedFrame == 0) wire.Other.TamperedFrame = null;
         _wires.Add(wire);
         foreach (var end in (Wire.End[])[wire.One, wire.Other]) end.Passed = _all.Find(peer => peer.Name == end.Owner) is { } honest ? honest.Count : null;
-        World.After(TimeSpan.FromMilliseconds(20), () => { if (!wire.IsOver) listener.Take(wire.Other); });
+        World.After(TimeSpan.FromMilliseconds(20), () =>
+        {
+            if (wire.IsOver) return;
+            if (isStranger && listener is HonestPeer honest) honest.TakeFromStranger(wire.Other);
+            else listener.Take(wire.Other);
+        });
         return wire.One;
     }
 

@@ -166,6 +166,9 @@ internal sealed record Plan(int Seed, int Honest, string Guarded, string Open, I
     /// <summary>Whether peers reach each other only through the first one.</summary>
     public bool HasHub => Seed >= FirstWithHub;
 
+    /// <summary>Whether a disk fills up, so that its peer may delete files that others have.</summary>
+    public bool HasFullDisk => Has(AlbumDeeds.TightDisk) || Has("full-disk");
+
     public bool Has(string what) => Steps.Any(step => step.What == what);
 
     /// <summary>Whether the team has a private object.</summary>

@@ -7,6 +7,8 @@ namespace Hhs.Simulation.Tests.Peers.Roles;
 /// <summary>Sends the beginning of a photo, and then a piece of its own, a true one at a wrong place, or one more than there are.</summary>
 internal sealed class PieceForger(PeerWorld world, string name, int seed, Team team) : PhotoRole(world, name, seed, team)
 {
+    protected override bool ClaimsCopies => true;
+
     protected override double TurnMs => World.IsCalm ? 10_000 : 1000;
 
     protected override void Speak(Line line, Photo photo)

@@ -7,6 +7,8 @@ internal sealed class Promiser(PeerWorld world, string name, int seed, Team team
 {
     private readonly bool _servesFirst = seed % 2 == 0;
 
+    protected override bool ClaimsCopies => true;
+
     protected override double TurnMs => 2000;
 
     protected override void Speak(Line line, Photo photo) => line.Say(News([photo.Entries[^1].Hash]));
