@@ -90,7 +90,8 @@ public sealed class LongLivedMembershipTests : IAsyncDisposable
         var tablet = Of("Ann", "tablet");
         string invitation = await ShareAsync(tablet, "--uses", "5");
         await Eventually.Holds(async () => (await Done(ann.Data, "members", "family")).Output.Contains("0 of 5", StringComparison.Ordinal), "it is known");
-        Assert.Contains("Invitations that were revoked: 1", await LoseAsync(tablet), StringComparison.Ordinal);
+        string said = await LoseAsync(tablet);
+        Assert.True(said.Contains("Invitations that were revoked: 1", StringComparison.Ordinal), said);
         using var thief = new DataFolder();
         Assert.Equal(1, (await thief.HhsAsync("join", invitation, "--until-synced")).Code);
         await CheckAsync();

@@ -37,13 +37,16 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         // This cannot be left to the user's other devices, because they may not have those objects either.
         await _fetch.FetchAsync(record.Objects.Where(_fetch.ShouldFetch)).ConfigureAwait(false);
         await _fetch.NameAllAsync(record).ConfigureAwait(false);
+        // Read the invitations first, because this device copies a revocation from the home object in the background, and then closes them.
+        var linksBefore = new Dictionary<ContentHash, IReadOnlyList<ObjectLink>>();
+        foreach (var id in home.Objects) linksBefore[id] = await (await host.FollowAsync(id).ConfigureAwait(false)).LinksAsync(cancel).ConfigureAwait(false);
         cancel.ThrowIfCancellationRequested();
 
         if (_fetch.IsStored(homeId)) await RevokeAsync(await host.FollowAsync(homeId).ConfigureAwait(false), revokedKeys).ConfigureAwait(false);
         var objects = new List<ObjectRemoval>();
         foreach (var id in home.Objects)
         {
-            if (await RemoveFromAsync(id, keys, revokedKeys).ConfigureAwait(false) is { } done) objects.Add(done);
+            if (await RemoveFromAsync(id, keys, revokedKeys, linksBefore.GetValueOrDefault(id)).ConfigureAwait(false) is { } done) objects.Add(done);
         }
         HomeField[] written = [.. record.Fields.Where(field => keys.Contains(field.Device))];
         return new(objects, [.. record.Objects.Where(one => !_fetch.IsStored(one.Id))], written);
@@ -92,7 +95,8 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
     }
 
     // Revokes the device in one object. Returns null if neither the user nor the device is a member of that object.
-    private async Task<ObjectRemoval?> RemoveFromAsync(ContentHash id, IReadOnlySet<KeyId> keys, IReadOnlyList<KeyId> revokedKeys)
+    private async Task<ObjectRemoval?> RemoveFromAsync(
+        ContentHash id, IReadOnlySet<KeyId> keys, IReadOnlyList<KeyId> revokedKeys, IReadOnlyList<ObjectLink>? linksBefore)
     {
         var obj = await host.FollowAsync(id).ConfigureAwait(false);
         var members = await obj.MembersAsync().ConfigureAwait(false);
@@ -101,7 +105,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         // If this node is a relay, it may store that user's home object, which must be left alone.
         bool isMember = members.Any(one => one.Devices.Any(keys.Contains)) && !PrivateObjects.IsHome(host.Journal, id);
         if (!isMember && !members.Any(one => one.Person == phraseKey.KeyId)) return null;
-        var links = await obj.LinksAsync().ConfigureAwait(false);
+        var links = (linksBefore ?? []).Concat(await obj.LinksAsync().ConfigureAwait(false));
         // If the device joined by invitation before it became one of this user's devices, the object lists it as a separate user. Remove that user too.
         foreach (var guest in members.Where(one => one.Person != phraseKey.KeyId && one.Devices.Count > 0 && one.Devices.All(keys.Contains)))
             await OwnDevices.TryApplyAsync(obj, new LinkMessages.SendAway(guest.Person.ToString())).ConfigureAwait(false);
