@@ -16,7 +16,7 @@ internal sealed class AncestorSearch(DagLog log, EntryClocks clocks)
         while (true)
         {
             start.SearchSteps++;
-            if (next < 0 || history.Tips[next] < wanted)
+            if (next < 0 || (history.Tips[next] < wanted && !SharedMerges.AreAmong(history.Tips)))
             {
                 history.Remember(wanted, isIncluded: false);
                 if (_path.Count == 0) return false;
@@ -36,10 +36,10 @@ internal sealed class AncestorSearch(DagLog log, EntryClocks clocks)
         return true;
     }
 
-    // The tip is not older than the wanted entry.
     private bool? KnownAnswer(int tip, int wanted)
     {
-        if (log.ChainOf(tip) == log.ChainOf(wanted)) return true;
+        if (log.NewestOf(tip) < wanted) return false;
+        if (tip >= 0 && log.ChainOf(tip) == log.ChainOf(wanted)) return true;
         return clocks.LazyOf(tip) is { Cached: null } lazy ? lazy.Recall(wanted) : log.Includes(clocks[tip], wanted);
     }
 }

@@ -16,7 +16,7 @@ internal sealed class ClockWalk(DagLog log, EntryClocks clocks)
 
     /// <summary>Returns the clock of the union of a history and the histories of some entries.</summary>
     /// <param name="clock">The first history.</param>
-    /// <param name="tips">The entries.</param>
+    /// <param name="tips">The entries and <see cref="SharedMerges"/>.</param>
     /// <param name="kept">Receives the permanent clocks with which the result may share nodes.</param>
     public HistoryClock Unite(HistoryClock clock, ReadOnlySpan<int> tips, List<HistoryClock>? kept = null)
     {
@@ -30,8 +30,11 @@ internal sealed class ClockWalk(DagLog log, EntryClocks clocks)
         HistoryClock? previous = null;
         while (buffers.TryTakeNewest(out int entry))
         {
-            if (log.Includes(clock, entry)) continue;
-            buffers.Counts.Add(HistoryClock.Pack(log.ChainOf(entry), log.PositionInChain(entry) + 1));
+            if (entry >= 0)
+            {
+                if (log.Includes(clock, entry)) continue;
+                buffers.Counts.Add(HistoryClock.Pack(log.ChainOf(entry), log.PositionInChain(entry) + 1));
+            }
             var lazy = clocks.LazyOf(entry);
             if (lazy is { Cached: null })
             {
@@ -73,6 +76,7 @@ internal sealed class ClockWalk(DagLog log, EntryClocks clocks)
 
     private sealed class Buffers
     {
+        private readonly Stack<int> _pendingMerges = [];
         private ulong[] _pending = [];   // One bit for each entry of the log.
         private int _pendingCount, _wordsInUse;
 
@@ -87,6 +91,11 @@ internal sealed class ClockWalk(DagLog log, EntryClocks clocks)
 
         public void Add(int entry)
         {
+            if (entry < 0)
+            {
+                _pendingMerges.Push(entry);
+                return;
+            }
             var (word, bit) = (entry / WordBits, 1UL << (entry % WordBits));
             if ((_pending[word] & bit) != 0) return;
             _pending[word] |= bit;
@@ -96,7 +105,7 @@ internal sealed class ClockWalk(DagLog log, EntryClocks clocks)
 
         public bool TryTakeNewest(out int entry)
         {
-            entry = -1;
+            if (_pendingMerges.TryPop(out entry)) return true;
             if (_pendingCount == 0) return false;
             if (_pending[_wordsInUse - 1] == 0) _wordsInUse = _pending.AsSpan(0, _wordsInUse).LastIndexOfAnyExcept(0UL) + 1;
             int word = _wordsInUse - 1, bit = BitOperations.Log2(_pending[word]);

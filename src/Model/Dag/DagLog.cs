@@ -138,6 +138,14 @@ public sealed class DagLog
     /// <summary>Returns the numbers of the entry's predecessors, in the order of their hashes.</summary>
     public ReadOnlySpan<int> PrevOf(int entry)
     {
+        var links = LinksOf(entry);
+        return SharedMerges.AreAmong(links) ? SortByHash([.. Merges.HeadsOf(links)]).ToArray() : links;
+    }
+
+    /// <summary>Returns the stored predecessors of an entry or a shared merge. See <see cref="SharedMerges"/>.</summary>
+    internal ReadOnlySpan<int> LinksOf(int entry)
+    {
+        if (entry < 0) return Merges.LinksOf(entry);
         int code = _prev[entry];
         return code >= 0 ? _prev.Slice(entry, 1) : _prevPool.Slice(~code + 1, _prevPool[~code]);
     }
@@ -187,11 +195,26 @@ public sealed class DagLog
                 throw new ArgumentException($"predecessor {hashes[i].Short} of entry {header.Hash.Short} is not in the log", nameof(header));
         }
 
-        int entry = _hashes.Add(header.Hash, out bool isNew);
         // Refuse a duplicate. Appending the entry again would wrongly make it one of the log's heads (its entries without successors).
+        int entry = _hashes.Add(header.Hash, out bool isNew);
         if (!isNew) throw new ArgumentException($"entry {header.Hash.Short} is in the log already", nameof(header));
-        _payloadHashes.Add(header.PayloadHash);
         Place(entry, prev);
+        return FinishAppend(entry, header.PayloadHash, prev, tags);
+    }
+
+    /// <summary>Appends a new entry of a decrypted log, on a result of <see cref="SharedMerges.Reduce"/>. Only one thread may read such a log.</summary>
+    internal int AppendOnLinks(ContentHash hash, int[] links, IReadOnlyList<Tag> tags)
+    {
+        if (!SharedMerges.AreAmong(links)) return Append(new(hash, PositionOf(links), hash), tags);
+        int entry = _hashes.Add(hash, out _);
+        int[] prev = Merges.Use(links);
+        PlaceMerge(entry, links, prev);
+        return FinishAppend(entry, hash, prev, tags);
+    }
+
+    private int FinishAppend(int entry, ContentHash payloadHash, ReadOnlySpan<int> prev, IReadOnlyList<Tag> tags)
+    {
+        _payloadHashes.Add(payloadHash);
         if (_unindexed is null) _tags.Add(tags);
         else _unindexed.Add(tags);
 
@@ -261,6 +284,16 @@ public sealed class DagLog
         }
         return _clocks.AreSmall ? new(tips[..distinct], UnionClock(tips.AsSpan(0, distinct))) : LazyVersionOf(tips[..distinct]);
     }
+
+    /// <summary>Returns the version on which an entry is based.</summary>
+    internal DagVersion VersionBefore(int entry) => VersionOfLinks(LinksOf(entry));
+
+    /// <summary>Returns the version that links stand for. The heads of <see cref="SharedMerges"/> are listed only on demand.</summary>
+    internal DagVersion VersionOfLinks(ReadOnlySpan<int> links) =>
+        SharedMerges.AreAmong(links) ? new(new LazyClock(_clocks, links.ToArray())) : VersionOf(links);
+
+    /// <summary>Returns true if no head of the version is an ancestor of another.</summary>
+    internal bool IsMinimal(DagVersion version) => MinimalCover(version) == version;
 
     /// <summary>Returns the version that contains the given entries and their ancestors, with no head that is an ancestor of another head.</summary>
     internal DagVersion MinimalVersionOf(IEnumerable<int> entries) => VersionOf(RemoveAncestors([.. entries.Distinct().Order()]));
@@ -341,6 +374,7 @@ public sealed class DagLog
     /// <summary>Returns an equivalent version without the heads that are ancestors of other heads.</summary>
     public DagVersion MinimalCover(DagVersion version)
     {
+        if (version.HasSharedMerges) return version;
         int[] tips = RemoveAncestors(version.Tips);
         if (tips.Length == version.Tips.Length) return version;
         return version.Lazy is { } lazy ? new(tips, lazy) : new(tips, version.Clock);
@@ -377,7 +411,7 @@ public sealed class DagLog
     /// </summary>
     internal DagVersion SharedHistory(DagVersion version, int entry)
     {
-        var ancestors = VersionOf(PrevOf(entry));
+        var ancestors = VersionBefore(entry);
         return Includes(ancestors, version) ? version : Meet(version, ancestors);
     }
 
@@ -531,6 +565,11 @@ public sealed class DagLog
 
     internal EntryClocks Clocks => _clocks;
 
+    internal SharedMerges Merges => field ??= new(this);
+
+    /// <summary>Returns the highest entry in the history of an entry or a shared merge.</summary>
+    internal int NewestOf(int link) => link < 0 ? Merges.NewestOf(link) : link;
+
     internal TagIndex Index
     {
         get
@@ -599,6 +638,7 @@ public sealed class DagLog
     /// <summary>Returns the vector clock of the entries' combined history, including the entries themselves.</summary>
     internal HistoryClock UnionClock(ReadOnlySpan<int> entries)
     {
+        if (SharedMerges.AreAmong(entries)) return _clocks.Unite(HistoryClock.Empty, entries);
         if (FlatClock.Suits(this, entries))
         {
             var flat = new FlatClock(this);
@@ -618,7 +658,7 @@ public sealed class DagLog
     private void Place(int entry, ReadOnlySpan<int> prev)
     {
         if (prev.Length == 1) PlaceAfter(entry, prev[0]);
-        else PlaceMerge(entry, prev);
+        else PlaceMerge(entry, prev, prev);
     }
 
     private void PlaceAfter(int entry, int prev)
@@ -634,21 +674,23 @@ public sealed class DagLog
         Append(_chains.ChooseChain(ancestors), entry, isJunction: true);
     }
 
-    private void PlaceMerge(int entry, ReadOnlySpan<int> prev)
+    // The entry is stored with `links`, and may continue the chain of one of `prev`. The two differ only if there are shared merges.
+    private void PlaceMerge(int entry, ReadOnlySpan<int> links, ReadOnlySpan<int> prev)
     {
         _prev.Add(~_prevPool.Count);
-        _prevPool.Add(prev.Length);
+        _prevPool.Add(links.Length);
+        foreach (int link in links) _prevPool.Add(link);
         int chain = -1;
         foreach (int p in prev)
         {
-            _prevPool.Add(p);
             if ((chain < 0 || _chainOf[p] < chain) && IsChainEnd(p)) chain = _chainOf[p];
         }
         foreach (int p in prev)
         {
             if (_chainOf[p] != chain && IsChainEnd(p)) _chains.MarkIdle(_chainOf[p]);
         }
-        var ancestors = _chains.Count <= HistoryClock.Slots ? _clocks.Add(MergeSmallClocks(prev)) : _clocks.Add(prev);
+        bool isSmall = _chains.Count <= HistoryClock.Slots && !SharedMerges.AreAmong(links);
+        var ancestors = isSmall ? _clocks.Add(MergeSmallClocks(links)) : _clocks.Add(links);
         Append(chain < 0 ? _chains.ChooseChain(ancestors) : chain, entry, isJunction: true);
     }
 

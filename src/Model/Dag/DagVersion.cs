@@ -13,12 +13,14 @@ namespace Hhs.Model.Dag;
 [JsonConverter(typeof(DagVersionConverter)), Serializable]
 public sealed class DagVersion : ISerializable
 {
-    private readonly int[] _tips;
+    private readonly int[]? _tips;
     private readonly HistoryClock? _clock;
 
     internal DagVersion(int[] tips, HistoryClock clock) => (_tips, _clock) = (tips, clock);
 
     internal DagVersion(int[] tips, LazyClock clock) => (_tips, Lazy) = (tips, clock);
+
+    internal DagVersion(LazyClock sharedMerges) => Lazy = sharedMerges;
 
     // A version means nothing outside its log, so a serializer's copy is the empty version.
     private DagVersion(SerializationInfo info, StreamingContext context) : this([], HistoryClock.Empty)
@@ -29,7 +31,13 @@ public sealed class DagVersion : ISerializable
     public static readonly DagVersion Empty = new([], HistoryClock.Empty);
 
     /// <summary>The numbers of the version's head entries, in ascending order.</summary>
-    public ReadOnlySpan<int> Tips => _tips;
+    public ReadOnlySpan<int> Tips => _tips ?? Lazy!.Heads;
+
+    /// <summary>True if the version has no entries.</summary>
+    internal bool IsEmpty => _tips is [];
+
+    /// <summary>True if <see cref="Tips"/> is computed from <see cref="SharedMerges"/>. No tip is then an ancestor of another.</summary>
+    internal bool HasSharedMerges => _tips is null;
 
     /// <summary>The cached hashes of the tips, or null until they are first requested.</summary>
     internal Position? CachedPosition { get; set; }

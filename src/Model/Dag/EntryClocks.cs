@@ -16,6 +16,7 @@ internal sealed class EntryClocks(DagLog log)
 {
     private readonly List<object> _distinct = [];   // Each item is a HistoryClock, which is kept for good, or a LazyClock.
     private RunLengthList _indexOfEntry;
+    private IntList _indexOfMerge;
     private ClockAllowance _bytes = new(perEntry: 256, perPredecessor: 8, capacity: 4 << 20);
     private ClockAllowance _steps = new(perEntry: 512, perPredecessor: 32, capacity: 1 << 20);
     private int _lastJunction;   // The last fork or merge that got a clock of its own while the log was wide.
@@ -23,7 +24,7 @@ internal sealed class EntryClocks(DagLog log)
     /// <summary>True if the log has so few chains that each clock is small.</summary>
     public bool AreSmall => log.Chains.Count <= SmallChainsMax;
 
-    /// <summary>Returns an entry's clock, which may have to be computed. Its count for the entry's own chain can be too low.</summary>
+    /// <summary>Returns the clock of an entry or shared merge, which may have to be computed. Its count for an entry's own chain can be too low.</summary>
     public HistoryClock this[int entry] => Stored(entry) as HistoryClock ?? ((LazyClock)Stored(entry)).Value;
 
     /// <summary>Returns null if the entry's clock is kept for good.</summary>
@@ -52,6 +53,8 @@ internal sealed class EntryClocks(DagLog log)
     /// <summary>Computes and caches a clock that is not cached.</summary>
     public HistoryClock Compute(LazyClock history) => Cache(history, log.UnionClock(history.Tips));
 
+    public int[] HeadsOf(LazyClock history) => log.Merges.HeadsOf(history.Tips);
+
     /// <summary>Adds a small clock for the next entry.</summary>
     public HistoryClock Add(HistoryClock clock)
     {
@@ -63,25 +66,23 @@ internal sealed class EntryClocks(DagLog log)
     public HistoryClock? Add(ReadOnlySpan<int> prev)
     {
         if (AreSmall || prev.IsEmpty) return Add(Unite(HistoryClock.Empty, prev));
-        if (prev.SequenceEqual(log.PrevOf(_lastJunction)))
+        if (prev.SequenceEqual(log.LinksOf(_lastJunction)))
         {
             AddShared(_lastJunction);
-            return Stored(_lastJunction) as HistoryClock ?? LazyOf(_lastJunction)!.Cached;
         }
-        _lastJunction = _indexOfEntry.Count;
-        _bytes.Refill(_indexOfEntry.Count, prev.Length);
-        _steps.Refill(_indexOfEntry.Count, prev.Length);
-        if (!_steps.HasRoom)
+        else
         {
-            AddLazy(prev);
-            return null;
+            _lastJunction = _indexOfEntry.Count;
+            Store(Create(prev));
         }
-        var sources = _bytes.HasRoom ? new List<HistoryClock>(prev.Length) : null;
-        var clock = Walk.Unite(HistoryClock.Empty, prev, sources);
-        _steps.Spend(Walk.Steps);
-        if (sources is null) return Cache(AddLazy(prev), clock);
-        _bytes.Spend(clock.UnsharedBytes(sources));
-        return Add(clock);
+        return Stored(_lastJunction) as HistoryClock ?? LazyOf(_lastJunction)!.Cached;
+    }
+
+    /// <summary>Adds the clock of the next of the <see cref="SharedMerges"/>.</summary>
+    public void AddMerge(ReadOnlySpan<int> links)
+    {
+        _distinct.Add(Create(links));
+        _indexOfMerge.Add(_distinct.Count - 1);
     }
 
     /// <summary>Makes the next entry share the clock of the given earlier entry.</summary>
@@ -110,7 +111,7 @@ internal sealed class EntryClocks(DagLog log)
     private Queue<LazyClock> Cached => field ??= new();
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private object Stored(int entry) => _distinct[_indexOfEntry[entry]];
+    private object Stored(int entry) => _distinct[entry < 0 ? _indexOfMerge[~entry] : _indexOfEntry[entry]];
 
     private void Store(object clock)
     {
@@ -118,11 +119,29 @@ internal sealed class EntryClocks(DagLog log)
         _distinct.Add(clock);
     }
 
-    private LazyClock AddLazy(ReadOnlySpan<int> prev)
+    // Returns a clock to keep for good if the allowances have room, and otherwise a lazy one.
+    private object Create(ReadOnlySpan<int> prev)
+    {
+        _bytes.Refill(_indexOfEntry.Count + _indexOfMerge.Count, prev.Length);
+        _steps.Refill(_indexOfEntry.Count + _indexOfMerge.Count, prev.Length);
+        if (!_steps.HasRoom) return CreateLazy(prev);
+        var sources = _bytes.HasRoom ? new List<HistoryClock>(prev.Length) : null;
+        var clock = Walk.Unite(HistoryClock.Empty, prev, sources);
+        _steps.Spend(Walk.Steps);
+        if (sources is null)
+        {
+            var lazy = CreateLazy(prev);
+            Cache(lazy, clock);
+            return lazy;
+        }
+        _bytes.Spend(clock.UnsharedBytes(sources));
+        return clock;
+    }
+
+    private LazyClock CreateLazy(ReadOnlySpan<int> prev)
     {
         var lazy = new LazyClock(this, prev.ToArray());
         Array.Sort(lazy.Tips);
-        Store(lazy);
         return lazy;
     }
 

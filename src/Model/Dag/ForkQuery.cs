@@ -8,6 +8,8 @@ namespace Hhs.Model.Dag;
 /// Most unshared entries only follow the unshared entry before them, so they cannot start a branch.
 /// The query therefore checks just the first unshared entry, and the entries with other predecessors (junctions).</para>
 /// <para>The cost is proportional to the number of chains that differ, plus their unshared junctions.</para>
+/// <para>An unshared entry on <see cref="SharedMerges"/> always counts as a start, so that each merge is opened once.
+/// The common heads stay exact. A comparison of the versions may begin earlier than it must.</para>
 /// </remarks>
 internal static class ForkQuery
 {
@@ -33,6 +35,7 @@ internal static class ForkQuery
         DagLog log, IReadOnlyList<ClockDifference> differences, bool isLeft, DagVersion other, HashSet<int> common)
     {
         var fork = new List<int>();
+        HashSet<int>? seenMerges = null;
         foreach (var (chain, left, right) in differences)
         {
             var (start, end) = isLeft ? (right, left) : (left, right);
@@ -44,8 +47,9 @@ internal static class ForkQuery
             void Visit(int position)
             {
                 int entry = log.Chains.EntryAt(chain, position);
-                var prev = log.PrevOf(entry);
-                bool belongs = prev.Length == 0;
+                var prev = log.LinksOf(entry);
+                bool belongs = prev.Length == 0 || SharedMerges.AreAmong(prev);
+                if (SharedMerges.AreAmong(prev)) prev = log.Merges.EntriesOf(prev, seenMerges ??= []);
                 foreach (int p in prev)
                 {
                     if (!log.Includes(other, p)) continue;

@@ -82,6 +82,15 @@ public sealed class HistoryClock
         return found;
     }
 
+    /// <summary>Returns true if this history contains the whole of another.</summary>
+    internal bool Contains(HistoryClock other)
+    {
+        object a = _root, b = other._root;
+        for (int i = _height; i < other._height; i++) a = Lift(a);
+        for (int i = other._height; i < _height; i++) b = Lift(b);
+        return Contains(a, b);
+    }
+
     /// <summary>Returns the clock with the given count for each chain.</summary>
     internal static HistoryClock Of(ReadOnlySpan<int> counts)
     {
@@ -153,6 +162,27 @@ public sealed class HistoryClock
             if (ReferenceEquals(child, wanted)) break;
         }
         return count;
+    }
+
+    private static bool Contains(object? node, object? other)
+    {
+        if (other is null || ReferenceEquals(node, other)) return true;
+        if (other is int[] counts) return ContainsCounts((int[]?)node ?? [], counts);
+        object?[] own = (object?[]?)node ?? [], children = (object?[])other;
+        for (int i = 0; i < children.Length; i++)
+        {
+            if (!Contains(i < own.Length ? own[i] : null, children[i])) return false;
+        }
+        return true;
+    }
+
+    private static bool ContainsCounts(int[] own, int[] counts)
+    {
+        for (int i = 0; i < counts.Length; i++)
+        {
+            if (counts[i] > (i < own.Length ? own[i] : 0)) return false;
+        }
+        return true;
     }
 
     private static long Sum(object? node)

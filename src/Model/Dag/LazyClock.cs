@@ -4,13 +4,16 @@ namespace Hhs.Model.Dag;
 
 /// <summary>The history of some entries, whose vector clock is computed on demand and cached only for a while.</summary>
 /// <param name="owner">The clocks of the log.</param>
-/// <param name="tips">The entries, in ascending order.</param>
+/// <param name="tips">The entries and <see cref="SharedMerges"/>, in ascending order.</param>
 internal sealed class LazyClock(EntryClocks owner, int[] tips)
 {
     // The latest results of searches: an entry's number plus one if the history has the entry, and the negative of that if it does not.
     private Answers _answers;
 
     public int[] Tips => tips;
+
+    /// <summary>The latest entries of the history.</summary>
+    public int[] Heads => owner.HeadsOf(this);
 
     /// <summary>The clock while it is among the log's recently computed ones, and otherwise null.</summary>
     public HistoryClock? Cached { get; set; }

@@ -51,7 +51,7 @@ public abstract partial record ObjectDelta(DagVersion RevisionBound)
         // That entry is concurrent with all shared entries, and could cancel any of them. So the whole history must be compared.
         foreach (int entry in fork.ForkA.Concat(fork.ForkB))
         {
-            if (log.PrevOf(entry).Length == 0) return DagVersion.Empty;
+            if (log.LinksOf(entry).Length == 0) return DagVersion.Empty;
         }
         return log.Meet([.. fork.Common.Select(entry => log.VersionOf(entry))]);
     }

@@ -90,8 +90,7 @@ public sealed class PayloadLimitTests
     // Limits that are tested next to what they are about, and where.
     private static readonly Dictionary<string, string> Elsewhere = new(StringComparer.Ordinal)
     {
-        ["InnerHeads.ShortLengthMax"] = nameof(Sealed.PrivateMergeTests.Merges_keep_heads_only_in_proportion_to_the_log_and_still_show_all_branches),
-        ["PredecessorBudget.TotalMax"] = nameof(Sealed.PrivateMergeTests.Many_devices_together_have_a_budget_too),
+        ["InnerHeads.ShortLengthMax"] = nameof(Sealed.PrivateMergeTests.Writes_on_wide_merges_are_read_in_proportion_to_their_number),
         ["CapabilityFormats.CreatorsMax"] = nameof(CapabilityLimitTests.The_create_payload_of_a_permissions_object_is_refused_beyond_each_limit),
         ["CapabilityFormats.InitialCapsMax"] = nameof(CapabilityLimitTests.The_create_payload_of_a_permissions_object_is_refused_beyond_each_limit),
         ["CapabilityFormats.ManagersMax"] = nameof(CapabilityLimitTests.A_list_in_a_permission_operation_is_refused_with_too_many_or_too_long_items),

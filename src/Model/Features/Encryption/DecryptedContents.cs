@@ -16,21 +16,26 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     private readonly SealedObject _sealed;
     private readonly Keyring _keys;
     private readonly List<int> _outerNumbers = [];   // For each entry of the decrypted (inner) log, its number in the encrypted (outer) log.
-    private readonly InnerHeads _innerHeads;
-    private readonly PredecessorBudget _budget = new();
+    private readonly InnerHeads _innerHeads;        // Recorded for an entry once nothing in its history waits, because they are final then.
+    private readonly InnerHeads _revocationHeads;   // Counts only revocations. Recorded for every entry once the first entry is decrypted.
     private readonly Dictionary<DagVersion, Dictionary<int, bool>> _counts = new(ReferenceEqualityComparer.Instance);
-    // The ids of the encryption keys (epochs) that this device lacked when it tried to decrypt an entry.
-    private readonly HashSet<ContentHash> _missingEpochs = [];
     // An entry can announce that a new object replaces this one. This holds those announcements by author.
     // Each inner dictionary maps the entry's number in the encrypted log to the new object's id.
     private readonly Dictionary<string, Dictionary<int, ContentHash>> _moveNotes = [];
-    private List<int> _waiting = [];
-    private int _lastKeyCount;   // The number of encryption keys that this device had at the previous call of CatchUp.
+    private readonly HashSet<int> _waiting = [];
+    private readonly Dictionary<string, HashSet<int>> _waitingByAuthor = [];
+    private readonly SortedSet<int> _ready = [];   // The entries whose wait has ended.
+    private readonly WaitList<ContentHash> _forKey;
+    private readonly WaitList<int> _forContent;    // Waits until an entry is appended or skipped.
+    private readonly WaitList<int> _forHistory;    // Waits until the same holds for the entry's whole history.
+    private int _seenEntries, _seenEpochs;
 
     public DecryptedContents(SealedObject obj, Keyring keys)
     {
         (_sealed, _keys) = (obj, keys);
         _innerHeads = new(obj.Scope.Log, Log);
+        _revocationHeads = new(obj.Scope.Log, Log);
+        (_forKey, _forContent, _forHistory) = (new(_ready), new(_ready), new(_ready));
         CatchUp();
     }
 
@@ -48,14 +53,11 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     /// <summary>Returns the key id with which this device writes. Null if the contents are only read.</summary>
     public Func<string>? WritingDevice { get; init; }
 
-    /// <summary>The number of entries that wait for a key, exceed the <see cref="PredecessorBudget"/>, or that only a newer release can read.</summary>
+    /// <summary>The number of entries that wait for a key or for another entry, or that only a newer release can read.</summary>
     public int Waiting => _waiting.Count;
 
     /// <summary>The entries of the encrypted log that <see cref="Waiting"/> counts.</summary>
-    public IReadOnlyList<int> WaitingEntries => _waiting;
-
-    /// <inheritdoc cref="PredecessorBudget.ExceededBy"/>
-    public string? BudgetExceededBy => _budget.ExceededBy;
+    public IReadOnlyCollection<int> WaitingEntries => _waiting;
 
     /// <summary>
     /// The number of decrypted operations that may refer to an attached file.
@@ -64,7 +66,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     public int AttachmentMentions { get; private set; }
 
     /// <summary>The ids of the encryption keys (epochs) that this device lacks and needs to decrypt its waiting entries.</summary>
-    public IReadOnlyList<ContentHash> MissingEpochs => Waiting == 0 ? [] : [.. _missingEpochs.Where(epoch => _keys.SeedOf(epoch) is null)];
+    public IReadOnlyCollection<ContentHash> MissingEpochs => _forKey.Events;
 
     /// <summary>An owner can announce that a new object replaces this one. This lists each new object, and the device that announced it.</summary>
     /// <remarks>
@@ -77,45 +79,47 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
             if (_moveNotes.Count == 0) return [];
             var known = _sealed.Scope.Log.FrontierVersion;
             var judge = _sealed.JudgeFrom(known);
-            // Keep only the announcements that were written by an owner.
-            // A removed member could write many announcements to slow down this property, which every write reads.
-            // So check the rights only once per author.
-            var notes = _moveNotes.Where(of => judge.Of(of.Key, known) == Right.Own).SelectMany(of => of.Value).OrderBy(note => note.Key);
+            // Every write reads this property, and a removed member can announce with many devices. So look only at the owners' devices.
+            var devices = _sealed.Owners.Keys.SelectMany(owner => _sealed.DevicesNamedBy(owner, known).Append(owner));
+            var authors = devices.Where(device => _moveNotes.ContainsKey(device) && judge.Of(device, known) == Right.Own);
+            var notes = authors.SelectMany(author => _moveNotes[author]).OrderBy(note => note.Key);
             return [.. notes.DistinctBy(note => note.Value).Select(note => (note.Value, _sealed.AuthorOf(note.Key)))];
         }
     }
 
-    /// <summary>Decrypts the new entries, and retries the waiting entries if new keys have arrived.</summary>
+    /// <summary>Returns the <see cref="WaitingEntries"/> that a key has signed.</summary>
+    public IReadOnlyCollection<int> WaitingEntriesOf(string author) => _waitingByAuthor.GetValueOrDefault(author) ?? [];
+
+    /// <summary>Decrypts the new entries, and the waiting entries that new keys make readable.</summary>
     public void CatchUp()
     {
         _keys.CatchUp();
-        // The keyring is shared, so other code may have loaded new keys before the call above. Comparing the count detects those keys too.
-        bool hasNewKeys = _keys.Count > _lastKeyCount;
-        _lastKeyCount = _keys.Count;
-        int known = _innerHeads.Count, from = hasNewKeys && _waiting.Count > 0 ? _waiting[0] : known;
-        var wasWaiting = _waiting.ToHashSet();
-        if (from < known) _waiting = [];
-        for (int entry = from; entry < _sealed.Scope.Log.Count; entry++)
+        if (_seenEpochs < _keys.Count) _forKey.Events.Where(epoch => _keys.SeedOf(epoch) is not null).ToList().ForEach(_forKey.Signal);
+        _seenEpochs = _keys.Count;
+        while (_ready.Count > 0)
         {
-            _innerHeads.Update(entry);
-            if (IsRevocation(entry)) AppendRevocation(entry);
-            else if ((entry >= known || wasWaiting.Contains(entry)) && !TryAppend(entry)) _waiting.Add(entry);
+            int entry = _ready.Min;
+            _ready.Remove(entry);
+            Read(entry, isUnread: _waiting.Contains(entry));
         }
+        for (; _seenEntries < _sealed.Scope.Log.Count; _seenEntries++) ReadNew(_seenEntries);
     }
 
     /// <summary>
     /// Converts a version of the encrypted log to the matching version of the decrypted log. Entries that cannot be decrypted yet are left out.
     /// </summary>
-    public DagVersion At(DagVersion version) => Log.VersionOf(_innerHeads.Of(version.Tips));
+    public DagVersion At(DagVersion version) =>
+        IsFullyDecrypted(version) ? Log.VersionOf(Log.Merges.HeadsOf(_innerHeads.Of(version.Tips))) : SearchHeadsIn(version);
 
     /// <summary>
     /// Returns true if no entry in this version of the encrypted log still waits to be decrypted.
     /// If one waits, a new operation is based on only part of the version. The operation must then list the decrypted entries that it builds on.
     /// </summary>
-    public bool IsFullyDecrypted(DagVersion version) => !_waiting.Exists(entry => _sealed.Scope.Log.Includes(version, entry));
+    public bool IsFullyDecrypted(DagVersion version) => Waiting == 0 || _innerHeads.HasAll(version.Tips);
 
     /// <summary>Returns true if an operation on this version of the encrypted log must list the decrypted entries that it builds on.</summary>
-    public bool MustNameHeads(DagVersion version) => !IsFullyDecrypted(version) || (HasFinality && InheritsTooManyHeads(At(version).Tips.Length, version));
+    public bool MustNameHeads(DagVersion version) =>
+        !IsFullyDecrypted(version) || InheritsTooManyHeads(_innerHeads.Of(version.Tips), version.Tips.Length);
 
     /// <summary>Returns as many decrypted heads of a version as an operation may list. Those of the given device come first, and then the newest.</summary>
     public Position HeadsToName(DagVersion version, string device)
@@ -126,7 +130,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
 
     /// <inheritdoc/>
     public Literal.Map PayloadOf(ContentHash entry) =>
-        _sealed.Scope.Log.TryIndex(entry, out int number) && Decrypt(number, out var content) == DecryptResult.Decrypted
+        _sealed.Scope.Log.TryIndex(entry, out int number) && Decrypt(number, out var content, out _) == DecryptResult.Decrypted
         ? (Literal.Map)content!["do"]! : Literal.Map.Empty;
 
     /// <inheritdoc/>
@@ -177,64 +181,128 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
             : known[entry] = entry == 0 || judge.Of(_sealed.AuthorOf(entry), _sealed.Scope.Log.VersionOf(entry)) >= Right.Write;
     }
 
-    private bool HasFinality => Object is { HasFinality: true };
+    // The heads of a version with waiting entries change with each key, so they are not recorded.
+    // The search goes back from the latest heads, and its cost depends on the entries that the version lacks.
+    private DagVersion SearchHeadsIn(DagVersion version)
+    {
+        List<int> found = [];
+        HashSet<int> seen = [.. Log.FrontierVersion.Tips];
+        Stack<int> pending = new(seen);
+        while (pending.TryPop(out int link))
+        {
+            if (link >= 0 && _sealed.Scope.Log.Includes(version, _outerNumbers[link]))
+            {
+                found.Add(link);
+                continue;
+            }
+            foreach (int earlier in Log.LinksOf(link))
+            {
+                if (seen.Add(earlier)) pending.Push(earlier);
+            }
+        }
+        return Log.MinimalVersionOf(found);
+    }
 
-    // The budget differs between devices and between starts, so it could hold back a seal. An object with seals has this fixed limit instead.
-    private bool InheritsTooManyHeads(int heads, DagVersion before) => HasFinality && heads - before.Tips.Length > InheritedHeadsMax;
+    private bool InheritsTooManyHeads(int[] links, int predecessors) =>
+        Object is { HasFinality: true } && Log.Merges.HasMoreHeads(links, predecessors + InheritedHeadsMax);
 
     private bool IsRevocation(int entry) => RightsJudge.RevocationTags.Any(key => _sealed.Scope.TagsOf(entry, key).Any());
 
-    // Copies an entry that revokes rights into the decrypted log.
-    // A writer may see the revocation without being able to decrypt the content before it, and must still be able to build on it.
-    // So the copy depends only on earlier revocations, and not on content entries.
-    private void AppendRevocation(int entry)
+    private void ReadNew(int entry)
     {
-        var hash = _sealed.Scope.Log.HashOf(entry);
-        if (Log.Count == 0 || Log.Contains(hash)) return;
-        var before = Log.PositionOf(Log.VersionOf(RevocationsIn(_innerHeads.Before(entry))));
-        Log.Append(new(hash, before.Count > 0 ? before : [_sealed.Id], hash), [new(ObjectScope.ExternalPermissionsKey, "t")]);
-        _outerNumbers.Add(entry);
-        _innerHeads.Update(entry);
+        if (_waiting.Contains(0)) _forContent.Add(entry, 0);
+        foreach (int predecessor in _sealed.Scope.Log.PrevOf(entry))
+        {
+            if (!_innerHeads.Has(predecessor)) _forHistory.Add(entry, predecessor);
+        }
+        Read(entry, isUnread: !IsRevocation(entry));
     }
 
-    private int[] RevocationsIn(int[] heads) => [.. Log.Cover(Log.VersionOf(heads), TagFilter.OfKeys(ObjectScope.ExternalPermissionsKey))];
+    // Takes an entry as far as it can go now. It is called again whenever one of the entry's waits ends.
+    private void Read(int entry, bool isUnread)
+    {
+        var log = _sealed.Scope.Log;
+        if (isUnread && !TryAppend(entry))
+        {
+            StartWaiting(entry);
+        }
+        else if (_waiting.Remove(entry))
+        {
+            _waitingByAuthor[_sealed.AuthorOf(entry)].Remove(entry);
+            _forContent.Signal(entry);
+        }
+        if (_waiting.Contains(0)) return;
+        if (!_revocationHeads.Has(entry)) _revocationHeads.Record(entry, isUnread ? null : AppendRevocation(entry));
+        if (_waiting.Contains(entry) || !_innerHeads.HasAll(log.PrevOf(entry))) return;
+        _innerHeads.Record(entry, Log.TryIndex(log.HashOf(entry), out int own) ? own : null);
+        _forHistory.Signal(entry);
+    }
+
+    private void StartWaiting(int entry)
+    {
+        _waiting.Add(entry);
+        string author = _sealed.AuthorOf(entry);
+        if (!_waitingByAuthor.TryGetValue(author, out var entries)) _waitingByAuthor.Add(author, entries = []);
+        entries.Add(entry);
+    }
+
+    // Copies an entry into the decrypted log if it revokes rights, and returns its number there.
+    // A writer may see the revocation without being able to decrypt the content before it, and must still be able to build on it.
+    // So the copy depends only on earlier revocations, and not on content entries.
+    private int? AppendRevocation(int entry)
+    {
+        if (Log.Count == 0 || !IsRevocation(entry)) return null;
+        int[] earlier = _revocationHeads.Before(entry);
+        return Append(entry, earlier.Length > 0 ? earlier : [0], [new(ObjectScope.ExternalPermissionsKey, "t")]);
+    }
 
     // Decrypts an entry and appends it to the decrypted log. Returns false if the entry has to wait, for example for a key.
     // Returns true if the entry was appended, or is skipped permanently.
     private bool TryAppend(int entry)
     {
-        var result = Decrypt(entry, out var content);
-        if (result == DecryptResult.Invalid) return true;
-        var log = _sealed.Scope.Log;
-        var before = log.VersionOf(log.PrevOf(entry));
-        if (result == DecryptResult.NotYetReadable) return false;
+        var result = Decrypt(entry, out var content, out var missingEpoch);
+        if (missingEpoch is { } epoch) _forKey.Add(entry, epoch);
+        if (result != DecryptResult.Decrypted) return result == DecryptResult.Invalid;
         if (content!.Count == 1 && ContentHash.TryParse(content.Text("moved"), out var to)) NotesBy(_sealed.AuthorOf(entry))[entry] = to;
         if (content["do"] is not Literal.Map operation || content.Count != (content.Has("on") ? 2 : 1)) return true;
-        int[] predecessors;
-        if (content["on"] is { } named)
-        {
-            if (!Position.TryRead(named, Limits.PrevEntryHashesMax, out var on, out _) || on.Count == 0
-                || !on.All(each => log.TryIndex(each, out int number) && log.Includes(before, number))) return true;
-            // While the first entry waits, the revocations are missing too.
-            if (_waiting is [0, ..]) return false;
-            if (!Log.TryVersion(on, out var baseVersion)) return !on.Any(each => log.TryIndex(each, out int number) && _waiting.Contains(number));
-            if (Log.MinimalCover(baseVersion).Tips.Length != on.Count) return true;
-            predecessors = _innerHeads.Minimal([.. baseVersion.Tips, .. RevocationsIn(_innerHeads.Before(entry))]);
-        }
-        else
-        {
-            if (!IsFullyDecrypted(before)) return false;
-            predecessors = _innerHeads.Before(entry);
-            if (InheritsTooManyHeads(predecessors.Length, before)) return true;
-        }
-        if (!HasFinality && !_budget.TrySpend(_sealed.AuthorOf(entry), predecessors.Length - log.PrevOf(entry).Length, log.Count)) return false;
-        var hash = log.HashOf(entry);
-        if (TagsOf(operation, hash, Log.VersionOf(predecessors), entry) is not { } tags) return true;
-        if (MentionsAttachment(operation)) AttachmentMentions++;
-        Log.Append(new(hash, Log.PositionOf(predecessors), hash), tags);
-        _outerNumbers.Add(entry);
-        _innerHeads.Update(entry);
+        return content["on"] is { } named ? TryAppendOnNamed(entry, operation, named) : TryAppendOnHistory(entry, operation);
+    }
+
+    private bool TryAppendOnHistory(int entry, Literal.Map operation)
+    {
+        var predecessors = _sealed.Scope.Log.PrevOf(entry);
+        if (!_innerHeads.HasAll(predecessors)) return false;
+        int[] links = _innerHeads.Of(predecessors);
+        if (!InheritsTooManyHeads(links, predecessors.Length)) AppendIfValid(entry, operation, links);
         return true;
+    }
+
+    private bool TryAppendOnNamed(int entry, Literal.Map operation, Literal named)
+    {
+        var log = _sealed.Scope.Log;
+        if (!Position.TryRead(named, Limits.PrevEntryHashesMax, out var on, out _) || on.Count == 0) return true;
+        if (!log.TryVersion(on, out var outerBase) || !log.Includes(log.VersionBefore(entry), outerBase)) return true;
+        // While the first entry waits, the revocations are missing too.
+        if (_waiting.Contains(0)) return false;
+        int[] awaited = [.. outerBase.Tips.ToArray().Where(_waiting.Contains)];
+        foreach (int other in awaited) _forContent.Add(entry, other);
+        if (awaited.Length > 0) return false;
+        if (!Log.TryVersion(on, out var innerBase) || !Log.IsMinimal(innerBase)) return true;
+        AppendIfValid(entry, operation, Log.Merges.Reduce([.. innerBase.Tips, .. _revocationHeads.Before(entry)]));
+        return true;
+    }
+
+    private void AppendIfValid(int entry, Literal.Map operation, int[] links)
+    {
+        if (TagsOf(operation, _sealed.Scope.Log.HashOf(entry), Log.VersionOfLinks(links), entry) is not { } tags) return;
+        if (MentionsAttachment(operation)) AttachmentMentions++;
+        Append(entry, links, tags);
+    }
+
+    private int Append(int entry, int[] links, Tag[] tags)
+    {
+        _outerNumbers.Add(entry);
+        return Log.AppendOnLinks(_sealed.Scope.Log.HashOf(entry), links, tags);
     }
 
     private static bool MentionsAttachment(Literal value)
@@ -255,7 +323,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     private Tag[]? TagsOf(Literal.Map operation, ContentHash entry, DagVersion at, int outer)
     {
         if (outer == 0) return OpenInnerObject(operation);
-        if (Object is null || at.Tips.Length == 0 || PayloadBounds.Check(operation, Limits.JsonDepthMax, false) is not null) return null;
+        if (Object is null || at.IsEmpty || PayloadBounds.Check(operation, Limits.JsonDepthMax, false) is not null) return null;
         return Object.Check(operation, at) == Verdict.Valid ? [.. Object.Describe(operation, entry)] : null;
     }
 
@@ -275,15 +343,15 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     // Returns the id of the member who wrote an entry, instead of the id of the signing device, because users think of authors as people.
     private string AuthorOf(int entry) => _sealed.PersonOf(_outerNumbers[entry]);
 
-    private DecryptResult Decrypt(int entry, out Literal.Map? said)
+    private DecryptResult Decrypt(int entry, out Literal.Map? said, out ContentHash? missingEpoch)
     {
-        said = null;
+        (said, missingEpoch) = (null, null);
         var payload = _sealed.Scope.PayloadOf(entry);
         if (payload["content"] is not Literal.Map content) return DecryptResult.Invalid;
         var epoch = ContentHash.Parse(content.Text("epoch"));
         if (_keys.SeedOf(epoch) is not { } seed)
         {
-            _missingEpochs.Add(epoch);
+            missingEpoch = epoch;
             return DecryptResult.NotYetReadable;
         }
         return ContentCipher.Decrypt(content.Text("text")!, seed, entry == 0 ? default

@@ -1,56 +1,46 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>For each entry of an encrypted (outer) log, the latest decrypted entries among it and its ancestors: the heads of the inner log there.</summary>
+/// <summary>For entries of an encrypted (outer) log, the latest decrypted entries among them and their ancestors: the heads of the inner log there.</summary>
 /// <remarks>
-/// A small merge without content can have thousands of such heads. Keeping them for each merge would take memory that grows with the square of the log.
-/// So long lists are kept only within an allowance, and the others are computed on demand.
+/// A small merge without content can have thousands of such heads. So all lists here are links, and a long one becomes one of the <see cref="SharedMerges"/>.
 /// </remarks>
 internal sealed class InnerHeads(DagLog outer, DagLog inner)
 {
-    private readonly List<int[]?> _heads = [];
+    private readonly List<int[]?> _links = [];
 
-    /// <summary>The number of outer entries that have been seen.</summary>
-    public int Count => _heads.Count;
+    /// <summary>Returns true if the heads of an entry are recorded.</summary>
+    public bool Has(int entry) => entry < _links.Count && _links[entry] is not null;
 
-    /// <summary>The total length of the long lists that were kept.</summary>
-    public long KeptLength { get; private set; }
-
-    /// <summary>Records the heads of the next entry, or of an earlier one that may have been decrypted since.</summary>
-    public void Update(int entry)
+    public bool HasAll(ReadOnlySpan<int> entries)
     {
-        int[] before = Before(entry);
-        int[] heads = inner.TryIndex(outer.HashOf(entry), out int own) ? Minimal([.. before, own]) : before;
-        bool isFree = heads.Length <= ShortLengthMax || (outer.PrevOf(entry) is [var only] && _heads[only] == heads);
-        bool fits = KeptLength + heads.Length <= (long)ShortLengthMax * outer.Count;
-        if (!isFree && fits) KeptLength += heads.Length;
-        if (entry == _heads.Count) _heads.Add(null);
-        _heads[entry] = isFree || fits ? heads : null;
+        foreach (int entry in entries)
+        {
+            if (!Has(entry)) return false;
+        }
+        return true;
+    }
+
+    /// <summary>Records the heads of an entry, once those of its predecessors are recorded.</summary>
+    /// <param name="entry">The outer entry.</param>
+    /// <param name="own">Its number in the inner log, or null if it only passes on the heads before it.</param>
+    public void Record(int entry, int? own)
+    {
+        int[] links = Before(entry);
+        if (own is { } number) links = inner.LinksOf(number).SequenceEqual(links) ? [number] : inner.Merges.Reduce([.. links, number]);
+        while (_links.Count <= entry) _links.Add(null);
+        _links[entry] = links.Length <= ShortLengthMax ? links : [inner.Merges.Add(links)];
     }
 
     public int[] Before(int entry) => Of(outer.PrevOf(entry));
 
-    /// <summary>Returns the inner heads of a version of the outer log.</summary>
+    /// <summary>Returns the links to the inner heads of some recorded entries.</summary>
     public int[] Of(ReadOnlySpan<int> entries)
     {
-        if (entries is [var only] && _heads[only] is { } kept) return kept;
-        HashSet<int> found = [], seen = [.. entries];
-        HashSet<int[]> added = [];
-        Stack<int> pending = new(seen);
-        while (pending.TryPop(out int entry))
-        {
-            if (_heads[entry] is { } heads)
-            {
-                if (added.Add(heads)) found.UnionWith(heads);
-                continue;
-            }
-            if (inner.TryIndex(outer.HashOf(entry), out int own)) found.Add(own);
-            foreach (int prev in outer.PrevOf(entry)) if (seen.Add(prev)) pending.Push(prev);
-        }
-        return Minimal([.. found]);
+        if (entries is [var only]) return _links[only]!;
+        HashSet<int[]> lists = [];
+        foreach (int entry in entries) lists.Add(_links[entry]!);
+        return lists.Count == 1 ? lists.First() : inner.Merges.Reduce(lists.SelectMany(list => list));
     }
-
-    /// <summary>Removes the inner entries that are ancestors of others.</summary>
-    public int[] Minimal(int[] entries) => entries.Length < 2 ? entries : inner.MinimalVersionOf(entries).Tips.ToArray();
 
     private const int ShortLengthMax = 16;
 }

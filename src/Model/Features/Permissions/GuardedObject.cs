@@ -36,8 +36,8 @@ public abstract class GuardedObject : ReplicatedObject
         if (payload is not Literal.Map map || map.Text("action") is not { } action) return Invalid("an operation is a map with an action");
         // An operation needs at least one predecessor, and no predecessor may be an ancestor of another
         // (docs/protocol/views.md#operations). With redundant predecessors, one operation on one version could be encoded as many different entries.
-        if (at.Tips.Length == 0) return Invalid("an operation must have predecessors");
-        if (Scope.Log.MinimalCover(at).Tips.Length != at.Tips.Length) return Invalid("the predecessors reach one another");
+        if (at.IsEmpty) return Invalid("an operation must have predecessors");
+        if (!Scope.Log.IsMinimal(at)) return Invalid("the predecessors reach one another");
         if (!HasValidNonce(map)) return Invalid("a nonce is a text of at most 64 units");
         if (Authority is null)
         {

@@ -55,8 +55,8 @@ public sealed class ReplicatedSpace : ReplicatedObject
     public override Verdict Check(Literal payload, DagVersion at)
     {
         if (payload is not Literal.Map map) return Invalid("an entry of a space is a map");
-        if (at.Tips.Length == 0) return Invalid("an entry of a space must have predecessors");
-        if (Scope.Log.MinimalCover(at).Tips.Length != at.Tips.Length) return Invalid("the predecessors reach one another");
+        if (at.IsEmpty) return Invalid("an entry of a space must have predecessors");
+        if (!Scope.Log.IsMinimal(at)) return Invalid("the predecessors reach one another");
         return Format.Check(map, at);
     }
 

@@ -95,12 +95,10 @@ public sealed class ReplicatedLog(ObjectScope scope, Literal.Map create) : Guard
     private void UpdateGenerations()
     {
         for (int entry = _generations.Count; entry < Scope.Log.Count; entry++)
-        {
-            int generation = 0;
-            foreach (int prev in Scope.Log.PrevOf(entry)) generation = Math.Max(generation, _generations[prev] + 1);
-            _generations.Add(generation);
-        }
+            _generations.Add((int)Math.Max(0, GenerationBefore.Of(entry) + 1));
     }
+
+    private PredecessorMaximum GenerationBefore => field ??= new(Scope.Log, entry => _generations[entry]);
 
     private int Compare(int x, int y)
     {

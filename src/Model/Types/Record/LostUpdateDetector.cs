@@ -27,7 +27,7 @@ internal static class LostUpdateDetector
         foreach (var candidate in candidates.TakeLast(WritesMax))
         {
             log.TryIndex(candidate.Entry, out int entry);
-            var writerView = view.AtEarlierVersion(log.VersionOf(log.PrevOf(entry)));
+            var writerView = view.AtEarlierVersion(log.VersionBefore(entry));
             // Skip this write if the property was already a counter. A counter is incremented by additions.
             // So this write sets the total on purpose, and is not a lost increment.
             if (record.HasAmounts(field) && writerView.LatestWrites(ItemAddition.AmountFieldOf(field)).Count > 0) continue;

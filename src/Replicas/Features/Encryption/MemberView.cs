@@ -64,13 +64,13 @@ internal sealed class MemberView
     public ReplicatedObject? Contents => UpdatedContents().Object;
 
     /// <inheritdoc cref="DecryptedContents.WaitingEntries"/>
-    public IReadOnlyList<int> WaitingEntries => UpdatedContents().WaitingEntries;
+    public IReadOnlyCollection<int> WaitingEntries => UpdatedContents().WaitingEntries;
 
     /// <inheritdoc cref="DecryptedContents.AttachmentMentions"/>
     public int AttachmentMentions => UpdatedContents().AttachmentMentions;
 
-    /// <inheritdoc cref="DecryptedContents.BudgetExceededBy"/>
-    public string? BudgetExceededBy => UpdatedContents().BudgetExceededBy;
+    /// <inheritdoc cref="DecryptedContents.WaitingEntriesOf"/>
+    public IReadOnlyCollection<int> WaitingEntriesOf(string author) => UpdatedContents().WaitingEntriesOf(author);
 
     /// <summary>Returns the number of changes that are not shown, because the key for them or for one of their predecessors is missing.</summary>
     /// <param name="access">This device's access state. The result is 0 for a device that may not read.</param>

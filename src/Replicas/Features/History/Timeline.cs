@@ -76,7 +76,8 @@ internal sealed class Timeline
             if (IsEffectiveWrite(cut)) writeCount++;
         }
         latest.Reverse();
-        var below = latest.SelectMany(entry => _log.PrevOf(entry).ToArray()).Concat(at.Tips.ToArray()).Where(entry => entry <= cut);
+        var predecessors = _log.Merges.EntriesOf([.. latest.SelectMany(entry => _log.LinksOf(entry).ToArray())], seen: []);
+        var below = predecessors.Concat(at.Tips.ToArray()).Where(entry => entry <= cut);
         _older = cut <= _createEntry ? _log.VersionOf(_createEntry) : _log.MinimalVersionOf(below);
         SortByTime(latest);
         // A change (group of writes) at the start of this page may have begun on an older page.
@@ -103,12 +104,13 @@ internal sealed class Timeline
     private void SortByTime(List<int> latest)
     {
         var times = new Dictionary<int, long>(latest.Count);
+        var timeBefore = new PredecessorMaximum(_log, TimeOf);
         _order.Clear();
         foreach (int entry in latest)
         {
             bool isEffective = IsEffectiveWrite(entry);
             long time = isEffective ? _stamps[entry].Time : 0;
-            foreach (int prev in _log.PrevOf(entry)) time = Math.Max(time, TimeOf(prev));
+            time = Math.Max(time, timeBefore.Of(entry));
             times.Add(entry, time);
             if (isEffective) _order.Add((time, entry));
         }

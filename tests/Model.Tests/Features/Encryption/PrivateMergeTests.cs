@@ -1,74 +1,172 @@
-using System.Text;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Json;
+using Hhs.Model.Types.Log;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
-using Hhs.Model.Types.Text;
+using Hhs.Model.Types.Space;
 
 namespace Hhs.Model.Tests.Types.Sealed;
 
-/// <summary>A member writes many branches, and merges them with entries that have no readable content.</summary>
+/// <summary>A member writes many branches, merges them with entries that have no content, and holds keys back.</summary>
 public sealed class PrivateMergeTests
 {
-    private const int Branches = 120;
-    private readonly Member _eve = Member.Begin("laptop", Member.SecretOf("eve")).First;
-    private readonly Literal.Map _insert;
-    private readonly ContentHash[] _branches;
-
-    public PrivateMergeTests()
-    {
-        _insert = TextPayloads.Insert(((ReplicatedText)_eve.Contents.Object!).View(_eve.Contents.At(_eve.Replica.Log.FrontierVersion)), 0, "x");
-        var root = _eve.Replica.Log.Frontier;
-        _branches = [.. Enumerable.Range(0, Branches).Select(_ => Write(root))];
-    }
+    private static readonly Literal.Map Append = LogPayloads.Append("x");
+    private static readonly Literal.Map Seal = Literal.Map.Of(("action", "seal"));
 
     [Fact]
-    public void Merges_keep_heads_only_in_proportion_to_the_log_and_still_show_all_branches()
+    public void All_writes_on_a_wide_merge_are_shown_whenever_they_arrive()
     {
-        ContentHash merge = _branches[0];
-        foreach (var branch in _branches[1..]) merge = Merge(merge, branch);
-        _eve.Contents.CatchUp();
+        var log = new ForgedLog(LogPayloads.Create("notes"));
+        var online = log.Read();
+        int merge = log.Merge(Repeat(100, () => log.Write(Append, [0])));
+        for (int i = 0; i < 60; i++)
+        {
+            log.Write(Append, [merge]);
+            online.CatchUp();
+        }
 
-        var heads = new InnerHeads(_eve.Replica.Log, _eve.Contents.Log);
-        for (int entry = 0; entry < _eve.Replica.Log.Count; entry++) heads.Update(entry);
-
-        // All lists together have half the square of the branches.
-        Assert.InRange(heads.KeptLength, 1, 16 * _eve.Replica.Log.Count);
-        for (int merged = 2; merged <= Branches; merged++) Assert.Equal(merged, heads.Of([_eve.Replica.Log.Count - 1 - Branches + merged]).Length);
-        Assert.Equal(new string('x', Branches), _eve.Text);
+        Assert.Equal(160, CountRecords(online));
+        Assert.Equal(160, CountRecords(log.Read()));
     }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void Writes_on_wide_merges_are_read_in_proportion_to_their_number(bool hasMergeForEach) => Allocations.AssertProportional(100, count =>
+    {
+        var log = new ForgedLog(LogPayloads.Create("notes"));
+        int merge = log.Merge(Repeat(count, () => log.Write(Append, [0])));
+        for (int i = 0; i < count; i++)
+        {
+            if (hasMergeForEach) merge = log.Merge(merge, log.Write(Append, [0]));
+            log.Write(Append, [merge]);
+        }
+        return Allocations.Of(() => Assert.Equal(count * (hasMergeForEach ? 3 : 2), CountRecords(log.Read())));
+    });
+
+    [Theory, InlineData("revocations"), InlineData("named heads"), InlineData("inherited heads")]
+    public void Entries_on_many_revocations_are_settled_in_proportion_to_their_number(string kind) => Allocations.AssertProportional(60, count =>
+    {
+        var log = new ForgedLog(RuledPayloads.Create("town", """{ "maps": { "Posts": { "fields": { "text": "string" } } } }"""));
+        int merge = log.Merge(Repeat(count, () => log.Revoke(0)));
+        if (kind == "revocations") Repeat(count, () => log.Revoke(merge));
+        else Repeat(count, () => log.Write(Seal, [merge], on: kind == "named heads" ? [0] : null));
+        return Allocations.Of(() =>
+        {
+            var contents = log.Read();
+            Assert.Equal(1 + (count * (kind == "inherited heads" ? 1 : 2)), contents.Log.Count);
+            if (kind == "revocations") ((ReplicatedSpace)contents.Object!).Settle(contents.At(log.Log.FrontierVersion));
+        });
+    });
 
     [Fact]
-    public void Writes_that_all_inherit_the_same_heads_wait_beyond_the_budget_and_the_object_stays_usable()
+    public void A_write_and_a_new_key_cost_nothing_for_contents_that_wait_for_another_key()
     {
-        var merge = Position.Of([Merge(_branches)]);
-        for (int i = 0; i < 60; i++) Write(merge);
+        CostBehind(4);
+        Assert.InRange(CostBehind(600), 0, 2 * CostBehind(4));
 
-        int shown = _eve.Text.Length;
-        Assert.InRange(_eve.Contents.Waiting, 1, 59);
-        Assert.Equal(_eve.Id, _eve.Contents.BudgetExceededBy);
-        Assert.Equal(Branches + 60 - _eve.Contents.Waiting, shown);
-        Assert.Null(_eve.Say("!"));
-        Assert.EndsWith("!", _eve.Text, StringComparison.Ordinal);
+        static long CostBehind(int waiting)
+        {
+            var log = new ForgedLog(LogPayloads.Create("notes"));
+            int last = Repeat(waiting, () => log.Write(Append, [log.Log.Count - 1], keyOfOwner: 2))[^1];
+            last = log.Write(Append, [last], on: [0], keyOfOwner: 1);
+            var keys = new Keyring(log.Sealed, ForgedLog.Owners[0]);
+            var contents = new DecryptedContents(log.Sealed, keys);
+            log.Write(Append, [last], on: [last]);
+            keys.Add([ForgedLog.Owners[1]]);
+            keys.CatchUp();
+            return Allocations.Of(() =>
+            {
+                contents.CatchUp();
+                Assert.Equal((2, waiting), (CountRecords(contents), contents.Waiting));
+            });
+        }
     }
 
-    [Fact]
-    public void Many_devices_together_have_a_budget_too()
+    [Theory, InlineData(1), InlineData(2), InlineData(3), InlineData(4)]
+    public void The_inner_graph_follows_the_specification_whenever_the_keys_arrive(int seed)
     {
-        var budget = new PredecessorBudget();
-
-        int admitted = Enumerable.Range(0, 3000).Count(device => budget.TrySpend($"device {device}", predecessors: 2000, entries: 4000));
-
-        Assert.Equal((4_000_000 + (16 * 4000)) / 2000, admitted);
+        var history = new RandomHistory(seed);
+        var keys = new Keyring(history.Forged.Sealed, Member.SecretOf("stranger"));
+        var contents = new DecryptedContents(history.Forged.Sealed, keys);
+        for (int owner = 0; owner < ForgedLog.Owners.Length; owner++)
+        {
+            for (int i = 0; i < 120; i++)
+            {
+                history.AddEntry();
+                contents.CatchUp();
+            }
+            keys.Add([ForgedLog.Owners[owner]]);
+            contents.CatchUp();
+            history.AssertMatches(contents, owner);
+        }
+        history.AssertMatches(new(history.Forged.Sealed, keys), lastKey: 2);
+        Assert.Contains(Enumerable.Range(0, contents.Log.Count), entry => SharedMerges.AreAmong(contents.Log.LinksOf(entry)));
     }
 
-    private ContentHash Write(Position on) => Add(on, $$"""{"do":{{_insert}}}""");
+    private static int[] Repeat(int count, Func<int> write) => [.. Enumerable.Range(0, count).Select(_ => write())];
 
-    private ContentHash Merge(params ContentHash[] heads) => Add(Position.Of([.. heads]), "{}");
+    private static int CountRecords(DecryptedContents contents) =>
+        ((ReplicatedLog)contents.Object!).View(contents.At(contents.Outer.Scope.Log.FrontierVersion)).Count;
 
-    private ContentHash Add(Position on, string content)
+    // Builds the expected inner graph directly from docs/protocol/private.md#reading.
+    private sealed class RandomHistory(int seed)
     {
-        Assert.Null(_eve.Forge(on, _eve.Content(Encoding.UTF8.GetBytes(content))));
-        return _eve.Replica.Log.HashOf(_eve.Replica.Log.Count - 1);
+        private readonly Random _random = new(seed);
+        private readonly HashSet<int> _revocations = [];
+        private readonly Dictionary<int, (int[]? On, int Key)> _contents = [];
+
+        public ForgedLog Forged { get; } = new(LogPayloads.Create("notes"));
+
+        private DagLog Outer => Forged.Log;
+
+        public void AddEntry()
+        {
+            int kind = _random.Next(10);
+            if (kind < 2)
+            {
+                Forged.Merge(Pick(_random.Next(1, 60)));
+                return;
+            }
+            int[] predecessors = _random.Next(2) == 0 ? [0] : Pick(_random.Next(1, 4));
+            if (kind < 5)
+            {
+                _revocations.Add(Forged.Revoke(predecessors));
+                return;
+            }
+            int[]? on = kind < 7 ? [.. _random.GetItems([.. Outer.EntriesIn(Outer.VersionOf(predecessors))], 2).Distinct()] : null;
+            int key = _random.Next(8) == 0 ? _random.Next(1, 3) : 0;
+            _contents.Add(Forged.Write(Append, predecessors, on, key), (on, key));
+        }
+
+        public void AssertMatches(DecryptedContents contents, int lastKey)
+        {
+            var (expected, waiting) = (new DagLog(), new HashSet<int>());
+            expected.Append(Outer.HeaderOf(0), []);
+            for (int entry = 1; entry < Outer.Count; entry++)
+            {
+                var (hash, version) = (Outer.HashOf(entry), Outer.VersionOf(entry));
+                int[] history = [.. Outer.EntriesIn(version)], revocations = [0, .. history.Where(_revocations.Contains)];
+                if (_revocations.Contains(entry)) expected.Append(new(hash, Latest(revocations), hash), []);
+                if (_contents.TryGetValue(entry, out var content))
+                {
+                    int[] named = content.On ?? history;
+                    if (content.Key > lastKey || waiting.Overlaps(named)) waiting.Add(entry);
+                    else if (content.On is null || Latest(named).Count == named.Length) expected.Append(new(hash, Latest([.. named, .. revocations]), hash), []);
+                }
+                Assert.Equal(PredecessorsIn(expected, entry), PredecessorsIn(contents.Log, entry));
+                Assert.Equal(Latest(history), contents.Log.PositionOf(contents.At(version)));
+                Assert.Equal(!waiting.Overlaps(history), contents.IsFullyDecrypted(version));
+            }
+            Assert.Equal(waiting.Order(), contents.WaitingEntries.Order());
+            Assert.Equal(expected.Frontier, contents.Log.Frontier);
+
+            Position Latest(int[] entries) =>
+                expected.PositionOf(expected.MinimalVersionOf(entries.Select(entry => NumberIn(expected, entry)).OfType<int>()));
+        }
+
+        private int[] Pick(int count) => Repeat(count, () => _random.Next(Outer.Count));
+
+        private int? NumberIn(DagLog inner, int entry) => inner.TryIndex(Outer.HashOf(entry), out int number) ? number : null;
+
+        private Position? PredecessorsIn(DagLog inner, int entry) => NumberIn(inner, entry) is { } number ? inner.HeaderOf(number).PrevEntryHashes : null;
     }
 }

@@ -11,13 +11,25 @@ internal static class SettledOrder
     public static List<int> Sort(DagLog log, IReadOnlyList<int> entries, Func<int, Rank> rankOf)
     {
         if (entries.Count < 2) return [.. entries];
+        HashSet<int> merges = [];
+        foreach (int entry in entries)
+        {
+            if (SharedMerges.AreAmong(log.LinksOf(entry))) log.Merges.Open(log.LinksOf(entry), merges);
+        }
+        if (merges.Count == 0) return SortLinks(log, entries, rankOf);
+        // A shared merge is taken as early as possible, so that an entry on it waits only for its predecessors.
+        return SortLinks(log, [.. entries, .. merges], link => link < 0 ? BeforeAll : rankOf(link)).FindAll(link => link >= 0);
+    }
+
+    private static List<int> SortLinks(DagLog log, IReadOnlyList<int> entries, Func<int, Rank> rankOf)
+    {
         var indexOf = new Dictionary<int, int>(entries.Count);
         for (int i = 0; i < entries.Count; i++) indexOf.Add(entries[i], i);
         int[] pendingCount = new int[entries.Count];
         var successors = new List<int>?[entries.Count];
         for (int i = 0; i < entries.Count; i++)
         {
-            foreach (int prev in log.PrevOf(entries[i]))
+            foreach (int prev in log.LinksOf(entries[i]))
             {
                 if (!indexOf.TryGetValue(prev, out int p)) continue;
                 pendingCount[i]++;

@@ -64,9 +64,16 @@ namespace Hhs.Model.Settling;
         for (int entry = _orderByEntry.Count; entry < log.Count; entry++)
         {
             _orderByEntry.Add(null);
-            var prev = log.PrevOf(entry);
-            _historySizes.Add(prev.Length == 1 ? _historySizes[prev[0]] + 1 : log.HistorySizeOf(entry));
+            _historySizes.Add(CountHistory(entry));
         }
+    }
+
+    private long CountHistory(int entry)
+    {
+        var links = log.LinksOf(entry);
+        if (links is [>= 0 and var only]) return _historySizes[only] + 1;
+        bool isSibling = entry > 0 && links.SequenceEqual(log.LinksOf(entry - 1));
+        return isSibling ? _historySizes[entry - 1] : log.HistorySizeOf(entry);
     }
 
     // Each merge of long branches has an order of its own, so keeping all orders would take memory that grows with the square of the log.
@@ -97,7 +104,7 @@ namespace Hhs.Model.Settling;
             int at = tip;
             // Walk back through first predecessors to an entry for which the order of its history is cached.
             // Usually that is the starting entry itself, or a near ancestor.
-            for (int step = 0; step < StepsDownMax && _orderByEntry[at] is null && log.PrevOf(at).Length > 0; step++) at = log.PrevOf(at)[0];
+            for (int step = 0; step < StepsDownMax && _orderByEntry[at] is null && log.LinksOf(at) is [var first, ..]; step++) at = log.NewestOf(first);
             if (_orderByEntry[at] is { } own && own.Place > (best.Last?.Place ?? -1)) best = (log.VersionOf(at), own);
         }
         return best;
@@ -158,7 +165,9 @@ namespace Hhs.Model.Settling;
         var heads = new HashSet<int>();
         foreach (int entry in added)
         {
-            var prev = log.PrevOf(entry);
+            // One entry stands for a whole shared merge. That can only make the unchanged part shorter.
+            var prev = log.LinksOf(entry);
+            if (SharedMerges.AreAmong(prev)) prev = Array.ConvertAll(prev.ToArray(), log.NewestOf);
             bool isHead = true;
             foreach (int p in prev) isHead &= addedSet?.Contains(p) != true;
             if (!isHead) continue;

@@ -15,7 +15,6 @@ namespace Hhs.Actors.Objects;
 internal sealed class MemberUpkeep(LocalObject local, ObjectMachineSetup setup, Action<ObjectEffect> carryOut)
 {
     private ManagerWarnings? _warnings;
-    private bool _hasWarnedOfBudget;
 
     /// <summary>True while the timer for the upkeep is armed.</summary>
     public bool IsScheduled { get; private set; }
@@ -55,14 +54,5 @@ internal sealed class MemberUpkeep(LocalObject local, ObjectMachineSetup setup, 
         var admitted = local.Write([new LinkMessages.Tend()], setup.Identity, admit).Admitted;
         if (admitted.Count > 0) carryOut(new ObjectEffect.Wrote(admitted, By: null));
         (_warnings ??= new(local, carryOut)).Check();
-        WarnOfBudget();
-    }
-
-    private void WarnOfBudget()
-    {
-        if (_hasWarnedOfBudget || local.Members!.BudgetExceededBy is not { } device) return;
-        _hasWarnedOfBudget = true;
-        carryOut(new ObjectEffect.Warn(
-            $"changes of the device {device} are not shown, because their merges would take too much memory. It seems to run a modified app"));
     }
 }
