@@ -248,6 +248,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         if (Replica.Object is not null && TryRefuseAsReadOnly(request.Caller)) return;
         var writer = Setup.WriterOf is null ? Setup.Identity : Setup.WriterOf(Replica.Id);
         if (writer is not null && Setup.BeforeWrite is { } prepare) commands = prepare(local, commands);
+        _seals.BeforeWrite(commands, Admit);
         var result = writer is not null
             ? local.Write(commands, writer, Admit, StampOf(by, request.Caller))
             : new([], default, new(new(RejectCode.InvalidOperation, "the server gives you no right to write here")));

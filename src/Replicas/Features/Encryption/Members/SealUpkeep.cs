@@ -1,6 +1,7 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
 using Hhs.Protocols.Sync;
 
@@ -16,6 +17,7 @@ namespace Hhs.Actors.Objects;
 /// A store may have been restored from a backup, and a new seal would then contradict the lost ones. So the first seal after the device's start
 /// waits until the space has synced with a peer. An entry of this device that comes from a peer proves such a loss, and starts that wait again.
 /// </para>
+/// <para>A new writer can get ahead of every unsealed entry, even from before her admission. So a seal also comes directly before an admission.</para>
 /// </remarks>
 /// <param name="local">The object.</param>
 /// <param name="setup">The driver's settings.</param>
@@ -23,6 +25,7 @@ namespace Hhs.Actors.Objects;
 internal sealed class SealUpkeep(LocalObject local, ObjectMachineSetup setup, Action<ObjectEffect> carryOut)
 {
     private bool _isTypeKnown, _isArmed, _isAwaitingProgress, _isHeldBack;
+    private bool _isFirstToShare;   // True if the space had no other member before this load, so that there was nobody to sync with.
     private int _polls;
     private int _entriesAtLastSeal;
 
@@ -46,12 +49,12 @@ internal sealed class SealUpkeep(LocalObject local, ObjectMachineSetup setup, Ac
     /// <summary>Checks the entries that a peer has sent, which begin at the given log index.</summary>
     public void OnReceived(int first)
     {
-        if (!setup.SyncedSpaces.ContainsKey(local.Replica.Id) && _polls == 0) return;
+        if (!setup.SyncedSpaces.ContainsKey(local.Replica.Id) && _polls == 0 && !_isFirstToShare) return;
         var members = local.Members!;
         var authors = Enumerable.Range(first, local.Replica.Log.Count - first).Select(members.Sealed.AuthorOf);
         if (!authors.Intersect(members.Keys.Select(key => key.Id)).Any()) return;
         setup.SyncedSpaces.TryRemove(local.Replica.Id, out _);
-        _polls = 0;
+        (_polls, _isFirstToShare) = (0, false);
     }
 
     /// <summary>Handles the response to <see cref="ObjectEffect.ReportProgress"/>.</summary>
@@ -77,7 +80,34 @@ internal sealed class SealUpkeep(LocalObject local, ObjectMachineSetup setup, Ac
         if (!_isArmed) return;
         bool isDue = mayWrite && local.Replica.Log.Count > _entriesAtLastSeal && new SealWriter(local, Space!).IsDue;
         (_isArmed, _isHeldBack) = (false, isDue && !HasSynced);
-        if (!isDue || _isHeldBack) return;
+        if (isDue && !_isHeldBack) Seal(admit);
+    }
+
+    /// <summary>Seals if a command invites, adds or promotes somebody, and a seal is due.</summary>
+    /// <param name="commands">The commands that are written next.</param>
+    /// <param name="admit">See <see cref="ObjectMachine.Admit"/>.</param>
+    public void BeforeWrite(IReadOnlyList<IObjectCommand> commands, Func<Entry, Judgement>? admit)
+    {
+        if (local.Replica.Object is not SealedObject obj || !commands.Any(IsAdmission)) return;
+        if (SealWriter.Of(local) is not { } seals) return;
+        _isFirstToShare |= !WasShared(obj);
+        if (!seals.IsDue) return;
+        if (HasSynced || _isFirstToShare) Seal(admit);
+        else carryOut(new ObjectEffect.Warn("a new writer can get ahead of the changes that are not final yet. Sync first, so that this device seals them"));
+    }
+
+    private static bool IsAdmission(IObjectCommand command) => command switch
+    {
+        MemberMessages.LetIn or MemberMessages.LetInKnown => true,
+        MemberMessages.Decide decide => decide.All.Items.ToArray().Any(one => Change.Read(one, isVerified: true) is Change.GrantRight or Change.OpenLink),
+        _ => false,
+    };
+
+    private static bool WasShared(SealedObject obj) =>
+        obj.Scope.TagsWithKey(SealedTags.Link).Any() || obj.Scope.TagsWithKey(SealedTags.CardPerson).DistinctBy(tag => tag.Value).Skip(1).Any();
+
+    private void Seal(Func<Entry, Judgement>? admit)
+    {
         var result = local.Write([new SpaceMessages.Write(SpacePayloads.Seal)], setup.Identity, admit);
         _entriesAtLastSeal = local.Replica.Log.Count;
         if (result.Admitted.Count > 0) carryOut(new ObjectEffect.Wrote(result.Admitted, By: null));
