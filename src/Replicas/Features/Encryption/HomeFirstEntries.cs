@@ -59,6 +59,13 @@ internal static class HomeFirstEntries
         entries.Count > 1 && ((entries[1].Payload as Literal.Map)?["change"] as Literal.Array)?.Items.ToArray() is [Literal.Map only]
             && card.Map.Equals(only["card"]);
 
+    /// <summary>Returns true if a private object is a home object that the view can decrypt.</summary>
+    public static bool IsHome(MemberView view)
+    {
+        bool isCreatedByPhrase = view.Sealed.Owners.ContainsKey(view.Sealed.AuthorOf(0));
+        return isCreatedByPhrase && CreatePayload.Equals(view.Contents?.Scope.PayloadOf(0));
+    }
+
     private sealed class Payloads : IPayloadSource
     {
         public Dictionary<ContentHash, Literal.Map> All { get; } = [];

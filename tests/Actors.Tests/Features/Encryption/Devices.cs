@@ -42,7 +42,11 @@ internal sealed class Devices : IAsyncDisposable
     {
         await from.PrivateIndex.UpdateAsync();
         foreach (var id in ids.Length > 0 ? ids : PrivateObjects.In(from.Journal))
-            await to.Objects.TakeAsync(id, await (await from.OpenAsync(id, Cancel)).LogAsync(Cancel).ToListAsync(Cancel), null, Cancel);
+        {
+            // An import returns once its last entry is stored, so that must be a new one.
+            var news = await (await from.OpenAsync(id, Cancel)).LogAsync(Cancel).Where(entry => !to.Journal.Contains(id, entry.Hash)).ToListAsync(Cancel);
+            if (news.Count > 0) await to.Objects.TakeAsync(id, news, null, Cancel);
+        }
     }
 
     public static async Task<ContentHash> TextAsync(HhsNode node, string name, string text)

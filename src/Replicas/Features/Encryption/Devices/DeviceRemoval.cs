@@ -28,26 +28,22 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         // Sync first. The revocation invalidates every change by the revoked device that this device has not received yet.
         await _fetch.CatchUpAsync().ConfigureAwait(false);
         var homeId = HomeFirstEntries.Create(_person).Hash;
-        if (home.Id == homeId) await home.UpdateAsync().ConfigureAwait(false);
-        var record = _fetch.IsStored(homeId) ? await HomeRecord.ReadAsync(await host.FollowAsync(homeId).ConfigureAwait(false)).ConfigureAwait(false)
-            : HomeRecord.Empty;
-        var keys = SameDevice.KeysOf(record, device);
+        if (home.Id == homeId) await TryUpdateHomeAsync().ConfigureAwait(false);
+        var record = await home.ReadAsync(homeId).ConfigureAwait(false);
+        var keys = SameDevice.KeysOf(await home.ReadHistoryAsync(homeId).ConfigureAwait(false), device);
         var revokedKeys = await RequireOwnKeysAsync(keys, device, record).ConfigureAwait(false);
-        // Fetch the user's objects that are missing here, in order to revoke the lost device in them too.
-        // This cannot be left to the user's other devices, because they may not have those objects either.
-        await _fetch.FetchAsync(record.Objects.Where(_fetch.ShouldFetch)).ConfigureAwait(false);
-        await _fetch.NameAllAsync(record).ConfigureAwait(false);
-        // Read the invitations first, because this device copies a revocation from the home object in the background, and then closes them.
-        var linksBefore = new Dictionary<ContentHash, IReadOnlyList<ObjectLink>>();
-        foreach (var id in home.Objects) linksBefore[id] = await (await host.FollowAsync(id).ConfigureAwait(false)).LinksAsync(cancel).ConfigureAwait(false);
         cancel.ThrowIfCancellationRequested();
 
+        // The local objects come first, because a thief can delay the fetch by listing objects that nobody has.
+        var local = home.Objects;
+        var objects = await RemoveFromAllAsync(local, keys, revokedKeys).ConfigureAwait(false);
         if (_fetch.IsStored(homeId)) await RevokeAsync(await host.FollowAsync(homeId).ConfigureAwait(false), revokedKeys).ConfigureAwait(false);
-        var objects = new List<ObjectRemoval>();
-        foreach (var id in home.Objects)
-        {
-            if (await RemoveFromAsync(id, keys, revokedKeys, linksBefore.GetValueOrDefault(id)).ConfigureAwait(false) is { } done) objects.Add(done);
-        }
+        // The missing objects cannot be left to the user's other devices, because they may not have those objects either.
+        await _fetch.FetchAsync(record.Objects.Where(_fetch.ShouldFetch)).ConfigureAwait(false);
+        objects.AddRange(await RemoveFromAllAsync(home.Objects.Except(local), keys, revokedKeys).ConfigureAwait(false));
+
+        await NameObjectsAsync(record, await home.ReadAsync(homeId).ConfigureAwait(false)).ConfigureAwait(false);
+        objects = objects.ConvertAll(one => one with { Object = _fetch.WithLocalName(one.Object.Id) });
         HomeField[] written = [.. record.Fields.Where(field => keys.Contains(field.Device))];
         return new(objects, [.. record.Objects.Where(one => !_fetch.IsStored(one.Id))], written);
     }
@@ -61,6 +57,31 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
             $"{one.Object.Name ?? one.Object.Id.ToString()}: {one.FailureReason}")];
         if (left.Length > 0) throw HhsException.Invalid($"the device is not removed from {string.Join("; ", left)}. It is removed from your other objects");
         return objects.Select(one => one.Object.Id).ToArray();
+    }
+
+    private async Task TryUpdateHomeAsync()
+    {
+        try
+        {
+            await home.UpdateAsync().ConfigureAwait(false);
+        }
+        catch (HhsException refused) when (OwnDevices.IsFinal(refused.Why))
+        {
+            // A thief can make the home object read-only, which must not prevent the revocation.
+        }
+    }
+
+    private async Task NameObjectsAsync(HomeRecord before, HomeRecord after)
+    {
+        await _fetch.NameAllAsync(after).ConfigureAwait(false);
+        var confirmed = after.Objects.Where(one => one is { IsTrusted: true, Name: not null }).Select(one => one.Id);
+        await _fetch.NameSuspectsAsync(before.Objects.ExceptBy(confirmed, one => one.Id), IsUnsharedAsync).ConfigureAwait(false);
+    }
+
+    private async Task<bool> IsUnsharedAsync(ObjectHandle obj)
+    {
+        if (await obj.MembersAsync().ConfigureAwait(false) is not [var owner] || owner.Person != phraseKey.KeyId) return false;
+        return (await obj.AllInvitationsAsync(CancellationToken.None).ConfigureAwait(false)).Links.Length == 0;
     }
 
     // Returns those keys of a device that belong to this user. Throws if there are none.
@@ -94,9 +115,18 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         return $"{key} is {what} in {name}, not a device of this recovery phrase. {MessageHints.RemoveUser} {member.Person}";
     }
 
+    private async Task<List<ObjectRemoval>> RemoveFromAllAsync(IEnumerable<ContentHash> ids, IReadOnlySet<KeyId> keys, IReadOnlyList<KeyId> revokedKeys)
+    {
+        var objects = new List<ObjectRemoval>();
+        foreach (var id in ids)
+        {
+            if (await RemoveFromAsync(id, keys, revokedKeys).ConfigureAwait(false) is { } done) objects.Add(done);
+        }
+        return objects;
+    }
+
     // Revokes the device in one object. Returns null if neither the user nor the device is a member of that object.
-    private async Task<ObjectRemoval?> RemoveFromAsync(
-        ContentHash id, IReadOnlySet<KeyId> keys, IReadOnlyList<KeyId> revokedKeys, IReadOnlyList<ObjectLink>? linksBefore)
+    private async Task<ObjectRemoval?> RemoveFromAsync(ContentHash id, IReadOnlySet<KeyId> keys, IReadOnlyList<KeyId> revokedKeys)
     {
         var obj = await host.FollowAsync(id).ConfigureAwait(false);
         var members = await obj.MembersAsync().ConfigureAwait(false);
@@ -105,13 +135,11 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         // If this node is a relay, it may store that user's home object, which must be left alone.
         bool isMember = members.Any(one => one.Devices.Any(keys.Contains)) && !PrivateObjects.IsHome(host.Journal, id);
         if (!isMember && !members.Any(one => one.Person == phraseKey.KeyId)) return null;
-        var links = (linksBefore ?? []).Concat(await obj.LinksAsync().ConfigureAwait(false));
+        var links = await obj.LinksAsync().ConfigureAwait(false);
         // If the device joined by invitation before it became one of this user's devices, the object lists it as a separate user. Remove that user too.
         foreach (var guest in members.Where(one => one.Person != phraseKey.KeyId && one.Devices.Count > 0 && one.Devices.All(keys.Contains)))
             await OwnDevices.TryApplyAsync(obj, new LinkMessages.SendAway(guest.Person.ToString())).ConfigureAwait(false);
         await RevokeAsync(obj, revokedKeys).ConfigureAwait(false);
-        // Run the object's automatic maintenance, which closes the invitations that the revoked device created.
-        await OwnDevices.TryApplyAsync(obj, new LinkMessages.Tend()).ConfigureAwait(false);
         await Sealing.WarnIfSealerIsGoneAsync(obj, Warn).ConfigureAwait(false);
 
         var open = await obj.LinksAsync().ConfigureAwait(false);
@@ -122,11 +150,9 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
 
     private async Task RevokeAsync(ObjectHandle obj, IReadOnlyList<KeyId> revokedKeys)
     {
-        foreach (var key in revokedKeys)
-        {
-            var revoke = new MemberMessages.Decide(new Change.Strikes(DeviceRevocation.Create(_person, key.ToString()))) { By = _person };
-            await OwnDevices.TryApplyAsync(obj, revoke).ConfigureAwait(false);
-        }
+        foreach (var key in revokedKeys) await PhraseRevocation.WriteAsync(obj, _person, key).ConfigureAwait(false);
+        // Run the object's automatic maintenance, which closes the invitations that the revoked device created.
+        await OwnDevices.TryApplyAsync(obj, new LinkMessages.Tend()).ConfigureAwait(false);
     }
 
     private static string? ReasonStillReadable(ObjectMember? member) => member switch

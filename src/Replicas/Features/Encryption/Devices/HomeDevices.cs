@@ -43,6 +43,12 @@ internal sealed class HomeDevices
     /// <summary>The cards of the devices that are not revoked.</summary>
     public IReadOnlyList<Card> Cards => [.. _cards.Values.Where(card => !IsRemoved(card.Device.KeyId))];
 
+    /// <summary>Whether the user has revoked any device.</summary>
+    public bool HasRevocations => _revocations.Count > 0;
+
+    /// <summary>Returns whether a device is the user's, or was until its revocation.</summary>
+    public bool HasCard(KeyId device) => _cards.ContainsKey(device);
+
     /// <summary>Returns whether the user has revoked a device.</summary>
     public bool IsRemoved(KeyId device) => _revocations.ContainsKey(device);
 
@@ -54,16 +60,18 @@ internal sealed class HomeDevices
     {
         try
         {
-            if (await obj.ProgressAsync().ConfigureAwait(false) is { Peers: > 0, IsSynced: false }) return false;
+            bool isBehind = await obj.ProgressAsync().ConfigureAwait(false) is { Peers: > 0, IsSynced: false };
             var members = await obj.MembersAsync().ConfigureAwait(false);
-            if (members.FirstOrDefault(one => one.Person == _person)?.Devices is not { } known) return null;
-            if (!members.SelectMany(one => one.Devices).Intersect(own).Any()) return null;
+            var known = members.FirstOrDefault(one => one.Person == _person)?.Devices;
+            bool isMember = members.SelectMany(one => one.Devices).Intersect(own).Any();
+            if (known is null || !isMember) return isBehind ? false : null;
+            // A thief can keep the sync from ending, so a device that still reads is revoked at once.
+            await RevokeAsync(obj, known.Except(own)).ConfigureAwait(false);
+            if (isBehind) return false;
             foreach (var card in Cards.Where(card => !known.Contains(card.Device.KeyId)))
                 await TryWriteAsync(obj, new Change.AddDevice(card)).ConfigureAwait(false);
-            // Copy the revocations, but never revoke this device's current key. Its earlier keys are revoked as usual.
-            // A device has such a key if it was lost, found, and added again with a new key.
-            foreach (var (_, revocation) in _revocations.Where(one => known.Contains(one.Key) && one.Key != own[^1]))
-                await TryWriteAsync(obj, new Change.Strikes(revocation)).ConfigureAwait(false);
+            // The rest are devices whose cards can still arrive, and the earlier keys of this device, if it was lost and added again.
+            await RevokeAsync(obj, All.Where(device => device != own[^1])).ConfigureAwait(false);
             return true;
         }
         catch (HhsException)
@@ -72,13 +80,18 @@ internal sealed class HomeDevices
         }
     }
 
+    private async Task RevokeAsync(ObjectHandle obj, IEnumerable<KeyId> devices)
+    {
+        foreach (var device in devices.Where(IsRemoved)) await TryWriteAsync(obj, new Change.Strikes(_revocations[device])).ConfigureAwait(false);
+    }
+
     private static async Task TryWriteAsync(ObjectHandle obj, Change change)
     {
         try
         {
             await obj.ApplyAsync(new MemberMessages.Decide(change)).ConfigureAwait(false);
         }
-        // The object refuses the change because it conflicts with another member's membership change. That member's change stands, so ignore the error.
+        // The object has the change already, or another member's conflicting change, which stands.
         catch (HhsException refused) when (refused.Why.Code == RejectCode.InvalidOperation)
         {
         }

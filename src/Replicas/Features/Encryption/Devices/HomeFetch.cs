@@ -121,14 +121,33 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
             if (record.MoveOf(old) is not { } move || !IsStored(move.To) || !named.Add(move.To)) continue;
             // The home object (the user's list of objects) says that a copy replaces this object. A stolen device could have forged that.
             // So the copy takes over the object's name only if the owner has confirmed the replacement with a notice in the old object.
+            // A real notice is signed for an earlier phrase or for another person, so never with a key that is in this home object.
             var notes = IsStored(old) ? (await (await OpenAsync(old).ConfigureAwait(false)).StatusAsync().ConfigureAwait(false)).Moves : [];
-            if (notes.Any(note => note.To == move.To)) await TransferNamesAsync(old, move.To).ConfigureAwait(false);
+            bool isConfirmed = notes.Any(note => note.To == move.To && !record.Devices.HasCard(note.Device));
+            if (isConfirmed) await TransferNamesAsync(old, move.To).ConfigureAwait(false);
             else IsWaitingForMoveNotice = true;
         }
         foreach (var one in stored.Where(one => one.IsTrusted))
         {
             SaveInviter(one);
             if (one.Name is not null && !named.Contains(one.Id)) await NameAsync(one.Name, one.Id).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Names the unnamed private objects among those that a thief may have listed.</summary>
+    /// <param name="listed">The objects.</param>
+    /// <param name="isSafeAsync">
+    /// Returns false if the thief may read the object's future changes. It is then called <c>NAME-unverified</c>, so that no app opens it by accident.
+    /// </param>
+    public async Task NameSuspectsAsync(IEnumerable<HomeObject> listed, Func<ObjectHandle, Task<bool>> isSafeAsync)
+    {
+        var unnamed = home.Objects.Except(new LocalNames(host.Journal).All.Select(name => name.Id));
+        foreach (var one in listed.Where(one => one.IsTrusted).IntersectBy(unnamed, one => one.Id))
+        {
+            SaveInviter(one);
+            if (one.Name is null) continue;
+            bool isSafe = await isSafeAsync(await OpenAsync(one.Id).ConfigureAwait(false)).ConfigureAwait(false);
+            await NameAsync(isSafe ? one.Name : $"{one.Name}-unverified", one.Id).ConfigureAwait(false);
         }
     }
 

@@ -9,12 +9,15 @@ namespace Hhs.Actors.Node;
 /// Each field name has two words. A field named <c>OBJECTID DEVICEID</c> says that a device has an object.
 /// Other fields are named by a kind and a key, as in <c>person KEYID</c>. Source: docs/protocol/private.md#home.
 /// </remarks>
-/// <param name="Fields">All fields, sorted by name.</param>
+/// <param name="Fields">The fields that the user's devices have written, including revoked devices, sorted by name.</param>
 /// <param name="Devices">The user's devices, according to the object's log.</param>
 internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices Devices)
 {
     /// <summary>An instance without fields or devices, for a device that has no home object (the user's private list of devices and objects).</summary>
     public static readonly HomeRecord Empty = new([], new());
+
+    /// <summary>The objects that are listed by other people, whom a stolen device has made members.</summary>
+    public IReadOnlyList<ContentHash> ListedByStrangers { get; private init; } = [];
 
     /// <summary>The names that the user has given to people and devices.</summary>
     public HomeNames Names => new(this);
@@ -26,15 +29,24 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
     public static async Task<HomeRecord> ReadAsync(ObjectHandle home)
     {
         // Read the fields first and the log second. Each field's author is looked up in the log, so the log must be at least as new as the fields.
-        var fields = await FieldsAsync(home).ConfigureAwait(false);
+        var fields = await OrEmptyAsync(new RecordHandle(home).FieldsAsync(null, CancellationToken.None)).ConfigureAwait(false);
         var log = await PrivateLog.ReadAsync(home).ConfigureAwait(false);
-        var read = new List<HomeField>();
-        foreach (var field in fields)
+        return From(fields.Select(field => HomeField.Read(field.Name, field.Value, log.AuthorOf(field.Winner.Entry))), log);
+    }
+
+    /// <summary>Works like <see cref="ReadAsync"/>, but returns every value that a field has ever had, because a thief can remove fields.</summary>
+    public static async Task<HomeRecord> ReadHistoryAsync(ObjectHandle home)
+    {
+        var log = await PrivateLog.ReadAsync(home).ConfigureAwait(false);
+        var entries = log.Entries;
+        var operations = await OrEmptyAsync(home.AskAsync<IReadOnlyList<Literal?>>(new MemberMessages.GetOperations(entries))).ConfigureAwait(false);
+        var read = new List<HomeField?>();
+        foreach (var (entry, operation) in entries.Zip(operations))
         {
-            if (field.Name.Split(' ') is not [var kind, var key] || field.Value is not Literal.Map value) continue;
-            read.Add(new(kind, key, value, log.AuthorOf(field.Winner.Entry)));
+            if ((operation as Literal.Map)?["fields"] is not Literal.Map written) continue;
+            foreach (var (name, value) in written.Entries) read.Add(HomeField.Read(name, value, log.AuthorOf(entry)));
         }
-        return new(read, new(log));
+        return From(read, log);
     }
 
     /// <summary>Returns the fields of one kind, such as <c>person</c>.</summary>
@@ -47,13 +59,14 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
     public bool IsTrusted(HomeField field) => !Devices.IsRemoved(field.Device);
 
     /// <summary>Looks up which copy replaced an object after a change of the recovery phrase. Returns null if the object was not replaced.</summary>
-    public HomeMove? MoveOf(ContentHash id) => ValueOf(HomeMove.Kind, id.ToString()) is { } value ? HomeMove.Read(value) : null;
+    public HomeMove? MoveOf(ContentHash id) =>
+        Of(HomeMove.Kind).Where(IsTrusted).FirstOrDefault(field => field.Key == id.ToString()) is { } move ? HomeMove.Read(move.Value) : null;
 
     /// <summary>The user's private objects that this record lists, sorted by id.</summary>
     public IReadOnlyList<HomeObject> Objects =>
     [
         .. Fields.Where(one => one.Object is not null).GroupBy(one => one.Kind).OrderBy(of => of.Key, StringComparer.Ordinal)
-            .Select(of => ObjectOf([.. of.OrderByDescending(IsTrusted)])),
+            .Select(of => ObjectOf([.. of.Any(IsTrusted) ? of.Where(IsTrusted) : of])),
     ];
 
     /// <summary>Returns the objects that have a name on any of the user's devices, except on revoked ones. Those that a copy has replaced come last.</summary>
@@ -65,6 +78,13 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
         return Objects.Where(one => ids.Contains(one.Id)).OrderBy(one => MoveOf(one.Id) is not null);
     }
 
+    private static HomeRecord From(IEnumerable<HomeField?> fields, PrivateLog log)
+    {
+        var devices = new HomeDevices(log);
+        var isOwn = fields.OfType<HomeField>().ToLookup(field => devices.HasCard(field.Device));
+        return new([.. isOwn[true]], devices) { ListedByStrangers = [.. isOwn[false].Select(field => field.Object).OfType<ContentHash>()] };
+    }
+
     private HomeObject ObjectOf(HomeField[] fields)
     {
         return new(fields[0].Object!.Value, Text("name"), Text("from")) { IsTrusted = IsTrusted(fields[0]) };
@@ -72,11 +92,11 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
         string? Text(string property) => fields.Select(field => field.Value.Text(property)).FirstOrDefault(text => text is not null);
     }
 
-    private static async Task<IReadOnlyList<RecordField>> FieldsAsync(ObjectHandle home)
+    private static async Task<IReadOnlyList<T>> OrEmptyAsync<T>(Task<IReadOnlyList<T>> reading)
     {
         try
         {
-            return await new RecordHandle(home).FieldsAsync(null, CancellationToken.None).ConfigureAwait(false);
+            return await reading.ConfigureAwait(false);
         }
         catch (HhsException refused) when (AccessErrors.IsUnreadable(refused.Why))
         {
@@ -92,6 +112,10 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
 /// <param name="Device">The device that wrote the field, as its signature in the log proves.</param>
 internal sealed record HomeField(string Kind, string Key, Literal.Map Value, KeyId Device)
 {
+    /// <summary>Returns null if the name or the value has another form.</summary>
+    public static HomeField? Read(string name, Literal? value, KeyId device) =>
+        name.Split(' ') is [var kind, var key] && value is Literal.Map map ? new(kind, key, map, device) : null;
+
     /// <summary>The field's full name.</summary>
     public string Name => $"{Kind} {Key}";
 

@@ -98,7 +98,10 @@ internal sealed class ObjectMover(
         var members = (await old.AskAsync<MemberList>(new MemberMessages.GetMembers(), at).ConfigureAwait(false)).Persons.Select(ObjectMember.Of)
             .Where(one => one.Person != pending.Person && !former.Contains(one.Person.ToString())).ToArray();
         if (members.Length == 0) return [];
-        var cards = (await PrivateLog.ReadAsync(old).ConfigureAwait(false)).Cards.DistinctBy(card => (card.Person.KeyId, card.Device.KeyId)).ToArray();
+        // A device can have been revoked since that version, or only in another object.
+        var revoked = new KnownRevocations(host.Journal).All().Select(one => (one.Person.KeyId, one.Device));
+        var log = await PrivateLog.ReadAsync(old).ConfigureAwait(false);
+        Card[] cards = [.. log.Cards.ExceptBy(revoked, card => (card.Person.KeyId, card.Device.KeyId.ToString()))];
         // Find the people who were ever added to the copy, and skip them below.
         // Otherwise repeating this step would bring back a member who was removed from the copy.
         var decided = (await PrivateLog.ReadAsync(copy).ConfigureAwait(false)).Cards.Select(card => card.Person.KeyId).ToHashSet();

@@ -25,7 +25,7 @@ internal sealed class PersonHome(IPersonHost host)
 {
     private readonly DeviceUser _own = new(host.Journal, host.Identity);
     private readonly SemaphoreSlim _gate = new(1, 1);
-    private readonly HashSet<ContentHash> _objects = [];
+    private readonly HashSet<ContentHash> _objects = [], _warnedOf = [];
     private readonly NewPrivateObjects _newObjects = new(host.Journal);
     // The stored size of the home object (the user's list of objects) when it was last read. A different size shows that it has changed.
     private long _bytesAtLastRead = -1;
@@ -104,10 +104,13 @@ internal sealed class PersonHome(IPersonHost host)
             // This step works regardless, because its data is not encrypted.
             await PropagateDevicesAsync(home.Id, record.Devices, [.. localFields.Entries.ToArray().Select(field => IdIn(field.Key)!.Value)])
                 .ConfigureAwait(false);
+            WarnOfStrangers(home, record);
+            // Any command first removes the members and invitations that a stolen device has left. See HomeStrangers.
+            if (record.Devices.HasRevocations) await OwnDevices.TryApplyAsync(home, new LinkMessages.Tend()).ConfigureAwait(false);
             if (FetchesAll) await Fetch.FollowAllAsync(record).ConfigureAwait(false);
             _isBehind |= FetchesAll && Fetch.IsWaitingForMoveNotice;
             localFields = LocalObjectFields();   // Read the local objects again, to include the names that were just assigned.
-            var before = record.Fields.ToDictionary(field => field.Name, field => field.Value);
+            var before = record.Fields.Where(record.IsTrusted).ToDictionary(field => field.Name, field => field.Value);
             var changed = localFields.Entries.ToArray().Where(field => !field.Value.Equals(before.GetValueOrDefault(field.Key)))
                 .Select(field => (field.Key, (Literal.Map?)field.Value));
             await WriteAsync(home, [.. changed, .. DeviceFields(record)]).ConfigureAwait(false);
@@ -139,11 +142,13 @@ internal sealed class PersonHome(IPersonHost host)
     /// Reads the local copy of the home object (the user's private list of devices and objects), without waiting for peers.
     /// The result is empty if there is no copy.
     /// </summary>
-    public async Task<HomeRecord> ReadAsync()
-    {
-        if (Id is not { } id || !host.Journal.Contains(id, id)) return HomeRecord.Empty;
-        return await HomeRecord.ReadAsync(await host.FollowAsync(id).ConfigureAwait(false)).ConfigureAwait(false);
-    }
+    public Task<HomeRecord> ReadAsync() => ReadAsync(Id);
+
+    /// <summary>Reads the local copy of any home object, such as that of an earlier phrase. The result is empty if there is no copy.</summary>
+    public Task<HomeRecord> ReadAsync(ContentHash? id) => ReadAsync(id, HomeRecord.ReadAsync);
+
+    /// <inheritdoc cref="HomeRecord.ReadHistoryAsync"/>
+    public Task<HomeRecord> ReadHistoryAsync(ContentHash? id) => ReadAsync(id, HomeRecord.ReadHistoryAsync);
 
     /// <summary>
     /// Writes fields to the home object (the user's private record of devices and objects), and removes the fields whose value is null.
@@ -223,6 +228,12 @@ internal sealed class PersonHome(IPersonHost host)
     // This device's current key in private objects, as named in its certificate (card).
     private KeyId Device => _own.Known!.Value.Card.Device.KeyId;
 
+    private async Task<HomeRecord> ReadAsync(ContentHash? home, Func<ObjectHandle, Task<HomeRecord>> read)
+    {
+        if (home is not { } id || !host.Journal.Contains(id, id)) return HomeRecord.Empty;
+        return await read(await host.FollowAsync(id).ConfigureAwait(false)).ConfigureAwait(false);
+    }
+
     private static async Task WriteAsync(ObjectHandle home, IReadOnlyList<(string Field, Literal.Map? Value)> fields)
     {
         var record = new RecordHandle(home);
@@ -230,6 +241,16 @@ internal sealed class PersonHome(IPersonHost host)
         foreach (var batch in set.Chunk(RecordPayloads.FieldsMax)) await record.SetAsync(batch).ConfigureAwait(false);
         var removed = fields.Where(one => one.Value is null).Select(one => one.Field);
         foreach (string[] batch in removed.Chunk(RecordPayloads.FieldsMax)) await record.RemoveAsync(batch).ConfigureAwait(false);
+    }
+
+    // Earlier releases took names from any member of the home object.
+    private void WarnOfStrangers(ObjectHandle home, HomeRecord record)
+    {
+        foreach (var id in record.ListedByStrangers.Where(_objects.Contains).Where(_warnedOf.Add))
+        {
+            string name = Fetch.WithLocalName(id).Name ?? id.ToString();
+            home.Host.Runtime.Warn($"another person has listed '{name}' as yours, probably with a stolen device: check its members before you write to it");
+        }
     }
 
     private IEnumerable<(string Field, Literal.Map? Value)> DeviceFields(HomeRecord record)
@@ -248,7 +269,8 @@ internal sealed class PersonHome(IPersonHost host)
         var own = new MemberKeys(host.Journal, host.Identity).Ids;
         // This marker records which version of the device list was copied into an object. It is kept in the local store.
         // If it were shared among the user's devices, a stolen device could fake it to stop its own revocation from being copied.
-        byte[] marker = Encoding.ASCII.GetBytes($"{home} {devices.Version}");
+        // The suffix repeats the work of releases that left out the revocations of devices which the object did not know.
+        byte[] marker = Encoding.ASCII.GetBytes($"{home} {devices.Version}{(devices.HasRevocations ? " all" : "")}");
         _isBehind = false;
         if (devices.Version <= 1) return;
         foreach (var id in objects)

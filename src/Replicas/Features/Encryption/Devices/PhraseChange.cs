@@ -62,7 +62,7 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         var fetch = new HomeFetch(host, home) { OnProgress = OnProgress };
         await fetch.CatchUpAsync().ConfigureAwait(false);
         var pending = await BeginAsync(words, move).ConfigureAwait(false);
-        var old = await ReadAsync(pending.FromHome).ConfigureAwait(false);
+        var old = await home.ReadAsync(pending.FromHome).ConfigureAwait(false);
         var record = await ChangeHomeAsync(words, pending, old).ConfigureAwait(false);
 
         var named = record.Objects.Concat(old.Objects).Where(one => one.IsTrusted).DistinctBy(one => one.Id);
@@ -72,13 +72,11 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         foreach (var one in old.Objects.Where(one => !one.IsTrusted && !fetch.IsStored(one.Id)))
             Report(new(one.Id, one.Name) { Problem = $"It was not fetched: {OwnDevices.UntrustedRejection(one.Id).Detail}. Then repeat this." });
         await fetch.NameAllAsync(record).ConfigureAwait(false);
-        // Also take object names from the old phrase's list of objects.
-        // Leave out its records of which copy replaces which object, because a thief with the old phrase may have forged those.
-        await fetch.NameAllAsync(old with { Fields = [.. old.Fields.Where(field => field.Object is not null)] }).ConfigureAwait(false);
+        var former = record.Of(Former).Where(record.IsTrusted).Select(field => field.Key).ToHashSet();
+        await fetch.NameSuspectsAsync(old.Objects, IsSafeAsync).ConfigureAwait(false);
 
         var person = new MemberSecret(words);
         var paper = Card.Create(person, PaperDevice.Of(person));
-        var former = record.Of(Former).Where(record.IsTrusted).Select(field => field.Key).ToHashSet();
         var mover = new ObjectMover(host, home, pending, former, ShouldAddMember);
         await mover.DropIncompleteAsync(record).ConfigureAwait(false);
         foreach (var id in home.Objects)
@@ -89,7 +87,7 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
             await _devices.JoinAsync(id, person).ConfigureAwait(false);
             var members = await obj.MembersAsync().ConfigureAwait(false);
             if (members.Any(one => one.Person == words.KeyId && one.Right == MemberRight.Own)) continue;
-            bool isOwn = members.Any(one => one.Right == MemberRight.Own && former.Contains(one.Person.ToString()));
+            bool isOwn = members.Any(IsFormerOwner);
             var outcome = OutcomeOf(fetch.WithLocalName(id), members, paper, former, pending.Moves);
             if (isOwn && pending.Moves) Report(await mover.MoveAsync(obj, outcome, record.MoveOf(id)).ConfigureAwait(false));
             else if (isOwn || outcome.OldWordsOpen || outcome.NewWordsOpen) Report(outcome);
@@ -97,6 +95,12 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         await home.UpdateAsync().ConfigureAwait(false);
         if (missing.Count == 0) PendingPhrase.Delete(host.Journal);
         return outcomes;
+
+        bool IsFormerOwner(ObjectMember member) => member.Right == MemberRight.Own && former.Contains(member.Person.ToString());
+
+        // A thief with the old phrase can have listed any object. Those of the user are replaced by copies, which the thief cannot read.
+        async Task<bool> IsSafeAsync(ObjectHandle obj) =>
+            !pending.Moves || (await obj.MembersAsync(cancel).ConfigureAwait(false)).Any(IsFormerOwner);
 
         void Report(NewWordsOutcome outcome)
         {
@@ -109,7 +113,7 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
     {
         var currentUser = _own.GetOrCreate().Card.Person.KeyId;
         var record = await home.ReadAsync().ConfigureAwait(false);
-        if (record.ValueOf(Former, words.KeyId.ToString()) is not null)
+        if (await IsEarlierAsync(words.KeyId.ToString()).ConfigureAwait(false))
             throw HhsException.Invalid("this is an earlier recovery phrase of yours, not a new one");
         var pending = PendingPhrase.Load(host.Journal);
         if (pending?.Person != words.KeyId)
@@ -125,6 +129,14 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         return pending;
     }
 
+    // A thief with the old phrase can list the new one as an earlier one. So an announcement outweighs the word of another device.
+    private async Task<bool> IsEarlierAsync(string person)
+    {
+        var history = await home.ReadHistoryAsync(home.Id).ConfigureAwait(false);
+        bool isAnnounced = history.Of(Phrase).Any(field => field.Value.Text("person") == person);
+        return history.Of(Former).Any(field => field.Key == person && (_keys.Has(field.Device) || !isAnnounced));
+    }
+
     // Switches to the new phrase's home object (the user's private list of devices and objects).
     // It copies the trustworthy fields from the old home object, and returns the contents of the new one.
     private async Task<HomeRecord> ChangeHomeAsync(SecretKey words, PendingPhrase pending, HomeRecord old)
@@ -136,9 +148,10 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         bool isAnnounced = old.Of(Phrase).Any(field => !_keys.Has(field.Device));
         var record = await _devices.SwitchUserAsync(words, isAnnounced ? host.PeerTimeout : UnannouncedTimeout).ConfigureAwait(false);
         var fields = old.Fields.Where(field => IsCarriedOver(field, old)).Select(field => (field.Name, field.Value)).ToList();
+        fields.RemoveAll(field => field.Name == $"{Former} {words.KeyId}");
         if (pending.From != words.KeyId) fields.Add(($"{Former} {pending.From}", Literal.Map.Empty));
         fields.Add(($"{HomeNames.Device} {PaperDevice.Of(new(words)).Id}", HomeNames.ToValue("recovery phrase")));
-        var has = record.Fields.Select(field => field.Name).ToHashSet();
+        var has = record.Fields.Where(record.IsTrusted).Select(field => field.Name).ToHashSet();
         await home.WriteAsync([.. fields.DistinctBy(field => field.Name).Where(field => !has.Contains(field.Name))]).ConfigureAwait(false);
         bool isAlreadyAnnounced = old.Of(Phrase).Any(field =>
             field.Value.Text("person") == words.KeyId.ToString() && field.Value.Has("moved") == pending.Moves);
@@ -196,9 +209,6 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         };
         return new(obj.Id, obj.Name) { NewWordsOpen = opens, OldWordsOpen = old is not null, Problem = problem };
     }
-
-    private async Task<HomeRecord> ReadAsync(ContentHash? id) => id is { } old && host.Journal.Contains(old, old)
-        ? await HomeRecord.ReadAsync(await host.FollowAsync(old).ConfigureAwait(false)).ConfigureAwait(false) : HomeRecord.Empty;
 
     /// <summary>A device's announcement that it has switched to a new recovery phrase.</summary>
     /// <param name="Person">The user key id of the new phrase.</param>

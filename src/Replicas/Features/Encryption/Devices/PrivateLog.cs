@@ -14,6 +14,9 @@ internal sealed class PrivateLog
     private readonly List<Card> _cards = [];
     private readonly List<DeviceRevocation> _revocations = [];
 
+    /// <summary>The hashes of all entries.</summary>
+    public IReadOnlyList<ContentHash> Entries => [.. _authors.Keys];
+
     /// <summary>The key ids of the object's owners.</summary>
     public IReadOnlyList<KeyId> Owners { get; private set; } = [];
 

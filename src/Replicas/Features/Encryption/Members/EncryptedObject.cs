@@ -55,7 +55,7 @@ internal sealed class EncryptedObject(LocalObject local)
         if (command is ObjectMessages.At at) command = at.Command;
         if (Members is not { } members) return LocalObject.NoReadAccess;
         if (IsSeal(command) && SealWriter.Of(local) is { } seals) return WriteSeal(command, seals, on, batch);
-        on = LimitHeads(on);
+        on = LimitHeads(RemoveStrangersFromHome(members, on, batch));
         return command is IMemberCommand change
             ? WriteMemberChange(change, members, on, batch)
             : WriteEdit(command, members, on, author, batch);
@@ -127,6 +127,15 @@ internal sealed class EncryptedObject(LocalObject local)
     private DagLog Log => local.Replica.Log;
 
     private AccessTracker.AccessState CurrentAccess => Members?.AccessAt(local.VisibleVersion) ?? AccessTracker.AccessState.NeverMember;
+
+    // Returns the version for the caller's own entries. Only those hand out keys, because strangers remain until the last removal.
+    private DagVersion RemoveStrangersFromHome(MemberView members, DagVersion on, LocalObject.Batch batch)
+    {
+        if (HomeStrangers.RemovalsFor(members) is not [_, ..] removals) return on;
+        bool isOnLatest = Log.Includes(on, Log.FrontierVersion);
+        foreach (var changes in removals) AppendAll(now => members.Entries(null, changes, now).Take(1), LimitHeads(Log.FrontierVersion), batch);
+        return isOnLatest ? Log.FrontierVersion : on;
+    }
 
     // Writes a change of members or invitations. Unlike an edit, this is allowed on a removed device, which may be rejoining by invitation,
     // or signing with the recovery phrase.

@@ -1,0 +1,32 @@
+using Hhs.Actors.Private;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>Finds the members and invitations that a stolen device has left in a home object, which is only for the devices of its owner.</summary>
+/// <remarks>They are removed once a device is revoked. Until then, the thief could add them again. Source: docs/protocol/private.md#home.</remarks>
+internal static class HomeStrangers
+{
+    /// <summary>Returns the changes of each entry that this device must write before it hands out a key. Other objects need none.</summary>
+    public static IReadOnlyList<Change[]> RemovalsFor(MemberView members)
+    {
+        var obj = members.Sealed;
+        if (!HomeFirstEntries.IsHome(members) || !Named(SealedTags.RevokedDevice).Any()) return [];
+        var latest = obj.Scope.Log.FrontierVersion;
+        var judge = obj.JudgeFrom(latest);
+        if (judge.Of(members.WritingKey.Id, latest) < Right.Own) return [];
+
+        var persons = Named(SealedTags.RightOf(Right.Read)).Where(person => judge.OfPerson(person, latest) is > Right.None and < Right.Own);
+        // An invitation that was opened twice is not open, but still admits a back-dated guest.
+        var links = Named(SealedTags.Link).Where(link => Counts(SealedTags.Link, link) && !Counts(SealedTags.Closed, link));
+        return
+        [
+            .. persons.Select(Change (person) => new Change.Takes(person, Right.Read)).Chunk(SealedEntry.ChangesMax),
+            .. links.Select(Change (link) => new Change.Closes(link)).Chunk(SealedEntry.ChangesMax),
+        ];
+
+        IEnumerable<string> Named(string key) => obj.Scope.TagsWithKey(key).Select(tag => tag.Value).Distinct();
+
+        bool Counts(string key, string link) => obj.EntriesTagged(latest, key, link).Any(judge.Counts);
+    }
+}

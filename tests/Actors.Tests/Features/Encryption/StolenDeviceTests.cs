@@ -1,0 +1,199 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
+using Hhs.Actors.Settings;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Sealed;
+using static Hhs.Actors.Tests.Private.Devices;
+
+namespace Hhs.Actors.Tests.Private;
+
+/// <summary>Eve has stolen Ann's tablet, and uses it in Ann's home object. Ann revokes it on her laptop.</summary>
+public sealed class StolenDeviceTests : IAsyncLifetime
+{
+    private readonly Devices _devices = new();
+    private HhsNode _laptop = null!, _tablet = null!;
+    private ContentHash _notes, _home;
+    private string _words = "";
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public async ValueTask InitializeAsync()
+    {
+        _laptop = await _devices.NewAsync();
+        _notes = await TextAsync(_laptop, "notes", "zebras");
+        _words = await WriteDownAsync(_laptop);
+        _tablet = await _devices.NewAsync(_laptop, _words);
+        _home = _laptop.PrivateIndex.Home.Id!.Value;
+    }
+
+    public ValueTask DisposeAsync() => _devices.DisposeAsync();
+
+    [Theory(Timeout = Hang.Test), InlineData(false), InlineData(true)]
+    public async Task A_member_whom_the_thief_added_to_home_neither_names_nor_sees_later_objects(bool isRevokedByEarlierRelease)
+    {
+        var eve = await _devices.MemberAsync(_tablet, _home, MemberRight.Manage);
+        var terms = new AccessInvitationTerms(MemberRight.Write, Uses: 5, Expires: null, For: null);
+        await (await eve.OpenAsync(_home, Cancel)).OpenInvitationAsync(SecretKey.Generate(SystemRandom.Instance), terms, Cancel);
+        var trap = await TextAsync(eve, "trap", "write here");
+        var evesHome = await eve.OpenAsync<RecordHandle>(_home, Cancel);
+        await evesHome.SetAsync($"{trap} {eve.KeyId}", Literal.Map.Of(("name", "diary")), Cancel);
+        await evesHome.SetAsync($"person {PersonOf(eve)}", HomeNames.ToValue("Bob"), Cancel);
+        await CarryAsync(eve, _laptop, _home);
+        var home = await _laptop.OpenAsync(_home, Cancel);
+
+        if (isRevokedByEarlierRelease) await home.ApplyAsync(Revocation() with { By = Phrase }, Cancel);
+        else await RevokeAsync();
+        Assert.Null(await _laptop.PrivateIndex.Home.Fetch.FollowNamedAsync("diary"));
+        Assert.Empty((await _laptop.PrivateIndex.Home.ReadAsync()).Names.People("Bob"));
+        await TextAsync(_laptop, "diary", "a secret");
+        await CarryAsync(_laptop, eve, _home);
+
+        Assert.Single(await home.MembersAsync(Cancel));
+        Assert.Empty(await home.LinksAsync(Cancel));
+        var last = await home.LogAsync(Cancel).LastAsync(entry => ((Literal.Map)entry.Payload).Has("content"), Cancel);
+        var read = await evesHome.Object.AskAsync<IReadOnlyList<Literal?>>(new MemberMessages.GetOperations([last.Hash]), null, Cancel);
+        Assert.Null(Assert.Single(read));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_object_that_only_the_thief_listed_gets_its_name_only_if_nobody_else_reads_it()
+    {
+        var (draft, trap) = (await TextAsync(_tablet, "draft", "lions"), await TextAsync(_tablet, "diary", "write here"));
+        await _devices.MemberAsync(_tablet, trap);
+        await CarryAsync(_tablet, _laptop);
+
+        await RevokeAsync();
+
+        Assert.Equal([("diary-unverified", trap), ("draft", draft), ("notes", _notes)], new LocalNames(_laptop.Journal).All);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_move_by_the_thief_takes_no_name_and_does_not_block_the_revocation()
+    {
+        var trap = await TextAsync(_tablet, "trap", "write here");
+        await CarryAsync(_laptop, _tablet);
+        await _tablet.PrivateIndex.UpdateAsync();
+        await _tablet.PrivateIndex.Home.WriteAsync([new HomeMove(trap, Position.Of(_notes)).FieldFor(_notes), ($"{_notes} {_laptop.KeyId}", null)]);
+        foreach (var id in (ContentHash[])[_notes, _home]) await (await _tablet.OpenAsync(id, Cancel)).ApplyAsync(new MoveMessages.Move(trap), Cancel);
+        await CarryAsync(_tablet, _laptop);
+        _laptop.PrivateIndex.FetchAll();
+
+        await RevokeAsync();
+
+        Assert.Equal(_notes, Named(_laptop, "notes"));
+        Assert.Null((await _laptop.PrivateIndex.Home.ReadAsync()).MoveOf(_notes));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_device_lists_its_objects_again_if_the_thief_has_rewritten_its_fields()
+    {
+        await _tablet.PrivateIndex.Home.WriteAsync([($"{_notes} {_laptop.KeyId}", Literal.Map.Of(("name", "notes")))]);
+        await CarryAsync(_tablet, _laptop);
+
+        await RevokeAsync();
+        await _laptop.PrivateIndex.UpdateAsync();
+
+        Assert.Single((await _laptop.PrivateIndex.Home.ReadAsync()).ObjectsNamed("notes"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_thief_cannot_hide_the_second_key_of_the_device()
+    {
+        await RevokeAsync();
+        await CarryAsync(_laptop, _tablet);
+        await _tablet.Devices.AddAsync(_words, Cancel);
+        await CarryAsync(_tablet, _laptop);
+        await _tablet.PrivateIndex.StopAsync();
+        var proof = Assert.Single((await _tablet.PrivateIndex.Home.ReadAsync()).Of(SameDevice.Kind));
+        await _tablet.PrivateIndex.Home.WriteAsync([(proof.Name, null)]);
+        await _laptop.Runtime.Host.ImportAsync(_home, await (await _tablet.OpenAsync(_home, Cancel)).LogAsync(Cancel).ToListAsync(Cancel));
+
+        await RevokeAsync();
+
+        Assert.Equal([_laptop.KeyId], Assert.Single(await MembersAsync(_notes)).Devices);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_back_dated_member_is_ignored_even_if_a_copy_of_the_revocation_came_first()
+    {
+        await (await _laptop.OpenAsync(_notes, Cancel)).ApplyAsync(Revocation(), Cancel);
+        await RevokeAsync();
+
+        await _devices.MemberAsync(_tablet, _notes);
+        await CarryAsync(_tablet, _laptop, _notes);
+
+        Assert.Single(await MembersAsync(_notes));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_revoked_device_stays_out_of_a_later_object_to_which_a_manager_brings_its_card()
+    {
+        await RevokeAsync();
+        var club = await TextAsync(_laptop, "club", "rules");
+        await _laptop.PrivateIndex.UpdateAsync();
+
+        var card = new DeviceUser(_tablet.Journal, _tablet.Identity).GetOrCreate().Card;
+        var add = new ObjectMessages.At(Position.Of(club), new MemberMessages.Decide(new Change.AddDevice(card)));
+        await (await _laptop.OpenAsync(club, Cancel)).ApplyAsync(add, Cancel);
+
+        Assert.Equal([_laptop.KeyId], Assert.Single(await MembersAsync(club)).Devices);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_move_to_a_new_phrase_gives_no_name_to_anothers_object_that_the_thief_listed()
+    {
+        var eve = await _devices.NewAsync();
+        var trap = await TextAsync(eve, "trap", "write here");
+        await _tablet.PrivateIndex.Home.WriteAsync([($"{trap} {_tablet.KeyId}", Literal.Map.Of(("name", "diary")))]);
+        await CarryAsync(_tablet, _laptop);
+        await CarryAsync(eve, _laptop, trap);
+
+        await _laptop.Devices.UseNewWordsAsync(RecoveryPhraseWords.New(), move: true, cancel: Cancel);
+
+        Assert.Equal("diary-unverified", _laptop.PrivateIndex.Home.Fetch.WithLocalName(trap).Name);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_thief_cannot_make_another_device_refuse_the_new_phrase_as_an_earlier_one()
+    {
+        var phone = await _devices.NewAsync(_laptop, _words);
+        string next = RecoveryPhraseWords.New();
+        await _laptop.Devices.UseNewWordsAsync(next, move: true, cancel: Cancel);
+        await CarryAsync(_laptop, _tablet, _home);
+        await _tablet.PrivateIndex.Home.WriteAsync([($"former {PersonOf(_laptop)}", Literal.Map.Empty), ($"phrase {_laptop.KeyId}", null)]);
+        await CarryAsync(_tablet, phone, _home);
+        await CarryAsync(_laptop, phone);
+
+        Assert.False(Assert.Single(await phone.Devices.UseNewWordsAsync(next, move: true, cancel: Cancel)).OldWordsOpen);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_copy_of_a_moved_object_leaves_out_a_members_device_that_was_revoked_since()
+    {
+        var bob = await _devices.NewAsync();
+        var club = await bob.OpenAsync(await TextAsync(bob, "club", "rules"), Cancel);
+        foreach (var device in (HhsNode[])[_laptop, _tablet]) await club.AddMemberAsync(await device.Devices.CardAsync(Cancel), cancel: Cancel);
+        string next = RecoveryPhraseWords.New();
+        await bob.Devices.UseNewWordsAsync(next, move: true, cancel: Cancel);
+        await CarryAsync(bob, _laptop, club.Id);
+        await RevokeAsync();
+        await CarryAsync(_laptop, bob, club.Id);
+
+        var moved = Assert.Single(await bob.Devices.UseNewWordsAsync(next, move: true, [PersonOf(_laptop)], Cancel));
+
+        var members = await (await bob.OpenAsync(moved.MovedTo!.Value, Cancel)).MembersAsync(Cancel);
+        Assert.Equal([_laptop.KeyId], members.Single(one => one.Person == PersonOf(_laptop)).Devices);
+    }
+
+    private MemberSecret Phrase => new(OwnDevices.ParsePhrase(_words));
+
+    private MemberMessages.Decide Revocation() => new(new Change.Strikes(DeviceRevocation.Create(Phrase, _tablet.KeyId.ToString())));
+
+    private async Task RevokeAsync() => await _laptop.Devices.RemoveAsync(_words, _tablet.KeyId, Cancel);
+
+    private async Task<IReadOnlyList<ObjectMember>> MembersAsync(ContentHash id) => await (await _laptop.OpenAsync(id, Cancel)).MembersAsync(Cancel);
+}
