@@ -64,7 +64,7 @@ internal sealed class FullCopyDriver : ObjectDriver
     public bool HasCaughtUp => _received.Count > 0 && _received.Values.All(heads => heads.HasCaughtUp(Loop.Now));
 
     /// <summary>The peers' latest heads whose entries are all stored here.</summary>
-    public IEnumerable<ContentHash> ReceivedHeads => _received.Values.SelectMany(heads => heads.Latest ?? Position.Empty);
+    public IEnumerable<ContentHash> ReceivedHeads => _received.Values.SelectMany(heads => heads.Latest ?? Position.Empty).Concat(Sync?.EarlierParts ?? []);
 
     /// <summary>Returns whether each of the entries is one of the heads, or precedes one of them.</summary>
     public bool IsIncluded(Position entries, IEnumerable<ContentHash> heads)

@@ -14,7 +14,6 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     private readonly Pusher _pusher = new(context);
     private readonly SyncSettings _settings = context.Settings;
     private TimeSpan _lastAnnounced = TimeSpan.MinValue;
-    private TimeSpan _partInterval = PartIntervalMin;
     private bool _isLazyRoundDue;
     private TimeSpan _lazyRoundAt, _lazyRoundDelay;
 
@@ -86,6 +85,8 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
 
     private void RecordFrontier(SyncPeer peer, Position announced)
     {
+        bool isPart = announced.Count == WireLimits.HashesMax;
+        peer.EarlierParts = isPart ? Position.Of([.. context.Replica.Frontier.Where(peer.HasAnnounced)]) : Position.Empty;
         peer.Announced = announced;
         if (Position.Of([.. announced.Where(context.Replica.Contains)]) is { Count: > 0 } known) peer.KnownHeads = known;
         peer.Stage.OnPeerFrontier(announced, context.ReplicaFor(peer));
@@ -101,7 +102,6 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
 
     public void OnEntriesAdded(IReadOnlyList<ContentHash> entries)
     {
-        _partInterval = PartIntervalMin;
         if (context.MeshPeers.Count == 0) return;
         foreach (var peer in context.MeshPeers.Values) peer.NeedsResend |= peer.Kind == PeerKind.Original && entries.Any(peer.Missed.Contains);
         // For an attachment, send every peer this node's frontier as a receipt.
@@ -274,19 +274,35 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         return Backoff.After(peer.Repeats, delay, delay * wide.Count / NarrowTipsMax);
     }
 
-    /// <summary>
-    /// Announces the next part of a frontier that is too large for one message. The interval between parts doubles each time, until new entries are added.
-    /// </summary>
+    /// <summary>Announces the next part of a frontier that is too large for one message.</summary>
     public void AnnounceNextPart()
     {
-        _partInterval = Backoff.Next(_partInterval, _settings.KeepAliveEvery);
         foreach (var peer in context.Peers.Values)
         {
-            if (peer.LastSent is not { Count: WireLimits.HashesMax }) continue;
+            if (peer.NextPartAt is not { } dueAt) continue;
+            if (context.Now < dueAt)
+            {
+                context.ScheduleTimer(PartTimer, dueAt);
+                continue;
+            }
+            peer.NextPartAt = null;
+            peer.PartsSent = (PartsSentTo(peer) + 1, context.Replica.Count);
             peer.Stage.NextPart();
             AnnounceTo(peer);
         }
     }
+
+    // The peer waits only briefly for a further part before it reports that it is in sync. So the back-off begins after all parts were sent.
+    private void ScheduleNextPart(SyncPeer peer)
+    {
+        int repeats = Math.Max(0, PartsSentTo(peer) - (context.Replica.Frontier.Count / WireLimits.HashesMax));
+        var dueAt = context.Now + Backoff.After(repeats, PartIntervalMin, _settings.KeepAliveEvery);
+        if (peer.NextPartAt <= dueAt) return;
+        peer.NextPartAt = dueAt;
+        context.ScheduleTimer(PartTimer, dueAt);
+    }
+
+    private int PartsSentTo(SyncPeer peer) => peer.PartsSent.LogLength == context.Replica.Count ? peer.PartsSent.Count : 0;
 
     public void OnDrained(SyncPeer peer)
     {
@@ -405,7 +421,8 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         peer.Repeats = target.Equals(peer.LastSent) ? peer.Repeats + 1 : 0;
         peer.LastSent = target;
         peer.LastSentAt = context.Now;
-        if (target.Count == WireLimits.HashesMax) context.ScheduleTimer(PartTimer, context.Now + _partInterval);
+        if (target.Count == WireLimits.HashesMax) ScheduleNextPart(peer);
+        else peer.NextPartAt = null;
         if (peer.Role != PeerRole.Mesh)
         {
             peer.LastSentCount = NewestIndexOf(target) + 1;

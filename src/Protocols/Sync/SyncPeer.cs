@@ -122,6 +122,18 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
         set => (field, IsAnnouncedStored) = (value, false);
     }
 
+    /// <summary>The local heads that the peer has named before <see cref="Announced"/>, if its frontier takes several messages.</summary>
+    public Position EarlierParts { get; set; } = Position.Empty;
+
+    /// <summary>Returns whether the peer's frontier, or an earlier part of it, contains the local head.</summary>
+    public bool HasAnnounced(ContentHash head) => Announced is { } announced && (announced.Contains(head) || EarlierParts.Contains(head));
+
+    /// <summary>The number of further parts of the local frontier that the peer was sent while the log had its current length.</summary>
+    public (int Count, int LogLength) PartsSent { get; set; }
+
+    /// <summary>The time at which the peer gets the next part of the local frontier, or null if no part is scheduled.</summary>
+    public TimeSpan? NextPartAt { get; set; }
+
     /// <summary>True if the replica is known to contain all of <see cref="Announced"/>, so that the heads need no further checks.</summary>
     public bool IsAnnouncedStored { get; set; }
 

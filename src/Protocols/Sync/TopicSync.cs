@@ -136,7 +136,7 @@ namespace Hhs.Protocols.Sync;
         return new(announcedPeers, silentPeers, behind, PendingEntries, _fetcher.IsBusy || expectsNextPart) { Untaken = unconfirmed };
 
         bool IsAnnounced(ContentHash tip) =>
-            _context.Peers.Values.Any(p => p.Announced?.Contains(tip) == true && Counts(p));
+            _context.Peers.Values.Any(p => p.HasAnnounced(tip) && Counts(p));
 
         bool Counts(SyncPeer peer) => !_context.IsBlocked(peer) && !peer.HasPartialCopy && IsSelected(peer.KeyId);
 
@@ -192,6 +192,9 @@ namespace Hhs.Protocols.Sync;
 
     /// <summary>Returns the last frontier announced on one connection, or null.</summary>
     internal Position? AnnouncedOn(PeerId id) => _context.Peers.GetValueOrDefault(id)?.Announced;
+
+    /// <summary>The local heads that peers have named in earlier parts of a frontier that takes several messages.</summary>
+    internal IEnumerable<ContentHash> EarlierParts => _context.Peers.Values.SelectMany(peer => peer.EarlierParts);
 
     /// <summary>Like <see cref="AnnouncedBy"/>, for an object that syncs with only one key.</summary>
     internal Position? AnnouncedByLastPeer => _context.Peers.Values.LastOrDefault()?.Announced;

@@ -13,6 +13,7 @@ using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Space;
 using Hhs.Peer.Objects;
 using Hhs.Protocols.Login;
+using Hhs.Protocols.Wire;
 
 namespace Hhs.Peer.Login;
 
@@ -277,7 +278,8 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
         // Usually the server's heads are the device's own, or are all still on their way. Both cases need no search for ancestors.
         if (announced.Equals(log.Frontier)) return announced;
         if (!announced.Any(log.Contains) && Saved.All(log.Contains) && received.All(Saved.Contains)) return Saved;
-        ContentHash[] tips = announced.All(log.Contains) ? [.. announced] : [.. announced.Concat(Saved).Concat(received).Where(log.Contains).Distinct()];
+        bool isComplete = announced.Count < WireLimits.HashesMax && announced.All(log.Contains);   // Very many heads come in parts.
+        ContentHash[] tips = isComplete ? [.. announced] : [.. announced.Concat(Saved).Concat(received).Where(log.Contains).Distinct()];
         return log.TryVersion(Position.Of(tips), out var version) ? log.PositionOf(log.MinimalCover(version)) : Saved;
     }
 
