@@ -119,7 +119,7 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         // No request can be sent now. IsDue stays true, so that a later call tries again.
         if (capacity <= 0 || _walks.Exists(w => w.IsLong)) return false;
         IsDue = false;
-        SyncPeer[] peers = [.. context.Sources.Values.Where(peer => IsAvailable(peer) && (pending.MissingHeaders.Count > 0 || HasNewEntries(peer)))];
+        SyncPeer[] peers = [.. context.Sources.Values.Where(IsWorthAsking)];
         if (peers.Length > 1)
         {
             peers = [.. peers.OrderByDescending(p => p.HasDelivered).ThenBy(p => p.Kind)
@@ -205,7 +205,12 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         return false;
     }
 
-    private bool IsAvailable(SyncPeer peer) => peer.Announced is not null && !peer.HasPartialCopy && !context.IsBlocked(peer) && pending.BitOf(peer.Id) != 0;
+    private bool IsWorthAsking(SyncPeer peer)
+    {
+        if (peer.Announced is null || peer.HasPartialCopy || context.IsBlocked(peer)) return false;
+        if (pending.MissingHeaders.Count == 0 && !HasNewEntries(peer)) return false;
+        return pending.BitOf(peer.Id) != 0;   // This assigns one of the few bits, so it comes last.
+    }
 
     private bool IsWantedFrom(SyncPeer peer, ContentHash hash) => pending.IsWantedFrom(peer.Id, hash) && !IsRequested(hash);
 

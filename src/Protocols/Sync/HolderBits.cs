@@ -20,6 +20,13 @@ internal sealed class HolderBits
         return bit;
     }
 
+    /// <summary>Releases all bits. No mask may be in use.</summary>
+    public void Clear()
+    {
+        _bits.Clear();
+        _usedBits = 0;
+    }
+
     /// <summary>Releases the peer's bit and returns it, or 0 if the peer had none. The caller must clear the bit in all masks.</summary>
     public ulong Free(PeerId peer)
     {

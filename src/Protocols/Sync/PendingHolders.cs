@@ -10,7 +10,13 @@ internal sealed class PendingHolders(IReadOnlyDictionary<ContentHash, PendingEnt
     private readonly HolderBits _bits = new();
 
     /// <summary>Returns the peer's bit in <see cref="PendingEntry.Holders"/>, or 0 if it has none.</summary>
-    public ulong BitOf(PeerId peer) => isSource(peer) ? _bits.GetOrAssign(peer) : 0;
+    public ulong BitOf(PeerId peer)
+    {
+        if (!isSource(peer)) return 0;
+        // An object can have more peers than there are bits. So they are dealt anew while no entry uses them.
+        if (entries.Count == 0) _bits.Clear();
+        return _bits.GetOrAssign(peer);
+    }
 
     /// <summary>Returns whether the peer is known to have the pending entry.</summary>
     public bool Has(PeerId peer, ContentHash hash) => entries.TryGetValue(hash, out var entry) && (entry.Holders & BitOf(peer)) != 0;
