@@ -27,6 +27,7 @@ internal sealed class TopicPeers(string topic)
             TakesParts = joined.TakesParts,
             TakesWide = joined.TakesWide,
             TakesRfc8785 = joined.TakesRfc8785,
+            IsRelay = joined.IsRelay,
             KeyId = joined.KeyId,
             Role = joined.IsLogin ? PeerRole.Device : PeerRole.Mesh,
             Heads = joined.IsLogin ? joined.PeerHeads : null,

@@ -8,6 +8,7 @@ using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Protocols;
 using Hhs.Protocols.Handshake;
+using Hhs.Protocols.Mux;
 using Hhs.Protocols.Presence;
 using Hhs.Protocols.Relay;
 using Hhs.Protocols.Session;
@@ -389,6 +390,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
             TakesParts = abilities.TakesParts,
             TakesWide = abilities.TakesWide,
             TakesRfc8785 = abilities.TakesRfc8785,
+            IsRelay = abilities.Rank == CopyRank.Relay,
             IsLogin = IsLogin,
             PeerHeads = joined?.PeerHeads,
             SentHeads = joined?.SentHeads,

@@ -137,6 +137,7 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
             TakesParts = abilities.TakesParts,
             TakesWide = abilities.TakesWide,
             TakesRfc8785 = abilities.TakesRfc8785,
+            IsRelay = abilities.Rank == CopyRank.Relay,
             KeyId = Remote.KeyId,
             Role = RemoteRole,
         };

@@ -34,6 +34,15 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         return true;
     }
 
+    /// <summary>Records the entries that came with an announcement, which may be none. Call it before <see cref="OnFrontier"/>.</summary>
+    public void RecordPush(SyncPeer peer, List<(Entry Entry, int Bytes)> entries, bool hasUnknown)
+    {
+        if (peer.Role != PeerRole.Mesh || peer.HasPartialCopy) return;
+        foreach (var (entry, _) in entries) peer.PushedEntries.Add(entry.Hash);
+        if (entries.Count > 0) peer.LastPushAt = context.Now;
+        else if (hasUnknown) peer.LastPushAt = null;
+    }
+
     /// <summary>Records a frontier that a peer has announced, and replies with the local frontier if necessary.</summary>
     /// <param name="peer">The sender.</param>
     /// <param name="announced">The peer's frontier.</param>
@@ -191,8 +200,25 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     {
         foreach (var peer in context.MeshPeers.Values)
         {
-            if (peer.NeedsReceipt && peer.Announced is { } announced && announced.All(context.Replica.Contains)) AnnounceTo(peer);
+            if (!peer.NeedsReceipt || peer.Announced?.All(context.Replica.Contains) != true) continue;
+            if (CanReceiptWait(peer)) ConfirmAfterBurst(peer);
+            else AnnounceTo(peer);
         }
+    }
+
+    // A relay pushes each write to all members, so prompt receipts would make the upload of a burst grow with the cube of their number.
+    // It needs them only for attachments, and for the stages of a long history.
+    private bool CanReceiptWait(SyncPeer peer) =>
+        peer is { IsRelay: true, LastPushAt: not null }
+        && !context.Replica.IsAttachment
+        && context.Replica.Count - peer.LastSentCount < _settings.NativeStageEntries / 32;
+
+    // A receipt with many heads is larger than a write. So it waits for an entry that merges them, or for the keep-alive.
+    private void ConfirmAfterBurst(SyncPeer relay)
+    {
+        var dueAt = relay.LastPushAt!.Value + BurstPause;
+        if (context.Now < dueAt) context.ScheduleTimer(ReceiptTimer, dueAt);
+        else if (context.Replica.Frontier.Count <= RelayReceiptHeadsMax) AnnounceTo(relay);
     }
 
     private void AnnounceViaTree(SyncPeer peer, Position target)
@@ -208,7 +234,9 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     // Returns true if enough entries have arrived that the peer should get the local frontier as a receipt.
     // A peer announces a long history one portion at a time, and waits for that receipt before the next portion.
     private bool IsReceiptDue(SyncPeer peer) =>
-        context.Replica.Count - peer.LastSentCount >= ReceiptAfterEntries && peer.Announced is { } announced && announced.All(context.Replica.Contains);
+        context.Replica.Count - peer.LastSentCount >= ReceiptAfterEntries
+        && !CanReceiptWait(peer)
+        && peer.Announced?.All(context.Replica.Contains) == true;
 
     // Pushes the missing entries if possible, and otherwise announces the frontier. Returns true if entries were pushed.
     private bool PushOrAnnounce(SyncPeer peer, Position target)
@@ -442,6 +470,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     private static readonly SyncTimer PartTimer = new(SyncTimerKind.Part);
     private static readonly SyncTimer ReceiptTimer = new(SyncTimerKind.Receipt);
     private const int ReceiptAfterEntries = 32;
+    private const int RelayReceiptHeadsMax = 4;
     private const int NarrowTipsMax = 64;
     private const int FinalEntriesMax = 4, FinalBytesMax = 16 << 10;
 
@@ -449,6 +478,9 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     /// The delay before this node confirms received entries by sending its frontier. One confirmation then covers entries that arrive in quick succession.
     /// </summary>
     public static readonly TimeSpan ReceiptDelay = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>The time without a push from a relay after which its entries are confirmed.</summary>
+    private static readonly TimeSpan BurstPause = TimeSpan.FromSeconds(1);
 
     /// <summary>A TypeScript peer that has announced no frontier within this time is assumed never to announce one.</summary>
     public static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(5);

@@ -65,7 +65,7 @@ internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.
         _waiting[idle.Id] = new(idle.Id, idle.Kind, context.Now)
         {
             TakesEntries = idle.TakesEntries, TakesWide = idle.TakesWide, TakesRfc8785 = idle.TakesRfc8785, KeyId = idle.KeyId,
-            IsPart = idle.HasPartialCopy, IsFollowing = idle.PartRequests.IsFollowing, Reputation = idle.Reputation,
+            IsPart = idle.HasPartialCopy, IsFollowing = idle.PartRequests.IsFollowing, Reputation = idle.Reputation, IsRelay = idle.IsRelay,
         };
         Activate(joined);
         return true;
@@ -100,7 +100,7 @@ internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.
             JoinedAt = context.Now, UsefulAt = context.Now, KeyId = joined.KeyId, Reputation = joined.Reputation
                 ?? new(context.Now, WastedWork: _savedBudgets.Restore(joined.KeyId)),
             TakesWide = joined.TakesWide || isOriginal, TakesRfc8785 = joined.TakesRfc8785 || isOriginal, HasPartialCopy = joined.IsPart,
-            Role = RoleOf(joined),
+            Role = RoleOf(joined), IsRelay = joined.IsRelay,
         };
         context.Peers.Add(peer.Id, peer);
         if (peer.Role == PeerRole.Mesh) context.MeshPeers.Add(peer.Id, peer);

@@ -14,7 +14,7 @@ internal sealed class Pusher(SyncContext context)
     // The last message is cached, because most peers lack the same entries.
     private (Position Target, int[] Entries, byte[] Message) _lastMessage = (Position.Empty, [], []);
     // The last traversal is cached, because most peers have announced the same frontier.
-    private ((ISyncReplica Of, Position Target, Position Given, Position Has, Position Announced) For, int[] Lacks) _lastTraversal;
+    private ((ISyncReplica Of, Position Target, Position Given, Position Has, Position Announced, Position Pushed) For, int[] Lacks) _lastTraversal;
 
     /// <summary>
     /// Returns a message that pushes the entries that the peer lacks.
@@ -29,8 +29,10 @@ internal sealed class Pusher(SyncContext context)
         if (missing.Length is 0 or > EntriesMax) return null;
         if (_lastMessage.Target.Equals(target) && _lastMessage.Entries.AsSpan().SequenceEqual(missing)) return _lastMessage.Message;
 
-        if (!EntryTexts.TryRead(context, missing, EntriesMax, TextBytesMax, out var entries)) return null;
-        if (entries.Count < missing.Length || entries.Sum(e => e.Json.Length) > TextBytesMax) return null;
+        // A request would name all heads of both sides, so more heads justify a larger push.
+        int bytesMax = TextBytesMax + (BytesPerHead * Math.Min(target.Count - 1, CountedHeadsMax));
+        if (!EntryTexts.TryRead(context, missing, EntriesMax, bytesMax, out var entries)) return null;
+        if (entries.Count < missing.Length || entries.Sum(e => e.Json.Length) > bytesMax) return null;
         var buffer = context.ResetBuffer();
         EntriesWriter.WriteAnnouncement(target, entries, buffer);
         _lastMessage = (target, missing, buffer.Written.ToArray());
@@ -41,10 +43,12 @@ internal sealed class Pusher(SyncContext context)
     private int[] MissingAt(SyncPeer peer, ISyncReplica replica, Position target)
     {
         var announced = peer.Announced ?? Position.Empty;
-        var known = (replica, target, peer.SentHeads, peer.KnownHeads, announced);
+        // Announced heads that are not stored yet say nothing about their predecessors, which would then be sent back.
+        var pushed = announced.All(replica.Contains) ? Position.Empty : Position.Of([.. peer.PushedEntries]);
+        var known = (replica, target, peer.SentHeads, peer.KnownHeads, announced, pushed);
         if (_lastTraversal.For.Equals(known)) return _lastTraversal.Lacks;
         var has = new List<ContentHash>();
-        foreach (var position in (ReadOnlySpan<Position>)[peer.SentHeads, peer.KnownHeads, announced])
+        foreach (var position in (ReadOnlySpan<Position>)[peer.SentHeads, peer.KnownHeads, announced, pushed])
         {
             foreach (var tip in position.Hashes) if (replica.Contains(tip)) has.Add(tip);
         }
@@ -54,6 +58,7 @@ internal sealed class Pusher(SyncContext context)
         return missing;
     }
 
-    private const int EntriesMax = 256;
+    public const int EntriesMax = 256;
     private const int TextBytesMax = 16 << 10;
+    private const int BytesPerHead = 4 << 10, CountedHeadsMax = 60;
 }

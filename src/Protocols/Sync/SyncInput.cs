@@ -63,6 +63,9 @@ namespace Hhs.Protocols.Sync;
         /// </summary>
         internal bool TakesRfc8785 { get; init; }
 
+        /// <summary>Whether the peer's hello has the rank of a relay.</summary>
+        internal bool IsRelay { get; init; }
+
         /// <summary>Whether the connection has a login, and which side the peer is.</summary>
         internal PeerRole Role { get; init; }
 

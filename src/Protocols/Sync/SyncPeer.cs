@@ -26,6 +26,8 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
 
     public bool IsDevice => Role == PeerRole.Device;
 
+    public bool IsRelay { get; init; }
+
     public TimeSpan JoinedAt { get; init; }
 
     /// <summary>
@@ -182,12 +184,19 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
     /// <summary>The most recent heads that were announced in either direction.</summary>
     public BoundedSet<ContentHash> ExchangedHeads { get; } = new(32);
 
-    /// <summary>Returns whether the position contains a head that neither side has recently announced to the other.</summary>
+    /// <summary>The latest entries that the peer has pushed. In a burst, its announced heads run ahead of the stored entries, and do not name them.</summary>
+    public BoundedSet<ContentHash> PushedEntries => field ??= new(Pusher.EntriesMax);
+
+    /// <summary>The time of the peer's last push. It is null if the peer has since announced entries without sending them.</summary>
+    public TimeSpan? LastPushAt { get; set; }
+
+    /// <summary>Returns whether the position contains a head that neither side has recently sent to the other.</summary>
     public bool Lacks(Position target)
     {
         foreach (var tip in target.Hashes)
         {
-            if (Announced?.Contains(tip) != true && LastSent?.Contains(tip) != true && !ExchangedHeads.Contains(tip)) return true;
+            if (Announced?.Contains(tip) == true || LastSent?.Contains(tip) == true) continue;
+            if (!ExchangedHeads.Contains(tip) && !PushedEntries.Contains(tip)) return true;
         }
         return false;
     }

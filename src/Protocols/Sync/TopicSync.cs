@@ -571,6 +571,7 @@ namespace Hhs.Protocols.Sync;
                 LastActive = _context.Now;
                 if (!_fetcher.OnPushedEntries(peer, entries)) _tree.OnDuplicatePush(peer);
             }
+            _gossip.RecordPush(peer, entries, hasUnknown);
             OnFrontier(peer, frontier, hasUnknown);
         }
         if (_context.IsBlocked(peer)) Block(peer);

@@ -20,6 +20,9 @@ internal sealed class Star
 
     public Host Server { get; }
 
+    /// <summary>Whether the centre is a relay, at which devices have no login.</summary>
+    public bool IsRelay { get; init; }
+
     public IReadOnlyCollection<Device> Devices => _devices.Values;
 
     /// <summary>Connects a device. A released one does not know that its peer is a server.</summary>
@@ -31,8 +34,10 @@ internal sealed class Star
         StoreLater(host);
         host.Pass(Server.Now);
         var heads = isReleased ? null : host.Replica.Frontier;
-        Server.Do(new SyncInput.PeerJoined(id, PeerKind.Native, Server.Now) { TakesEntries = true, Role = PeerRole.Device, Heads = heads });
-        host.Do(new SyncInput.PeerJoined(ServerId, PeerKind.Native, host.Now) { TakesEntries = true, Role = isReleased ? PeerRole.Mesh : PeerRole.Server });
+        var deviceJoined = new SyncInput.PeerJoined(id, PeerKind.Native, Server.Now) { TakesEntries = true };
+        var serverJoined = new SyncInput.PeerJoined(ServerId, PeerKind.Native, host.Now) { TakesEntries = true, IsRelay = IsRelay };
+        Server.Do(IsRelay ? deviceJoined : deviceJoined with { Role = PeerRole.Device, Heads = heads });
+        host.Do(IsRelay || isReleased ? serverJoined : serverJoined with { Role = PeerRole.Server });
         return device;
     }
 
