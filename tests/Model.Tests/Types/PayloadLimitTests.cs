@@ -135,7 +135,8 @@ public sealed class PayloadLimitTests
             nameof(ItemNumberTests.An_incrementable_number_in_a_map_item_is_a_plain_decimal_with_at_most_15_digits_before_the_point_and_9_after),
         ["ItemCounterReader.RivalsMax"] =
             nameof(ItemNumberTests.A_conflict_of_many_concurrent_assignments_to_a_number_in_a_map_item_lists_the_64_with_the_highest_hashes),
-        ["KeyRotation.TrustedRevocationsMax"] = nameof(PrivateAttackTests.Endless_revocations_of_invented_devices_cause_only_a_bounded_number_of_key_rotations),
+        ["RotationTriggers.TrustedRevocationsMax"] =
+            nameof(PrivateAttackTests.Endless_revocations_of_invented_devices_cause_only_a_bounded_number_of_key_rotations),
         ["LateTextRecovery.RemovalsMax"] =
             nameof(GuestTests.Writes_concurrent_with_the_removal_of_their_author_can_be_restored_for_at_most_16_removals_at_once),
         ["PieceCodec.FileBytesMax"] = nameof(AttachmentTypeTests.An_attachment_of_the_maximum_size_has_the_maximum_number_of_pieces),
@@ -167,7 +168,7 @@ public sealed class PayloadLimitTests
     // What is held in memory at most, and thrown away beyond; up to where texts are alike; how long a number's text can be; and what is read of a host's own JSON.
     private static readonly string[] NotOfPayloads =
     [
-        "DecryptedContents.CachedVersionsMax", "KeyRotation.BoxesBytesMax", "KeyRotation.UncarriedEpochsMax", "SealedObject.CachedEntriesMax", "SealedObject.JudgesMax", "EncryptionMaintenance.RequestsMax",
+        "DecryptedContents.CachedVersionsMax", "KeyRotation.BoxesBytesMax", "KeyRotation.UncarriedEpochsMax", "SealedObject.CachedEntriesMax", "JudgeCache.JudgesMax", "EncryptionMaintenance.RequestsMax",
         "ChainDecomposition.IdleProbesMax", "ExactNumberConverter.DigitsMax", "SyntheticEntry.InsertBytesMax", "SyntheticEntry.SumDigitsMax", "SyntheticEntry.SumOperationsMax", "JsonBuffer.RetainedBytesMax",
         "RuledEntryReader.RecentMax", "RuledOrder.SettlersMax", "Map.InsertionSortMax", "RecentSnapshot.ElementsMax",
         "NumberText.BytesMax", "NumberText.DigitsMax", "NumberText.ExactDigitsMax", "Reject.ExcerptUnitsMax", "ReplicatedCapabilities.CachedJudgesMax", "ReplicatedCapabilities.CachedKeysMax",
@@ -176,6 +177,9 @@ public sealed class PayloadLimitTests
         "Settler`1.StepsDownMax", "SpaceEntryReader.RecentMax", "StateChanges.EntriesMax", "StateHead.TypeIdUnitsMax", "StateLimits.KeyBytesMax",
         "StateLimits.LevelsMax", "StateLimits.NodeRecordsMax", "StateLimits.ProofItemsMax", "TextConverter`1.TextBytesMax", "TreeItem.ShortMax",
         "SpellingDifferences.SameOrderMax", "UnindexedTags.CachedKeysMax", "UnindexedTags.SearchesMax", "Varint.BytesMax",
+
+        // Bounds of a device's attempts to open keys. They refuse no payload, and HostileEntryTests reaches them.
+        "Keyring.BoxesPerHintMax", "Keyring.MismatchesMax",
 
         // Thresholds between a fast and a general way to the same result.
         "DagLog.SearchedChainsMax", "EntryClocks.CachedMax", "EntryClocks.SmallChainsMax", "FlatClock.ChainsPerEntryMax", "SimpleCapabilities.AttachedHeadsMax",

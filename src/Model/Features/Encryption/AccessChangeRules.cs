@@ -39,6 +39,23 @@ internal sealed class AccessChangeRules(SealedObject obj, DagVersion at)
         return null;
     }
 
+    /// <summary>Splits changes into as few entries as the rules allow, in the same order.</summary>
+    /// <remarks>Two changes can have the same subject by a guest's choice: she can use her invitation's key as her personal key.</remarks>
+    public static IEnumerable<Change[]> SplitIntoEntries(IEnumerable<Change> changes)
+    {
+        List<Change> entry = [];
+        foreach (var change in changes)
+        {
+            if (entry.Count == SealedEntry.ChangesMax || entry.Exists(other => SubjectOf(other) == SubjectOf(change)))
+            {
+                yield return [.. entry];
+                entry.Clear();
+            }
+            entry.Add(change);
+        }
+        if (entry.Count > 0) yield return [.. entry];
+    }
+
     private string? Validate(Change change, Right right, string? ownPerson, Change[] earlierChanges) => change switch
     {
         Change.AddDevice(var card) => ValidateAddDevice(card, right, ownPerson, earlierChanges),
@@ -84,12 +101,12 @@ internal sealed class AccessChangeRules(SealedObject obj, DagVersion at)
     {
         string person = card.Person.KeyId.ToString(), device = card.Device.KeyId.ToString();
         if (right < Right.Manage && ownPerson != person) return "only its person or a manager can add a device";
-        if (IsKeyUsed(device) && !(HasTag(SealedTags.Guest, device) && !HasTag(SealedTags.Device, device)
-            && obj.CardOf(device, at)!.Person.Equals(card.Person))) return "the device's key is already used in this object";
+        // A device can have joined as several people. Any of them counts, so that the order of arrival does not matter.
+        bool isGuestsFirstCard = !HasTag(SealedTags.Device, device) && obj.Claims.JoinsOf(device, at).Any(join => join.Person == person);
+        if (IsKeyUsed(device) && !isGuestsFirstCard) return "the device's key is already used in this object";
         if (HasTag(SealedTags.RevokedDevice, SealedTags.RevokedDeviceValue(device, person))) return "the person has revoked the device";
-        int deviceCount = obj.EntriesTagged(at, SealedTags.CardPerson, person).SelectMany(obj.CardsIn)
-            .Concat(earlierChanges.OfType<Change.AddDevice>().Select(other => other.Card))
-            .Where(other => other.Person.Equals(card.Person)).Select(other => other.Device).Distinct().Count();
+        var addedEarlier = earlierChanges.OfType<Change.AddDevice>().Select(other => other.Card).Where(other => other.Person.Equals(card.Person));
+        int deviceCount = obj.Claims.DevicesAddedFor(person, at).Union(addedEarlier.Select(other => other.Device.KeyId.ToString())).Count();
         return deviceCount >= (right < Right.Manage ? DevicesMax : DevicesByManagerMax)
             ? $"the person has added {deviceCount} devices: a manager can add more, up to {DevicesByManagerMax}" : null;
     }

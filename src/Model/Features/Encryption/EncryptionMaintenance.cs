@@ -17,12 +17,6 @@ namespace Hhs.Model.Types.Sealed;
 internal sealed class EncryptionMaintenance(SealedObject obj, DecryptedContents contents, Keyring keys,
     KeyRotation rotation, SealedWriter writer, MemberSecret own)
 {
-    private readonly HashSet<int> _answered = [];   // The key requests that are fully answered, by entry number.
-    // The log version for which `_answered` was computed. That cache is cleared when entries about rights or keys change.
-    private DagVersion _answeredAt = DagVersion.Empty;
-    // The log version at which the last check found no invitation link to close. The check is skipped until entries about rights or keys change.
-    private DagVersion _allClosedAt = DagVersion.Empty;
-
     /// <summary>Yields the maintenance payloads to write, usually none. The caller must append each payload before it requests the next.</summary>
     /// <param name="baseVersion">Returns the version that the next entry is based on.</param>
     /// <param name="random">Returns 32 cryptographically random bytes.</param>
@@ -31,20 +25,26 @@ internal sealed class EncryptionMaintenance(SealedObject obj, DecryptedContents 
         contents.CatchUp();
         if (LinksToClose(baseVersion()) is { Count: > 0 } closings) yield return writer.Write(null, closings, baseVersion(), random()).Payload;
         if (EpochsToRequest(baseVersion()) is { Count: > 0 } epochs) yield return writer.RequestKeys(epochs, baseVersion(), random());
-        foreach (var (epoch, to) in KeysToSend(baseVersion())) yield return writer.SendKey(epoch, to, baseVersion(), random());
+        foreach (var payload in Answers(baseVersion, random)) yield return payload;
     }
 
-    // Returns the changes that close invitation links which must no longer be used.
-    // The check runs again after every change of rights, because a closed link can reopen: an owner can undo the closing, or the closing
-    // can be ignored because its author lost the right to manage.
-    private IReadOnlyList<Change> LinksToClose(DagVersion at)
+    /// <summary>Yields the payloads that give keys to the readers who lack them, but have not asked. This device may be offline when they do.</summary>
+    /// <param name="baseVersion">Returns the version that the next entry is based on.</param>
+    /// <param name="random">Returns 32 cryptographically random bytes.</param>
+    public IEnumerable<Literal.Map> UnrequestedKeys(Func<DagVersion> baseVersion, Func<byte[]> random) =>
+        IsRecipient(own.Id) && rotation.HasUndeliveredKey(Latest) ? writer.DistributeKeys(baseVersion, random) : [];
+
+    /// <summary>Returns the changes that close the invitation links which must no longer be used, if this device manages.</summary>
+    public IReadOnlyList<Change> LinksToClose(DagVersion at)
     {
-        var judge = obj.JudgeFrom(at);
-        if (judge.From.Tips.SequenceEqual(_allClosedAt.Tips) || judge.Of(own.Id, at) < Right.Manage) return [];
-        Change[] closings = [.. new MemberRoster(obj, at).SpentLinks.Take(SealedEntry.ChangesMax).Select(link => new Change.Closes(link.Id))];
-        if (closings.Length == 0) _allClosedAt = judge.From;
-        return closings;
+        if (obj.JudgeFrom(at).Of(own.Id, at) < Right.Manage) return [];
+        return [.. new MemberRoster(obj, at).SpentLinks.Take(SealedEntry.ChangesMax).Select(link => new Change.Closes(link.Id))];
     }
+
+    // Recipients are chosen at this version. An entry's own version can lack a removal, if the log has more heads than an entry may name.
+    private DagVersion Latest => obj.Scope.Log.FrontierVersion;
+
+    private bool IsRecipient(string key) => obj.KeyPolicyAt(Latest).RecipientOf(key) is not null;
 
     // Returns the epochs (periods of one encryption key) whose keys this device lacks and should request now.
     // An epoch is skipped while an earlier request for it awaits an answer.
@@ -56,71 +56,72 @@ internal sealed class EncryptionMaintenance(SealedObject obj, DecryptedContents 
         // A newer key can come with encrypted copies of older keys.
         // Request those older keys last, because the newer key will probably supply them.
         // They are still requested in the end, because the copies can be wrong.
-        var carried = missing.SelectMany(epoch => obj.EntriesTagged(at, SealedTags.Epoch, epoch.ToString()))
-            .SelectMany(entry => obj.EntryAt(entry).Keys!.Carries?.Keys ?? []).ToHashSet();
+        var carried = missing.SelectMany(ReadersEntriesOf).SelectMany(entry => obj.Boxes.DeliveryIn(entry).Carries).ToHashSet();
         var pending = missing.Where(epoch => !IsRequested(epoch, at)).ToLookup(carried.Contains);
-        return [.. (pending[false].Any() ? pending[false] : pending[true]).Take(SealedEntry.NeedsMax)];
+        // A removed member can invent any number of epochs, so those of readers come first.
+        var next = pending[false].Any() ? pending[false] : pending[true];
+        return [.. next.OrderByDescending(epoch => ReadersEntriesOf(epoch).Any()).Take(SealedEntry.NeedsMax)];
     }
 
-    // Returns the keys to send in answer to open requests, as far as this device has them.
-    // Each key is named by its epoch (key period), and is listed with all readers that lack it.
-    private IReadOnlyList<(ContentHash Epoch, IReadOnlyList<KeyRecipient> To)> KeysToSend(DagVersion at)
-    {
-        var rights = obj.JudgeFrom(at).From;
-        if (!rights.Tips.SequenceEqual(_answeredAt.Tips)) _answered.Clear();
-        _answeredAt = rights;
-        var requestersByEpoch = new Dictionary<ContentHash, HashSet<ContentHash>>();
-        foreach (int entry in obj.Scope.Log.EntriesBetween(DagVersion.Empty, at, TagFilter.OfKeys(obj.Scope.Tag(SealedTags.RequestedEpoch, "").Key)))
-        {
-            if (_answered.Contains(entry)) continue;
-            var pending = obj.EntryAt(entry).Needs.Where(epoch => !IsAnswered(entry, epoch, at)).ToArray();
-            if (pending.Length == 0) _answered.Add(entry);
-            foreach (var epoch in pending.Where(epoch => keys.SeedOf(epoch) is not null))
-            {
-                if (!requestersByEpoch.TryGetValue(epoch, out var requesters)) requestersByEpoch.Add(epoch, requesters = []);
-                requesters.Add(ContentHash.Parse(obj.AuthorOf(entry)));
-            }
-        }
-        if (requestersByEpoch.Count == 0 || obj.JudgeFrom(at).Of(own.Id, at) < Right.Read) return [];
-        var readers = KeyRecipient.At(obj, at);
-        return [.. requestersByEpoch.Where(pair => readers.Any(reader => pair.Value.Contains(reader.Id)))
-            .Select(pair => (pair.Key, rotation.ReadersLacking(pair.Key, pair.Value, readers, at)))];
-    }
+    private IEnumerable<int> ReadersEntriesOf(ContentHash epoch) =>
+        obj.EntriesTagged(Latest, SealedTags.Epoch, epoch.ToString()).Where(entry => IsRecipient(obj.AuthorOf(entry)));
 
+    // Nobody answers a device that is no recipient. So this device does not wait for the answer to such a device's request.
     private bool IsRequested(ContentHash epoch, DagVersion at)
     {
-        var requests = obj.EntriesTagged(at, SealedTags.RequestedEpoch, epoch.ToString());
-        return requests.Count(entry => obj.AuthorOf(entry) == own.Id) >= RequestsMax
-            || requests.Any(entry => RespondersTo(entry, epoch, at).Length == 0 && WillBeAnswered(obj.AuthorOf(entry), at));
+        var requests = RequestsFor(epoch, at);
+        if (requests[own.Id].Count() >= RequestsMax) return true;
+        return requests.Where(by => by.Key == own.Id || IsRecipient(by.Key)).Any(by => !AnswersTo(by.Last(), epoch).Any());
     }
 
-    // Returns true if members will answer this requester's key request. They answer only readers that are entitled to new keys.
-    // This device must not wait for an answer to any other request, because none will come.
-    private bool WillBeAnswered(string requester, DagVersion at)
+    private IEnumerable<Literal.Map> Answers(Func<DagVersion> baseVersion, Func<byte[]> random)
     {
-        var judge = obj.JudgeFrom(at);
-        if (judge.Of(requester, at) < Right.Read) return false;
-        return requester == own.Id || !KeyRecipient.IsRemovalVoid(obj, judge.DeviceOf(requester, at)?.Person ?? requester, at);
+        var at = baseVersion();
+        if (obj.JudgeFrom(at).Of(own.Id, at) < Right.Read) yield break;
+        var requested = obj.Scope.TagsWithKey(SealedTags.RequestedEpoch).Select(tag => ContentHash.Parse(tag.Value));
+        var open = requested.Where(epoch => keys.SeedOf(epoch) is not null).Select(epoch => (Epoch: epoch, By: WaitingFor(epoch, at)))
+            .Where(request => request.By.Length > 0).ToList();
+        // A removed member can create many epochs for one reader alone. One new key carries them to all others, instead of a long box for each.
+        if (IsRecipient(own.Id) && open.Exists(request => !IsByRecipient(request.Epoch)))
+        {
+            foreach (var payload in writer.DistributeKeys(baseVersion, random)) yield return payload;
+        }
+        var answers = open.ConvertAll(request => (request.Epoch, To: WithOthersLacking(request.Epoch, request.By)));
+        foreach (var (epoch, to) in answers) yield return writer.SendKey(epoch, to, baseVersion(), random());
     }
 
-    // Returns true if this device need not answer the key request in `entry`: it has answered already, or enough people have.
+    private KeyRecipient[] WithOthersLacking(ContentHash epoch, KeyRecipient[] requesters) =>
+        IsByRecipient(epoch) ? [.. requesters.UnionBy(rotation.ReadersLacking(epoch, Latest), reader => reader.Id)] : requesters;
+
+    private bool IsByRecipient(ContentHash epoch) => IsRecipient(obj.AuthorOf(keys.CreationEntryOf(epoch)!.Value));
+
+    private KeyRecipient[] WaitingFor(ContentHash epoch, DagVersion at)
+    {
+        var unanswered = RequestsFor(epoch, at).Where(by => IsRecipient(by.Key) && !IsAnswered([.. by], epoch));
+        return [.. unanswered.Select(by => obj.KeyPolicyAt(Latest).RecipientOf(by.Key)!)];
+    }
+
+    private ILookup<string, int> RequestsFor(ContentHash epoch, DagVersion at) =>
+        obj.EntriesTagged(at, SealedTags.RequestedEpoch, epoch.ToString()).ToLookup(obj.AuthorOf);
+
+    // Returns true if this device need not answer one author's requests: it has answered the last one, or enough people have.
     // A repeated request shows that earlier answers were wrong or meant for another reader.
     // So an author's second request for a key needs answers from two people, and the third from three.
-    private bool IsAnswered(int entry, ContentHash epoch, DagVersion at)
+    private bool IsAnswered(int[] requests, ContentHash epoch)
     {
-        int requestCount = obj.EntriesTagged(at, SealedTags.RequestedEpoch, epoch.ToString()).Count(each =>
-            each <= entry && obj.AuthorOf(each) == obj.AuthorOf(entry));
-        string[] responders = RespondersTo(entry, epoch, at);
-        return responders.Contains(own.Id)
-            || responders.Select(author => obj.JudgeFrom(at).DeviceOf(author, at)?.Person ?? author).Distinct().Count() >= requestCount;
+        HashSet<string> persons = [];
+        foreach (int answer in AnswersTo(requests[^1], epoch))
+        {
+            persons.Add(obj.PersonOf(answer));
+            if (obj.AuthorOf(answer) == own.Id || persons.Count >= requests.Length) return true;
+        }
+        return false;
     }
 
-    // Returns the authors that answered a request and still have read access. Answers from other authors do not count.
-    private string[] RespondersTo(int entry, ContentHash epoch, DagVersion at) =>
-    [
-        .. obj.EntriesTagged(at, SealedTags.Epoch, epoch.ToString()).Where(response => obj.Scope.Log.Includes(obj.Scope.Log.VersionOf(response), entry))
-            .Select(obj.AuthorOf).Distinct().Where(author => obj.JudgeFrom(at).Of(author, at) >= Right.Read),
-    ];
+    // Answers from other authors may be false, and do not count.
+    private IEnumerable<int> AnswersTo(int request, ContentHash epoch) => obj.EntriesTagged(Latest, SealedTags.Epoch, epoch.ToString())
+        .Where(entry => obj.Scope.Log.Precedes(request, entry))
+        .Where(entry => obj.AuthorOf(entry) == own.Id || IsRecipient(obj.AuthorOf(entry)));
 
     private const int RequestsMax = 4;
 }

@@ -46,12 +46,13 @@ internal sealed class KeyHolders
         var log = _obj.Scope.Log;
         if (Epoch is null || !log.Includes(from, From)) return false;
         var newcomers = new List<KeyRecipient>();
-        foreach (int entry in log.EntriesBetween(From, from, TagFilter.Of(_obj.Scope.Tag(SealedTags.Plain.Key, SealedTags.Plain.Value))))
+        foreach (int entry in log.EntriesBetween(From, from, _obj.PlainEntries))
         {
             if (!log.Includes(log.VersionOf(entry), From)) return false;
             var parsed = _obj.EntryAt(entry);
+            if (parsed.Needs.Count > 0) return false;   // A request can use an invitation link.
             if (!parsed.Changes.All(change => TryApplyAddition(change, newcomers, at))) return false;
-            if (parsed.Keys is { } keys && !TryApplyKeyBoxes(keys, ContentHash.Parse(parsed.Author), at)) return false;
+            if (parsed.Keys is not null && !TryApplyKeyBoxes(_obj.Boxes.DeliveryIn(entry))) return false;
         }
         var stillMissing = Missing.Where(reader => !_holders.Contains(reader.Id)).ToList();
         AreMissingNew |= stillMissing.Count == 0;
@@ -62,7 +63,8 @@ internal sealed class KeyHolders
 
     private bool TryApplyAddition(Change change, List<KeyRecipient> newcomers, DagVersion at) => change switch
     {
-        Change.GrantRight(var person, _) => TryAddDevicesOf(person, newcomers, at),
+        // A further grant can use up a link, or end a dispute about other people too.
+        Change.GrantRight(var person, _) => _obj.GrantsTo(person, Right.Read, at).Count() == 1 && TryAddDevicesOf(person, newcomers, at),
         Change.AddDevice(var card) => IsFirstCard(card.Device.KeyId.ToString(), at) && TryAddDevicesOf(card.Person.KeyId.ToString(), newcomers, at),
         _ => false,
     };
@@ -70,9 +72,7 @@ internal sealed class KeyHolders
     // Returns true if the device has exactly one card, and never joined by an invitation link.
     // A card is a signed statement of which person the device belongs to.
     // A second card could name another person, and would then take the device's access away. The incremental update cannot handle a loss of access.
-    private bool IsFirstCard(string device, DagVersion at) =>
-        _obj.EntriesTagged(at, SealedTags.Device, device).SelectMany(_obj.CardsIn).Count(card => card.Device.KeyId.ToString() == device) == 1
-        && _obj.EntriesTagged(at, SealedTags.Guest, device).Count == 0;
+    private bool IsFirstCard(string device, DagVersion at) => _obj.Claims.Of(device, at).Count() == 1;
 
     private bool TryAddDevicesOf(string person, List<KeyRecipient> newcomers, DagVersion at)
     {
@@ -82,26 +82,18 @@ internal sealed class KeyHolders
         foreach (string device in _obj.DevicesNamedBy(person, at))
         {
             var id = ContentHash.Parse(device);
-            var reader = KeyRecipient.OfDevice(_obj, device, at);
+            var reader = _obj.KeyPolicyAt(at).RecipientOf(device);
             if (reader is null && _readers.Contains(id)) return false;
             if (reader is not null && _readers.Add(id)) newcomers.Add(reader);
         }
         return true;
     }
 
-    private bool TryApplyKeyBoxes(EpochKeys keys, ContentHash author, DagVersion at)
+    private bool TryApplyKeyBoxes(KeyDelivery delivery)
     {
-        if (keys.Carries is not null) return false;
-        if (keys.Epoch != Epoch) return true;
-        if (!_holders.Contains(author)) return false;
-        foreach (var id in keys.Boxes.SelectMany(box => _obj.KeyIdsWithHint(box.Hint)).Where(id => !_holders.Contains(id)))
-        {
-            // Give up the incremental update if the key's recipient is not a reader, or has written entries.
-            // Those entries may pass the key on to others. As long as the recipient lacked the key, its entries were skipped.
-            // Now they must be examined.
-            if (!_readers.Contains(id) || _obj.EntriesTagged(at, SealedTags.Author, id.ToString()).Count > 0) return false;
-            _holders.Add(id);
-        }
-        return true;
+        if (delivery.Epoch != Epoch || !_readers.Contains(delivery.Author)) return false;
+        ContentHash[] recipients = [.. _obj.Boxes.RecipientsOf(delivery)];
+        _holders.UnionWith(recipients);
+        return _readers.IsSupersetOf(recipients);
     }
 }

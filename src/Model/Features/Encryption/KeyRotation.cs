@@ -9,6 +9,10 @@ namespace Hhs.Model.Types.Sealed;
 internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret own)
 {
     private KeyHolders? _last;
+    private (KeyPolicy Policy, KeyDeliveries Deliveries)? _deliveries;
+
+    /// <summary>This instance relies on no epoch that was created before this entry, not even for short boxes.</summary>
+    public int FirstTrustedEntry { get; init; }
 
     /// <summary>
     /// Returns the epoch (key period) whose key to encrypt with at a version, and the readers that lack that key.
@@ -34,11 +38,16 @@ internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret o
     public IReadOnlyList<(ContentHash Name, byte[] Key)> SafeEpochsAt(DagVersion at)
     {
         if (At(at).Epoch is not { } epoch) return [];
-        var others = keys.UncarriedEpochs.Where(other => other != epoch && IsSafe(keys.CreationEntryOf(other)!.Value));
+        var others = keys.UncarriedEpochs.Where(other => other != epoch && IsSafe(other, at));
         return [.. others.Prepend(epoch).Select(name => (name, Keyring.KeyOf(keys.SeedOf(name)!)))];
+    }
 
-        bool IsSafe(int creationEntry) =>
-            PossibleHoldersOf(creationEntry, at).IsSubsetOf(_last!.Readers.Append(ContentHash.Parse(own.Id))) && !HasRemovalSince(creationEntry, at);
+    /// <summary>Returns true if a reader lacks a key that a reader has created, as far as the log tells, and this device has that key.</summary>
+    public bool HasUndeliveredKey(DagVersion at)
+    {
+        if (At(at) is (not null, var missing)) return missing.Count > 0;
+        var deliveries = DeliveriesAt(at);
+        return deliveries.Epochs.Where(keys.UncarriedEpochs.Contains).Any(epoch => !deliveries.HoldersOf(epoch).IsSupersetOf(_last!.Readers));
     }
 
     /// <summary>
@@ -59,12 +68,8 @@ internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret o
         name = epoch ?? Keyring.NameOf(currentSeed, own.Id, salt);
         if (epoch is not null && missing.Count == 0) return null;
         // A reader that has the previous key can get the new key in a compact form (a short box).
-        // To find these readers, trust only the keys that current readers sent, because a removed member may have sent wrong keys.
-        var trusted = _last!.Readers;
-        int? before = _last.AreMissingNew ? null : EpochCreationsIn(at)
-            .Where(entry => EpochIn(entry) != epoch && keys.CreationEntryOf(EpochIn(entry)) == entry && trusted.Contains(AuthorOf(entry)))
-            .Select(entry => (int?)entry).FirstOrDefault();
-        var previousHolders = before is { } made ? CertainHoldersOf(made, at, trusted) : [];
+        var before = _last!.AreMissingNew ? null : FirstOf(TrustedEpochsAt(at).Where(other => other != epoch));
+        var previousHolders = before is { } previous ? DeliveriesAt(at).CertainHoldersOf(previous) : [];
         List<KeyRecipient> shortBoxReaders = [], longBoxReaders = [];
         foreach (var reader in missing)
         {
@@ -74,23 +79,18 @@ internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret o
         var carries = epoch is null ? keys.UncarriedEpochs.Take(EpochKeys.CarriedMax)
             .ToDictionary(older => older, older =>
                 ContentHash.FromDigest(KeyDerivation.Xor(keys.SeedOf(older)!, Keyring.CarryMask(currentSeed, older)))) : null;
-        var (after, epochName) = (shortBoxReaders.Count > 0 ? EpochIn(before!.Value) : (ContentHash?)null, name);
+        var (after, epochName) = (shortBoxReaders.Count > 0 ? before : null, name);
         return new(name, carries, after, after is { } previousEpoch
             ? KeyBox.CreateShort(own, salt, shortBoxReaders, currentSeed, name, obj.Id, keys.SeedOf(previousEpoch)!)
             : [],
             [.. longBoxReaders.SelectMany(reader => KeyBox.CreateLong(own, salt, reader, currentSeed, epochName, obj.Id))]);
     }
 
-    /// <summary>
-    /// Returns the readers to whom this device should send the key of an epoch (key period). The readers that requested the key are first.
-    /// The other readers that lack it according to the log follow.
-    /// </summary>
-    public IReadOnlyList<KeyRecipient> ReadersLacking(ContentHash epoch, IReadOnlySet<ContentHash> requesters,
-        IReadOnlyList<KeyRecipient> readers, DagVersion at)
+    /// <summary>Returns the readers who may lack a key that this device has, as far as the log tells.</summary>
+    public IEnumerable<KeyRecipient> ReadersLacking(ContentHash epoch, DagVersion at)
     {
-        var holders = CertainHoldersOf(keys.CreationEntryOf(epoch)!.Value, at, readers.Select(reader => reader.Id).ToHashSet());
-        return [.. readers.Where(reader => requesters.Contains(reader.Id) || !holders.Contains(reader.Id)).OrderByDescending(reader =>
-            requesters.Contains(reader.Id))];
+        var holders = DeliveriesAt(at).CertainHoldersOf(epoch);
+        return KeyRecipient.At(obj, at).Where(reader => !holders.Contains(reader.Id));
     }
 
     /// <summary>
@@ -102,95 +102,43 @@ internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret o
 
     private KeyHolders ComputeHolders(DagVersion from, DagVersion at)
     {
-        var readers = KeyRecipient.At(obj, at);
-        // Collect the ids of all who may know the key.
-        // Always include this device: it may be excluded from receiving new keys, but it still knows the keys that it creates itself.
-        var ids = readers.Select(reader => reader.Id).Append(ContentHash.Parse(own.Id)).ToHashSet();
-        // A new key can come with encrypted copies of older keys. Skip those older keys.
-        // Every holder of the new key has them too, so they are never safer than the new key.
-        var uncarried = keys.UncarriedEpochs.ToHashSet();
-        var made = uncarried.Count > UncarriedEpochsMax
-            ? []
-            : EpochCreationsIn(at).Where(entry => uncarried.Contains(EpochIn(entry)) && keys.CreationEntryOf(EpochIn(entry)) == entry)
-            .Select(entry => (Entry: entry, Epoch: EpochIn(entry), Knowers: PossibleHoldersOf(entry, at))).ToList();
-        var found = made.Find(each => each.Knowers.IsSubsetOf(ids) && !HasRemovalSince(each.Entry, at));
-        var (usable, holders) = found.Knowers is null ? (null, [ContentHash.Parse(own.Id)]) : ((ContentHash?)found.Epoch, found.Knowers);
-        // Devices can create several keys concurrently, and only one of them (`usable`) stays in use.
-        // If a reader may lack one of the other keys, force a new key.
-        // The new key comes with encrypted copies of all these keys, so every reader can then decrypt everything.
-        if (made.Exists(each => each.Epoch != usable && !CertainHoldersOf(each.Entry, at, ids).IsSupersetOf(readers.Select(reader => reader.Id))))
-            (usable, holders) = (null, [ContentHash.Parse(own.Id)]);
-        return new(obj, from, usable, readers, holders);
+        var epoch = ChooseEpoch(at);
+        var holders = epoch is { } existing ? DeliveriesAt(at).HoldersOf(existing) : [OwnId];
+        return new(obj, from, epoch, KeyRecipient.At(obj, at), holders);
     }
 
-    // Returns the readers that certainly have the key which `creationEntry` created.
-    // Only keys sent by the `trusted` authors are considered, and these authors are assumed to be honest.
-    private HashSet<ContentHash> CertainHoldersOf(int creationEntry, DagVersion at, IReadOnlySet<ContentHash> trusted)
+    // A carried key is never safer than its carrier, so only uncarried ones are candidates.
+    private ContentHash? ChooseEpoch(DagVersion at)
     {
-        var epoch = EpochIn(creationEntry);
-        var carriers = CarriersOf(epoch, at).Where(entry => trusted.Contains(AuthorOf(entry))).Select(EpochIn);
-        return new BoxChains(obj, keys, trusted).ReadersWithIntactChain(carriers.Append(epoch), PossibleHoldersOf(creationEntry, at, trusted), at);
+        var uncarried = keys.UncarriedEpochs;
+        if (uncarried.Count > UncarriedEpochsMax) return null;
+        if (FirstOf(TrustedEpochsAt(at).Where(epoch => uncarried.Contains(epoch) && IsSafe(epoch, at))) is not { } safe) return null;
+        // Devices can create several keys concurrently. If a reader may lack one of the others, a new key must carry them all.
+        return uncarried.Any(other => other != safe && ReadersLacking(other, at).Any()) ? null : safe;
     }
 
-    // Returns everyone who may have a key, according to the log. `creationEntry` is the entry that created the key.
-    // Its author is the first holder. Each holder can pass the key on, either directly or as an encrypted copy that comes with a newer key.
-    // If `authors` is given, only the entries of those authors pass the key on.
-    private HashSet<ContentHash> PossibleHoldersOf(int creationEntry, DagVersion at, IReadOnlySet<ContentHash>? authors = null)
+    // This device may be shut out, but it still knows the keys that it creates itself.
+    private bool IsSafe(ContentHash epoch, DagVersion at)
     {
-        var epoch = EpochIn(creationEntry);
-        var holders = new HashSet<ContentHash> { AuthorOf(creationEntry) };
-        // Collect the entries that send this key. The loop below adds an entry's recipients only once its author is known to hold the key,
-        // because nobody else can have sent the real key.
-        int[] pending = [.. obj.EntriesTagged(at, SealedTags.Epoch, epoch.ToString()), .. CarriersOf(epoch, at)];
-        if (authors is not null) pending = [.. pending.Where(entry => authors.Contains(AuthorOf(entry)))];
-        while (pending.Where(entry => holders.Contains(AuthorOf(entry))).ToArray() is { Length: > 0 } byHolders)
-        {
-            foreach (int entry in byHolders) holders.UnionWith(obj.EntryAt(entry).Keys!.Boxes.SelectMany(box => obj.KeyIdsWithHint(box.Hint)));
-            pending = [.. pending.Except(byHolders)];
-        }
-        return holders;
+        var policy = obj.KeyPolicyAt(at);
+        bool isSecret = DeliveriesAt(at).HoldersOf(epoch).All(holder => holder == OwnId || policy.RecipientOf(holder.ToString()) is not null);
+        return isSecret && !policy.Removals.HasAnySince(keys.CreationEntryOf(epoch)!.Value);
     }
 
-    // Returns true if a member, device, invitation link or right was removed after a key was created in `creationEntry`.
-    // The key must then be replaced, even if the log shows no outsider who has it.
-    // The key could still leak: a former manager could hand it out, or a peer that has not seen the removal yet.
-    private bool HasRemovalSince(int creationEntry, DagVersion at)
+    private IEnumerable<ContentHash> TrustedEpochsAt(DagVersion at) => DeliveriesAt(at).Epochs.Where(epoch => keys.CreationEntryOf(epoch) >= FirstTrustedEntry);
+
+    private KeyDeliveries DeliveriesAt(DagVersion at)
     {
-        var (log, judge, trustedByPerson) = (obj.Scope.Log, obj.JudgeFrom(at), new Dictionary<string, bool>(StringComparer.Ordinal));
-        return RemovalTags.SelectMany(key => log.EntriesBetween(log.VersionOf(creationEntry), at, TagFilter.OfKeys(obj.Scope.Tag(key, "").Key)))
-            .Any(entry => judge.Counts(entry) && obj.EntryAt(entry).Changes.Any(IsRemoval));
-
-        bool IsRemoval(Change change) => change is Change.Closes or Change.UndoEntry or Change.Takes || (change is Change.Strikes(var strike)
-            && (obj.CardsOf(strike.Device, at).Any(card => card.Person.Equals(strike.Person)) || AreRevocationsTrusted(strike.Person.KeyId.ToString())));
-
-        // Returns true if a person can force a new key by revoking a device that is unknown to this log.
-        // An unknown device can really have the key: the entry that added the device may have been lost in a disk failure.
-        // But a person could also invent devices to force endless key changes.
-        // So only readers are trusted, and only up to a limited number of revocations.
-        bool AreRevocationsTrusted(string person) =>
-            trustedByPerson.TryGetValue(person, out bool isTrusted) ? isTrusted : trustedByPerson[person] = judge.OfPerson(person, at) >= Right.Read
-            && obj.Scope.TagsWithKey(SealedTags.RevokedDevice).Count(tag => tag.Value.EndsWith(person, StringComparison.Ordinal)) <= TrustedRevocationsMax;
+        var policy = obj.KeyPolicyAt(at);
+        if (_deliveries?.Policy != policy) _deliveries = (policy, new(obj, keys, policy.Recipients.Select(reader => reader.Id).Append(OwnId).ToHashSet(), at));
+        return _deliveries!.Value.Deliveries;
     }
 
-    // Returns the entries that created encryption keys, the latest first.
-    private IEnumerable<int> EpochCreationsIn(DagVersion at) => obj.Scope.Log.EntriesBetween(DagVersion.Empty, at,
-        TagFilter.OfKeys(obj.Scope.Tag(SealedTags.Epoch, "").Key))
-        .Reverse().Where(entry => obj.EntryAt(entry).Keys!.Carries is not null);
+    private ContentHash OwnId => own.Signing.KeyId.Hash;
 
-    private IEnumerable<int> CarriersOf(ContentHash epoch, DagVersion at) =>
-        EpochCreationsIn(at).Where(entry => obj.EntryAt(entry).Keys!.Carries!.ContainsKey(epoch));
+    private static ContentHash? FirstOf(IEnumerable<ContentHash> epochs) => epochs.Cast<ContentHash?>().FirstOrDefault();
 
-    private ContentHash EpochIn(int entry) => obj.EntryAt(entry).Keys!.Epoch;
-
-    private ContentHash AuthorOf(int entry) => ContentHash.Parse(obj.AuthorOf(entry));
-
-    private static readonly string[] RemovalTags =
-    [
-        SealedTags.Closed, SealedTags.RevokedDevice, SealedTags.Undone,
-        SealedTags.TakenOf(Right.Read), SealedTags.TakenOf(Right.Write), SealedTags.TakenOf(Right.Manage),
-    ];
     private const int BoxesBytesMax = 400_000;
-    private const int UncarriedEpochsMax = 16;
-    // A person who has revoked more devices than this can no longer force a new key by revoking an unknown device.
-    private const int TrustedRevocationsMax = 16;
+    // Beyond this, a new key carries all others. With a low limit, a crowd that writes at once would exceed it again with each burst.
+    private const int UncarriedEpochsMax = 256;
 }

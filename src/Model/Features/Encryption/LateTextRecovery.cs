@@ -48,7 +48,7 @@ internal sealed class LateTextRecovery(SealedObject obj, DagVersion at)
             .. guestPersons.Except(persons).Where(person => _judge.OfPerson(person, at) < Right.Write).SelectMany(KeepPresentRight),
             .. decisions.Select(UndoOf),
         ];
-        return [.. all.Chunk(SealedEntry.ChangesMax).Reverse()];
+        return [.. AccessChangeRules.SplitIntoEntries(all).Reverse()];
     }
 
     private string? ValidateRemoval(ContentHash removal)

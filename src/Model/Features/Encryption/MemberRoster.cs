@@ -19,19 +19,30 @@ internal sealed class MemberRoster(SealedObject obj, DagVersion at)
         if (obj.EntriesTagged(at, SealedTags.Link, key) is not [_, ..] openings) return null;
         int? open = _judge.OpeningOf(key, at);
         int opening = open ?? openings.MinBy(obj.Scope.Log.HashOf);   // The order of arrival must not choose among concurrent openings.
-        return new(obj.OpeningIn(opening, key)!, obj.AuthorOf(opening), obj.PersonOf(opening), open is not null, obj.EntriesTagged(at, SealedTags.Joined, key));
+        var terms = obj.OpeningIn(opening, key)!;
+        var joins = obj.EntriesTagged(at, SealedTags.Joined, key);
+        var requests = obj.WriteRequests.SignedBy(terms, at);
+        int promotions = requests.Select(obj.AuthorOf).Distinct().Count(device => _judge.Of(device, at) >= Right.Write);
+        return new(terms, obj.AuthorOf(opening), obj.PersonOf(opening), open is not null, joins, requests, joins.Count + promotions);
     }
 
     /// <summary>
     /// The invitation links that are still open but must no longer be used, for example because they are used up.
     /// A manager's device closes them automatically.
     /// </summary>
-    public IEnumerable<Link> SpentLinks => Links.Where(link => link.IsOpen && IsSpent(link));
+    public IEnumerable<Link> SpentLinks => UnclosedLinks.Where(link => !_judge.KeyPolicy.IsUsable(link.Id));
+
+    /// <summary>The invitation links by which a guest can still join. A link that was opened twice is not open, but works on an earlier version.</summary>
+    public IEnumerable<Link> UnclosedLinks => TagValues(SealedTags.Link)
+        .Where(id => WasOpen(id) && !obj.EntriesTagged(at, SealedTags.Closed, id).Any(_judge.Counts)).Select(id => LinkOf(id)!);
+
+    /// <summary>Returns the people who have a link's secret, because they have made or used it.</summary>
+    public IEnumerable<string> HoldersOf(Link link) => link.Entries.Select(obj.PersonOf).Append(link.Creator).Distinct();
 
     /// <summary>
     /// Returns the people who joined by the invitation link. Joins that are ignored, for example because the link was closed concurrently, are left out.
     /// </summary>
-    public IReadOnlyList<string> GuestsOf(Link link) => [.. link.Joins.Where(_judge.Counts).Select(PersonIn).Distinct()];
+    public IReadOnlyList<string> GuestsOf(Link link) => [.. link.Joins.Where(_judge.Counts).Select(obj.PersonOf).Distinct()];
 
     /// <summary>
     /// The members who joined by an invitation link that more people used than it allows.
@@ -45,15 +56,15 @@ internal sealed class MemberRoster(SealedObject obj, DagVersion at)
     /// The attempts to join by an invitation link that are ignored because the link was closed concurrently.
     /// Each is listed until a manager explicitly adds or removes the person.
     /// </summary>
-    public IEnumerable<Change.Joins> LateJoins => Links.Where(link => !link.IsOpen && WasOpen(link)).SelectMany(link => link.Joins)
+    public IEnumerable<Change.Joins> LateJoins => Links.Where(link => !link.IsOpen && WasOpen(link.Id)).SelectMany(link => link.Joins)
         .Where(entry => !_judge.Counts(entry)).Select(entry => obj.JoinIn(entry)!).Where(join => IsUndecided(join.Card));
 
-    /// <summary>The members who get no new keys, because their removal is void. Each is listed until a manager adds or removes that member.</summary>
+    /// <summary>The members who get no new keys, because their access is disputed. Each is listed until a manager adds or removes that member.</summary>
     public IEnumerable<string> ShutOutMembers =>
-        TagValues(SealedTags.TakenOf(Right.Read)).Where(person => Reads(person) && KeyRecipient.IsRemovalVoid(obj, person, at));
+        TagValues(SealedTags.RightOf(Right.Read)).Where(person => _judge.KeyPolicy.Disputes.IsShutOut(person) && Reads(person));
 
     /// <summary>Returns true if a manager has given the person a right directly, not through an invitation link.</summary>
-    public bool IsAdded(string person) => GrantsTo(person).Any(entry => obj.JoinIn(entry) is null && _judge.Counts(entry));
+    public bool IsAdded(string person) => GrantsTo(person).Any(entry => obj.Claims.JoinIn(entry) is null && _judge.Counts(entry));
 
     /// <summary>
     /// Returns true if the device was revoked by the person it belongs to. <paramref name="card"/> is the signed statement that names both.
@@ -96,17 +107,11 @@ internal sealed class MemberRoster(SealedObject obj, DagVersion at)
             : $"{key} is a device that two people claim, so it reads nothing";
     }
 
-    // Returns true if an invitation link must be closed: it is used up, its creator is no longer a manager, or a user who joined by it
-    // has lost access. While it is open, anybody who has seen the link can get in, such as a thief or a removed member.
-    private bool IsSpent(Link link) => link.Joins.Count >= link.Terms.Uses
-        || _judge.Of(link.Maker, at) < Right.Manage
-        || link.Joins.Any(entry => _judge.Of(obj.AuthorOf(entry), at) < Right.Read);
-
     private IReadOnlyList<string> GuestsIfOverused(Link link) => GuestsOf(link) is var guests && guests.Count > link.Terms.Uses ? guests : [];
 
     // Returns true if the invitation link was ever validly opened.
     // An opening is invalid if its author was removed as a manager concurrently, or if an owner has undone it.
-    private bool WasOpen(Link link) => obj.EntriesTagged(at, SealedTags.Link, link.Id).Any(_judge.Counts);
+    private bool WasOpen(string link) => obj.EntriesTagged(at, SealedTags.Link, link).Any(_judge.Counts);
 
     private bool IsUndecided(Card card)
     {
@@ -114,10 +119,7 @@ internal sealed class MemberRoster(SealedObject obj, DagVersion at)
         return !Reads(person) && !IsDeviceRevoked(card) && !obj.EntriesTagged(at, SealedTags.TakenOf(Right.Read), person).Any(_judge.Counts);
     }
 
-    private IEnumerable<int> GrantsTo(string person) =>
-        obj.EntriesTagged(at, SealedTags.RightOf(Right.Read), person).Except(obj.EntriesTagged(at, SealedTags.TakenOf(Right.Read), person));
-
-    private string PersonIn(int join) => obj.JoinIn(join)!.Card.Person.KeyId.ToString();
+    private IEnumerable<int> GrantsTo(string person) => obj.GrantsTo(person, Right.Read, at);
 
     private bool Reads(string person) => _judge.OfPerson(person, at) >= Right.Read;
 
@@ -131,8 +133,14 @@ internal sealed class MemberRoster(SealedObject obj, DagVersion at)
     /// <param name="Creator">The key id of that device's person.</param>
     /// <param name="IsOpen">False if the link is closed, or if the entry that opened it is ignored.</param>
     /// <param name="Joins">The entries in which people joined by the link, including entries that are ignored.</param>
-    public sealed record Link(Change.OpenLink Terms, string Maker, string Creator, bool IsOpen, IReadOnlyList<int> Joins)
+    /// <param name="Requests">The entries in which readers have used the link to ask for the right to write.</param>
+    /// <param name="Used">The number of joins and granted requests.</param>
+    public sealed record Link(
+        Change.OpenLink Terms, string Maker, string Creator, bool IsOpen, IReadOnlyList<int> Joins, IReadOnlyList<int> Requests, int Used)
     {
+        /// <summary>All entries that use the link.</summary>
+        public IEnumerable<int> Entries => Joins.Concat(Requests);
+
         /// <summary>The link's key id.</summary>
         public string Id => Terms.Id;
     }

@@ -7,28 +7,43 @@ namespace Hhs.Model.Types.Sealed;
 /// <remarks>
 /// Only owners appoint managers, and managers appoint only readers and writers. So two people can never cancel each other's changes.
 /// Checking a right needs at most two further checks: of the manager who granted it, and of the owner who appointed that manager.
+/// That also bounds the depth of the calls. Each question about an entry is answered once.
 /// Source: docs/protocol/private.md#rights.
 /// </remarks>
-internal sealed class RightsJudge(SealedObject obj, DagVersion from)
+internal sealed class RightsJudge
 {
-    private readonly DagLog _log = obj.Scope.Log;
-    private readonly Dictionary<(int Entry, Right Right), bool> _counts = [];
+    private readonly SealedObject _obj;
+    private readonly DagLog _log;
+    private readonly int[] _latestRevocations;
+    private readonly Dictionary<(Question Question, int Entry, string? Person, Right Right), bool> _answers;
+
+    /// <summary>Creates a judge. Only a revocation changes an answer about an entry, so judges with the same revocations share their answers.</summary>
+    /// <param name="obj">The private object.</param>
+    /// <param name="from">The latest entries about rights and keys.</param>
+    /// <param name="others">Existing judges of the object.</param>
+    public RightsJudge(SealedObject obj, DagVersion from, IEnumerable<RightsJudge> others)
+    {
+        (_obj, _log, From) = (obj, obj.Scope.Log, from);
+        _latestRevocations = [.. RevocationTags.SelectMany(key => _log.Cover(from, TagFilter.OfKeys(obj.Scope.Tag(key, "").Key)))];
+        _answers = others.FirstOrDefault(other => other._latestRevocations.SequenceEqual(_latestRevocations))?._answers ?? [];
+    }
 
     /// <summary>The version that this instance knows. A removal in this version also cancels the changes that are concurrent with that removal.</summary>
-    public DagVersion From { get; } = from;
+    public DagVersion From { get; }
 
     /// <summary>
     /// True if the version has any entry that takes a right away, revokes a device, closes an invitation link or undoes an entry.
     /// If it is false, no entry in the log is ignored.
     /// </summary>
-    public bool HasRevocations { get; } = RevocationTags.Any(key =>
-        obj.Scope.Log.EntriesBetween(DagVersion.Empty, from, TagFilter.OfKeys(obj.Scope.Tag(key, "").Key))
-        .Count > 0);
+    public bool HasRevocations => _latestRevocations.Length > 0;
+
+    /// <summary>The decisions about who may get a key at <see cref="From"/>.</summary>
+    public KeyPolicy KeyPolicy => field ??= new(_obj, this);
 
     /// <summary>Returns the right that a device, or an owner's own key, has at a version.</summary>
     public Right Of(string key, DagVersion at)
     {
-        if (obj.Owners.ContainsKey(key)) return Right.Own;
+        if (_obj.Owners.ContainsKey(key)) return Right.Own;
         if (DeviceOf(key, at) is not var (person, limit)) return Right.None;
         var right = OfPerson(person, at);
         return right < limit ? right : limit;
@@ -38,17 +53,21 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
     /// Returns true if the entry takes effect, because its author had the needed right at the entry's version.
     /// An entry that only adds devices, revokes devices or distributes keys always takes effect.
     /// </summary>
-    public bool Counts(int entry) => entry == 0 || obj.EntryAt(entry) switch
+    public bool Counts(int entry)
     {
-        { Content: not null } change => Of(change.Author, _log.VersionOf(entry)) >= Right.Write,
-        { Changes: [Change.Joins join] } => IsJoinValid(entry, join),
-        { Changes: var changes } => changes.All(change => change is Change.AddDevice or Change.Strikes) || IsByManager(entry),
-    };
+        if (entry == 0) return true;
+        if (_obj.Claims.JoinIn(entry) is { } join) return IsJoinValid(join);
+        return Once(Question.Counts, entry, () => _obj.EntryAt(entry) switch
+        {
+            { Content: not null, Author: var author } => Of(author, _log.VersionOf(entry)) >= Right.Write,
+            { Changes: var changes } => changes.All(change => change is Change.AddDevice or Change.Strikes) || IsByManager(entry),
+        });
+    }
 
     /// <summary>Returns the right that a person has at a version.</summary>
     public Right OfPerson(string person, DagVersion at)
     {
-        if (obj.Owners.ContainsKey(person)) return Right.Own;
+        if (_obj.Owners.ContainsKey(person)) return Right.Own;
         for (var right = Right.Manage; right > Right.None; right--) if (Has(person, right, at)) return right;
         return Right.None;
     }
@@ -62,16 +81,15 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
     /// </remarks>
     public (string Person, Right Limit)? DeviceOf(string device, DagVersion at)
     {
-        string[] persons = [.. obj.EntriesTagged(at, SealedTags.Device, device).SelectMany(obj.CardsIn).Where(card => card.Device.KeyId.ToString() == device)
-            .Select(card => card.Person.KeyId.ToString()).Distinct()];
-        if (persons.Length > 0) return persons is [var person] && !IsDeviceRevoked(device, person, at) ? (person, Right.Own)
-            : null;   // The device is revoked, or two different people say that it is theirs. In both cases it belongs to nobody.
-        var joins = obj.EntriesTagged(at, SealedTags.Guest, device).Where(entry => IsOpen(obj.JoinIn(entry)!.Link, _log.VersionOf(entry)))
-            .Select(entry => obj.JoinIn(entry)!).ToLookup(join => join.Card.Person.KeyId.ToString());
-        if (joins.Count != 1) return null;
-        var only = joins.First();
-        return IsDeviceRevoked(device, only.Key, at) ? null : (only.Key, only.Max(join => join.Right));
+        DeviceClaim[] claims = [.. _obj.Claims.CardsOf(device, at)];
+        if (claims.Length == 0) claims = [.. _obj.Claims.JoinsOf(device, at).Where(IsLinkOpenAt)];
+        if (OnlyPersonIn(claims) is not { } person || IsDeviceRevoked(device, person, at)) return null;
+        return (person, claims.Max(claim => claim.Limit));
     }
+
+    // If two people say that a device is theirs, it belongs to nobody.
+    private static string? OnlyPersonIn(IEnumerable<DeviceClaim> claims) =>
+        claims.Select(claim => claim.Person).Distinct().Take(2).ToArray() is [var person] ? person : null;
 
     // Returns true if the person has revoked the device as of `at`. A revocation in the history of `at` always applies.
     // A concurrent revocation is riskier: anybody could copy it into an entry on an old version, and so cancel the device's earlier writes.
@@ -79,16 +97,21 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
     private bool IsDeviceRevoked(string device, string person, DagVersion at)
     {
         string struck = SealedTags.RevokedDeviceValue(device, person);
-        return obj.EntriesTagged(at, SealedTags.RevokedDevice, struck).Count > 0 || HasConcurrent(at, SealedTags.RevokedDevice, struck, IsByPerson);
+        return _obj.EntriesTagged(at, SealedTags.RevokedDevice, struck).Count > 0 || HasConcurrent(at, SealedTags.RevokedDevice, struck, IsByPerson);
 
-        // Returns true if this revocation cancels the concurrent writes of the revoked device.
-        // If the revoking device was months out of date, months of honest writes are cancelled.
-        // So an owner's personal key can undo the revocation's entry. The undo restores only the writes in the undo's history.
-        // Other writes stay cancelled, because they may come from a thief.
-        bool IsByPerson(int entry) => obj.AuthorOf(entry) == person
-            && !UndoEntriesOf(entry).Any(undo => obj.Owners.ContainsKey(obj.AuthorOf(undo)) && _log.Includes(_log.VersionOf(undo), at))
-            && !HasConcurrent(_log.VersionOf(entry), SealedTags.TakenOf(Right.Manage), person, taking => IsByOwner(taking) && !IsUndone(taking));
+        bool IsByPerson(int strike) => _obj.AuthorOf(strike) == person && !IsStrikeUndoneFor(strike, at) && !IsBesideDemotion(strike, person);
     }
+
+    /// <summary>Returns true if an owner's personal key has undone a device's revocation, and so restored the writes of the given version.</summary>
+    /// <remarks>
+    /// A revocation from a device that was months out of date cancels months of honest writes.
+    /// The undo restores only the writes in its own history, because the others may come from a thief.
+    /// </remarks>
+    public bool IsStrikeUndoneFor(int strike, DagVersion at) =>
+        UndoEntriesOf(strike).Any(undo => _obj.Owners.ContainsKey(_obj.AuthorOf(undo)) && _log.Includes(_log.VersionOf(undo), at));
+
+    private bool IsBesideDemotion(int strike, string author) =>
+        !_obj.Owners.ContainsKey(author) && IsTakenBeside(strike, author, Right.Manage);
 
     /// <summary>Returns true if an invitation link is open at a version, so that its holders may join and read.</summary>
     public bool IsOpen(string link, DagVersion at) => OpeningOf(link, at) is not null;
@@ -98,78 +121,91 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
     /// The change holds the link's settings. A concurrently removed manager may have opened the same link with other settings.
     /// That change is never returned.
     /// </summary>
-    public Change.OpenLink? OpenLinkAt(string link, DagVersion at) => OpeningOf(link, at) is { } entry ? obj.OpeningIn(entry, link) : null;
+    public Change.OpenLink? OpenLinkAt(string link, DagVersion at) => OpeningOf(link, at) is { } entry ? _obj.OpeningIn(entry, link) : null;
 
     /// <summary>Returns the entry that opened an invitation link, or null if the link is not open at the version.</summary>
     public int? OpeningOf(string link, DagVersion at)
     {
         // An invitation link that two concurrent entries opened is treated as closed, because it is unclear which entry's settings apply.
-        if (obj.EntriesTagged(at, SealedTags.Link, link).Where(IsByManager).Take(2).ToArray() is not [var opening]) return null;
-        bool isClosed = obj.EntriesTagged(at, SealedTags.Closed, link).Any(IsByManager) || HasConcurrent(at, SealedTags.Closed, link, IsByManager);
+        if (_obj.EntriesTagged(at, SealedTags.Link, link).Where(IsByManager).Take(2).ToArray() is not [var opening]) return null;
+        bool isClosed = _obj.EntriesTagged(at, SealedTags.Closed, link).Any(IsByManager) || HasConcurrent(at, SealedTags.Closed, link, IsByManager);
         return isClosed ? null : opening;
     }
 
     // Returns true if a manager wrote the entry and no owner has undone it.
     // The right is checked at the entry's own version, not at its predecessors.
     // So the number of predecessors does not matter: a removal of the manager applies if it is before the entry or concurrent with it.
-    private bool IsByManager(int entry) => Manages(obj.AuthorOf(entry), _log.VersionOf(entry)) && !IsUndone(entry);
+    private bool IsByManager(int entry) =>
+        Once(Question.IsByManager, entry, () => Manages(_obj.AuthorOf(entry), _log.VersionOf(entry)) && !IsUndone(entry));
 
-    private bool IsJoinValid(int entry, Change.Joins join) => IsOpen(join.Link, _log.VersionOf(entry)) && !IsUndone(entry);
+    private bool IsJoinValid(DeviceClaim join) => IsLinkOpenAt(join) && !IsUndone(join.Entry);
+
+    private bool IsLinkOpenAt(DeviceClaim join) => Once(Question.IsLinkOpen, join.Entry, () => IsOpen(join.Link!, _log.VersionOf(join.Entry)));
 
     /// <summary>Returns true if an owner has undone the entry's changes.</summary>
-    public bool IsUndone(int entry) => UndoEntriesOf(entry).Any(IsByOwner);
+    public bool IsUndone(int entry) => Once(Question.IsUndone, entry, () => UndoEntriesOf(entry).Any(IsByOwner));
 
-    private IReadOnlyList<int> UndoEntriesOf(int entry) => obj.EntriesTagged(From, SealedTags.Undone, _log.HashOf(entry).ToString());
+    /// <summary>Returns the entries that undo an entry, including void ones.</summary>
+    public IReadOnlyList<int> UndoEntriesOf(int entry) => _obj.EntriesTagged(From, SealedTags.Undone, _log.HashOf(entry).ToString());
 
     // Returns true if the key may manage at a version.
     // The answer depends only on what owners have granted and on which devices people have added or revoked, never on another manager's decision.
     private bool Manages(string key, DagVersion at)
     {
-        if (obj.Owners.ContainsKey(key)) return true;
-        if (PersonByCard(key, at) is not { } person) return false;
-        return obj.Owners.ContainsKey(person) || Has(person, Right.Manage, at);
+        if (_obj.Owners.ContainsKey(key)) return true;
+        if (OnlyPersonIn(_obj.Claims.CardsOf(key, at)) is not { } person || IsDeviceRevoked(key, person, at)) return false;
+        return _obj.Owners.ContainsKey(person) || Has(person, Right.Manage, at);
     }
-
-    private string? PersonByCard(string key, DagVersion at) => obj.EntriesTagged(at, SealedTags.Device, key).Count > 0 ? DeviceOf(key, at)?.Person : null;
 
     // Returns true if the person has the right at a version. Follows the steps in docs/protocol/private.md#rights.
     private bool Has(string person, Right right, DagVersion at)
     {
-        var changes = Filter(SealedTags.RightOf(right), person);
-        var taken = Filter(SealedTags.TakenOf(right), person);
-        var latest = _log.Cover(at, changes, Counts);
-        if (latest.Count == 0 || IsTakenConcurrently(at)) return false;
-        foreach (int entry in latest) if (!IsTaking(entry) && !IsTakenConcurrently(_log.VersionOf(entry))) return true;
-        return false;
+        var latest = _log.Cover(at, Filter(SealedTags.RightOf(right), person), entry => DecidesRight(entry, right));
+        if (latest.Count == 0 || IsTakenBeside(at, person, right)) return false;
+        return latest.Any(entry => !IsTaking(entry) && !IsTakenBeside(entry, person, right));
 
-        bool IsTakenConcurrently(DagVersion version) => _log.ConcurrentCover(From, version, taken, Counts).Count > 0;
-
-        bool IsTaking(int entry) => obj.Scope.TagsOf(entry, SealedTags.TakenOf(right)).Any(tag => tag.Value == person);
-
-        bool Counts(int entry)
-        {
-            if (_counts.TryGetValue((entry, right), out bool known)) return known;
-            bool counts;
-            if (obj.JoinIn(entry) is { } join) counts = IsJoinValid(entry, join);
-            else if (right == Right.Manage) counts = IsByOwner(entry) && !IsUndone(entry);
-            else counts = IsByManager(entry);
-            return _counts[(entry, right)] = counts;
-        }
+        bool IsTaking(int entry) => _obj.Scope.TagsOf(entry, SealedTags.TakenOf(right)).Any(tag => tag.Value == person);
     }
 
-    private bool IsByOwner(int entry)
+    private bool IsTakenBeside(int entry, string person, Right right) =>
+        Once(Question.IsTakenBeside, entry, () => IsTakenBeside(_log.VersionOf(entry), person, right), person, right);
+
+    private bool IsTakenBeside(DagVersion at, string person, Right right) =>
+        HasConcurrent(at, SealedTags.TakenOf(right), person, entry => DecidesRight(entry, right));
+
+    // Returns true if an entry that gives or takes the right takes effect.
+    private bool DecidesRight(int entry, Right right)
     {
-        string author = obj.AuthorOf(entry);
-        if (obj.Owners.ContainsKey(author)) return true;
-        return PersonByCard(author, _log.VersionOf(entry)) is { } person && obj.Owners.ContainsKey(person);
+        if (right == Right.Manage) return IsByOwner(entry) && !IsUndone(entry);
+        return Once(Question.DecidesRight, entry, () => _obj.Claims.JoinIn(entry) is { } join ? IsJoinValid(join) : IsByManager(entry));
+    }
+
+    /// <summary>Returns true if an owner's personal key wrote the entry, or an owner's device that was not revoked there.</summary>
+    public bool IsByOwner(int entry) => Once(Question.IsByOwner, entry, () => Owns(_obj.AuthorOf(entry), _log.VersionOf(entry)));
+
+    private bool Owns(string key, DagVersion at)
+    {
+        if (_obj.Owners.ContainsKey(key)) return true;
+        if (OnlyPersonIn(_obj.Claims.CardsOf(key, at)) is not { } person) return false;
+        // The order matters. Judging the revocation of another person's device would ask this question again, possibly without end.
+        return _obj.Owners.ContainsKey(person) && !IsDeviceRevoked(key, person, at);
+    }
+
+    private bool Once(Question question, int entry, Func<bool> decide, string? person = null, Right right = Right.None)
+    {
+        var key = (question, entry, person, right);
+        if (_answers.TryGetValue(key, out bool known)) return known;
+        return _answers[key] = decide();
     }
 
     private bool HasConcurrent(DagVersion at, string key, string value, Func<int, bool>? counts) =>
         _log.ConcurrentCover(From, at, Filter(key, value), counts).Count > 0;
 
-    private TagFilter Filter(string key, string value) => TagFilter.Of(obj.Scope.Tag(key, value));
+    private TagFilter Filter(string key, string value) => TagFilter.Of(_obj.Scope.Tag(key, value));
 
     /// <summary>The index tag keys that mark entries which take access away, and which can therefore cause other entries to be ignored.</summary>
-    public static readonly string[] RevocationTags = [SealedTags.Closed, SealedTags.RevokedDevice, SealedTags.Undone, SealedTags.TakenOf(Right.Read),
-        SealedTags.TakenOf(Right.Write), SealedTags.TakenOf(Right.Manage)];
+    /// <remarks>An entry that takes any right also takes the right to manage.</remarks>
+    public static readonly string[] RevocationTags = [SealedTags.Closed, SealedTags.RevokedDevice, SealedTags.Undone, SealedTags.TakenOf(Right.Manage)];
+
+    private enum Question { Counts, DecidesRight, IsByManager, IsByOwner, IsLinkOpen, IsTakenBeside, IsUndone }
 }

@@ -12,10 +12,7 @@ namespace Hhs.Model.Types.Sealed;
 internal sealed class SealedObject : ReplicatedObject
 {
     private readonly Literal.Map _create;
-    private readonly List<RightsJudge> _judges = [];
     private readonly Dictionary<int, SealedEntry> _entries = [];
-    private readonly Dictionary<uint, HashSet<ContentHash>> _keyIdsByHint = [];
-    private (int Count, DagVersion Version) _hintsIndexedUpTo = (0, DagVersion.Empty);
 
     internal SealedObject(ObjectScope scope, Literal.Map create) : base(scope) => (_create, Owners) = (create, OwnersIn(create, isVerified: true)!);
 
@@ -24,6 +21,18 @@ internal sealed class SealedObject : ReplicatedObject
 
     /// <summary>The owners by key id.</summary>
     public IReadOnlyDictionary<string, Owner> Owners { get; }
+
+    /// <inheritdoc cref="DeviceClaims"/>
+    public DeviceClaims Claims => field ??= new(this);
+
+    /// <inheritdoc cref="BoxIndex"/>
+    public BoxIndex Boxes => field ??= new(this);
+
+    /// <inheritdoc cref="WriteRequestProofs"/>
+    public WriteRequestProofs WriteRequests => field ??= new(this);
+
+    /// <summary>The filter for the entries about rights and keys.</summary>
+    public TagFilter PlainEntries => TagFilter.Of(Scope.Tag(SealedTags.Plain.Key, SealedTags.Plain.Value));
 
     // Snapshots are not supported. A hash of the decrypted state would leak the contents, because anybody could guess a small state and compare hashes.
     internal override bool SupportsSnapshots => false;
@@ -63,18 +72,10 @@ internal sealed class SealedObject : ReplicatedObject
             ("type", SealedType.Id)));
 
     /// <summary>Returns the evaluator of rights that takes into account all entries of the version <paramref name="from"/>.</summary>
-    public RightsJudge JudgeFrom(DagVersion from)
-    {
-        // Reduce the version to its latest entries about rights and keys.
-        // Other entries never change rights, so versions that differ only in content can share one cached evaluator.
-        var cover = Scope.Log.VersionOf([.. Scope.Log.Cover(from, PlainEntries)]);
-        int at = _judges.FindIndex(judge => judge.From.Tips.SequenceEqual(cover.Tips));
-        var found = at < 0 ? new RightsJudge(this, cover) : _judges[at];
-        if (at >= 0) _judges.RemoveAt(at);
-        else if (_judges.Count == JudgesMax) _judges.RemoveAt(0);
-        _judges.Add(found);
-        return found;
-    }
+    public RightsJudge JudgeFrom(DagVersion from) => Judges.From(from);
+
+    /// <summary>Returns the decisions about who may get a key at a version.</summary>
+    public KeyPolicy KeyPolicyAt(DagVersion at) => JudgeFrom(at).KeyPolicy;
 
     /// <summary>Returns the parsed entry with the given number. Its content stays encrypted.</summary>
     public SealedEntry EntryAt(int entry)
@@ -92,9 +93,9 @@ internal sealed class SealedObject : ReplicatedObject
     public string PersonOf(int entry)
     {
         string author = AuthorOf(entry);
-        var persons = CardsOf(author, Scope.Log.VersionOf(entry)).Select(card => card.Person).Distinct().Take(2).ToArray();
-        if (persons.Length < 2) return persons is [var only] ? only.KeyId.ToString() : author;
-        if (JoinIn(entry) is { } join) return join.Card.Person.KeyId.ToString();
+        if (Claims.JoinIn(entry) is { } join) return join.Person;
+        string[] persons = [.. Claims.Of(author, Scope.Log.VersionOf(entry)).Select(claim => claim.Person).Distinct().Take(2)];
+        if (persons.Length < 2) return persons.FirstOrDefault(author);
         var before = Scope.Log.VersionOf(Scope.Log.PrevOf(entry));
         return JudgeFrom(before).DeviceOf(author, before)?.Person ?? author;
     }
@@ -127,15 +128,9 @@ internal sealed class SealedObject : ReplicatedObject
     /// <summary>Returns the change in an entry that opens the invitation link with the given id, or null if there is none.</summary>
     public Change.OpenLink? OpeningIn(int entry, string id) => EntryAt(entry).Changes.OfType<Change.OpenLink>().FirstOrDefault(link => link.Id == id);
 
-    /// <summary>
-    /// Returns the key ids in the log that begin with the four bytes in <paramref name="hint"/>.
-    /// An encrypted key names its recipient only by these bytes. Usually one id matches.
-    /// </summary>
-    public IEnumerable<ContentHash> KeyIdsWithHint(uint hint)
-    {
-        if (_hintsIndexedUpTo.Count != Scope.Log.Count) IndexNewKeyIds();
-        return _keyIdsByHint.GetValueOrDefault(hint) ?? [];
-    }
+    /// <summary>Returns the entries that give a person a right in the history of a version, including void ones and joins.</summary>
+    public IEnumerable<int> GrantsTo(string person, Right right, DagVersion at) =>
+        EntriesTagged(at, SealedTags.RightOf(right), person).Except(EntriesTagged(at, SealedTags.TakenOf(right), person));
 
     /// <summary>Returns all devices that were ever declared to belong to a person in the history of a version, including devices that no longer do.</summary>
     public IEnumerable<string> DevicesNamedBy(string person, DagVersion at) => EntriesTagged(at, SealedTags.Person, person).SelectMany(CardsIn)
@@ -149,15 +144,26 @@ internal sealed class SealedObject : ReplicatedObject
     public DagVersion LimitHeads(DagVersion at, int maxHeads, int ownEntry)
     {
         var judge = JudgeFrom(at);
-        var revocations = Scope.Log.MinimalVersionOf(
-            RightsJudge.RevocationTags.SelectMany(key => Scope.Log.Cover(at, TagFilter.OfKeys(Scope.Tag(key, "").Key), judge.Counts)));
+        // Any reader can write revocations of invented devices, even after her removal. They must not displace that removal.
+        var revocations = RightsJudge.RevocationTags.SelectMany(key => Scope.Log.Cover(at, TagFilter.OfKeys(Scope.Tag(key, "").Key), IsByMember))
+            .Distinct().OrderByDescending(RightOfAuthor);
         var tips = at.Tips.ToArray().OrderByDescending(tip => tip == ownEntry).ThenByDescending(judge.Counts);
-        return Scope.Log.MinimalVersionOf(revocations.Tips.ToArray().Take(maxHeads / 2).Concat(tips).Distinct().Take(maxHeads));
+        return Scope.Log.MinimalVersionOf(revocations.Take(maxHeads / 2).Concat(tips).Distinct().Take(maxHeads));
+
+        Right RightOfAuthor(int entry) => RightOf(AuthorOf(entry));
+
+        Right RightOf(string key) => judge.Of(key, at) is > Right.None and var right ? right : judge.OfPerson(key, at);
+
+        bool IsByMember(int entry) => judge.Counts(entry) && RightOfAuthor(entry) > Right.None;
     }
 
     /// <summary>Returns the entries in the history of a version that have the given tag, in topological order.</summary>
     public IReadOnlyList<int> EntriesTagged(DagVersion at, string key, string value) =>
         Scope.Log.EntriesBetween(DagVersion.Empty, at, TagFilter.Of(Scope.Tag(key, value)));
+
+    /// <summary>Returns the entries between two versions that have a tag with the given key, in topological order.</summary>
+    public IReadOnlyList<int> EntriesWithKey(DagVersion after, DagVersion upTo, string key) =>
+        Scope.Log.EntriesBetween(after, upTo, TagFilter.OfKeys(Scope.Tag(key, "").Key));
 
     /// <inheritdoc/>
     protected override IEnumerable<Tag> DescribeCreate() => Describe(_create, Id);
@@ -193,21 +199,6 @@ internal sealed class SealedObject : ReplicatedObject
         _ => throw new System.Diagnostics.UnreachableException(change.GetType().Name),
     };
 
-    private void IndexNewKeyIds()
-    {
-        var (log, known) = (Scope.Log, _hintsIndexedUpTo.Version);
-        var ids = ((string[])[SealedTags.Device, SealedTags.Guest, SealedTags.Link]).SelectMany(NewValuesOf).Concat(Owners.Keys);
-        foreach (var id in ids.Select(id => ContentHash.Parse(id)))
-        {
-            uint hint = KeyBox.HintIn(id.ToBytes());
-            if (!_keyIdsByHint.TryAdd(hint, [id])) _keyIdsByHint[hint].Add(id);
-        }
-        _hintsIndexedUpTo = (log.Count, log.FrontierVersion);
-
-        IEnumerable<string> NewValuesOf(string key) => log.EntriesBetween(known, log.FrontierVersion, TagFilter.OfKeys(Scope.Tag(key, "").Key))
-            .SelectMany(entry => Scope.TagsOf(entry, key)).Select(tag => tag.Value);
-    }
-
     private static IEnumerable<Tag> RightsUpTo(Right right, string person) =>
         Enumerable.Range(1, (int)right).Select(each => new Tag(SealedTags.RightOf((Right)each), person));
 
@@ -219,7 +210,7 @@ internal sealed class SealedObject : ReplicatedObject
 
     private static Card? CardIn(Change change) => change is Change.AddDevice(var card) ? card : (change as Change.Joins)?.Card;
 
-    private TagFilter PlainEntries => TagFilter.Of(Scope.Tag(SealedTags.Plain.Key, SealedTags.Plain.Value));
+    private JudgeCache Judges => field ??= new(this);
 
     private static Dictionary<string, Owner>? OwnersIn(Literal.Map create, bool isVerified)
     {
@@ -232,5 +223,4 @@ internal sealed class SealedObject : ReplicatedObject
     }
 
     private const int CachedEntriesMax = 1_024;
-    private const int JudgesMax = 4;
 }

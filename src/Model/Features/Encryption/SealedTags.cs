@@ -42,12 +42,22 @@ internal static class SealedTags
     /// <summary>The index tag of every entry that changes rights, distributes keys or requests keys.</summary>
     public static readonly Tag Plain = new("plain", "t");
 
+    /// <summary>The keys of the tags that name a possible recipient of encryption keys.</summary>
+    public static readonly string[] OfRecipients = [Device, Guest, Link];
+
     /// <summary>
     /// Returns the index tag value for a device revocation.
     /// Anybody can sign a revocation of any device, but it takes effect only if the device belongs to the signer.
     /// So the value names both the device and the signer.
     /// </summary>
     public static string RevokedDeviceValue(string device, string person) => $"{device} {person}";
+
+    /// <summary>Splits a result of <see cref="RevokedDeviceValue"/>.</summary>
+    public static (string Device, string Person) ParseRevokedDevice(string value)
+    {
+        string[] parts = value.Split(' ');
+        return (parts[0], parts[1]);
+    }
 
     /// <summary>Returns the key of the tag that names a person who gains or loses the right.</summary>
     public static string RightOf(Right right) => Change.NameOf(right);

@@ -44,6 +44,18 @@ internal sealed class SealedWriter(SealedObject obj, DecryptedContents contents,
         return epoch is null || missing.Count > 0;
     }
 
+    /// <summary>Yields the payloads that give a safe key to all readers, if they need one. Append each payload before requesting the next.</summary>
+    /// <param name="baseVersion">Returns the version that the next entry is based on.</param>
+    /// <param name="random">Returns 32 cryptographically random bytes.</param>
+    public IEnumerable<Literal.Map> DistributeKeys(Func<DagVersion> baseVersion, Func<byte[]> random)
+    {
+        for (bool isDone = !ShouldDistributeKeys(baseVersion()); !isDone;)
+        {
+            (var payload, isDone) = Seal(null, [], baseVersion(), random());
+            yield return payload;
+        }
+    }
+
     /// <summary>Builds the signed payload for an operation, or for changes of rights.</summary>
     /// <remarks>
     /// Readers that lack the encryption key get it in the same payload.

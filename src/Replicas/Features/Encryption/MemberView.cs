@@ -19,6 +19,7 @@ internal sealed class MemberView
     private KeyContext _activeKey;
     private (DagVersion Rights, PresenceKeys Keys)? _presence;
     private (int Entries, DagVersion Rights) _keyChosenAt = (-1, DagVersion.Empty);
+    private (DagVersion Rights, int Keys, int MissingKeys) _upkeepDoneAt;
 
     /// <summary>Creates the view of a device that has only one key.</summary>
     public MemberView(SealedObject obj, SecretKey identity) : this(obj, new MemberKeys(null, identity))
@@ -115,7 +116,7 @@ internal sealed class MemberView
     /// <param name="on">Returns the version that the next entry is based on.</param>
     public IEnumerable<Literal.Map> Entries(Literal.Map? operation, IReadOnlyList<Change> changes, Func<DagVersion> on)
     {
-        foreach (var chunk in changes.Chunk(SealedEntry.ChangesMax)) yield return Next(null, chunk, on()).Payload;
+        foreach (var chunk in AccessChangeRules.SplitIntoEntries(changes)) yield return Next(null, chunk, on()).Payload;
         // A membership change can require new encryption keys, so distribute them even if there is no operation to write.
         // A new member can then read at once. After a removal, the remaining members switch to a key that the removed member lacks.
         for (bool isDone = operation is null && !ChooseKey().Sealer.ShouldDistributeKeys(on()); !isDone;)
@@ -139,6 +140,13 @@ internal sealed class MemberView
             (var payload, isDone) = writer.WriteOn(heads, operation, on(), Random());
             yield return payload;
         }
+    }
+
+    /// <summary>Yields the payloads that give all readers a new key, in boxes that need no earlier key. Append each before requesting the next.</summary>
+    public IEnumerable<Literal.Map> RenewKey(Func<DagVersion> on)
+    {
+        var rotation = new KeyRotation(Sealed, _keyring, WritingKey) { FirstTrustedEntry = Sealed.Scope.Log.Count };
+        return new SealedWriter(Sealed, UpdatedContents(), rotation, WritingKey).DistributeKeys(on, Random);
     }
 
     /// <summary>Yields the payloads that record that another object replaces this one. Append each payload before requesting the next.</summary>
@@ -172,7 +180,29 @@ internal sealed class MemberView
     /// <summary>
     /// Yields the payloads of the entries that a member's node writes automatically, such as encryption keys for new members. Usually there are none.
     /// </summary>
-    public IEnumerable<Literal.Map> UpkeepEntries(Func<DagVersion> on) => ChooseKey().Upkeep.Entries(on, Random);
+    public IEnumerable<Literal.Map> UpkeepEntries(Func<DagVersion> on)
+    {
+        var (_, _, writer, upkeep) = ChooseKey();
+        bool closesLinks = upkeep.LinksToClose(on()).Count > 0;
+        foreach (var payload in upkeep.Entries(on, Random)) yield return payload;
+        // A closing requires a new key. Without one, each member who writes in the next moment would create her own.
+        foreach (var payload in closesLinks ? writer.DistributeKeys(on, Random) : upkeep.UnrequestedKeys(on, Random)) yield return payload;
+    }
+
+    /// <summary>Yields the given payloads of the upkeep. If there are none, later calls skip the search until rights or keys have changed.</summary>
+    public IEnumerable<Literal.Map> SkipFinishedUpkeep(IEnumerable<Literal.Map> payloads, DagVersion at)
+    {
+        int missingKeys = UpdatedContents().MissingEpochs.Count;
+        var state = (Sealed.JudgeFrom(at).From, _keyring.Count, missingKeys);
+        if (state == _upkeepDoneAt) yield break;
+        bool isDone = true;
+        foreach (var payload in payloads)
+        {
+            isDone = false;
+            yield return payload;
+        }
+        if (isDone) _upkeepDoneAt = state;
+    }
 
     /// <summary>Returns the payload that asks the other members for the keys of epochs.</summary>
     public Literal.Map RequestKeys(IReadOnlyList<ContentHash> epochs, DagVersion at) => ChooseKey().Sealer.RequestKeys(epochs, at, Random());

@@ -72,7 +72,7 @@ internal static class LinkMessages
         }
     }
 
-    /// <summary>Command that removes a member, who then cannot read future changes. It closes the invitations that the member created or joined by.</summary>
+    /// <summary>Command that removes a member, who then cannot read future changes. It closes the invitations that the member created or used.</summary>
     /// <remarks>With the key of this device or of its person, it writes a request to leave instead. See <see cref="Departures"/>.</remarks>
     /// <param name="Key">The key id of the member, or of one of the member's devices.</param>
     public sealed record SendAway(string Key) : IMemberCommand
@@ -88,7 +88,7 @@ internal static class LinkMessages
             string own = members.WritingKey.Id;
             bool isLeaving = Key == own || Key == obj.JudgeFrom(at).DeviceOf(own, at)?.Person;
             if (isLeaving) return Departures.Request(members, person, at);
-            var links = roster.Links.Where(link => link.IsOpen && (link.Creator == person || roster.GuestsOf(link).Contains(person)));
+            var links = roster.UnclosedLinks.Where(link => roster.HoldersOf(link).Contains(person));
             return members.Entries(null, [new Change.Takes(person, Right.Read), .. links.Select(link => new Change.Closes(link.Id))], on);
         }
 
@@ -137,10 +137,19 @@ internal static class LinkMessages
             return DelayMax * ((part[0] << 8) | part[1]) / ushort.MaxValue;
         }
 
-        private static IEnumerable<Literal.Map> Payloads(MemberView members, Func<DagVersion> on) => Departures.DueAt(members, on())
-            .SelectMany(person => new SendAway(person).Entries(members, on, out _) ?? [])
-            .Concat(WriteRequests.Grants(members, on))
-            .Concat(members.UpkeepEntries(on));
+        // A member can make a request that the rules do not allow. That ends only its own task.
+        private static IEnumerable<Literal.Map> Payloads(MemberView members, Func<DagVersion> on)
+        {
+            var payloads = Tasks(members, on).SelectMany(task => task.TakeWhile(payload => members.Sealed.Check(payload, on()) == Verdict.Valid));
+            return members.SkipFinishedUpkeep(payloads, on());
+        }
+
+        private static IEnumerable<IEnumerable<Literal.Map>> Tasks(MemberView members, Func<DagVersion> on)
+        {
+            foreach (string person in Departures.DueAt(members, on())) yield return new SendAway(person).Entries(members, on, out _) ?? [];
+            foreach (var grant in WriteRequests.Grants(members, on)) yield return grant;
+            yield return members.UpkeepEntries(on);
+        }
 
         private static readonly TimeSpan DelayMax = TimeSpan.FromSeconds(10);
     }
@@ -156,7 +165,7 @@ internal static class LinkMessages
             return new LinkList([.. roster.Links.Select(Listed)]);
 
             LinkList.Listed Listed(MemberRoster.Link link) =>
-                new(link.Id, link.Terms.Right, link.Terms.Uses, link.Joins.Count, link.Creator, link.IsOpen, [.. roster.GuestsOf(link)]);
+                new(link.Id, link.Terms.Right, link.Terms.Uses, link.Used, link.Creator, link.IsOpen, [.. roster.GuestsOf(link)]);
         }
     }
 

@@ -43,8 +43,9 @@ internal static class MemberMessages
             why = read.Length == All.Items.Length ? default : new(RejectCode.InvalidOperation, "a membership change is malformed");
             if (why != default) return null;
             if (By is null) return members.Entries(null, read, on);
+            // The key travels with the card. Otherwise the upkeep of other members would send it too.
             if (read is [Change.AddDevice(var card)] && card.Device.KeyId == PaperDevice.Of(By).Signing.KeyId)
-                return [PaperDevice.Entry(members.Sealed, By, card, on())];
+                return members.Entries(null, [], on).Prepend(PaperDevice.Entry(members.Sealed, By, card, on()));
             return new MemberView(members.Sealed, By).Entries(null, read, on);
         }
     }

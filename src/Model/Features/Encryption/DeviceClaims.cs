@@ -1,0 +1,54 @@
+namespace Hhs.Model.Types.Sealed;
+
+/// <summary>Says which person each card of a private object names. An entry is parsed once for that, because cards are large.</summary>
+internal sealed class DeviceClaims(SealedObject obj)
+{
+    private readonly Dictionary<(int Entry, string Device), DeviceClaim> _claims = [];
+    private readonly Dictionary<DeviceClaim, BoxKeys> _boxKeys = [];
+
+    /// <summary>Returns the cards and joins of a device in the history of a version.</summary>
+    public IEnumerable<DeviceClaim> Of(string device, DagVersion at) => CardsOf(device, at).Concat(JoinsOf(device, at));
+
+    /// <summary>Returns the cards that add a device directly.</summary>
+    public IEnumerable<DeviceClaim> CardsOf(string device, DagVersion at) =>
+        obj.EntriesTagged(at, SealedTags.Device, device).Select(entry => In(entry, device));
+
+    /// <summary>Returns the joins of a device, including void ones.</summary>
+    public IEnumerable<DeviceClaim> JoinsOf(string device, DagVersion at) =>
+        obj.EntriesTagged(at, SealedTags.Guest, device).Select(entry => In(entry, device));
+
+    /// <summary>Returns the devices that were added directly for a person. A device can occur several times.</summary>
+    public IEnumerable<string> DevicesAddedFor(string person, DagVersion at) => obj.EntriesTagged(at, SealedTags.CardPerson, person)
+        .SelectMany(entry => obj.Scope.TagsOf(entry, SealedTags.Device), (entry, tag) => In(entry, tag.Value))
+        .Where(claim => claim.Person == person).Select(claim => claim.Device);
+
+    /// <summary>Returns the join in an entry, or null if the entry is no join.</summary>
+    public DeviceClaim? JoinIn(int entry) => obj.Scope.TagsOf(entry, SealedTags.Guest).Select(tag => In(entry, tag.Value)).FirstOrDefault();
+
+    /// <summary>Returns the public keys on a card, with which others encrypt keys for the device.</summary>
+    public BoxKeys BoxKeysOf(DeviceClaim claim)
+    {
+        if (_boxKeys.TryGetValue(claim, out var known)) return known;
+        return _boxKeys[claim] = obj.CardsIn(claim.Entry).First(card => card.Device.KeyId.ToString() == claim.Device).Boxes;
+    }
+
+    private DeviceClaim In(int entry, string device)
+    {
+        if (_claims.TryGetValue((entry, device), out var known)) return known;
+        var join = obj.JoinIn(entry);
+        foreach (var card in obj.CardsIn(entry))
+        {
+            DeviceClaim claim = new(entry, card.Device.KeyId.ToString(), card.Person.KeyId.ToString(), join?.Link, join?.Right ?? Right.Own);
+            _claims[(entry, claim.Device)] = claim;
+        }
+        return _claims[(entry, device)];
+    }
+}
+
+/// <summary>The statement of a card that a device belongs to a person.</summary>
+/// <param name="Entry">The entry with the card.</param>
+/// <param name="Device">The device's key id.</param>
+/// <param name="Person">The person's key id.</param>
+/// <param name="Link">The invitation link by which the device joins, or null if the device is added directly.</param>
+/// <param name="Limit">The highest right that this card can give the device.</param>
+internal sealed record DeviceClaim(int Entry, string Device, string Person, string? Link, Right Limit);
