@@ -97,7 +97,7 @@ public sealed class RulesSample
         Assert.Equal(newRules, await town.RulesAsync());
     }
 
-    private static string RulesOfPage(int block)
+    internal static string RulesOfPage(int block)
     {
         var root = new DirectoryInfo(AppContext.BaseDirectory);
         while (!File.Exists(Path.Combine(root!.FullName, "Hhs.Actors.sln"))) root = root.Parent;
