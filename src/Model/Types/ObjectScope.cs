@@ -112,6 +112,9 @@ public sealed class ObjectScope
     /// </summary>
     internal Func<int, string?>? Authors { get; init; }
 
+    /// <summary>The key of the device that reads this copy, or null if it is unknown. No verdict may depend on it.</summary>
+    internal Identity.KeyId? Reader { get; set; }
+
     /// <summary>Generates nonces for new operations. Null if the replica is read-only, or if the writer supplies the nonces.</summary>
     internal NonceGenerator? Nonces { get; init; }
 

@@ -468,7 +468,8 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         if (query is PresenceMessages.GetKeys) return new ObjectProtocol.Answered(PresenceMessages.GetKeys.Of(Members));
         if (Encrypted is { } encrypted) return encrypted.Answer(query, version);
         if (query is AccessMessages.AsMembersSee) return new ObjectProtocol.Refused(NoReadAccess);
-        return new ObjectProtocol.Answered(query.Answer(replica.Object!, version));
+        replica.Object!.Scope.Reader = DecryptionKey?.KeyId;
+        return new ObjectProtocol.Answered(query.Answer(replica.Object, version));
     }
 
     private static ObjectProtocol.Refused Refusal(RejectCode code, string detail) => new(new(code, detail));

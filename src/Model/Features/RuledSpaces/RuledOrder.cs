@@ -44,7 +44,9 @@ internal sealed class RuledOrder
     {
         if (before is null) return (SettledVerdict.Live, _first);
         if (!HasContents(number)) return (SettledVerdict.Live, before);
-        return _judge.Judge(_reader.EntryAt(number), _authors.Of(number, from), number, place, (RuledState)before);
+        var author = _authors.Of(number, from);
+        if (author is null) before = before.WithUnauthorized(number, _authors.DeviceOf(number));
+        return _judge.Judge(_reader.EntryAt(number), author, number, place, (RuledState)before);
     }
 
     /// <summary>Returns true if an entry can change the state. Seals, revocations and the first entry cannot.</summary>

@@ -80,6 +80,8 @@ public sealed class Settlement
     public IReadOnlyList<(MemberDefinition Member, Conflict Conflict)> Conflicts() =>
         Members.SelectMany(member => _state.Members[member.Entry].Conflicts.Select(conflict => (member, conflict))).ToArray();
 
+    internal ReplicatedSpace Space => _space;
+
     internal SpaceState State => _state;
 
     /// <summary>Returns the same order with the state that a previewed transaction would leave, so that the next one can be previewed.</summary>

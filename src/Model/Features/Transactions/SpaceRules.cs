@@ -79,6 +79,7 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
             case SpaceEntry.Transact transaction:
                 var reason = TryApplyTransaction(transaction, transaction.Author, at, before, isNew, out after) ?? Dismissed(transaction, at);
                 if (reason is null) return (SettledVerdict.Live, after);
+                if (reason is SettledReason.NotAllowed) before = before.WithUnauthorized(at.Number, transaction.Author);
                 return (new(transaction.IsReviewed ? Fate.Pending : Fate.Void, reason), before with { Open = before.Open.SetItem(at.Number, at.Place) });
             case SpaceEntry.Resolve resolve:
                 return TryResolve(resolve, at, before, out after) is { } failed ? MarkVoid(failed, at, before) : (SettledVerdict.Live, after);

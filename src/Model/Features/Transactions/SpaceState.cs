@@ -19,6 +19,11 @@ internal record SpaceState(
     public static readonly SpaceState Empty =
         new(ImmutableDictionary<int, MemberState>.Empty, ImmutableDictionary<int, int>.Empty, ImmutableDictionary<int, int>.Empty, [], []);
 
+    /// <summary>The rolled-back writes of authors who had lost the right to them, each with the key id of the signing device. No verdict reads it.</summary>
+    public ImmutableDictionary<int, string> Unauthorized { get; init; } = ImmutableDictionary<int, string>.Empty;
+
+    public SpaceState WithUnauthorized(int entry, string device) => this with { Unauthorized = Unauthorized.SetItem(entry, device) };
+
     /// <summary>The numbers of all rolled-back entries.</summary>
     public IEnumerable<int> NotLive => Open.Keys.Concat(Closed).Concat(Others);
 }

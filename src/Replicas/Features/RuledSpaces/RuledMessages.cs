@@ -66,7 +66,7 @@ internal static class RuledMessages
             var final = ruled.FinalVersionAt(at);
             var maps = Members.Count > 0 ? Members : (IReadOnlyList<SpaceMember>)new SpaceMessages.GetMembers().AnswerFor(space, at);
             var items = maps.DistinctBy(map => map.Id).ToDictionary(map => map.Id, map => (object?)(ruled.MapAt(map.Name, final) ?? ItemMap.Empty));
-            return new SpaceSnapshot(maps, items, space.Scope.Log.PositionOf(final), space.Settle(final).OpenCount);
+            return new SpaceSnapshot(maps, items, space.Scope.Log.PositionOf(final), new SpaceReview(space.Settle(final)).Count);
         }
     }
 

@@ -7,7 +7,6 @@ using Hhs.Model.Settling;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Objects;
@@ -79,9 +78,7 @@ public static class SpaceMessages
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at)
         {
             var now = target.Settle(at);
-            if (RuledSpace.Of(target) is not { } ruled) return now.Review(Skip, Most);
-            var open = now.State.Open.OrderBy(each => each.Value).Select(each => each.Key);
-            return ruled.OwnFirst(open).Skip(Skip).Take(Most).Select(entry => now.Explain(target.Scope.Log.HashOf(entry))!).ToArray();
+            return new SpaceReview(now).Entries.Skip(Skip).Take(Most).Select(entry => now.Explain(target.Scope.Log.HashOf(entry))!).ToArray();
         }
     }
 

@@ -95,7 +95,8 @@ public sealed class SpaceSnapshot
     internal static SpaceSnapshot Of(Settlement settled, IReadOnlyList<SpaceMember> members, Position version)
     {
         SpaceMember[] existing = [.. members.Where(member => settled.Member(member.Id) is not null).Distinct()];
-        return new(existing, existing.ToDictionary(member => member.Id, member => ValueFrom(settled.Member(member.Id)!)), version, settled.OpenCount);
+        var values = existing.ToDictionary(member => member.Id, member => ValueFrom(settled.Member(member.Id)!));
+        return new(existing, values, version, new SpaceReview(settled).Count);
     }
 
     /// <summary>Creates a snapshot that copies a member's contents only when they are read, so its cost does not depend on their size.</summary>

@@ -1,10 +1,12 @@
 using Hhs.Actors.Attachments;
+using Hhs.Actors.Spaces;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.States;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
+using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Objects;
 
@@ -58,7 +60,7 @@ internal static class NamingMessages
                     ? touched(before).Select(find).OfType<StateItem>() : collection.Items();
                 string name = collection.Name[(collection.Name.LastIndexOf('/') + 1)..];
                 if (name == StateCollection.Undescribed.Name) withoutState.Add(ContentHash.Parse(collection.Name.AsSpan(0, ContentHash.TextLength)));
-                else if (name == StateNames.Open) SearchTransactions(target.Scope, items, finder);
+                else if (name == StateNames.Open && target is ReplicatedSpace space) SearchTransactions(space.Settle(at), finder);
                 // A space (a group of objects with shared transactions) lists its objects with their initial values.
                 // Skip that list, because each object's own state is searched anyway.
                 else if (name != StateNames.Members) finder.SearchItems(collection, items);
@@ -66,9 +68,14 @@ internal static class NamingMessages
             if (withoutState.Count > 0) SearchLog(target, before, at, finder, withoutState);
         }
 
-        private static void SearchTransactions(ObjectScope scope, IEnumerable<StateItem> open, ReferenceFinder finder)
+        private static void SearchTransactions(Settlement settled, ReferenceFinder finder)
         {
-            foreach (var item in open) if (scope.Log.TryIndex(EntryIn(item), out int entry)) finder.SearchPayload(scope.TextOf(entry).Span);
+            var (scope, review) = (settled.Space.Scope, new SpaceReview(settled));
+            foreach (int entry in settled.State.Open.Keys)
+            {
+                if (review.IsUnwanted(entry)) finder.SearchIgnored(scope, entry);
+                else finder.SearchPayload(scope.TextOf(entry).Span);
+            }
         }
 
         // Searches the payloads of the entries between two versions for references.
@@ -76,15 +83,16 @@ internal static class NamingMessages
         private static void SearchLog(ReplicatedObject target, DagVersion? before, DagVersion at, ReferenceFinder finder, HashSet<ContentHash>? onlyOf = null)
         {
             var (log, nested) = (target.Scope.Log, new IdMatcher(onlyOf ?? []));
+            var counts = target.Scope.ExternalPermissions?.Counts(at);
             for (int entry = 0; entry < log.Count; entry++)
             {
                 if ((before is not null && log.Includes(before, entry)) || !log.Includes(at, entry)) continue;
                 var text = target.Scope.TextOf(entry).Span;
-                if (onlyOf is null || onlyOf.Contains(log.HashOf(entry)) || nested.FindIn(text) is not null) finder.SearchPayload(text);
+                if (onlyOf is not null && !onlyOf.Contains(log.HashOf(entry)) && nested.FindIn(text) is null) continue;
+                if (finder.MayHaveAny(text) && counts?.Invoke(entry) == false) finder.SearchIgnored(target.Scope, entry);
+                else finder.SearchPayload(text);
             }
         }
-
-        private static ContentHash EntryIn(StateItem item) => ContentHash.TryParse(item.Value.Span.Trim((byte)'"'), out var entry) ? entry : default;
 
         private const int EntriesSinceMax = 64;
     }

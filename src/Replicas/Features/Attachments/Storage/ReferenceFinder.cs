@@ -2,6 +2,7 @@ using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Model.Json;
 using Hhs.Model.States;
+using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Attachments;
@@ -34,6 +35,14 @@ internal sealed class ReferenceFinder(IReadOnlyCollection<ContentHash> searchedI
         if (!MayHaveAny(json)) return;
         if (LiteralReader.TryRead(json, int.MaxValue, out var payload, out _)) SearchValue(payload);
         else IsFullyRead = false;
+    }
+
+    /// <summary>Searches a removed writer's entry only for the searched ids. Its files are not downloaded, but stay, in case it is restored.</summary>
+    public void SearchIgnored(ObjectScope scope, int entry)
+    {
+        if (_searchedIds.IsEmpty) return;
+        Work++;
+        FoundIds.UnionWith(_searchedIds.FindIn(scope.TextOf(entry).Span) ?? []);
     }
 
     /// <summary>

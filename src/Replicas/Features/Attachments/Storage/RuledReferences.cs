@@ -1,3 +1,4 @@
+using Hhs.Actors.Spaces;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Ruled;
@@ -8,7 +9,7 @@ namespace Hhs.Actors.Attachments;
 /// <summary>Finds the attachments that a ruled space needs now, or may need again.</summary>
 /// <remarks>
 /// An entry that is not final can be rolled back, so the items and the review of the final version count, too.
-/// Such an entry can also revive, so its own references count whatever its present outcome is.
+/// Such an entry can also revive, so its own references count even while it is rolled back, unless its author may not write.
 /// </remarks>
 internal static class RuledReferences
 {
@@ -18,8 +19,22 @@ internal static class RuledReferences
         var (space, since) = (ruled.Space, before ?? ruled.FinalVersionAt(at));
         // Each entry is searched once, because any number of small resolves can name one large transaction.
         var searched = new HashSet<int>();
-        foreach (int entry in space.Scope.Log.EntriesBetween(since, at)) SearchEntry(space, entry, searched, finder);
+        var now = space.Settle(at);
+        var review = new SpaceReview(now);
+        foreach (int entry in space.Scope.Log.EntriesBetween(since, at).Concat(RestoredSince(before, now)))
+        {
+            if (review.IsUnwanted(entry)) finder.SearchIgnored(space.Scope, entry);
+            else SearchEntry(space, entry, searched, finder);
+        }
         if (before is null) SearchSettled(space, space.Settle(since), searched, finder);
+    }
+
+    private static IEnumerable<int> RestoredSince(DagVersion? before, Settlement now)
+    {
+        bool hasRemovals = now.Space.Scope.ExternalPermissions!.Counts(now.Version) is not null;
+        if (before is null || !hasRemovals) return [];
+        var (then, still) = (now.Space.Settle(before).State.Unauthorized, now.State.Unauthorized);
+        return then == still ? [] : then.Keys.Where(entry => !still.ContainsKey(entry));
     }
 
     private static void SearchSettled(ReplicatedSpace space, Settlement settled, HashSet<int> searched, ReferenceFinder finder)
@@ -28,7 +43,7 @@ internal static class RuledReferences
         {
             foreach (var (key, item) in ((ItemMap)settled.Member(map.Id)!).Items) finder.SearchPayload(JsonText.Write(new Literal.Array([key, item])));
         }
-        foreach (int transaction in settled.State.Open.Keys) SearchEntry(space, transaction, searched, finder);
+        foreach (int transaction in new SpaceReview(settled).Entries) SearchEntry(space, transaction, searched, finder);
     }
 
     // A retry has no operations of its own, and names the transaction that has them.

@@ -91,7 +91,7 @@ internal sealed class SealWriter(LocalObject local, RuledSpace space)
     // A seal that an appointment has passed over will never count. So a new appointment ends the wait for a key that never arrives.
     private bool MayHaveUnreadSeal(string sealer)
     {
-        int[] unread = [.. _members.WaitingEntries.Where(entry => Sealed.AuthorOf(entry) == sealer || IsByOwner(entry))];
+        int[] unread = [.. Sealed.Owners.Keys.Append(sealer).SelectMany(_members.WaitingEntriesOf)];
         if (unread.Length == 0) return false;
         var appointments = Inner.Cover(Latest, ReplicatedSpace.Seals, seal => IsByOwner(OuterEntryOf(seal)));
         var appointed = Outer.VersionOf([.. appointments.Select(OuterEntryOf)]);

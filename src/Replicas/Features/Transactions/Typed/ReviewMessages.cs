@@ -21,9 +21,9 @@ internal static class ReviewMessages
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at)
         {
             var now = target.Settle(at);
-            var pending = now.State.Open.OrderBy(open => open.Value).Select(open => open.Key).Where(entry => now.Find(entry)!.Verdict.Fate == Fate.Pending);
+            var pending = new SpaceReview(now).Entries.Where(entry => now.Find(entry)!.Verdict.Fate == Fate.Pending);
             if (RuledSpace.Of(target) is not { } ruled) return pending.Skip(Skip).Take(Most).Select(entry => LostOf(target, now, entry)).ToArray();
-            return ruled.OwnFirst(pending).Skip(Skip).Take(Most).Select(entry => LostOf(ruled, now, entry)).ToArray();
+            return pending.Skip(Skip).Take(Most).Select(entry => LostOf(ruled, now, entry)).ToArray();
         }
 
         // A modified client's transaction may never have been in effect. So its operations are applied to the items that its author saw,
