@@ -23,6 +23,7 @@ internal sealed class FugueTree(DagLog log)
     private int[] _left = new int[16], _right = new int[16];
     private readonly List<List<int>> _siblings = [];
     private int _rootSlot;
+    private EdgePaths? _leftEdges, _rightEdges;   // Their nodes are runs. Each is built when a walk along an edge first gets long.
 
     /// <summary>All tree nodes in list order, and which of them are visible.</summary>
     public SpanTree Order { get; } = new();
@@ -84,15 +85,16 @@ internal sealed class FugueTree(DagLog log)
         {
             // The new nodes go after the subtree of their previous sibling. Without such a sibling, they go directly after the parent.
             // That is safe because only the last node of an insert can get a right child from another entry.
-            if (at > 0) Order.AddAfter(RightEdge(siblings[at - 1]), first, length);
+            if (at > 0) Order.AddAfter(EdgeOf(siblings[at - 1], side), first, length);
             else if (parent >= 0) Order.AddAfter(parent, first, length);
             else Order.AddFirst(first, length);
         }
         else
         {
-            Order.AddBefore(at < siblings.Length ? LeftEdge(siblings[at]) : parent, first, length);
+            Order.AddBefore(at < siblings.Length ? EdgeOf(siblings[at], side) : parent, first, length);
         }
         AddChild(ref slot, at, first);
+        if (parent >= 0 && EdgesOf(side) is { } edges && OutermostChild(RunOf(parent), side) == RunCount - 1) edges.Attach(RunOf(parent), RunCount - 1);
         return first;
     }
 
@@ -185,21 +187,39 @@ internal sealed class FugueTree(DagLog log)
         _siblings[~slot].Insert(at, first);
     }
 
-    private int LeftEdge(int place)
+    // Returns the leftmost or rightmost place in the subtree of the run that begins at `first`.
+    private int EdgeOf(int first, TreeSide side)
     {
-        while (_left[place] != 0) place = ChildrenIn(_left[place])[0];
-        return place;
+        ref var edges = ref EdgesOf(side);
+        int run = RunOf(first);
+        for (int steps = 0; edges is null && OutermostChild(run, side) is { } child; steps++)
+        {
+            run = child;
+            if (steps == LongEdgeLength) edges = BuildEdges(side);
+        }
+        return OutermostPlace(edges?.EndOf(run) ?? run, side);
     }
 
-    private int RightEdge(int first)
+    private EdgePaths BuildEdges(TreeSide side)
     {
-        while (true)
+        var edges = new EdgePaths();
+        for (int run = 0; run < RunCount; run++)
         {
-            int last = EndOfRun(RunOf(first)) - 1;
-            if (_right[last] == 0) return last;
-            first = ChildrenIn(_right[last])[^1];
+            if (OutermostChild(run, side) is { } child) edges.Attach(run, child);
         }
+        return edges;
     }
+
+    private int? OutermostChild(int run, TreeSide side)
+    {
+        var children = ChildrenIn(SlotOf(OutermostPlace(run, side), side));
+        if (children.IsEmpty) return null;
+        return RunOf(side == TreeSide.Left ? children[0] : children[^1]);
+    }
+
+    private int OutermostPlace(int run, TreeSide side) => side == TreeSide.Left ? FirstOfRun(run) : EndOfRun(run) - 1;
+
+    private ref EdgePaths? EdgesOf(TreeSide side) => ref side == TreeSide.Left ? ref _leftEdges : ref _rightEdges;
 
     private int EntryOf(int place) => _runEntry[RunOf(place)];
 
@@ -208,4 +228,6 @@ internal sealed class FugueTree(DagLog log)
         if (place < 0) return ref _rootSlot;
         return ref side == TreeSide.Left ? ref _left[place] : ref _right[place];
     }
+
+    private const int LongEdgeLength = 64;
 }

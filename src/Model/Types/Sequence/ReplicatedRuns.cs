@@ -18,6 +18,8 @@ namespace Hhs.Model.Types.Sequence;
 public abstract class ReplicatedRuns : GuardedObject
 {
     private readonly List<(ulong Shape, DagVersion At, DagVersion From, FlatSnapshot Snapshot)> _snapshots = [];
+    // The large inserts that operations have named, by entry. Without them, each small edit would read and decrypt a large payload again.
+    private readonly Dictionary<int, CreatedRun> _largeInserts = [];
     private RunState? _state;
 
     internal ReplicatedRuns(ObjectScope scope, Literal.Map create)
@@ -89,9 +91,9 @@ public abstract class ReplicatedRuns : GuardedObject
 
     internal abstract int LengthOf(Literal.Map insert);
 
-    // Returns true if an edit may separate the element at `offset` of this insert from the element before it.
-    // In a text, that is forbidden inside a surrogate pair.
-    internal abstract bool CanSplitAt(Literal.Map insert, int offset);
+    // Returns the ascending offsets of the elements of an insert that no edit may separate from the element before.
+    // In a text, those are the second halves of surrogate pairs.
+    internal abstract int[] JoinedOffsetsOf(Literal.Map insert);
 
     // Returns true if an edit may separate the element with this number from the element before it. In a text, that is forbidden inside a surrogate pair.
     internal abstract bool CanSplitAt(int place);
@@ -205,7 +207,7 @@ public abstract class ReplicatedRuns : GuardedObject
     }
 
     private bool CanSplitAt(CreatedRun insert, int offset) =>
-        insert.Payload is { } payload ? CanSplitAt(payload, offset) : offset == insert.Length || CanSplitAt(insert.First + offset);
+        insert.JoinedOffsets is { } joined ? Array.BinarySearch(joined, offset) < 0 : offset == insert.Length || CanSplitAt(insert.First + offset);
 
     // Describes the insert or move entry with the given hash. Returns null if the entry is neither, or is not in the history of `at`.
     // Uses the in-memory state if that already has the entry, and otherwise reads the payload.
@@ -213,21 +215,24 @@ public abstract class ReplicatedRuns : GuardedObject
     {
         if (!Scope.Log.TryIndex(hash, out int entry) || !Scope.Log.Includes(at, entry)) return null;
         if (_state is { } state && state.TryGetCreatedRun(entry, out int first, out int length, out bool isMove)) return new(isMove, length, first, null);
+        if (_largeInserts.TryGetValue(entry, out var run)) return run;
         foreach (var tag in Scope.TagsOf(entry, OperationKey))
         {
             if (tag.Value == "delete") continue;
             var payload = Scope.PayloadOf(entry);
-            isMove = payload.Text("action") == "move";
-            return new(isMove, isMove ? 1 : LengthOf(payload), 0, payload);
+            run = payload.Text("action") == "move" ? new(true, 1, 0, []) : new(false, LengthOf(payload), 0, JoinedOffsetsOf(payload));
+            if (!PayloadBounds.IsCertainlyWithin(payload, LargeInsertBytes)) _largeInserts.Add(entry, run);
+            return run;
         }
         return null;
     }
 
-    // Describes an insert or move. `Payload` is set if the entry was read from the log.
+    // Describes an insert or move. `JoinedOffsets` is set if the entry was read from the log.
     // Otherwise the entry was found in memory, and `First` is the number of its first tree node.
-    private readonly record struct CreatedRun(bool IsMove, int Length, int First, Literal.Map? Payload);
+    private readonly record struct CreatedRun(bool IsMove, int Length, int First, int[]? JoinedOffsets);
 
     internal const string OperationKey = "op";
     private const string MovesKey = "moves";
     private const int CachedSnapshots = 4;
+    private const int LargeInsertBytes = 4096;
 }

@@ -78,7 +78,7 @@ public sealed class ReplicatedSequence(ObjectScope scope, Literal.Map create) : 
 
     internal override int LengthOf(Literal.Map insert) => ((Literal.Array)insert["items"]!).Items.Length;
 
-    internal override bool CanSplitAt(Literal.Map insert, int offset) => true;
+    internal override int[] JoinedOffsetsOf(Literal.Map insert) => [];
 
     internal override bool CanSplitAt(int place) => true;
 

@@ -12,8 +12,13 @@ internal static class RunDelta
     public static IReadOnlyList<RunSplice> Between(RunView start, RunView end, DagVersion bound)
     {
         var state = end.State;
-        var changed = state.AffectedPlaces(start.At, end.At, bound).Where(place =>
-            start.ContainsVisible(place) != end.ContainsVisible(place)).OrderBy(state.Tree.Order.RankOf);
+        HashSet<int> spots = [];
+        foreach (int element in state.AffectedElements(start.At, end.At, bound))
+        {
+            spots.Add(start.SpotOf(element));
+            spots.Add(end.SpotOf(element));
+        }
+        var changed = spots.Where(place => start.ContainsVisible(place) != end.ContainsVisible(place)).OrderBy(state.Tree.Order.RankOf);
         var splices = new List<RunSplice>();
         int added = 0, removed = 0, index = 0, length = 0;
         var places = new List<int>();

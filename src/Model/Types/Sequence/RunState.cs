@@ -21,7 +21,7 @@ internal sealed class RunState
     private IntList _deleteEntry, _deleteEnd;   // For each delete, its entry number (ascending) and the end of its ranges in _ranges.
     private IntList _ranges;                    // The element numbers that the deletes cover, as pairs of start and exclusive end.
     private readonly Dictionary<int, int> _elementOf = [];   // Maps the destination of each move to the moved element.
-    private readonly Dictionary<int, List<int>> _spotsOf = [];   // Maps each moved element to the destinations of all its moves.
+    private readonly HashSet<int> _moved = [];
     private readonly Dictionary<int, int> _currentSpot = [];   // Maps each moved element to the tree node at which it appears at the latest version.
     // One bit per element. It is set if, at the latest version, the element is deleted or its insert is ignored for lack of permission.
     private readonly BitArray _hidden = new(0);
@@ -43,7 +43,7 @@ internal sealed class RunState
     public int NewlyAppliedCount { get; private set; }
 
     /// <summary>The elements that were ever moved.</summary>
-    public IEnumerable<int> MovedElements => _spotsOf.Keys;
+    public IEnumerable<int> MovedElements => _moved;
 
     /// <summary>Applies the entries that were appended to the log since the last call.</summary>
     public void CatchUp()
@@ -71,7 +71,7 @@ internal sealed class RunState
         MarkHidden(at, isEffective, hidden);
         var shown = new BitArray(hidden).Not();
         foreach (int spot in _elementOf.Keys) shown[spot] = false;
-        foreach (int element in _spotsOf.Keys)
+        foreach (int element in _moved)
         {
             shown[element] = false;
             if (!hidden[element]) shown[SpotOf(element, at, isEffective)] = true;
@@ -91,7 +91,7 @@ internal sealed class RunState
     /// </summary>
     public int SpotOf(int element, DagVersion at, Func<int, bool>? isEffective)
     {
-        if (!_spotsOf.ContainsKey(element)) return element;
+        if (!_moved.Contains(element)) return element;
         if (ReferenceEquals(at, Applied) && _currentSpot.TryGetValue(element, out int spot)) return spot;
         var moves = LatestMoves(element, at, isEffective);
         if (moves.Count == 0) return element;
@@ -132,16 +132,11 @@ internal sealed class RunState
     }
 
     /// <summary>
-    /// Returns the tree nodes whose visibility may differ between two versions.
+    /// Returns the elements whose visibility or spot may differ between two versions.
     /// Both versions share the history up to <paramref name="bound"/>, so only later entries are examined.
     /// </summary>
-    public SortedSet<int> AffectedPlaces(DagVersion start, DagVersion end, DagVersion bound)
-    {
-        var places = new SortedSet<int>();
-        var entries = _log.EntriesBetween(bound, start, _runs.OperationFilter).Concat(_log.EntriesBetween(bound, end, _runs.OperationFilter));
-        foreach (int element in ElementsOf(entries)) AddPlacesOf(element, places);
-        return places;
-    }
+    public IEnumerable<int> AffectedElements(DagVersion start, DagVersion end, DagVersion bound) =>
+        ElementsOf(_log.EntriesBetween(bound, start, _runs.OperationFilter).Concat(_log.EntriesBetween(bound, end, _runs.OperationFilter)));
 
     /// <summary>Returns the number of the insert or move entry that created the given tree node.</summary>
     public int EntryOf(int place) => Tree.EntryOfRun(Tree.RunOf(place));
@@ -168,7 +163,7 @@ internal sealed class RunState
     public int SpotIn(PatchVersion sight, int element)
     {
         if (!sight.Has(EntryOf(element)) || UpdatedDeleteIndex().IsDeletedIn(sight, element)) return -1;
-        if (!_spotsOf.ContainsKey(element)) return element;
+        if (!_moved.Contains(element)) return element;
         var moves = LatestMoves(element, sight.At, sight.Counts);
         return moves.Count > 0 && Tree.TryFindRun(moves[ConflictWinner.Index], out int run) ? Tree.FirstOfRun(run) : element;
     }
@@ -176,7 +171,7 @@ internal sealed class RunState
     /// <summary>
     /// Returns true if no delete or move ever affected the given tree node. Such a node is visible in every version that contains its insert.
     /// </summary>
-    public bool IsUntouched(int place) => FirstDeleteOf(place) == 0 && !_elementOf.ContainsKey(place) && !_spotsOf.ContainsKey(place);
+    public bool IsUntouched(int place) => FirstDeleteOf(place) == 0 && !_elementOf.ContainsKey(place) && !_moved.Contains(place);
 
     /// <summary>
     /// Serializes the state for <see cref="TryTake"/>.
@@ -216,8 +211,7 @@ internal sealed class RunState
         for (int i = 0; i < spots.Length; i++)
         {
             _elementOf.Add(spots[i], elements[i]);
-            if (!_spotsOf.TryGetValue(elements[i], out var known)) _spotsOf.Add(elements[i], known = []);
-            known.Add(spots[i]);
+            _moved.Add(elements[i]);
         }
         for (int i = 0; i < moved.Length; i++) _currentSpot.Add(moved[i], shown[i]);
         Applied = version;
@@ -239,13 +233,7 @@ internal sealed class RunState
         }
         _hidden.SetAll(false);
         MarkHidden(Applied, isEffective, _hidden);
-        foreach (int element in _spotsOf.Keys) _currentSpot[element] = SpotOf(element, Applied, isEffective);
-    }
-
-    private void AddPlacesOf(int element, SortedSet<int> places)
-    {
-        places.Add(element);
-        if (_spotsOf.TryGetValue(element, out var spots)) places.UnionWith(spots);
+        foreach (int element in _moved) _currentSpot[element] = SpotOf(element, Applied, isEffective);
     }
 
     private ReadOnlySpan<int> RangesOf(int deletion)
@@ -297,8 +285,7 @@ internal sealed class RunState
                 EnsureCapacity();
                 Tree.Order.SetVisible(spot, spot + 1, false);
                 _elementOf.Add(spot, element);
-                if (!_spotsOf.TryGetValue(element, out var spots)) _spotsOf.Add(element, spots = []);
-                spots.Add(spot);
+                _moved.Add(element);
                 movedElements.Add(element);
                 break;
             default:
@@ -306,7 +293,32 @@ internal sealed class RunState
         }
     }
 
+    // Skips the elements that are hidden already, because many small entries can delete one long range that has many spans.
     private void Hide(int from, int to)
+    {
+        while ((from = NextWith(isHidden: false, from, to)) < to)
+        {
+            int end = NextWith(isHidden: true, from, to);
+            HideShown(from, end);
+            from = end;
+        }
+    }
+
+    // Returns the first element of a range that is hidden, or that is not. Returns `to` if there is none.
+    private int NextWith(bool isHidden, int from, int to)
+    {
+        for (; from < to && from % 8 != 0; from++)
+        {
+            if (_hidden[from] == isHidden) return from;
+        }
+        var bytes = CollectionsMarshal.AsBytes(_hidden)[(from / 8)..(to / 8)];
+        int found = bytes.IndexOfAnyExcept(isHidden ? byte.MinValue : byte.MaxValue);
+        from += 8 * (found < 0 ? bytes.Length : found);
+        while (from < to && _hidden[from] != isHidden) from++;
+        return from;
+    }
+
+    private void HideShown(int from, int to)
     {
         SetBits(_hidden, from, to);
         Tree.Order.SetVisible(from, to, false);

@@ -53,10 +53,11 @@ public sealed class ReplicatedText(ObjectScope scope, Literal.Map create) : Repl
     internal override int LengthOf(Literal.Map insert) => insert.Text("text")!.Length;
 
     // Payload strings contain no lone surrogates, so a low surrogate is always the second half of a pair.
-    internal override bool CanSplitAt(Literal.Map insert, int offset)
+    internal override int[] JoinedOffsetsOf(Literal.Map insert)
     {
         string text = insert.Text("text")!;
-        return offset == text.Length || !char.IsLowSurrogate(text[offset]);
+        if (!text.AsSpan().ContainsAnyInRange('\uDC00', '\uDFFF')) return [];
+        return [.. text.Index().Where(unit => char.IsLowSurrogate(unit.Item)).Select(unit => unit.Index)];
     }
 
     internal override bool CanSplitAt(int place) => !char.IsLowSurrogate(_units[place]);
