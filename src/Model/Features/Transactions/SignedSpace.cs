@@ -13,6 +13,7 @@ internal sealed class SignedSpace : ISpaceFormat
     private readonly SpaceEntryReader _reader;
     private readonly SpaceRules _rules;
     private readonly Settler<SpaceState> _settler;
+    private SpaceState _initialMembers = SpaceState.Empty;   // The first states of members that are never void, added on demand.
 
     public SignedSpace(ObjectScope scope, SpaceCreate create)
     {
@@ -83,7 +84,7 @@ internal sealed class SignedSpace : ISpaceFormat
     {
         if (entry is SpaceEntry.Seal && entry.Author != Create.SealAuthority) return Invalid("only the seal authority may seal");
         if (entry is SpaceEntry.Capability operation) return Authority!.Capabilities.CheckAuthored(operation.Payload, at);
-        var before = _settler.StateOf(_settler.At(at)!);
+        var before = DependsOnState(entry) ? _settler.StateOf(_settler.At(at)!) : _initialMembers;
         if (entry is SpaceEntry.Member && before.Members.Count >= Create.MembersMax)
             return new(RejectCode.OverLimit, $"the space has {Create.MembersMax} members, which is its limit");
         if (entry is SpaceEntry.Transact transaction && transaction.Require.Select(c => c.Check(before)).FirstOrDefault(c => c is not null) is { } unsupported)
@@ -100,6 +101,26 @@ internal sealed class SignedSpace : ISpaceFormat
             SettledReason.Resolved => Invalid("the transaction has been resolved"),
             var other => Invalid(other.ToString()),
         };
+    }
+
+    // Each merge of long branches has an order of its own. Settling it is costly, and most entries get the same verdict after any order.
+    private bool DependsOnState(SpaceEntry entry) => entry switch
+    {
+        SpaceEntry.Operation operation => !AcceptsAnywhere(operation.Target),
+        SpaceEntry.Transact { Require: [] } transaction => !transaction.Members.All(AcceptsAnywhere),
+        SpaceEntry.Seal => false,
+        _ => true,
+    };
+
+    // Returns true if no revocation can void the member, and its state decides about no operation.
+    private bool AcceptsAnywhere(MemberDefinition member)
+    {
+        if (_initialMembers.Members.TryGetValue(member.Entry, out var known)) return known.ChecksOnlyFormat;
+        var added = EntryAt(member.Entry);
+        if (!Create.IsCreator(added.Author) && _rules.CapabilitiesRequiredBy(added).Any()) return false;
+        var initial = member.Start(_scope.Types, added.Author);
+        _initialMembers = _initialMembers with { Members = _initialMembers.Members.Add(member.Entry, initial) };
+        return initial.ChecksOnlyFormat;
     }
 
     private int NumberOf(string hash) =>

@@ -18,6 +18,8 @@ public sealed class CounterState(BigInteger Total) : MemberState
 
     internal override IEnumerable<StateCollection> Collections => [new(StateNames.Sums, IsKeyed: true, Items) { Find = Find }];
 
+    internal override bool ChecksOnlyFormat => true;
+
     /// <inheritdoc/>
     public override Reject? Check(Literal.Map operation) => CounterPayloads.Check(operation);
 

@@ -26,6 +26,8 @@ namespace Hhs.Model.Types.GrowSet;
             operation => ElementsIn(operation).Select(CanonicalJson.Hash)),
     ];
 
+    internal override bool ChecksOnlyFormat => true;
+
     /// <inheritdoc/>
     public override Reject? Check(Literal.Map operation) => GrowSetPayloads.Check(operation);
 

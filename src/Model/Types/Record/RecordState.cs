@@ -55,6 +55,8 @@ namespace Hhs.Model.Types.Record;
             with { IsRemoved = name => CollectionItems.AreRemovals(Candidates(name)) },
     ];
 
+    internal override bool ChecksOnlyFormat => true;
+
     /// <inheritdoc/>
     public override Reject? Check(Literal.Map operation) => operation.Text("action") switch
     {

@@ -23,6 +23,8 @@ namespace Hhs.Model.Types.Register;
 
     private StateItem? Item => CollectionItems.Candidates(default, _writes.Candidates);
 
+    internal override bool ChecksOnlyFormat => true;
+
     /// <inheritdoc/>
     public override Reject? Check(Literal.Map operation) => RegisterPayloads.Check(operation);
 

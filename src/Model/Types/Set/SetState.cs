@@ -38,6 +38,8 @@ namespace Hhs.Model.Types.Set;
             operation => TryElement(operation, out var element) ? [element] : []),
     ];
 
+    internal override bool ChecksOnlyFormat => _create.AcceptRedundantAdd && _create.AcceptRedundantDelete;
+
     /// <inheritdoc/>
     public override Reject? Check(Literal.Map operation)
     {

@@ -14,6 +14,9 @@ public abstract class MemberState
     /// <summary>Validates the format of a new operation, and checks it against this state. Returns the reason if it is invalid, and null otherwise.</summary>
     public abstract Reject? Check(Literal.Map operation);
 
+    /// <summary>True if all states of this member accept the same operations, in <see cref="Check"/> and in <see cref="Apply"/>.</summary>
+    internal virtual bool ChecksOnlyFormat => false;
+
     /// <summary>Returns the state after an operation. Returns null and sets the reason if the operation refers to something that this state lacks.</summary>
     /// <remarks>The operation was valid at the version where it was written, which may differ from this state.</remarks>
     public abstract MemberState? Apply(in MemberOperation operation, out Reject why);

@@ -70,6 +70,8 @@ namespace Hhs.Model.Types.Members;
     internal override IEnumerable<StateCollection> Collections =>
         Object.StateAt(Version).Select(each => each with { ChangedKeysSince = null, KeysChangedBy = null });
 
+    internal override bool ChecksOnlyFormat => IsLog;
+
     /// <inheritdoc/>
     public override Reject? Check(Literal.Map operation) => IsLog ? _replays.CheckOnEmpty(operation) : Replay().Check(operation, Version);
 
