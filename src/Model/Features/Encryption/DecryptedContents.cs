@@ -94,8 +94,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     public void CatchUp()
     {
         _keys.CatchUp();
-        if (_seenEpochs < _keys.Count) _forKey.Events.Where(epoch => _keys.SeedOf(epoch) is not null).ToList().ForEach(_forKey.Signal);
-        _seenEpochs = _keys.Count;
+        for (; _seenEpochs < _keys.Epochs.Count; _seenEpochs++) _forKey.Signal(_keys.Epochs[_seenEpochs]);
         while (_ready.Count > 0)
         {
             int entry = _ready.Min;
@@ -134,7 +133,13 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
         ? (Literal.Map)content!["do"]! : Literal.Map.Empty;
 
     /// <inheritdoc/>
-    public Func<int, bool>? Counts(DagVersion from) => CountsFrom(OuterVersionOf(from)) is { } counts ? entry => counts(_outerNumbers[entry]) : null;
+    public Func<int, bool>? Counts(DagVersion from)
+    {
+        if (!from.HasSharedMerges) return CountsFrom(from);
+        // Listing the heads of a wide merge is costly, and the checks of most operations never call the predicate.
+        var counts = new Lazy<Func<int, bool>?>(() => CountsFrom(from), isThreadSafe: false);
+        return entry => counts.Value?.Invoke(entry) ?? true;
+    }
 
     /// <inheritdoc/>
     public DagVersion BoundOf(DagVersion start, DagVersion end)
@@ -166,19 +171,20 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     public DagVersion OuterVersionOf(DagVersion version) => _sealed.Scope.Log.VersionOf([.. version.Tips.ToArray().Select(tip => _outerNumbers[tip])]);
 
     // A revocation can cancel an entry by taking away its author's right to write.
-    // Returns a predicate that is true for the entries of the encrypted log that still take effect.
+    // Returns a predicate that is true for the entries of the decrypted log that still take effect.
     // Only the revocations in version `from` count. Returns null if there are none.
     private Func<int, bool>? CountsFrom(DagVersion from)
     {
-        var judge = _sealed.JudgeFrom(from);
+        var judge = _sealed.JudgeFrom(OuterVersionOf(from));
         if (!judge.HasRevocations) return null;
         if (!_counts.TryGetValue(judge.From, out var known))
         {
             if (_counts.Count >= CachedVersionsMax) _counts.Clear();
             _counts.Add(judge.From, known = []);
         }
-        return entry => known.TryGetValue(entry, out bool counts) ? counts
-            : known[entry] = entry == 0 || judge.Of(_sealed.AuthorOf(entry), _sealed.Scope.Log.VersionOf(entry)) >= Right.Write;
+        return entry => known.TryGetValue(entry, out bool counts) ? counts : known[entry] = MayWrite(_outerNumbers[entry]);
+
+        bool MayWrite(int outer) => outer == 0 || judge.Of(_sealed.AuthorOf(outer), _sealed.Scope.Log.VersionOf(outer)) >= Right.Write;
     }
 
     // The heads of a version with waiting entries change with each key, so they are not recorded.
