@@ -265,11 +265,12 @@ public abstract class ReplicatedObject(ObjectScope scope)
     private protected Condition? ConditionInside(Literal argument, DagVersion at, Func<ContentHash, ReplicatedObject?> find)
     {
         if (argument is not Literal.Map map || !ContentHash.TryParse(map.Text("object"), out var id)) return null;
-        bool isCreatedBefore = Scope.Log.TryIndex(id, out int entry) && Scope.Log.Includes(at, entry);
-        if (!isCreatedBefore || find(id) is not { } child) return null;
+        if (!IsInHistory(id, at) || find(id) is not { } child) return null;
         // Operations on the container do not change the nested object. So ForContainer passes only the nested object's own operations on to the condition.
         return child.ReadOneCondition(map.Without("object"), at)?.ForContainer(id);
     }
+
+    private protected bool IsInHistory(ContentHash entry, DagVersion at) => Scope.Log.TryIndex(entry, out int number) && Scope.Log.Includes(at, number);
 
     private protected static Reject Invalid(string detail) => new(RejectCode.InvalidOperation, detail);
 

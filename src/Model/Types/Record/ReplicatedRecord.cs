@@ -88,7 +88,8 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
         var nested = AllFieldNames
             .Select(field => (Name: field, Child: view.Child(field)))
             .Where(field => field.Child is not null)
-            .OrderBy(field => field.Name, StringComparer.Ordinal);
+            .OrderBy(field => field.Name, StringComparer.Ordinal)
+            .DistinctBy(field => field.Child!.Id);   // An object in two fields would double the work at each level.
         return fieldConflicts.Concat(nested.SelectMany(field => Conflict.OfNested(field.Child!, at, from))).ToArray();
     }
 
@@ -361,8 +362,7 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
     private ReplicatedObject? ChildIn(Literal.Map operation, DagVersion at)
     {
         var id = ContentHash.Parse(operation.Text("elementHash")!);
-        bool isInHistory = Scope.Log.TryIndex(id, out int entry) && Scope.Log.Includes(at, entry);
-        return isInHistory && TryGetChild(id, out var child) ? child : null;
+        return IsInHistory(id, at) && TryGetChild(id, out var child) ? child : null;
     }
 
     private ReplicatedObject OpenChild(ContentHash id, Literal.Map element)

@@ -39,11 +39,12 @@ namespace Hhs.Model.Types.Set;
     internal override IEnumerable<StateCollection> StateSince(DagVersion before, DagVersion at) =>
         WithAuthority(SetCollections.Since(Elements, before, at), at);
 
+    // Elements asks the nested object. The base class would ask it again, which doubles the work at each level.
     internal override IEnumerable<int> RequiredAncestors(Literal.Map payload, DagVersion at) =>
-        base.RequiredAncestors(payload, at).Concat(Elements.RequiredAncestors(payload, at));
+        (Authority?.Advances(at) ?? []).Concat(Elements.RequiredAncestors(payload, at));
 
     internal override Literal.Map? PreparatoryOperation(Literal.Map payload, DagVersion at, SecretKey author) =>
-        Elements.PreparatoryOperation(payload, at, author) ?? base.PreparatoryOperation(payload, at, author);
+        Elements.PreparatoryOperation(payload, at, author) ?? Authority?.NoOpAdvance(at);
 
     internal override ReplicatedObject? FindNested(ContentHash id) => Elements.FindNested(id);
 

@@ -205,7 +205,9 @@ namespace Hhs.Model.Types.Set;
     private Reject? CheckNestedCreate(string contentType, Literal element)
     {
         if (!Scope.Types.TryGet(contentType, out var type)) return new(RejectCode.Unsupported, $"unknown content type '{Reject.Excerpt(contentType)}'");
-        return type.CanBeNested ? type.CheckCreate(element, Scope.Types, null) : new(RejectCode.InvalidOperation, "objects of this type cannot be nested");
+        if (!type.CanBeNested) return Invalid("objects of this type cannot be nested");
+        // A set that names another parent cannot be opened. An app's own types get no parent here, so that their stored entries stay valid.
+        return type.CheckCreate(element, Scope.Types, type is SetType ? Scope : null);
     }
 
     private Verdict CheckDelete(Literal.Map payload, DagVersion at)
@@ -233,6 +235,9 @@ namespace Hhs.Model.Types.Set;
         if (!Create.AcceptUpdateForDeleted && !View(at).HasByTagValue(elementHash))
             return Invalid($"element '{Reject.Excerpt(elementHash)}' does not exist in the set");
         if (!ContentHash.TryParse(elementHash, out var id)) return Invalid($"'{Reject.Excerpt(elementHash)}' is not the id of a nested object");
+        // A private object judges a content once, and cannot wait. An object outside the history would be known in some orders of arrival only.
+        bool isPrivate = Scope.ExternalPermissions is not null;
+        if (isPrivate && !IsInHistory(id, at)) return Invalid("the nested object is not in the history of the operation");
         if (TryGetChild(id, out var child))
         {
             var inner = child.Check(payload["updatePayload"]!, at);

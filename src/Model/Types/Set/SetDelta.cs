@@ -25,7 +25,7 @@ namespace Hhs.Model.Types.Set;
         SetView before = set.View(start), after = set.View(end);
         var touched = new SortedSet<ContentHash>();
         SortedSet<ContentHash> voided = [], revived = [];
-        foreach (int entry in EntriesAbove(log, bound, start, end))
+        foreach (int entry in EntriesOf(set.Scope, bound, start, end))
         {
             bool isAboutElement = false;
             foreach (var tag in set.Scope.TagsOf(entry, ReplicatedSet.ElementsKey))
@@ -48,5 +48,13 @@ namespace Hhs.Model.Types.Set;
             if (was && !holds) removed.Add(element);
         }
         return new(added, removed, voided.ToArray(), revived.ToArray(), bound);
+    }
+
+    private static IEnumerable<int> EntriesOf(ObjectScope set, DagVersion bound, DagVersion start, DagVersion end)
+    {
+        if (set.Parent is null) return EntriesAbove(set.Log, bound, start, end);
+        // A log can have many nested sets, so each must read only its own entries.
+        var own = TagFilter.OfKeys(set.Tag(ReplicatedSet.ElementsKey, "").Key);
+        return set.Log.EntriesBetween(bound, start, own).Union(set.Log.EntriesBetween(bound, end, own));
     }
 }
