@@ -82,6 +82,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         Receive<RelayProtocol.Drop>(drop => OnDrop(drop.Id));
         Receive<FetchActor.Ended>(OnFetched);
         Receive<DeclinedStatus>(OnDeclinedStatus);
+        Receive<PayersFound>(OnPayersFound);
         Receive<AttachmentsScanned>(OnAttachmentsScanned);
         Receive<ObjectsProtocol.Dropped>(dropped => OnDropped(dropped.Id));
         Receive<ObjectsProtocol.DropFailed>(failed => _log.Error("Object {0} could not be dropped, and will be retried: {1}", failed.Id, failed.Why));
@@ -99,6 +100,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     }
 
     private sealed record DeclinedStatus(ContentHash Id, int Entries);
+
+    private sealed record PayersFound(ContentHash Id, string[] Keys);
 
     private sealed record AttachmentsScanned(ContentHash By, ContentHash[]? Ids, DateTimeOffset StartedAt);
 
@@ -326,16 +329,10 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         if (stop is not { } quota) return;
         // First try to free space by dropping unused objects.
         if (quota != RelayStop.ObjectBytes && TryFreeSpace()) return;
-        if (_book.Find(id) is { Pieces: not null } attachment)
-        {
-            Decline(attachment, quota);
-            return;
-        }
-        var why = new Reject(RejectCode.OverLimit, $"{bytes} bytes of object {id} are stored, which exceeds {SettingName(quota)}");
-        RelayMetrics.Stopped(quota.ToString());
-        _log.Warning("Object {0} is no longer synced: {1}", id, why);
-        PublishMode(id, TopicMode.Dormant);
-        Context.System.EventStream.Publish(new RelayProtocol.Stopped(id, why));
+        if (_book.Find(id) is not { } hosted) return;
+        if (hosted.Pieces is not null) Decline(hosted, quota);
+        else if (quota == RelayStop.KeyBytes && PrivateObjects.IsPrivate(_setup.Journal, id)) FindPayers(hosted);
+        else Stop(hosted, quota);
 
         bool TryFreeSpace()
         {
@@ -345,6 +342,35 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             if (homes.Count > 0) OnSweep();   // Objects were dropped, so sweep again. That resumes the stopped objects that now fit their quota.
             return _book.Find(id) is { Stopped: null };
         }
+    }
+
+    // A removed member could otherwise stop a private object that counts against her quota, by filling that quota with other data.
+    private void FindPayers(HostedObject hosted) =>
+        _objects.Ask(new ObjectsProtocol.ToObject(hosted.Id, new ObjectProtocol.Ask(new GetPayers($"{hosted.Owner}"))), ReplyTimeout).PipeTo(
+            Self,
+            success: answer => new PayersFound(hosted.Id, answer is ObjectProtocol.Answered(string[] keys) ? keys : []),
+            failure: _ => new PayersFound(hosted.Id, []));
+
+    private void OnPayersFound(PayersFound found)
+    {
+        if (_book.Find(found.Id) is not { Stopped: RelayStop.KeyBytes } hosted) return;
+        if (!_book.TryChangeOwner(found.Id, found.Keys.Select(key => KeyId.Parse(key))))
+        {
+            Stop(hosted, RelayStop.KeyBytes);
+            return;
+        }
+        _book.Resume(found.Id);
+        PublishMode(found.Id, TopicMode.Passive);
+        Save(_book.Find(found.Id)!);
+    }
+
+    private void Stop(HostedObject hosted, RelayStop quota)
+    {
+        var why = new Reject(RejectCode.OverLimit, $"{hosted.Bytes} bytes of object {hosted.Id} are stored, which exceeds {SettingName(quota)}");
+        RelayMetrics.Stopped(quota.ToString());
+        _log.Warning("Object {0} is no longer synced: {1}", hosted.Id, why);
+        PublishMode(hosted.Id, TopicMode.Dormant);
+        Context.System.EventStream.Publish(new RelayProtocol.Stopped(hosted.Id, why));
     }
 
     private static string SettingName(RelayStop quota) => quota switch

@@ -5,7 +5,7 @@ namespace Hhs.Protocols.Relay;
 
 /// <summary>An object that a relay hosts or is fetching.</summary>
 /// <param name="Id">The object's id.</param>
-/// <param name="Owner">The key id that first requested the object. The object counts against that key's quota.</param>
+/// <param name="Owner">The key id whose quota the object counts against. It is normally the one that first requested the object.</param>
 /// <param name="LastUsed">The last time at which a peer requested, synced or changed the object.</param>
 public sealed record HostedObject(ContentHash Id, KeyId Owner, DateTimeOffset LastUsed)
 {

@@ -127,6 +127,21 @@ namespace Hhs.Protocols.Relay;
         if (_hosted.TryGetValue(id, out var hosted)) Replace(hosted, hosted with { Pieces = pieces });
     }
 
+    /// <summary>Charges an object to the first of the keys that is allowed and has room for it. Returns false if there is none.</summary>
+    internal bool TryChangeOwner(ContentHash id, IEnumerable<KeyId> keys)
+    {
+        var hosted = _hosted[id];
+        foreach (var key in keys)
+        {
+            if (allowed is not null && !allowed.Contains(key)) continue;
+            var usage = _usageByKey.GetValueOrDefault(key).With(hosted, 1);
+            if (usage.Objects > _quotas.ObjectsPerKeyMax || usage.Bytes > _quotas.BytesPerKeyMax) continue;
+            Replace(hosted, hosted with { Owner = key });
+            return true;
+        }
+        return false;
+    }
+
     /// <summary>Resumes a stopped object, regardless of the quotas.</summary>
     internal void Resume(ContentHash id) => _hosted[id] = _hosted[id] with { Stopped = null };
 

@@ -36,6 +36,18 @@ public sealed class RelayBookTests
     }
 
     [Fact]
+    public void An_object_moves_only_to_the_quota_of_an_allowed_key_with_room()
+    {
+        var book = new RelayBook(new HashSet<KeyId> { Key(1), Key(2), Key(3) }, Small);
+        book.Restore(new(Id(1), Key(1), At(0)) { Bytes = 200 });
+        book.Restore(new(Id(2), Key(2), At(0)) { Bytes = 200 });
+        Assert.False(book.TryChangeOwner(Id(1), [Key(4), Key(2)]));
+        Assert.True(book.TryChangeOwner(Id(1), [Key(4), Key(2), Key(3)]));
+        Assert.Equal(Key(3), book.Find(Id(1))!.Owner);
+        Assert.True(book.TryChangeOwner(Id(2), [Key(1)]));
+    }
+
+    [Fact]
     public void A_full_relay_drops_expired_objects_oldest_first_and_never_an_object_in_use()
     {
         var book = new RelayBook(null, Small);
