@@ -1,6 +1,7 @@
 using System.Runtime.ExceptionServices;
 using System.Security.Cryptography;
 using System.Text;
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
@@ -49,6 +50,7 @@ namespace Hhs.Actors.Node;
     private readonly NodeStore _store;
     private readonly NodeFeatures _features;
     private readonly HashSet<KeyId> _blocked = [];
+    private readonly ConcurrentDictionary<KeyId, bool> _addedPeers = [];
     private long _blockedChanges;
     private bool _isReadingBlocked, _mustReadAgain;
     private IJournal? _journal;
@@ -178,6 +180,7 @@ namespace Hhs.Actors.Node;
             IsAppServer = _node.HidesCollections,
             IsOnDemand = _node.IsOnDemand,
             ConfiguredPeers = [.. _settings.Peers.Select(peer => new KeyId(peer.KeyId))],
+            AddedPeers = _addedPeers,
             StampFor = _ => stamps.Now(clock),
         };
         _node.Objects = StartEssential(_settings.Registry(_features.AddTo(services)), "objects");
@@ -293,6 +296,7 @@ namespace Hhs.Actors.Node;
         Receive<MeshProtocol.AddPeer>(add =>
         {
             _node.ExpectPeers();
+            _addedPeers[new(add.Address.KeyId)] = true;
             _node.Mesh.Forward(add);
             _features.OnPeerAdded(add);
         });

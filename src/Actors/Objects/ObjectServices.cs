@@ -46,6 +46,9 @@ public sealed record ObjectServices(
     /// </summary>
     internal IReadOnlyList<KeyId> ConfiguredPeers { get; init; } = [];
 
+    /// <summary>The key ids of the peers that the app or an invitation has added since the node started. The values mean nothing.</summary>
+    internal ConcurrentDictionary<KeyId, bool> AddedPeers { get; init; } = [];
+
     /// <summary>
     /// Whether other cluster nodes use the same store.
     /// If so, this node must become an object's owner with <see cref="ObjectsProtocol.Acquire"/> before it serves the object.
@@ -91,6 +94,7 @@ public sealed record ObjectServices(
         return new(observed, Identity, Random, () => Stopwatch.GetElapsedTime(started))
         {
             IsOffline = IsOffline,
+            IsChosenPeer = key => ConfiguredPeers.Contains(key) || AddedPeers.ContainsKey(key),
             SyncedSpaces = SyncedSpaces,
             StampFor = StampFor,
             OnAttachmentReferences = MayName,

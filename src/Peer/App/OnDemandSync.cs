@@ -17,6 +17,7 @@ namespace Hhs.Peer.App;
 internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? server)
 {
     private readonly ConcurrentDictionary<ContentHash, bool> _unsynced = [];
+    private readonly Dictionary<ContentHash, RemovedDeviceWait> _removals = [];   // Only the event loop uses it.
 
     /// <summary>Returns true when everything is in sync, or false at once if there is no server or peer to sync with.</summary>
     /// <remarks>It reconnects first, because after a sleep a dead connection still looks alive and in sync.</remarks>
@@ -47,13 +48,13 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
     {
         if (server is not null && peer.Login.DescribeObstacle() is { } reason) peer.Replicas.Log($"SyncAsync has timed out: {reason}");
         else if (!_unsynced.IsEmpty && peer.Peers.Any(state => state.IsConnected))
-            peer.Replicas.Log($"SyncAsync has timed out: it waits until a peer has all changes and attachments of {DescribeUnsynced()}");
+            peer.Replicas.Log($"SyncAsync has timed out: it waits until a peer has all changes and attachments of {NamesOf(_unsynced.Keys)}");
     });
 
-    private string DescribeUnsynced()
+    private string NamesOf(IEnumerable<ContentHash> ids)
     {
         var names = new LocalNames(peer.Journal).All.ToLookup(named => named.Id, named => $"'{named.Name}'");
-        return string.Join(", ", _unsynced.Keys.Take(NamesShownMax).Select(Describe).Order(StringComparer.Ordinal));
+        return string.Join(", ", ids.Take(NamesShownMax).Select(Describe).Order(StringComparer.Ordinal));
 
         string Describe(ContentHash id) => id == peer.PrivateIndex.Home.Id ? "the list of your private objects" : names[id].FirstOrDefault($"object {id}");
     }
@@ -157,7 +158,7 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
             // Check that the object still exists, and request it, in one work item of the event loop.
             // Otherwise another thread could delete the object in between, and the request would download the deleted object again.
             if (!await peer.RunAndCommitAsync(FollowIfStillNamedAsync).ConfigureAwait(false)) return false;
-            var wait = new SyncWait(SyncGoal.Both) { ShouldStopAsync = _ => peer.Loop.GetAsync(goal.IsMet) };
+            var wait = new SyncWait(SyncGoal.Both) { ShouldStopAsync = _ => peer.Loop.GetAsync(() => MayStop(id, goal)) };
             await wait.WaitAsync(new(peer, id), cancel).ConfigureAwait(false);
             return true;
         }
@@ -182,9 +183,18 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
             if (progress is null) return false;
             bool isSynced = progress is { IsSynced: true, Untaken: 0 };
             if (isSynced && wasSynced) return true;
-            if (await peer.Loop.GetAsync(goal.IsMet).ConfigureAwait(false)) return true;
+            if (await peer.Loop.GetAsync(() => MayStop(id, goal)).ConfigureAwait(false)) return true;
             wasSynced = isSynced;
         }
+    }
+
+    private bool MayStop(ContentHash id, PeerSyncGoal goal)
+    {
+        if (!_removals.TryGetValue(id, out var removal)) _removals[id] = removal = new(peer.Replicas, id, WarnOfRemoval);
+        return goal.IsMet() || removal.IsOver();
+
+        void WarnOfRemoval() => peer.Replicas.Log(
+            $"this device was removed from {NamesOf([id])}, and no peer has taken all of its later changes. Export them if you need them");
     }
 
     private const int NamesShownMax = 5;

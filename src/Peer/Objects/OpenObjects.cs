@@ -91,6 +91,7 @@ internal sealed class OpenObjects(
     public ObjectMachineSetup Setup => field ??= new(this, identity, Random, () => loop.Now)
     {
         IsOffline = IsOffline,
+        IsChosenPeer = key => IsChosenPeer(key),
         Checks = environment.Checks,
         OnAttachmentReferences = id => MayReferenceAttachments?.Invoke(id),
         WriterOf = id => Hooks is null ? identity : Hooks.WriterOf(id),
@@ -114,6 +115,9 @@ internal sealed class OpenObjects(
 
     /// <inheritdoc cref="ObjectMachineSetup.OnAttachmentReferences"/>
     public event Action<ContentHash>? MayReferenceAttachments;
+
+    /// <inheritdoc cref="ObjectMachineSetup.IsChosenPeer"/>
+    public Predicate<KeyId> IsChosenPeer { get; set; } = _ => false;
 
     /// <summary>The hooks of the login at an app's server; null until this peer uses a login.</summary>
     public IObjectHooks? Hooks { get; set; }

@@ -45,6 +45,7 @@ internal sealed class Connections
         (_loop, _objects, _connect, _onChanged, Instance) = (objects.Loop, objects, connect, onChanged, NodeInstance.Make(objects.Random));
         _settings = settings;
         _dialler = NewDialler(Dial, id => _sessions.Find(session => session.Peer == id));
+        objects.IsChosenPeer = key => PermanentTargets.Any(target => target.Where.KeyId == key);
     }
 
     /// <summary>

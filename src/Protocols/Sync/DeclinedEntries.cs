@@ -3,7 +3,7 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>The valid entries of one peer that an app's server has not taken, with their successors. The peer is not asked for them for a while.</summary>
+/// <summary>The valid entries of one peer that the object has not taken, with their successors. The peer is not asked for them for a while.</summary>
 /// <remarks>
 /// Unlike invalid entries, these are remembered for one peer and for a limited time. Another peer may prove that the server once accepted them.
 /// Fetching them again also retries a check that has failed, and repeats a refusal that did not reach the peer.

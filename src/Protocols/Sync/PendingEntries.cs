@@ -72,6 +72,9 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     /// <summary>The entries that an app's server has not taken, for each connected peer that has ever sent such an entry.</summary>
     public Dictionary<PeerId, DeclinedEntries> Declined { get; } = [];
 
+    /// <summary>The entries that a private object has not taken.</summary>
+    public SkippedEntries Skipped { get; } = new(settings);
+
     public bool HasOffers => _offers.Any;
 
     /// <summary>Returns the memory to the node's shared budget. Called when the object stops syncing.</summary>
@@ -95,7 +98,8 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     public bool IsUnknown(ContentHash hash) => !replica.Contains(hash) && !IsRefused(hash) && !Deferred.Contains(hash) && Find(hash) is null;
 
     /// <summary>Returns true if the entry is unknown, and may be requested from this peer.</summary>
-    public bool IsWantedFrom(PeerId peer, ContentHash hash) => IsUnknown(hash) && Declined.GetValueOrDefault(peer)?.Contains(hash) != true;
+    public bool IsWantedFrom(PeerId peer, ContentHash hash) =>
+        IsUnknown(hash) && Declined.GetValueOrDefault(peer)?.Contains(hash) != true && !Skipped.Contains(peer, hash);
 
     /// <summary>Returns true if none of the header's direct predecessors is unknown.</summary>
     public bool IsLinked(Header header)
@@ -146,12 +150,12 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
 
     /// <summary>
     /// Adds a header whose hash was verified, and returns the new pending entry.
-    /// Returns null if the entry is already known, or if a predecessor is invalid, is declined, or waits for another object.
+    /// Returns null if the entry is already known or skipped, or if a predecessor is invalid, is declined, or waits for another object.
     /// </summary>
     public PendingEntry? Add(Header header, PeerShare source)
     {
         var hash = header.Hash;
-        if (!IsUnknown(hash)) return null;
+        if (!IsUnknown(hash) || IsSkipped(hash, source.Peer)) return null;
         if (DropIfDeclined(header, source.Peer)) return null;
         ContentHash? blocker = null;
         foreach (var prev in header.PrevEntryHashes.Hashes)
@@ -177,7 +181,7 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         int wanted = 0;
         foreach (var prev in header.PrevEntryHashes.Hashes)
         {
-            if (replica.Contains(prev)) continue;
+            if (replica.Contains(prev) || IsSkipped(prev, source.Peer)) continue;
             var predecessor = GetOrAdd(prev);
             if (predecessor.Header is null && _missingHeaders.Add(prev)) wanted++;
             predecessor.Dependents.Add(entry);
@@ -239,6 +243,15 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         if (!Declined.TryGetValue(from, out var declined)) Declined.Add(from, declined = new(settings));
         DropWithSuccessors(hash, declined.Add);
         return from;
+    }
+
+    /// <summary>Drops an offered entry, but keeps its successors. Returns its sender and size, or null if it was dropped already.</summary>
+    public (PeerId From, int Bytes)? Skip(ContentHash hash)
+    {
+        if (Find(hash) is not { State: PendingState.Offered, PayloadFrom: { } from, PayloadBytes: var bytes } entry) return null;
+        _entries.Remove(hash);
+        Forget(entry);
+        return (from, bytes);
     }
 
     /// <summary>Returns true if an unknown entry from the peer is declined or follows a declined entry. It then counts as declined too.</summary>
@@ -317,6 +330,9 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     }
 
     private PendingHolders Holders => _holders ??= new(_entries, IsSource);
+
+    // An entry that another peer's entries wait for is handled as usual. Otherwise it would be requested and dropped without end.
+    private bool IsSkipped(ContentHash hash, PeerId peer) => Skipped.Contains(peer, hash) && !_entries.ContainsKey(hash);
 
     private bool RemainsWanted(ContentHash hash)
     {

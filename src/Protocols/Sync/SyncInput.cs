@@ -31,6 +31,15 @@ namespace Hhs.Protocols.Sync;
     /// </summary>
     internal sealed record EntryDeclined(ContentHash Entry, bool IsRefused, TimeSpan Now) : SyncInput(Now);
 
+    /// <summary>
+    /// Reports that a private object has not taken an entry. The state machine drops it without a penalty, and still offers its successors.
+    /// <c>IsWanted</c> is true if the object will take the entry after its skipped history. See <see cref="SkippedEntries"/>.
+    /// </summary>
+    internal sealed record EntrySkipped(ContentHash Entry, bool IsWanted, TimeSpan Now) : SyncInput(Now);
+
+    /// <summary>Ends the delay after which skipped entries are fetched again.</summary>
+    internal sealed record FetchSkipped(TimeSpan Now) : SyncInput(Now);
+
     /// <summary>Ends the delay after which a peer's declined entries are fetched again.</summary>
     internal sealed record FetchDeclined(KeyId Peer, TimeSpan Now) : SyncInput(Now);
 

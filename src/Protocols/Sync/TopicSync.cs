@@ -128,7 +128,7 @@ namespace Hhs.Protocols.Sync;
                 continue;
             }
             announcedPeers++;
-            if (announced.Any(tip => _pending.IsUnknown(tip))) behind++;
+            if (announced.Any(tip => _pending.IsUnknown(tip) && !_pending.Skipped.IsUnwanted(peer.Id, tip))) behind++;
             inParts |= announced.Count == WireLimits.HashesMax;
         }
         int unconfirmed = _context.Replica.Frontier.Count(tip => !IsAnnounced(tip));
@@ -154,8 +154,13 @@ namespace Hhs.Protocols.Sync;
             case SyncInput.EntryDeclined i: OnDeclined(i); break;
             case SyncInput.EntryDeferred i: OnDeferred(i); break;
             case SyncInput.EntryRefused i: OnRefused(i); break;
+            case SyncInput.EntrySkipped i: OnSkipped(i); break;
             case SyncInput.FetchDeclined i: FetchDeclined(i.Peer); break;
             case SyncInput.FetchHeaders i: _ancestors.Start(i); break;
+            case SyncInput.FetchSkipped:
+                _pending.Skipped.ForgetAll();
+                _fetcher.OnAnnounced();
+                break;
             case SyncInput.MessageArrived i: OnMessage(i); break;
             case SyncInput.PartResponse i:
                 if (_context.Peers.TryGetValue(i.Peer, out var recipient)) _parts.SendResult(recipient, i.Message, i.Duration);
@@ -190,8 +195,9 @@ namespace Hhs.Protocols.Sync;
     internal Position? AnnouncedBy(KeyId key) =>
         _context.Peers.Values.LastOrDefault(peer => peer.KeyId == key)?.Announced;
 
-    /// <summary>Returns the last frontier announced on one connection, or null.</summary>
-    internal Position? AnnouncedOn(PeerId id) => _context.Peers.GetValueOrDefault(id)?.Announced;
+    /// <summary>Returns the last frontier announced on one connection without its unwanted heads, or null.</summary>
+    internal Position? AnnouncedOn(PeerId id) =>
+        _context.Peers.GetValueOrDefault(id)?.Announced is { } heads ? _pending.Skipped.WithoutUnwanted(id, heads) : null;
 
     /// <summary>The local heads that peers have named in earlier parts of a frontier that takes several messages.</summary>
     internal IEnumerable<ContentHash> EarlierParts => _context.Peers.Values.SelectMany(peer => peer.EarlierParts);
@@ -311,6 +317,20 @@ namespace Hhs.Protocols.Sync;
         peer.WastedWork.Spend(WastedWorkBudget.ValidationCost, input.Now);
     }
 
+    private void OnSkipped(SyncInput.EntrySkipped input)
+    {
+        if (_pending.Skip(input.Entry) is not var (from, bytes)) return;
+        _fetcher.ResumeIfPossible();
+        _fetcher.OnAnnounced();
+        _turns.Recheck();
+        if (!_context.Peers.TryGetValue(from, out var peer)) return;
+        _context.ScheduleTimer(new(SyncTimerKind.Fetch), _pending.Skipped.Add(from, input.Entry, input.IsWanted, input.Now));
+        peer.WastedWork.Spend(WastedWorkBudget.ValidationCost + WastedWorkBudget.ParseCost(bytes), input.Now);
+        // The pause gives other peers their turn, because the object may take the same entry from them.
+        TimeSpan[] pauseEnds = [peer.NotBefore, input.Now + _context.Settings.BackOffMin, peer.WastedWork.AvailableAt];
+        peer.NotBefore = pauseEnds.Max();
+    }
+
     private void FetchDeclined(KeyId key)
     {
         foreach (var id in _pending.Declined.Keys)
@@ -325,6 +345,8 @@ namespace Hhs.Protocols.Sync;
 
     private void RetryDeclined()
     {
+        _pending.Skipped.ForgetDue(_context.Now);
+        if (_pending.Skipped.RetryAt is { } next) _context.ScheduleTimer(new(SyncTimerKind.Fetch), next);
         foreach (var declined in _pending.Declined.Values)
         {
             declined.ForgetIfDue(_context.Now);
@@ -385,6 +407,7 @@ namespace Hhs.Protocols.Sync;
         _fetcher.Abandon(peer, hasLeft: true);
         _ancestors.OnPeerLeft(peer);
         _pending.Declined.Remove(peer.Id);
+        _pending.Skipped.Forget(peer.Id);
         _postponed.Remove(peer);
         _fanOut.Remove(peer);
         _turns.Remove(peer);

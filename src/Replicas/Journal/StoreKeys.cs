@@ -13,6 +13,9 @@ internal static class StoreKeys
     /// <summary>Key prefix, followed by a peer's key id. The setting holds the peer's addresses, and the objects that the peer syncs.</summary>
     public const string Acquaintance = "acquaintance/";
 
+    /// <summary>Key prefix, followed by a private object's id, a slash and an account. The setting holds the bytes taken from removed authors.</summary>
+    public const string Allowance = "allowance/";
+
     /// <summary>Key prefix, followed by the id of a permissions object. The setting marks that a new object applies these permissions at once.</summary>
     public const string AppliedAtOnce = "applied-at-once/";
 

@@ -33,6 +33,9 @@ internal sealed record ObjectMachineSetup(IForeignObjects Foreign, SecretKey Ide
     /// <summary>On an app's server, finds the app's rules for entries from peers. If this is null, all valid entries are admitted.</summary>
     public FindCheck? Checks { get; init; }
 
+    /// <summary>Returns true for a peer that the settings, the app or an invitation names, and false for a discovered or unknown one.</summary>
+    public Predicate<KeyId> IsChosenPeer { get; init; } = _ => false;
+
     /// <summary>Throws if another node has taken the object over. Null if that cannot happen.</summary>
     public Action? RequireOwnership { get; init; }
 

@@ -332,8 +332,15 @@ public static class ObjectProtocol
         /// <summary>A peer whose postponed entries must be fetched again now, or null.</summary>
         public KeyId? ResumedPeer { get; init; }
 
+        /// <summary>The entries that a private object has not taken. See <see cref="SyncInput.EntrySkipped"/>.</summary>
+        public IReadOnlyList<(ContentHash Entry, bool IsWanted)> Skipped { get; init; } = [];
+
+        /// <summary>True if all skipped entries must be fetched again now.</summary>
+        public bool RetriesSkipped { get; init; }
+
         public bool IsEmpty =>
-            Admitted.Count + Refused.Count + Deferred.Count + Declined.Count + Postponed.Count == 0 && WantedHeaders is null && ResumedPeer is null;
+            Admitted.Count + Refused.Count + Deferred.Count + Declined.Count + Postponed.Count + Skipped.Count == 0
+            && WantedHeaders is null && ResumedPeer is null && !RetriesSkipped;
 
         /// <summary>Converts the validation results to inputs for the state machine that syncs the object with peers.</summary>
         public IEnumerable<SyncInput> Inputs(TimeSpan now)
@@ -343,6 +350,8 @@ public static class ObjectProtocol
             foreach (var entry in Deferred) yield return new SyncInput.EntryDeferred(entry, now);
             foreach (var entry in Declined) yield return new SyncInput.EntryDeclined(entry, IsRefused: true, now);
             foreach (var entry in Postponed) yield return new SyncInput.EntryDeclined(entry, IsRefused: false, now);
+            foreach (var (entry, isWanted) in Skipped) yield return new SyncInput.EntrySkipped(entry, isWanted, now);
+            if (RetriesSkipped) yield return new SyncInput.FetchSkipped(now);
             if (WantedHeaders is var (peer, start)) yield return new SyncInput.FetchHeaders(peer, start, now);
             if (ResumedPeer is { } resumed) yield return new SyncInput.FetchDeclined(resumed, now);
         }

@@ -141,7 +141,7 @@ internal static class LinkMessages
         private static IEnumerable<Literal.Map> Payloads(MemberView members, Func<DagVersion> on)
         {
             var payloads = Tasks(members, on).SelectMany(task => task.TakeWhile(payload => members.Sealed.Check(payload, on()) == Verdict.Valid));
-            return members.SkipFinishedUpkeep(payloads, on());
+            return members.SkipFinishedUpkeep(payloads, on()).Concat(VouchingEntry.IfNeeded(members, on));
         }
 
         private static IEnumerable<IEnumerable<Literal.Map>> Tasks(MemberView members, Func<DagVersion> on)

@@ -1,9 +1,11 @@
 using Hhs.Actors.Journal;
+using Hhs.Actors.Private;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;
 
@@ -12,6 +14,7 @@ namespace Hhs.Actors.Objects;
 /// <para>
 /// Inputs: entries from peers, and the requests of an app's server: receipts, rechecks and freezing.
 /// Outputs: admitted entries, and <see cref="ObjectEffect"/>s. If the server has a check for the object, the entries pass a <see cref="WriteGate"/>.
+/// The entries of a private object pass its <see cref="UploadPolicy"/>.
 /// </para>
 /// <para>
 /// Invariants: no entry from a peer passes while it is unknown whether the object has a check.
@@ -33,6 +36,7 @@ internal sealed class ObjectAdmission(
     private MergeLimit? _merges;   // Null without a quota.
     private RepeatedReplays? _repeats;
     private LostRevocations? _revocations;
+    private UploadPolicy? _uploads;
 
     /// <inheritdoc cref="ObjectMachine.ReadOnlyReason"/>
     public string? ReadOnlyReason { get; set; }
@@ -66,7 +70,7 @@ internal sealed class ObjectAdmission(
         // The sync state machine then keeps the entries pending, and stops requesting more once it has too many pending entries.
         if (!TakesEntries) return;
         if (!TryFindCheck()) Postpone(offered, from);
-        else if (Gate is null && _quota is not { IsEnabled: true }) JudgeUnchecked(offered, from, admit);
+        else if (Gate is null && _quota is not { IsEnabled: true }) JudgeUnchecked(offered, from, admit, sender);
         else if (sender is not { } device) Postpone(offered, from);
         else if (Gate is not null) Gate.Offer(offered, from, device, admit, _quota?.Find(device, local.Journal));
         else JudgeWithinQuota(offered, from, admit, device);
@@ -99,6 +103,7 @@ internal sealed class ObjectAdmission(
     {
         ConfirmFreezes();
         Gate?.OnStored();
+        if (_uploads?.TakeRetry() == true) carryOut(new ObjectEffect.Gossip(new([], [], []) { RetriesSkipped = true }));
     }
 
     public void Close()
@@ -115,10 +120,11 @@ internal sealed class ObjectAdmission(
 
     private Replica Replica => local.Replica;
 
-    private void JudgeUnchecked(IReadOnlyList<Entry> offered, object from, Func<Entry, Judgement>? admit)
+    private void JudgeUnchecked(IReadOnlyList<Entry> offered, object from, Func<Entry, Judgement>? admit, KeyId? sender)
     {
         int firstNew = Replica.Log.Count;
-        var judged = local.Judge(offered, admit);
+        if (Replica.Object is SealedObject encrypted) _uploads ??= new(local, encrypted, setup.IsChosenPeer);
+        var judged = _uploads?.Judge(offered, admit, sender) ?? local.Judge(offered, admit);
         _repeats?.Repair(offered);
         _revocations?.Repair(firstNew);
         PermissionHeads.MergeIfMany(local, setup.Identity);
@@ -130,14 +136,14 @@ internal sealed class ObjectAdmission(
     {
         if (_quota!.Find(device, local.Journal) is not { } quota)
         {
-            JudgeUnchecked(offered, from, admit);
+            JudgeUnchecked(offered, from, admit, device);
             return;
         }
         var (taken, firstNew) = (0, Replica.Log.Count);
         while (taken < offered.Count && TryJudge(offered[taken], from, admit, device, quota, ContinuesTransaction(offered, taken))) taken++;
         if (taken < offered.Count) Postpone(offered.Skip(taken), from);
         _revocations?.Repair(firstNew);
-        JudgeUnchecked([], from, admit);
+        JudgeUnchecked([], from, admit, device);
     }
 
     private static bool ContinuesTransaction(IReadOnlyList<Entry> offered, int index) =>

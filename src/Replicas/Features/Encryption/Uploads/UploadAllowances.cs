@@ -1,0 +1,76 @@
+using System.Buffers.Binary;
+using Hhs.Actors.Journal;
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Actors.Private;
+
+/// <summary>Counts the bytes that a private object has taken from authors who may not read any more. The sums survive a restart.</summary>
+/// <remarks>
+/// A current or removed member has one allowance for all devices. The person's own key has another, so that a thief cannot use it up.
+/// All other authors share one, because a removed member can invent any number of guests on an old version.
+/// </remarks>
+internal sealed class UploadAllowances(SealedObject obj, CurrentMembers members, IJournal journal)
+{
+    private readonly Dictionary<string, Account> _accounts = [];
+    private readonly HashSet<Account> _unsaved = [];
+
+    /// <summary>One allowance, and the key of its setting in the store.</summary>
+    public sealed class Account(string setting, int bytesMax)
+    {
+        public string Setting => setting;
+
+        public long SpentBytes { get; set; }
+
+        public bool HasRoomFor(Entry entry) => SpentBytes + OverheadOf(entry.Header) + JsonText.Write(entry.Payload).Length <= bytesMax;
+    }
+
+    /// <summary>Returns the allowance that pays for an author's entries.</summary>
+    public Account Of(string author)
+    {
+        string? person = obj.Claims.Of(author, obj.Scope.Log.FrontierVersion).FirstOrDefault()?.Person;
+        if (person is not null && members.IsOrWasMember(person)) return Load($"devices {person}", BytesMax);
+        if (members.IsOrWasMember(author)) return Load($"person {author}", PersonKeyBytesMax);
+        return Load("others", BytesMax);
+    }
+
+    public void Charge(Account account, JournalEntry admitted)
+    {
+        account.SpentBytes += OverheadOf(admitted.Header) + admitted.Payload.Length + admitted.Tags.Length;
+        _unsaved.Add(account);
+    }
+
+    /// <summary>Stores the changed sums. Call it before the charged entries are stored, so that a crash renews no allowance.</summary>
+    public void Save()
+    {
+        try
+        {
+            foreach (var account in _unsaved)
+            {
+                byte[] sum = new byte[sizeof(long)];
+                BinaryPrimitives.WriteInt64BigEndian(sum, account.SpentBytes);
+                journal.PutSetting(account.Setting, sum);
+            }
+            _unsaved.Clear();
+        }
+        catch (JournalException)
+        {
+            // The commit of the entries reports a full store. If that commit succeeds, the next call stores the sums.
+        }
+    }
+
+    private Account Load(string name, int bytesMax)
+    {
+        if (_accounts.TryGetValue(name, out var account)) return account;
+        account = new($"{StoreKeys.Allowance}{obj.Id}/{name}", bytesMax);
+        if (journal.TryGetSetting(account.Setting, out var sum) && sum.Length == sizeof(long))
+            account.SpentBytes = BinaryPrimitives.ReadInt64BigEndian(sum.Span);
+        return _accounts[name] = account;
+    }
+
+    private static int OverheadOf(Header header) => JournalEntry.OverheadBytes + (header.PrevEntryHashes.Count * ContentHash.SizeBytes);
+
+    private const int BytesMax = 1 << 20;
+    private const int PersonKeyBytesMax = 64 << 10;
+}
