@@ -1,6 +1,10 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
 
@@ -95,9 +99,37 @@ public sealed class AppointmentTests
         Assert.Equal(0, _ann.Sealer.Unsealed);
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void An_appointment_is_readable_although_a_reader_has_made_a_key_that_only_some_can_open(bool opensOnAnnsDevice)
+    {
+        var (bob, eve) = (_ann.Add(), _ann.Add(Right.Read));
+        _ann.Receive(KeyOnlyFor(eve, opensOnAnnsDevice ? [_ann.Person, _ann.Key] : [_ann.Person]));
+
+        _ann.Write(Appoint(bob.Key));
+
+        bob.Receive(_ann);
+        bob.ReportSynced();
+        var note = bob.Note();
+        bob.Idle();
+        Assert.True(bob.IsFinal(note));
+    }
+
     [Fact]
     public void The_text_of_the_command_does_not_show_the_phrase() =>
         Assert.Equal($"Appoint {{ Device = x, By = {typeof(MemberSecret)} }}", Appoint("x").ToString());
+
+    // All other readers get a box with a wrong key.
+    private static Entry KeyOnlyFor(SealingDevice maker, string[] holders)
+    {
+        var (obj, own, salt) = (maker.Machine.Local.Members!.Sealed, maker.Keys.First, ContentHash.Of("salt"u8));
+        byte[] seed = own.Derive("seed", salt.ToBytes());
+        var name = Keyring.NameOf(seed, own.Id, salt);
+        var boxes = KeyRecipient.At(obj, maker.Log.FrontierVersion)
+            .SelectMany(reader => KeyBox.CreateLong(own, salt, reader, holders.Contains($"{reader.Id}") ? seed : new byte[32], name, obj.Id));
+        var keys = new EpochKeys(name, new Dictionary<ContentHash, ContentHash>(), null, [], [.. boxes]);
+        var payload = Literal.Map.Of(("action", "seal"), ("salt", $"{salt}"), ("keys", keys.ToLiteral()));
+        return Entry.Make(BoundSignature.Sign(payload, own.Signing, obj.Scope, obj.TypeId, maker.Log.Frontier), maker.Log.Frontier);
+    }
 
     private SealMessages.Appoint Appoint(string device) => new(device) { By = _ann.Phrase };
 }

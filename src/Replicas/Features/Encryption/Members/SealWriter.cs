@@ -65,7 +65,12 @@ internal sealed class SealWriter(LocalObject local, RuledSpace space)
         if (Sealed.JudgeFrom(Outer.FrontierVersion).Of(device, Outer.FrontierVersion) < Right.Write)
             return Invalid($"{device} cannot be the sealer, because it may not write");
         // The phrase gets a view of its own, so that the device's lasting view never holds it.
-        return Append(new(Sealed, owner, [.. _members.Keys]), owner, RuledPayloads.Appoint(device), batch);
+        var phrase = new MemberView(Sealed, owner, [.. _members.Keys]);
+        // A reader can have made a key that opens only for the phrase, and the sealer would wait forever for an appointment under that key.
+        if (AppendAll(phrase.RenewKey, ChooseOuterHeads(ChooseInnerHeads()), batch) is { } refusal) return refusal;
+        // A new key carries a limited number of old ones, so the appointment builds on the entries that a device can read now.
+        bool hasNewKey = Sealed.KeyPolicyAt(Outer.FrontierVersion).RecipientOf(_members.WritingKey.Id) is not null;
+        return Append(hasNewKey ? _members : phrase, owner, RuledPayloads.Appoint(device), batch);
     }
 
     private SealedObject Sealed => _members.Sealed;
@@ -111,14 +116,19 @@ internal sealed class SealWriter(LocalObject local, RuledSpace space)
     private Reject? Append(MemberView view, MemberSecret key, Literal.Map seal, LocalObject.Batch batch)
     {
         var heads = ChooseInnerHeads();
-        var on = ChooseOuterHeads(heads);
-        foreach (var payload in view.EntriesBy(key, seal, Inner.PositionOf(heads), () => on))
+        if (AppendAll(on => view.EntriesBy(key, seal, Inner.PositionOf(heads), on), ChooseOuterHeads(heads), batch) is { } refusal) return refusal;
+        return Inner.PositionOf(Latest).Contains(batch.Last) ? null : Invalid("this device cannot read its own seal");
+    }
+
+    private Reject? AppendAll(Func<Func<DagVersion>, IEnumerable<Literal.Map>> payloads, DagVersion on, LocalObject.Batch batch)
+    {
+        foreach (var payload in payloads(() => on))
         {
             int entry = batch.Append(payload, on, out var why);
             if (entry < 0) return why;
             on = Outer.VersionOf(entry);
         }
-        return Inner.PositionOf(Latest).Contains(batch.Last) ? null : Invalid("this device cannot read its own seal");
+        return null;
     }
 
     // The oldest heads go first, so that new ones cannot keep them unsealed.
