@@ -13,9 +13,10 @@ internal sealed class DisputedMembers(SealedObject obj, RightsJudge judge)
 {
     private readonly DagLog _log = obj.Scope.Log;
     private readonly DagVersion _at = judge.From;
-    private readonly Dictionary<string, bool> _isShutOut = [];
+    private readonly Dictionary<string, bool> _isShutOut = [], _isRemoved = [];
     private readonly Dictionary<int, bool> _isTrusted = [], _isLate = [];
-    private readonly Dictionary<string, int[]> _voidRemovalsByLink = [];
+    private readonly Dictionary<string, int[]> _removalsByLink = [], _strikesByLink = [];
+    private readonly Dictionary<(string Person, Right Right), int[]> _grants = [];
 
     /// <summary>Returns true if the person gets no new keys, even with the right to read.</summary>
     public bool IsShutOut(string person)
@@ -35,24 +36,33 @@ internal sealed class DisputedMembers(SealedObject obj, RightsJudge judge)
         return _isTrusted[entry] = IsUnchallenged(entry) && (judge.IsByOwner(entry) || IsByTrustedManager(entry));
     }
 
+    /// <summary>Returns true if an owner has made the person a manager beyond dispute.</summary>
+    public bool IsAppointed(string person)
+    {
+        return GrantsTo(person, Right.Manage).Any(appointment => judge.IsByOwner(appointment) && !IsLate(appointment) && IsAdmitted(appointment));
+
+        // A void undo of the appointment matters only if it would have removed the person altogether.
+        bool IsAdmitted(int appointment) =>
+            GrantsTo(person, Right.Read).Any(grant => IsUnchallenged(grant) && (judge.IsByOwner(grant) || _log.Precedes(grant, appointment)));
+    }
+
     /// <summary>Returns the entries with a tag, void or not, except those that an owner has undone beyond dispute.</summary>
     public IEnumerable<int> NotUndone(string tag, string value) =>
         obj.EntriesTagged(_at, tag, value).Where(entry => !judge.UndoEntriesOf(entry).Any(undo => judge.IsByOwner(undo) && !IsLate(undo)));
 
     private bool IsRemoved(string person)
     {
-        int[] removals = [.. RemovalsOf(person)];
-        if (removals.Length == 0) return false;
-        int[] grants = GrantsTo(person, Right.Read);
-        return removals.Any(removal => !IsOverridden(removal, grants));
+        if (_isRemoved.TryGetValue(person, out bool known)) return known;
+        return _isRemoved[person] = RemovalsOf(person).Any(removal => !IsOverridden(removal, person));
     }
 
     // A join does not override the removal of a member, because she can write one herself on an old version.
-    private bool IsOverridden(int removal, int[] grants)
+    private bool IsOverridden(int removal, string person)
     {
-        int[] others = [.. grants.Where(grant => !_log.Precedes(grant, removal))];
-        bool wasMember = others.Length < grants.Length;
-        if (!wasMember) return others.Length > 0;
+        var grants = obj.GrantsTo(person, Right.Read, _at).ToLookup(grant => _log.Precedes(grant, removal));
+        var others = grants[false].Where(judge.Counts);
+        bool wasMember = grants[true].Any();
+        if (!wasMember) return others.Any();
         return others.Any(grant => obj.Claims.JoinIn(grant) is null && IsTrustedDecision(grant));
     }
 
@@ -60,28 +70,48 @@ internal sealed class DisputedMembers(SealedObject obj, RightsJudge judge)
     {
         if (obj.Claims.JoinIn(grant) is not { Link: { } link }) return IsTrustedDecision(grant);
         if (judge.UndoEntriesOf(grant).Count > 0) return false;
+        if (StrikesOfHolders(link).Any(strike => _log.Precedes(strike, grant))) return false;
         int opening = judge.OpeningOf(link, _log.VersionOf(grant))!.Value;
-        return IsTrustedDecision(opening) && VoidRemovalsOfHolders(link).All(removal => _log.Precedes(grant, removal));
+        return IsTrustedDecision(opening) && RemovalsOfHolders(link).All(removal => _log.Precedes(grant, removal));
     }
 
-    // These removals would have closed the link. A guest who joined beside or after one may be the removed person.
-    private int[] VoidRemovalsOfHolders(string id)
+    // A guest who joined beside or after one of these removals may be the removed person. That is possible if the link's closing is void or missing.
+    private int[] RemovalsOfHolders(string id)
     {
-        if (_voidRemovalsByLink.TryGetValue(id, out int[]? known)) return known;
-        var roster = new MemberRoster(obj, _at);
-        var removals = roster.HoldersOf(roster.LinkOf(id)!).Where(IsRemoved).SelectMany(RemovalsOf);
-        return _voidRemovalsByLink[id] = [.. removals.Where(removal => !judge.Counts(removal))];
+        if (_removalsByLink.TryGetValue(id, out int[]? known)) return known;
+        var removedHolders = UsesOf(id).GroupBy(obj.PersonOf).Where(holder => IsRemoved(holder.Key));
+        return _removalsByLink[id] = [.. removedHolders.SelectMany(holder => RemovalsAfter([.. holder], holder.Key))];
+    }
+
+    // A thief may have the link, which stays open until a manager is online. Only joins after the revocation are disputed.
+    // If concurrent ones were, any guest could shut out the others, by revoking her own device on an old version.
+    private int[] StrikesOfHolders(string id) =>
+        _strikesByLink.TryGetValue(id, out int[]? known) ? known : _strikesByLink[id] = [.. UsesOf(id).SelectMany(LaterStrikesOfAuthor).Distinct()];
+
+    private IEnumerable<int> LaterStrikesOfAuthor(int entry) => StrikesOfAuthor(entry).Where(strike => _log.Precedes(entry, strike));
+
+    private IReadOnlyList<int> StrikesOfAuthor(int entry) =>
+        obj.EntriesTagged(_at, SealedTags.RevokedDevice, SealedTags.RevokedDeviceValue(obj.AuthorOf(entry), obj.PersonOf(entry)));
+
+    private IEnumerable<int> UsesOf(string link) =>
+        new MemberRoster(obj, _at).LinkOf(link)!.Entries.Concat(obj.EntriesTagged(_at, SealedTags.Link, link).Where(judge.Counts));
+
+    // A void removal that appears beside a valid one adds nothing. A former manager could otherwise use it to shut out all later guests.
+    private IEnumerable<int> RemovalsAfter(int[] uses, string person)
+    {
+        var removals = RemovalsOf(person).Where(removal => uses.Any(use => _log.Precedes(use, removal))).ToLookup(judge.Counts);
+        var valid = removals[true];
+        return valid.Concat(removals[false].Where(removal => valid.All(other => _log.Precedes(removal, other))));
     }
 
     // Only owners' entries count here, so that two removed managers cannot vouch for each other.
     private bool IsByTrustedManager(int entry)
     {
         string manager = obj.PersonOf(entry);
-        if (!OwnersGrants(Right.Manage).Any()) return false;
+        if (!IsAppointed(manager)) return false;
+        var confirmations = GrantsTo(manager, Right.Read).Where(grant => judge.IsByOwner(grant) && IsUnchallenged(grant));
         var removals = RemovalsOf(manager).Where(removal => !_log.Precedes(entry, removal));
-        return removals.All(removal => OwnersGrants(Right.Read).Any(grant => !_log.Precedes(grant, removal)));
-
-        IEnumerable<int> OwnersGrants(Right right) => GrantsTo(manager, right).Where(grant => judge.IsByOwner(grant) && IsUnchallenged(grant));
+        return removals.All(removal => confirmations.Any(grant => !_log.Precedes(grant, removal)));
     }
 
     // A void undo is like a void removal.
@@ -92,8 +122,7 @@ internal sealed class DisputedMembers(SealedObject obj, RightsJudge judge)
 
     private bool DecideLate(int entry)
     {
-        string revoked = SealedTags.RevokedDeviceValue(obj.AuthorOf(entry), obj.PersonOf(entry));
-        var strikes = obj.EntriesTagged(_at, SealedTags.RevokedDevice, revoked);
+        var strikes = StrikesOfAuthor(entry);
         var version = _log.VersionOf(entry);
         if (strikes.Count == 0 || strikes.Any(strike => judge.IsStrikeUndoneFor(strike, version))) return false;
         if (!strikes.Any(strike => _log.Precedes(entry, strike))) return true;
@@ -105,5 +134,9 @@ internal sealed class DisputedMembers(SealedObject obj, RightsJudge judge)
 
     private IEnumerable<int> RemovalsOf(string person) => NotUndone(SealedTags.TakenOf(Right.Read), person);
 
-    private int[] GrantsTo(string person, Right right) => [.. obj.GrantsTo(person, right, _at).Where(judge.Counts)];
+    private int[] GrantsTo(string person, Right right)
+    {
+        if (_grants.TryGetValue((person, right), out int[]? known)) return known;
+        return _grants[(person, right)] = [.. obj.GrantsTo(person, right, _at).Where(judge.Counts)];
+    }
 }

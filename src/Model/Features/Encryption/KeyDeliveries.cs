@@ -32,6 +32,9 @@ internal sealed class KeyDeliveries
     /// <summary>The epochs that a reader has created and whose keys this device has, the newest first.</summary>
     public IEnumerable<ContentHash> Epochs => _newestFirst.Where(IsCreation).Select(delivery => delivery.Epoch);
 
+    /// <summary>True if the latest sender gave a key to somebody who must get none, as an older release can do.</summary>
+    public bool EndsWithForbiddenBox => _newestFirst is [var last, ..] && HasForbiddenBox(last);
+
     /// <summary>Returns all who were sent a key, or a newer key that carries it. This device must have the key.</summary>
     public HashSet<ContentHash> HoldersOf(ContentHash epoch)
     {
@@ -63,6 +66,12 @@ internal sealed class KeyDeliveries
             pendingByEpoch.Remove(delivery.Epoch);
         }
         return certain;
+    }
+
+    private bool HasForbiddenBox(KeyDelivery delivery)
+    {
+        var policy = _obj.KeyPolicyAt(_obj.Scope.Log.VersionOf(delivery.Entry));
+        return _obj.Boxes.RecipientsOf(delivery).Any(id => policy.RecipientOf(id.ToString()) is null);
     }
 
     private bool IsCreation(KeyDelivery delivery) => _keys.CreationEntryOf(delivery.Epoch) == delivery.Entry;

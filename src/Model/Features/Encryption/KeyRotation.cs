@@ -42,6 +42,9 @@ internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret o
         return [.. others.Prepend(epoch).Select(name => (name, Keyring.KeyOf(keys.SeedOf(name)!)))];
     }
 
+    /// <summary>Returns true if another reader would probably pass a new key on to an outsider at once, so that creating one would never end.</summary>
+    public bool WouldNewKeyLeak(DagVersion at) => DeliveriesAt(at).EndsWithForbiddenBox;
+
     /// <summary>Returns true if a reader lacks a key that a reader has created, as far as the log tells, and this device has that key.</summary>
     public bool HasUndeliveredKey(DagVersion at)
     {

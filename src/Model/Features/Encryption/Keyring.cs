@@ -142,8 +142,10 @@ internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecre
     private Claim? FindClaim(Offer offer, EpochState state)
     {
         if (state.Claims.TryGetValue(offer.Entry, out var own) && Matches(offer, own)) return own;
-        if (IsFromLiar(offer)) return null;
-        var found = state.Claims.Values.FirstOrDefault(claim => Matches(offer, claim));
+        IEnumerable<Claim> claims = state.Claims.Values;
+        // A liar's earlier entries may be the only way to the oldest keys. She cannot add false claims to their history afterwards.
+        if (IsFromLiar(offer)) claims = claims.Where(claim => obj.Scope.Log.Precedes(claim.Entry, offer.Entry)).Take(1);
+        var found = claims.FirstOrDefault(claim => Matches(offer, claim));
         if (found is null) CountMismatches(offer, state.Claims.Count);
         return found;
     }
@@ -176,7 +178,7 @@ internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecre
 
     // Readers rarely share a hint. If more do, a reader asks for the key, and her box comes first in the answer.
     private const int BoxesPerHintMax = 8;
-    // Comparing each false seed with each false claim takes quadratic time. Beyond this, a sender's seeds count only in an entry that creates the epoch.
+    // Comparing each false seed with each false claim takes quadratic time. Beyond this, a sender's seed is compared with one earlier claim.
     private const int MismatchesMax = 4_096;
 
     // An entry which says that it creates an epoch.

@@ -15,7 +15,9 @@ internal sealed class RightsJudge
     private readonly SealedObject _obj;
     private readonly DagLog _log;
     private readonly int[] _latestRevocations;
-    private readonly Dictionary<(Question Question, int Entry, string? Person, Right Right), bool> _answers;
+    private readonly Dictionary<AnswerKey, bool> _answers = [];
+    // The answers of a judge with fewer revocations. They still hold for the entries of that judge's version.
+    private readonly (DagVersion Version, Dictionary<AnswerKey, bool> Answers) _inherited = (DagVersion.Empty, []);
 
     /// <summary>Creates a judge. Only a revocation changes an answer about an entry, so judges with the same revocations share their answers.</summary>
     /// <param name="obj">The private object.</param>
@@ -25,7 +27,10 @@ internal sealed class RightsJudge
     {
         (_obj, _log, From) = (obj, obj.Scope.Log, from);
         _latestRevocations = [.. RevocationTags.SelectMany(key => _log.Cover(from, TagFilter.OfKeys(obj.Scope.Tag(key, "").Key)))];
-        _answers = others.FirstOrDefault(other => other._latestRevocations.SequenceEqual(_latestRevocations))?._answers ?? [];
+        if (others.FirstOrDefault(other => other._latestRevocations.SequenceEqual(_latestRevocations)) is { } same)
+            (_answers, _inherited) = (same._answers, same._inherited);
+        else if (others.LastOrDefault(KeepsAnswersOf) is { } earlier)
+            _inherited = (earlier.From, earlier._answers);
     }
 
     /// <summary>The version that this instance knows. A removal in this version also cancels the changes that are concurrent with that removal.</summary>
@@ -191,11 +196,20 @@ internal sealed class RightsJudge
         return _obj.Owners.ContainsKey(person) && !IsDeviceRevoked(key, person, at);
     }
 
+    // Except for an undo, a revocation changes nothing about a version that it has in its history.
+    private bool KeepsAnswersOf(RightsJudge earlier)
+    {
+        if (!_log.Includes(From, earlier.From) || _obj.EntriesWithKey(earlier.From, From, SealedTags.Undone).Count > 0) return false;
+        var added = RevocationTags.SelectMany(key => _obj.EntriesWithKey(earlier.From, From, key));
+        return added.All(entry => _log.DescendsFrom(entry, earlier.From, ofAllTips: true));
+    }
+
     private bool Once(Question question, int entry, Func<bool> decide, string? person = null, Right right = Right.None)
     {
-        var key = (question, entry, person, right);
+        AnswerKey key = new(question, entry, person, right);
         if (_answers.TryGetValue(key, out bool known)) return known;
-        return _answers[key] = decide();
+        bool isInherited = _inherited.Answers.TryGetValue(key, out known) && _log.Includes(_inherited.Version, entry);
+        return _answers[key] = isInherited ? known : decide();
     }
 
     private bool HasConcurrent(DagVersion at, string key, string value, Func<int, bool>? counts) =>
@@ -206,6 +220,8 @@ internal sealed class RightsJudge
     /// <summary>The index tag keys that mark entries which take access away, and which can therefore cause other entries to be ignored.</summary>
     /// <remarks>An entry that takes any right also takes the right to manage.</remarks>
     public static readonly string[] RevocationTags = [SealedTags.Closed, SealedTags.RevokedDevice, SealedTags.Undone, SealedTags.TakenOf(Right.Manage)];
+
+    private readonly record struct AnswerKey(Question Question, int Entry, string? Person, Right Right);
 
     private enum Question { Counts, DecidesRight, IsByManager, IsByOwner, IsLinkOpen, IsTakenBeside, IsUndone }
 }

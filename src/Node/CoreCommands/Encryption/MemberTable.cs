@@ -28,7 +28,8 @@ internal sealed class MemberTable(Report report, string target, PersonNames peop
         bool hasNames = members.Any(member => member.Name is not null);
         report.Table(Row("user", "name", "may", "devices"), [.. members.Select(RowOf)]);
         if (members.Any(member => member.IsShutOut)) Console.Out.WriteLine(
-            $"A user who gets nothing new was removed by somebody who has lost that role. 'hhs members {target} undo' shows by whom, and can undo it.");
+            $"A user who gets nothing new was removed by somebody who has lost that role. 'hhs members {target} undo' shows by whom, and can undo it. "
+            + "Or the user may be a removed member under a new name: ask for the real user's id before you add it.");
         if (members.Any(member => member.IsExtra)) Console.Out.WriteLine("More people joined with an invitation than it allows, and their order is unknown. "
             + $"Decide about each user marked 'extra': 'hhs members {target} add KEYID', or 'remove KEYID'.");
 

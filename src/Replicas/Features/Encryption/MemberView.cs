@@ -173,7 +173,8 @@ internal sealed class MemberView
         if (_presence is var (rights, keys) && rights.Tips.SequenceEqual(judge.From.Tips)) return keys;
         bool isReader = judge.Of(current.Key.Id, latest) >= Right.Read;
         UpdatedContents();
-        _presence = (judge.From, new(isReader ? current.Rotation.SafeEpochsAt(latest) : []) { AreOwed = current.Sealer.ShouldDistributeKeys(latest) });
+        bool needsKeys = current.Sealer.ShouldDistributeKeys(latest) && !current.Rotation.WouldNewKeyLeak(latest);
+        _presence = (judge.From, new(isReader ? current.Rotation.SafeEpochsAt(latest) : []) { AreOwed = needsKeys });
         return _presence.Value.Keys;
     }
 

@@ -15,6 +15,7 @@ public sealed record ObjectMember(KeyId Person, MemberRight Right, IReadOnlyList
     /// <remarks>
     /// For example, the manager Ann removes Bob, but concurrently loses her right to manage.
     /// The removal is then invalid, so Bob is listed again but still gets no keys. To resolve this, add Bob again or undo the removal.
+    /// A person who may be Bob under a new name, such as a later guest of the same invitation, is shut out too.
     /// </remarks>
     public bool IsShutOut { get; init; }
 

@@ -83,7 +83,7 @@ public sealed class GroupCostTests
             "boxes" => () => _log.Send(_eve, old, new(unknown.Name, null, _log.NewHash(), shortBox, box)),
             "requests" => () => _log.Request(_eve, old, unknown.Name),
             "joins" => () => _log.JoinOn(opened, _eve, "link"),
-            "revocations" => () => _log.Decide(_eve.Device, old, new Change.Strikes(DeviceRevocation.Create(_eve.Person, $"{_log.NewHash()}"))),
+            "revocations" => () => _log.Decide(_eve.Device, old, InventedStrike(_eve)),
             _ => () => _log.Create(_log.NewEpoch(_eve), old, []),
         };
         for (int i = 0; i < 200; i++) add();
@@ -93,6 +93,19 @@ public sealed class GroupCostTests
     [Fact]
     public void Judging_twice_as_many_nested_changes_takes_at_most_five_times_the_work() =>
         Assert.InRange(WorkOfNestedChanges(8), 0, 5 * WorkOfNestedChanges(4));
+
+    [Fact]
+    public void A_further_revocation_does_not_judge_the_earlier_grants_again()
+    {
+        var start = _log.Add(_eve, Right.Read);
+        for (int i = 0; i < 60; i++) _log.Decide(Ann.Device, start, new Change.GrantRight(_eve.Person.Id, Right.Manage));
+        start = _log.Add(_bob, Right.Read);
+        for (int i = 0; i < 60; i++) _log.Decide(_eve.Device, start, new Change.GrantRight(_bob.Person.Id, Right.Write));
+        long[] work = [.. Enumerable.Range(0, 4).Select(_ => WorkOf(() => _log.Decide(_bob.Device, _log.Heads, InventedStrike(_bob))))];
+        Assert.InRange(work[^1], 0, work[0] / 3);
+    }
+
+    private Change.Strikes InventedStrike(User by) => new(DeviceRevocation.Create(by.Person, $"{_log.NewHash()}"));
 
     // Whether an entry of one kind counts depends on all entries of the next kind.
     private long WorkOfNestedChanges(int count)

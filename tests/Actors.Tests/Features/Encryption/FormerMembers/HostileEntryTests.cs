@@ -132,17 +132,17 @@ public sealed class HostileEntryTests
     }
 
     [Fact]
-    public void A_sender_of_many_false_keys_is_ignored_but_another_sender_of_that_key_is_not()
+    public void The_box_of_a_sender_of_many_false_keys_counts_only_after_the_entry_that_creates_its_epoch()
     {
-        _log.Add(_eve, Right.Read);
-        var epoch = _log.NewEpoch(_bob);
-        _log.Create(epoch, _log.Add(_bob, Right.Read), []);
+        var old = _log.Add(_eve, Right.Read);
+        var epoch = _log.NewEpoch(_eve);
+        var created = _log.Create(epoch, old, []);
         byte[] wrong = _log.BoxFor(Ann, epoch with { Seed = new byte[32] });
-        for (int i = 0; i < 70; i++) _log.Send(_eve, _log.Heads, new(epoch.Name, new Dictionary<ContentHash, ContentHash>(), null, [], wrong));
+        for (int i = 0; i < 70; i++) _log.Send(_eve, old, new(epoch.Name, new Dictionary<ContentHash, ContentHash>(), null, [], wrong));
         EpochKeys right = new(epoch.Name, null, null, [], _log.BoxFor(Ann, epoch));
-        _log.Send(_eve, _log.Heads, right);
+        _log.Send(_eve, old, right);
         Assert.False(_log.Opens(epoch.Name, Ann.Device));
-        _log.Send(_bob, _log.Heads, right);
+        _log.Send(_eve, created, right);
         Assert.True(_log.Opens(epoch.Name, Ann.Device));
     }
 

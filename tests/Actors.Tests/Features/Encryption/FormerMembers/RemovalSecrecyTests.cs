@@ -155,6 +155,76 @@ public sealed class RemovalSecrecyTests
         Assert.True(_log.Log.Includes(_log.Sealed.LimitHeads(_log.Log.FrontierVersion, 4, ownEntry: -1), _log.VersionOf(removal)));
     }
 
+    [Fact]
+    public void A_removed_guest_gets_no_key_under_a_new_name_when_an_earlier_closing_becomes_void()
+    {
+        _log.Add(_max, Right.Manage);
+        var opened = _log.Invite("link", uses: 1);
+        _log.Join(_eve, "link");
+        _log.Tend(_max);
+        _log.Remove(_eve);
+        _log.JoinOn(opened, _alias, "link");
+        _log.Decide(Ann.Device, opened, _max.Removal);
+        AssertNextPostIsSecret();
+    }
+
+    [Fact]
+    public void A_member_whose_admission_and_removal_are_both_void_gets_no_key_by_a_join()
+    {
+        _log.Add(_max, Right.Manage);
+        var opened = _log.Invite("link");
+        _log.Decide(_max.Device, _log.Decide(_max.Device, opened, Admission(_eve, Right.Read)), _eve.Removal);
+        _log.Decide(Ann.Device, opened, _max.Removal);
+        _log.JoinOn(opened, _eve, "link");
+        AssertNextPostIsSecret();
+    }
+
+    [Theory]
+    [InlineData(true), InlineData(false)]
+    public void A_removed_manager_shuts_no_guest_out_by_repeating_the_removal_of_another(bool isBeforeTheInvitation)
+    {
+        var appointed = _log.Add(_max, Right.Manage);
+        _log.Invite("link");
+        var joined = _log.Join(_eve, "link");
+        _log.Remove(_max);
+        _log.Join(_bob, "link");
+        _log.Remove(_eve);
+        _log.Decide(_max.Device, isBeforeTheInvitation ? appointed : joined, _eve.Removal);
+        Assert.True(_log.Opens(_log.Post(Ann), _bob.Device));
+    }
+
+    [Fact]
+    public void A_thiefs_undo_of_a_promotion_does_not_shut_out_the_people_whom_that_manager_adds()
+    {
+        _log.Add(_max, Right.Write);
+        DecideOnLostTablet(new Change.UndoEntry(_log.Add(_max, Right.Manage)[0]));
+        _log.Run(_max, new MemberMessages.LetIn(_bob.Card, Right.Read));
+        Assert.True(_log.Opens(_log.Post(Ann), _bob.Device));
+    }
+
+    [Fact]
+    public void Presence_neither_uses_nor_keeps_replacing_a_key_that_an_older_release_passes_to_a_shut_out_guest()
+    {
+        _log.JoinOn(RemoveEveBesideDemotion(), _alias, "link");
+        var name = _log.Post(Ann);
+        ForgedEpoch epoch = new(_bob, _log.NewHash(), _log.KeysOf(_bob.Device).SeedOf(name)!, name);
+        _log.Send(_bob, _log.Heads, new(name, null, null, [], _log.BoxFor(_alias, epoch)));
+        var keys = _log.ViewOf(Ann).KeysOfPresence();
+        Assert.Equal((0, false), (keys.Epochs.Count, keys.AreOwed));
+    }
+
+    [Fact]
+    public void The_thief_of_a_guests_device_gets_no_key_by_using_its_invitation_after_the_revocation()
+    {
+        _log.Invite("link");
+        var joined = _log.Join(_eve, "link");
+        _log.Join(_bob, "link");
+        _log.Decide(_eve.Person, joined, _eve.Strike);
+        _log.Join(_alias, "link");
+        AssertNextPostIsSecret();
+        Assert.True(_log.Opens(_log.Post(Ann), _bob.Device));
+    }
+
     // Returns a version at which the invitation is open, and has no guest.
     private Position RemoveEveBesideDemotion()
     {
