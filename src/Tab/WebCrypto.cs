@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices.JavaScript;
+using Hhs.Model.Identity;
 using Hhs.Model.Types.Authority;
 
 namespace Hhs.Tab;
@@ -19,7 +20,7 @@ internal static partial class WebCrypto
         var lengths = new List<int>(claims.Count);
         foreach (var claim in claims)
         {
-            if (claim.ReadSignature() is not { Length: 64 } signature || claim.Key.Key.Length != 32) continue;
+            if (claim.ReadSignature() is not { } signature || !Ed25519.MayDelegate(claim.Key, signature)) continue;
             byte[] message = claim.Message;
             submitted.Add(claim);
             keys.Write(claim.Key.Key.Span);

@@ -27,6 +27,14 @@ namespace Hhs.Model.Identity;
         key.Length == 32 && signature.Length == 64 && Zip215.IsScalar(signature[32..])
         && (CurveProviders.Best.Verify(key, message, signature) || Zip215.Verify(key, message, signature));
 
+    /// <summary>Returns whether an unknown library, such as a browser's, may be asked about a signature, and be believed if it accepts.</summary>
+    /// <remarks>WebKitGTK's libgcrypt accepts an S above the group order, and ends the process for some keys of small order.</remarks>
+    internal static bool MayDelegate(PublicKey key, ReadOnlySpan<byte> signature)
+    {
+        if (key.Suite != Suite.Name || key.Key.Length != 32 || signature.Length != 64) return false;
+        return Zip215.IsScalar(signature[32..]) && !WeakSignature.IsWeak(key.Key.Span, signature);
+    }
+
     internal static byte[] PublicKeyOf(ReadOnlySpan<byte> seed)
     {
         var key = new byte[32];

@@ -54,9 +54,9 @@ public class Ed25519Tests
     public void Signatures_with_small_order_points_and_a_zero_scalar_are_accepted_as_ZIP_215_requires()
     {
         int accepted = 0;
-        foreach (string a in SmallOrder)
+        foreach (string a in EdgeSignatures.SmallOrder)
         {
-            foreach (string r in SmallOrder)
+            foreach (string r in EdgeSignatures.SmallOrder)
             {
                 byte[] key = Convert.FromHexString(a), signature = [.. Convert.FromHexString(r), .. new byte[32]];
                 Assert.True(Zip215.Verify(key, "Zcash"u8, signature), $"A {a} R {r}");
@@ -129,7 +129,7 @@ public class Ed25519Tests
             byte[] shifted = [.. signature[..32], .. SlowCurve.Bytes(s + (times * SlowCurve.L))];
             Assert.False(Ed25519.Suite.Verify(key.PublicKey.Key.Span, "m"u8, shifted));
         }
-        byte[] identity = Convert.FromHexString(SmallOrder[0]);
+        byte[] identity = Convert.FromHexString(EdgeSignatures.SmallOrder[0]);
         Assert.False(Ed25519.Suite.Verify(identity, "m"u8, [.. identity, .. SlowCurve.Bytes(SlowCurve.L)]));
     }
 
@@ -153,7 +153,7 @@ public class Ed25519Tests
     public void The_ZIP_215_verifier_accepts_scalars_at_both_ends_of_their_range()
     {
         // R = [S]B - [k]A for S = 0, 1, L-1, L-2: k depends on R, so A = identity takes k out of the equation.
-        byte[] identity = Convert.FromHexString(SmallOrder[0]);
+        byte[] identity = Convert.FromHexString(EdgeSignatures.SmallOrder[0]);
         foreach (var s in new[] { 0, 1, SlowCurve.L - 1, SlowCurve.L - 2, BigInteger.Pow(2, 252), BigInteger.Pow(2, 252) - 1 })
         {
             byte[] r = SlowCurve.Encode(SlowCurve.Multiply(s, SlowCurve.Base));
@@ -162,20 +162,10 @@ public class Ed25519Tests
         }
     }
 
-    // The twelve cases of "Taming the Many EdDSAs" (Chalkias, Garillot, Nikolaenko, 2020), table 6c; verdicts are ZIP-215's.
+    public static TheoryData<bool, string, string, string> Published => [.. EdgeSignatures.Published];
+
     [Theory]
-    [InlineData(true, "c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac03fa", "8c93255d71dcab10e8f379c26200f3c7bd5f09d9bc3068d3ef4edeb4853022b6", "c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac037a0000000000000000000000000000000000000000000000000000000000000000")]
-    [InlineData(true, "c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac03fa", "9bd9f44f4dcc75bd531b56b2cd280b0bb38fc1cd6d1230e14861d861de092e79", "f7badec5b8abeaf699583992219b7b223f1df3fbbea919844e3f7c554a43dd43a5bb704786be79fc476f91d3f3f89b03984d8068dcf1bb7dfc6637b45450ac04")]
-    [InlineData(true, "f7badec5b8abeaf699583992219b7b223f1df3fbbea919844e3f7c554a43dd43", "aebf3f2601a0c8c5d39cc7d8911642f740b78168218da8471772b35f9d35b9ab", "c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac03fa8c4bd45aecaca5b24fb97bc10ac27ac8751a7dfe1baff8b953ec9f5833ca260e")]
-    [InlineData(true, "cdb267ce40c5cd45306fa5d2f29731459387dbf9eb933b7bd5aed9a765b88d4d", "9bd9f44f4dcc75bd531b56b2cd280b0bb38fc1cd6d1230e14861d861de092e79", "9046a64750444938de19f227bb80485e92b83fdb4b6506c160484c016cc1852f87909e14428a7a1d62e9f22f3d3ad7802db02eb2e688b6c52fcd6648a98bd009")]
-    [InlineData(true, "cdb267ce40c5cd45306fa5d2f29731459387dbf9eb933b7bd5aed9a765b88d4d", "e47d62c63f830dc7a6851a0b1f33ae4bb2f507fb6cffec4011eaccd55b53f56c", "160a1cb0dc9c0258cd0a7d23e94d8fa878bcb1925f2c64246b2dee1796bed5125ec6bc982a269b723e0668e540911a9a6a58921d6925e434ab10aa7940551a09")]
-    [InlineData(true, "cdb267ce40c5cd45306fa5d2f29731459387dbf9eb933b7bd5aed9a765b88d4d", "e47d62c63f830dc7a6851a0b1f33ae4bb2f507fb6cffec4011eaccd55b53f56c", "21122a84e0b5fca4052f5b1235c80a537878b38f3142356b2c2384ebad4668b7e40bc836dac0f71076f9abe3a53f9c03c1ceeeddb658d0030494ace586687405")]
-    [InlineData(false, "442aad9f089ad9e14647b1ef9099a1ff4798d78589e66f28eca69c11f582a623", "85e241a07d148b41e47d62c63f830dc7a6851a0b1f33ae4bb2f507fb6cffec40", "e96f66be976d82e60150baecff9906684aebb1ef181f67a7189ac78ea23b6c0e547f7690a0e2ddcd04d87dbc3490dc19b3b3052f7ff0538cb68afb369ba3a514")]
-    [InlineData(false, "442aad9f089ad9e14647b1ef9099a1ff4798d78589e66f28eca69c11f582a623", "85e241a07d148b41e47d62c63f830dc7a6851a0b1f33ae4bb2f507fb6cffec40", "8ce5b96c8f26d0ab6c47958c9e68b937104cd36e13c33566acd2fe8d38aa19427e71f98a473474f2f13f06f97c20d58cc3f54b8bd0d272f42b695dd7e89a8c22")]
-    [InlineData(false, "f7badec5b8abeaf699583992219b7b223f1df3fbbea919844e3f7c554a43dd43", "9bedc267423725d473888631ebf45988bad3db83851ee85c85e241a07d148b41", "ecffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff03be9678ac102edcd92b0210bb34d7428d12ffc5df5f37e359941266a4e35f0f")]
-    [InlineData(true, "f7badec5b8abeaf699583992219b7b223f1df3fbbea919844e3f7c554a43dd43", "9bedc267423725d473888631ebf45988bad3db83851ee85c85e241a07d148b41", "ecffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffca8c5b64cd208982aa38d4936621a4775aa233aa0505711d8fdcfdaa943d4908")]
-    [InlineData(true, "ecffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff", "e96b7021eb39c1a163b6da4e3093dcd3f21387da4cc4572be588fafae23c155b", "a9d55260f765261eb9b84e106f665e00b867287a761990d7135963ee0a7d59dca5bb704786be79fc476f91d3f3f89b03984d8068dcf1bb7dfc6637b45450ac04")]
-    [InlineData(true, "ecffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff", "39a591f5321bbe07fd5a23dc2f39d025d74526615746727ceefd6e82ae65c06f", "a9d55260f765261eb9b84e106f665e00b867287a761990d7135963ee0a7d59dca5bb704786be79fc476f91d3f3f89b03984d8068dcf1bb7dfc6637b45450ac04")]
+    [MemberData(nameof(Published))]
     public void Published_edge_case_signatures_get_the_verdicts_of_ZIP_215(bool accepted, string key, string message, string signature)
     {
         byte[] k = Convert.FromHexString(key), m = Convert.FromHexString(message), s = Convert.FromHexString(signature);
@@ -236,7 +226,7 @@ public class Ed25519Tests
         {
             var (key, message, signature) = Mixed(random, i % 14, i / 14 % 14, honest: i % 5 != 0);
             var a = SlowCurve.Decode(key)!.Value;
-            bool isWeak = !IsOnlySpelling(key) || !IsOnlySpelling(signature[..32]) || SlowCurve.Encode(SlowCurve.Multiply(8, a)).SequenceEqual(Convert.FromHexString(SmallOrder[0]));
+            bool isWeak = !IsOnlySpelling(key) || !IsOnlySpelling(signature[..32]) || SlowCurve.Encode(SlowCurve.Multiply(8, a)).SequenceEqual(Convert.FromHexString(EdgeSignatures.SmallOrder[0]));
             Assert.True(isWeak == WeakSignature.IsWeak(key, signature), $"case {i} of seed 255");
 
             var owner = new PublicKey("ed25519", key);
@@ -282,7 +272,7 @@ public class Ed25519Tests
         random.NextBytes(message);
         BigInteger a = RandomScalar(random), r = RandomScalar(random);
         bool pureA = random.Next(4) == 0, pureR = random.Next(4) == 0;
-        byte[] tA = Convert.FromHexString(SmallOrder[torsionOfA]), tR = Convert.FromHexString(SmallOrder[torsionOfR]);
+        byte[] tA = Convert.FromHexString(EdgeSignatures.SmallOrder[torsionOfA]), tR = Convert.FromHexString(EdgeSignatures.SmallOrder[torsionOfR]);
         if (pureA) a = 0;
         if (pureR) r = 0;
         byte[] key = pureA ? tA : SlowCurve.Encode(SlowCurve.Add(SlowCurve.Multiply(a, SlowCurve.Base), SlowCurve.Decode(tA)!.Value));
@@ -298,22 +288,15 @@ public class Ed25519Tests
         return SlowCurve.ModL(new BigInteger(bytes, isUnsigned: true));
     }
 
-    // The eight points of small order, then the six further encodings of them that ZIP-215 accepts.
-    internal static readonly string[] SmallOrder =
-    [
-        "0100000000000000000000000000000000000000000000000000000000000000",
-        "ecffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f",
-        "0000000000000000000000000000000000000000000000000000000000000000",
-        "0000000000000000000000000000000000000000000000000000000000000080",
-        "c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac037a",
-        "c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac03fa",
-        "26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc05",
-        "26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc85",
-        "0100000000000000000000000000000000000000000000000000000000000080",
-        "ecffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff",
-        "eeffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f",
-        "eeffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff",
-        "edffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f",
-        "edffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff",
-    ];
+    [Fact]
+    public void Only_signatures_with_a_reduced_scalar_and_a_strong_Ed25519_key_may_be_verified_by_another_library()
+    {
+        var (key, _, signature) = EdgeSignatures.Honest;
+
+        Assert.True(Ed25519.MayDelegate(key, signature));
+        Assert.False(Ed25519.MayDelegate(new("other", key.Key.Span), signature));
+        Assert.False(Ed25519.MayDelegate(new(key.Suite, key.Key.Span[1..]), signature));
+        Assert.False(Ed25519.MayDelegate(key, signature.AsSpan(1)));
+        Assert.All(EdgeSignatures.Unreduced.Concat(EdgeSignatures.Weak), edge => Assert.False(Ed25519.MayDelegate(edge.Key, edge.Signature)));
+    }
 }
