@@ -34,7 +34,7 @@ internal static class MapMessages
                 ItemFields.RequireNoAttachment(item);
                 int before = fields.Count;
                 var now = ItemFields.Of(record, view, item.Key);
-                differs |= now.Write(item, fields);
+                differs |= now.Write(WithoutLeftovers(item, now), fields);
                 if (item.Additions.Count > 0 && AdditionMessages.Write(item, now, view.Numbers, fields) is { } refusal)
                     return CommandHelpers.Refuse(refusal, out why);
                 differs |= fields.Count > before + 1;
@@ -42,6 +42,15 @@ internal static class MapMessages
             if (!differs) why = NothingToDo;
             else if (fields.Count > RecordPayloads.FieldsMax) why = TooMuch;
             return why.Detail is null ? record.Sign(RecordPayloads.Set([.. fields]), at, author) : null;
+        }
+
+        // The query New has listed the leftovers, but another call may have removed or replaced the item since.
+        // If they do not fit into one operation, the two calls merge like concurrent writes.
+        private static StoredItem WithoutLeftovers(StoredItem item, ItemFields stored)
+        {
+            if (!stored.MayHaveExisted || !item.RemovesOthers(exists: stored.Itself is not null)) return item;
+            var cleared = item.WithoutOthers(stored.Names.Where(name => !stored.ValueOf(name).Equals(ItemJson.Absent)));
+            return cleared.Properties.Count < RecordPayloads.FieldsMax ? cleared : item;
         }
     }
 

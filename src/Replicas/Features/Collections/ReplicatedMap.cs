@@ -96,7 +96,7 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
             var changed = await FindChangedAsync(renamed, cancel).ConfigureAwait(false);
             count += changed.Count;
             var target = await record.OpenAsync(cancel).ConfigureAwait(false);
-            foreach (var batch in ItemBatches.For(record.View, changed))
+            foreach (var batch in BatchesOf(changed))
             {
                 pendingWrites.Enqueue(record.View is null ? WriteAsync(batch, cancel) : WritePartAsync(target, batch, cancel));
                 if (pendingWrites.Count >= PendingWritesMax) await pendingWrites.Dequeue().ConfigureAwait(false);
@@ -298,15 +298,19 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
             one = await UnderStoredNamesAsync(one, cancel).ConfigureAwait(false);
             var changed = await FindChangedAsync(one, cancel).ConfigureAwait(false);
             var target = await record.OpenAsync(cancel).ConfigureAwait(false);
-            if (changed.Count > 0) return Task.WhenAll(ItemBatches.For(record.View, changed).Select(part => WritePartAsync(target, part, cancel)));
+            if (changed.Count > 0) return Task.WhenAll(BatchesOf(changed).Select(part => WritePartAsync(target, part, cancel)));
 
             // The item equals the one on disk, but a pending write may be about to change it.
             // Queries do not see pending writes, but commands do. So send a command that compares again.
-            var put = new MapMessages.Put(one) { OnlyIfDifferent = true };
+            var put = new MapMessages.Put([AsComplete(one[0])]) { OnlyIfDifferent = true };
             return CollectionObject.TryApplyAsync(target, put, MapMessages.NothingToDo, cancel);
         }, cancel).ConfigureAwait(false);
         await stored.ConfigureAwait(false);
     }
+
+    private IEnumerable<IReadOnlyList<StoredItem>> BatchesOf(IEnumerable<StoredItem> items) => ItemBatches.For(record.View, items.Select(AsComplete));
+
+    private StoredItem AsComplete(StoredItem item) => item.AsComplete(format.ReplacesAllProperties);
 
     // A map of a ruled space refuses a write that changes nothing, which a pending write of the same item can cause.
     private static Task<bool> WritePartAsync(ObjectHandle target, IReadOnlyList<StoredItem> part, CancellationToken cancel) =>

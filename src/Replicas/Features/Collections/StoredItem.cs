@@ -83,6 +83,14 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
         return copy;
     }
 
+    /// <summary>Returns a copy that is marked as a complete item instead of an edit, so that it inherits no properties of a removed item.</summary>
+    /// <remarks>The mark travels in <see cref="Version"/>, which writes do not use, because a cluster's earlier nodes cannot read a new field.</remarks>
+    /// <param name="replacesAll">True if the item inherits no properties of an existing item either.</param>
+    public StoredItem AsComplete(bool replacesAll) => WithVersion(replacesAll ? ReplacingMark : CompleteMark);
+
+    /// <summary>Returns whether writing this item removes the stored properties that it lacks. See <see cref="AsComplete"/>.</summary>
+    public bool RemovesOthers(bool exists) => Version == ReplacingMark || (Version == CompleteMark && !exists);
+
     /// <inheritdoc cref="ItemLayout.Field"/>
     public static string Field(string key, string property) => ItemLayout.Field(key, property);
 
@@ -181,4 +189,5 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     }
 
     private const int KeyBytes = 8;
+    private const string CompleteMark = "complete", ReplacingMark = "replacing";
 }
