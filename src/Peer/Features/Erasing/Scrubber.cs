@@ -16,6 +16,7 @@ internal sealed class Scrubber(OpenObjects objects, AttachmentManager attachment
 {
     private bool _isRunning, _isLazyScheduled, _isLazyDue;
     private int _startedRuns, _endedRuns, _quickRetries;
+    private IDisposable? _retryTimer;
     private TimeSpan _retryDelay = RetryDelayMin;
 
     /// <summary>The number of the run that handles the notes which are stored now.</summary>
@@ -119,7 +120,8 @@ internal sealed class Scrubber(OpenObjects objects, AttachmentManager attachment
         else
         {
             objects.Log($"deleted data is not erased yet, and is tried again: {error?.Detail ?? "an attachment is in use, or cannot be freed"}");
-            objects.Loop.Schedule(_retryDelay, Start);
+            _retryTimer?.Dispose();
+            _retryTimer = objects.Loop.Schedule(_retryDelay, Start);
             if (_retryDelay < RetryDelayMax) _retryDelay *= 2;
         }
         onFinished();

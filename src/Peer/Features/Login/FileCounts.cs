@@ -1,3 +1,4 @@
+using Hhs.Model.Hashing;
 using Hhs.Peer.Objects;
 
 namespace Hhs.Peer.Login;
@@ -7,6 +8,7 @@ namespace Hhs.Peer.Login;
 internal sealed class FileCounts(SyncStateTracker states, ServerLink link, OpenObjects objects, Action<ServerCollection> onFinished)
 {
     private readonly Dictionary<ServerCollection, Count> _running = [];
+    private readonly LoopTimers<ContentHash> _polls = new(objects.Loop, states.ScheduleRefresh);
 
     public bool IsRunning(ServerCollection collection) => _running.ContainsKey(collection);
 
@@ -47,7 +49,7 @@ internal sealed class FileCounts(SyncStateTracker states, ServerLink link, OpenO
             _running.Remove(collection);
             if (count.MustRepeat) states.ScheduleRefresh(collection.Id!.Value);
             // Poll, because no event reports an uploaded file.
-            else if (state.UnsavedFiles > 0 && link.IsConnected) objects.Loop.Schedule(PollInterval, () => states.ScheduleRefresh(collection.Id!.Value));
+            else if (state.UnsavedFiles > 0 && link.IsConnected) _polls.Arm(collection.Id!.Value, PollInterval);
         }
         onFinished(collection);
     }
