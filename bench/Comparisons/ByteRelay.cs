@@ -7,12 +7,11 @@ namespace Hhs.Bench.Peers;
 internal sealed class ByteRelay : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
-    private readonly int _to;
-    private long _bytes;
+    private long _bytes, _bytesUp;
 
     public ByteRelay(int to)
     {
-        _to = to;
+        TargetPort = to;
         _listener.Start();
         _ = AcceptAsync();
     }
@@ -20,6 +19,11 @@ internal sealed class ByteRelay : IDisposable
     public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
 
     public long Bytes => Interlocked.Read(ref _bytes);
+
+    /// <summary>The part of <see cref="Bytes"/> that went to the target.</summary>
+    public long BytesUp => Interlocked.Read(ref _bytesUp);
+
+    public int TargetPort { get; set; }
 
     public void Dispose() => _listener.Dispose();
 
@@ -41,12 +45,12 @@ internal sealed class ByteRelay : IDisposable
         using (from)
         {
             from.NoDelay = true;
-            await there.ConnectAsync(IPAddress.Loopback, _to);
-            await Task.WhenAny(CopyAsync(from.GetStream(), there.GetStream()), CopyAsync(there.GetStream(), from.GetStream()));
+            await there.ConnectAsync(IPAddress.Loopback, TargetPort);
+            await Task.WhenAny(CopyAsync(from.GetStream(), there.GetStream(), isUp: true), CopyAsync(there.GetStream(), from.GetStream(), isUp: false));
         }
     }
 
-    private async Task CopyAsync(NetworkStream from, NetworkStream to)
+    private async Task CopyAsync(NetworkStream from, NetworkStream to, bool isUp)
     {
         byte[] buffer = new byte[65536];
         try
@@ -54,6 +58,7 @@ internal sealed class ByteRelay : IDisposable
             for (int read; (read = await from.ReadAsync(buffer)) > 0;)
             {
                 Interlocked.Add(ref _bytes, read);
+                if (isUp) Interlocked.Add(ref _bytesUp, read);
                 await to.WriteAsync(buffer.AsMemory(0, read));
             }
         }

@@ -8,7 +8,7 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Bench.RuledSpaces;
 
-/// <summary>The encrypted log of a private object with many members, in memory. The first member owns it.</summary>
+/// <summary>The encrypted log of a private object with many members, in memory. The first member owns it, and the others join by a link.</summary>
 internal sealed class TownLog
 {
     private readonly MemberSecret[] _persons, _devices;
@@ -22,12 +22,8 @@ internal sealed class TownLog
         _devices = [.. Enumerable.Range(0, members).Select(i => Secret((2 * i) + 1))];
         _replica = MemoryReplica.Of(SealedWriter.Create(contents, _devices[0], [Owner.Create(_persons[0])], CardOf(0), new byte[32]));
         var keys = new Keyring(Outer, _devices[0]);
-        var writer = new SealedWriter(Outer, new(Outer, keys), new(Outer, keys, _devices[0]), _devices[0]);
-        foreach (int member in Enumerable.Range(1, members - 1))
-        {
-            Change[] changes = [new Change.GrantRight(PersonOf(member), Right.Write), new Change.AddDevice(CardOf(member))];
-            _replica.Append(writer.Write(null, changes, _replica.Log.FrontierVersion, new byte[32]).Payload);
-        }
+        keys.CatchUp();
+        foreach (int[] guests in Enumerable.Range(1, members - 1).Chunk(Change.UsesMax)) Invite(guests);
         _epoch = keys.UncarriedEpochs.First();
         _key = keys.SeedOf(_epoch)!;
     }
@@ -44,11 +40,30 @@ internal sealed class TownLog
     /// <summary>Appends a member's operation. All members use the owner's copy of the key, which saves a keyring for each.</summary>
     public void Write(int member, Literal.Map operation, Position? on = null)
     {
-        on ??= Heads;
-        var (device, salt) = (_devices[member], ContentHash.Of(BitConverter.GetBytes(_replica.Log.Count)));
-        string text = ContentCipher.Encrypt(JsonText.Write(Literal.Map.Of(("do", operation))), _key, Outer.Id, device.Id, salt);
-        var payload = Literal.Map.Of(("action", "seal"), ("salt", salt.ToString()), ("content", Literal.Map.Of(("epoch", _epoch.ToString()), ("text", text))));
-        _replica.Append(BoundSignature.Sign(payload, device.Signing, Outer.Scope, Outer.TypeId, on), on);
+        string text = ContentCipher.Encrypt(JsonText.Write(Literal.Map.Of(("do", operation))), _key, Outer.Id, _devices[member].Id, NextSalt);
+        Append(member, ("content", Literal.Map.Of(("epoch", _epoch.ToString()), ("text", text))), on ?? Heads);
+    }
+
+    private ContentHash NextSalt => ContentHash.Of(BitConverter.GetBytes(_replica.Log.Count));
+
+    private void Invite(int[] guests)
+    {
+        var link = Secret(-guests[0]);
+        string opening = SignedStatement.Sign(Change.OpeningStatement(Outer.Id, Right.Write, guests.Length), Change.OpeningProtocol, link.Signing);
+        Append(0, new Change.OpenLink(link.Signing.PublicKey, link.Boxes, Right.Write, guests.Length, opening));
+        foreach (int guest in guests)
+        {
+            string proof = SignedStatement.Sign(Change.JoinStatement(_devices[guest].Id, Outer.Id, Heads), Change.JoinProtocol, link.Signing);
+            Append(guest, new Change.Joins(link.Id, CardOf(guest), proof, Right.Write));
+        }
+    }
+
+    private void Append(int member, Change change) => Append(member, ("change", new Literal.Array(change.ToLiteral())), Heads);
+
+    private void Append(int member, (string Name, Literal Value) field, Position on)
+    {
+        var payload = Literal.Map.Of(("action", "seal"), ("salt", NextSalt.ToString()), field);
+        _replica.Append(BoundSignature.Sign(payload, _devices[member].Signing, Outer.Scope, Outer.TypeId, on), on);
     }
 
     private Card CardOf(int member) => Card.Create(_persons[member], _devices[member]);
