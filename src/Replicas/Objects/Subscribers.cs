@@ -1,12 +1,13 @@
 using Hhs.Model;
 using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
 using Hhs.Model.Parts;
 using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 
 /// <summary>The subscribers of one object. Each subscriber receives every change once, after the change is durable.</summary>
-/// <param name="foreign">Looks up the objects that this object depends on. No change is sent while one of them is missing.</param>
+/// <param name="foreign">Looks up the objects that this object depends on. A change that needs a missing one is sent later.</param>
 /// <param name="send">Sends a subscriber a change, or the <see cref="ObjectProtocol.Refused"/> that ends its subscription.</param>
 /// <typeparam name="T">The type that identifies a subscriber.</typeparam>
 internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> send) where T : notnull
@@ -66,7 +67,7 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
     /// <summary>Sends each subscriber the changes that became durable since its last notification.</summary>
     public void Notify(LocalObject local)
     {
-        if (_subscriptions.Count == 0 || local.Replica.Object is null || local.Replica.References.Any(id => !foreign.TryGet(id, out _))) return;
+        if (_subscriptions.Count == 0 || local.Replica.Object is not { } root || root.References.Any(IsMissing)) return;
         if (local.ContentsAt(local.Durable.Version) is not var (now, version)) return;
         (DagVersion From, PartialCopyDiff Change)? rebased = null;
         foreach (var (subscriber, subscription) in _subscriptions)
@@ -75,6 +76,10 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
             {
                 if (ChangeFor(subscription) is { } change) send(subscriber, change);
                 (subscription.Target, subscription.LastSent) = (now, version);
+            }
+            catch (MissingDependencyException) when (local.Replica.References.Any(IsMissing))
+            {
+                // A nested object lacks its permissions. Only this subscriber waits, because any writer can name permissions that never arrive.
             }
             catch (NotHeldException missing)   // The subscriber's change cannot be computed, because it needs data that this partial copy lacks.
             {
@@ -107,4 +112,6 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
         foreach (var subscriber in _subscriptions.Keys) send(subscriber, why);
         _subscriptions.Clear();
     }
+
+    private bool IsMissing(ContentHash id) => !foreign.TryGet(id, out _);
 }

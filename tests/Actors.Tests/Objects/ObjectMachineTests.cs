@@ -7,7 +7,9 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Counter;
+using Hhs.Model.Types.Record;
 using Hhs.Protocols.Parts;
 
 namespace Hhs.Actors.Tests.Objects;
@@ -206,6 +208,25 @@ public sealed class ObjectMachineTests
         Assert.False(machine.MustStayLoaded);
     }
 
+    [Fact]
+    public void Missing_permissions_of_a_nested_object_delay_only_the_subscribers_that_need_them()
+    {
+        var create = TypeRegistry.BuiltIn.CreateEntry(RecordPayloads.Create("record"), null);
+        var machine = Machine(create.Hash, Setup);
+        machine.Create(new(create), caller: null);
+        Store(machine);
+        machine.Submit(new ObjectProtocol.Subscribe(new ObjectMessages.Changes()), "reader");
+        machine.Submit(new ObjectProtocol.Subscribe(new NeedsAnother()), "waiter");
+        var rules = new AuthorityRules(ContentHash.Of([1]).ToString(), new Dictionary<string, string>(), [], true);
+        var nested = rules.WriteTo(CounterPayloads.Create("nested"));
+        machine.Submit(new ObjectProtocol.Apply(new RecordMessages.Add("count", nested)), "ann");
+        _effects.Take();
+
+        Store(machine);
+
+        Assert.Equal(["Gossip", "NotifyDependents", "Applied to ann", "Notify reader"], _effects.Take());
+    }
+
     private ObjectMachineSetup Setup => new(NoForeignObjects.Instance, _identity, SystemRandom.Instance, () => TimeSpan.Zero);
 
     private ObjectMachine Here(ObjectMachineSetup? setup = null)
@@ -240,8 +261,11 @@ public sealed class ObjectMachineTests
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) => DoneBefore = effects.Names;
     }
 
-    private sealed class NeedsAnother : IObjectQuery
+    private sealed class NeedsAnother : IObjectQuery, IObjectDelta
     {
+        public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) =>
+            target.Scope.Log.Includes(before, after) ? null : Answer(target, after);
+
         public object Answer(ReplicatedObject target, DagVersion at) => throw new MissingDependencyException(new(ContentHash.Of([1]), null));
     }
 
