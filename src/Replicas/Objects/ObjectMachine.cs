@@ -45,7 +45,7 @@ namespace Hhs.Actors.Objects;
 internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup, Action<ObjectEffect> carryOut)
     : ObjectMachineBase(setup, carryOut)
 {
-    private readonly List<(object To, ObjectProtocol.Applied Applied)> _pendingAcks = [];
+    private readonly List<(object To, ObjectProtocol.Applied Applied, ContentHash Awaited)> _pendingAcks = [];
     private readonly AttachmentReferenceWatcher _references = new(local, setup);
     private readonly MemberUpkeep _upkeep = new(local, setup, carryOut);
     private readonly SealUpkeep _seals = new(local, setup, carryOut);
@@ -212,7 +212,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         Close();
         string outcome = IsBatchRefused ? "not stored" : "not known to be stored";
         var unstored = why with { Detail = $"{outcome}: {why.Detail}" };
-        foreach (var (to, _) in _pendingAcks) Refuse(to, unstored);
+        foreach (var (to, _, _) in _pendingAcks) Refuse(to, unstored);
         _pendingAcks.Clear();
         Admission.RefusePendingFreezes(why);
         if (IsFrozen) why = forSubscribers = FrozenObjects.Refusal;
@@ -315,10 +315,13 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         if (Replica.Log.Count == 0) Replica.ImportRules(take.Rules);
         var (last, verdict) = local.Import(take.Entries);
         Admission.OnImported(take.Entries);
-        if (last is { } taken) Acknowledge(request.Caller, new(taken));
+        // The last imported entry may be an old one, which is stored before the others are.
+        if (last is { } taken) Acknowledge(request.Caller, new(taken), awaited: take.Entries.Select(entry => entry.Hash).MaxBy(NumberOf));
         else if (WaitsForOtherObjects(verdict)) Wait(request, new(new(RejectCode.Declined, "an object that it depends on is not here")));
         else RefuseImport(request.Caller, verdict);
         StoreNext(ObjectEffect.Store.Later);
+
+        int NumberOf(ContentHash hash) => Replica.Log.TryIndex(hash, out int entry) ? entry : -1;
 
         static bool WaitsForOtherObjects(Judgement? verdict) =>
             verdict is Judgement.Waiting(var on) && on.All(dependency => dependency.Object is not null);
@@ -339,12 +342,14 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         return true;
     }
 
-    private void Acknowledge(object to, ObjectProtocol.Applied applied)
+    private void Acknowledge(object to, ObjectProtocol.Applied applied) => Acknowledge(to, applied, applied.Entry);
+
+    private void Acknowledge(object to, ObjectProtocol.Applied applied, ContentHash awaited)
     {
         bool isNoEntry = applied.Entry == default;   // An empty list of commands writes no entry.
-        bool isDurable = Durable.Contains(applied.Entry);
+        bool isDurable = Durable.Contains(awaited);
         if (isDurable || isNoEntry || Setup.DelaysResponse?.Invoke(to) == true) Answer(to, applied);
-        else _pendingAcks.Add((to, applied));
+        else _pendingAcks.Add((to, applied, awaited));
     }
 
     private void AcknowledgeDurable()
@@ -352,7 +357,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         if (_pendingAcks.Count == 0) return;
         _pendingAcks.RemoveAll(ack =>
         {
-            if (!Durable.Contains(ack.Applied.Entry)) return false;
+            if (!Durable.Contains(ack.Awaited)) return false;
             Answer(ack.To, ack.Applied);
             return true;
         });

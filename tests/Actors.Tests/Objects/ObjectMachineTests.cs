@@ -65,6 +65,18 @@ public sealed class ObjectMachineTests
     }
 
     [Fact]
+    public void An_import_that_ends_with_a_stored_entry_is_acknowledged_only_when_its_other_entries_are_stored()
+    {
+        var machine = Here();
+        machine.Submit(Increment, "ann");
+        var unstored = Entry.Make(machine.Local.Replica.Object!.Scope.PayloadOf(1), [_create.Hash]);
+        machine.Submit(new ObjectProtocol.Take([unstored, _create], null), "importer");
+        Assert.DoesNotContain("Applied to importer", _effects.Take());
+        Store(machine);
+        Assert.Contains("Applied to importer", _effects.Take());
+    }
+
+    [Fact]
     public void An_object_acknowledges_an_empty_batch_of_writes_at_once()
     {
         Here().Submit(new ObjectProtocol.ApplyAll([]), "ann");
