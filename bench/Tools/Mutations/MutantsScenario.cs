@@ -1,3 +1,4 @@
+using Hhs.Fuzz.Tests.Generator;
 using Hhs.Simulation.Tests.Peers;
 
 namespace Hhs.Bench.Mutations;
@@ -36,6 +37,17 @@ internal static class MutantsScenario
         int missed = 0;
         foreach (var one in faults)
         {
+            bool isForGenerator = one.Checker == "generator";
+            var first = isForGenerator ? Generate(one, tried) : Simulate(one);
+            if (first is null) missed++;
+            string unreached = isForGenerator || isReached.GetValue(null) is true ? "" : ", never reached";
+            to.WriteLine($"{one.Name,-28} {(first is { } noticed ? $"seed {noticed.Seed}: {noticed.Found}" : $"MISSED in {tried} seeds{unreached}")}");
+        }
+        to.WriteLine($"{faults.Length - missed} of {faults.Length} noticed");
+        return missed;
+
+        (int Seed, string Found)? Simulate(Mutation one)
+        {
             (int Seed, string Found)? first;
             isReached.SetValue(null, false);
             do
@@ -45,12 +57,16 @@ internal static class MutantsScenario
                 isOn.SetValue(null, null);
             }
             while (first is { } found && HostileScenario.FoundBy(found.Seed) is not null && failing.Add(found.Seed));
-            if (first is null) missed++;
-            string unreached = isReached.GetValue(null) is true ? "" : ", never reached";
-            to.WriteLine($"{one.Name,-28} {(first is { } noticed ? $"seed {noticed.Seed}: {noticed.Found}" : $"MISSED in {tried} seeds{unreached}")}");
+            return first;
         }
-        to.WriteLine($"{faults.Length - missed} of {faults.Length} noticed");
-        return missed;
+    }
+
+    // A seed counts only if it passes without the fault.
+    private static (int Seed, string Found)? Generate(Mutation one, int tried)
+    {
+        foreach (var found in SeedRunner.Failures(tried, first: 0, one.Name))
+            if (!SeedRunner.Failures(1, found.Seed).Any()) return found;
+        return null;
     }
 
     private const int Seeds = 300;
@@ -60,7 +76,7 @@ internal static class MutantsScenario
         namespace Hhs.Model;
         public static class Fault
         {
-            public static string? On;
+            public static string? On = System.Environment.GetEnvironmentVariable("HHS_FAULT");
             public static bool IsReached;
             public static bool IsOn(string name) => name == On && (IsReached = true);
         }

@@ -1,0 +1,101 @@
+using Hhs.Model.Json;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Fuzz.Tests.Generator;
+
+/// <summary>Draws forged entries that change members, devices and links: one method for each kind of change.</summary>
+internal static class ForgedChanges
+{
+    public static Step? Give(Situation now)
+    {
+        var (person, right) = (now.Person(), now.Dice.Pick(Rights));
+        return Decide(now.Author(NeededFor(right)), $"gives {right} to {person.Name()}", new Change.GrantRight(person.Id, right));
+    }
+
+    public static Step? Take(Situation now)
+    {
+        var (person, right) = (now.Person(), now.Dice.Pick([Right.Read, .. Rights]));
+        return Decide(now.Author(NeededFor(right)), $"takes {right} from {person.Name()}", new Change.Takes(person.Id, right));
+    }
+
+    public static Step? AddCard(Situation now)
+    {
+        var user = now.Dice.OneIn(2) ? now.User() : now.KnownUser();
+        var author = now.Dice.OneIn(2) ? user.Person : now.Author(now.Dice.Pick(Right.Read, Right.Manage));
+        return Decide(author, $"brings the card of {user}", new Change.AddDevice(user.Card));
+    }
+
+    public static Step? Strike(Situation now)
+    {
+        var user = now.KnownUser();
+        var author = now.Dice.OneIn(4) ? now.Author(Right.Read) : user.Person;
+        return Decide(author, $"strikes {user}", new Change.Strikes(DeviceRevocation.Create(user.Person, user.Device.Id)));
+    }
+
+    public static Step? StrikeUnknown(Situation now)
+    {
+        var person = now.User().Person;
+        return Decide(now.Author(Right.Read), $"strikes a made-up device of {person.Name()}",
+            (_, dice) => [new Change.Strikes(DeviceRevocation.Create(person, dice.Hash().ToString()))]);
+    }
+
+    public static Step? Undo(Situation now)
+    {
+        int step = now.EarlierStep();
+        return Decide(now.Author(Right.Own), $"undoes step {step}", (history, _) => history.EntriesOf(step).Select(entry => new Change.UndoEntry(entry)));
+    }
+
+    public static Step? Open(Situation now)
+    {
+        var opening = Opening(now.History, now.Mixed(Cast.HostileLink), now.Dice);
+        return Decide(now.Author(Right.Manage), TextOf(opening), opening);
+    }
+
+    public static Step? Close(Situation now) =>
+        now.OpenedLink() is { } link ? Decide(now.Author(Right.Manage), $"closes {link.Name()}", new Change.Closes(link.Id)) : null;
+
+    public static Step? Join(Situation now)
+    {
+        if (now.OpenedLink() is not { } link) return null;
+        var (user, right) = (now.Outsider(link), now.RightOf(link));
+        var keys = now.Dice.OneIn(5) ? ForgedKeys.Draw(now) : null;
+        return Forger.Step(user.Device, $"joins as {user.Person.Name()} by {link.Name()} {keys}".TrimEnd(), (history, on, dice) =>
+        {
+            var salt = dice.Hash();
+            string proof = SignedStatement.Sign(Change.JoinStatement(user.Device.Id, history.Sealed.Id, on), Change.JoinProtocol, link.Signing);
+            List<(string, Literal)> parts = [Forger.PartOf(new Change.Joins(link.Id, user.Card, proof, right))];
+            if (keys is not null) parts.Add(keys.PartFor(history, user.Device, on, salt));
+            history.Forger.UseLink(link, () => history.Forger.Write(user.Device, on, salt, [.. parts]));
+        });
+    }
+
+    /// <summary>Copies the changes of two steps into one entry, with their cards and signatures.</summary>
+    public static Step? Copy(Situation now)
+    {
+        int[] steps = [.. now.Dice.Shuffled(now.History.EffectiveSteps).Take(now.Dice.Next(1, 3))];
+        return Decide(now.Author(now.Dice.Pick(Rights)), $"copies the changes of step {string.Join(" and ", steps)}", (history, _) => steps
+            .SelectMany(step => history.EntriesOf(step).Take(1))
+            .SelectMany(entry => history.EntryOf(entry).Changes));
+    }
+
+    public static Change.OpenLink Opening(History history, MemberSecret link, Dice dice)
+    {
+        var (right, uses) = (dice.Pick(Right.Read, Right.Write, Right.Write), dice.Pick(1, 2, 1000, 1000, 1000));
+        string proof = SignedStatement.Sign(Change.OpeningStatement(history.Source.Object.Id, right, uses), Change.OpeningProtocol, link.Signing);
+        return new(link.Signing.PublicKey, link.Boxes, right, uses, proof);
+    }
+
+    public static string TextOf(Change.OpenLink link) => $"opens {Cast.NameOf(link.Id)} to {link.Right}, for {link.Uses}";
+
+    private static Right NeededFor(Right changed) => changed == Right.Manage ? Right.Own : Right.Manage;
+
+    private static Step? Decide(MemberSecret? author, string text, Change change) => Decide(author, text, (_, _) => [change]);
+
+    private static Step? Decide(MemberSecret? author, string text, Func<PrivateHistory, Dice, IEnumerable<Change>> changes)
+    {
+        if (author is null) return null;
+        return Forger.Step(author, text, (history, on, dice) => history.Forger.Write(author, on, dice.Hash(), Forger.PartOf(changes(history, dice))));
+    }
+
+    private static readonly Right[] Rights = [Right.Read, Right.Write, Right.Manage];
+}

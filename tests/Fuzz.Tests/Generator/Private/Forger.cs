@@ -1,0 +1,49 @@
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Fuzz.Tests.Generator;
+
+/// <summary>The hostile users' modified app. It has all their secrets, and signs any entry without checking it.</summary>
+internal sealed class Forger(PrivateHistory history, IEnumerable<MemberSecret> keys)
+{
+    private readonly Keyring _keyring = new(history.Sealed, [.. keys]);
+
+    /// <summary>The hostile users' own keys, and the links that they have used.</summary>
+    public List<MemberSecret> Keys { get; } = [.. keys];
+
+    /// <summary>True after the removal. An unused invitation would rightly admit its holder, so the removed users get none.</summary>
+    public bool IsRemoved { get; set; }
+
+    /// <summary>Runs a write that needs a link's secret. If it adds an entry, that secret counts as used.</summary>
+    public void UseLink(MemberSecret link, Action write)
+    {
+        bool isNew = !Keys.Contains(link);
+        if (isNew && IsRemoved) return;
+        int before = history.Log.Count;
+        write();
+        if (isNew && history.Log.Count > before) Keys.Add(link);
+    }
+
+    /// <summary>Returns the seed of an epoch, or null if the hostile secrets together do not open it.</summary>
+    public byte[]? SeedOf(ContentHash epoch)
+    {
+        _keyring.Add(Keys);
+        _keyring.CatchUp();
+        return _keyring.SeedOf(epoch);
+    }
+
+    public bool Write(MemberSecret author, Position on, ContentHash salt, params (string, Literal)[] parts)
+    {
+        var payload = Literal.Map.Of([("action", "seal"), ("salt", salt.ToString()), .. parts]);
+        return history.Offer(BoundSignature.Sign(payload, author.Signing, history.Sealed.Scope, SealedType.Id, on), on);
+    }
+
+    public static (string, Literal) PartOf(params IEnumerable<Change> changes) =>
+        ("change", new Literal.Array([.. changes.Take(SealedEntry.ChangesMax).Select(change => (Literal)change.ToLiteral())]));
+
+    public static Step Step(MemberSecret author, string text, Action<PrivateHistory, Position, Dice> write) =>
+        Generator.Step.Of($"{author.Name()} {text}", write) with { Forger = author };
+}
