@@ -3,6 +3,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
+using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Model.Tests.Types.Sealed;
@@ -79,6 +80,35 @@ public sealed class PrivateMergeTests
                 Assert.Equal((2, waiting), (CountRecords(contents), contents.Waiting));
             });
         }
+    }
+
+    [Fact]
+    public void Additions_to_a_set_on_wide_merges_are_checked_in_proportion_to_their_number() => Allocations.AssertProportional(60, count =>
+    {
+        var log = new ForgedLog(SetPayloads.Create(new() { Seed = "tags", AcceptRedundantAdd = false }, forOriginals: false));
+        int merge = log.Merge(Repeat(count, () => Add(0)));
+        Repeat(count, () => Add(merge = log.Merge(merge, Add(0))));
+        return Allocations.Of(() => Assert.Equal(1 + (3 * count), log.Read().Log.Count));
+
+        int Add(int on) => log.Write(SetPayloads.Add(log.Log.Count), [on]);
+    });
+
+    [Fact]
+    public void An_update_of_a_nested_object_outside_its_history_is_left_out_in_every_order()
+    {
+        var log = new ForgedLog(SetPayloads.Create(new() { Seed = "s", ContentType = LogType.Id, AcceptUpdateForDeleted = true }, forOriginals: false));
+        int child = log.Write(SetPayloads.Add(LogPayloads.Create("notes")), [0], keyOfOwner: 1);
+        var update = SetPayloads.Update(log.Log.HashOf(child), Append);
+        log.Write(update, [0]);
+        int honest = log.Write(update, [child]);
+        var keys = new Keyring(log.Sealed, ForgedLog.Owners[0]);
+        var updateFirst = new DecryptedContents(log.Sealed, keys);
+        keys.Add([ForgedLog.Owners[1]]);
+        updateFirst.CatchUp();
+        var childFirst = new DecryptedContents(log.Sealed, keys);
+
+        Assert.Equal(log.Log.PositionOf([honest]), updateFirst.Log.Frontier);
+        Assert.Equal(updateFirst.Log.Frontier, childFirst.Log.Frontier);
     }
 
     [Theory, InlineData(1), InlineData(2), InlineData(3), InlineData(4)]
