@@ -154,12 +154,18 @@ internal sealed class OpenObjects(
             known.WasUsed = true;
             return known;
         }
+        var opened = OpenAlone(id);
+        OpenDependencies(opened);
+        return opened;
+    }
+
+    private ObjectDriver OpenAlone(ContentHash id)
+    {
         ObjectDriver opened = new StoredPart(journal, id).Terms is { } terms ? new PartialCopyDriver(id, terms, this) : DamageRecovery.Load(id, this);
         _open.Add(id, opened);
         Loading.OnLoaded(id);
         Unloaded.OnLoaded(opened);
         notifySessions(opened);
-        OpenDependencies(opened);
         if (IsQuiet(id)) ScheduleIdleScan();
         return opened;
     }
@@ -275,9 +281,17 @@ internal sealed class OpenObjects(
     }
 
     /// <summary>Opens the objects that an object depends on for validation, and requests the missing ones from peers.</summary>
+    public void OpenDependencies(ObjectDriver dependent)
+    {
+        // A peer decides how long a chain of dependencies is, so a recursion could overflow the stack.
+        Queue<ObjectDriver> opened = [];
+        OpenDirectDependencies(dependent, opened);
+        while (opened.TryDequeue(out var next)) OpenDirectDependencies(next, opened);
+    }
+
     // The number of dependencies is limited, because anyone who can write to a public set could make it refer to any number of objects.
     // An entry that needs an object beyond the limit stays unvalidated.
-    public void OpenDependencies(ObjectDriver dependent)
+    private void OpenDirectDependencies(ObjectDriver dependent, Queue<ObjectDriver> opened)
     {
         foreach (var id in dependent.References)
         {
@@ -291,8 +305,13 @@ internal sealed class OpenObjects(
             dependentsOfId.Add(dependent);
             dependent.OpenedDependencies.Add(id);
             EndExpecting(id);
-            if (!_open.ContainsKey(id)) _dependenciesOnly.Add(id);
-            GetOrOpen(id);
+            if (FindOpen(id) is { } known)
+            {
+                known.WasUsed = true;
+                continue;
+            }
+            _dependenciesOnly.Add(id);
+            opened.Enqueue(OpenAlone(id));
         }
     }
 
