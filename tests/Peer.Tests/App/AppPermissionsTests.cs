@@ -1,5 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Actors.Tests;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
@@ -23,6 +24,20 @@ public sealed class AppPermissionsTests : PermissionsContract
         Assert.Throws<InvalidOperationException>(() => app.List<Todo>("todos", rules));
         Assert.Throws<InvalidOperationException>(() => app.Log<Todo>("todos", rules));
         await Assert.ThrowsAsync<InvalidOperationException>(() => app.TextAsync("notes", rules));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Creating_permissions_that_manage_themselves_warns()
+    {
+        var app = Start("ann");
+        await app.CapabilitiesAsync("safe", Permissions);
+        Assert.Empty(Warnings);
+
+        await app.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["add"] = ["lead"], ["admin"] = ["lead"], ["lead"] = ["admin"] });
+        await app.SpaceAsync("shop", space => space with { Capabilities = new Dictionary<string, IReadOnlyList<string>> { ["admin"] = ["admin"] } });
+
+        await Eventually.Holds(() => Task.FromResult(Warnings.Count == 2), "both calls have warned");
+        Assert.All(Warnings, warning => Assert.Contains("'admin' manages itself", warning, StringComparison.Ordinal));
     }
 
     private sealed class User(HhsPeer app) : IUser

@@ -11,6 +11,18 @@ namespace Hhs.Peer.Tests.Calls;
 /// <summary>Grants and revocations that apply at once, as a page makes them.</summary>
 public sealed class PermissionCallsTests : Apps
 {
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_page_that_creates_a_permission_which_manages_itself_gets_a_warning()
+    {
+        var page = Ended(new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync));
+        List<string> warnings = [];
+        page.Logged += warnings.Add;
+
+        await IdAsync(page, "peer.named", ("name", "team"), ("type", "capabilities"), ("capabilities", Literal.Map.Of(("admin", new Literal.Array("admin")))));
+
+        Assert.Contains("'admin' manages itself", Assert.Single(warnings), StringComparison.Ordinal);
+    }
+
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_manager_in_a_page_grants_and_revokes_in_an_object_that_another_page_has_created()
     {

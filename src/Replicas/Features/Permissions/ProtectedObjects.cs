@@ -67,10 +67,14 @@ internal sealed class ProtectedObjects(IPersonHost host, Func<Action, Cancellati
         return managers.Length == 0 ? create : create.With(RefAdvanceField, new Literal.Array(managers));
     }
 
-    /// <summary>Applies the current permissions to a new object, if this device has made a change of them that must apply at once.</summary>
+    /// <summary>
+    /// Warns if a new object defines unsafe permissions.
+    /// Applies the current permissions to it, if this device has made a change of them that must apply at once.
+    /// </summary>
     /// <remarks>Until its first advance, an object knows no grant. Apps that advance by themselves keep deciding when that happens.</remarks>
     public async Task OnCreatedAsync(ObjectHandle created, Literal.Map create)
     {
+        if (ManagerCycles.WarningFor(create) is { } warning) created.Host.Runtime.Warn(warning);
         if (ReferenceOf(create) is not { } id) return;
         if (!await ReadStoreAsync(() => host.Journal.TryGetSetting(StoreKeys.AppliedAtOnce + id, out _)).ConfigureAwait(false)) return;
         try

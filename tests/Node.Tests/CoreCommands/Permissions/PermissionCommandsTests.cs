@@ -6,6 +6,17 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class PermissionCommandsTests
 {
     [Fact]
+    public async Task Creating_a_permission_that_manages_itself_warns()
+    {
+        using var data = new DataFolder();
+
+        var created = await data.HhsAsync("create", "caps", "team", "--cap", "admin=admin");
+
+        Assert.Equal(ExitCode.Ok, created.Code);
+        Assert.Single(created.Errors.Split('\n'), line => line.Contains("'admin' manages itself", StringComparison.Ordinal));
+    }
+
+    [Fact]
     [Trait("Category", "Long")]
     public async Task Only_holders_of_a_permission_can_write_and_the_refusal_names_the_permission()
     {
