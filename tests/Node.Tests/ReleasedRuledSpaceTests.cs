@@ -5,6 +5,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Tests;
+using Hhs.Node.Output;
 
 namespace Hhs.Node.Tests;
 
@@ -25,6 +26,39 @@ public sealed class ReleasedRuledSpaceTests
         Assert.True((await PostAsync(forum, "updated")).IsLive);
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_released_member_obeys_the_rules_and_still_reads_and_writes_after_another_guest_is_removed()
+    {
+        string released = ReleasedProgram.Since(3094, "spaces with rules");
+        var cancel = TestContext.Current.CancellationToken;
+        using var data = new DataFolder();
+        var settings = new HhsSettings { Introduce = false, Objects = new() { FetchTimeout = Hang.Wait } };
+        await using var ann = await HhsNode.StartAsync(settings with { Listen = [new("ws://127.0.0.1:0")] });
+        await using var bob = await HhsNode.StartAsync(settings);
+        var anns = await ann.RuledSpaceAsync<Forum>("forum", Rules, cancel: cancel);
+        var group = (await anns.SpaceAsync(cancel)).Object;
+        string invitation = await anns.InviteAsync(MemberRight.Write, uses: 5, cancel: cancel);
+        await JoinAsync(released, data, invitation, "--name", "forum");
+        await Eventually.Holds(async () => (await group.MembersAsync(cancel)).Count == 2, "Ann has heard of the released guest");
+        var guest = (await group.MembersAsync(cancel)).Single(member => member.Right == MemberRight.Write).Person;
+
+        var bobs = await bob.JoinSpaceAsync<Forum>("forum", invitation, cancel: cancel);
+        Assert.True(await (await PostAsync(bobs, "before-the-removal")).WhenFinalAsync(cancel));
+        await group.RemoveMemberAsync(await bob.Devices.PersonIdAsync(cancel), cancel);
+        await PostAsync(anns, "after-the-removal");
+        await JoinAsync(released, data, "forum");
+
+        string shown = await RunAsync(released, data, ExitCode.Ok, "show", "forum");
+        Assert.Contains("before-the-removal", shown, StringComparison.Ordinal);
+        Assert.Contains("after-the-removal", shown, StringComparison.Ordinal);
+        Assert.Contains("Post in your own name.", await OldPostAsync("somebody", ExitCode.Refused), StringComparison.Ordinal);
+        await OldPostAsync($"{guest}", ExitCode.Ok);
+        await JoinAsync(released, data, "forum");
+        await Eventually.Holds(async () => (await anns.ReadFinalAsync(maps => maps.Posts, cancel)).ContainsKey("old"), "the guest's post is final");
+
+        Task<string> OldPostAsync(string by, int code) => RunAsync(released, data, code, "tx", "forum", "--do", $$"""Posts put old {"by":"{{by}}"}""");
+    }
+
     // Ann and Bob post, and the released guest syncs both posts.
     private static async Task ShareAsync(string released, DataFolder guestData, CancellationToken cancel)
     {
@@ -39,19 +73,22 @@ public sealed class ReleasedRuledSpaceTests
         var group = (await anns.SpaceAsync(cancel)).Object;
         await PostAsync(anns, "before");
 
-        await OldJoinAsync(await anns.InviteAsync(MemberRight.Write, cancel: cancel), "--name", "forum");
+        await JoinAsync(released, guestData, await anns.InviteAsync(MemberRight.Write, cancel: cancel), "--name", "forum");
         await Eventually.Holds(async () => (await group.MembersAsync(cancel)).Count == 2, "Ann has heard of the released guest");
         var bobs = await bob.JoinSpaceAsync<Forum>("forum", await anns.InviteAsync(MemberRight.Write, cancel: cancel), cancel: cancel);
         Assert.True(await (await PostAsync(bobs, "after")).WhenFinalAsync(cancel));
-        await OldJoinAsync("forum");
+        await JoinAsync(released, guestData, "forum");
+    }
 
-        async Task OldJoinAsync(params string[] what)
-        {
-            string[] wait = ["--until-synced", "--timeout", $"{Hang.Wait.TotalSeconds}"];
-            await using var hhs = HhsProcess.StartOther(released, ["join", .. what, .. wait, "--json", "--data", guestData.Path]);
-            await hhs.Output.ReadToEndAsync(cancel);
-            Assert.True(await hhs.EndAsync() == 0, hhs.Errors);
-        }
+    private static Task<string> JoinAsync(string released, DataFolder data, params string[] what) =>
+        RunAsync(released, data, ExitCode.Ok, ["join", .. what, "--until-synced", "--timeout", $"{Hang.Wait.TotalSeconds}"]);
+
+    private static async Task<string> RunAsync(string released, DataFolder data, int code, params string[] arguments)
+    {
+        await using var hhs = HhsProcess.StartOther(released, [.. arguments, "--json", "--data", data.Path]);
+        string output = await hhs.Output.ReadToEndAsync(TestContext.Current.CancellationToken);
+        Assert.True(await hhs.EndAsync() == code, output + hhs.Errors);
+        return output + hhs.Errors;
     }
 
     private static async Task<TransactionOutcome> PostAsync(IRuledSpace<Forum> forum, string key)

@@ -6,7 +6,7 @@ namespace Hhs.Node.Tests;
 
 /// <summary>The data folder of each release, with every kind of object, shows what that release showed.</summary>
 /// <remarks>
-/// Each file in <c>ReleasedStores</c> has a folder, and the release's output in <c>expected.txt</c>. A line <c>== TITLE</c> begins the output of a command.
+/// A release's file in <c>ReleasedStores</c> has a folder, and its output in <c>expected.txt</c>. A line <c>== TITLE</c> begins the output of a command.
 /// Today's JSON may have more fields. The keys in these folders protect nothing.
 /// </remarks>
 [Trait("Category", "Long")]
@@ -17,10 +17,10 @@ public sealed class ReleasedStoreTests : IDisposable
     public void Dispose() => _data.Dispose();
 
     [Fact(Timeout = Hang.Test)]
-    public Task The_store_of_the_previous_release_opens_with_all_its_data() => AssertUnchangedAsync("c818b2a0");
+    public Task The_store_of_the_previous_release_opens_with_all_its_data() => AssertUnchangedAsync("3a9af6486");
 
     [Theory(Timeout = Hang.Test)]
-    [InlineData("0e7bc9d"), InlineData("6171b5a"), InlineData("3dc5460f"), InlineData("b3dc385e"), InlineData("0bc3fe50")]
+    [InlineData("0e7bc9d"), InlineData("6171b5a"), InlineData("3dc5460f"), InlineData("b3dc385e"), InlineData("0bc3fe50"), InlineData("c818b2a0")]
     public Task The_store_of_an_older_release_opens_with_all_its_data(string release) => AssertUnchangedAsync(release);
 
     private async Task AssertUnchangedAsync(string release)

@@ -24,10 +24,24 @@ internal static class ReleasedProgram
     public static string Before(int commits, string feature)
     {
         string program = Any();
-        using var asked = Process.Start(new ProcessStartInfo(program, "--version") { RedirectStandardOutput = true })!;
-        var version = Version.Parse(asked.StandardOutput.ReadToEnd().Trim().Split('+', '-')[0]);
+        var version = VersionOf(program);
         var first = new Version(0, 1, commits);
         Assert.SkipUnless(version < first, $"this needs a release without {feature}: one before {first}, and HHS_RELEASED is {version}");
         return program;
+    }
+
+    /// <summary>One that has a feature, which came with version 0.1.<paramref name="commits"/>.</summary>
+    public static string Since(int commits, string feature)
+    {
+        string program = Any();
+        var version = VersionOf(program);
+        Assert.SkipWhen(version < new Version(0, 1, commits), $"this needs a release with {feature}, and HHS_RELEASED is {version}");
+        return program;
+    }
+
+    private static Version VersionOf(string program)
+    {
+        using var asked = Process.Start(new ProcessStartInfo(program, "--version") { RedirectStandardOutput = true })!;
+        return Version.Parse(asked.StandardOutput.ReadToEnd().Trim().Split('+', '-')[0]);
     }
 }

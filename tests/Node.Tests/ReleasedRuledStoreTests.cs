@@ -1,0 +1,54 @@
+using System.IO.Compression;
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Spaces;
+
+namespace Hhs.Node.Tests;
+
+/// <summary>A space with rules, as release 3a9af6486 stored it after a member's removal and an amendment.</summary>
+/// <remarks>The archive has the folder of Ann's node, which seals. One loan was rolled back. The keys protect nothing.</remarks>
+[Trait("Category", "Long")]
+public sealed class ReleasedRuledStoreTests
+{
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_stored_space_keeps_its_verdicts_rules_and_file_and_admits_a_newcomer()
+    {
+        using var data = new DataFolder();
+        await ZipFile.ExtractToDirectoryAsync(Path.Join(AppContext.BaseDirectory, "ReleasedStores", "3a9af6486-town.zip"), data.Path);
+        await using var ann = await HhsNode.StartAsync(new() { DataDirectory = data.Path, Introduce = false, Listen = [new("ws://127.0.0.1:0")] });
+        var anns = await ann.RuledSpaceAsync<Town>("town");
+        Assert.Equal(["hello", "plan"], await FinalPostsAsync(anns));
+        await AssertVerdictsAsync(anns);
+        var plan = await anns.Map(town => town.Posts).GetAsync("plan");
+        using var file = new StreamReader(await ann.Attachments.OpenAsync(plan!.File!));
+        Assert.Equal(new string('x', 90_000), await file.ReadToEndAsync());
+
+        await using var dan = await HhsNode.StartAsync(new() { Introduce = false, Objects = new() { FetchTimeout = Hang.Wait } });
+        var dans = await dan.JoinSpaceAsync<Town>("town", await anns.InviteAsync(MemberRight.Write));
+        string author = await dans.AuthorAsync();
+        var later = await dans.TransactAsync((town, tx) => tx.Put(town.Posts, "later", new(author, "text")));
+
+        Assert.True(await later.WhenFinalAsync());
+        Assert.Equal(["hello", "later", "plan"], await FinalPostsAsync(dans));
+        await AssertVerdictsAsync(dans);
+    }
+
+    private static async Task<string[]> FinalPostsAsync(IRuledSpace<Town> space) =>
+        [.. (await space.ReadFinalAsync(town => town.Posts)).Keys.Order(StringComparer.Ordinal)];
+
+    private static async Task AssertVerdictsAsync(IRuledSpace<Town> space)
+    {
+        Assert.Equal(Ann, (await space.ReadFinalAsync(town => town.Loans))["drill"].By);
+        Assert.Single(await space.ReviewAsync());
+        Assert.Equal("Write in your own name.", await space.WhyRefusedAsync((town, tx) => tx.Put(town.Posts, "forged", new("other", "text"))));
+    }
+
+    private sealed record Post(string By, string Text, Attachment? File = null);
+
+    private sealed record Loan(string By);
+
+    private sealed record Town(MapMember<Post> Posts, MapMember<Loan> Loans);
+
+    private const string Ann = "AVHAGf9OO1X0LYCCcrSFzihbsupXH+jOz63MXomFUCw=";
+}
