@@ -11,6 +11,14 @@ fail() {
   exit 1
 }
 
+# Takes the id of a background job, and the name of its log.
+finish() {
+  wait "$1"
+  local status=$?
+  cat "artifacts/$2.log"
+  return $status
+}
+
 # Compilers run for minutes only. Without profiling themselves, and with room between two collections, they take a third less processor time.
 compile() {
   DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=400 DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 \
