@@ -43,7 +43,6 @@ internal sealed class Devices : IAsyncDisposable
         await from.PrivateIndex.UpdateAsync();
         foreach (var id in ids.Length > 0 ? ids : PrivateObjects.In(from.Journal))
         {
-            // An import returns once its last entry is stored, so that must be a new one.
             var news = await (await from.OpenAsync(id, Cancel)).LogAsync(Cancel).Where(entry => !to.Journal.Contains(id, entry.Hash)).ToListAsync(Cancel);
             if (news.Count > 0) await to.Objects.TakeAsync(id, news, null, Cancel);
         }

@@ -189,6 +189,32 @@ public sealed class StolenDeviceTests : IAsyncLifetime
         Assert.Equal([_laptop.KeyId], members.Single(one => one.Person == PersonOf(_laptop)).Devices);
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_revocation_looks_for_an_object_that_the_thief_has_removed_from_the_list()
+    {
+        var diary = await TextAsync(_tablet, "diary", "zebras");
+        await _tablet.PrivateIndex.UpdateAsync();
+        await _tablet.PrivateIndex.StopAsync();
+        await _tablet.PrivateIndex.Home.WriteAsync([($"{diary} {_tablet.KeyId}", null)]);
+        await _laptop.Runtime.Host.ImportAsync(_home, await (await _tablet.OpenAsync(_home, Cancel)).LogAsync(Cancel).ToListAsync(Cancel));
+
+        var removal = new DeviceRemoval(_laptop.Runtime.Host, _laptop.PrivateIndex.Home, OwnDevices.ParsePhrase(_words));
+
+        Assert.Equal(diary, Assert.Single((await removal.RunAsync(_tablet.KeyId, Cancel)).Elsewhere).Id);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_copy_of_a_moved_object_leaves_out_a_member_who_is_shut_out()
+    {
+        var eve = await _devices.MemberAsync(_tablet, _notes);
+        await (await _laptop.OpenAsync(_notes, Cancel)).ApplyAsync(Revocation(), Cancel);
+        await CarryAsync(_tablet, _laptop, _notes);
+
+        var moved = Assert.Single(await _laptop.Devices.UseNewWordsAsync(RecoveryPhraseWords.New(), move: true, [PersonOf(eve)], Cancel));
+
+        Assert.Equal([PersonOf(eve)], moved.LeftOut);
+    }
+
     private MemberSecret Phrase => new(OwnDevices.ParsePhrase(_words));
 
     private MemberMessages.Decide Revocation() => new(new Change.Strikes(DeviceRevocation.Create(Phrase, _tablet.KeyId.ToString())));

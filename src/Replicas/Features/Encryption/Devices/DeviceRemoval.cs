@@ -30,7 +30,9 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         var homeId = HomeFirstEntries.Create(_person).Hash;
         if (home.Id == homeId) await TryUpdateHomeAsync().ConfigureAwait(false);
         var record = await home.ReadAsync(homeId).ConfigureAwait(false);
-        var keys = SameDevice.KeysOf(await home.ReadHistoryAsync(homeId).ConfigureAwait(false), device);
+        var history = await home.ReadHistoryAsync(homeId).ConfigureAwait(false);
+        var keys = SameDevice.KeysOf(history, device);
+        HomeObject[] listed = [.. record.Objects.UnionBy(NotDeletedByOthers(history, keys), one => one.Id)];
         var revokedKeys = await RequireOwnKeysAsync(keys, device, record).ConfigureAwait(false);
         cancel.ThrowIfCancellationRequested();
 
@@ -39,13 +41,13 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         var objects = await RemoveFromAllAsync(local, keys, revokedKeys).ConfigureAwait(false);
         if (_fetch.IsStored(homeId)) await RevokeAsync(await host.FollowAsync(homeId).ConfigureAwait(false), revokedKeys).ConfigureAwait(false);
         // The missing objects cannot be left to the user's other devices, because they may not have those objects either.
-        await _fetch.FetchAsync(record.Objects.Where(_fetch.ShouldFetch)).ConfigureAwait(false);
+        await _fetch.FetchAsync(listed.Where(_fetch.ShouldFetch)).ConfigureAwait(false);
         objects.AddRange(await RemoveFromAllAsync(home.Objects.Except(local), keys, revokedKeys).ConfigureAwait(false));
 
         await NameObjectsAsync(record, await home.ReadAsync(homeId).ConfigureAwait(false)).ConfigureAwait(false);
         objects = objects.ConvertAll(one => one with { Object = _fetch.WithLocalName(one.Object.Id) });
         HomeField[] written = [.. record.Fields.Where(field => keys.Contains(field.Device))];
-        return new(objects, [.. record.Objects.Where(one => !_fetch.IsStored(one.Id))], written);
+        return new(objects, [.. listed.Where(one => !_fetch.IsStored(one.Id))], written);
     }
 
     /// <summary>Revokes a device as <see cref="RunAsync"/> does, and returns the ids of the objects that the device can no longer read.</summary>
@@ -57,6 +59,14 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
             $"{one.Object.Name ?? one.Object.Id.ToString()}: {one.FailureReason}")];
         if (left.Length > 0) throw HhsException.Invalid($"the device is not removed from {string.Join("; ", left)}. It is removed from your other objects");
         return objects.Select(one => one.Object.Id).ToArray();
+    }
+
+    // A thief can remove objects from the list, to keep them from the revocation. So only the removals of the user's other devices count.
+    private static IEnumerable<HomeObject> NotDeletedByOthers(HomeRecord history, IReadOnlySet<KeyId> lostKeys)
+    {
+        var byOthers = history.Removals.Where(removal => history.Devices.HasCard(removal.Device) && !lostKeys.Contains(removal.Device));
+        var remaining = history.Fields.ExceptBy(byOthers.Select(removal => removal.Field), field => field.Name);
+        return history.Objects.IntersectBy(remaining.Select(field => field.Object), one => one.Id);
     }
 
     private async Task TryUpdateHomeAsync()

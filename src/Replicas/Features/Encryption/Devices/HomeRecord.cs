@@ -19,6 +19,9 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
     /// <summary>The objects that are listed by other people, whom a stolen device has made members.</summary>
     public IReadOnlyList<ContentHash> ListedByStrangers { get; private init; } = [];
 
+    /// <summary>In a result of <see cref="ReadHistoryAsync"/>, each removed field with the device that removed it.</summary>
+    public IReadOnlyList<(string Field, KeyId Device)> Removals { get; private init; } = [];
+
     /// <summary>The names that the user has given to people and devices.</summary>
     public HomeNames Names => new(this);
 
@@ -41,12 +44,16 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
         var entries = log.Entries;
         var operations = await OrEmptyAsync(home.AskAsync<IReadOnlyList<Literal?>>(new MemberMessages.GetOperations(entries))).ConfigureAwait(false);
         var read = new List<HomeField?>();
+        var removals = new List<(string, KeyId)>();
         foreach (var (entry, operation) in entries.Zip(operations))
         {
-            if ((operation as Literal.Map)?["fields"] is not Literal.Map written) continue;
+            var fields = (operation as Literal.Map)?["fields"];
+            if (fields is Literal.Array removed)
+                removals.AddRange(removed.Items.ToArray().OfType<Literal.String>().Select(name => (name.Value, log.AuthorOf(entry))));
+            if (fields is not Literal.Map written) continue;
             foreach (var (name, value) in written.Entries) read.Add(HomeField.Read(name, value, log.AuthorOf(entry)));
         }
-        return From(read, log);
+        return From(read, log) with { Removals = removals };
     }
 
     /// <summary>Returns the fields of one kind, such as <c>person</c>.</summary>
