@@ -11,7 +11,10 @@ internal sealed class KeyPolicy(SealedObject obj, RightsJudge judge)
     private readonly Dictionary<string, KeyRecipient?> _devices = [], _links = [];
 
     /// <summary>Finds the members who get no keys until a manager decides.</summary>
-    public DisputedMembers Disputes { get; } = new(obj, judge);
+    public DisputedMembers Disputes => field ??= new(obj, judge, Decisions);
+
+    /// <summary>Finds the managers' entries that admit nobody to new keys.</summary>
+    public DisputedDecisions Decisions { get; } = new(obj, judge);
 
     /// <summary>Finds the removals that require a new key.</summary>
     public RotationTriggers Removals { get; } = new(obj, judge);
@@ -43,9 +46,10 @@ internal sealed class KeyPolicy(SealedObject obj, RightsJudge judge)
 
     private KeyRecipient? DecideLink(string id)
     {
-        if (judge.OpeningOf(id, _at) is not { } opening || !Disputes.IsTrustedDecision(opening)) return null;
+        if (judge.OpeningOf(id, _at) is not { } opening || !Decisions.IsTrusted(opening)) return null;
         // A void closing may have been right, for example because the link had leaked.
-        if (Disputes.NotUndone(SealedTags.Closed, id).Any()) return null;
+        // But a former manager can copy any opening to an old version, and close it there.
+        if (Decisions.NotUndone(SealedTags.Closed, id).Any(closing => obj.Scope.Log.Precedes(opening, closing))) return null;
         var link = new MemberRoster(obj, _at).LinkOf(id)!;
         if (link.Used >= link.Terms.Uses || judge.Of(link.Maker, _at) < Right.Manage) return null;
         // Each device that made or used the link has its secret, and so gets every key that the link gets.

@@ -15,6 +15,7 @@ internal sealed class RightsJudge
     private readonly SealedObject _obj;
     private readonly DagLog _log;
     private readonly int[] _latestRevocations;
+    private readonly Dictionary<int, DagVersion> _undosByStrike = [];
     private readonly Dictionary<AnswerKey, bool> _answers = [];
     // The answers of a judge with fewer revocations. They still hold for the entries of that judge's version.
     private readonly (DagVersion Version, Dictionary<AnswerKey, bool> Answers) _inherited = (DagVersion.Empty, []);
@@ -112,8 +113,13 @@ internal sealed class RightsJudge
     /// A revocation from a device that was months out of date cancels months of honest writes.
     /// The undo restores only the writes in its own history, because the others may come from a thief.
     /// </remarks>
-    public bool IsStrikeUndoneFor(int strike, DagVersion at) =>
-        UndoEntriesOf(strike).Any(undo => _obj.Owners.ContainsKey(_obj.AuthorOf(undo)) && _log.Includes(_log.VersionOf(undo), at));
+    public bool IsStrikeUndoneFor(int strike, DagVersion at)
+    {
+        if (!_undosByStrike.TryGetValue(strike, out var undos))
+            _undosByStrike[strike] = undos = _log.VersionOf([.. UndoEntriesOf(strike).Where(undo => _obj.Owners.ContainsKey(_obj.AuthorOf(undo)))]);
+        if (at.Tips is [int entry]) return _log.Includes(undos, entry);
+        return undos.Tips.ToArray().Any(undo => _log.Includes(_log.VersionOf(undo), at));
+    }
 
     private bool IsBesideDemotion(int strike, string author) =>
         !_obj.Owners.ContainsKey(author) && IsTakenBeside(strike, author, Right.Manage);
@@ -137,10 +143,12 @@ internal sealed class RightsJudge
         return isClosed ? null : opening;
     }
 
-    // Returns true if a manager wrote the entry and no owner has undone it.
-    // The right is checked at the entry's own version, not at its predecessors.
-    // So the number of predecessors does not matter: a removal of the manager applies if it is before the entry or concurrent with it.
-    private bool IsByManager(int entry) =>
+    /// <summary>Returns true if a manager wrote the entry and no owner has undone it.</summary>
+    /// <remarks>
+    /// The right is checked at the entry's own version, not at its predecessors.
+    /// So the number of predecessors does not matter: a removal of the manager applies if it is before the entry or concurrent with it.
+    /// </remarks>
+    public bool IsByManager(int entry) =>
         Once(Question.IsByManager, entry, () => Manages(_obj.AuthorOf(entry), _log.VersionOf(entry)) && !IsUndone(entry));
 
     private bool IsJoinValid(DeviceClaim join) => IsLinkOpenAt(join) && !IsUndone(join.Entry);

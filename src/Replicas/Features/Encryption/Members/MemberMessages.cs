@@ -177,10 +177,10 @@ internal static class MemberMessages
         // If the person has only joined by invitation, a manager also grants the right explicitly.
         // A right that comes only from an invitation is lost if that invitation turns out to have been closed concurrently.
         bool isGuest = judge.Of(members.WritingKey.Id, at) >= Right.Manage && !obj.Owners.ContainsKey(person) && !new MemberRoster(obj, at).IsAdded(person);
-        var disputes = judge.KeyPolicy.Disputes;
+        var policy = judge.KeyPolicy;
         var present = judge.OfPerson(person, at);
-        bool isRoleDisputed = (right, present) is (Right.Manage, Right.Manage) && !disputes.IsAppointed(person);
-        if (isGuest || present < right || isRoleDisputed || disputes.IsShutOut(person)) changes.Add(new Change.GrantRight(person, right));
+        bool isRoleDisputed = (right, present) is (Right.Manage, Right.Manage) && !policy.Decisions.IsAppointed(person);
+        if (isGuest || present < right || isRoleDisputed || policy.Disputes.IsShutOut(person)) changes.Add(new Change.GrantRight(person, right));
         // Add only the device certificates (cards) that are not registered yet.
         // A former member's devices are still registered, but the devices of a guest who joined by invitation are not.
         var missing = cards.Where(card => judge.DeviceOf(card.Device.KeyId.ToString(), at) != (person, Right.Own));

@@ -173,7 +173,8 @@ public sealed class RemovalSecrecyTests
     {
         _log.Add(_max, Right.Manage);
         var opened = _log.Invite("link");
-        _log.Decide(_max.Device, _log.Decide(_max.Device, opened, Admission(_eve, Right.Read)), _eve.Removal);
+        _log.Decide(_max.Device, opened, Admission(_eve, Right.Read));
+        _log.Decide(_max.Device, _log.Run(_eve, new LinkMessages.AskToWrite(User.SeedOf("link"))), _eve.Removal);
         _log.Decide(Ann.Device, opened, _max.Removal);
         _log.JoinOn(opened, _eve, "link");
         AssertNextPostIsSecret();
@@ -222,6 +223,43 @@ public sealed class RemovalSecrecyTests
         _log.Decide(_eve.Person, joined, _eve.Strike);
         _log.Join(_alias, "link");
         AssertNextPostIsSecret();
+        Assert.True(_log.Opens(_log.Post(Ann), _bob.Device));
+    }
+
+    [Fact]
+    public void A_thiefs_late_grant_gives_no_key_after_the_device_that_revoked_her_is_revoked_too()
+    {
+        User tablet = AddTablet(), laptop = new(Ann.Person, User.SecretOf("laptop"));
+        var before = _log.Add(laptop, Right.Read);
+        _log.Decide(laptop.Device, before, tablet.Strike);
+        _log.Decide(_eve.Device, _log.Decide(tablet.Device, before, Admission(_eve, Right.Read)), tablet.Strike);
+        _log.Decide(Ann.Person, _log.Heads, laptop.Strike);
+        AssertNextPostIsSecret();
+    }
+
+    [Fact]
+    public void A_thief_gets_no_key_by_undoing_the_closing_of_an_old_invitation()
+    {
+        var tablet = AddTablet();
+        var opened = _log.Invite("link");
+        var closed = _log.Decide(Ann.Device, opened, new Change.Closes(_link.Id));
+        _log.Decide(Ann.Device, closed, tablet.Strike);
+        _log.Decide(tablet.Device, closed, new Change.UndoEntry(closed[0]));
+        _log.JoinOn(opened, _eve, "link");
+        AssertNextPostIsSecret();
+    }
+
+    [Theory]
+    [InlineData(true), InlineData(false)]
+    public void A_removed_manager_ends_neither_a_later_invitation_nor_the_access_of_its_guest(bool aimsAtGuest)
+    {
+        var old = _log.Add(_max, Right.Manage);
+        _log.Remove(_max);
+        _log.Invite("link");
+        _log.Join(_bob, "link");
+        old = _log.Decide(_max.Device, old, [_log.Opening("link"), .. Admission(_bob, Right.Read)]);
+        _log.Decide(_max.Device, old, aimsAtGuest ? _bob.Removal : new Change.Closes(_link.Id));
+        Assert.Empty(Roster.SpentLinks);
         Assert.True(_log.Opens(_log.Post(Ann), _bob.Device));
     }
 
