@@ -141,7 +141,10 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
         {
             if (!await WaitForEntriesAsync().ConfigureAwait(false)) return;
             while ((await peer.Attachments.LocalOnlyAsync(id, cancel).ConfigureAwait(false)).Count > 0)
+            {
+                if (await peer.Loop.GetAsync(() => GivesUpUpload(id)).ConfigureAwait(false)) break;
                 await Task.Delay(RetryInterval, cancel).ConfigureAwait(false);
+            }
             // The search for attachments reads the object, and so can find damaged entries, which the peers must send again.
             if (peer.Journal.QuarantinedOf(id) > 0) await WaitForEntriesAsync().ConfigureAwait(false);
         }
@@ -188,13 +191,15 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
         }
     }
 
-    private bool MayStop(ContentHash id, PeerSyncGoal goal)
+    private bool MayStop(ContentHash id, PeerSyncGoal goal) => goal.IsMet() || (peer.Replicas.ProgressOf(id) is { Untaken: > 0 } && GivesUpUpload(id));
+
+    private bool GivesUpUpload(ContentHash id)
     {
         if (!_removals.TryGetValue(id, out var removal)) _removals[id] = removal = new(peer.Replicas, id, WarnOfRemoval);
-        return goal.IsMet() || removal.IsOver();
+        return removal.IsOver();
 
         void WarnOfRemoval() => peer.Replicas.Log(
-            $"this device was removed from {NamesOf([id])}, and no peer has taken all of its later changes. Export them if you need them");
+            $"this device was removed from {NamesOf([id])}, and no peer has taken all of its later changes and files. Export them if you need them");
     }
 
     private const int NamesShownMax = 5;

@@ -1,5 +1,6 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
+using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;
 
@@ -21,9 +22,9 @@ internal sealed class SkippedEntries(SyncSettings settings)
     /// <summary>Returns true if the sync with the peer is complete without the entry.</summary>
     public bool IsUnwanted(PeerId peer, ContentHash entry) => Contains(peer, entry) && !_withWantedEntries.Contains(peer);
 
-    /// <summary>Returns those of the peer's heads that the sync must wait for.</summary>
+    /// <summary>Returns those of the peer's heads that the sync must wait for. A part of a larger frontier stays whole, because its size marks it.</summary>
     public Position WithoutUnwanted(PeerId peer, Position heads) =>
-        _byPeer.ContainsKey(peer) ? Position.Of([.. heads.Where(head => !IsUnwanted(peer, head))]) : heads;
+        _byPeer.ContainsKey(peer) && heads.Count < WireLimits.HashesMax ? Position.Of([.. heads.Where(head => !IsUnwanted(peer, head))]) : heads;
 
     /// <summary>Adds an entry, and returns when the peer's entries are requested again. That is soon if the entry is wanted.</summary>
     public TimeSpan Add(PeerId peer, ContentHash entry, bool isWanted, TimeSpan now)

@@ -74,6 +74,29 @@ public sealed class RemovedMemberUploadTests
     }
 
     [Fact]
+    public void The_allowances_of_many_removed_persons_have_a_total()
+    {
+        var policy = PolicyOf(_relay);
+        policy.Judge([_old.Decide(EvesPhone, new Change.Closes(Link.Id))], null, null);
+        var skipped = Enumerable.Range(0, 9).Select(i =>
+        {
+            var (person, device) = (SecretOf(10 + i), SecretOf(20 + i));
+            var join = _old.Join(person, device, Link);
+            Entry[] entries = [_old.Decide(EvesPhone, new Change.Takes(person.Id, Right.Read)), join, .. _old.Junk(device, 1, join, 960_000)];
+            return policy.Judge(entries, null, null).Skipped.Count;
+        });
+        Assert.Equal([0, 0, 0, 0, 0, 0, 0, 0, 1], skipped.ToArray());
+    }
+
+    [Fact]
+    public void A_guests_writes_that_arrive_with_the_join_need_no_allowance()
+    {
+        var device = SecretOf(11);
+        var join = _old.Join(SecretOf(10), device, Link);
+        Assert.Empty(PolicyOf(_relay).Judge([join, .. _old.Junk(device, 4, join)], null, device.Signing.KeyId).Skipped);
+    }
+
+    [Fact]
     public void Honest_peers_converge_with_a_relay_that_takes_everything_even_if_the_removed_member_has_removed_its_key()
     {
         var released = AddPeer();
@@ -340,6 +363,7 @@ public sealed class RemovedMemberUploadTests
     // The default is far less than the 30 seconds after which skipped entries are requested again anyway.
     private void Pass(int seconds = 8)
     {
+        _world.Pump();
         _world.Pass(seconds);
         Assert.Null(_world.Unfair);
     }

@@ -87,7 +87,11 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         Receive<ObjectsProtocol.Dropped>(dropped => OnDropped(dropped.Id));
         Receive<ObjectsProtocol.DropFailed>(failed => _log.Error("Object {0} could not be dropped, and will be retried: {1}", failed.Id, failed.Why));
         Receive<Terminated>(terminated => OnDeskTerminated(terminated.ActorRef));
-        Receive<SweepTick>(_ => OnSweep());
+        Receive<SweepTick>(_ =>
+        {
+            OnSweep();
+            foreach (var hosted in _book.Hosted.Where(MayChangePayer)) FindPayers(hosted, isRetry: true);
+        });
     }
 
     private sealed class Fetch(KeyId owner, ContentHash? by)
@@ -101,7 +105,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     private sealed record DeclinedStatus(ContentHash Id, int Entries);
 
-    private sealed record PayersFound(ContentHash Id, string[] Keys);
+    private sealed record PayersFound(ContentHash Id, string[] Keys, bool IsRetry);
 
     private sealed record AttachmentsScanned(ContentHash By, ContentHash[]? Ids, DateTimeOffset StartedAt);
 
@@ -331,7 +335,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         if (quota != RelayStop.ObjectBytes && TryFreeSpace()) return;
         if (_book.Find(id) is not { } hosted) return;
         if (hosted.Pieces is not null) Decline(hosted, quota);
-        else if (quota == RelayStop.KeyBytes && PrivateObjects.IsPrivate(_setup.Journal, id)) FindPayers(hosted);
+        else if (MayChangePayer(hosted)) FindPayers(hosted, isRetry: false);
         else Stop(hosted, quota);
 
         bool TryFreeSpace()
@@ -345,18 +349,20 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     }
 
     // A removed member could otherwise stop a private object that counts against her quota, by filling that quota with other data.
-    private void FindPayers(HostedObject hosted) =>
+    private bool MayChangePayer(HostedObject hosted) => hosted.Stopped == RelayStop.KeyBytes && PrivateObjects.IsPrivate(_setup.Journal, hosted.Id);
+
+    private void FindPayers(HostedObject hosted, bool isRetry) =>
         _objects.Ask(new ObjectsProtocol.ToObject(hosted.Id, new ObjectProtocol.Ask(new GetPayers($"{hosted.Owner}"))), ReplyTimeout).PipeTo(
             Self,
-            success: answer => new PayersFound(hosted.Id, answer is ObjectProtocol.Answered(string[] keys) ? keys : []),
-            failure: _ => new PayersFound(hosted.Id, []));
+            success: answer => new PayersFound(hosted.Id, answer is ObjectProtocol.Answered(string[] keys) ? keys : [], isRetry),
+            failure: _ => new PayersFound(hosted.Id, [], isRetry));
 
     private void OnPayersFound(PayersFound found)
     {
         if (_book.Find(found.Id) is not { Stopped: RelayStop.KeyBytes } hosted) return;
         if (!_book.TryChangeOwner(found.Id, found.Keys.Select(key => KeyId.Parse(key))))
         {
-            Stop(hosted, RelayStop.KeyBytes);
+            if (!found.IsRetry) Stop(hosted, RelayStop.KeyBytes);
             return;
         }
         _book.Resume(found.Id);

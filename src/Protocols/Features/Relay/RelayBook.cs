@@ -128,6 +128,7 @@ namespace Hhs.Protocols.Relay;
     }
 
     /// <summary>Charges an object to the first of the keys that is allowed and has room for it. Returns false if there is none.</summary>
+    /// <remarks>A fifth of the key's bytes must stay free, so that taking over an object does not stop the key's own.</remarks>
     internal bool TryChangeOwner(ContentHash id, IEnumerable<KeyId> keys)
     {
         var hosted = _hosted[id];
@@ -135,7 +136,7 @@ namespace Hhs.Protocols.Relay;
         {
             if (allowed is not null && !allowed.Contains(key)) continue;
             var usage = _usageByKey.GetValueOrDefault(key).With(hosted, 1);
-            if (usage.Objects > _quotas.ObjectsPerKeyMax || usage.Bytes > _quotas.BytesPerKeyMax) continue;
+            if (usage.Objects > _quotas.ObjectsPerKeyMax || usage.Bytes > _quotas.BytesPerKeyMax / 5 * 4) continue;
             Replace(hosted, hosted with { Owner = key });
             return true;
         }

@@ -18,6 +18,7 @@ public sealed class RemovedMemberRelayTests : IDisposable
 {
     private readonly DataFolder _relay = new(), _ann = new(), _eve = new();
     private readonly ConcurrentQueue<string> _warnings = [];
+    private readonly TaskCompletionSource _network = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public void Dispose()
     {
@@ -40,20 +41,34 @@ public sealed class RemovedMemberRelayTests : IDisposable
         }
         await RemoveEveAsync(ann);
 
-        var network = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var eve = new HhsPeer { Folder = _eve.Path, Peers = [address], Warn = _warnings.Enqueue, Connect = ConnectAsync };
         await PutLongItemsAsync(ForumOf(eve), 30);
-        network.SetResult();
+        _network.SetResult();
         await SyncAsync(eve);
 
         Assert.Contains(_warnings, warning => warning.Contains("this device was removed from 'forum'", StringComparison.Ordinal));
         await PostAsync(ann, "later");
+    }
 
-        async Task<IFrameTransport> ConnectAsync(Uri to)
+    [Fact(Timeout = Hang.Test)]
+    public async Task Without_a_relay_a_removed_members_sync_gives_up_her_later_file_with_a_warning()
+    {
+        await using var ann = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Introduce = false });
+        var files = ann.Map<Filler>("files", isPrivate: true);
+        var group = (await files.RecordAsync()).Object;
+        await using (var joining = new HhsPeer { Folder = _eve.Path })
         {
-            await network.Task;
-            return await WebSocketFrames.ConnectAsync(to);
+            await joining.Map<Filler>("files", isPrivate: true).JoinAsync(await files.InviteAsync(MemberRight.Write));
+            await Eventually.Holds(async () => (await group.MembersAsync()).Count == 2, "Eve has joined");
         }
+        await group.RemoveMemberAsync((await group.MembersAsync()).Single(member => member.Right == MemberRight.Write).Person);
+
+        await using var eve = new HhsPeer { Folder = _eve.Path, Warn = _warnings.Enqueue, Connect = ConnectAsync };
+        await eve.Map<Filler>("files", isPrivate: true).PutAsync("late", new(await eve.Attachments.AddAsync(new MemoryStream([1]), "late")));
+        _network.SetResult();
+        _ = eve.SyncAsync(Hang.Wait, TestContext.Current.CancellationToken);
+
+        await Eventually.Holds(() => _warnings.Any(warning => warning.Contains("was removed from 'files'", StringComparison.Ordinal)), "Eve is warned");
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -111,6 +126,12 @@ public sealed class RemovedMemberRelayTests : IDisposable
         await Eventually.Holds(async () => (await group.MembersAsync()).Count == 2, "Eve has joined");
         await group.RemoveMemberAsync((await group.MembersAsync()).Single(member => member.Right == MemberRight.Write).Person);
         await SyncAsync(ann);
+    }
+
+    private async Task<IFrameTransport> ConnectAsync(Uri to)
+    {
+        await _network.Task;
+        return await WebSocketFrames.ConnectAsync(to);
     }
 
     private HhsPeer Open(DataFolder folder, string relay) => new() { Folder = folder.Path, Peers = [relay], Warn = _warnings.Enqueue };

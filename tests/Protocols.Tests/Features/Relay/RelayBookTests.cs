@@ -40,7 +40,7 @@ public sealed class RelayBookTests
     {
         var book = new RelayBook(new HashSet<KeyId> { Key(1), Key(2), Key(3) }, Small);
         book.Restore(new(Id(1), Key(1), At(0)) { Bytes = 200 });
-        book.Restore(new(Id(2), Key(2), At(0)) { Bytes = 200 });
+        book.Restore(new(Id(2), Key(2), At(0)) { Bytes = 50 });
         Assert.False(book.TryChangeOwner(Id(1), [Key(4), Key(2)]));
         Assert.True(book.TryChangeOwner(Id(1), [Key(4), Key(2), Key(3)]));
         Assert.Equal(Key(3), book.Find(Id(1))!.Owner);

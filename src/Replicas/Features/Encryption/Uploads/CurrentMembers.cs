@@ -23,6 +23,12 @@ internal sealed class CurrentMembers(SealedObject obj)
         _answers.Clear();
     }
 
+    /// <summary>Forgets the answers for the devices that an admitted entry adds, because their own entries may follow in the same batch.</summary>
+    public void OnAdmitted(int entry)
+    {
+        foreach (var tag in obj.Scope.TagsOf(entry, SealedTags.Guest).Concat(obj.Scope.TagsOf(entry, SealedTags.Device))) _answers.Remove(tag.Value);
+    }
+
     /// <summary>Returns true for the key id of a device or person who may read, or of an open link.</summary>
     public bool Contains(string key)
     {

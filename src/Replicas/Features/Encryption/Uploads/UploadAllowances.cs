@@ -10,28 +10,33 @@ namespace Hhs.Actors.Private;
 /// <remarks>
 /// A current or removed member has one allowance for all devices. The person's own key has another, so that a thief cannot use it up.
 /// All other authors share one, because a removed member can invent any number of guests on an old version.
+/// The personal allowances also have a total, because a manager can remove invented persons before her own removal.
 /// </remarks>
 internal sealed class UploadAllowances(SealedObject obj, CurrentMembers members, IJournal journal)
 {
     private readonly Dictionary<string, Account> _accounts = [];
     private readonly HashSet<Account> _unsaved = [];
 
-    /// <summary>One allowance, and the key of its setting in the store.</summary>
-    public sealed class Account(string setting, int bytesMax)
+    /// <summary>One allowance, the key of its setting in the store, and the total that it also counts against.</summary>
+    public sealed class Account(string setting, int bytesMax, Account? total)
     {
         public string Setting => setting;
 
+        public Account? Total => total;
+
         public long SpentBytes { get; set; }
 
-        public bool HasRoomFor(Entry entry) => SpentBytes + OverheadOf(entry.Header) + JsonText.Write(entry.Payload).Length <= bytesMax;
+        public bool HasRoomFor(Entry entry) => OverheadOf(entry.Header) + JsonText.Write(entry.Payload).Length <= FreeBytes;
+
+        private long FreeBytes => Math.Min(bytesMax - SpentBytes, total?.FreeBytes ?? bytesMax);
     }
 
     /// <summary>Returns the allowance that pays for an author's entries.</summary>
     public Account Of(string author)
     {
         string? person = obj.Claims.Of(author, obj.Scope.Log.FrontierVersion).FirstOrDefault()?.Person;
-        if (person is not null && members.IsOrWasMember(person)) return Load($"devices {person}", BytesMax);
-        if (members.IsOrWasMember(author)) return Load($"person {author}", PersonKeyBytesMax);
+        if (person is not null && members.IsOrWasMember(person)) return LoadPersonal("devices", person, BytesMax);
+        if (members.IsOrWasMember(author)) return LoadPersonal("person", author, PersonKeyBytesMax);
         return Load("others", BytesMax);
     }
 
@@ -39,6 +44,7 @@ internal sealed class UploadAllowances(SealedObject obj, CurrentMembers members,
     {
         account.SpentBytes += OverheadOf(admitted.Header) + admitted.Payload.Length + admitted.Tags.Length;
         _unsaved.Add(account);
+        if (account.Total is { } total) Charge(total, admitted);
     }
 
     /// <summary>Stores the changed sums. Call it before the charged entries are stored, so that a crash renews no allowance.</summary>
@@ -60,10 +66,12 @@ internal sealed class UploadAllowances(SealedObject obj, CurrentMembers members,
         }
     }
 
-    private Account Load(string name, int bytesMax)
+    private Account LoadPersonal(string kind, string person, int bytesMax) => Load($"{kind} {person}", bytesMax, Load(kind, FullAllowancesMax * bytesMax));
+
+    private Account Load(string name, int bytesMax, Account? total = null)
     {
         if (_accounts.TryGetValue(name, out var account)) return account;
-        account = new($"{StoreKeys.Allowance}{obj.Id}/{name}", bytesMax);
+        account = new($"{StoreKeys.Allowance}{obj.Id}/{name}", bytesMax, total);
         if (journal.TryGetSetting(account.Setting, out var sum) && sum.Length == sizeof(long))
             account.SpentBytes = BinaryPrimitives.ReadInt64BigEndian(sum.Span);
         return _accounts[name] = account;
@@ -73,4 +81,5 @@ internal sealed class UploadAllowances(SealedObject obj, CurrentMembers members,
 
     private const int BytesMax = 1 << 20;
     private const int PersonKeyBytesMax = 64 << 10;
+    private const int FullAllowancesMax = 8;
 }

@@ -76,12 +76,13 @@ internal sealed class UploadPolicy
         _history.Remove(entry.Hash);
         // The validation refuses an entry with a false signer, or without an author.
         bool isFree = isVouched || log.Contains(entry.Hash) || _members.ClaimedSignerOf(entry) is not null;
-        if (isFree || CurrentMembers.AuthorOf(entry) is not { } author) return _local.Judge([entry], admit);
+        var account = !isFree && CurrentMembers.AuthorOf(entry) is { } author ? _allowances.Of(author) : null;
+        if (account?.HasRoomFor(entry) == false) return null;
 
-        var account = _allowances.Of(author);
-        if (!account.HasRoomFor(entry)) return null;
         var result = _local.Judge([entry], admit);
-        if (log.Contains(entry.Hash)) _allowances.Charge(account, _local.Unstored[^1]);
+        if (!log.TryIndex(entry.Hash, out int admitted)) return result;
+        _members.OnAdmitted(admitted);
+        if (account is not null) _allowances.Charge(account, _local.Unstored[^1]);
         return result;
     }
 
