@@ -238,9 +238,6 @@ namespace Hhs.Model.Types.Set;
         // A private object judges a content once, and cannot wait. An object outside the history would be known in some orders of arrival only.
         bool isPrivate = Scope.ExternalPermissions is not null;
         if (isPrivate && !IsInHistory(id, at)) return Invalid("the nested object is not in the history of the operation");
-        // A private object judges each content once, and lets none wait. So the order of arrival would decide about such an update.
-        if (Scope.ExternalPermissions is not null && !(Scope.Log.TryIndex(id, out int created) && Scope.Log.Includes(at, created)))
-            return Invalid("the nested object is not in the history of the operation");
         if (TryGetChild(id, out var child))
         {
             var inner = child.Check(payload["updatePayload"]!, at);
