@@ -39,7 +39,10 @@ public sealed class DependencyChainTests
 
     private static T Finish<T>(LoopPeer peer, Task<T> call)
     {
-        while (!call.IsCompleted) peer.Loop.Step();
+        while (!call.IsCompleted)
+        {
+            if (!peer.Loop.Step()) Thread.Yield();
+        }
         return call.GetAwaiter().GetResult();
     }
 }
