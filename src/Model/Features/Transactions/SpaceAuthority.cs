@@ -1,3 +1,4 @@
+using Hhs.Model.Settling;
 using Hhs.Model.Types.Capabilities;
 
 namespace Hhs.Model.Types.Space;
@@ -14,6 +15,9 @@ internal sealed class SpaceAuthority : IPayloadSource
     private readonly SpaceEntryReader _reader;
     private readonly DagLog _log;
     private readonly Dictionary<string, List<(int Entry, string Capability)>> _grants = new(StringComparer.Ordinal);
+    // For each entry, an early entry of its history that knows the same changes of rights. Entries with the same base share their answers.
+    private readonly List<int> _bases = [];
+    private readonly Dictionary<(string KeyId, int Base), long> _seniorities = [];
 
     public SpaceAuthority(ObjectScope space, SpaceEntryReader reader, Literal.Map create)
     {
@@ -28,13 +32,16 @@ internal sealed class SpaceAuthority : IPayloadSource
         _log.TryIndex(entry, out int number) && _reader.EntryAt(number) is SpaceEntry.Capability operation ? operation.Payload : _create;
 
     /// <summary>
-    /// Adds a log entry to the index of grants, if it is a grant.
+    /// Indexes the next entry of the log.
     /// Only the entry's index tags are read, so rebuilding the index after a restart loads no payloads.
     /// </summary>
     public void Append(int entry)
     {
+        var tags = _log.TagsOf(entry);
+        bool changesRights = tags.Any(tag => tag.Key is CapabilityTags.Barrier or CapabilityTags.Creates or CapabilityTags.Grants);
+        _bases.Add(changesRights ? entry : BaseOf(_log.PrevOf(entry)) ?? entry);
         string? pair = null, capability = null;
-        foreach (var tag in _log.TagsOf(entry))
+        foreach (var tag in tags)
         {
             if (tag.Key == CapabilityTags.Barrier) return;
             if (tag.Key == CapabilityTags.Grants) pair = tag.Value;
@@ -46,18 +53,19 @@ internal sealed class SpaceAuthority : IPayloadSource
         grants.Add((entry, capability));
     }
 
-    public bool Has(string keyId, string capability, DagVersion at, DagVersion from) => Capabilities.View(at, from).HasCapability(keyId, capability);
-
-    /// <summary>
-    /// Returns the entries in a version's history that grant a capability to the identity.
-    /// Grants of capabilities that the identity no longer holds at that version are left out.
-    /// </summary>
-    public IEnumerable<int> GrantsHeld(string keyId, DagVersion at)
+    public bool Has(string keyId, string capability, DagVersion at, DagVersion from)
     {
-        foreach (var (entry, capability) in _grants.GetValueOrDefault(keyId) ?? [])
-        {
-            if (_log.Includes(at, entry) && Has(keyId, capability, at, at)) yield return entry;
-        }
+        // A revoke outside the history can be concurrent with a version, although it follows the version's base.
+        bool knowsAllRevokes = at == from || _log.EntriesBetween(at, from, Barrier).Count == 0;
+        return Capabilities.View(knowsAllRevokes ? BaseVersionOf(at) : at, BaseVersionOf(from)).HasCapability(keyId, capability);
+    }
+
+    /// <summary>Returns the size of the shortest history among the grants to an identity, of the capabilities that it holds at a version.</summary>
+    public long SeniorityOf(string keyId, DagVersion at)
+    {
+        if (BaseOf(at.Tips) is not { } shared) return FindSeniority(keyId, at);
+        if (!_seniorities.TryGetValue((keyId, shared), out long seniority)) _seniorities.Add((keyId, shared), seniority = FindSeniority(keyId, at));
+        return seniority;
     }
 
     /// <summary>Returns the entries in a version that revoke the capability from the identity, or that delete the capability.</summary>
@@ -67,6 +75,25 @@ internal sealed class SpaceAuthority : IPayloadSource
             var payload = PayloadOf(_log.HashOf(entry));
             return payload.Text("capName") == capability && (payload.Text("action") == "delete-cap" || payload.Text("grantee") == keyId);
         });
+
+    private long FindSeniority(string keyId, DagVersion at)
+    {
+        var known = (_grants.GetValueOrDefault(keyId) ?? []).Where(grant => _log.Includes(at, grant.Entry));
+        var held = known.GroupBy(grant => grant.Capability, grant => grant.Entry).Where(grants => Has(keyId, grants.Key, at, at));
+        return held.SelectMany(grants => grants).Select(_log.HistorySizeOf).DefaultIfEmpty(Rank.NoSeniority).Min();
+    }
+
+    private DagVersion BaseVersionOf(DagVersion version) => BaseOf(version.Tips) is { } shared ? _log.VersionOf(shared) : version;
+
+    // Returns the base that all entries have, or null.
+    private int? BaseOf(ReadOnlySpan<int> entries)
+    {
+        foreach (int entry in entries)
+        {
+            if (entry >= _bases.Count || _bases[entry] != _bases[entries[0]]) return null;
+        }
+        return entries.IsEmpty ? null : _bases[entries[0]];
+    }
 
     private static readonly TagFilter Barrier = TagFilter.OfKeys(CapabilityTags.Barrier);
 }

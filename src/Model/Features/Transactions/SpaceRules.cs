@@ -204,9 +204,7 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
     {
         string author = reader.EntryAt(entry).Author;
         if (author.Length == 0 || create.IsCreator(author)) return 0;
-        long oldest = Rank.NoSeniority;
-        foreach (int grant in authority?.GrantsHeld(author, _log.VersionOf(_log.PrevOf(entry))) ?? []) oldest = Math.Min(oldest, _log.HistorySizeOf(grant));
-        return oldest;
+        return authority?.SeniorityOf(author, _log.VersionBefore(entry)) ?? Rank.NoSeniority;
     }
 }
 

@@ -2,12 +2,13 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
+using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Model.Tests.Types.Space;
 
-/// <summary>Each merge of two long branches has an order of its own, which admission computes only if the verdict can depend on it.</summary>
+/// <summary>A space with many branches costs work in proportion to its entries.</summary>
 public sealed class SpaceMergeCostTests
 {
     [Theory, InlineData("op"), InlineData("transact"), InlineData("seal")]
@@ -35,5 +36,30 @@ public sealed class SpaceMergeCostTests
 
         ContentHash Write(Literal.Map payload, params ContentHash[] on) =>
             replica.Append(((ReplicatedSpace)replica.Replica.Object!).Sign(payload, replica.Version(on), eve), Position.Of(on));
+    });
+
+    [Fact]
+    public void Writes_after_many_concurrent_grants_do_not_read_the_grants_again() => Allocations.AssertProportional(50, count =>
+    {
+        SecretKey ann = SecretKey.FromSeed(new byte[32]), mia = SecretKey.FromSeed(ContentHash.Of([]).ToBytes());
+        var replica = MemoryReplica.Of(SpacePayloads.Create(new()
+        {
+            Seed = "space",
+            Creators = [ann.PublicKey],
+            Capabilities = new Dictionary<string, IReadOnlyList<string>> { ["write"] = [] },
+            Requires = new Dictionary<string, string> { ["op"] = "write" },
+        }));
+        var space = (ReplicatedSpace)replica.Replica.Object!;
+        var counter = Write(ann, SpacePayloads.Member("stock", CounterPayloads.Create("stock", 1)), [space.Id]);
+        var enrolled = Write(ann, SpacePayloads.Op(SpacePayloads.Capabilities, CapabilityPayloads.AddIdentity(mia.PublicKey)), [counter]);
+        var grant = SpacePayloads.Op(SpacePayloads.Capabilities, CapabilityPayloads.Grant($"{mia.KeyId}", "write", [space.Id]));
+        for (int i = 0; i < count; i++) Write(ann, grant.With("nonce", $"{i}"), [enrolled]);
+        return Allocations.Of(() =>
+        {
+            for (int i = 0; i < count; i++) Write(mia, SpacePayloads.Op($"{counter}", CounterPayloads.Add(1)), replica.Log.Frontier);
+            Assert.Empty(space.Settle(replica.Log.FrontierVersion).State.NotLive);
+        });
+
+        ContentHash Write(SecretKey by, Literal.Map payload, Position on) => replica.Append(space.Sign(payload, replica.Version(on.Hashes), by), on);
     });
 }
