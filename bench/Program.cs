@@ -17,6 +17,7 @@ using Hhs.Bench.Runner;
 using Hhs.Bench.Soak;
 using Hhs.Bench.Tab;
 using Hhs.Model.Hashing;
+using Hhs.Fuzz.Tests.Generator;
 using Hhs.Simulation.Tests.Fetching;
 using Hhs.Simulation.Tests.Gossip;
 using Hhs.Simulation.Tests.Peers;
@@ -161,7 +162,11 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
             a => HostileScenario.RunToFirst(output, a.Int("COUNT"))),
         new("histories COUNT=100000 FIRST-SEED=1000000", "Random transactions, checked by an oracle.",
             a => HistoriesScenario.Run(output, a.Int("COUNT"), a.Int("FIRST-SEED"))),
-        new("mutants NAME= SEEDS=300", "The planted faults that the simulator notices.",
+        new("generate COUNT=1000 FIRST-SEED=1000", "Signed histories of hostile members, checked by five laws.",
+            a => SeedRunner.Run(output, a.Int("COUNT"), a.Int("FIRST-SEED"))),
+        new("generate-one SEED=0", "One of those histories, shortened if it breaks a law.",
+            a => SeedRunner.Show(output, a.Int("SEED"))),
+        new("mutants NAME= SEEDS=300", "The planted faults that the simulator and the generator notice.",
             a => MutantsScenario.Run(a["NAME"], a.Int("SEEDS"))),
         new("coverage SEEDS=300 MINUTES=10", "The refusals and situations that the simulator reaches.",
             a => CoverageScenario.Run(output, a.Int("SEEDS"), a.Int("MINUTES"))),
@@ -188,6 +193,7 @@ Scenario[] helpers =
         a => RuledSpaceScenario.ShowAsync(output, a["KIND"], a["FOLDER"], a.Int("COUNT"), a["INVITATION"])),
     new("doors-relay", "A blind relay.", _ => BlindRelayCosts.RelayAsync()),
     new("fuzz-node FOLDER PARSER MINUTES", "Runs instrumented parsers.", a => FuzzNode.Run(output, a["FOLDER"], a["PARSER"], a.Double("MINUTES"))),
+    new("generate-node COUNT FIRST-SEED", "Generates histories.", a => SeedRunner.RunHere(output, a.Int("COUNT"), a.Int("FIRST-SEED"))),
     new("import-node KIND ROWS", "Imports one table.", a => ImportScenario.MeasureAsync(output, a["KIND"], a.Int("ROWS"))),
     new("list-peer FOLDER SERVER NAME ITEMS", "Shows a list of a server's map.",
         a => ListApps.ShowFromPeerAsync(output, a["FOLDER"], new(a["SERVER"]), a["NAME"], a.Int("ITEMS"))),

@@ -64,6 +64,8 @@ internal abstract class History
     public DagVersion VersionOf(Position heads) =>
         Log.TryVersion(heads, out var version) ? version : throw new ArgumentException("unknown heads", nameof(heads));
 
+    public IEnumerable<Entry> EntriesIn(DagVersion version) => Log.EntriesIn(version).Order().Select(entry => Accepted[entry]);
+
     public ContentHash[] EntriesOf(int step) => [.. Accepted[_entriesByStep[step]].Select(entry => entry.Hash)];
 
     /// <summary>Adds an entry to the history, and returns true if it is valid.</summary>

@@ -65,7 +65,7 @@ internal static class ForgedChanges
             string proof = SignedStatement.Sign(Change.JoinStatement(user.Device.Id, history.Sealed.Id, on), Change.JoinProtocol, link.Signing);
             List<(string, Literal)> parts = [Forger.PartOf(new Change.Joins(link.Id, user.Card, proof, right))];
             if (keys is not null) parts.Add(keys.PartFor(history, user.Device, on, salt));
-            history.Forger.UseLink(link, () => history.Forger.Write(user.Device, on, salt, [.. parts]));
+            history.Forger.UseLink(user.Device, link, () => history.Forger.Write(user.Device, on, salt, [.. parts]));
         });
     }
 

@@ -14,17 +14,21 @@ internal sealed class Forger(PrivateHistory history, IEnumerable<MemberSecret> k
     /// <summary>The hostile users' own keys, and the links that they have used.</summary>
     public List<MemberSecret> Keys { get; } = [.. keys];
 
+    public HashSet<(MemberSecret Device, MemberSecret Link)> LinkUses { get; } = [];
+
     /// <summary>True after the removal. An unused invitation would rightly admit its holder, so the removed users get none.</summary>
     public bool IsRemoved { get; set; }
 
     /// <summary>Runs a write that needs a link's secret. If it adds an entry, that secret counts as used.</summary>
-    public void UseLink(MemberSecret link, Action write)
+    public void UseLink(MemberSecret device, MemberSecret link, Action write)
     {
         bool isNew = !Keys.Contains(link);
         if (isNew && IsRemoved) return;
         int before = history.Log.Count;
         write();
-        if (isNew && history.Log.Count > before) Keys.Add(link);
+        if (history.Log.Count == before) return;
+        LinkUses.Add((device, link));
+        if (isNew) Keys.Add(link);
     }
 
     /// <summary>Returns the seed of an epoch, or null if the hostile secrets together do not open it.</summary>

@@ -14,10 +14,15 @@ internal sealed class PrivateEnding(PrivateHistory history)
     public static IObjectCommand RevokeTablet =>
         new MemberMessages.Decide(new Change.Strikes(DeviceRevocation.Create(Cast.Ann.Person, Cast.Tablet.Device.Id))) { By = Cast.Ann.Person };
 
+    public static IObjectCommand AppointmentOf(MemberSecret sealer) => new SealMessages.Appoint(sealer.Id) { By = Cast.Ann.Person };
+
     public void RemoveHostileUsers()
     {
+        if (HasRules) CheckEarlierAppointments();
+        int firstHonest = history.Log.Count;
         Appoint(Cast.Ann);
         if (!new MemberRoster(history.Sealed, history.Log.FrontierVersion).IsDeviceRevoked(Cast.Tablet.Card)) Run(Cast.Ann, RevokeTablet);
+        CheckEarlierRemovals(firstHonest);
         foreach (string person in HostileMembers()) Run(Cast.Ann, new LinkMessages.SendAway(person));
         history.Forger.IsRemoved = true;
         Write(Cast.Ann);
@@ -47,6 +52,18 @@ internal sealed class PrivateEnding(PrivateHistory history)
             .Intersect(history.Forger.Keys.Select(key => key.Id)),
     ];
 
+    // Later entries often repair a state by chance. So copies of the owner's device also act right after some hostile entries.
+    private void CheckEarlierAppointments()
+    {
+        var hostile = Enumerable.Range(0, history.Log.Count).Where(entry => history.Forger.Keys.Any(key => key.Id == history.Sealed.AuthorOf(entry)));
+        foreach (int last in hostile.Take(EarlierVersionsMax))
+        {
+            var copy = new Device(history.Accepted[0], Cast.Ann.Device);
+            copy.ReceiveAll(history.EntriesIn(history.Log.VersionOf(last)));
+            Succeeded(copy.Run(AppointmentOf(Cast.Ann.Device)), nameof(SealMessages.Appoint));
+        }
+    }
+
     private void CheckAdmission()
     {
         Run(Cast.Ann, new MemberMessages.LetIn(Cast.Bob.Card, Right.Write));
@@ -73,6 +90,19 @@ internal sealed class PrivateEnding(PrivateHistory history)
             bool hasAll = _laterWrites.All(write => log.TryIndex(write, out int entry) && log.Includes(shown, entry));
             Violation.Require(hasAll, Law.Progress, $"an honest write is missing or not final: on {user.Device.Name()}");
         }
+    }
+
+    // Some hostile users are still members, and may have shared older keys. So only a key that the owner has made since must be secret.
+    private void CheckEarlierRemovals(int firstHonest)
+    {
+        var epoch = history.EntryOf(Run(Cast.Ann, new HonestEdit())).Content!.Epoch;
+        var (obj, at) = (history.Sealed, history.Log.FrontierVersion);
+        var members = MemberList.Of(obj, at).Persons.Where(member => !member.IsShutOut).SelectMany(member => member.Devices).ToHashSet();
+        var ownKeys = history.Forger.Keys.Where(key => obj.EntriesTagged(at, SealedTags.Link, key.Id).Count == 0);
+        var links = history.Forger.LinkUses.Where(use => !members.Contains(use.Device.Id)).Select(use => use.Link);
+        var keyring = new Keyring(obj, [.. ownKeys.Union(links).Where(key => !members.Contains(key.Id))]);
+        keyring.CatchUp();
+        if (keyring.CreationEntryOf(epoch) >= firstHonest) throw new Violation(Law.Removal, "a device without access, or its invitation, gets a new key");
     }
 
     private void CheckSecrecy()
@@ -108,7 +138,7 @@ internal sealed class PrivateEnding(PrivateHistory history)
 
     private void Appoint(Cast.User sealer)
     {
-        if (HasRules) Run(Cast.Ann, new SealMessages.Appoint(sealer.Device.Id) { By = Cast.Ann.Person });
+        if (HasRules) Run(Cast.Ann, AppointmentOf(sealer.Device));
     }
 
     private ContentHash Write(Cast.User user)
@@ -130,5 +160,6 @@ internal sealed class PrivateEnding(PrivateHistory history)
 
     // A round asks for at most 16 epochs, and an enlarged history can name a thousand.
     private const int UpkeepRoundsMax = 100;
+    private const int EarlierVersionsMax = 8;
     private const long FreeWork = 100_000;
 }

@@ -33,7 +33,7 @@ internal sealed class PrivateHistory : History
     {
         var device = _honestDevices.GetValueOrDefault(key) ?? new(Accepted[0], key);
         if (!Forger.Keys.Contains(key)) _honestDevices[key] = device;
-        device.ReceiveAll(Log.EntriesIn(VersionOf(heads)).Order().Select(entry => Accepted[entry]));
+        device.ReceiveAll(EntriesIn(VersionOf(heads)));
         return device;
     }
 

@@ -63,7 +63,7 @@ internal sealed class PrivateSteps : IStepSource
         return _dice.Next(10) switch
         {
             0 => Run(ann, "revokes the tablet", PrivateEnding.RevokeTablet),
-            1 => Run(ann, $"appoints {sealer.Name()}", new SealMessages.Appoint(sealer.Id) { By = Cast.Ann.Person }),
+            1 => Run(ann, $"appoints {sealer.Name()}", PrivateEnding.AppointmentOf(sealer)),
             _ => Command(ann, history),
         };
     }
@@ -111,7 +111,7 @@ internal sealed class PrivateSteps : IStepSource
         byte[] secret = new byte[SecretKey.SeedBytes];
         link.Signing.CopySeedTo(secret);
         return Step.Of<PrivateHistory>($"the app on {author.Name()} asks to write by {link.Name()}", (history, on, _) =>
-            history.Forger.UseLink(link, () => history.Run(history.DeviceAt(author, on), new LinkMessages.AskToWrite(secret))));
+            history.Forger.UseLink(author, link, () => history.Run(history.DeviceAt(author, on), new LinkMessages.AskToWrite(secret))));
     }
 
     private static Step Run(MemberSecret by, string text, IObjectCommand command) =>
