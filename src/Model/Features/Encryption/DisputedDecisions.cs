@@ -70,6 +70,9 @@ internal sealed class DisputedDecisions(SealedObject obj, RightsJudge judge)
         var strikes = StrikesOfAuthor(entry);
         var version = _log.VersionOf(entry);
         if (strikes.Count == 0 || strikes.Any(strike => judge.IsStrikeUndoneFor(strike, version))) return false;
+        // The recovery phrase decides, because a device that was behind can have copied its revocation to an older version.
+        string person = obj.PersonOf(entry);
+        if (strikes.Any(strike => obj.AuthorOf(strike) == person && _log.Precedes(entry, strike))) return false;
         if (!strikes.Any(strike => _log.Precedes(entry, strike))) return true;
         // Any reader can copy the revocation to any version. So look for a manager who had the revocation, but not the entry.
         return _log.ConcurrentCover(_at, version, obj.PlainEntries, IsWitness).Count > 0;

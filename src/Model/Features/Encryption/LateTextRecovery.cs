@@ -93,8 +93,16 @@ internal sealed class LateTextRecovery(SealedObject obj, DagVersion at)
     // For example, a former manager removed Bob in that entry. The entry is ignored, but it still keeps Bob from getting new keys.
     // After the undo he would get them, although nobody has decided so.
     private string? ValidateUndo(int decision) => obj.EntryAt(decision).Changes.OfType<Change.Takes>()
-        .Where(taking => _judge.OfPerson(taking.Person, at) >= Right.Read && KeyRecipient.IsRemovalVoid(obj, taking.Person, at))
-        .Select(taking => $"{taking.Person} gets no new keys, because a former manager removed them: add or remove that person first").FirstOrDefault();
+        .SelectMany(taking => PossibleNamesOf(taking.Person))
+        .Where(person => _judge.OfPerson(person, at) >= Right.Read && KeyRecipient.IsRemovalVoid(obj, person, at))
+        .Select(person => $"{person} gets no new keys, because a former manager removed them: add or remove that person first").FirstOrDefault();
+
+    // A removed person may have joined again under a new name, by any invitation that she had.
+    private IEnumerable<string> PossibleNamesOf(string person)
+    {
+        var roster = new MemberRoster(obj, at);
+        return roster.Links.Where(link => roster.HoldersOf(link).Contains(person)).SelectMany(roster.GuestsOf).Prepend(person);
+    }
 
     // Returns an error if undoing the removal would hide contents that are visible now.
     // For example, Bob is removed, and concurrently revokes his laptop.
@@ -114,7 +122,11 @@ internal sealed class LateTextRecovery(SealedObject obj, DagVersion at)
     }
 
     private bool HasConcurrentText(string device, int strike) => obj.EntriesTagged(at, SealedTags.Author, device)
-        .Any(entry => AreConcurrent(entry, strike) && obj.EntryAt(entry).Content is not null && _judge.Counts(entry));
+        .Any(entry => AreConcurrent(entry, strike) && CanBecomeVoid(obj.EntryAt(entry)) && _judge.Counts(entry));
+
+    // A void grant would also hide the texts of the person whom it admits.
+    private static bool CanBecomeVoid(SealedEntry entry) =>
+        entry.Content is not null || entry.Changes.Any(change => change is not (Change.AddDevice or Change.Strikes or Change.Joins));
 
     private bool AreConcurrent(int one, int other) => !_log.Includes(_log.VersionOf(one), other) && !_log.Includes(_log.VersionOf(other), one);
 

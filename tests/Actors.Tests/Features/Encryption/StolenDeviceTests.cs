@@ -215,6 +215,36 @@ public sealed class StolenDeviceTests : IAsyncLifetime
         Assert.Equal([PersonOf(eve)], moved.LeftOut);
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_device_that_was_revoked_while_its_user_was_no_member_is_revoked_when_she_is_added_again()
+    {
+        var bob = await _devices.NewAsync();
+        var club = await bob.OpenAsync(await TextAsync(bob, "club", "rules"), Cancel);
+        foreach (var device in (HhsNode[])[_laptop, _tablet]) await club.AddMemberAsync(await device.Devices.CardAsync(Cancel), cancel: Cancel);
+        await club.RemoveMemberAsync(PersonOf(_laptop), Cancel);
+        await CarryAsync(bob, _laptop, club.Id);
+        await RevokeAsync();
+        for (int pass = 0; pass < 2; pass++) await _laptop.PrivateIndex.UpdateAsync();
+
+        await club.AddMemberAsync(await _laptop.Devices.CardAsync(Cancel), cancel: Cancel);
+        await CarryAsync(bob, _laptop, club.Id);
+        await _laptop.PrivateIndex.UpdateAsync();
+
+        Assert.DoesNotContain(_tablet.KeyId, (await MembersAsync(club.Id)).SelectMany(one => one.Devices));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Repeating_a_copied_revocation_with_the_phrase_confirms_nobody_whom_the_thief_has_added()
+    {
+        var eve = await _devices.MemberAsync(_tablet, _notes);
+        await (await _laptop.OpenAsync(_notes, Cancel)).ApplyAsync(Revocation(), Cancel);
+        await CarryAsync(_tablet, _laptop, _notes);
+
+        await RevokeAsync();
+
+        Assert.DoesNotContain(await MembersAsync(_notes), one => one.Person == PersonOf(eve) && !one.IsShutOut);
+    }
+
     private MemberSecret Phrase => new(OwnDevices.ParsePhrase(_words));
 
     private MemberMessages.Decide Revocation() => new(new Change.Strikes(DeviceRevocation.Create(Phrase, _tablet.KeyId.ToString())));

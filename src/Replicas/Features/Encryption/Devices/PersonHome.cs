@@ -29,6 +29,8 @@ internal sealed class PersonHome(IPersonHost host)
     private readonly NewPrivateObjects _newObjects = new(host.Journal);
     // The stored size of the home object (the user's list of objects) when it was last read. A different size shows that it has changed.
     private long _bytesAtLastRead = -1;
+    // The stored sizes of the objects that lack a revocation, because the user is no member there. A manager can add the user again.
+    private readonly Dictionary<ContentHash, long> _lackingRevocations = [];
     private long _polls;
     private Literal.Map _writtenFields = Literal.Map.Empty;
     private bool _isBehind, _hasFetched;
@@ -92,6 +94,7 @@ internal sealed class PersonHome(IPersonHost host)
         {
             if (_own.Home is not [var create, ..] initialEntries) return;
             long bytes = host.Journal.BytesOf(create.Hash);
+            _isBehind |= _lackingRevocations.Any(known => host.Journal.BytesOf(known.Key) != known.Value);
             if (!FindNew(isPoll: onlyIfChanged) && onlyIfChanged && bytes == _bytesAtLastRead && !_isBehind) return;
             var localFields = LocalObjectFields();
             if (localFields.Count == 0 && bytes == 0 && !FetchesAll) return;
@@ -272,14 +275,17 @@ internal sealed class PersonHome(IPersonHost host)
         // The suffix repeats the work of releases that left out the revocations of devices which the object did not know.
         byte[] marker = Encoding.ASCII.GetBytes($"{home} {devices.Version}{(devices.HasRevocations ? " all" : "")}");
         _isBehind = false;
+        _lackingRevocations.Clear();
         if (devices.Version <= 1) return;
         foreach (var id in objects)
         {
             if (host.Journal.TryGetSetting(StoreKeys.AppliedDevices + id, out var stored) && stored.Span.SequenceEqual(marker)) continue;
             // Skip an object that was deleted in the meantime, because FollowAsync would download it again.
             if (!host.Journal.Contains(id, id)) continue;
+            long bytes = host.Journal.BytesOf(id);
             bool? isCopied = await devices.CopyIntoAsync(await host.FollowAsync(id).ConfigureAwait(false), own).ConfigureAwait(false);
             if (isCopied == true) host.Journal.PutSetting(StoreKeys.AppliedDevices + id, marker);
+            if (isCopied is null && devices.HasRevocations) _lackingRevocations[id] = bytes;
             _isBehind |= isCopied == false;
         }
     }

@@ -53,7 +53,12 @@ internal static class PhraseRevocation
         public MemberSecret? By { get; init; }
 
         /// <inheritdoc/>
-        public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why) =>
-            new MemberMessages.Decide(Changes) { By = By }.Entries(members, on, out why)?.Take(1);
+        public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
+        {
+            // The phrase's entry would confirm the people whom the thief has admitted beside the copies.
+            if (new MemberRoster(members.Sealed, members.Sealed.Scope.Log.FrontierVersion).ShutOutMembers.Any())
+                return MemberMessages.Refuse("first add or remove the members who are shut out", out why);
+            return new MemberMessages.Decide(Changes) { By = By }.Entries(members, on, out why)?.Take(1);
+        }
     }
 }

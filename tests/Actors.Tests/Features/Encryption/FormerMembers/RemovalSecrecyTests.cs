@@ -263,6 +263,36 @@ public sealed class RemovalSecrecyTests
         Assert.True(_log.Opens(_log.Post(Ann), _bob.Device));
     }
 
+    [Fact]
+    public void A_device_that_is_behind_shuts_nobody_out_by_copying_a_revocation()
+    {
+        var tablet = AddTablet();
+        var old = _log.Heads;
+        _log.Decide(Ann.Person, _log.Decide(tablet.Device, old, Admission(_bob, Right.Read)), tablet.Strike);
+        _log.Decide(Ann.Device, old, tablet.Strike);
+        Assert.True(_log.Opens(_log.Post(Ann), _bob.Device));
+    }
+
+    [Fact]
+    public void Late_texts_are_not_restored_if_that_would_give_keys_to_a_removed_guests_new_name()
+    {
+        var opened = RemoveEveBesideDemotion();
+        var demotion = _log.Log.HashOf(_log.Log.Count - 1);
+        _log.JoinOn(opened, _alias, "link");
+        _log.Remove(_eve);
+        Assert.Null(new LateTextRecovery(_log.Sealed, _log.Log.FrontierVersion).Plan([demotion], out string? why));
+        Assert.Contains(_alias.Person.Id, why, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Late_texts_are_not_restored_if_that_would_void_a_former_managers_grant()
+    {
+        var old = _log.Add(_max, Right.Manage);
+        var removal = _log.Decide(Ann.Device, _log.Decide(_max.Device, old, Admission(_bob, Right.Write)), _max.Removal);
+        _log.Decide(_max.Person, old, _max.Strike);
+        Assert.Null(new LateTextRecovery(_log.Sealed, _log.Log.FrontierVersion).Plan([removal[0]], out _));
+    }
+
     // Returns a version at which the invitation is open, and has no guest.
     private Position RemoveEveBesideDemotion()
     {
