@@ -213,13 +213,19 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         && !context.Replica.IsAttachment
         && context.Replica.Count - peer.LastSentCount < _settings.NativeStageEntries / 32;
 
-    // A receipt with many heads is larger than a write. So it waits for an entry that merges them, or for the keep-alive.
     private void ConfirmAfterBurst(SyncPeer relay)
     {
         var dueAt = relay.LastPushAt!.Value + BurstPause;
         if (context.Now < dueAt) context.ScheduleTimer(ReceiptTimer, dueAt);
-        else if (context.Replica.Frontier.Count <= RelayReceiptHeadsMax) AnnounceTo(relay);
+        else if (!IsAwaitingMerge(relay, context.Replica.Frontier)) AnnounceTo(relay);
     }
+
+    // A receipt with many heads is larger than a write. So it waits for an entry that merges them, or until the object is quiet.
+    private bool IsAwaitingMerge(SyncPeer peer, Position frontier) =>
+        frontier.Count > RelayReceiptHeadsMax
+        && CanReceiptWait(peer)
+        && context.Now - peer.LastPushAt < _settings.KeepAliveEvery
+        && frontier.All(head => peer.HasAnnounced(head) || peer.PushedEntries.Contains(head));
 
     private void AnnounceViaTree(SyncPeer peer, Position target)
     {
@@ -286,6 +292,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         // Recovery is paused for this peer, because earlier announcements did not help it. Send no repeats during that pause.
         if (peer.Recovery.StalledSince > context.Now) return false;
         if (peer.Kind == PeerKind.Original || !_settings.GossipTree) return !frontier.Equals(peer.Announced);
+        if (IsAwaitingMerge(peer, frontier)) return false;
         // An Hhs.Actors peer loses no announcements, but it needs each frontier once.
         // That includes a peer that supplied the entries, because the frontier confirms their arrival.
         // A device gets it with the entries, in the next round.

@@ -37,13 +37,15 @@ public sealed class BurstTests
     }
 
     [Fact]
-    public void The_keep_alive_confirms_heads_that_nobody_has_merged()
+    public void Heads_that_nobody_merges_are_confirmed_only_after_a_quiet_keep_alive_interval()
     {
         var members = _star.Join(8);
 
         PostConcurrently(members, arrivingTogether: 1);
         _star.Pass(_star.Settings.KeepAliveEvery);
+        Assert.All(members, member => Assert.Single(member.Up.Messages));
 
+        _star.Pass(_star.Settings.KeepAliveEvery);
         Assert.All(members, member => Assert.NotNull(_star.Server.Sync.AgreedWith(member.Id)));
     }
 
@@ -63,6 +65,7 @@ public sealed class BurstTests
         Post(bob);
         _star.Deliver();
 
+        Assert.True(_star.Server.Replica.Contains(bob.Heads[0]));
         Assert.Equal((1, 1), (bob.Up.Messages.Count, bob.Up.EntryCount));
     }
 
