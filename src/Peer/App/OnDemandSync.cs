@@ -140,9 +140,9 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
         try
         {
             if (!await WaitForEntriesAsync().ConfigureAwait(false)) return;
-            while ((await peer.Attachments.LocalOnlyAsync(id, cancel).ConfigureAwait(false)).Count > 0)
+            while (await peer.Attachments.LocalOnlyAsync(id, cancel).ConfigureAwait(false) is { Count: > 0 } files)
             {
-                if (await peer.Loop.GetAsync(() => GivesUpUpload(id)).ConfigureAwait(false)) break;
+                if (await peer.Loop.GetAsync(() => GivesUpUpload(id, [.. files.Select(file => file.Id)])).ConfigureAwait(false)) break;
                 await Task.Delay(RetryInterval, cancel).ConfigureAwait(false);
             }
             // The search for attachments reads the object, and so can find damaged entries, which the peers must send again.
@@ -191,15 +191,16 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
         }
     }
 
-    private bool MayStop(ContentHash id, PeerSyncGoal goal) => goal.IsMet() || (peer.Replicas.ProgressOf(id) is { Untaken: > 0 } && GivesUpUpload(id));
+    private bool MayStop(ContentHash id, PeerSyncGoal goal) => goal.IsMet() || (peer.Replicas.ProgressOf(id) is { Untaken: > 0 } && GivesUpUpload(id, []));
 
-    private bool GivesUpUpload(ContentHash id)
+    private bool GivesUpUpload(ContentHash id, IReadOnlyList<ContentHash> files)
     {
         if (!_removals.TryGetValue(id, out var removal)) _removals[id] = removal = new(peer.Replicas, id, WarnOfRemoval);
-        return removal.IsOver();
+        return removal.IsOver(files);
 
         void WarnOfRemoval() => peer.Replicas.Log(
-            $"this device was removed from {NamesOf([id])}, and no peer has taken all of its later changes and files. Export them if you need them");
+            $"this device was removed from {NamesOf([id])}, or may no longer write there. "
+            + "No peer has taken all of its later changes and files. Export them if you need them");
     }
 
     private const int NamesShownMax = 5;
