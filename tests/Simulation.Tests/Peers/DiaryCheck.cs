@@ -109,15 +109,16 @@ internal static class DiaryCheck
 
         // Somebody who had the key knew him as a reader, and still would if he had known as much as the author of the entry.
         bool IsLetInBy(string reader, int other, int entry, int maker) => !known[entry].Contains(other) && (other == maker || known[other].Contains(maker)) && Reads(reader, other)
-            && (known[other].IsSupersetOf(known[entry]) || Sees(oracle.From([.. known[other], .. known[entry]]), reader));
+            && (known[other].IsSupersetOf(known[entry]) || HasAccess(oracle.From([.. known[other], .. known[entry]]), reader));
 
         bool Reads(string key, int entry)
         {
             if (!views.TryGetValue(entry, out var view)) views.Add(entry, view = oracle.From(known[entry]));
-            return Sees(view, key);
+            return view.Of(key) >= Right.Read || view.IsUsable(key);
         }
 
-        static bool Sees(PrivateOracle.View view, string key) => view.Of(key) >= Right.Read || view.Open(key) is not null;
+        // A member who has not heard that an open link is spent still gives it keys.
+        static bool HasAccess(PrivateOracle.View view, string key) => view.Of(key) >= Right.Read || view.Open(key) is not null;
     }
 
     private static ContentHash StateOf(ReplicatedObject said, DagVersion at) => ObjectState.Of(said, at).Head.Root;

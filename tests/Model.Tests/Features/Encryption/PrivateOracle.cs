@@ -176,6 +176,15 @@ internal sealed class PrivateOracle
         public Said? Open(string link) => !IsOpen(link, All) ? null
             : Said().Single(each => each.Change.Kind == "link" && each.Change.Link == link && IsAt(each.Entry, All) && IsManaged(each.Entry)).Change;
 
+        /// <summary>Returns true if a link may get keys: it is open and has a use left, its opener still manages, and its guests still read.</summary>
+        public bool IsUsable(string link)
+        {
+            if (Open(link) is not { } terms) return false;
+            var entries = Said().Where(each => each.Change.Link == link).ToLookup(each => each.Change.Kind, each => each.Entry);
+            if (entries["join"].Count() >= terms.Uses || entries["join"].Any(join => Of(log.AuthorOf(join)) < Right.Read)) return false;
+            return Of(log.AuthorOf(entries["link"].Single(IsManaged))) >= Right.Manage;
+        }
+
         /// <summary>The devices that may read.</summary>
         public IEnumerable<string> Readers => Said().Where(each => each.Change.HasCard).Select(each => each.Change.Device).Distinct().Where(device => Of(device) >= Right.Read);
 
