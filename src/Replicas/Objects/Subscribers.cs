@@ -1,6 +1,5 @@
 using Hhs.Model;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Parts;
 using Hhs.Model.Types;
 
