@@ -12,6 +12,7 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
     private readonly StoreFileIdentity _files = new(path);
     private FileStream _lockFile = lockFile;
     private ConcurrentStack<SqliteSession> _readers = [];
+    private int _openingReaders;
     private volatile bool _hasDiskFailed;
     private volatile bool _isClosed;
 
@@ -104,15 +105,7 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
     {
         ThrowIfClosed();
         var readers = _readers;
-        if (!readers.TryPop(out var session))
-        {
-            // Open no new connection if the store's files were deleted, moved or replaced. It would read a different database than the writer has open.
-            ThrowIfReplaced();
-            var mode = IsReadOnly ? SessionMode.ReadOnly : SessionMode.ReadWrite;
-            session = new(path, mode, ReaderCacheKibibytes, immutable: IsReadOnly, cipher: Writer.Cipher);
-            if (NeedsOverlay) SchemaOverlay.Apply(session);
-            session.Execute("PRAGMA query_only = 1");
-        }
+        if (!readers.TryPop(out var session)) session = OpenReader();
         return new(this, readers, session);
     }
 
@@ -165,7 +158,9 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
     /// <summary>Refuses further calls and closes the idle readers. A rented reader is closed when it is returned.</summary>
     internal void BeginClosing()
     {
-        _isClosed = true;
+        Interlocked.Exchange(ref _isClosed, true);
+        // The caller may delete the files next. A connection that is still opening would then fail, or create some of them again.
+        SpinWait.SpinUntil(() => Volatile.Read(ref _openingReaders) == 0);
         CloseReaders();
     }
 
@@ -222,6 +217,26 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
         catch (JournalException)
         {
             // The checkpoint failed, probably because of the disk. Continue, because Reopen then checks whether any entries were lost.
+        }
+    }
+
+    private SqliteSession OpenReader()
+    {
+        Interlocked.Increment(ref _openingReaders);
+        try
+        {
+            ThrowIfClosed();
+            // Open no new connection if the store's files were deleted, moved or replaced. It would read a different database than the writer has open.
+            ThrowIfReplaced();
+            var mode = IsReadOnly ? SessionMode.ReadOnly : SessionMode.ReadWrite;
+            var session = new SqliteSession(path, mode, ReaderCacheKibibytes, immutable: IsReadOnly, cipher: Writer.Cipher);
+            if (NeedsOverlay) SchemaOverlay.Apply(session);
+            session.Execute("PRAGMA query_only = 1");
+            return session;
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _openingReaders);
         }
     }
 
