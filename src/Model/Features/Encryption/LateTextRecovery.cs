@@ -38,6 +38,7 @@ internal sealed class LateTextRecovery(SealedObject obj, DagVersion at)
         Card[] guests = [.. closings.SelectMany(closing => VoidJoins(closing.Link))];
         int[] decisions = [.. persons.SelectMany(VoidDecisions).Distinct().Order()];
         why = guests.Select(ValidateLateGuest).Concat(decisions.Select(ValidateUndo)).Concat(entries.Select(ValidateNoTextLost))
+            .Concat(persons.Select(ValidateNoGuestConfirmed)).Concat(decisions.Select(decision => ValidateNoLinkReopened(decision, closings)))
             .FirstOrDefault(reason => reason is not null);
         if (why is not null) return null;
 
@@ -94,8 +95,19 @@ internal sealed class LateTextRecovery(SealedObject obj, DagVersion at)
     // After the undo he would get them, although nobody has decided so.
     private string? ValidateUndo(int decision) => obj.EntryAt(decision).Changes.OfType<Change.Takes>()
         .SelectMany(taking => PossibleNamesOf(taking.Person))
-        .Where(person => _judge.OfPerson(person, at) >= Right.Read && KeyRecipient.IsRemovalVoid(obj, person, at))
+        .Where(IsShutOut)
         .Select(person => $"{person} gets no new keys, because a former manager removed them: add or remove that person first").FirstOrDefault();
+
+    // The repeated removal follows all joins. So it would no longer dispute those beside the first one.
+    private string? ValidateNoGuestConfirmed(string removed) => PossibleNamesOf(removed).Where(person => person != removed && IsShutOut(person))
+        .Select(person => $"{person} gets no new keys, and may be {removed} under a new name: add or remove that person first").FirstOrDefault();
+
+    // A void closing keeps keys from its link only until it is undone.
+    private string? ValidateNoLinkReopened(int decision, Change.Closes[] repeated) => obj.EntryAt(decision).Changes.OfType<Change.Closes>()
+        .Except(repeated).Where(closing => _judge.IsOpen(closing.Link, at))
+        .Select(closing => $"the invitation {closing.Link} would get keys again, although a former manager revoked it: revoke it first").FirstOrDefault();
+
+    private bool IsShutOut(string person) => _judge.OfPerson(person, at) >= Right.Read && KeyRecipient.IsRemovalVoid(obj, person, at);
 
     // A removed person may have joined again under a new name, by any invitation that she had.
     private IEnumerable<string> PossibleNamesOf(string person)

@@ -41,6 +41,10 @@ public sealed class PrivateRightsTests
         for (int seed = 10_000; seed < 10_000 + Edition.Of(500, small: 60); seed++) Decide(seed);
     }
 
+    [Theory, Trait("Category", "Long")]
+    [InlineData(10_027), InlineData(10_262)]
+    public void Restoring_writes_gives_no_key_to_an_invitation_with_a_void_closing_or_to_a_disputed_guest(int seed) => Decide(seed);
+
     // Managers and guests act on earlier versions, and now and then the owner brings back late texts, or closes what is spent.
     private static (int Restored, int Closed) Decide(int seed)
     {
