@@ -245,6 +245,19 @@ public sealed class StolenDeviceTests : IAsyncLifetime
         Assert.DoesNotContain(await MembersAsync(_notes), one => one.Person == PersonOf(eve) && !one.IsShutOut);
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_repeated_move_leaves_out_a_member_who_was_removed_from_the_old_object_since()
+    {
+        var eve = await _devices.MemberAsync(_laptop, _notes);
+        string next = RecoveryPhraseWords.New();
+        await _laptop.Devices.UseNewWordsAsync(next, move: true, cancel: Cancel);
+        await (await _laptop.OpenAsync(_notes, Cancel)).RemoveMemberAsync(PersonOf(eve), Cancel);
+
+        var moved = Assert.Single(await _laptop.Devices.UseNewWordsAsync(next, move: true, [PersonOf(eve)], Cancel));
+
+        Assert.Equal([PersonOf(eve)], moved.LeftOut);
+    }
+
     private MemberSecret Phrase => new(OwnDevices.ParsePhrase(_words));
 
     private MemberMessages.Decide Revocation() => new(new Change.Strikes(DeviceRevocation.Create(Phrase, _tablet.KeyId.ToString())));

@@ -105,9 +105,9 @@ internal sealed class ObjectMover(
         // Find the people who were ever added to the copy, and skip them below.
         // Otherwise repeating this step would bring back a member who was removed from the copy.
         var decided = (await PrivateLog.ReadAsync(copy).ConfigureAwait(false)).Cards.Select(card => card.Person.KeyId).ToHashSet();
-        // A shut-out member may have been removed rightly. She stays out until a manager has added her to the old object again.
-        var present = (await old.MembersAsync().ConfigureAwait(false)).ToDictionary(one => one.Person);
-        var candidates = members.Where(one => !decided.Contains(one.Person) && !present.GetValueOrDefault(one.Person, one).IsShutOut);
+        // A member who is removed or shut out by now stays out, until a manager has added her to the old object again.
+        var present = (await old.MembersAsync().ConfigureAwait(false)).Where(one => !one.IsShutOut).Select(one => one.Person).ToHashSet();
+        var candidates = members.Where(one => !decided.Contains(one.Person) && present.Contains(one.Person));
         foreach (var member in candidates.Where(one => shouldAddMember(one, _fetch.WithLocalName(copy.Id))))
         {
             var devices = cards.Where(card => card.Person.KeyId == member.Person && member.Devices.Contains(card.Device.KeyId));
