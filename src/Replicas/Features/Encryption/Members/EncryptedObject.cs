@@ -81,7 +81,7 @@ internal sealed class EncryptedObject(LocalObject local)
     public object Answer(IObjectQuery query, DagVersion version)
     {
         if (query is ObjectMessages.Counting counting) return new ObjectProtocol.Answered(Counts(counting, version));
-        bool needsNoKey = query is MemberMessages.GetMembers or LinkMessages.GetLinks or GetPayers;
+        bool needsNoKey = query is MemberMessages.GetMembers or LinkMessages.GetLinks or GetPayers or GetRemovedDevices;
         if (needsNoKey) return new ObjectProtocol.Answered(query.Answer(Outer, version));
 
         var readable = query is AccessMessages.AsMembersSee ? Members?.At(version) : ContentsAt(version);
