@@ -99,8 +99,11 @@ public sealed class GroupCostTests
     {
         var start = _log.Add(_eve, Right.Read);
         for (int i = 0; i < 60; i++) _log.Decide(Ann.Device, start, new Change.GrantRight(_eve.Person.Id, Right.Manage));
+        var appointments = _log.Heads;
         start = _log.Add(_bob, Right.Read);
         for (int i = 0; i < 60; i++) _log.Decide(_eve.Device, start, new Change.GrantRight(_bob.Person.Id, Right.Write));
+        // The search ends at a valid grant, so only void grants are all judged.
+        _log.Decide(Ann.Device, _log.Heads, [.. appointments.Select(appointment => new Change.UndoEntry(appointment))]);
         long[] work = [.. Enumerable.Range(0, 4).Select(_ => WorkOf(() => _log.Decide(_bob.Device, _log.Heads, InventedStrike(_bob))))];
         Assert.InRange(work[^1], 0, work[0] / 3);
     }
