@@ -26,8 +26,9 @@ internal readonly ref struct CoverQuery
     private CoverQuery(DagLog log, Postings[] terms, DagVersion concurrentTo, bool lackingAnyTip) =>
         (_log, _terms, _concurrentTo, _lackingAnyTip) = (log, terms, concurrentTo, lackingAnyTip);
 
-    public static IReadOnlyList<int> Run(
-        DagLog log, DagVersion from, DagVersion concurrentTo, TagFilter filter, Func<int, bool>? predicate, bool lackingAnyTip = false)
+    /// <summary>Returns the cover. The search ends early at a result for which <paramref name="suffices"/> is true, and returns the results so far.</summary>
+    public static IReadOnlyList<int> Run(DagLog log, DagVersion from, DagVersion concurrentTo, TagFilter filter, Func<int, bool>? predicate,
+        bool lackingAnyTip = false, Func<int, bool>? suffices = null)
     {
         if (!log.TryFindPostings(filter, out var terms)) return [];
         if (terms is [{ ChainCount: 1 } only] && concurrentTo.Tips.Length == 0)
@@ -44,10 +45,10 @@ internal readonly ref struct CoverQuery
         }
         var query = new CoverQuery(log, terms, concurrentTo, lackingAnyTip);
         var cursors = terms.Length > 0 ? query.CursorsOfTerm(from) : query.CursorsOfAll(from.Clock);
-        return log.SortByHash(query.FindMaximal(cursors, predicate));
+        return log.SortByHash(query.FindMaximal(cursors, predicate, suffices));
     }
 
-    private List<int> FindMaximal(List<Cursor> cursors, Func<int, bool>? predicate)
+    private List<int> FindMaximal(List<Cursor> cursors, Func<int, bool>? predicate, Func<int, bool>? suffices)
     {
         var queue = new PriorityQueue<Cursor, int>(cursors.Count);
         foreach (var cursor in cursors) queue.Enqueue(cursor, -EntryAt(cursor));
@@ -60,6 +61,7 @@ internal readonly ref struct CoverQuery
             if (HasAllTerms(entry) && (predicate is null || predicate(entry)))
             {
                 found.Add(entry);
+                if (suffices?.Invoke(entry) == true) break;
                 if (queue.Count > 0) ancestors = _log.UnionClock(ancestors, entry);
             }
             else if (cursor.At > cursor.Low)

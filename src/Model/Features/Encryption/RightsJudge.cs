@@ -173,9 +173,12 @@ internal sealed class RightsJudge
     // Returns true if the person has the right at a version. Follows the steps in docs/protocol/private.md#rights.
     private bool Has(string person, Right right, DagVersion at)
     {
-        var latest = _log.Cover(at, Filter(SealedTags.RightOf(right), person), entry => DecidesRight(entry, right));
-        if (latest.Count == 0 || IsTakenBeside(at, person, right)) return false;
-        return latest.Any(entry => !IsTaking(entry) && !IsTakenBeside(entry, person, right));
+        if (IsTakenBeside(at, person, right)) return false;
+        // One grant suffices. Judging the concurrent ones too would search their authors' appointments once for each.
+        var changes = Filter(SealedTags.RightOf(right), person);
+        return CoverQuery.Run(_log, at, DagVersion.Empty, changes, entry => DecidesRight(entry, right), suffices: Grants).Any(Grants);
+
+        bool Grants(int entry) => !IsTaking(entry) && !IsTakenBeside(entry, person, right);
 
         bool IsTaking(int entry) => _obj.Scope.TagsOf(entry, SealedTags.TakenOf(right)).Any(tag => tag.Value == person);
     }
@@ -221,7 +224,7 @@ internal sealed class RightsJudge
     }
 
     private bool HasConcurrent(DagVersion at, string key, string value, Func<int, bool>? counts) =>
-        _log.ConcurrentCover(From, at, Filter(key, value), counts).Count > 0;
+        CoverQuery.Run(_log, From, at, Filter(key, value), counts, suffices: _ => true).Count > 0;
 
     private TagFilter Filter(string key, string value) => TagFilter.Of(_obj.Scope.Tag(key, value));
 
