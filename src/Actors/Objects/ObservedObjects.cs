@@ -86,7 +86,7 @@ internal sealed class ObservedObjects(ObjectServices services) : IForeignObjects
         return true;
     }
 
-    internal const int ObservedMax = 64;
+    internal const int ObservedMax = ObjectMachine.DependenciesMax;
 
     private void Load(ContentHash id)
     {

@@ -295,7 +295,7 @@ internal sealed class OpenObjects(
     {
         foreach (var id in dependent.References)
         {
-            if (dependent.OpenedDependencies.Count >= DependenciesMax) return;
+            if (dependent.OpenedDependencies.Count >= ObjectMachine.DependenciesMax) return;
             if (dependent.OpenedDependencies.Contains(id)) continue;
             if (!_dependents.TryGetValue(id, out var dependentsOfId))
             {
@@ -573,7 +573,6 @@ internal sealed class OpenObjects(
     // The number of recently written entries that are remembered.
     // When a web page lists an object's log, only these entries are flagged as written by this peer.
     private const int OwnEntriesMax = 16_384;
-    private const int DependenciesMax = 64;
     private const int TotalDependenciesMax = 4096;
     private const int OpenAttachmentsMax = 16;   // Up to this many attachments stay open even when they are idle.
     private static readonly TimeSpan IdleAfter = TimeSpan.FromSeconds(2);

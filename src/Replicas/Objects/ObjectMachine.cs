@@ -52,6 +52,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     private PartialCopyServer? _partHolders;
     private ReadBarrier<Request>? _barrier;   // Null unless the object has a check.
     private int _entriesToStore;   // The length of the log when the driver was last asked to store it.
+    private bool _hasWarnedOfDependencies;
 
     public override LocalObject Local => local;
 
@@ -150,6 +151,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         _references.OnStored(isMember: _upkeep.IsScheduled);
         _barrier?.Release(HandleNow);
         Admission.OnStored();
+        WarnOfExcessDependencies();
     }
 
     /// <summary>Handles a failed fetch of the object, and refuses the requests that wait for it.</summary>
@@ -370,4 +372,15 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         _references.OnAdmitted();
         Do(when);
     }
+
+    private void WarnOfExcessDependencies()
+    {
+        if (_hasWarnedOfDependencies || !Replica.References.Skip(DependenciesMax).Any()) return;
+        _hasWarnedOfDependencies = true;
+        Do(new ObjectEffect.Warn($"it names more than {DependenciesMax} permissions objects. Writes that need a further one wait, so devices can differ. "
+            + "Copy the data into objects that name fewer"));
+    }
+
+    /// <summary>The most objects that a driver loads to validate one object. A writer of nested objects can name any number.</summary>
+    public const int DependenciesMax = 64;
 }

@@ -239,6 +239,23 @@ public sealed class ObjectMachineTests
         Assert.Equal(["Gossip", "NotifyDependents", "Applied to ann", "Notify reader"], _effects.Take());
     }
 
+    [Fact]
+    public void An_object_warns_once_when_it_names_more_permissions_objects_than_are_loaded()
+    {
+        var create = TypeRegistry.BuiltIn.CreateEntry(RecordPayloads.Create("record"), null);
+        var machine = Machine(create.Hash, Setup);
+        machine.Create(new(create), caller: null);
+        Store(machine);
+        for (byte count = 1; count <= ObjectMachine.DependenciesMax + 2; count++)
+        {
+            var rules = new AuthorityRules(ContentHash.Of([count]).ToString(), new Dictionary<string, string>(), [], true);
+            var nested = rules.WriteTo(CounterPayloads.Create("nested"));
+            machine.Submit(new ObjectProtocol.Apply(new RecordMessages.Add($"field {count}", nested)), "ann");
+            Store(machine);
+            Assert.Equal(count == ObjectMachine.DependenciesMax + 1, _effects.Take().Contains("Warn"));
+        }
+    }
+
     private ObjectMachineSetup Setup => new(NoForeignObjects.Instance, _identity, SystemRandom.Instance, () => TimeSpan.Zero);
 
     private ObjectMachine Here(ObjectMachineSetup? setup = null)
