@@ -121,6 +121,7 @@ internal sealed class Device : INamedObjects
         string name, Func<string, Literal.Map> create, RuleSet? rules, bool isPrivate, CancellationToken cancel) =>
         ResolveNameAsync(name, async () =>
         {
+            if (isPrivate) await PrivateIndex.Home.PlantedNames.RepairAsync(name).ConfigureAwait(false);
             if (_names.TryFind(name, out var id)) return await ResumeAsync(id, cancel).ConfigureAwait(false);
             // Another device of the same user may have created the object already.
             var own = isPrivate ? await PrivateIndex.Home.Fetch.FollowNamedAsync(name).ConfigureAwait(false) : null;

@@ -35,6 +35,7 @@ internal static class ObjectCommand
     {
         ContentHash? childId = null;
         if (child is not null) childId = ObjectNames.TryParse(child, out var parsed) ? parsed : throw ObjectNames.BadIdError(child);
+        await store.Home.PlantedNames.RepairAsync(target, store.Warnings is { } report ? report.Warn : null);
         var handle = await store.OpenAsync(new ObjectNames(store.Journal).Resolve(target));
         return childId is { } id ? await handle.NestedAsync(id) : handle;
     }

@@ -35,5 +35,9 @@ internal static class PaperDevice
             .Any(entry => obj.AuthorOf(entry) == person && obj.EntryAt(entry).Salt == SaltOf(device));
     }
 
+    /// <summary>Returns true if the payload that adds a card comes from <see cref="Entry"/>.</summary>
+    public static bool IsMarkedIn(Literal.Map payload, Card card) =>
+        payload.Text(SignedPayload.Author) == card.Person.KeyId.ToString() && payload.Text("salt") == SaltOf(card.Device.KeyId.ToString()).ToString();
+
     private static ContentHash SaltOf(string device) => ContentHash.Of(Encoding.ASCII.GetBytes($"hhs-actors/paper/v1 {device}"));
 }

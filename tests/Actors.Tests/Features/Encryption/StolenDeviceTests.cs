@@ -174,9 +174,7 @@ public sealed class StolenDeviceTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task The_copy_of_a_moved_object_leaves_out_a_members_device_that_was_revoked_since()
     {
-        var bob = await _devices.NewAsync();
-        var club = await bob.OpenAsync(await TextAsync(bob, "club", "rules"), Cancel);
-        foreach (var device in (HhsNode[])[_laptop, _tablet]) await club.AddMemberAsync(await device.Devices.CardAsync(Cancel), cancel: Cancel);
+        var (bob, club) = await ClubAsync();
         string next = RecoveryPhraseWords.New();
         await bob.Devices.UseNewWordsAsync(next, move: true, cancel: Cancel);
         await CarryAsync(bob, _laptop, club.Id);
@@ -218,9 +216,7 @@ public sealed class StolenDeviceTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_device_that_was_revoked_while_its_user_was_no_member_is_revoked_when_she_is_added_again()
     {
-        var bob = await _devices.NewAsync();
-        var club = await bob.OpenAsync(await TextAsync(bob, "club", "rules"), Cancel);
-        foreach (var device in (HhsNode[])[_laptop, _tablet]) await club.AddMemberAsync(await device.Devices.CardAsync(Cancel), cancel: Cancel);
+        var (bob, club) = await ClubAsync();
         await club.RemoveMemberAsync(PersonOf(_laptop), Cancel);
         await CarryAsync(bob, _laptop, club.Id);
         await RevokeAsync();
@@ -256,6 +252,156 @@ public sealed class StolenDeviceTests : IAsyncLifetime
         var moved = Assert.Single(await _laptop.Devices.UseNewWordsAsync(next, move: true, [PersonOf(eve)], Cancel));
 
         Assert.Equal([PersonOf(eve)], moved.LeftOut);
+    }
+
+    [Theory(Timeout = Hang.Test), InlineData(false), InlineData(true)]
+    public async Task A_former_members_revocation_keeps_the_device_out_when_she_returns_and_keeps_its_texts(bool isCopiedFromHome)
+    {
+        var (bob, club) = await ClubAsync();
+        await CarryAsync(bob, _tablet, club.Id);
+        await WriteAsync(_tablet, club.Id, "our ");
+        await CarryAsync(_tablet, bob, club.Id);
+        await club.RemoveMemberAsync(PersonOf(_laptop), Cancel);
+        // The phone has never been in the club, so only the phrase can write there.
+        var revoker = isCopiedFromHome ? _laptop : await _devices.NewAsync(_laptop, _words);
+        await CarryAsync(bob, revoker, club.Id);
+        if (isCopiedFromHome) await (await revoker.OpenAsync(_home, Cancel)).ApplyAsync(Revocation() with { By = Phrase }, Cancel);
+        else await revoker.Devices.RemoveAsync(_words, _tablet.KeyId, Cancel);
+        await CarryAsync(revoker, bob, club.Id);
+
+        await club.AddMemberAsync(await _laptop.Devices.CardAsync(Cancel), cancel: Cancel);
+        await WriteAsync(bob, club.Id, "secret ");
+        await CarryAsync(bob, _tablet, club.Id);
+
+        Assert.Equal("secret our rules", await ReadAsync(bob, club.Id));
+        Assert.DoesNotContain("secret", await ReadAsync(_tablet, club.Id));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_first_write_to_an_object_that_lacks_the_revocation_is_hidden_from_the_device()
+    {
+        await RevokeAsync();
+        await _laptop.PrivateIndex.StopAsync();
+        var (bob, club) = await ClubAsync();
+        await CarryAsync(bob, _laptop, club.Id);
+
+        await WriteAsync(_laptop, club.Id, "secret ");
+        await CarryAsync(_laptop, _tablet, club.Id);
+
+        Assert.Equal("rules", await ReadAsync(_tablet, club.Id));
+    }
+
+    [Theory(Timeout = Hang.Test), InlineData(false), InlineData(true)]
+    public async Task A_name_that_an_earlier_release_took_from_a_stranger_moves_to_a_private_copy(bool isOpenedFirst)
+    {
+        await _laptop.PrivateIndex.StopAsync();
+        var eve = await _devices.MemberAsync(_tablet, _home);
+        var trap = await TextAsync(eve, "trap", "monday");
+        await (await eve.OpenAsync(trap, Cancel)).AddMemberAsync(await _laptop.Devices.CardAsync(Cancel), cancel: Cancel);
+        var evesHome = await eve.OpenAsync<RecordHandle>(_home, Cancel);
+        await evesHome.SetAsync($"{trap} {eve.KeyId}", Literal.Map.Of(("name", "diary")), Cancel);
+        await evesHome.RemoveAsync([$"{trap} {eve.KeyId}"], Cancel);
+        await CarryAsync(eve, _laptop, _home, trap);
+        new LocalNames(_laptop.Journal).Assign("diary", trap);
+        await _laptop.PrivateIndex.Home.WriteAsync([($"{trap} {_laptop.KeyId}", Literal.Map.Of(("name", "diary")))]);
+
+        if (isOpenedFirst) Assert.NotEqual(trap, (await _laptop.Device.OpenAsync("diary", _ => Literal.Map.Empty, isPrivate: true, Cancel)).Current.Object.Id);
+        else await RevokeAsync();
+        await WriteAsync(_laptop, Named(_laptop, "diary"), "secret ");
+        await CarryAsync(_laptop, eve, trap);
+
+        Assert.Equal("monday", await ReadAsync(eve, trap));
+        Assert.Equal("secret monday", await ReadAsync(_laptop, Named(_laptop, "diary")));
+        Assert.Single(await MembersAsync(Named(_laptop, "diary")));
+        Assert.Equal(trap, Named(_laptop, "diary-unverified"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_stranger_cannot_take_the_name_of_a_shared_object_by_listing_it_on_an_old_version()
+    {
+        var eve = await _devices.MemberAsync(_tablet, _home);
+        var (bob, club) = await ClubAsync();
+        await CarryAsync(bob, _laptop, club.Id);
+        new LocalNames(_laptop.Journal).Assign("club", club.Id);
+        await _laptop.PrivateIndex.UpdateAsync();
+        await (await eve.OpenAsync<RecordHandle>(_home, Cancel)).SetAsync($"{club.Id} {eve.KeyId}", Literal.Map.Of(("name", "club")), Cancel);
+        await CarryAsync(eve, _laptop, _home);
+
+        await RevokeAsync();
+
+        Assert.Equal(club.Id, Named(_laptop, "club"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_shared_object_that_came_from_the_lost_device_keeps_its_name_with_a_warning()
+    {
+        var (bob, club) = await ClubAsync();
+        await CarryAsync(bob, _tablet, club.Id);
+        new LocalNames(_tablet.Journal).Assign("club", club.Id);
+        await CarryAsync(_tablet, _laptop, _home, club.Id);
+        new LocalNames(_laptop.Journal).Assign("club", club.Id);
+        await _devices.MemberAsync(_laptop, _notes);
+
+        Assert.Contains("'club'", Assert.Single(await WarningsOfRevocationAsync()));
+        Assert.Equal(club.Id, Named(_laptop, "club"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_revocation_that_must_wait_for_a_member_who_is_shut_out_says_so()
+    {
+        var eve = await _devices.MemberAsync(_tablet, _notes);
+        var notes = await _laptop.OpenAsync(_notes, Cancel);
+        await notes.ApplyAsync(Revocation(), Cancel);
+        await CarryAsync(_tablet, _laptop, _notes);
+
+        Assert.Contains("shut out", Assert.Single(await WarningsOfRevocationAsync()));
+        await notes.RemoveMemberAsync(PersonOf(eve), Cancel);
+        Assert.Empty(await WarningsOfRevocationAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_members_phrase_alone_opens_the_copy_of_a_moved_object()
+    {
+        var (bob, club) = await ClubAsync();
+        await CarryAsync(bob, _laptop, club.Id);
+        await _laptop.Devices.AddAsync(_words, Cancel);
+        await CarryAsync(_laptop, bob, club.Id);
+
+        var moved = Assert.Single(await bob.Devices.UseNewWordsAsync(RecoveryPhraseWords.New(), move: true, [PersonOf(_laptop)], Cancel));
+
+        var phone = await _devices.NewAsync();
+        await CarryAsync(bob, phone, moved.MovedTo!.Value);
+        await phone.Devices.AddAsync(_words, Cancel);
+        Assert.Equal("rules", await ReadAsync(phone, moved.MovedTo.Value));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_move_reports_a_member_whom_the_thief_has_listed_as_an_earlier_phrase()
+    {
+        var bob = await _devices.MemberAsync(_laptop, _notes);
+        await _tablet.PrivateIndex.Home.WriteAsync([($"former {PersonOf(bob)}", Literal.Map.Empty)]);
+        await CarryAsync(_tablet, _laptop, _home);
+
+        var moved = Assert.Single(await _laptop.Devices.UseNewWordsAsync(RecoveryPhraseWords.New(), move: true, [PersonOf(bob)], Cancel));
+
+        Assert.Contains(PersonOf(bob).ToString(), moved.Problem);
+    }
+
+    // Returns an object of Bob's, to which both of Ann's devices are added.
+    private async Task<(HhsNode Bob, ObjectHandle Club)> ClubAsync()
+    {
+        var bob = await _devices.NewAsync();
+        var club = await bob.OpenAsync(await TextAsync(bob, "club", "rules"), Cancel);
+        foreach (var device in (HhsNode[])[_laptop, _tablet]) await club.AddMemberAsync(await device.Devices.CardAsync(Cancel), cancel: Cancel);
+        return (bob, club);
+    }
+
+    private async Task<List<string>> WarningsOfRevocationAsync()
+    {
+        List<string> warnings = [];
+        var removal = new DeviceRemoval(_laptop.Runtime.Host, _laptop.PrivateIndex.Home, OwnDevices.ParsePhrase(_words)) { Warn = warnings.Add };
+        await removal.RunOrThrowAsync(_tablet.KeyId, Cancel);
+        return warnings;
     }
 
     private MemberSecret Phrase => new(OwnDevices.ParsePhrase(_words));

@@ -55,6 +55,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
     public async Task<IReadOnlyList<ContentHash>> RunOrThrowAsync(KeyId device, CancellationToken cancel = default)
     {
         var objects = (await RunAsync(device, cancel).ConfigureAwait(false)).Objects;
+        await WarnOfObjectsFromAsync(device).ConfigureAwait(false);
         string[] left = [.. objects.Where(one => one.FailureReason is not null).Select(one =>
             $"{one.Object.Name ?? one.Object.Id.ToString()}: {one.FailureReason}")];
         if (left.Length > 0) throw HhsException.Invalid($"the device is not removed from {string.Join("; ", left)}. It is removed from your other objects");
@@ -144,7 +145,12 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         // The lost device may once have belonged to another user.
         // If this node is a relay, it may store that user's home object, which must be left alone.
         bool isMember = members.Any(one => one.Devices.Any(keys.Contains)) && !PrivateObjects.IsHome(host.Journal, id);
-        if (!isMember && !members.Any(one => one.Person == phraseKey.KeyId)) return null;
+        if (!members.Any(one => one.Person == phraseKey.KeyId))
+        {
+            foreach (var strike in revokedKeys.Select(key => DeviceRevocation.Create(_person, key.ToString())))
+                await OwnDevices.TryApplyAsync(obj, new FormerMemberRevocation(strike.Map) { By = _person }).ConfigureAwait(false);
+            if (!isMember) return null;
+        }
         var links = await obj.LinksAsync().ConfigureAwait(false);
         // If the device joined by invitation before it became one of this user's devices, the object lists it as a separate user. Remove that user too.
         foreach (var guest in members.Where(one => one.Person != phraseKey.KeyId && one.Devices.Count > 0 && one.Devices.All(keys.Contains)))
@@ -160,10 +166,28 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
 
     private async Task RevokeAsync(ObjectHandle obj, IReadOnlyList<KeyId> revokedKeys)
     {
-        foreach (var key in revokedKeys) await PhraseRevocation.WriteAsync(obj, _person, key).ConfigureAwait(false);
+        bool isComplete = true;
+        foreach (var key in revokedKeys) isComplete &= await PhraseRevocation.WriteAsync(obj, _person, key).ConfigureAwait(false);
+        if (!isComplete) WarnAbout(obj, "still accepts the device's back-dated changes: add or remove the members who are shut out, and repeat this");
         // Run the object's automatic maintenance, which closes the invitations that the revoked device created.
         await OwnDevices.TryApplyAsync(obj, new LinkMessages.Tend()).ConfigureAwait(false);
     }
+
+    // A thief's object looks like one that the user shared or joined on the device before the theft. So only the user can decide.
+    private async Task WarnOfObjectsFromAsync(KeyId device)
+    {
+        var history = await home.ReadHistoryAsync(home.Id).ConfigureAwait(false);
+        var keys = SameDevice.KeysOf(history, device);
+        foreach (var id in home.Objects.Where(id => history.IsIntroducedBy(id, field => keys.Contains(field.Device))))
+        {
+            var obj = await host.FollowAsync(id).ConfigureAwait(false);
+            if (await IsUnsharedAsync(obj).ConfigureAwait(false)) continue;
+            WarnAbout(obj, "came from the removed device, and other people can read it: check its members before you write to it");
+        }
+    }
+
+    private void WarnAbout(ObjectHandle obj, string text) =>
+        (Warn ?? obj.Host.Runtime.Warn)($"'{_fetch.WithLocalName(obj.Id).Name ?? obj.Id.ToString()}' {text}");
 
     private static string? ReasonStillReadable(ObjectMember? member) => member switch
     {

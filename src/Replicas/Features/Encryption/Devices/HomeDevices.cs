@@ -64,6 +64,7 @@ internal sealed class HomeDevices
             var members = await obj.MembersAsync().ConfigureAwait(false);
             var known = members.FirstOrDefault(one => one.Person == _person)?.Devices;
             bool isMember = members.SelectMany(one => one.Devices).Intersect(own).Any();
+            if (known is null) await RevokeAsFormerMemberAsync(obj, All.Except(own)).ConfigureAwait(false);
             if (known is null || !isMember) return isBehind ? false : null;
             // A thief can keep the sync from ending, so a device that still reads is revoked at once.
             await RevokeAsync(obj, known.Except(own)).ConfigureAwait(false);
@@ -83,6 +84,12 @@ internal sealed class HomeDevices
     private async Task RevokeAsync(ObjectHandle obj, IEnumerable<KeyId> devices)
     {
         foreach (var device in devices.Where(IsRemoved)) await TryWriteAsync(obj, new Change.Strikes(_revocations[device])).ConfigureAwait(false);
+    }
+
+    private async Task RevokeAsFormerMemberAsync(ObjectHandle obj, IEnumerable<KeyId> devices)
+    {
+        foreach (var device in devices.Where(IsRemoved))
+            await OwnDevices.TryApplyAsync(obj, new FormerMemberRevocation(_revocations[device].Map)).ConfigureAwait(false);
     }
 
     private static async Task TryWriteAsync(ObjectHandle obj, Change change)

@@ -105,7 +105,8 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
     public async Task<ObjectHandle?> FollowNamedAsync(string name)
     {
         var record = await home.ReadAsync().ConfigureAwait(false);
-        if (record.ObjectsNamed(name).FirstOrDefault(ShouldFetch) is not { } found) return null;
+        var isPlanted = await home.PlantedNames.ReadAsync().ConfigureAwait(false);
+        if (record.ObjectsNamed(name).FirstOrDefault(one => ShouldFetch(one) && !isPlanted(name, one.Id)) is not { } found) return null;
         SaveInviter(found);
         return await FollowAsync(found).ConfigureAwait(false);
     }
@@ -180,17 +181,19 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
     public HomeObject WithLocalName(ContentHash id) => new(id, new LocalNames(host.Journal).All.FirstOrDefault(name => name.Id == id).Name, null);
 
     /// <summary>Gives an object a name. If another object has that name, a number is appended.</summary>
-    public async Task NameAsync(string wanted, ContentHash id)
+    public Task NameAsync(string wanted, ContentHash id) => FreeName(wanted, id) is { } name ? host.NameAsync(name, id) : Task.CompletedTask;
+
+    /// <summary>Returns the name that <see cref="NameAsync"/> would give, or null if there is no valid one.</summary>
+    public string? FreeName(string wanted, ContentHash id)
     {
         var names = new LocalNames(host.Journal);
         for (int number = 1; number < NumbersMax; number++)
         {
             string name = number == 1 ? wanted : $"{wanted}-{number}";
-            if (LocalNames.WhyInvalid(name) is not null) return;
-            if (names.TryFind(name, out var other) && other != id) continue;
-            await host.NameAsync(name, id).ConfigureAwait(false);
-            return;
+            if (LocalNames.WhyInvalid(name) is not null) return null;
+            if (!names.TryFind(name, out var other) || other == id) return name;
         }
+        return null;
     }
 
     private Task<ObjectHandle> FollowAsync(HomeObject one)

@@ -16,8 +16,10 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
     /// <summary>An instance without fields or devices, for a device that has no home object (the user's private list of devices and objects).</summary>
     public static readonly HomeRecord Empty = new([], new());
 
-    /// <summary>The objects that are listed by other people, whom a stolen device has made members.</summary>
-    public IReadOnlyList<ContentHash> ListedByStrangers { get; private init; } = [];
+    // All fields about each object, including those of other people, whom a stolen device has made members.
+    private ILookup<ContentHash?, HomeField> Listings { get; init; } = Array.Empty<HomeField>().ToLookup(one => one.Object);
+
+    private PrivateLog Log { get; init; } = new();
 
     /// <summary>In a result of <see cref="ReadHistoryAsync"/>, each removed field with the device that removed it.</summary>
     public IReadOnlyList<(string Field, KeyId Device)> Removals { get; private init; } = [];
@@ -34,7 +36,7 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
         // Read the fields first and the log second. Each field's author is looked up in the log, so the log must be at least as new as the fields.
         var fields = await OrEmptyAsync(new RecordHandle(home).FieldsAsync(null, CancellationToken.None)).ConfigureAwait(false);
         var log = await PrivateLog.ReadAsync(home).ConfigureAwait(false);
-        return From(fields.Select(field => HomeField.Read(field.Name, field.Value, log.AuthorOf(field.Winner.Entry))), log);
+        return From(fields.Select(field => HomeField.Read(field.Name, field.Value, field.Winner.Entry, log)), log);
     }
 
     /// <summary>Works like <see cref="ReadAsync"/>, but returns every value that a field has ever had, because a thief can remove fields.</summary>
@@ -51,7 +53,7 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
             if (fields is Literal.Array removed)
                 removals.AddRange(removed.Items.ToArray().OfType<Literal.String>().Select(name => (name.Value, log.AuthorOf(entry))));
             if (fields is not Literal.Map written) continue;
-            foreach (var (name, value) in written.Entries) read.Add(HomeField.Read(name, value, log.AuthorOf(entry)));
+            foreach (var (name, value) in written.Entries) read.Add(HomeField.Read(name, value, entry, log));
         }
         return From(read, log) with { Removals = removals };
     }
@@ -85,11 +87,22 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
         return Objects.Where(one => ids.Contains(one.Id)).OrderBy(one => MoveOf(one.Id) is not null);
     }
 
+    /// <summary>
+    /// In a result of <see cref="ReadHistoryAsync"/>, returns true if a suspect field listed an object before any trusted device did.
+    /// A back-dated field does not achieve that, because it is not in the history of the others.
+    /// </summary>
+    public bool IsIntroducedBy(ContentHash id, Func<HomeField, bool> isSuspect)
+    {
+        if (!Listings[id].Any(isSuspect)) return false;
+        var later = Log.Since(Listings[id].Where(isSuspect).Select(field => field.Entry));
+        return Listings[id].Where(field => Devices.HasCard(field.Device) && IsTrusted(field)).All(field => later.Contains(field.Entry));
+    }
+
     private static HomeRecord From(IEnumerable<HomeField?> fields, PrivateLog log)
     {
         var devices = new HomeDevices(log);
-        var isOwn = fields.OfType<HomeField>().ToLookup(field => devices.HasCard(field.Device));
-        return new([.. isOwn[true]], devices) { ListedByStrangers = [.. isOwn[false].Select(field => field.Object).OfType<ContentHash>()] };
+        HomeField[] all = [.. fields.OfType<HomeField>()];
+        return new([.. all.Where(field => devices.HasCard(field.Device))], devices) { Listings = all.ToLookup(field => field.Object), Log = log };
     }
 
     private HomeObject ObjectOf(HomeField[] fields)
@@ -119,9 +132,12 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
 /// <param name="Device">The device that wrote the field, as its signature in the log proves.</param>
 internal sealed record HomeField(string Kind, string Key, Literal.Map Value, KeyId Device)
 {
+    /// <summary>The entry that wrote the field.</summary>
+    public ContentHash Entry { get; private init; }
+
     /// <summary>Returns null if the name or the value has another form.</summary>
-    public static HomeField? Read(string name, Literal? value, KeyId device) =>
-        name.Split(' ') is [var kind, var key] && value is Literal.Map map ? new(kind, key, map, device) : null;
+    public static HomeField? Read(string name, Literal? value, ContentHash entry, PrivateLog log) =>
+        name.Split(' ') is [var kind, var key] && value is Literal.Map map ? new(kind, key, map, log.AuthorOf(entry)) { Entry = entry } : null;
 
     /// <summary>The field's full name.</summary>
     public string Name => $"{Kind} {Key}";

@@ -28,7 +28,8 @@ internal sealed class KnownRevocations(IJournal journal)
         return [.. now.Values.SelectMany(one => one.Strikes).DistinctBy(revocation => (revocation.Device, revocation.Person.KeyId))];
     }
 
-    private IEnumerable<DeviceRevocation> ReadFrom(ContentHash id)
+    /// <summary>Returns the revocations in one object.</summary>
+    public IEnumerable<DeviceRevocation> ReadFrom(ContentHash id)
     {
         var keys = new TagCode.KeyPool();
         ContentHash[] entries = [.. journal.ReadIndex(id).Where(HasRevocation).Select(entry => entry.Header.Hash)];

@@ -52,7 +52,6 @@ internal sealed class ObjectMover(
         await MakeReadOnlyAsync(old, move.To).ConfigureAwait(false);
 
         var members = await copy.MembersAsync().ConfigureAwait(false);
-        bool hasMoveNotice = (await old.StatusAsync().ConfigureAwait(false)).Moves.Any(note => note.To == move.To);
         return new(old.Id, _fetch.WithLocalName(move.To).Name)
         {
             NewWordsOpen = members.Any(one => one.Person == pending.Person),
@@ -60,22 +59,20 @@ internal sealed class ObjectMover(
             MovedTo = move.To,
             LeftOut = leftOut,
             LateChanges = await move.CountLateChangesAsync(old).ConfigureAwait(false),
-            Problem = hasMoveNotice
-                ? null
-                : "The move is not noted in the old object, since this device does not belong to an owner. Tell its members yourself.",
+            Problem = await FindProblemAsync(old, move.To, members).ConfigureAwait(false),
         };
     }
 
-    private async Task<HomeMove> CopyAsync(ObjectHandle old)
+    /// <summary>Copies the contents of an object into a new private object, whose only member is this device's user.</summary>
+    /// <param name="host">The node or browser tab.</param>
+    /// <param name="old">The object.</param>
+    /// <param name="onBegin">Receives the copy's id before anything is stored.</param>
+    public static async Task<ObjectHandle> CopyContentsAsync(IPersonHost host, ObjectHandle old, Action<ContentHash>? onBegin = null)
     {
         ActiveUndoStep.SuppressRecording();
-        // Read the version before the contents. A change that arrives between the two reads is then reported to the user as possibly
-        // missing from the copy. In the opposite order, it would be lost unnoticed.
-        var at = (await old.StatusAsync().ConfigureAwait(false)).Frontier;
         var contents = await old.AskAsync<ObjectCopy>(new ObjectCopy.GetWithOldSpellings()).ConfigureAwait(false);
         var create = Entry.Make(new DeviceUser(host.Journal, host.Identity).Seal(contents.Create), Position.Empty);
-        (pending with { Copying = create.Hash }).Save(host.Journal);
-        new StoredInviters(host.Journal).Copy(old.Id, create.Hash);
+        onBegin?.Invoke(create.Hash);
         await host.ImportAsync(create.Hash, [create]).ConfigureAwait(false);
         var copy = await host.FollowAsync(create.Hash).ConfigureAwait(false);
         try
@@ -87,9 +84,37 @@ internal sealed class ObjectMover(
             await host.DropAsync(copy.Id).ConfigureAwait(false);
             throw;
         }
+        return copy;
+    }
+
+    private async Task<HomeMove> CopyAsync(ObjectHandle old)
+    {
+        ActiveUndoStep.SuppressRecording();
+        // Read the version before the contents. A change that arrives between the two reads is then reported to the user as possibly
+        // missing from the copy. In the opposite order, it would be lost unnoticed.
+        var at = (await old.StatusAsync().ConfigureAwait(false)).Frontier;
+        var copy = await CopyContentsAsync(host, old, id =>
+        {
+            (pending with { Copying = id }).Save(host.Journal);
+            new StoredInviters(host.Journal).Copy(old.Id, id);
+        }).ConfigureAwait(false);
         var move = new HomeMove(copy.Id, at);
         await home.WriteAsync([move.FieldFor(old.Id)]).ConfigureAwait(false);
         return move;
+    }
+
+    private async Task<string?> FindProblemAsync(ObjectHandle old, ContentHash copy, IReadOnlyList<ObjectMember> added)
+    {
+        var notices = (await old.StatusAsync().ConfigureAwait(false)).Moves.Where(note => note.To == copy).ToArray();
+        if (notices.Length == 0) return "The move is not noted in the old object, since this device does not belong to an owner. Tell its members yourself.";
+        // A thief can list any member as an earlier phrase. The proof is a card for this device, or for the one that has moved the object.
+        var devices = new MemberKeys(host.Journal, host.Identity).Ids.Concat(notices.Select(note => note.Device)).ToHashSet();
+        var cards = (await PrivateLog.ReadAsync(old).ConfigureAwait(false)).Cards.Where(card => devices.Contains(card.Device.KeyId));
+        var proven = cards.Select(card => card.Person.KeyId).Append(pending.From);
+        var absent = (await old.MembersAsync().ConfigureAwait(false)).Select(one => one.Person).Except(added.Select(one => one.Person));
+        KeyId[] doubtful = [.. absent.Except(proven).Where(person => former.Contains(person.ToString()))];
+        if (doubtful.Length == 0) return null;
+        return $"Left out as your earlier recovery phrases: {string.Join(", ", doubtful)}. If one of these is another person, invite that person again.";
     }
 
     // Adds the approved members to the copy, and returns the members who were left out.
@@ -110,7 +135,9 @@ internal sealed class ObjectMover(
         var candidates = members.Where(one => !decided.Contains(one.Person) && present.Contains(one.Person));
         foreach (var member in candidates.Where(one => shouldAddMember(one, _fetch.WithLocalName(copy.Id))))
         {
-            var devices = cards.Where(card => card.Person.KeyId == member.Person && member.Devices.Contains(card.Device.KeyId));
+            // A member's list of devices omits her paper device, which her recovery needs.
+            var paper = log.PaperCards.Where(card => card.Person.KeyId == member.Person).Select(card => card.Device.KeyId).Take(1);
+            var devices = cards.Where(card => card.Person.KeyId == member.Person).IntersectBy(member.Devices.Concat(paper), card => card.Device.KeyId);
             var gives = new Change.GrantRight(member.Person.ToString(), member.Right == MemberRight.Own ? Right.Manage : (Right)member.Right);
             await OwnDevices.TryApplyAsync(copy, new MemberMessages.Decide([gives, .. devices.Select(card => new Change.AddDevice(card))]))
                 .ConfigureAwait(false);

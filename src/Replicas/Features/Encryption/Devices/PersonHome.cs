@@ -25,11 +25,11 @@ internal sealed class PersonHome(IPersonHost host)
 {
     private readonly DeviceUser _own = new(host.Journal, host.Identity);
     private readonly SemaphoreSlim _gate = new(1, 1);
-    private readonly HashSet<ContentHash> _objects = [], _warnedOf = [];
+    private readonly HashSet<ContentHash> _objects = [];
     private readonly NewPrivateObjects _newObjects = new(host.Journal);
     // The stored size of the home object (the user's list of objects) when it was last read. A different size shows that it has changed.
     private long _bytesAtLastRead = -1;
-    // The stored sizes of the objects that lack a revocation, because the user is no member there. A manager can add the user again.
+    // The stored sizes of the objects that may lack a revocation, because the user is no member there. A manager can add the user again.
     private readonly Dictionary<ContentHash, long> _lackingRevocations = [];
     private long _polls;
     private Literal.Map _writtenFields = Literal.Map.Empty;
@@ -48,6 +48,9 @@ internal sealed class PersonHome(IPersonHost host)
 
     /// <summary>The helper that fetches the user's private objects from peers.</summary>
     public HomeFetch Fetch => LazyInitializer.EnsureInitialized(ref field, () => new(host, this));
+
+    /// <summary>The helper that takes names away from a thief's objects.</summary>
+    public PlantedNames PlantedNames => LazyInitializer.EnsureInitialized(ref field, () => new(host, this));
 
     /// <summary>
     /// Switches this device to the user of a recovery phrase. From then on it uses that user's home object (the private list of devices and objects).
@@ -107,7 +110,7 @@ internal sealed class PersonHome(IPersonHost host)
             // This step works regardless, because its data is not encrypted.
             await PropagateDevicesAsync(home.Id, record.Devices, [.. localFields.Entries.ToArray().Select(field => IdIn(field.Key)!.Value)])
                 .ConfigureAwait(false);
-            WarnOfStrangers(home, record);
+            await PlantedNames.RepairAllAsync().ConfigureAwait(false);
             // Any command first removes the members and invitations that a stolen device has left. See HomeStrangers.
             if (record.Devices.HasRevocations) await OwnDevices.TryApplyAsync(home, new LinkMessages.Tend()).ConfigureAwait(false);
             if (FetchesAll) await Fetch.FollowAllAsync(record).ConfigureAwait(false);
@@ -244,16 +247,6 @@ internal sealed class PersonHome(IPersonHost host)
         foreach (var batch in set.Chunk(RecordPayloads.FieldsMax)) await record.SetAsync(batch).ConfigureAwait(false);
         var removed = fields.Where(one => one.Value is null).Select(one => one.Field);
         foreach (string[] batch in removed.Chunk(RecordPayloads.FieldsMax)) await record.RemoveAsync(batch).ConfigureAwait(false);
-    }
-
-    // Earlier releases took names from any member of the home object.
-    private void WarnOfStrangers(ObjectHandle home, HomeRecord record)
-    {
-        foreach (var id in record.ListedByStrangers.Where(_objects.Contains).Where(_warnedOf.Add))
-        {
-            string name = Fetch.WithLocalName(id).Name ?? id.ToString();
-            home.Host.Runtime.Warn($"another person has listed '{name}' as yours, probably with a stolen device: check its members before you write to it");
-        }
     }
 
     private IEnumerable<(string Field, Literal.Map? Value)> DeviceFields(HomeRecord record)

@@ -16,14 +16,16 @@ namespace Hhs.Actors.Objects;
 internal static class PhraseRevocation
 {
     /// <summary>Writes the entry, unless the object has it already, or the person is not a member.</summary>
-    public static async Task WriteAsync(ObjectHandle obj, MemberSecret person, KeyId device)
+    /// <returns>False if the entry must wait until no member is shut out.</returns>
+    public static async Task<bool> WriteAsync(ObjectHandle obj, MemberSecret person, KeyId device)
     {
         var change = new Change.Strikes(DeviceRevocation.Create(person, device.ToString()));
         var revoke = new MemberMessages.Decide(change) { By = person };
-        if (await OwnDevices.TryApplyAsync(obj, revoke).ConfigureAwait(false) is null) return;
-        if (await HeadsBesideCopiesAsync(obj, change.ToLiteral(), person.Id).ConfigureAwait(false) is not { } heads) return;
+        if (await OwnDevices.TryApplyAsync(obj, revoke).ConfigureAwait(false) is null) return true;
+        if (await HeadsBesideCopiesAsync(obj, change.ToLiteral(), person.Id).ConfigureAwait(false) is not { } heads) return true;
         var withoutKeys = new WithoutKeys(revoke.All) { By = person };
-        await OwnDevices.TryApplyAsync(obj, new ObjectMessages.At(heads, withoutKeys)).ConfigureAwait(false);
+        var refusal = await OwnDevices.TryApplyAsync(obj, new ObjectMessages.At(heads, withoutKeys)).ConfigureAwait(false);
+        return refusal?.Detail != MemberIsShutOut;
     }
 
     // Returns the latest version without the change, or null if the person's own key has written the change.
@@ -57,8 +59,10 @@ internal static class PhraseRevocation
         {
             // The phrase's entry would confirm the people whom the thief has admitted beside the copies.
             if (new MemberRoster(members.Sealed, members.Sealed.Scope.Log.FrontierVersion).ShutOutMembers.Any())
-                return MemberMessages.Refuse("first add or remove the members who are shut out", out why);
+                return MemberMessages.Refuse(MemberIsShutOut, out why);
             return new MemberMessages.Decide(Changes) { By = By }.Entries(members, on, out why)?.Take(1);
         }
     }
+
+    private const string MemberIsShutOut = "first add or remove the members who are shut out";
 }

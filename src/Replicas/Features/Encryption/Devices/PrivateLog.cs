@@ -1,3 +1,4 @@
+using Hhs.Actors.Private;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Sealed;
@@ -11,7 +12,8 @@ namespace Hhs.Actors.Node;
 internal sealed class PrivateLog
 {
     private readonly Dictionary<ContentHash, KeyId> _authors = [];
-    private readonly List<Card> _cards = [];
+    private readonly List<(ContentHash Entry, ContentHash[] Predecessors)> _graph = [];
+    private readonly List<Card> _cards = [], _paperCards = [];
     private readonly List<DeviceRevocation> _revocations = [];
 
     /// <summary>The hashes of all entries.</summary>
@@ -23,6 +25,9 @@ internal sealed class PrivateLog
     /// <summary>The certificates (cards) of all devices that were ever added, including guests' devices and revoked devices.</summary>
     public IReadOnlyList<Card> Cards => _cards;
 
+    /// <summary>The cards that their persons have marked as a <see cref="PaperDevice"/>.</summary>
+    public IReadOnlyList<Card> PaperCards => _paperCards;
+
     /// <summary>All device revocations.</summary>
     public IReadOnlyList<DeviceRevocation> Revocations => _revocations;
 
@@ -30,12 +35,27 @@ internal sealed class PrivateLog
     public static async Task<PrivateLog> ReadAsync(ObjectHandle obj)
     {
         var log = new PrivateLog();
-        await foreach (var entry in obj.LogAsync().ConfigureAwait(false)) log.Add(entry.Hash, (Literal.Map)entry.Payload);
+        await foreach (var entry in obj.LogAsync().ConfigureAwait(false))
+        {
+            log._graph.Add((entry.Hash, [.. entry.Header.PrevEntryHashes]));
+            log.Add(entry.Hash, (Literal.Map)entry.Payload);
+        }
         return log;
     }
 
     /// <summary>Returns the key that signed an entry.</summary>
     public KeyId AuthorOf(ContentHash entry) => _authors.GetValueOrDefault(entry);
+
+    /// <summary>Returns the given entries, and all that have one of them in their history.</summary>
+    public IReadOnlySet<ContentHash> Since(IEnumerable<ContentHash> entries)
+    {
+        var found = entries.ToHashSet();
+        foreach (var (entry, predecessors) in _graph)
+        {
+            if (found.Overlaps(predecessors)) found.Add(entry);
+        }
+        return found;
+    }
 
     private void Add(ContentHash entry, Literal.Map payload)
     {
@@ -46,7 +66,10 @@ internal sealed class PrivateLog
         {
             switch (Change.Read(change, isVerified: true))
             {
-                case Change.AddDevice(var card): _cards.Add(card); break;
+                case Change.AddDevice(var card):
+                    _cards.Add(card);
+                    if (PaperDevice.IsMarkedIn(payload, card)) _paperCards.Add(card);
+                    break;
                 case Change.Joins join: _cards.Add(join.Card); break;
                 case Change.Strikes(var revocation): _revocations.Add(revocation); break;
             }

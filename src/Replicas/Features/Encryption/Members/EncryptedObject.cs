@@ -55,6 +55,8 @@ internal sealed class EncryptedObject(LocalObject local)
         if (command is ObjectMessages.At at) command = at.Command;
         if (Members is not { } members) return LocalObject.NoReadAccess;
         if (IsSeal(command) && SealWriter.Of(local) is { } seals) return WriteSeal(command, seals, on, batch);
+        if (command is FormerMemberRevocation revocation) on = revocation.VersionIn(Outer);
+        if (command is not IMemberCommand && AddMissingRevocations(members, ref on, batch) is { } refusal) return refusal;
         on = LimitHeads(RemoveStrangersFromHome(members, on, batch));
         return command is IMemberCommand change
             ? WriteMemberChange(change, members, on, batch)
@@ -124,6 +126,8 @@ internal sealed class EncryptedObject(LocalObject local)
 
     private SealedObject Outer => (SealedObject)local.Replica.Object!;
 
+    private MissingRevocations MissingRevocations => field ??= new(local.Journal, Members!);
+
     private DagLog Log => local.Replica.Log;
 
     private AccessTracker.AccessState CurrentAccess => Members?.AccessAt(local.VisibleVersion) ?? AccessTracker.AccessState.NeverMember;
@@ -135,6 +139,15 @@ internal sealed class EncryptedObject(LocalObject local)
         bool isOnLatest = Log.Includes(on, Log.FrontierVersion);
         foreach (var changes in removals) AppendAll(now => members.Entries(null, changes, now).Take(1), LimitHeads(Log.FrontierVersion), batch);
         return isOnLatest ? Log.FrontierVersion : on;
+    }
+
+    private Reject? AddMissingRevocations(MemberView members, ref DagVersion on, LocalObject.Batch batch)
+    {
+        if (MissingRevocations.Find() is not [_, ..] strikes || !members.MayWrite) return null;
+        bool isOnLatest = Log.Includes(on, Log.FrontierVersion);
+        var refusal = AppendAll(now => members.Entries(null, strikes, now), LimitHeads(Log.FrontierVersion), batch);
+        if (isOnLatest) on = Log.FrontierVersion;
+        return refusal;
     }
 
     // Writes a change of members or invitations. Unlike an edit, this is allowed on a removed device, which may be rejoining by invitation,

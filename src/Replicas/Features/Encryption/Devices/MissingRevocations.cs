@@ -1,0 +1,40 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Actors.Private;
+using Hhs.Model.Dag;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>Finds the user's devices that are revoked in the home object, but still read another object.</summary>
+/// <remarks>
+/// <see cref="PersonHome"/> copies revocations in the background, which is too late for the first write to an object that has just arrived.
+/// The store is read only if the user's other devices in the object have changed.
+/// </remarks>
+internal sealed class MissingRevocations(IJournal journal, MemberView members)
+{
+    private DagVersion _checkedRights = DagVersion.Empty;
+    private string[] _checkedDevices = [];
+
+    /// <summary>Returns the revocations that must precede this device's next edit.</summary>
+    public Change[] Find()
+    {
+        var obj = members.Sealed;
+        var judge = obj.JudgeFrom(obj.Scope.Log.FrontierVersion);
+        var at = judge.From;
+        if (at.Tips.SequenceEqual(_checkedRights.Tips) || judge.DeviceOf(members.WritingKey.Id, at) is not var (person, _)) return [];
+        var guests = obj.EntriesTagged(at, SealedTags.Person, person).Select(obj.Claims.JoinIn).OfType<DeviceClaim>();
+        var named = obj.Claims.DevicesAddedFor(person, at).Union(guests.Select(join => join.Device));
+        string[] devices = [.. named.Where(device => device != members.WritingKey.Id && judge.DeviceOf(device, at)?.Person == person)];
+        var missing = devices.Except(_checkedDevices).Any() ? RevokedInHome(person, devices) : [];
+        if (missing.Length == 0) (_checkedRights, _checkedDevices) = (at, devices);
+        return missing;
+    }
+
+    private Change[] RevokedInHome(string person, string[] devices)
+    {
+        if (PrivateObjects.HomeIn(journal) is not { } home || home == members.Sealed.Id) return [];
+        var own = new KnownRevocations(journal).ReadFrom(home).Where(strike => strike.Person.KeyId.ToString() == person);
+        return [.. own.IntersectBy(devices, strike => strike.Device).Select(strike => new Change.Strikes(strike))];
+    }
+}
