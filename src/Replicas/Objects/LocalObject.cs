@@ -126,9 +126,23 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         if (CommandPlanner.Plan(this, ref commands, author) is { } why) return new([], default, new(why));
         foreach (var command in commands)
         {
-            if (WriteOne(command, author, stamp, batch) is { } refused) return new(batch.Admitted, batch.Last, refused);
+            if (WriteOrSplit(command, author, stamp, batch) is { } refused) return new(batch.Admitted, batch.Last, refused);
         }
         return new(batch.Admitted, batch.Last, null);
+    }
+
+    private ObjectProtocol.Refused? WriteOrSplit(IObjectCommand command, SecretKey author, Stamp stamp, Batch batch)
+    {
+        var refused = WriteOne(command, author, stamp, batch);
+        if (refused?.Why.Code != RejectCode.OverLimit || command is not ISplittableCommand large) return refused;
+        if (ContentsAt(replica.Log.FrontierVersion) is not var (contents, now)) return refused;
+        var parts = large.Split(contents, now, Encrypted is null ? Limits.PayloadBytesMax : MemberView.OperationBytesMax);
+        if (parts.Count < 2) return refused;
+        foreach (var part in parts)
+        {
+            if (WriteOne(part, author, stamp, batch) is { } partRefused) return partRefused;
+        }
+        return null;
     }
 
     // Writes one command. Returns the refusal, or null if the command was written.

@@ -39,9 +39,43 @@ public sealed class InterleavedPutTests : IAsyncDisposable
         Assert.Equal(["b"], (await first.GetAsync("note"))!.Keys);
     }
 
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(63, false), InlineData(150, false), InlineData(150, true)]
+    public async Task A_put_beside_the_removal_of_a_large_item_restores_no_removed_property(int count, bool isBulk)
+    {
+        var wide = Map<Dictionary<string, string>>(_peer.Device);
+        await wide.PutAsync("note", Properties("secret", count));
+        var narrow = Map<Narrow>(new Interrupting(_peer.Device, () => wide.RemoveAsync("note")));
+
+        await (isBulk ? narrow.PutAsync(new Dictionary<string, Narrow> { ["first"] = new("1"), ["note"] = new("new") }) : narrow.PutAsync("note", new("new")));
+
+        Assert.Equal(["new"], (await wide.GetAsync("note"))!.Values);
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(100, 1, false), InlineData(100, 1, true), InlineData(20, 60_000, false), InlineData(20, 60_000, true)]
+    public async Task A_put_of_several_operations_inherits_nothing_from_an_item_that_was_added_and_removed_meanwhile(int count, int length, bool isPrivate)
+    {
+        var first = Map<Dictionary<string, string>>(_peer.Device, isPrivate);
+        var interrupting = new Interrupting(_peer.Device, async () =>
+        {
+            await first.PutAsync("note", new() { ["secret"] = "old", ["KEY9"] = "old" });
+            await first.RemoveAsync("note");
+        });
+        var item = Properties("key", count, length);
+
+        await Map<Dictionary<string, string>>(interrupting, isPrivate).PutAsync("note", item);
+
+        Assert.Equal(item, await first.GetAsync("note"));
+    }
+
     public ValueTask DisposeAsync() => _peer.DisposeAsync();
 
-    private static ReplicatedMap<T> Map<T>(INamedObjects objects) where T : notnull => new("notes", objects, new(ItemOptions.Of<T>(null)));
+    private static ReplicatedMap<T> Map<T>(INamedObjects objects, bool isPrivate = false) where T : notnull =>
+        new("notes", objects, new(ItemOptions.Of<T>(null)), isPrivate);
+
+    private static Dictionary<string, string> Properties(string prefix, int count, int length = 1) =>
+        Enumerable.Range(0, count).ToDictionary(i => $"{prefix}{i}", i => $"{i}".PadLeft(length));
 
     /// <summary>Runs a call before a map's second use of its object.</summary>
     private sealed class Interrupting(INamedObjects inner, Func<Task> call) : INamedObjects

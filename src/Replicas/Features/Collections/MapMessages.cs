@@ -16,7 +16,8 @@ internal static class MapMessages
     /// <summary>
     /// Writes the changed properties of some items in one operation. It is refused with <see cref="TooMuch"/> if they need too many fields.
     /// </summary>
-    public sealed record Put(IReadOnlyList<StoredItem> Items) : IObjectCommand
+    /// <remarks>A single complete item (see <see cref="StoredItem.AsComplete"/>) takes as many operations as it needs.</remarks>
+    public sealed record Put(IReadOnlyList<StoredItem> Items) : ISplittableCommand
     {
         /// <summary>True to refuse the command with <see cref="NothingToDo"/> if it would change nothing.</summary>
         public bool OnlyIfDifferent { get; init; }
@@ -44,13 +45,21 @@ internal static class MapMessages
             return why.Detail is null ? record.Sign(RecordPayloads.Set([.. fields]), at, author) : null;
         }
 
+        /// <inheritdoc/>
+        public IReadOnlyList<IObjectCommand> Split(ReplicatedObject target, DagVersion at, int bytesMax)
+        {
+            if (target is not ReplicatedRecord record || Items is not [{ IsComplete: true, Additions.Count: 0 } item]) return [];
+            var stored = ItemFields.Of(record, record.View(at), item.Key);
+            var fields = new List<(string, Literal)>();
+            stored.Write(WithoutLeftovers(item, stored), fields);
+            return [.. ItemBatches.OfFields(fields, bytesMax).Select(part => new RecordMessages.Set(part))];
+        }
+
         // The query New has listed the leftovers, but another call may have removed or replaced the item since.
-        // If they do not fit into one operation, the two calls merge like concurrent writes.
         private static StoredItem WithoutLeftovers(StoredItem item, ItemFields stored)
         {
             if (!stored.MayHaveExisted || !item.RemovesOthers(exists: stored.Itself is not null)) return item;
-            var cleared = item.WithoutOthers(stored.Names.Where(name => !stored.ValueOf(name).Equals(ItemJson.Absent)));
-            return cleared.Properties.Count < RecordPayloads.FieldsMax ? cleared : item;
+            return item.WithoutOthers(stored.Names.Where(name => !stored.ValueOf(name).Equals(ItemJson.Absent)));
         }
     }
 

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
+using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 
@@ -98,7 +99,7 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
             var target = await record.OpenAsync(cancel).ConfigureAwait(false);
             foreach (var batch in BatchesOf(changed))
             {
-                pendingWrites.Enqueue(record.View is null ? WriteAsync(batch, cancel) : WritePartAsync(target, batch, cancel));
+                pendingWrites.Enqueue(WriteAsync(target, batch, cancel));
                 if (pendingWrites.Count >= PendingWritesMax) await pendingWrites.Dequeue().ConfigureAwait(false);
             }
         }
@@ -298,7 +299,7 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
             one = await UnderStoredNamesAsync(one, cancel).ConfigureAwait(false);
             var changed = await FindChangedAsync(one, cancel).ConfigureAwait(false);
             var target = await record.OpenAsync(cancel).ConfigureAwait(false);
-            if (changed.Count > 0) return Task.WhenAll(BatchesOf(changed).Select(part => WritePartAsync(target, part, cancel)));
+            if (changed.Count > 0) return WriteItemAsync(target, AsComplete(changed[0]), cancel);
 
             // The item equals the one on disk, but a pending write may be about to change it.
             // Queries do not see pending writes, but commands do. So send a command that compares again.
@@ -312,15 +313,31 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
 
     private StoredItem AsComplete(StoredItem item) => item.AsComplete(format.ReplacesAllProperties);
 
-    // A map of a ruled space refuses a write that changes nothing, which a pending write of the same item can cause.
-    private static Task<bool> WritePartAsync(ObjectHandle target, IReadOnlyList<StoredItem> part, CancellationToken cancel) =>
-        CollectionObject.TryApplyAsync(target, new MapMessages.Put(part), MapMessages.NothingToDo, cancel);
+    private async Task WriteItemAsync(ObjectHandle target, StoredItem item, CancellationToken cancel)
+    {
+        try
+        {
+            // A map of a ruled space refuses a write that changes nothing, which a pending write of the same item can cause.
+            await CollectionObject.TryApplyAsync(target, new MapMessages.Put([item]), MapMessages.NothingToDo, cancel).ConfigureAwait(false);
+        }
+        catch (HhsException refused) when (refused.Why.Code == RejectCode.OverLimit)
+        {
+            // In a cluster, the map may run on a node of an earlier release, which does not split items.
+            var edit = item.With(item.Properties);
+            var parts = ItemBatches.For(record.View, [edit]).ToList();
+            if (parts.Count == 1) throw;
+            await Task.WhenAll(parts.Select(part => target.ApplyAsync(new MapMessages.Put(part), cancel))).ConfigureAwait(false);
+        }
+    }
+
+    private Task WriteAsync(ObjectHandle target, IReadOnlyList<StoredItem> items, CancellationToken cancel) =>
+        items is [var item] ? WriteItemAsync(target, item, cancel) : WriteBatchAsync(target, items, cancel);
 
     // Writes a batch, and halves it if it needs more fields than one operation can have.
-    private async Task WriteAsync(IReadOnlyList<StoredItem> items, CancellationToken cancel)
+    private async Task WriteBatchAsync(ObjectHandle target, IReadOnlyList<StoredItem> items, CancellationToken cancel)
     {
-        if (await record.TryApplyAsync(new MapMessages.Put(items), MapMessages.TooMuch, cancel).ConfigureAwait(false)) return;
-        foreach (var half in items.Chunk((items.Count + 1) / 2)) await WriteAsync(half, cancel).ConfigureAwait(false);
+        if (await CollectionObject.TryApplyAsync(target, new MapMessages.Put(items), MapMessages.TooMuch, cancel).ConfigureAwait(false)) return;
+        foreach (var half in items.Chunk((items.Count + 1) / 2)) await WriteAsync(target, half, cancel).ConfigureAwait(false);
     }
 
     private async Task<T?> UpdateWithSlotAsync(string key, Func<T, T> change, CancellationToken cancel)

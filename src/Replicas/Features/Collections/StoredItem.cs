@@ -88,6 +88,9 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     /// <param name="replacesAll">True if the item inherits no properties of an existing item either.</param>
     public StoredItem AsComplete(bool replacesAll) => WithVersion(replacesAll ? ReplacingMark : CompleteMark);
 
+    /// <summary>True for a result of <see cref="AsComplete"/>.</summary>
+    public bool IsComplete => Version is CompleteMark or ReplacingMark;
+
     /// <summary>Returns whether writing this item removes the stored properties that it lacks. See <see cref="AsComplete"/>.</summary>
     public bool RemovesOthers(bool exists) => Version == ReplacingMark || (Version == CompleteMark && !exists);
 
