@@ -90,6 +90,8 @@ public sealed class EveryMessageTests : IAsyncLifetime
         Say<ValueTuple<string, decimal>>(("x", 1));
         Say<ValueTuple<string, Literal>>(("x", "y"));
         Say(new byte[SecretKey.SeedBytes]);
+        Say<string[]>([Here.KeyId.ToString()]);
+        Say(new GetRemovedDevices.Result([], [space.Id]));
         Say(1L);
         Say("x");
         Say(false);

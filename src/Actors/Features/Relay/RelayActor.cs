@@ -39,6 +39,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private readonly RelaySetup _setup;
     private readonly IActorRef _objects;
     private readonly RelayBook _book;
+    private readonly RemovedDevices _removed;
     private readonly FetchQueue _queue;
     private readonly RecentRefusals _refusals = new();
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -61,7 +62,13 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         ActorNote.Begin(Context, "decides what is hosted for whom");
         (_setup, _objects) = (setup, objects);
         var quotas = setup.Settings.Quotas;
-        _book = new(Allowed(setup.Settings), quotas) { IsHome = id => PrivateObjects.IsHome(setup.Journal, id), RetentionGrace = quotas.Retain / 100 };
+        _removed = new(setup.Journal, setup.Settings, FindRemoved);
+        _book = new(Allowed(setup.Settings), quotas)
+        {
+            IsHome = id => PrivateObjects.IsHome(setup.Journal, id),
+            IsRemoved = _removed.Contains,
+            RetentionGrace = quotas.Retain / 100,
+        };
         _queue = new(setup.Settings.FetchesMax, setup.Settings.FetchesPerKeyMax);
         RelayRecord.RemoveUnreadable(setup.Journal);
         foreach (var hosted in RelayRecord.Load(setup.Journal))
@@ -83,6 +90,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         Receive<FetchActor.Ended>(OnFetched);
         Receive<DeclinedStatus>(OnDeclinedStatus);
         Receive<PayersFound>(OnPayersFound);
+        Receive<RemovedFound>(found => _removed.OnAnswered(found.Id, found.Result));
         Receive<AttachmentsScanned>(OnAttachmentsScanned);
         Receive<ObjectsProtocol.Dropped>(dropped => OnDropped(dropped.Id));
         Receive<ObjectsProtocol.DropFailed>(failed => _log.Error("Object {0} could not be dropped, and will be retried: {1}", failed.Id, failed.Why));
@@ -106,6 +114,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private sealed record DeclinedStatus(ContentHash Id, int Entries);
 
     private sealed record PayersFound(ContentHash Id, string[] Keys, bool IsRetry);
+
+    private sealed record RemovedFound(ContentHash Id, GetRemovedDevices.Result? Result);
 
     private sealed record AttachmentsScanned(ContentHash By, ContentHash[]? Ids, DateTimeOffset StartedAt);
 
@@ -329,6 +339,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         bool isFirst = _book.Find(id) is { Bytes: 0 };
         if (isFirst && AttachmentIndex.PiecesOf(_setup.Journal, id) is { } pieces) _book.MarkAsAttachment(id, pieces);
         var stop = _book.Grew(id, bytes, Now);
+        if (_book.Find(id) is { Pieces: null, Bytes: > 0 }) _removed.OnGrew(id);
         UpdateMetrics();
         if (stop is not { } quota) return;
         // First try to free space by dropping unused objects.
@@ -347,6 +358,12 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             return _book.Find(id) is { Stopped: null };
         }
     }
+
+    private void FindRemoved(ContentHash id, GetRemovedDevices query) =>
+        _objects.Ask(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Ask(query)), ReplyTimeout).PipeTo(
+            Self,
+            success: answer => new RemovedFound(id, answer is ObjectProtocol.Answered(GetRemovedDevices.Result result) ? result : null),
+            failure: _ => new RemovedFound(id, null));
 
     // A removed member could otherwise stop a private object that counts against her quota, by filling that quota with other data.
     private bool MayChangePayer(HostedObject hosted) => hosted.Stopped == RelayStop.KeyBytes && PrivateObjects.IsPrivate(_setup.Journal, hosted.Id);
@@ -445,6 +462,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     private void RequestDrop(ContentHash id)
     {
+        _removed.Forget(id);
         _dropping[id] = Stopwatch.GetTimestamp();
         _objects.Tell(new ObjectsProtocol.Drop(id));
     }
@@ -505,7 +523,10 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     {
         _refusals.Add(new(attachment.Owner, quota == RelayStop.KeyBytes ? RelayLimit.BytesPerKey : RelayLimit.Bytes, Now));
         RelayMetrics.Stopped(quota.ToString());
-        _log.Info("Attachment {0} is declined: attachments may use only four fifths of {1}", attachment.Id, SettingName(quota));
+        string reason = quota == RelayStop.KeyBytes && _removed.Contains(attachment.Owner)
+            ? "its owner was removed from a private object, and may use only half of the room. Set hhs.relay.bytes-per-key-max to change that"
+            : $"attachments may use only four fifths of {SettingName(quota)}";
+        _log.Info("Attachment {0} is declined: {1}", attachment.Id, reason);
         PublishMode(attachment.Id, TopicMode.Dormant);
         CheckDeclined(attachment.Id);
     }

@@ -33,6 +33,10 @@ namespace Hhs.Protocols.Relay;
     /// </remarks>
     internal Func<ContentHash, bool> IsHome { get; init; } = _ => false;
 
+    /// <summary>Returns whether a key without a quota was removed from a private object. Its attachments get half of the room that others leave.</summary>
+    /// <remarks>The share is large, because a relay cannot tell which object a file belongs to, and the key may be an honest member elsewhere.</remarks>
+    internal Func<KeyId, bool> IsRemoved { get; init; } = _ => false;
+
     /// <summary>Extra time added to the retention period. After a restart, an object's saved <c>LastUsed</c> time may be out of date by this much.</summary>
     internal TimeSpan RetentionGrace { get; init; }
 
@@ -212,7 +216,16 @@ namespace Hhs.Protocols.Relay;
         IsTooLarge(hosted, _quotas) ? RelayStop.ObjectBytes
         : Exceeds(hosted, _usageByKey.GetValueOrDefault(hosted.Owner), _quotas.BytesPerKeyMax) ? RelayStop.KeyBytes
         : Exceeds(hosted, _totalUsage, _quotas.BytesMax) ? RelayStop.AllBytes
+        : ExceedsRemovedShare(hosted) ? RelayStop.KeyBytes
         : null;
+
+    private bool ExceedsRemovedShare(HostedObject hosted)
+    {
+        if (hosted.Pieces is null || !IsRemoved(hosted.Owner)) return false;
+        long used = _usageByKey.GetValueOrDefault(hosted.Owner).AttachmentBytes;
+        long free = Math.Min(_quotas.BytesMax - _totalUsage.Bytes, (_quotas.BytesMax / 5 * 4) - _totalUsage.AttachmentBytes);
+        return used + hosted.RemainingBytes > (used + free) / 2;
+    }
 
     private static bool Exceeds(HostedObject hosted, QuotaUsage usage, long bytesMax) =>
         usage.Bytes + hosted.RemainingBytes > bytesMax || (hosted.Pieces is not null && usage.AttachmentBytes + hosted.RemainingBytes > bytesMax / 5 * 4);

@@ -24,7 +24,10 @@ public sealed record RelayQuotaSettings
     /// The maximum stored size per key id, in bytes. An object counts against the key id that first requested it.
     /// The limit is enforced like <see cref="BytesMax"/>.
     /// </summary>
-    /// <remarks>The default is 1 GiB, or unlimited on a relay with an allow list.</remarks>
+    /// <remarks>
+    /// The default is 1 GiB, or unlimited on a relay with an allow list.
+    /// There, the attachments of a key that was removed from a private object get half of the room that other data leaves, unless you set this limit.
+    /// </remarks>
     public long BytesPerKeyMax { get => BytesPerKeyGiven ?? 1L << 30; init => BytesPerKeyGiven = value; }
 
     /// <summary>The maximum stored size of one object, in bytes. The relay stops syncing a larger object. This limit does not apply to attachments.</summary>

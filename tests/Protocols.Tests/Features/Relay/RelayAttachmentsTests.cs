@@ -47,6 +47,18 @@ public sealed class RelayAttachmentsTests
         Assert.Equal(RelayStop.AllBytes, book.Grew(Id(1), 2 * 87_800, Now));
     }
 
+    [Theory]
+    [InlineData(0, 40), InlineData(60, 20)]
+    public void A_removed_members_small_files_take_half_of_the_room_that_others_leave_and_do_not_stop_her_objects(int usedByOthers, int share)
+    {
+        var book = new RelayBook(new HashSet<KeyId> { Ann }, new() { BytesMax = 100 * Piece }) { IsRemoved = key => key == Ann };
+        book.Restore(new(Id(100), new(Id(-2)), Now) { Bytes = usedByOthers * Piece });
+        for (int i = 0; i < share; i++) Assert.Null(Begin(book, i, pieces: 1));
+        Assert.Equal(RelayStop.KeyBytes, Begin(book, share, pieces: 1));
+        Assert.IsType<RelayVerdict.Accepted>(book.Ask(Id(101), Ann, Now));
+        Assert.Null(book.Grew(Id(101), Piece, Now));
+    }
+
     private static RelayStop? Begin(RelayBook book, int number, int pieces)
     {
         Assert.IsType<RelayVerdict.Accepted>(book.Ask(Id(number), Ann, Now));

@@ -1,0 +1,97 @@
+using System.Text;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+
+namespace Hhs.Actors.Relay;
+
+/// <summary>Tracks which of a relay's allowed keys were removed from a hosted private object.</summary>
+/// <remarks>
+/// An object is queried when it grows, because it is loaded then. Each object has at most one query in flight.
+/// The results are stored, so that a restart loads no object. Only the relay's actor calls this class.
+/// </remarks>
+internal sealed class RemovedDevices
+{
+    private readonly IJournal _journal;
+    private readonly string[] _keys;
+    private readonly Action<ContentHash, GetRemovedDevices> _send;
+    private readonly Dictionary<ContentHash, QueryState> _queries = [];
+    private readonly Dictionary<ContentHash, string[]> _removed = [];
+    private HashSet<string>? _allRemoved;
+
+    /// <param name="journal">The relay's store.</param>
+    /// <param name="settings">The relay's settings. Nothing is tracked if each key has a quota, or if only one key is allowed.</param>
+    /// <param name="send">Sends a query to an object, and passes the result to <see cref="OnAnswered"/>.</param>
+    public RemovedDevices(IJournal journal, RelaySettings settings, Action<ContentHash, GetRemovedDevices> send)
+    {
+        (_journal, _send) = (journal, send);
+        bool keysShareRoom = settings.Allow.Count > 1 && settings.Quotas.BytesPerKeyGiven is null;
+        _keys = keysShareRoom ? [.. settings.Allow.Select(key => key.ToString())] : [];
+        foreach (var (name, text) in journal.Settings(StoreKeys.RelayRemoved))
+        {
+            if (!ContentHash.TryParse(name.AsSpan(StoreKeys.RelayRemoved.Length), out var id)) continue;
+            if (keysShareRoom && RelayRecord.Exists(journal, id)) _removed[id] = Encoding.UTF8.GetString(text.Span).Split(' ');
+            else Save(id, []);
+        }
+    }
+
+    public bool Contains(KeyId key) => (_allRemoved ??= [.. _removed.Values.SelectMany(keys => keys)]).Contains(key.ToString());
+
+    public void OnGrew(ContentHash id)
+    {
+        if (_keys.Length == 0) return;
+        if (!_queries.TryGetValue(id, out var state)) _queries[id] = state = new() { IsPrivate = PrivateObjects.IsPrivate(_journal, id) };
+        if (!state.IsPrivate) return;
+        state.MustRepeat = state.IsRunning;
+        if (state.IsRunning) return;
+        state.IsRunning = true;
+        _send(id, new(_keys, state.Last));
+    }
+
+    /// <summary>Records a result, which is null if the query has failed. The object's next growth repeats a failed query.</summary>
+    public void OnAnswered(ContentHash id, GetRemovedDevices.Result? result)
+    {
+        if (!_queries.TryGetValue(id, out var state)) return;
+        (state.IsRunning, state.Last) = (false, result);
+        if (result is not null) Update(id, result.Devices);
+        if (state.MustRepeat) OnGrew(id);
+    }
+
+    public void Forget(ContentHash id)
+    {
+        _queries.Remove(id);
+        Update(id, []);
+    }
+
+    private void Update(ContentHash id, string[] devices)
+    {
+        if (devices.SequenceEqual(_removed.GetValueOrDefault(id, []))) return;
+        if (devices.Length == 0) _removed.Remove(id);
+        else _removed[id] = devices;
+        _allRemoved = null;
+        Save(id, devices);
+    }
+
+    private void Save(ContentHash id, string[] devices)
+    {
+        try
+        {
+            if (devices.Length == 0) _journal.PutSetting(StoreKeys.RelayRemoved + id, null);
+            else _journal.PutSetting(StoreKeys.RelayRemoved + id, Encoding.UTF8.GetBytes(string.Join(' ', devices)));
+        }
+        catch (JournalException)
+        {
+            // A relay with a full store must keep running. After a restart, the object's next growth corrects the setting.
+        }
+    }
+
+    private sealed class QueryState
+    {
+        public bool IsPrivate { get; init; }
+        public bool IsRunning { get; set; }
+        public bool MustRepeat { get; set; }
+        public GetRemovedDevices.Result? Last { get; set; }
+    }
+}

@@ -1,0 +1,124 @@
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Tests;
+using Hhs.Model.Types.Attachments;
+using Hhs.Protocols.Relay;
+
+namespace Hhs.Peer.Tests.Attachments;
+
+/// <summary>Ann and Eve upload files to a relay that allows both keys. It has room for 40 pieces of attachments.</summary>
+[Trait("Category", "Long")]
+public sealed class RemovedMemberFileTests : IAsyncLifetime
+{
+    private static readonly RelayQuotaSettings Quotas = new() { BytesMax = 50 * PieceCodec.EncryptedBytes };
+
+    private readonly MemoryJournal _store = new();
+    private HhsNode _ann = null!, _eve = null!, _relay = null!;
+    private ObjectHandle _group = null!;
+
+    public async ValueTask InitializeAsync()
+    {
+        _ann = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Introduce = false });
+        _eve = await HhsNode.StartAsync(new() { Introduce = false });
+        _group = (await _ann.Map<string>("forum", isPrivate: true).RecordAsync()).Object;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _ann.DisposeAsync();
+        await _eve.DisposeAsync();
+        await _relay.DisposeAsync();
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_removed_members_files_leave_room_for_the_others_also_after_a_restart()
+    {
+        await StartRelayAsync(Quotas);
+        await JoinAsync();
+        await RemoveEveAsync();
+        await RelayKnowsAsync(removals: 1);
+
+        Assert.Equal(TransferOutcome.Whole, await OfferAsync(_eve, pieces: 10));
+        Assert.Equal(TransferOutcome.Declined, await OfferAsync(_eve, pieces: 25));
+        await _relay.DisposeAsync();
+        await StartRelayAsync(Quotas);
+        Assert.Equal(TransferOutcome.Declined, await OfferAsync(_eve, pieces: 25));
+        Assert.Equal(TransferOutcome.Whole, await OfferAsync(_ann, pieces: 25));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_member_who_is_added_again_may_use_all_the_room()
+    {
+        await StartRelayAsync(Quotas);
+        await JoinAsync();
+        await RemoveEveAsync();
+        await RelayKnowsAsync(removals: 1);
+        await _group.AddMemberAsync(await _eve.Devices.CardAsync(), MemberRight.Write);
+        await RelayKnowsAsync(removals: 0);
+
+        Assert.Equal(TransferOutcome.Whole, await OfferAsync(_eve, pieces: 30));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Adding_and_removing_the_card_of_a_device_that_never_took_part_does_not_limit_it()
+    {
+        await StartRelayAsync(Quotas);
+        await _group.AddMemberAsync(await _eve.Devices.CardAsync(), MemberRight.Write);
+        await RemoveEveAsync();
+
+        Assert.Equal(TransferOutcome.Whole, await OfferAsync(_eve, pieces: 30));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_quota_for_each_key_replaces_the_limit_for_removed_members()
+    {
+        await StartRelayAsync(Quotas with { BytesPerKeyMax = Quotas.BytesMax });
+        await JoinAsync();
+        await RemoveEveAsync();
+
+        Assert.Equal(TransferOutcome.Whole, await OfferAsync(_eve, pieces: 30));
+    }
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private async Task StartRelayAsync(RelayQuotaSettings quotas)
+    {
+        _relay = await HhsNode.StartAsync(new()
+        {
+            Listen = [new("ws://127.0.0.1:0")],
+            Introduce = false,
+            Store = _store,
+            Relay = new() { Enabled = true, Allow = [_ann.KeyId, _eve.KeyId], Quotas = quotas },
+        });
+        foreach (var device in (HhsNode[])[_ann, _eve])
+        {
+            device.Peers.Add(_relay.Address());
+            await Eventually.Holds(async () => (await device.AttachmentPeers.PersistentPeersAsync(Cancel)).Contains(_relay.KeyId), "it is connected");
+            await Eventually.Holds(async () => (await _relay.Peers.ListAsync()).Any(peer => peer.KeyId == device.KeyId), "the relay knows so");
+        }
+    }
+
+    private async Task JoinAsync()
+    {
+        string invitation = await _ann.Map<string>("forum", isPrivate: true).InviteAsync(MemberRight.Write);
+        await _eve.Map<string>("forum", isPrivate: true).JoinAsync(invitation);
+        await Eventually.Holds(async () => (await _group.MembersAsync()).Count == 2, "Eve has joined");
+    }
+
+    private async Task RemoveEveAsync()
+    {
+        await _group.RemoveMemberAsync(await _eve.Devices.PersonIdAsync());
+        await new SyncWait(SyncGoal.PeerHasOurs) { Keys = [_relay.KeyId.Hash] }.WaitAsync(_group);
+    }
+
+    private Task RelayKnowsAsync(int removals) =>
+        Eventually.Holds(() => _store.Settings(StoreKeys.RelayRemoved).Count == removals, "the relay has read the members");
+
+    private async Task<TransferOutcome> OfferAsync(HhsNode device, int pieces)
+    {
+        var file = await Unkept.FilesOf(device.Runtime.Host).AddAsync(new MemoryStream(new byte[pieces * PieceCodec.Bytes]), "photo.jpg");
+        return (await device.AttachmentPeers.OfferAsync(file.Id, _relay.KeyId, Cancel)).Outcome;
+    }
+}
