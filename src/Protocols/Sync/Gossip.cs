@@ -66,6 +66,8 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         if (announced.Equals(context.ReplicaFor(peer).Frontier))   // An equal frontier needs no reply.
         {
             if (peer.TakesEntries) peer.MayHaveMissedFrontier = false;   // The peer is up to date, even if it missed an announcement.
+            // An older relay ignores a hash, and repeats its frontier until it gets the heads.
+            if (peer.IsHashUnanswered && announced.Equals(peer.LastSent)) AnnounceTo(peer);
             return;
         }
 
@@ -215,13 +217,25 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
 
     private void ConfirmAfterBurst(SyncPeer relay)
     {
-        var dueAt = relay.LastPushAt!.Value + BurstPause;
+        var frontier = context.Replica.Frontier;
+        bool isWide = frontier.Count > RelayReceiptHeadsMax;
+        var dueAt = relay.LastPushAt!.Value + (isWide ? WideBurstPause : BurstPause);
         if (context.Now < dueAt) context.ScheduleTimer(ReceiptTimer, dueAt);
-        else if (!IsAwaitingMerge(relay, context.Replica.Frontier)) AnnounceTo(relay);
+        else if (isWide && frontier.Equals(relay.Announced)) ConfirmByHash(relay, frontier);
+        else AnnounceTo(relay);
     }
 
-    // A receipt with many heads is larger than a write. So it waits for an entry that merges them, or until the object is quiet.
-    private bool IsAwaitingMerge(SyncPeer peer, Position frontier) =>
+    // A list of many heads is larger than a write. LastSentCount stays, so that a relay that ignores hashes still gets the receipts for its stages.
+    private void ConfirmByHash(SyncPeer relay, Position frontier)
+    {
+        (relay.LastSent, relay.LastSentAt, relay.Repeats) = (frontier, context.Now, 0);
+        relay.NeedsReceipt = false;
+        relay.IsHashUnanswered = true;
+        context.Send(relay, SyncMessage.SameFrontier.Of(frontier));
+    }
+
+    // The relay has all these heads, so the keep-alive leaves their receipt to ConfirmAfterBurst.
+    private bool IsInWideBurst(SyncPeer peer, Position frontier) =>
         frontier.Count > RelayReceiptHeadsMax
         && CanReceiptWait(peer)
         && context.Now - peer.LastPushAt < _settings.KeepAliveEvery
@@ -292,7 +306,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         // Recovery is paused for this peer, because earlier announcements did not help it. Send no repeats during that pause.
         if (peer.Recovery.StalledSince > context.Now) return false;
         if (peer.Kind == PeerKind.Original || !_settings.GossipTree) return !frontier.Equals(peer.Announced);
-        if (IsAwaitingMerge(peer, frontier)) return false;
+        if (IsInWideBurst(peer, frontier)) return false;
         // An Hhs.Actors peer loses no announcements, but it needs each frontier once.
         // That includes a peer that supplied the entries, because the frontier confirms their arrival.
         // A device gets it with the entries, in the next round.
@@ -453,6 +467,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         peer.MayHaveMissedFrontier = peer.Announced is null;
         if (peer.NeedsReceipt && IsReceipt(peer, target)) peer.NeedsReceipt = false;
         peer.NeedsResend = false;
+        peer.IsHashUnanswered = false;
         peer.Repeats = target.Equals(peer.LastSent) ? peer.Repeats + 1 : 0;
         peer.LastSent = target;
         peer.LastSentAt = context.Now;
@@ -488,6 +503,9 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
 
     /// <summary>The time without a push from a relay after which its entries are confirmed.</summary>
     private static readonly TimeSpan BurstPause = TimeSpan.FromSeconds(1);
+
+    /// <summary>The same time if the entries have many heads. Many members are then writing, and a busy relay pauses for longer.</summary>
+    private static readonly TimeSpan WideBurstPause = TimeSpan.FromSeconds(10);
 
     /// <summary>A TypeScript peer that has announced no frontier within this time is assumed never to announce one.</summary>
     public static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(5);

@@ -158,6 +158,9 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
 
     public TimeSpan LastSentAt { get; set; }
 
+    /// <summary>Whether <see cref="LastSent"/> was sent only as a hash, and the peer has not yet shown that it understood it.</summary>
+    public bool IsHashUnanswered { get; set; }
+
     /// <summary>The number of times that the same frontier was resent while the peer's own frontier did not change.</summary>
     public int Repeats { get; set; }
 

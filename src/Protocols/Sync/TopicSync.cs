@@ -523,7 +523,7 @@ namespace Hhs.Protocols.Sync;
             Penalize(peer, why, Penalties.Malformed);
             return;
         }
-        bool isActivity = message is not (SyncMessage.NewFrontier or SyncMessage.Prune or SyncMessage.Unknown);
+        bool isActivity = message is not (SyncMessage.NewFrontier or SyncMessage.Prune or SyncMessage.SameFrontier or SyncMessage.Unknown);
         if (isActivity) LastActive = input.Now;
         switch (message)
         {
@@ -550,6 +550,7 @@ namespace Hhs.Protocols.Sync;
             case SyncMessage.PayloadRequest m: _responder.OnRequest(peer, m); break;
             case SyncMessage.PayloadResponseMeta m: _fetcher.OnPayloadMeta(peer, m); break;
             case SyncMessage.Prune: _tree.OnPrune(peer); break;
+            case SyncMessage.SameFrontier m: OnSameFrontier(peer, m); break;
             case SyncMessage.Unknown: break;
             default: throw new UnreachableException(message.GetType().Name);
         }
@@ -627,6 +628,19 @@ namespace Hhs.Protocols.Sync;
         _recovery.ScheduleCheck();
         _fetcher.OnAnnounced(peer, frontier);
         if (peer.IsDevice) _turns.Check(peer);
+    }
+
+    // Ignoring the message is safe: this node then repeats its frontier, and the peer answers with all its heads.
+    private void OnSameFrontier(SyncPeer peer, SyncMessage.SameFrontier message)
+    {
+        if (peer is not { Role: PeerRole.Mesh, HasPartialCopy: false, LastSent: { } sent }) return;
+        if (peer.WastedWork.IsOverdrawn(_context.Now)) return;
+        peer.WastedWork.Spend(WastedWorkBudget.TraversalCost(sent.Count), _context.Now);
+        if (message != SyncMessage.SameFrontier.Of(sent)) return;
+        peer.IsHashUnanswered = false;
+        if (sent.Equals(peer.Announced)) return;
+        if (peer.InFlight < _context.Settings.InFlightBytesPerPeerMax) _context.Send(peer, message);
+        OnFrontier(peer, sent, hasUnknown: false);
     }
 
     private void Penalize(SyncPeer peer, Reject why, int points)

@@ -66,6 +66,17 @@ namespace Hhs.Protocols.Wire;
     /// <summary>Asks a peer that has pushed duplicates to send only frontiers from now on (Plumtree's prune message).</summary>
     internal sealed record Prune : SyncMessage;
 
+    /// <summary>Announces the frontier that the receiver has last sent, by one hash of all its heads.</summary>
+    internal sealed record SameFrontier(ContentHash Hash) : SyncMessage
+    {
+        public static SameFrontier Of(Position frontier)
+        {
+            byte[] heads = new byte[frontier.Count * ContentHash.SizeBytes];
+            for (int i = 0; i < frontier.Count; i++) frontier[i].CopyTo(heads.AsSpan(i * ContentHash.SizeBytes, ContentHash.SizeBytes));
+            return new(ContentHash.Of(heads));
+        }
+    }
+
     /// <summary>A message of an unknown type, which is ignored.</summary>
     public sealed record Unknown(string Type) : SyncMessage;
 

@@ -77,6 +77,7 @@ internal ref struct SyncMessageReader
             "payload-request" => PayloadRequest(),
             "payload-response-meta" => PayloadResponseMeta(),
             "prune" => new SyncMessage.Prune(),
+            "same-frontier" => TryHash(_hash, "hash", out var hash) ? new SyncMessage.SameFrontier(hash) : null,
             _ => new SyncMessage.Unknown(type.Length > 64 ? type[..64] : type),
         };
     }

@@ -71,6 +71,10 @@ internal static class SyncMessageWriter
                 WriteCount(",\"payloadCount\":"u8, m.PayloadCount, to);
                 break;
             case SyncMessage.Prune: WriteStart("prune"u8, to); break;
+            case SyncMessage.SameFrontier m:
+                WriteStart("same-frontier"u8, to);
+                WriteHash(",\"hash\":"u8, m.Hash, to);
+                break;
             case SyncMessage.Unknown m:
                 to.Add("{\"type\":"u8);
                 JsonText.WriteString(m.Type, to);

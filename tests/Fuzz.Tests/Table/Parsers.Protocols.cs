@@ -26,7 +26,8 @@ internal static partial class Parsers
 {
     private static IEnumerable<Parser> OfProtocols() =>
     [
-        new("sync", ["SyncMessage.TryDecode", "SyncMessageReader.TryRead"], () => [.. Vectors.Objects("type", "requestId"), .. Vectors.Objects("type", "dagId"), .. Vectors.Objects("type", "objectId"), .. Texts("{\"type\":\"prune\"}")], bytes =>
+        new("sync", ["SyncMessage.TryDecode", "SyncMessageReader.TryRead"], () => [.. Vectors.Objects("type", "requestId"), .. Vectors.Objects("type", "dagId"), .. Vectors.Objects("type", "objectId"), .. Texts("{\"type\":\"prune\"}"),
+            .. Texts("{\"type\":\"same-frontier\",\"hash\":\"AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=\"}")], bytes =>
             SyncMessage.TryDecode(bytes, out var message, out var why)
                 ? Reading.Taken(message is SyncMessage.Unknown ? null : () => Bytes(message.Write), message.GetType().Name) : Reading.Refused(why)) { BytesPerByte = 300 },
         new("entries", ["EntriesMessage.TryOpen", "EntriesMessage.TryRead", "EntriesMessage.TryReadHeaders"], Entries, ReadEntries) { BytesPerByte = 1_000, BytesFree = 512 << 10, Pace = 20_000 },

@@ -1,4 +1,5 @@
 using Hhs.Protocols.Sync;
+using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Tests.Sync;
 
@@ -16,7 +17,9 @@ public sealed class BurstTests
 
         PostConcurrently(members, arrivingTogether);
         _star.Pass(TimeSpan.FromSeconds(3));
+        AssertSyncedCheaply(members);
 
+        PassUntilRest(members);
         AssertSyncedCheaply(members);
     }
 
@@ -37,16 +40,49 @@ public sealed class BurstTests
     }
 
     [Fact]
-    public void Heads_that_nobody_merges_are_confirmed_only_after_a_quiet_keep_alive_interval()
+    public void A_relay_that_ignores_the_hash_of_a_frontier_gets_the_heads()
     {
         var members = _star.Join(8);
-
         PostConcurrently(members, arrivingTogether: 1);
-        _star.Pass(_star.Settings.KeepAliveEvery);
-        Assert.All(members, member => Assert.Single(member.Up.Messages));
+        foreach (var member in members) member.Up.Stop();
+        _star.Pass(_star.Settings.KeepAliveEvery / 2);
 
-        _star.Pass(_star.Settings.KeepAliveEvery);
-        Assert.All(members, member => Assert.NotNull(_star.Server.Sync.AgreedWith(member.Id)));
+        foreach (var member in members)
+        {
+            Assert.True(member.Up.Messages[^1].Span.StartsWith("{\"type\":\"same-frontier\",\"hash\":"u8));
+            member.Up.Lose();
+            member.Up.Resume();
+        }
+
+        PassUntilRest(members);
+    }
+
+    [Fact]
+    public void A_relay_that_has_answered_the_hash_gets_no_heads_when_it_loads_the_object_again()
+    {
+        var members = _star.Join(8);
+        PostConcurrently(members, arrivingTogether: 1);
+        PassUntilRest(members);
+        members[0].ClearMessages();
+
+        members[0].Host.Hear(Star.ServerId, _star.Server.Replica.Frontier());
+
+        Assert.Empty(members[0].Up.Messages);
+    }
+
+    [Fact]
+    public void The_hash_of_an_earlier_frontier_confirms_no_later_entry()
+    {
+        var member = _star.Join(1)[0];
+        var relay = _star.Server;
+        member.Down.Stop();
+        relay.Write("later");
+
+        relay.Hear(member.Id, SyncMessage.SameFrontier.Of(member.Heads));
+        Assert.Equal(1, relay.Sync.ProgressAt(relay.Now).Untaken);
+
+        relay.Hear(member.Id, SyncMessage.SameFrontier.Of(relay.Replica.Frontier));
+        Assert.Equal(0, relay.Sync.ProgressAt(relay.Now).Untaken);
     }
 
     [Fact]
@@ -82,6 +118,17 @@ public sealed class BurstTests
         star.Pass(Gossip.ReceiptDelay);
 
         Assert.True(star.Server.Replica.Contains(last));
+    }
+
+    private void PassUntilRest(Star.Device[] members)
+    {
+        _star.Pass(2 * _star.Settings.KeepAliveEvery);
+        Assert.All(members, member => Assert.NotNull(_star.Server.Sync.AgreedWith(member.Id)));
+        int messages = CountMessages();
+        _star.Pass(2 * _star.Settings.KeepAliveEvery);
+        Assert.Equal(messages, CountMessages());
+
+        int CountMessages() => members.Sum(member => member.Up.Messages.Count + member.Down.Messages.Count);
     }
 
     private void PostConcurrently(Star.Device[] members, int arrivingTogether)
