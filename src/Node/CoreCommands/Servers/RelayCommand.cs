@@ -46,6 +46,7 @@ internal static class RelayCommand
             var settings = context.Settings;
             if (parsed.GetValue(listen) is { Length: > 0 } addresses) settings = settings with { Listen = [.. addresses.Select(Peers.ParseListenAddress)] };
             if (settings.Listen.Count == 0) throw CommandException.BadInput("peers cannot reach this server: give --listen ws://127.0.0.1:4000");
+            if (!context.IsConfigured("hhs.sync.peers-max")) settings = settings with { Sync = settings.Sync with { PeersMax = DefaultPeersMax } };
             settings = tls.ApplyTo(settings, parsed);
             cluster.ApplyTo(context, parsed);
             var (relay, quotas) = (settings.Relay, settings.Relay.Quotas);
@@ -85,4 +86,7 @@ internal static class RelayCommand
     private static KeyId ParseKey(string text) => KeyId.TryParse(NameNormalizer.Clean(text), out var key)
         ? key
         : throw CommandException.BadInput($"'{text}' is not a key id: expected 44 characters of Base64, as 'hhs id' shows them");
+
+    // A relay is often the only peer of a group's devices, so a device that waits for a slot sends and receives nothing.
+    private const int DefaultPeersMax = 256;
 }

@@ -136,7 +136,9 @@ internal static class ServeCommand
             yield return "           to turn that off, use --no-lan or HHS_LAN=off, and give an address with --listen";
         }
         if (settings.Relay.Blind) yield return "relaying   to nodes that run 'hhs serve --via' with this address";
-        if (settings.Relay.Enabled) yield return $"storing    objects for {RelayCommand.Describe(settings.Relay)}";
+        if (!settings.Relay.Enabled) yield break;
+        yield return $"storing    objects for {RelayCommand.Describe(settings.Relay)}";
+        yield return $"limit      {settings.Sync.PeersMax} devices sync one object at a time, and further ones take turns (hhs.sync.peers-max)";
     }
 
     private static IEnumerable<string> Addresses(HhsNode node) =>

@@ -111,6 +111,9 @@ internal sealed class CommandContext
     /// <summary>Overrides one key of the HOCON configuration. Use it for keys that <see cref="Settings"/> does not cover.</summary>
     public void SetConfig(string key, string value) => _config = ConfigurationFactory.ParseString($"{key} = {value}").WithFallback(_config ?? Config.Empty);
 
+    /// <summary>Returns whether the user's configuration has a value for the key.</summary>
+    public bool IsConfigured(string key) => _config?.HasPath(key) == true;
+
     /// <summary>Gets whether the configuration makes this process's node a member of a cluster.</summary>
     public bool IsInCluster => _config is not null && Membership.IsConfigured(_config);
 

@@ -74,6 +74,20 @@ public sealed class RelayCommandTests
     }
 
     [Theory(Timeout = Hang.Test)]
+    [InlineData("hhs.sync.patience = 2s", " 256 devices")]
+    [InlineData("hhs.sync.peers-max = 64", " 64 devices")]
+    public async Task A_relay_has_slots_for_a_large_group_unless_its_settings_give_a_number(string settings, string said)
+    {
+        using var data = new DataFolder();
+        string file = data.Write("relay.conf", settings);
+
+        await using var relaying = data.StartHere("relay", "--listen", "ws://127.0.0.1:0", "--config", file);
+
+        Assert.Contains(said, await relaying.LineWithAsync("peers-max"), StringComparison.Ordinal);
+        Assert.Equal(0, await relaying.StopAsync());
+    }
+
+    [Theory(Timeout = Hang.Test)]
     [InlineData(false, 3)]
     [InlineData(true, 0)]
     public async Task A_relay_serves_a_peer_outside_its_allow_list_only_with_the_serve_all_option(bool serveAll, int code)
