@@ -136,7 +136,7 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
             a => RuledSpaceScenario.RunAsync(output, a.Int("TRANSACTIONS"), a.Int("ROUNDS"))),
         new("rules-log TRANSACTIONS=20000 MEMBERS=5 PER-SEAL=10", "Loading a space with rules, without a store or network.",
             a => RuledLogScenario.Run(output, a.Int("TRANSACTIONS"), a.Int("MEMBERS"), a.Int("PER-SEAL"))),
-        new("crowd MEMBERS=60 FOUNDER=away PEERS-MAX=64", "The bytes of a group whose guests join by one link. The founder is 'away' or 'online'.",
+        new("crowd MEMBERS=60 FOUNDER=away PEERS-MAX=0", "The bytes of a group whose guests join by one link. The founder is 'away' or 'online'.",
             a => CrowdScenario.RunAsync(output, a.Int("MEMBERS"), a["FOUNDER"], a.Int("PEERS-MAX"))),
         new("phrase OBJECTS=100", "Replacing a recovery phrase.",
             a => PhraseScenario.RunAsync(output, a.Int("OBJECTS"))),

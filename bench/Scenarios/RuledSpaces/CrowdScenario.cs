@@ -1,5 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Bench.Peers;
+using Hhs.Protocols.Sync;
 
 namespace Hhs.Bench.RuledSpaces;
 
@@ -18,7 +19,8 @@ internal sealed class CrowdScenario(TextWriter output, string folder, string rel
         {
             using var line = new ByteRelay(to: 0);
             string url = $"ws://127.0.0.1:{line.Port}";
-            using var relay = await OwnRelay.StartAsync(folder.FullName, $"hhs.sync.peers-max = {peersMax}", "--announce", url);
+            string settings = peersMax == 0 ? "hhs {}" : $"hhs.sync.peers-max = {peersMax}";
+            using var relay = await OwnRelay.StartAsync(folder.FullName, settings, "--announce", url);
             string[] keyAndUrl = $"{relay.Address}".Split('@');
             line.TargetPort = new Uri(keyAndUrl[1]).Port;
             await using var crowd = new CrowdScenario(output, folder.FullName, $"{keyAndUrl[0]}@{url}", line);
@@ -81,16 +83,19 @@ internal sealed class CrowdScenario(TextWriter output, string folder, string rel
 
         await Task.WhenAll(_online.Select(member => member.PostAsync()));
         await SettleAsync(_online);
+        double untilDelivered = (line.BytesUp - before) / 1e3;
+        await Task.Delay(TimeUntilRest);
 
         double uploaded = (line.BytesUp - before) / 1e3;
         if (await reader.Posts.CountAsync() != posts + _online.Count) throw new InvalidOperationException("a post is missing");
         int[] added = (await reader.EntrySizesAsync())[entries..];
         double size = added.Sum() / 1e3;
         output.WriteLine($"A burst of {_online.Count} posts adds {added.Length} entries of {size:0.0} KB.");
-        output.WriteLine($"It uploads {uploaded:0.0} KB, which is {uploaded / size:0.00} times that (aim: at most 2).");
+        output.WriteLine($"It uploads {untilDelivered:0.0} KB until all have the posts.");
+        output.WriteLine($"Until the group is at rest, it uploads {uploaded:0.0} KB, which is {uploaded / size:0.00} times the entries (aim: at most 2).");
     }
 
-    // Waits until all have the same number of entries, twice in a row. The pause is long enough for their receipts.
+    // Waits until all have the same number of entries, twice in a row.
     private async Task SettleAsync(List<CrowdMember> members)
     {
         for (int agreed = -1; ; await Task.Delay(TimeSpan.FromSeconds(2)))
@@ -101,4 +106,7 @@ internal sealed class CrowdScenario(TextWriter output, string folder, string rel
             agreed = counts.Min();
         }
     }
+
+    // A missing receipt is made up for by the second keep-alive after the last write.
+    private static readonly TimeSpan TimeUntilRest = (2 * SyncSettings.Default.KeepAliveEvery) + TimeSpan.FromSeconds(5);
 }
