@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
+using Akka.Event;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Settings;
 
@@ -38,7 +39,7 @@ internal static class NodeStarter
     public static async Task<HhsNode> StartInAsync(ActorSystem system, HhsSettings settings, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
-        RequireOneForOneGuardian(system);
+        WarnOfAllForOneGuardian(system);
         GuestSystem.Enter(system);
         await WaitForFreeNameAsync(system, cancel).ConfigureAwait(false);
         var node = await StartNodeAsync(system, settings, cancel).ConfigureAwait(false);
@@ -99,10 +100,10 @@ internal static class NodeStarter
         return guardian.GetSingleChild(Name).IsNobody() ? Task.CompletedTask : guardian.Ask(new Identify(null), NodeClient.ReplyTimeout, cancel);
     }
 
-    private static void RequireOneForOneGuardian(ActorSystem system)
+    private static void WarnOfAllForOneGuardian(ActorSystem system)
     {
         if (((ExtendedActorSystem)system).Provider.Guardian.Underlying.Props.SupervisorStrategy is not AllForOneStrategy) return;
-        throw new ConfigurationException(
+        Logging.GetLogger(system, typeof(HhsNode)).Warning(
             "akka.actor.guardian-supervisor-strategy is all-for-one, so the failure of any top-level actor would end the node: "
             + "use a one-for-one strategy, or start the node as the child of your own actor (HhsNode.Props)");
     }

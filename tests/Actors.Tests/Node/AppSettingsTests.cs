@@ -71,13 +71,14 @@ public sealed class AppSettingsTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_all_for_one_guardian_is_refused_with_the_name_of_the_setting()
+    public async Task Nodes_work_below_an_all_for_one_guardian_and_a_warning_names_the_setting()
     {
         Create($"akka.actor.guardian-supervisor-strategy = \"{typeof(AllForOne).AssemblyQualifiedName}\"");
+        var log = new LogProbe(_system);
 
-        var failure = await Assert.ThrowsAsync<ConfigurationException>(() => HhsNode.StartInAsync(_system, new()));
+        await SyncAsync();
 
-        Assert.Contains("akka.actor.guardian-supervisor-strategy", failure.Message, StringComparison.Ordinal);
+        await log.Says("akka.actor.guardian-supervisor-strategy");
     }
 
     private void Create(string setting) => _system = ActorSystem.Create("app", ConfigurationFactory.ParseString(setting).WithFallback(LogProbe.Config));
