@@ -22,7 +22,7 @@ public static class HhsServiceCollectionExtensions
     /// <param name="configuration">A section with the keys of reference.conf, or the whole configuration, whose section <c>Hhs</c> is then used.</param>
     /// <remarks>
     /// If the node runs in your actor system, the section <c>hhs</c> of its HOCON supplies the keys that this section lacks.
-    /// If a key is unknown or a value is invalid, the host does not start, and an <see cref="OptionsValidationException"/> names the key.
+    /// If this section has an unknown key or an invalid value, the host does not start, and an <see cref="OptionsValidationException"/> names the key.
     /// </remarks>
     public static HhsBuilder AddHhs(this IServiceCollection services, IConfiguration configuration)
     {

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Settings;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -19,6 +20,7 @@ internal sealed partial class HostedSettings(IServiceProvider services, ILoggerF
     private readonly ILogger _log = loggers.CreateLogger<HostedNode>();
     private volatile ActorSystem? _system;
     private volatile bool _isSystemKnown;
+    private volatile string? _storeMistake;
 
     /// <summary>The node's settings, after <see cref="Resolve"/>.</summary>
     public HhsSettings Value { get; private set; } = null!;
@@ -27,6 +29,8 @@ internal sealed partial class HostedSettings(IServiceProvider services, ILoggerF
     public ActorSystem? System => _system;
 
     private Config Hocon => _system?.Settings.Config ?? Config.Empty;
+
+    private bool IsStrict => _system?.Settings.Setup.Get<HostsClusterNodeSetup>().HasValue == true;
 
     private IConfigurationSection? Section => services.GetService<HhsSection>()?.Value;
 
@@ -38,6 +42,10 @@ internal sealed partial class HostedSettings(IServiceProvider services, ILoggerF
         var options = services.GetRequiredService<IOptions<HhsOptions>>().Value;
         if (options.IsPreliminary) options = services.GetRequiredService<IOptionsFactory<HhsOptions>>().Create(Options.DefaultName);
         Value = options.Settings;
+        // The app has tried to name a store, so running in memory would lose its data.
+        if (_storeMistake is { } mistake && Value is { DataDirectory: null, Store: null, Journal.Provider: JournalProvider.Sqlite })
+            throw new OptionsValidationException(Options.DefaultName, typeof(HhsOptions), [mistake]);
+        if (!Value.Singletons.IsShared && !string.IsNullOrEmpty(Hocon.GetString("hhs.cluster.listen"))) LogAlone();
     }
 
     /// <summary>Reads a section, and the HOCON as far as it is known.</summary>
@@ -45,7 +53,7 @@ internal sealed partial class HostedSettings(IServiceProvider services, ILoggerF
     {
         try
         {
-            options.Settings = HostConfiguration.Read(section, Hocon, LogIgnored);
+            options.Settings = HostConfiguration.Read(section, Hocon, LogIgnored, IsStrict ? null : OnInvalid);
         }
         catch (ConfigurationException wrong)
         {
@@ -66,11 +74,17 @@ internal sealed partial class HostedSettings(IServiceProvider services, ILoggerF
         if (_system?.Settings.Setup.Get<HostsClusterNodeSetup>() is { HasValue: true } cluster) options.Settings = cluster.Value.Join(options.Settings);
     }
 
-    /// <summary>Returns true if the settings describe a cluster, but the node would run by itself.</summary>
+    /// <summary>Returns true if the section describes a cluster, but the node would run by itself.</summary>
     public bool LacksJoin(HhsOptions options)
     {
         if (options.Settings.Singletons.IsShared || options.IsPreliminary) return false;
-        return Section?.GetSection("cluster").Exists() == true || !string.IsNullOrEmpty(Hocon.GetString("hhs.cluster.listen"));
+        return Section?.GetSection("cluster").Exists() == true;
+    }
+
+    private void OnInvalid(string key, string reason)
+    {
+        if (key.StartsWith("hhs.data", StringComparison.OrdinalIgnoreCase) || key == "hhs.journal.provider") _storeMistake = reason;
+        LogInvalid(key, reason);
     }
 
     // The system must be resolved to find out whether it is meant for the node, because Akka.Hosting runs the app's code only then.
@@ -95,6 +109,12 @@ internal sealed partial class HostedSettings(IServiceProvider services, ILoggerF
 
     [LoggerMessage(4, LogLevel.Warning, "{Key} in the HOCON is ignored, because the section Hhs leads to a store without it. To change it, set it there")]
     private partial void LogIgnored(string key);
+
+    [LoggerMessage(63, LogLevel.Warning, "{Key} in the HOCON is ignored: {Reason}")]
+    private partial void LogInvalid(string key, string reason);
+
+    [LoggerMessage(64, LogLevel.Warning, "hhs.cluster.listen is in the HOCON, but the node runs by itself. To join the cluster, call WithHhsCluster")]
+    private partial void LogAlone();
 }
 
 /// <summary>The section that the app has passed to <c>AddHhs</c>.</summary>

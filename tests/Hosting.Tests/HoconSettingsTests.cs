@@ -8,6 +8,7 @@ using Hhs.Actors.Settings;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Hhs.Hosting.Tests;
@@ -78,9 +79,35 @@ public sealed class HoconSettingsTests : IDisposable
     }
 
     [Theory(Timeout = Hang.Test)]
-    [InlineData("hhs.data-diretory = data", "hhs.data-diretory is not a setting")]
+    [InlineData("hhs.greeting = hello", "hhs.greeting is not a setting")]
+    [InlineData("hhs.mesh.redial-min = soon", "hhs.mesh.redial-min in the HOCON is ignored")]
+    [InlineData("hhs.journal = 5", "hhs.journal in the HOCON is ignored")]
     [InlineData("hhs.cluster.listen = \"127.0.0.1:4053\"", "WithHhsCluster")]
-    public async Task A_wrong_setting_in_the_HOCON_fails_the_start(string hocon, string named) =>
+    public async Task A_wrong_setting_in_the_HOCON_is_ignored_with_a_warning_and_the_others_apply(string hocon, string named)
+    {
+        var log = new HostLog();
+        var builder = TestHost.Builder();
+        builder.Logging.AddProvider(log);
+
+        Assert.Equal(1, await AddItemAsync(builder, $"{hocon}\nhhs.data-directory = {Quoted(_folder.Path)}"));
+        Assert.Contains(log.Lines, line => line.Text.Contains(named, StringComparison.Ordinal));
+        Assert.True(File.Exists(Path.Combine(_folder.Path, JournalStore.FileName)));
+    }
+
+    [Theory]
+    [InlineData("hhs.journal { provider = postgresql, typo = 1, postgresql.connection-string = \"Host=127.0.0.1\" }", "hhs.journal.typo")]
+    [InlineData("hhs.relay { bytes-max = 20 GiB, alow = [] }", "hhs.relay")]
+    public void Settings_that_depend_on_each_other_are_kept_or_ignored_together(string hocon, string expected)
+    {
+        List<string> ignored = [];
+        HostConfiguration.Read(Section(), hocon, Assert.Fail, (key, _) => ignored.Add(key));
+        Assert.Equal([expected], ignored);
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("hhs.data-diretory = data", "hhs.data-diretory is not a setting")]
+    [InlineData("hhs.journal.provider = postgress", "hhs.journal.provider")]
+    public async Task A_wrong_setting_in_the_HOCON_that_would_leave_the_data_in_memory_fails_the_start(string hocon, string named) =>
         Assert.Contains(named, (await Assert.ThrowsAsync<OptionsValidationException>(() => AddItemAsync(TestHost.Builder(), hocon))).Message, StringComparison.Ordinal);
 
     [Fact(Timeout = Hang.Test)]
