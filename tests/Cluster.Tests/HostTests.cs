@@ -84,6 +84,24 @@ public sealed class HostTests
         }
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_node_with_its_own_TLS_starts_although_the_app_also_switches_Akkas_on()
+    {
+        using var certificates = new Certificates();
+        var config = ClusterNode.Configure(TestCluster.Hasty.WithFallback(Certificates.Hocon(certificates.For("one"))));
+        var system = ActorSystem.Create("shop", ConfigurationFactory.ParseString("akka.remote.dot-netty.tcp.enable-ssl = on").WithFallback(config));
+        try
+        {
+            var node = Branch(system, "branch", "sync");
+            Assert.IsType<NodeProtocol.Ready>(await node.Ask(NodeProtocol.GetReady.Instance, Eventually.Patience, TestContext.Current.CancellationToken));
+        }
+        finally
+        {
+            ((ExtendedActorSystem)system).Abort();
+            await system.WhenTerminated;
+        }
+    }
+
     private IActorRef Branch(ActorSystem system, string host, string node)
     {
         var settings = ClusterNode.Join(new() { Identity = _identity, Store = _store.Open(), Listen = [new("ws://127.0.0.1:0")] });

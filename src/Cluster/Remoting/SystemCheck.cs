@@ -1,12 +1,16 @@
 using System.Net;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
+using Hhs.Actors.Configuration;
+using Hhs.Actors.Settings;
 using Hhs.Cluster.Leasing;
 using Hhs.Cluster.Wire;
 
 namespace Hhs.Cluster.Remoting;
 
 /// <summary>Checks that a running actor system suits a cluster node. Only that system shows the result of all of an app's settings.</summary>
+/// <remarks>A setting with which a node can still work fails the start only with <c>WithHhsCluster</c>. Other apps get a warning.</remarks>
 internal static class SystemCheck
 {
     /// <param name="system">The node's actor system.</param>
@@ -14,16 +18,18 @@ internal static class SystemCheck
     /// <exception cref="ConfigurationException">The app's settings and those of Hhs cannot agree. The message names the setting.</exception>
     public static void ThrowIfUnsuitable(ActorSystem system, int peerFrameBytesMax)
     {
-        var config = system.Settings.Config;
+        var config = HoconSections.WithoutPlainHhs(system.Settings.Config);
         if (!system.Settings.HasCluster)
             throw new ConfigurationException($"the actor system is in no cluster: {Advice}. Hhs forms the cluster only if hhs.cluster.listen is set");
         if (!config.HasPath("akka.actor.serializers.hhs-relay"))
             throw new ConfigurationException($"the actor system lacks what nodes of a cluster need: {Advice}");
-        _ = ClusterSettings.Of(system);   // The call throws if a setting is invalid.
+        var settings = ClusterSettings.Of(system);
         SerializerCheck.ThrowIfConflict((ExtendedActorSystem)system, ClusterDefaults.Required);
         CheckTls(system);
-        CheckFrameSize(config, peerFrameBytesMax);
+        CheckFrameSize(system, peerFrameBytesMax);
         if (ClusterSettings.IsConfigured(config)) CheckAddresses(system);
+        if (IsStrict(system)) return;
+        foreach (string warning in InheritedSettings.Warnings(config, settings.Role)) Warn(system, warning);
     }
 
     /// <summary>Returns a warning if anybody beyond the loopback interface can connect to the cluster's port. Otherwise returns null.</summary>
@@ -42,32 +48,51 @@ internal static class SystemCheck
     {
         var config = system.Settings.Config;
         if (ClusterTlsSettings.FromConfig(config) is null) return;
+        // Our transport does not read Akka's switch, so the port is protected all the same.
+        if (config.GetBoolean($"{Tcp}.enable-ssl", false) && Type.GetType(config.GetString($"{Tcp}.transport-class")) == typeof(TlsTransport))
+        {
+            RefuseOrWarn(system, $"{Tcp}.enable-ssl has no effect, because {ClusterTlsSettings.Section} configures TLS between nodes");
+            config = ConfigurationFactory.ParseString($"{Tcp}.enable-ssl = off").WithFallback(config);
+        }
         ClusterConfiguration.RefuseOtherTls(config);
         if (Akka.Cluster.Cluster.Get(system).SelfAddress.Protocol != $"akka.{TlsTransport.Scheme}")
             throw new ConfigurationException($"{ClusterTlsSettings.Section} is set, and the actor system listens without TLS: {Advice}");
     }
 
-    // Akka drops a larger message, so the object would never finish its sync.
-    private static void CheckFrameSize(Config config, int peerFrameBytesMax)
+    private static void CheckFrameSize(ActorSystem system, int peerFrameBytesMax)
     {
         long needed = (long)peerFrameBytesMax + BatchBytesMax;
-        long size = config.GetByteSize($"{Tcp}.maximum-frame-size", null) ?? 0;
+        long size = system.Settings.Config.GetByteSize($"{Tcp}.maximum-frame-size", null) ?? 0;
         if (size >= needed) return;
-        throw new ConfigurationException(
+        RefuseOrWarn(
+            system,
             $"{Tcp}.maximum-frame-size is {size} bytes, and Hhs needs {needed} to pass on a peer's largest message (hhs.transport.frame-bytes-max). "
-            + "Set it to 64 MiB on each member that runs Hhs");
+            + "Akka drops a larger message, and its object then cannot finish its sync. Set it to 64 MiB on each member that runs Hhs");
     }
 
     private static void CheckAddresses(ActorSystem system)
     {
         if (system.Settings.Config.GetString($"{Tcp}.hostname", "").Length == 0)
-            throw new ConfigurationException($"hhs.cluster.listen was set too late to take effect: {Advice}, after you have added that setting");
+            RefuseOrWarn(system, $"hhs.cluster.listen was set too late to take effect: {Advice}, after you have added that setting");
         var cluster = Akka.Cluster.Cluster.Get(system);
-        if (cluster.Settings.SeedNodes.Concat(LeaseConfiguration.SeedsOf(cluster)).FirstOrDefault(seed => seed.System != system.Name) is not { } other) return;
-        throw new ConfigurationException(
-            $"hhs.cluster.seeds is configured for an actor system named '{other.System}', but this one is named '{system.Name}': "
-            + $"pass system: \"{system.Name}\" to WithHhsCluster or ClusterNode.Configure");
+        Address[] seeds = [.. cluster.Settings.SeedNodes, .. LeaseConfiguration.SeedsOf(cluster)];
+        if (Array.Find(seeds, seed => seed.System != system.Name) is not { } other) return;
+        string problem = $"hhs.cluster.seeds is configured for an actor system named '{other.System}', but this one is named '{system.Name}': "
+            + $"pass system: \"{system.Name}\" to WithHhsCluster or ClusterNode.Configure";
+        // Without any usable seed, the node would report its start and never join.
+        if (seeds.All(seed => seed.System != system.Name)) throw new ConfigurationException(problem);
+        RefuseOrWarn(system, problem);
     }
+
+    private static void RefuseOrWarn(ActorSystem system, string problem)
+    {
+        if (IsStrict(system)) throw new ConfigurationException(problem);
+        Warn(system, problem);
+    }
+
+    private static void Warn(ActorSystem system, string problem) => Logging.GetLogger(system, typeof(ClusterNode)).Warning("{0}", problem);
+
+    private static bool IsStrict(ActorSystem system) => system.Settings.Setup.Get<HostsClusterNodeSetup>().HasValue;
 
     private static bool HasAkkasMutualTls(Config config) => config.GetBoolean($"{Tcp}.enable-ssl", false)
         && config.GetBoolean($"{Tcp}.ssl.require-mutual-authentication", false)

@@ -87,8 +87,9 @@ internal sealed record ClusterSettings(int NumberOfShards, TimeSpan PollInterval
         public override ClusterSettings CreateExtension(ExtendedActorSystem system)
         {
             var setup = system.Settings.Setup.Get<HostsClusterNodeSetup>();
-            var overrides = setup.HasValue ? setup.Value.Overrides : Config.Empty;
-            return FromConfig(overrides.WithFallback(HoconSections.WithoutPlainHhs(system.Settings.Config)));
+            var config = HoconSections.WithoutPlainHhs(system.Settings.Config);
+            var overrides = setup.HasValue ? setup.Value.Overrides : InheritedSettings.Tuning(config);
+            return FromConfig(overrides.WithFallback(config));
         }
     }
 }
