@@ -406,6 +406,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
     {
         CheckCaller?.Invoke();
         var reader = new ChangeSubscription(first);
+        reader.LimitBacklog(this, id, delta);
         using var registration = _calls.Ended.Register(() => reader.Changes.Writer.TryComplete(_calls.ClosedError()));
         await Loop.InvokeAsync(() =>
         {
@@ -415,7 +416,11 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
         }).ConfigureAwait(false);
         try
         {
-            await foreach (object change in reader.Changes.Reader.ReadAllAsync(cancel).ConfigureAwait(false)) yield return change;
+            await foreach (object change in reader.Changes.Reader.ReadAllAsync(cancel).ConfigureAwait(false))
+            {
+                reader.Backlog!.OnRead();
+                yield return change;
+            }
         }
         finally
         {

@@ -12,15 +12,17 @@ internal sealed class ChangeSubscriber : HandlerActor, IWithTimers
 {
     private readonly ChannelWriter<object> _changes;
     private long _receivedCount;
+    private IActorRef _object = ActorRefs.Nobody;
+    private bool _hasFirst;
 
-    public ChangeSubscriber(NodeClient link, ContentHash id, IObjectQuery? initialQuery, ChannelWriter<object> changes)
+    public ChangeSubscriber(NodeClient link, ContentHash id, IObjectQuery? initialQuery, ChannelWriter<object> changes, ChangeBacklog backlog)
     {
         ActorNote.Begin(Context, "streams an object's changes to a reader");
         _changes = changes;
         Receive<ObjectProtocol.Subscribed>(_ =>
         {
             // Watch the object's actor, so that the subscription ends when that actor dies. If its cluster node crashes, no error message would arrive.
-            Context.Watch(Sender);
+            _object = Context.Watch(Sender);
             if (Sender.Path.Address.HasGlobalScope) Timers.StartPeriodicTimer(nameof(CheckDue), new CheckDue(Sender), SentChanges.CheckInterval);
             if (initialQuery is null) Timers.Cancel(nameof(ReplyTimeout));
             else link.Node.Tell(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Ask(initialQuery)), Self);
@@ -28,14 +30,24 @@ internal sealed class ChangeSubscriber : HandlerActor, IWithTimers
         Receive<ObjectProtocol.Answered>(answered =>
         {
             Timers.Cancel(nameof(ReplyTimeout));
+            _hasFirst = true;
+            backlog.OnAdded(mayPause: true);
             changes.TryWrite(answered.Value);
         });
         Receive<ObjectProtocol.Changed>(changed =>
         {
             _receivedCount++;
+            _object = Sender;   // A full copy takes over the subscribers of a partial copy.
+            backlog.OnAdded(mayPause: _hasFirst || initialQuery is null);
             changes.TryWrite(changed.Delta);
         });
-        Receive<CheckDue>(due => due.Object.Tell(SentChanges.Question));
+        Receive<BacklogChanged>(_ => _object.Tell(backlog.Request));
+        Receive<CheckDue>(due =>
+        {
+            // A request to resume can get lost between nodes, and the stream would then stay silent.
+            _object.Tell(backlog.Request);
+            due.Object.Tell(SentChanges.Question);
+        });
         Receive<long>(sentCount =>
         {
             if (sentCount != _receivedCount) Complete(new(RejectCode.Declined, "a message from the object's node was lost: subscribe again"));
@@ -50,6 +62,8 @@ internal sealed class ChangeSubscriber : HandlerActor, IWithTimers
 
     // This actor stops while the app is still reading only if the whole node stops. So end the app's stream of changes with a "node stopped" error.
     protected override void PostStop() => _changes.TryComplete(NodeClient.StoppedException(""));
+
+    public sealed record BacklogChanged;
 
     private sealed record CheckDue(IActorRef Object);
 

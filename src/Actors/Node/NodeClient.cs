@@ -242,13 +242,19 @@ internal sealed class NodeClient : IObjectHost, IPermissionsHost
         // End the stream with an error when the node stops.
         // The subscriber actor cannot be relied on for that: if it is created during shutdown, it may never run or never get a reply.
         using var stop = _stopped.Token.Register(() => changes.Writer.TryComplete(StoppedException("")));
-        var subscriber = StartSubscriber(id, first, changes.Writer);
+        IActorRef subscriber = ActorRefs.Nobody;
+        var backlog = new ChangeBacklog(delta, () => subscriber.Tell(new ChangeSubscriber.BacklogChanged()));
+        subscriber = StartSubscriber(id, first, changes.Writer, backlog);
         // Send Subscribe from the caller's thread, so that it arrives before the caller's next write.
         // If the subscriber actor sent it after starting, that write could arrive first, and its change would never be reported.
         Node.Tell(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Subscribe(delta)), subscriber);
         try
         {
-            await foreach (object change in changes.Reader.ReadAllAsync(cancel).ConfigureAwait(false)) yield return change;
+            await foreach (object change in changes.Reader.ReadAllAsync(cancel).ConfigureAwait(false))
+            {
+                backlog.OnRead();
+                yield return change;
+            }
         }
         finally
         {
@@ -256,9 +262,9 @@ internal sealed class NodeClient : IObjectHost, IPermissionsHost
         }
     }
 
-    private IActorRef StartSubscriber(ContentHash id, IObjectQuery? first, ChannelWriter<object> changes)
+    private IActorRef StartSubscriber(ContentHash id, IObjectQuery? first, ChannelWriter<object> changes, ChangeBacklog backlog)
     {
-        var subscriber = Props.Create(() => new ChangeSubscriber(this, id, first, changes));
+        var subscriber = Props.Create(() => new ChangeSubscriber(this, id, first, changes, backlog));
         try
         {
             return System.StartActor(subscriber);

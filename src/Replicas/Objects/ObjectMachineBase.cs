@@ -63,6 +63,12 @@ internal abstract class ObjectMachineBase
     /// <param name="caller">Identifies the caller. It is passed back in the effects.</param>
     public bool Submit(object message, object caller)
     {
+        if (message is ChangeBacklog.Pause or ChangeBacklog.Resume)
+        {
+            bool wasPaused = _subscribers.SetPaused(caller, message is ChangeBacklog.Pause);
+            if (wasPaused && message is ChangeBacklog.Resume) TellSubscribers();
+            return true;
+        }
         object? translated = Translator?.Translate(message);
         if (translated is not ObjectProtocol.Refused) return Handle(new(translated ?? message, caller));
         Answer(caller, translated);
@@ -72,6 +78,9 @@ internal abstract class ObjectMachineBase
     /// <inheritdoc cref="Subscribers{T}.Resume"/>
     public void Resume(object subscriber, IObjectDelta delta, Func<IReadOnlyList<object>> changes) =>
         _subscribers.Resume(subscriber, delta, Local!, changes);
+
+    /// <inheritdoc cref="Subscribers{T}.CatchUp"/>
+    public void CatchUpSubscribers() => _subscribers.CatchUp(Local!);
 
     /// <summary>Handles new entries in an object that this object depends on, such as its permissions object.</summary>
     public virtual void DependenciesChanged()

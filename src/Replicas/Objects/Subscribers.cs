@@ -21,6 +21,8 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
         public ReplicatedObject? Target { get; set; } = target;
 
         public DagVersion LastSent { get; set; } = lastSent;
+
+        public bool IsPaused { get; set; }
     }
 
     public int Count => _subscriptions.Count;
@@ -53,6 +55,23 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
         }
     }
 
+    /// <summary>Pauses or resumes a subscription, and returns whether it was paused. The notification after a pause covers all its changes.</summary>
+    public bool SetPaused(T subscriber, bool isPaused)
+    {
+        if (!_subscriptions.TryGetValue(subscriber, out var subscription)) return false;
+        bool wasPaused = subscription.IsPaused;
+        subscription.IsPaused = isPaused;
+        return wasPaused;
+    }
+
+    /// <summary>Resumes all paused subscriptions, and sends them their changes.</summary>
+    public void CatchUp(LocalObject local)
+    {
+        if (!_subscriptions.Values.Any(subscription => subscription.IsPaused)) return;
+        foreach (var subscription in _subscriptions.Values) subscription.IsPaused = false;
+        Notify(local);
+    }
+
     public void Remove(T subscriber) => _subscriptions.Remove(subscriber);
 
     /// <summary>Removes and returns all subscribers, each with the last version sent to it, so that another instance can resume the subscriptions.</summary>
@@ -71,6 +90,8 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
         (DagVersion From, PartialCopyDiff Change)? rebased = null;
         foreach (var (subscriber, subscription) in _subscriptions)
         {
+            // A partial copy does not pause, because it lacks the history from which the change would be computed later.
+            if (subscription.IsPaused && now.Scope.PartialData is null) continue;
             try
             {
                 if (ChangeFor(subscription) is { } change) send(subscriber, change);

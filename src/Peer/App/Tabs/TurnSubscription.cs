@@ -42,6 +42,7 @@ internal sealed class TurnSubscription(TabTurn turn, ContentHash id, IObjectDelt
     /// <summary>Subscribes. Call it on the peer's event loop.</summary>
     public void Start()
     {
+        LimitBacklog(turn.Peer, id, delta);
         Objects.Commit();   // Commit first, so that earlier writes are not reported as changes.
         var driver = Objects.FindAndPin(CurrentId);
         if (driver is null) throw from is { IsOfServer: true } ? new HhsException(RemovedData.ByOtherTab) : new ObjectNotHereException(id);
@@ -57,6 +58,7 @@ internal sealed class TurnSubscription(TabTurn turn, ContentHash id, IObjectDelt
     {
         while (await Changes.Reader.WaitToReadAsync(cancel).ConfigureAwait(false) && Changes.Reader.TryRead(out object? next))
         {
+            Backlog!.OnRead();
             var item = (Item)next;
             if (await item.Commit.ConfigureAwait(false) is not null) return null;
             _shown = item.Reached ?? _shown;
@@ -68,7 +70,7 @@ internal sealed class TurnSubscription(TabTurn turn, ContentHash id, IObjectDelt
 
     public override void AddChange(object change, LocalObject local) => Add(change, VersionOf(local));
 
-    public override void AddFirst(object result) => Add(result, null);
+    public override void AddFirst(object result) => base.AddFirst(new Item(result, null, turn.WhenCommittedAsync()));
 
     public void Dispose()
     {
@@ -76,7 +78,7 @@ internal sealed class TurnSubscription(TabTurn turn, ContentHash id, IObjectDelt
         turn.Peer.Loop.Post(() => Objects.FindOpen(CurrentId)?.Machine.RemoveCaller(this));
     }
 
-    private void Add(object? value, ShownVersion? reached) => Changes.Writer.TryWrite(new Item(value, reached, turn.WhenCommittedAsync()));
+    private void Add(object? value, ShownVersion? reached) => Enqueue(new Item(value, reached, turn.WhenCommittedAsync()));
 
     // In another tab, the server has refused a write that this stream has shown, or has erased the collection's history.
     private void ResumeOnOtherLog(ObjectDriver driver, ShownVersion shown)
@@ -95,6 +97,7 @@ internal sealed class TurnSubscription(TabTurn turn, ContentHash id, IObjectDelt
         try
         {
             if (Collection is not { } collection || Objects.FindOpen(CurrentId) is not { Local: { } local } driver) return;
+            driver.Machine.CatchUpSubscribers();   // The way back must not start before the saved version.
             if (driver.Machine.Subscriptions.FirstOrDefault(each => each.Subscriber == this).Told is not { } told) return;
             var saved = collection.Receipts.Covered(local.Replica.Log);
             var savedHeads = local.Replica.Log.PositionOf(saved);

@@ -63,10 +63,17 @@ internal class ReplicatedList<T> : IReplicatedList<T>, IChangeBatches<ListChange
 
     public async IAsyncEnumerable<ListChange<T>> ChangesAsync(bool withAll = false, [EnumeratorCancellation] CancellationToken cancel = default)
     {
+        if (withAll)
+        {
+            var indexes = new ListIndexes();
+            await foreach (var batch in ChangesSinceAsync(null, cancel).ConfigureAwait(false))
+                foreach (var change in indexes.Adapt(batch.Changes)) yield return change;
+            yield break;
+        }
+        // These changes are never merged for a slow reader, because adapting the indexes of a merged change needs all keys.
         var stream = _record.ChangesAsync<IReadOnlyList<ListMessages.Placed>>(_format.Versioned(new ListMessages.Changes()), withAll, cancel);
-        var indexes = withAll ? new ListIndexes() : null;
         await foreach (var changes in stream.ConfigureAwait(false))
-            foreach (var change in indexes?.Adapt(Read(changes)) ?? Read(changes)) yield return change;
+            foreach (var change in Read(changes)) yield return change;
     }
 
     public IAsyncEnumerable<ChangeBatch<ListChange<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default) =>

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
 using Hhs.Model.Types.Log;
 
 namespace Hhs.Actors.Collections;
@@ -62,8 +63,10 @@ internal class ReplicatedLog<T>(string name, INamedObjects objects, ItemSerializ
                 foreach (var item in batch.Changes) yield return item;
             yield break;
         }
-        await foreach (var delta in _log.ChangesAsync<LogDelta>(new ObjectMessages.Changes(), withAll, cancel).ConfigureAwait(false))
-            foreach (var item in ChangesIn(delta, withRemoved)) yield return item;
+        // Batches are merged for a slow reader, while plain deltas would pile up.
+        var batches = _log.ChangesAsync<(object, Position?)>(new FormMessages.Batches(new ObjectMessages.Changes()), withAll, cancel);
+        await foreach (var (delta, _) in batches.ConfigureAwait(false))
+            foreach (var item in ChangesIn((LogDelta)delta, withRemoved)) yield return item;
     }
 
     public IAsyncEnumerable<ChangeBatch<LogItem<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default) =>

@@ -15,7 +15,7 @@ namespace Hhs.Actors.Objects;
 /// </para>
 /// <para>
 /// Call <see cref="Capture"/>, <see cref="Detach"/> and <see cref="Attach"/> in this order, in one work item of the event loop.
-/// All entries must be stored by then. <see cref="Capture"/> changes nothing, so its result can be discarded if the replacement fails.
+/// All entries must be stored by then. <see cref="Capture"/> changes no data, so its result can be discarded if the replacement fails.
 /// </para>
 /// </remarks>
 internal sealed class OpenViews
@@ -33,6 +33,7 @@ internal sealed class OpenViews
         var log = local.Replica.Log;
         var kept = removed is null ? FirstVersionOf(log) : log.VersionWithout(removed, log.Count);
         _kept = removed is null ? null : log.PositionOf(kept);
+        old.CatchUpSubscribers();   // The way back must not start before the kept version.
         foreach (var (subscriber, delta, told) in old.Subscriptions) _subscribers.Add((subscriber, new(delta, local, told, kept)));
         _forms = new(local.Replica.Object!, _removed);
     }
