@@ -91,7 +91,7 @@ public sealed class EveryMessageTests : IAsyncLifetime
         Say<ValueTuple<string, Literal>>(("x", "y"));
         Say(new byte[SecretKey.SeedBytes]);
         Say<string[]>([Here.KeyId.ToString()]);
-        Say(new GetRemovedDevices.Result([], [space.Id]));
+        Say(new GetRemovedDevices.Result([], [], [space.Id]));
         Say(1L);
         Say("x");
         Say(false);

@@ -198,7 +198,7 @@ internal static class StoreKeys
     /// <summary>Key prefix, followed by an object's id. The setting holds the users for whom this relay hosts the object.</summary>
     public const string Relay = "relay/";
 
-    /// <summary>Key prefix, followed by a hosted private object's id. The setting holds the relay's allowed keys that were removed from it.</summary>
+    /// <summary>Key prefix, followed by a hosted private object's id. The setting holds its removed and current members among the allowed keys.</summary>
     public const string RelayRemoved = "relay-removed/";
 
     /// <summary>Key prefix, followed by an object's id and a name. In an app or page, the setting caches a result computed from the object's log.</summary>

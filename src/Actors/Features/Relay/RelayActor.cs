@@ -40,6 +40,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private readonly IActorRef _objects;
     private readonly RelayBook _book;
     private readonly RemovedDevices _removed;
+    private readonly HashSet<KeyId> _warnedOfFiles = [];
     private readonly FetchQueue _queue;
     private readonly RecentRefusals _refusals = new();
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -67,6 +68,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         {
             IsHome = id => PrivateObjects.IsHome(setup.Journal, id),
             IsRemoved = _removed.Contains,
+            HasOtherObjects = key => _removed.MayUseAny(key, DataObjects()),
             RetentionGrace = quotas.Retain / 100,
         };
         _queue = new(setup.Settings.FetchesMax, setup.Settings.FetchesPerKeyMax);
@@ -340,6 +342,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         if (isFirst && AttachmentIndex.PiecesOf(_setup.Journal, id) is { } pieces) _book.MarkAsAttachment(id, pieces);
         var stop = _book.Grew(id, bytes, Now);
         if (_book.Find(id) is { Pieces: null, Bytes: > 0 }) _removed.OnGrew(id);
+        if (_book.Find(id) is { Stopped: null } grown && _book.ExceedsRemovedShare(grown)) WarnOfFiles(grown.Owner);
         UpdateMetrics();
         if (stop is not { } quota) return;
         // First try to free space by dropping unused objects.
@@ -357,6 +360,23 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             if (homes.Count > 0) OnSweep();   // Objects were dropped, so sweep again. That resumes the stopped objects that now fit their quota.
             return _book.Find(id) is { Stopped: null };
         }
+    }
+
+    // Returns the stored objects that are not attachments. The operator's own come last, because listing them reads the store.
+    private IEnumerable<ContentHash> DataObjects()
+    {
+        foreach (var hosted in _book.Hosted.Where(hosted => hosted is { Pieces: null, Bytes: > 0 })) yield return hosted.Id;
+        foreach (var id in _setup.Journal.Objects.Select(summary => summary.ObjectId).Where(IsOperatorObject))
+        {
+            if (AttachmentIndex.PiecesOf(_setup.Journal, id) is null) yield return id;
+        }
+    }
+
+    private void WarnOfFiles(KeyId key)
+    {
+        if (!_warnedOfFiles.Add(key)) return;
+        _log.Warning("Key {0} was removed from a private object, and its files take more than half of the room that other data leaves. "
+            + "They may belong to other objects. To limit them, set --bytes-per-key-max, or take the key off the allow list", key);
     }
 
     private void FindRemoved(ContentHash id, GetRemovedDevices query) =>
@@ -523,7 +543,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     {
         _refusals.Add(new(attachment.Owner, quota == RelayStop.KeyBytes ? RelayLimit.BytesPerKey : RelayLimit.Bytes, Now));
         RelayMetrics.Stopped(quota.ToString());
-        string reason = quota == RelayStop.KeyBytes && _removed.Contains(attachment.Owner)
+        string reason = quota == RelayStop.KeyBytes && _book.ExceedsRemovedShare(attachment)
             ? "its owner was removed from a private object, and may use only half of the room. Set hhs.relay.bytes-per-key-max to change that"
             : $"attachments may use only four fifths of {SettingName(quota)}";
         _log.Info("Attachment {0} is declined: {1}", attachment.Id, reason);

@@ -7,7 +7,7 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Relay;
 
-/// <summary>Tracks which of a relay's allowed keys were removed from a hosted private object.</summary>
+/// <summary>Tracks which of a relay's allowed keys were removed from a hosted private object, and which still have access.</summary>
 /// <remarks>
 /// An object is queried when it grows, because it is loaded then. Each object has at most one query in flight.
 /// The results are stored, so that a restart loads no object. Only the relay's actor calls this class.
@@ -18,7 +18,7 @@ internal sealed class RemovedDevices
     private readonly string[] _keys;
     private readonly Action<ContentHash, GetRemovedDevices> _send;
     private readonly Dictionary<ContentHash, QueryState> _queries = [];
-    private readonly Dictionary<ContentHash, string[]> _removed = [];
+    private readonly Dictionary<ContentHash, Access> _access = [];
     private HashSet<string>? _allRemoved;
 
     /// <param name="journal">The relay's store.</param>
@@ -32,12 +32,18 @@ internal sealed class RemovedDevices
         foreach (var (name, text) in journal.Settings(StoreKeys.RelayRemoved))
         {
             if (!ContentHash.TryParse(name.AsSpan(StoreKeys.RelayRemoved.Length), out var id)) continue;
-            if (keysShareRoom && RelayRecord.Exists(journal, id)) _removed[id] = Encoding.UTF8.GetString(text.Span).Split(' ');
-            else Save(id, []);
+            if (keysShareRoom && RelayRecord.Exists(journal, id)) _access[id] = Access.Parse(Encoding.UTF8.GetString(text.Span));
+            else Save(id, null);
         }
     }
 
-    public bool Contains(KeyId key) => (_allRemoved ??= [.. _removed.Values.SelectMany(keys => keys)]).Contains(key.ToString());
+    public bool Contains(KeyId key) => (_allRemoved ??= [.. _access.Values.SelectMany(access => access.Removed)]).Contains(key.ToString());
+
+    /// <summary>Returns whether a key's files could belong to any of these objects. In doubt they could, so that no honest upload is declined.</summary>
+    /// <remarks>Anybody may use an object that is not private. A home object has no files.</remarks>
+    public bool MayUseAny(KeyId key, IEnumerable<ContentHash> objects) => objects
+        .Where(id => !_access.TryGetValue(id, out var access) || access.Members.Contains(key.ToString()))
+        .Any(id => !PrivateObjects.IsHome(_journal, id));
 
     public void OnGrew(ContentHash id)
     {
@@ -55,35 +61,46 @@ internal sealed class RemovedDevices
     {
         if (!_queries.TryGetValue(id, out var state)) return;
         (state.IsRunning, state.Last) = (false, result);
-        if (result is not null) Update(id, result.Devices);
+        if (result is not null) Update(id, new(result.Devices, result.Members));
         if (state.MustRepeat) OnGrew(id);
     }
 
     public void Forget(ContentHash id)
     {
         _queries.Remove(id);
-        Update(id, []);
+        Update(id, null);
     }
 
-    private void Update(ContentHash id, string[] devices)
+    private void Update(ContentHash id, Access? access)
     {
-        if (devices.SequenceEqual(_removed.GetValueOrDefault(id, []))) return;
-        if (devices.Length == 0) _removed.Remove(id);
-        else _removed[id] = devices;
+        if (access?.Text == _access.GetValueOrDefault(id)?.Text) return;
+        if (access is null) _access.Remove(id);
+        else _access[id] = access;
         _allRemoved = null;
-        Save(id, devices);
+        Save(id, access);
     }
 
-    private void Save(ContentHash id, string[] devices)
+    private void Save(ContentHash id, Access? access)
     {
         try
         {
-            if (devices.Length == 0) _journal.PutSetting(StoreKeys.RelayRemoved + id, null);
-            else _journal.PutSetting(StoreKeys.RelayRemoved + id, Encoding.UTF8.GetBytes(string.Join(' ', devices)));
+            if (access is null) _journal.PutSetting(StoreKeys.RelayRemoved + id, null);
+            else _journal.PutSetting(StoreKeys.RelayRemoved + id, Encoding.UTF8.GetBytes(access.Text));
         }
         catch (JournalException)
         {
             // A relay with a full store must keep running. After a restart, the object's next growth corrects the setting.
+        }
+    }
+
+    private sealed record Access(string[] Removed, string[] Members)
+    {
+        public string Text => $"{string.Join(' ', Removed)}|{string.Join(' ', Members)}";
+
+        public static Access Parse(string text)
+        {
+            string[] lists = text.Split('|');
+            return new(lists[0].Split(' '), lists[^1].Split(' '));
         }
     }
 

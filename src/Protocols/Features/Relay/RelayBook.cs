@@ -34,8 +34,10 @@ namespace Hhs.Protocols.Relay;
     internal Func<ContentHash, bool> IsHome { get; init; } = _ => false;
 
     /// <summary>Returns whether a key without a quota was removed from a private object. Its attachments get half of the room that others leave.</summary>
-    /// <remarks>The share is large, because a relay cannot tell which object a file belongs to, and the key may be an honest member elsewhere.</remarks>
     internal Func<KeyId, bool> IsRemoved { get; init; } = _ => false;
+
+    /// <summary>Returns whether a removed key's files could belong to another object. They then have no limit of their own.</summary>
+    internal Func<KeyId, bool> HasOtherObjects { get; init; } = _ => false;
 
     /// <summary>Extra time added to the retention period. After a restart, an object's saved <c>LastUsed</c> time may be out of date by this much.</summary>
     internal TimeSpan RetentionGrace { get; init; }
@@ -216,10 +218,11 @@ namespace Hhs.Protocols.Relay;
         IsTooLarge(hosted, _quotas) ? RelayStop.ObjectBytes
         : Exceeds(hosted, _usageByKey.GetValueOrDefault(hosted.Owner), _quotas.BytesPerKeyMax) ? RelayStop.KeyBytes
         : Exceeds(hosted, _totalUsage, _quotas.BytesMax) ? RelayStop.AllBytes
-        : ExceedsRemovedShare(hosted) ? RelayStop.KeyBytes
+        : ExceedsRemovedShare(hosted) && !HasOtherObjects(hosted.Owner) ? RelayStop.KeyBytes
         : null;
 
-    private bool ExceedsRemovedShare(HostedObject hosted)
+    /// <summary>Returns whether an attachment takes a removed key beyond half of the room that others leave.</summary>
+    internal bool ExceedsRemovedShare(HostedObject hosted)
     {
         if (hosted.Pieces is null || !IsRemoved(hosted.Owner)) return false;
         long used = _usageByKey.GetValueOrDefault(hosted.Owner).AttachmentBytes;

@@ -26,7 +26,7 @@ public sealed record RelayQuotaSettings
     /// </summary>
     /// <remarks>
     /// The default is 1 GiB, or unlimited on a relay with an allow list.
-    /// There, the attachments of a key that was removed from a private object get half of the room that other data leaves, unless you set this limit.
+    /// There, a removed member with no other object on the relay gets half of the remaining room for attachments, unless you set this limit.
     /// </remarks>
     public long BytesPerKeyMax { get => BytesPerKeyGiven ?? 1L << 30; init => BytesPerKeyGiven = value; }
 

@@ -1,3 +1,4 @@
+using System.Text;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
@@ -46,6 +47,29 @@ public sealed class RemovedMemberFileTests : IAsyncLifetime
         await StartRelayAsync(Quotas);
         Assert.Equal(TransferOutcome.Declined, await OfferAsync(_eve, pieces: 25));
         Assert.Equal(TransferOutcome.Whole, await OfferAsync(_ann, pieces: 25));
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(true, true, true), InlineData(false, false, true), InlineData(true, false, false)]
+    public async Task A_removed_members_files_are_accepted_if_they_could_belong_to_another_object(bool isPrivate, bool isMember, bool isAccepted)
+    {
+        await StartRelayAsync(Quotas);
+        var other = (await _ann.Map<string>("photos", isPrivate: isPrivate).RecordAsync()).Object;
+        await _ann.Map<string>("photos", isPrivate: isPrivate).PutAsync("title", "Holidays");
+        if (!isPrivate) await other.InviteAsync();
+        if (isMember) await other.AddMemberAsync(await _eve.Devices.CardAsync(), MemberRight.Write);
+        await new SyncWait(SyncGoal.PeerHasOurs) { Keys = [_relay.KeyId.Hash] }.WaitAsync(other);
+        if (isPrivate) await Eventually.Holds(() => KnowsMembers(), "the relay has read the members");
+        await JoinAsync();
+        await RemoveEveAsync();
+        await RelayKnowsAsync(removals: 1);
+        await _relay.DisposeAsync();
+        await StartRelayAsync(Quotas);
+
+        Assert.Equal(isAccepted ? TransferOutcome.Whole : TransferOutcome.Declined, await OfferAsync(_eve, pieces: 30));
+
+        bool KnowsMembers() => _store.TryGetSetting(StoreKeys.RelayRemoved + other.Id, out var text)
+            && Encoding.UTF8.GetString(text.Span).Contains(_eve.KeyId.ToString(), StringComparison.Ordinal) == isMember;
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -114,7 +138,9 @@ public sealed class RemovedMemberFileTests : IAsyncLifetime
     }
 
     private Task RelayKnowsAsync(int removals) =>
-        Eventually.Holds(() => _store.Settings(StoreKeys.RelayRemoved).Count == removals, "the relay has read the members");
+        Eventually.Holds(() => AccessLists().Count(text => !text.StartsWith('|')) == removals, "the relay has read the members");
+
+    private IEnumerable<string> AccessLists() => _store.Settings(StoreKeys.RelayRemoved).Select(setting => Encoding.UTF8.GetString(setting.Value.Span));
 
     private async Task<TransferOutcome> OfferAsync(HhsNode device, int pieces)
     {
