@@ -54,7 +54,7 @@ public sealed partial class NodeObjects
     /// The TypeScript version to share the object with (<see cref="OriginalVersion"/>), or null for the version in the settings.
     /// </param>
     /// <param name="cancel">Cancels the wait.</param>
-    /// <exception cref="ArgumentException">The TypeScript version is unknown, or does not have the type.</exception>
+    /// <exception cref="ArgumentException">The TypeScript version is unknown.</exception>
     /// <exception cref="HhsException">
     /// The type cannot be private. This applies to spaces, permissions objects and the types of the TypeScript version.
     /// </exception>
@@ -63,7 +63,7 @@ public sealed partial class NodeObjects
         ArgumentNullException.ThrowIfNull(createPayload);
         var rules = original is null ? null : OriginalVersion.Find(original);
         if (rules is not null && !RuleSet.IsTypeScriptType(createPayload.Text("type") ?? ""))
-            throw new ArgumentException("the TypeScript version does not know this type: create one of its types, or leave out the version", nameof(original));
+            _client.Warn($"'{nameof(original)}' is ignored, because the TypeScript version does not know the type {createPayload.Text("type")}");
         return CreateAsync(new ObjectsProtocol.Create(createPayload) { IsPrivate = isPrivate, Rules = rules }, cancel);
     }
 

@@ -38,7 +38,7 @@ internal static class PeerCalls
         string? name = call.TextOrNull("name");
         var create = await WithManagersAsync(call, CreatePayloads.Create(call, "local", "rules")).ConfigureAwait(false);
         var created = await call.Peer.Names.CreateAsync(create, name, CreatePayloads.ParseRuleSet(call), call.Flag("private")).ConfigureAwait(false);
-        return call.Describe(created, name);
+        return Describe(call, created, name);
     }
 
     private static async Task<Literal> JoinAsync(CallArguments call)
@@ -62,9 +62,23 @@ internal static class PeerCalls
         if (wanted is not null && ExistingPermissions.HasPermissions(wanted))
         {
             bool isJoined = await call.Peer.Loop.GetAsync(() => new StoredInviters(call.Peer.Journal).Of(found.Id) is not null).ConfigureAwait(false);
-            await ExistingPermissions.RequireAsync(name, found, wanted, isJoined, default).ConfigureAwait(false);
+            await CheckPermissionsAsync(call, found, wanted, isJoined).ConfigureAwait(false);
         }
         return await DescribeWithWarningAsync(call, found, name, refusal).ConfigureAwait(false);
+    }
+
+    private static async Task CheckPermissionsAsync(CallArguments call, ObjectHandle found, Literal.Map wanted, bool isJoined)
+    {
+        try
+        {
+            await ExistingPermissions.RequireAsync(call.Text("name"), found, wanted, isJoined, default).ConfigureAwait(false);
+        }
+        catch (HhsException lack) when (lack.Why.Code == RejectCode.InvalidOperation && (!call.Has("requires") || call.Warnings.Count > 0))
+        {
+            // Earlier releases ignored the 'capabilities' of a space, so this very call may have created it without them.
+            // And every release has opened an existing object for a call with an invalid option.
+            call.Warnings.Add(lack.Why.Detail);
+        }
     }
 
     // A seed must give the id that it gave in earlier releases, so the rules of such an object stay as the page has written them.
@@ -86,12 +100,19 @@ internal static class PeerCalls
 
     private static async Task<Literal> DescribeWithWarningAsync(CallArguments call, ObjectHandle found, string name, HhsException? refusal)
     {
-        var description = (Literal.Map)call.Describe(found, name);
         await RuledSpaceCalls.WarnIfRulesDifferAsync(call, found, name).ConfigureAwait(false);
-        if (refusal is null) return description;
-        string warning = $"'{name}' exists already, and is opened as it is. It may lack the protection that you ask for, "
-            + $"because a new object with these options is refused: {refusal.Why.Detail}";
-        return description.With("warning", warning);
+        if (refusal is not null)
+        {
+            call.Warnings.Add($"'{name}' exists already, and is opened as it is. It may lack the protection that you ask for, "
+                + $"because a new object with these options is refused: {refusal.Why.Detail}");
+        }
+        return Describe(call, found, name);
+    }
+
+    private static Literal.Map Describe(CallArguments call, ObjectHandle found, string? name)
+    {
+        var description = (Literal.Map)call.Describe(found, name);
+        return call.Warnings.Count == 0 ? description : description.With("warning", string.Join('\n', call.Warnings));
     }
 
     private static async Task<Literal> OpenInvitedAsync(CallArguments call, string invitation)
@@ -109,7 +130,7 @@ internal static class PeerCalls
                 && (type, expectedType, call.Flag("withItems")) is not ("record", "list", false))
                 throw CallArguments.InvalidArgument("invitation", $"is to an object of the type {Reject.Excerpt(type)}, not {expectedType}");
             if (call.Flag("private")) await handle.RequirePrivate().CheckPrivateAsync(default).ConfigureAwait(false);
-            if (wanted is not null) await ExistingPermissions.RequireAsync(call.Text("name"), handle, wanted, isJoined: true, default).ConfigureAwait(false);
+            if (wanted is not null) await CheckPermissionsAsync(call, handle, wanted, isJoined: true).ConfigureAwait(false);
         }
     }
 

@@ -1,20 +1,24 @@
 // Checks those options of the creating calls that never reach the runtime. CreateOptionTable.cs checks all others.
+// Released pages pass options that have no effect, so one is refused only if it asks for a protection.
 
 import { HhsError } from './link.js';
 
 /**
- * Returns a copy of an app's options. Refuses those that the call's own arguments would overwrite.
+ * Returns a copy of an app's options. Leaves out, with a warning, those that the call's own arguments would overwrite.
  * @param {unknown} options
  * @param {Record<string, unknown>} own The arguments of the call, such as its `name`. An option may repeat one.
  * @returns {Record<string, unknown>}
  */
 export function checkedOptions(options, own) {
   if (options === undefined || options === null) return {};
-  if (typeof options !== 'object' || Array.isArray(options)) throw invalid('the options are to be an object, such as { private: true }');
+  if (typeof options !== 'object' || Array.isArray(options)) {
+    report('the options are to be an object, such as { private: true }', typeof options === 'string' && Protection.test(options));
+    return {};
+  }
   /** @type {Record<string, unknown>} */
   const given = { ...options };
   for (const name of OwnArguments) {
-    if (given[name] !== undefined && given[name] !== own[name]) throw invalid(`'${name}' is not an option of this call`);
+    if (given[name] !== undefined && given[name] !== own[name]) report(`'${name}' is not an option of this call`, false);
     delete given[name];
   }
   return given;
@@ -26,14 +30,22 @@ export function checkedOptions(options, own) {
  * @param {Record<string, unknown>} options
  * @param {string[]} allowed The options that the call reads itself.
  */
-export function refuseForServer(collection, options, allowed) {
-  const isUnset = (/** @type {string} */ name) => [undefined, null, false].some(value => value === options[name]) || (name === 'invitation' && !options[name]);
-  const refused = Object.keys(options).find(name => !allowed.includes(name) && !isUnset(name));
-  if (refused === undefined) return;
-  throw invalid(`'${refused}' is not an option of '${collection}', which your server creates and protects. For an object of this store, add { local: true }`);
+export function checkForServer(collection, options, allowed) {
+  const problem = `is not an option of '${collection}', which your server creates and protects. For an object of this store, add { local: true }`;
+  for (const [name, value] of Object.entries(options)) {
+    if (value && !allowed.includes(name)) report(`'${name}' ${problem}`, Protection.test(name));
+  }
 }
 
-/** @param {string} message */
-const invalid = message => new HhsError('InvalidOperation', message);
+/**
+ * @param {string} message
+ * @param {boolean} isRefused
+ */
+function report(message, isRefused) {
+  if (isRefused) throw new HhsError('InvalidOperation', message);
+  console.warn(`hhs: ${message}`);
+}
 
+// The options that limit who reads or writes. The first alternative also matches misspellings of 'private'.
+const Protection = /^((is_?)?p[rivate]{5,7}|encrypt(ed)?|governed_?by|local|requires|rules)$/i;
 const OwnArguments = ['id', 'isMap', 'isOfServer', 'name', 'path', 'stamps', 'step', 'type'];

@@ -1,7 +1,7 @@
 // Replicated data in a web page: kept by the browser, written offline, synced with peers that nobody has to trust. Types: hhs.d.ts.
 
 import { Attachments, setFetchMax } from './attachments.js';
-import { checkedOptions, refuseForServer } from './create-options.js';
+import { checkedOptions, checkForServer } from './create-options.js';
 import { MapFamily } from './family.js';
 import { HhsError, OwnLink } from './link.js';
 import { followStoreSync } from './listen.js';
@@ -154,7 +154,7 @@ class Hhs {
 
   async maps(name, options) {
     this.#requireServer('maps');
-    refuseForServer(name, checkedOptions(options, { name }), ['version', 'compareAs']);
+    checkForServer(name, checkedOptions(options, { name }), ['version', 'compareAs']);
     const family = new MapFamily(this.#link, normal(name), versionProperty(options?.version), options?.compareAs);
     await this.#storedOr(`${family.name}/`, this.#link.call('family.open', { family: family.name }));
     return family;
@@ -173,7 +173,9 @@ class Hhs {
 
   async create(type, options) {
     const given = withRulesText(options, { name: options?.name, type });
-    return this.#object(await this.#link.call('peer.create', { ...given, name: normal(options?.name), type }));
+    const told = await this.#link.call('peer.create', { ...given, name: normal(options?.name), type });
+    if (told.warning) console.warn(`hhs: ${told.warning}`);
+    return this.#object(told);
   }
 
   async open(id) { return this.#object(await this.#link.call('peer.open', { id })); }
@@ -265,13 +267,13 @@ class Hhs {
   async #named(name, type, options, kind = kinds[type], more) {
     const given = withRulesText(options, { name, type });
     if (this.#login && !(given.local || given.private || given.invitation)) {
-      refuseForServer(name, given, ['withItems']);
+      checkForServer(name, given, ['withItems']);
       return this.#ofServer(normal(name), type, kind, more);
     }
     const asked = { ...given, name: normal(name), type, isMap: kind === ReplicatedMap };
     const find = async () => {
       const told = await this.#link.call('peer.named', asked);
-      if (told.warning) console.warn(told.warning);
+      if (told.warning) console.warn(`hhs: '${told.name}': ${told.warning}`);
       // In a store that was deleted the name is that of a new object. By its invitation it would wait for peers, who may never let it in again.
       Object.assign(asked, { name: told.name, invitation: undefined });
       if (type === 'list' && told.type === 'record') kind = ItemList;   // a list of C#

@@ -32,6 +32,19 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             return [(await h.objects()).some(o => o.id === made.id && o.name === 'made'), peer.isConnected, (await h.peers()).length + (await h.doors()).length, there.type, await there.all(), joined,
               await passing.objects().catch(e => e.code)];
             """, """[true,false,0,"set",["here"],"InvalidOperation","Closed"]"""),
+        ("Hhs, options without effect", """
+            const [warn, warnings] = [console.warn, []], seeded = { seed: 'same', initial: { a: 1 } };
+            console.warn = warning => warnings.push(warning);
+            try {
+              const given = [3, { id: 'mine' }, { type: 'todo' }, { version: '_rev' }, { private: 0 }, { local: 1 }, { required: true }, { isPrivate: false }];
+              for (const [index, options] of given.entries()) await a.list(`ignoring ${index}`, options);
+              const team = await a.create('capabilities', { initial: ['read'], capabilities: ['write'] });
+              const isSame = (await a.map('seeded', seeded)).id === (await a.create('record', seeded)).id;
+              return [warnings.length, (await team.all()).capabilities.map(({ name }) => name), isSame];
+            } finally {
+              console.warn = warn;
+            }
+            """, """[10,["write"],true]"""),
         ("Hhs, owners", """
             await h.createWithOwners('text', 'of two owners', [await b.ownerCard()]);
             const members = await (await h.text('of two owners', { private: true })).members();
@@ -375,10 +388,9 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
     [InlineData("h.map('of values', { version: true })", "InvalidOperation 'version' is to be the name of a property, such as '_rev'")]
     [InlineData("h.map('misspelled', { privat: true })", "InvalidOperation 'privat' is not an option of this call, which has *")]
     [InlineData("h.map('mistyped', { private: 'true' })", "InvalidOperation 'private' is to be true or false")]
-    [InlineData("h.map('with items', { initial: { a: {} } })", "InvalidOperation 'initial' does not apply to a map*")]
-    [InlineData("h.text('no object', true)", "InvalidOperation the options are to be an object*")]
-    [InlineData("h.text('with an id', { id: 'mine' })", "InvalidOperation 'id' is not an option of this call")]
-    [InlineData("h.list('with a version', { version: '_rev' })", "InvalidOperation 'version' is not an option of this call*")]
+    [InlineData("h.map('swapped', { Pirvate: true })", "InvalidOperation 'Pirvate' is not an option of this call*")]
+    [InlineData("h.map('as in .NET', { isPrivate: true })", "InvalidOperation 'isPrivate' is not an option of this call*")]
+    [InlineData("h.text('no object', 'private')", "InvalidOperation the options are to be an object*")]
     [InlineData("h.space('governed space', { governedBy: h.keyId, requires: { all: 'write' } })", "InvalidOperation 'governedBy' does not apply to a space*")]
     [InlineData("h.meet(a)", "Unsupported two peers of one page meet only where each is opened with keep: false")]
     [InlineData("a.meet(h)", "Unsupported two peers of one page meet only where each is opened with keep: false")]

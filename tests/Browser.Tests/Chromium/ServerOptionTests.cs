@@ -11,9 +11,17 @@ public sealed class ServerOptionTests(ChromiumFixture chromium) : IClassFixture<
     public ValueTask DisposeAsync() => _site.DisposeAsync();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_options_of_a_new_object_are_refused_for_a_collection_of_the_server() => await RunAsync(await _site.LogInAsync("ann"), """
+    public async Task A_collection_of_the_server_refuses_protections_and_warns_of_other_options() => await RunAsync(await _site.LogInAsync("ann"), """
         await use('map', 'boards');
-        const refused = { capabilities: ['write'], forOriginals: true, governedBy: h.keyId, initial: {}, original: 'newest', requires: {}, seed: 's' };
+        const ignored = { capabilities: ['write'], forOriginals: true, initial: {}, original: 'newest', seed: 's', title: 'Boards' };
+        for (const [option, value] of Object.entries(ignored)) {
+          const warnings = [];
+          console.warn = warning => warnings.push(warning);
+          await h.map('boards/a', { [option]: value });
+          same(await failureOf(h.maps('boards', { [option]: value })), await failureOf(h.maps('boards')));
+          same([option, warnings.filter(warning => warning.includes(`'${option}' is not an option`)).length], [option, 2]);
+        }
+        const refused = { governedBy: h.keyId, requires: {} };
         for (const [option, value] of [...Object.entries(refused), ['privat', true]]) {
           for (const failure of [await failureOf(h.map('boards/a', { [option]: value })), await failureOf(h.maps('boards', { [option]: value }))]) {
             same([failure, failure.startsWith(`InvalidOperation: '${option}' is not an option of 'boards`)], [failure, true]);

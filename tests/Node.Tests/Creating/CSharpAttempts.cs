@@ -37,7 +37,7 @@ internal sealed class CSharpAttempts(CSharpSamples samples)
         if (options.ContainsKey("isPrivate") && options.TryGetValue("authority", out var authority))
             yield return Call("isPrivate and authority", new() { ["isPrivate"] = true, ["authority"] = samples.Of(authority).Single().Value }, [], true);
         if (options.ContainsKey("original") && method.GetParameters()[0].Name == "createPayload")
-            yield return Call("original for a counter", new() { ["original"] = Attempt.Release, ["createPayload"] = CounterPayloads.Create("c") }, [], true);
+            yield return Call("original for a counter", new() { ["original"] = Attempt.Release, ["createPayload"] = CounterPayloads.Create("c") }, [], false);
 
         Attempt Call(string option, Dictionary<string, object> given, string[] effects, bool isRefused) =>
             new($"{target.GetType().Name}: {method} with {option}", () => CreateAsync(target, method, given), effects, isRefused);

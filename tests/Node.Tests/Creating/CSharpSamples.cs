@@ -60,7 +60,6 @@ internal sealed class CSharpSamples(AuthorityRules rules, PublicKey creator)
         nameof(set.AcceptUpdateForDeleted) =>
         [
             new(property, set with { AcceptUpdateForDeleted = true, ContentType = CounterType.Id }, ["\"acceptUpdateForDeleted\":true"]),
-            new(property, set with { AcceptUpdateForDeleted = true }, ["needs contentType"]) { IsRefused = true },
         ],
         nameof(set.SupportBarrierAdd) => [new(property, set with { SupportBarrierAdd = true }, ["\"supportBarrierAdd\":true"])],
         nameof(set.SupportBarrierDelete) => [new(property, set with { SupportBarrierDelete = true }, ["\"supportBarrierDelete\":true"])],
@@ -80,7 +79,7 @@ internal sealed class CSharpSamples(AuthorityRules rules, PublicKey creator)
             nameof(space.HasNoSealAuthority) =>
             [
                 new(property, space with { HasNoSealAuthority = true }, ["\"sealAuthority\":\"none\""]),
-                new(property, space with { HasNoSealAuthority = true, SealAuthority = _other.KeyId }, ["exclude each other"]) { IsRefused = true },
+                new(property, space with { HasNoSealAuthority = true, SealAuthority = _other.KeyId }, ["\"sealAuthority\":\"none\""]),
             ],
             nameof(space.Capabilities) => [new(property, guarded, [Attempt.DefinesWrite])],
             nameof(space.EnrollCapability) =>

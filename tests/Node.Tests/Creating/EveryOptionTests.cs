@@ -1,5 +1,10 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Actors.Settings;
+using Hhs.Model.Identity;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Capabilities;
+using Hhs.Model.Types.Set;
 using Hhs.Peer;
 
 namespace Hhs.Node.Tests.Creating;
@@ -12,7 +17,7 @@ public sealed class EveryOptionTests
     [InlineData("HhsPeer", 15)]
     [InlineData("page", 300)]
     [InlineData("tool", 90)]
-    public async Task Every_option_of_every_creating_call_is_applied_or_refused(string api, int attemptsMin)
+    public async Task Every_option_of_every_creating_call_is_applied_ignored_or_refused_as_documented(string api, int attemptsMin)
     {
         using var data = new DataFolder();
         var outcomes = api switch
@@ -26,6 +31,30 @@ public sealed class EveryOptionTests
         string[] faults = [.. outcomes.OfType<string>()];
         Assert.True(faults.Length == 0, string.Join('\n', faults));
         Assert.InRange(outcomes.Count, attemptsMin, int.MaxValue);
+    }
+
+    [Fact]
+    public void A_TypeScript_set_without_a_content_type_ignores_AcceptUpdateForDeleted() =>
+        Assert.Equal(SetPayloads.Create(new() { Seed = "s" }), SetPayloads.Create(new() { Seed = "s", AcceptUpdateForDeleted = true }));
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Our_own_set_without_a_content_type_refuses_AcceptUpdateForDeleted()
+    {
+        await using var node = await HhsNode.StartAsync(new());
+        var create = SetPayloads.Create(new() { Seed = "s", AcceptUpdateForDeleted = true }, forOriginals: false);
+
+        var refusal = await Assert.ThrowsAsync<HhsException>(() => node.Objects.CreateAsync(create));
+
+        Assert.Contains("needs contentType", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_description_of_a_permissions_object_ignores_an_authority()
+    {
+        var request = new NewObject("s", Creator: SecretKey.Generate(SystemRandom.Instance).PublicKey);
+        var create = CapabilityType.Ours.Description.Create;
+
+        Assert.Equal(create(request), create(request with { Authority = new("team", new Dictionary<string, string>(), [], RefAdvanceCreators: true) }));
     }
 
     private static async Task<List<string?>> OfNodeAsync()

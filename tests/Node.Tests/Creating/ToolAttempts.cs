@@ -24,7 +24,7 @@ internal sealed class ToolAttempts(DataFolder data)
         // Other tests of this process add a custom type to the tool.
         var custom = TypeNames.Types.Descriptions.Except(TypeRegistry.BuiltIn.Descriptions).Select(type => type.ShortName);
         var commands = CreateCommand.Make().Subcommands.ExceptBy(custom, command => command.Name);
-        return [.. commands.SelectMany(attempts.OfCreate), .. attempts.OfMember(), .. attempts.OfContradictions()];
+        return [.. commands.SelectMany(attempts.OfCreate), .. attempts.OfMember(), .. attempts.OfContradictions(), .. attempts.OfIgnored()];
     }
 
     private IEnumerable<Attempt> OfCreate(Command command)
@@ -49,7 +49,7 @@ internal sealed class ToolAttempts(DataFolder data)
             if (option == "--create")
             {
                 yield return Member($"--create {CounterJson}", [Attempt.Seeded], isRefused: false);
-                yield return Member($"--create {CounterJson} --initial 4711", ["--initial"], isRefused: true);
+                yield return Member($"--create {CounterJson} --initial 4711", [Attempt.Seeded, "are ignored"], isRefused: false);
                 continue;
             }
             foreach (var type in TypeRegistry.BuiltIn.Nestable)
@@ -69,8 +69,8 @@ internal sealed class ToolAttempts(DataFolder data)
 
         Attempt Member(string arguments, string[] effects, bool isRefused) => new($"member {arguments}", async () =>
         {
-            await RunAsync(["member", "shop", $"object{++_names}", .. arguments.Split(' ')]);
-            return (await RunAsync("log", "shop", "--json")).TrimEnd().Split('\n')[^1];
+            string warnings = await WarningsOfAsync(["member", "shop", $"object{++_names}", .. arguments.Split(' ')]);
+            return warnings + (await RunAsync("log", "shop", "--json")).TrimEnd().Split('\n')[^1];
         }, effects, isRefused);
     }
 
@@ -87,14 +87,23 @@ internal sealed class ToolAttempts(DataFolder data)
             ("space", "--rules RULES --cap write", "exclude each other"),
             ("space", "--rules RULES --requires all=write", "exclude each other"),
             ("space", "--rules RULES --seal-authority none", "exclude each other"),
-            ("caps", "--cap admin --cap write --cap write=admin", "twice"),
-            ("record", "--field title=string --field title=number", "twice"),
-            ("record", "--value title=a --value title=b", "twice"),
-            ("record", "--field visits=counter --required visits", "cannot be required"),
-            ("record", "--from SOURCE --field other=string", "--field and --from"),
-            ("record", "--from SOURCE --value title=other", "--value and --from"),
         ];
         return cases.Select(each => new Attempt($"create {each.Type} {each.Arguments}", () => CreateAsync(each.Type, each.Arguments), [each.Says], true));
+    }
+
+    private IEnumerable<Attempt> OfIgnored()
+    {
+        (string Type, string Arguments, string[] Effects)[] cases =
+        [
+            ("caps", "--cap admin --cap write --cap write=admin", ["twice", "\"write\":{\"managedBy\":[\"admin\"]}"]),
+            ("space", "--cap write --cap write", ["twice", Attempt.DefinesWrite]),
+            ("record", "--field title=string --field title=number", ["twice", "\"title\":{\"type\":\"number\"}"]),
+            ("record", "--value title=a --value title=b", ["twice", "\"title\":\"b\""]),
+            ("record", "--field visits=counter --required visits", ["--required 'visits' is ignored"]),
+            ("record", "--from SOURCE --field other=string", ["--field is ignored", "\"4711\""]),
+            ("record", "--from SOURCE --value title=other", ["--value is ignored", "\"4711\""]),
+        ];
+        return cases.Select(each => new Attempt($"create {each.Type} {each.Arguments}", () => CreateAsync(each.Type, each.Arguments), each.Effects));
     }
 
     private static (string Arguments, string Effect) SampleOf(string option, string type) => option switch
@@ -133,9 +142,9 @@ internal sealed class ToolAttempts(DataFolder data)
     {
         string name = $"object{++_names}";
         if (arguments.Contains("SOURCE", StringComparison.Ordinal)) arguments = arguments.Replace("SOURCE", await SourceAsync(type), StringComparison.Ordinal);
-        await RunAsync(["create", type, name, .. arguments.Split(' ').Select(word => word == "RULES" ? RulesFile() : word)]);
+        string warnings = await WarningsOfAsync(["create", type, name, .. arguments.Split(' ').Select(word => word == "RULES" ? RulesFile() : word)]);
         // The JSON of the tool may escape characters that the samples do not.
-        string log = Regex.Unescape(await RunAsync("log", name, "--json"));
+        string log = warnings + Regex.Unescape(await RunAsync("log", name, "--json"));
         return arguments.StartsWith("--original", StringComparison.Ordinal) ? log + await RunAsync("original", name, "--json") : log;
     }
 
@@ -167,6 +176,12 @@ internal sealed class ToolAttempts(DataFolder data)
     {
         var outcome = await data.HhsAsync(arguments);
         return outcome.Code == 0 ? outcome.Output : throw new ArgumentException(outcome.Errors);
+    }
+
+    private async Task<string> WarningsOfAsync(string[] arguments)
+    {
+        var outcome = await data.HhsAsync(arguments);
+        return outcome.Code == 0 ? outcome.Errors : throw new ArgumentException(outcome.Errors);
     }
 
     private static readonly OwnerCard CoOwner = OwnerCard.Of(new DeviceUser(new MemoryJournal(), SecretKey.Generate(SystemRandom.Instance)));

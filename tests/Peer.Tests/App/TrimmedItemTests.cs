@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 
@@ -17,10 +18,20 @@ public sealed class TrimmedItemTests
     public void Computed_and_lazy_properties_are_no_sign_of_trimming() =>
         Assert.Equal("""{"size":2}""", $"{ItemSerializer<Untrimmed>.ForWeb(null).Write("key", new() { Size = 2 }).Properties}");
 
+    [Fact]
+    public void An_ignored_property_may_lack_its_getter() =>
+        Assert.Equal("""{"size":2}""", $"{ItemSerializer<WithIgnored>.ForWeb(null).Write("key", new(2)).Properties}");
+
     private static string RefusalOf<T>() where T : notnull => Assert.Throws<HhsException>(() => ItemSerializer<T>.ForWeb(null)).Message;
 
     private class WithoutGetter
     {
+        public string Note { set => field = value; } = "";
+    }
+
+    private sealed record WithIgnored(int Size)
+    {
+        [JsonIgnore]
         public string Note { set => field = value; } = "";
     }
 

@@ -65,6 +65,27 @@ public sealed class ExistingNameCallsTests : IAsyncDisposable
         await Assert.ThrowsAsync<HhsException>(() => OpenAsync("space", "new", ("governedBy", team["id"]!), AllNeedWrite));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_space_whose_capabilities_an_earlier_release_ignored_opens_with_a_warning()
+    {
+        var bank = await OpenAsync("space", "bank");
+
+        var opened = await OpenAsync("space", "bank", Write);
+
+        Assert.Equal(bank["id"], opened["id"]);
+        Assert.Contains("has no permissions", opened.Text("warning"), StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_call_with_an_unknown_option_still_opens_an_object_without_permissions_and_warns()
+    {
+        await OpenAsync("space", "bank");
+
+        var opened = await OpenAsync("space", "bank", Write, AllNeedWrite, ("title", "Bank"));
+
+        Assert.Contains("has no permissions", opened.Text("warning"), StringComparison.Ordinal);
+    }
+
     private async Task<Literal.Map> OpenAsync(string type, string name, params (string, Literal)[] options) =>
         (Literal.Map)await CallTable.InvokeAsync(_tab, "peer.named", Literal.Map.Of([("type", type), ("name", name), .. options]));
 }

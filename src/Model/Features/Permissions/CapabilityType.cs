@@ -50,7 +50,7 @@ public sealed class CapabilityType : IReplicatedType
     private static readonly TypeDescription SharedDescription = new("capabilities", "a capability object")
     {
         ShortName = "caps", Begins = "TEXT...",
-        Create = request => request.Authority is not null ? throw new ArgumentException("a capability object takes no authority") : CapabilityPayloads.Create(
+        Create = request => CapabilityPayloads.Create(
             request.ForOriginals ? Original : Ours, request.Seed, [request.Creator!],
             request.Items.ToDictionary(name => ((Literal.String)name).Value, _ => (string[])[CreatorManager], StringComparer.Ordinal)),
     };

@@ -11,11 +11,10 @@ namespace Hhs.Model.Types.Space;
     public const string Capabilities = "capabilities";
 
     /// <summary>Builds the create payload of a new space.</summary>
-    /// <exception cref="ArgumentException">The options contradict each other.</exception>
+    /// <remarks><see cref="SpaceOptions.HasNoSealAuthority"/> overrides <see cref="SpaceOptions.SealAuthority"/>.</remarks>
+    /// <exception cref="ArgumentException">The options restrict enrolling, but define no capabilities.</exception>
     public static Literal.Map Create(SpaceOptions options)
     {
-        if (options is { HasNoSealAuthority: true, SealAuthority: not null })
-            throw new ArgumentException("SealAuthority and HasNoSealAuthority exclude each other: leave one out", nameof(options));
         if (options is { Capabilities: null, EnrollCapability: not null })
             throw new ArgumentException("EnrollCapability needs Capabilities, or anybody could write", nameof(options));
         var create = NativeCreate.Of(SpaceType.Id, options.Seed)

@@ -17,9 +17,11 @@ public static class SetPayloads
             new("hashAlgorithm", "sha256"),
             new("acceptRedundantDelete", options.AcceptRedundantDelete),
         };
-        if (options.ContentType is { } contentType) fields.Add(new("contentType", contentType));
-        // Without a content type, the option makes the payload invalid. Creating the set then fails, instead of ignoring the option.
-        if (options.ContentType is not null || options.AcceptUpdateForDeleted) fields.Add(new("acceptUpdateForDeleted", options.AcceptUpdateForDeleted));
+        if (options.ContentType is { } contentType)
+        {
+            fields.Add(new("contentType", contentType));
+            fields.Add(new("acceptUpdateForDeleted", options.AcceptUpdateForDeleted));
+        }
         if (options.AcceptRedundantAdd is { } redundant) fields.Add(new("acceptRedundantAdd", redundant));
         if (options.SupportBarrierAdd is { } barrierAdd) fields.Add(new("supportBarrierAdd", barrierAdd));
         if (options.SupportBarrierDelete is { } barrierDelete) fields.Add(new("supportBarrierDelete", barrierDelete));

@@ -23,7 +23,7 @@ internal static class CreateRecord
         return CreateOptions.BuildCommand(command, parsed =>
         {
             var initialFields = initial.Read(parsed, type) as Literal.Map;
-            var schema = ParseSchema(parsed.GetValue(fields)!, parsed.GetValue(required)!, parsed.GetValue(open));
+            var schema = ParseSchema(parsed, parsed.GetValue(fields)!, parsed.GetValue(required)!, parsed.GetValue(open));
             return newObject => newObject.Governed(RecordPayloads.Create(newObject.Seed, initialFields is null
                 ? null
                 : ConvertToSchema(initialFields, schema), schema, parsed.GetValue(open)));
@@ -43,7 +43,7 @@ internal static class CreateRecord
         return values;
     }
 
-    private static Dictionary<string, FieldRule>? ParseSchema(string[] fields, string[] required, bool open)
+    private static Dictionary<string, FieldRule>? ParseSchema(ParseResult parsed, string[] fields, string[] required, bool open)
     {
         if (fields.Length == 0 && (required.Length > 0 || open))
             throw CommandException.BadInput("--required and --open need a schema: give its fields with --field FIELD=TYPE");
@@ -58,9 +58,9 @@ internal static class CreateRecord
                 throw CommandException.BadInput(
                     $"--field '{text}': '{type}' is not a type; a field holds {string.Join(", ", ValueTypes)}, or one of {TypeNames.NestableNames}");
             }
-            if (!isValue && required.Contains(field)) throw CommandException.BadInput($"--required '{field}': a field that holds an object cannot be required");
-            if (!schema.TryAdd(field, isValue ? new(type, required.Contains(field)) : new("object", ContentType: content)))
-                throw CommandException.BadInput($"--field names '{field}' twice: give one type for each");
+            if (!isValue && required.Contains(field)) CreateOptions.Warn(parsed, $"--required '{field}' is ignored, because the field holds an object");
+            if (schema.ContainsKey(field)) CreateOptions.Warn(parsed, $"--field names '{field}' twice, and the last one counts");
+            schema[field] = isValue ? new(type, required.Contains(field)) : new("object", ContentType: content);
         }
         if (required.FirstOrDefault(f => !schema.ContainsKey(f)) is { } unknown)
             throw CommandException.BadInput($"--required '{unknown}': the schema has no such --field");

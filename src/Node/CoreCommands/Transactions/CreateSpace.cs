@@ -38,7 +38,7 @@ internal static class CreateSpace
                     throw CommandException.BadInput($"--rules and {other.Name} exclude each other: the rules say who may write, and this device seals");
                 return made => RuledPayloads.Create(made.Seed, given);
             }
-            var capabilities = CreateOptions.ParseCapabilities(parsed.GetValue(caps)!, "--capability")
+            var capabilities = CreateOptions.ParseCapabilities(parsed, parsed.GetValue(caps)!, "--capability")
                 .ToDictionary(cap => cap.Key, cap => (IReadOnlyList<string>)cap.Value, StringComparer.Ordinal);
             var required = CreateOptions.ParseRequirements(parsed.GetValue(requires)!, "--requires", "action");
             if (required.Count > 0 && capabilities.Count == 0)

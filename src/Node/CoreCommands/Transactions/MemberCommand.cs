@@ -24,10 +24,10 @@ internal static class MemberCommand
         {
             if (space.Create.HasRules)
                 throw CommandException.BadInput("a space with rules has the maps that its rules declare: change them with 'hhs rules SPACE --set FILE'");
+            if (parsed.GetValue(create) is not null && initial.AreGiven(parsed))
+                context.Report.Warn("--initial, --element and --value are ignored, because --create has the whole create payload");
             var payload = (parsed.GetValue(create), parsed.GetValue(type)) switch
             {
-                (not null, null) when initial.AreGiven(parsed) =>
-                    throw CommandException.BadInput("--create has the whole create payload: leave out --initial, --element and --value"),
                 ({ } text, null) => Values.Parse(text, true) as Literal.Map
                     ?? throw CommandException.BadInput("--create takes a JSON object: the create payload of a type"),
                 (null, { } kind) => Create(kind, parsed),

@@ -51,7 +51,7 @@ internal sealed class InitialOptions
         Literal.Map WithField(Literal.Map map, string text)
         {
             var (field, value) = CreateOptions.SplitPair(text, "--value", "FIELD=VALUE");
-            if (map.Has(field)) throw CommandException.BadInput($"--value names '{field}' twice: give one value for each");
+            if (map.Has(field)) CreateOptions.Warn(parsed, $"--value names '{field}' twice, and the last one counts");
             return map.With(field, Value(value));
         }
 

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Node;
 
@@ -45,6 +46,7 @@ internal sealed class ReflectionResolver : IJsonTypeInfoResolver
         if (!field.Name.StartsWith('<') || !field.Name.EndsWith(Suffix, StringComparison.Ordinal)) return null;
         string name = field.Name[1..^Suffix.Length];
         var property = part.GetProperty(name, Declared);
+        if (property?.GetCustomAttribute<JsonIgnoreAttribute>() is { Condition: JsonIgnoreCondition.Always }) return null;
         if (property is { GetMethod: null, SetMethod.IsPublic: true }) return $"the getter of {name}";
         if (property is not { SetMethod: null, GetMethod: { IsPublic: true } getter } || !OnlyReadsField(getter)) return null;
         if (described.Properties.Any(each => each.AssociatedParameter is not null && (each.AttributeProvider as MemberInfo)?.Name == name)) return null;
