@@ -11,7 +11,8 @@ public sealed class InheritedSettingsTests
     [Theory, InlineData(false, 3600, 3), InlineData(true, 10, 1)]
     public void Timeouts_apply_unless_the_app_sets_them_for_Hhs_or_calls_WithHhsCluster(bool callsWithHhsCluster, int rebalanceSeconds, int retrySeconds)
     {
-        var given = ClusterNode.Configure("akka.cluster.sharding { rebalance-interval = 1h, handoff-timeout = 7s }\nhhs.cluster.sharding.handoff-timeout = 35s");
+        var given = ClusterNode.Configure(
+            "akka.cluster.sharding { rebalance-interval = 1h, handoff-timeout = 7s }\nhhs.cluster.sharding.handoff-timeout = 35s");
         var later = ConfigurationFactory.ParseString("akka { actor.provider = local, loglevel = OFF, cluster.singleton.hand-over-retry-interval = 3s }");
         var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(later.WithFallback(given)));
         if (callsWithHhsCluster) setup = setup.And(new HostsClusterNodeSetup { Overrides = Config.Empty, Join = ClusterNode.Join });

@@ -90,7 +90,7 @@ internal static class SystemCheck
         Warn(system, problem);
     }
 
-    private static void Warn(ActorSystem system, string problem) => Logging.GetLogger(system, typeof(ClusterNode)).Warning("{0}", problem);
+    private static void Warn(ActorSystem system, string problem) => Logging.GetLogger(system, typeof(SystemCheck)).Warning("{0}", problem);
 
     private static bool IsStrict(ActorSystem system) => system.Settings.Setup.Get<HostsClusterNodeSetup>().HasValue;
 
