@@ -87,6 +87,7 @@ internal sealed class FolderLifetime(HhsPeer app) : AppLifetime(app)
             OldKeyRead = key => _keyOfOldStore.TrySetResult(key),
             Cancel = Closing,
             Key = App.StoreKey,
+            OldKeys = App.OldStoreKeys,
         };
         var platform = new PeerPlatform(PeerEnvironment.Default, EntryIntake.VerifyInParallelAsync);
         return folder.Open(journal => new RunningPeer(App, addresses, new FolderStore(journal), warn, platform));

@@ -73,6 +73,18 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
         init => field = value is null ? null : StoreKeyArgument.CheckedCopy(value);
     }
 
+    /// <summary>
+    /// The keys that the store may still have, with null for no encryption. Opening such a store encrypts it with <see cref="StoreKey"/>,
+    /// and keeps the device and its data. Source: docs/platforms/encrypted-store.md.
+    /// </summary>
+    /// <remarks>Keep both keys until <see cref="OpenAsync"/> has succeeded, because a crash leaves the store with either of them.</remarks>
+    /// <inheritdoc cref="StoreKey" path="/exception"/>
+    public IReadOnlyList<byte[]?> OldStoreKeys
+    {
+        get => [.. field.Select(key => key?.AsSpan().ToArray())];
+        init => field = [.. ArgumentChecks.NotNull(value).Select(key => key is null ? null : StoreKeyArgument.CheckedCopy(key, "A key in OldStoreKeys"))];
+    } = [];
+
     /// <summary>Relays and other nodes to stay connected to, each as <c>KEYID@wss://host</c>.</summary>
     public IReadOnlyList<string> Peers { get; init; } = [];
 
@@ -119,7 +131,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// </summary>
     public Action<string> Warn { get; init; } = Console.Error.WriteLine;
 
-    /// <summary>Receives the finished share, from 0 to 1, while the store of an earlier release is migrated at its first start.</summary>
+    /// <summary>Receives the finished share, from 0 to 1, while the store of an earlier release is migrated, and while a store gets a new key.</summary>
     /// <remarks>The migration waits for each report. Pass a <see cref="Progress{T}"/>, which forwards the reports to your UI thread.</remarks>
     public IProgress<double>? MigrationProgress { get; init; }
 

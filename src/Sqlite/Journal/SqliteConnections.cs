@@ -49,12 +49,8 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
         if (!_files.IsInPlace) throw _files.MissingError("it was deleted, moved or replaced");
     }
 
-    /// <summary>Copies the write-ahead log into the database and empties it. It waits a few seconds for readers, and then throws.</summary>
-    internal void EmptyLog()
-    {
-        if (Writer.QueryNumber("PRAGMA wal_checkpoint(TRUNCATE)") != 0)
-            throw JournalFaults.Of(JournalFault.Locked, path, "its log cannot be emptied while somebody reads it");
-    }
+    /// <inheritdoc cref="SqliteSession.EmptyLog"/>
+    internal void EmptyLog() => Writer.EmptyLog();
 
     /// <summary>Runs the work as one transaction. After an I/O error, the next write reopens the store.</summary>
     internal void Commit(Action work)

@@ -1,28 +1,63 @@
+using System.Reflection;
 using SQLitePCL;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Loads the native SQLite library, which the store shares with all other users of SQLitePCLRaw in the process.</summary>
+/// <summary>Chooses the native SQLite libraries of all stores, once for the process.</summary>
+/// <remarks>
+/// Any library of the app can replace SQLitePCLRaw's global provider, and a connection that reaches another native library crashes the process.
+/// So a store keeps its provider, and calls it directly. Freezing a plain provider instead would silently turn off a cipher that the app sets later.
+/// </remarks>
 internal static class SqliteLibrary
 {
-    private static volatile bool _isLoaded;
+    private static ISQLite3Provider? _plain;
+    private static ISQLite3Provider? _withCipher;
 
-    /// <summary>Loads the bundled library, unless the app has set a provider of its own.</summary>
+    /// <summary>Returns the library for plain stores: the app's provider at the first call, or else the bundled one.</summary>
     /// <exception cref="JournalException">The library is missing, or does not run on this system.</exception>
-    internal static void Load()
+    internal static ISQLite3Provider Load() => LoadOnce(ref _plain, AdoptGlobalProvider);
+
+    /// <summary>Returns SQLite3MC if the app has it, even if the global provider is another one. Otherwise returns the library for plain stores.</summary>
+    /// <inheritdoc cref="Load" path="/exception"/>
+    internal static ISQLite3Provider LoadWithCipher() => LoadOnce(ref _withCipher, FindCipherProvider);
+
+    private static ISQLite3Provider LoadOnce(ref ISQLite3Provider? provider, Func<ISQLite3Provider> load)
     {
-        if (_isLoaded) return;
         try
         {
-            // Replacing the app's provider would pass its open connections to another library, and could turn off its encryption.
-            if (!HasProvider()) Batteries_V2.Init();
-            _isLoaded = true;
+            return LazyInitializer.EnsureInitialized(ref provider, load);
         }
         catch (Exception failure) when (failure is DllNotFoundException or BadImageFormatException)
         {
             string message = "SQLite's native library e_sqlite3 cannot be loaded. Ship it beside the program, for this system and processor. "
                 + $"On Linux, it needs musl, or glibc 2.28 or newer (2.34 for the SQLite3MC bundle). {failure.Message}";
             throw new JournalException(JournalFault.InputOutput, message, failure);
+        }
+    }
+
+    private static ISQLite3Provider AdoptGlobalProvider()
+    {
+        // Replacing the app's provider would pass its open connections to another library, and could turn off its encryption.
+        if (!HasProvider()) Batteries_V2.Init();
+        // With the cipher's bundle, EF Core and sqlite-net would choose different libraries, and crash each other's connections.
+        if (raw.GetNativeLibraryName() == "sqlite3mc") raw.FreezeProvider();
+        return (ISQLite3Provider)typeof(raw).GetProperty("Provider", BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static)!.GetValue(null)!;
+    }
+
+    private static ISQLite3Provider FindCipherProvider()
+    {
+        var plain = Load();
+        var type = Type.GetType("SQLitePCL.SQLite3Provider_sqlite3mc, SQLite3MC.PCLRaw.provider");
+        if (type is null) return plain;
+        try
+        {
+            var provider = (ISQLite3Provider)Activator.CreateInstance(type)!;
+            _ = provider.sqlite3_libversion_number();
+            return provider;
+        }
+        catch (DllNotFoundException)
+        {
+            return plain;   // The app may have linked the cipher under another name.
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Text;
 using SQLitePCL;
 
 namespace Hhs.Actors.Journal;
@@ -9,14 +10,16 @@ namespace Hhs.Actors.Journal;
 /// </remarks>
 internal sealed class SqliteSession : IDisposable
 {
+    private readonly ISQLite3Provider _library;
     private readonly sqlite3 _handle;
+    private readonly Lock _closing = new();
     private readonly Dictionary<string, SqliteStatement> _prepared = new(StringComparer.Ordinal);
     private readonly string _path;
     private bool? _isDeviceStore;
 
     internal SqliteSession(string path, SessionMode mode, int cacheKibibytes, bool salvage = false, bool immutable = false, StoreCipher? cipher = null)
     {
-        SqliteLibrary.Load();
+        _library = cipher is null ? SqliteLibrary.Load() : SqliteLibrary.LoadWithCipher();
         (_path, Cipher) = (path, cipher);
         int flags = mode switch
         {
@@ -25,15 +28,17 @@ internal sealed class SqliteSession : IDisposable
             _ => raw.SQLITE_OPEN_READWRITE | raw.SQLITE_OPEN_CREATE,
         };
         // Immutable mode lets a database on a read-only medium be opened. Otherwise SQLite must create its -wal and -shm files beside it.
-        int code = immutable
-            ? raw.sqlite3_open_v2($"{new Uri(path).AbsoluteUri}?immutable=1", out _handle, flags | raw.SQLITE_OPEN_URI, null)
-            : raw.sqlite3_open_v2(path, out _handle, flags, null);
+        string name = immutable ? $"{new Uri(path).AbsoluteUri}?immutable=1" : path;
+        if (immutable) flags |= raw.SQLITE_OPEN_URI;
+        int code = _library.sqlite3_open_v2(utf8z.FromString(name), out nint connection, flags, default);
+        _handle = SqliteHandles.Wrap<sqlite3>(connection);
         try
         {
             Check(code);
-            Check(raw.sqlite3_busy_timeout(Handle, BusyMilliseconds));
-            Check(raw.sqlite3_db_config(Handle, raw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, out _));
-            cipher?.Apply(this, readsDamagedPages: salvage);
+            Check(_library.sqlite3_busy_timeout(Handle, BusyMilliseconds));
+            Check(_library.sqlite3_db_config(Handle, raw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, out _));
+            // A database in memory takes no key.
+            if (path != InMemory) cipher?.Apply(this, readsDamagedPages: salvage);
             // For salvaging, this pragma makes SQLite accept a file that is shorter than its header says. It must be set before the first read.
             if (salvage) Execute("PRAGMA writable_schema = 1");
             // Without these, a commit on macOS reaches only the drive's cache. They have no effect on other systems.
@@ -47,6 +52,8 @@ internal sealed class SqliteSession : IDisposable
         }
     }
 
+    private static utf8z MainSchema => utf8z.FromString("main");
+
     private sqlite3 Handle => _handle.IsClosed ? throw new ObjectDisposedException(nameof(SqliteSession)) : _handle;
 
     /// <summary>The key of the database, or null if it is not encrypted.</summary>
@@ -56,7 +63,7 @@ internal sealed class SqliteSession : IDisposable
     internal bool IsDeviceStore => _isDeviceStore ??= SqliteSchema.IsDeviceStore(this);
 
     /// <summary>Whether the database cannot be written. SQLite opens a read-only file without an error, even for writing.</summary>
-    internal bool IsReadOnly => raw.sqlite3_db_readonly(Handle, "main") == 1;
+    internal bool IsReadOnly => _library.sqlite3_db_readonly(Handle, MainSchema) == 1;
 
     /// <summary>Gets the cached prepared statement for the SQL text, reset and ready for binding.</summary>
     internal SqliteStatement this[string sql]
@@ -65,8 +72,8 @@ internal sealed class SqliteSession : IDisposable
         {
             if (!_prepared.TryGetValue(sql, out var statement))
             {
-                Check(raw.sqlite3_prepare_v2(Handle, sql, out var handle));
-                _prepared.Add(sql, statement = new(handle, this));
+                Check(_library.sqlite3_prepare_v2(Handle, Encoding.UTF8.GetBytes(sql), out nint handle, out _));
+                _prepared.Add(sql, statement = new(_library, SqliteHandles.Wrap<sqlite3_stmt>(handle), this));
             }
             statement.Reset();
             return statement;
@@ -77,16 +84,26 @@ internal sealed class SqliteSession : IDisposable
     /// Lets SQLite copy the write-ahead log into the database when the last connection closes.
     /// Call it only after checking that the log belongs to this database.
     /// </summary>
-    internal void EnableCheckpointOnClose() => Check(raw.sqlite3_db_config(Handle, raw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 0, out _));
+    internal void EnableCheckpointOnClose() => Check(_library.sqlite3_db_config(Handle, raw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 0, out _));
 
     /// <summary>Passes the key outside SQL, because SQLite can quote the text of a statement in its errors and logs.</summary>
-    internal void SetKey(ReadOnlySpan<byte> key) => Check(raw.sqlite3_key(Handle, key));
+    internal void SetKey(ReadOnlySpan<byte> key) => Check(_library.sqlite3_key(Handle, key));
 
     /// <summary>Aborts the running statement. Another thread may call this.</summary>
-    internal void Interrupt() => raw.sqlite3_interrupt(Handle);
+    internal void Interrupt()
+    {
+        lock (_closing) _library.sqlite3_interrupt(Handle);
+    }
+
+    /// <summary>Copies the write-ahead log into the database and empties it. It waits a few seconds for readers, and then throws.</summary>
+    internal void EmptyLog()
+    {
+        if (QueryNumber("PRAGMA wal_checkpoint(TRUNCATE)") != 0)
+            throw JournalFaults.Of(JournalFault.Locked, _path, "its log cannot be emptied while somebody reads it");
+    }
 
     /// <summary>Runs statements without results, and does not cache them.</summary>
-    internal void Execute(string sql) => Check(raw.sqlite3_exec(Handle, sql));
+    internal void Execute(string sql) => Check(ExecuteUnchecked(sql));
 
     /// <summary>Returns the first column of the first row as a number, or 0 if there is no row.</summary>
     internal long QueryNumber(string sql) => this[sql].First() ?? 0;
@@ -105,7 +122,7 @@ internal sealed class SqliteSession : IDisposable
             // Roll back only if the transaction is still open.
             // After some errors, such as a full disk, SQLite has already rolled back, and a failing second rollback would hide the original error.
             foreach (var statement in _prepared.Values) statement.Reset();
-            if (raw.sqlite3_get_autocommit(Handle) == 0) raw.sqlite3_exec(Handle, "ROLLBACK");
+            if (_library.sqlite3_get_autocommit(Handle) == 0) ExecuteUnchecked("ROLLBACK");
             throw;
         }
     }
@@ -113,11 +130,9 @@ internal sealed class SqliteSession : IDisposable
     /// <summary>Replaces all pages of this database with those of another, in one transaction.</summary>
     internal void ReplaceWith(SqliteSession source)
     {
-        int code;
-        using (var backup = raw.sqlite3_backup_init(Handle, "main", source.Handle, "main"))
-        {
-            code = backup.IsInvalid ? raw.sqlite3_errcode(Handle) : raw.sqlite3_backup_step(backup, -1);
-        }
+        var backup = _library.sqlite3_backup_init(Handle, MainSchema, source.Handle, MainSchema);
+        int code = backup.IsInvalid ? _library.sqlite3_errcode(Handle) : _library.sqlite3_backup_step(backup, -1);
+        _library.sqlite3_backup_finish(SqliteHandles.Detach(backup));
         Check(code);   // SQLite sets the error's message only when the backup is closed.
     }
 
@@ -125,7 +140,7 @@ internal sealed class SqliteSession : IDisposable
     internal void EndRead()
     {
         foreach (var statement in _prepared.Values) statement.Reset();
-        if (raw.sqlite3_get_autocommit(Handle) == 0) this["COMMIT"].Run();
+        if (_library.sqlite3_get_autocommit(Handle) == 0) this["COMMIT"].Run();
     }
 
     /// <summary>Whether this connection has had an I/O error.</summary>
@@ -134,46 +149,77 @@ internal sealed class SqliteSession : IDisposable
     internal void Check(int code)
     {
         if (code is raw.SQLITE_OK or raw.SQLITE_ROW or raw.SQLITE_DONE) return;
-        if (code == raw.SQLITE_IOERR) code = raw.sqlite3_extended_errcode(Handle);   // The extended code says which kind of I/O error it was.
+        if (code == raw.SQLITE_IOERR) code = _library.sqlite3_extended_errcode(Handle);   // The extended code says which kind of I/O error it was.
         // StoreHeader has checked the key, so a first page that cannot be decrypted is damaged.
         if (code == raw.SQLITE_NOTADB && Cipher is not null) code = raw.SQLITE_CORRUPT;
-        var failure = JournalFaults.FromSqlite(code, raw.sqlite3_errmsg(Handle).utf8_to_string(), _path, null);
+        var failure = JournalFaults.FromSqlite(code, _library.sqlite3_errmsg(Handle).utf8_to_string(), _path, null);
         HasFailed |= failure.Fault == JournalFault.InputOutput;
         throw failure;
     }
 
     public void Dispose()
     {
-        foreach (var statement in _prepared.Values) statement.Dispose();
-        _prepared.Clear();
-        _handle.Dispose();
+        lock (_closing)
+        {
+            foreach (var statement in _prepared.Values) statement.Dispose();
+            _prepared.Clear();
+            _library.sqlite3_close_v2(SqliteHandles.Detach(_handle));
+        }
     }
+
+    private int ExecuteUnchecked(string sql)
+    {
+        int code = _library.sqlite3_exec(Handle, utf8z.FromString(sql), null, null, out nint message);
+        _library.sqlite3_free(message);
+        return code;
+    }
+
+    /// <summary>The path of a database without a file.</summary>
+    internal const string InMemory = ":memory:";
 
     private const int BusyMilliseconds = 5000;
 }
 
 /// <summary>A prepared statement. Bind its parameters in order, step through the rows, and read their columns.</summary>
-internal sealed class SqliteStatement(sqlite3_stmt handle, SqliteSession session) : IDisposable
+internal sealed class SqliteStatement(ISQLite3Provider library, sqlite3_stmt handle, SqliteSession session) : IDisposable
 {
     private int _bound;
     private bool _isStarted;
 
+    internal int ColumnCount => library.sqlite3_column_count(handle);
+
     internal SqliteStatement Bind(long value)
     {
-        session.Check(raw.sqlite3_bind_int64(handle, ++_bound, value));
+        session.Check(library.sqlite3_bind_int64(handle, ++_bound, value));
         return this;
     }
 
     internal SqliteStatement Bind(string value)
     {
-        session.Check(raw.sqlite3_bind_text(handle, ++_bound, value));
+        Span<byte> buffer = stackalloc byte[ShortTextBytes];
+        bool isShort = Encoding.UTF8.TryGetBytes(value, buffer, out int length);
+        BindText(isShort ? buffer[..length] : Encoding.UTF8.GetBytes(value));
         return this;
     }
 
     internal SqliteStatement Bind(ReadOnlySpan<byte> value)
     {
         // An empty span has a null pointer, which SQLite would bind as NULL.
-        session.Check(value.IsEmpty ? raw.sqlite3_bind_zeroblob(handle, ++_bound, 0) : raw.sqlite3_bind_blob(handle, ++_bound, value));
+        session.Check(value.IsEmpty ? library.sqlite3_bind_zeroblob(handle, ++_bound, 0) : library.sqlite3_bind_blob(handle, ++_bound, value));
+        return this;
+    }
+
+    /// <summary>Binds all columns of another statement's current row. A store has no floating-point values.</summary>
+    internal SqliteStatement BindRow(SqliteStatement row)
+    {
+        for (int column = 0; column < row.ColumnCount; column++)
+        {
+            int type = row.TypeOf(column);
+            if (type == raw.SQLITE_NULL) session.Check(library.sqlite3_bind_null(handle, ++_bound));
+            else if (type == raw.SQLITE_INTEGER) Bind(row.Integer(column));
+            else if (type == raw.SQLITE_TEXT) BindText(row.Blob(column));
+            else Bind(row.Blob(column));
+        }
         return this;
     }
 
@@ -181,7 +227,7 @@ internal sealed class SqliteStatement(sqlite3_stmt handle, SqliteSession session
     internal bool Step()
     {
         _isStarted = true;
-        int code = raw.sqlite3_step(handle);
+        int code = library.sqlite3_step(handle);
         if (code == raw.SQLITE_ROW) return true;
         if (code != raw.SQLITE_DONE) session.Check(code);
         Reset();
@@ -203,21 +249,29 @@ internal sealed class SqliteStatement(sqlite3_stmt handle, SqliteSession session
         return number;
     }
 
-    internal long Integer(int column) => raw.sqlite3_column_int64(handle, column);
+    internal long Integer(int column) => library.sqlite3_column_int64(handle, column);
 
-    internal string Text(int column) => raw.sqlite3_column_text(handle, column).utf8_to_string();
+    internal string Text(int column) => library.sqlite3_column_text(handle, column).utf8_to_string();
 
-    internal bool IsNull(int column) => raw.sqlite3_column_type(handle, column) == raw.SQLITE_NULL;
+    internal bool IsNull(int column) => TypeOf(column) == raw.SQLITE_NULL;
 
     /// <summary>Returns a blob's bytes. They are valid only until the next step or reset.</summary>
-    internal ReadOnlySpan<byte> Blob(int column) => raw.sqlite3_column_blob(handle, column);
+    internal ReadOnlySpan<byte> Blob(int column) => library.sqlite3_column_blob(handle, column);
 
     internal void Reset()
     {
-        if (_isStarted) raw.sqlite3_reset(handle);
+        if (_isStarted) library.sqlite3_reset(handle);
         _isStarted = false;
         _bound = 0;
     }
 
-    public void Dispose() => handle.Dispose();
+    public void Dispose() => library.sqlite3_finalize(SqliteHandles.Detach(handle));
+
+    private int TypeOf(int column) => library.sqlite3_column_type(handle, column);
+
+    // An empty span would be bound as NULL.
+    private void BindText(ReadOnlySpan<byte> utf8) =>
+        session.Check(utf8.IsEmpty ? library.sqlite3_bind_text(handle, ++_bound, utf8z.FromString("")) : library.sqlite3_bind_text(handle, ++_bound, utf8));
+
+    private const int ShortTextBytes = 512;
 }

@@ -1,5 +1,3 @@
-using SQLitePCL;
-
 namespace Hhs.Actors.Journal;
 
 /// <summary>The key of an encrypted store. SQLite3 Multiple Ciphers, which the app brings, encrypts each page with ChaCha20-Poly1305.</summary>
@@ -11,11 +9,12 @@ internal sealed class StoreCipher
     /// <exception cref="JournalException">The process's SQLite cannot encrypt.</exception>
     internal StoreCipher(ReadOnlySpan<byte> key)
     {
-        // A SQLite without a cipher ignores the key, and writes plain text. So ask before any file is touched.
-        using (var probe = new SqliteSession(":memory:", SessionMode.ReadWriteCreate, cacheKibibytes: 64)) Select(probe);
         Salt = StoreHeader.SaltFor(key);
         // The prefix skips the slow derivation for passwords, which each new reading connection would repeat.
         _rawKey = [.. "raw:"u8, .. key, .. Salt];
+        // A SQLite without a cipher ignores the key, and writes plain text. So ask before any file is touched.
+        using var probe = new SqliteSession(SqliteSession.InMemory, SessionMode.ReadWriteCreate, cacheKibibytes: 64, cipher: this);
+        Select(probe);
     }
 
     /// <summary>The first bytes of each database that this key encrypts.</summary>
@@ -44,9 +43,9 @@ internal sealed class StoreCipher
         if (isSelected) return;
         throw new JournalException(
             JournalFault.NoCipher,
-            $"HhsPeer.StoreKey is set, but the app's SQLite ({raw.GetNativeLibraryName()}) cannot encrypt the store. "
+            $"HhsPeer.StoreKey is set, but the app's SQLite ({SqliteLibrary.LoadWithCipher().GetNativeLibraryName()}) cannot encrypt the store. "
                 + "Add the package SQLite3MC.PCLRaw.bundle to the app. "
-                + "If it has the package, call SQLitePCL.raw.SetProvider(new SQLite3Provider_sqlite3mc()) and raw.FreezeProvider() before any use of SQLite.");
+                + "If it has the package, ship its native library sqlite3mc beside the program. On Linux, that needs glibc 2.34.");
     }
 
     private const string Name = "chacha20";

@@ -46,7 +46,7 @@ internal static class StoreHeader
     internal static JournalException NotEncrypted(string path) => new(
         JournalFault.NotEncrypted,
         $"HhsPeer.StoreKey is set, but {path} is not encrypted, and was not changed. "
-            + "Open the folder without StoreKey and sync it. Then sync into a new folder with StoreKey, and delete the old folder.");
+            + "Open the folder without StoreKey, or set OldStoreKeys = [null] to encrypt it.");
 
     private static JournalException KeyMissing(string path) => new(
         JournalFault.KeyMissing,
@@ -54,8 +54,8 @@ internal static class StoreHeader
 
     private static JournalException WrongKey(string path) => new(
         JournalFault.WrongKey,
-        $"{path} is encrypted with another key, and was not changed. Set HhsPeer.StoreKey to the key that it was created with. "
-            + "If that key is lost, delete the folder and sync again.");
+        $"{path} is encrypted with another key, and was not changed. Set HhsPeer.StoreKey to its current key, "
+            + "or add that key to OldStoreKeys to replace it. If that key is lost, delete the folder and sync again.");
 
     private static bool Decrypts(string path, StoreCipher cipher)
     {

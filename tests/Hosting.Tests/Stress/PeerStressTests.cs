@@ -123,6 +123,7 @@ public sealed class PeerStressTests : IAsyncLifetime
         Name = "Ann",
         FetchMax = 1 << 20,
         StoreKey = null,
+        OldStoreKeys = [],
         MigrationProgress = new Progress<double>(),
         RequireLogin = true,
         VerifyAllSignatures = true,

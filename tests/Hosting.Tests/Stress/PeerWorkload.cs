@@ -29,7 +29,7 @@ internal sealed partial class PeerWorkload(HhsPeer app, PeerWorkload.Friend frie
     public IReadOnlyList<Call> Calls =>
     [
         Sync(() => (app.Folder, app.Peers, app.Via, app.Server, app.Token, app.Name, app.FetchMax, app.Warn, app.MigrationProgress)),
-        Sync(() => (app.RequireLogin, app.VerifyAllSignatures, app.Types, app.StoreKey)),
+        Sync(() => (app.RequireLogin, app.VerifyAllSignatures, app.Types, app.StoreKey, app.OldStoreKeys)),
         Of(() => app.OpenAsync()),
         Sync(ReadPauseState),
         Sync(() => (app.KeyId, app.PublicKey, app.Connections.Count)),

@@ -144,7 +144,7 @@ public sealed class StoreKeyTests : KeyedApps
 
     private async Task AssertKeysRefusedAsync(AppProcess app)
     {
-        await AssertRefusedAsync(app, OtherKey, JournalFault.WrongKey, "Set HhsPeer.StoreKey to the key that it was created with");
+        await AssertRefusedAsync(app, OtherKey, JournalFault.WrongKey, "Set HhsPeer.StoreKey to its current key, or add that key to OldStoreKeys");
         await AssertRefusedAsync(app, key: "", JournalFault.KeyMissing, "Set HhsPeer.StoreKey to its key");
 
         string[] before = Snapshot();

@@ -19,14 +19,44 @@ internal sealed class KeyedApp(string[] relays) : IAsyncDisposable
     private IReplicatedMap<Note> Diary => Peer.Map("diary", AppJson.Default.Note, isPrivate: true);
 
     /// <summary>Opens a folder with a key in hexadecimal digits, or without a key if that text is empty.</summary>
-    public async Task<string> OpenAsync(string folder, string hexKey)
+    /// <remarks>Commas separate the old keys.</remarks>
+    public async Task<string> OpenAsync(string folder, string hexKey, string? oldKeys = null, Action<double>? progress = null)
     {
         await DisposeAsync();
-        byte[]? key = hexKey == "" ? null : Convert.FromHexString(hexKey);
-        _peer = new() { Folder = folder, StoreKey = key, Peers = relays, Warn = _ => { } };
+        byte[]? key = ParseKey(hexKey);
+        byte[]?[] old = [.. oldKeys?.Split(',').Select(ParseKey) ?? []];
+        _peer = new() { Folder = folder, StoreKey = key, OldStoreKeys = old, MigrationProgress = new Reporter(progress), Peers = relays, Warn = _ => { } };
         CryptographicOperations.ZeroMemory(key);
         await _peer.OpenAsync();
         return "opened";
+    }
+
+    /// <summary>Changes the key, and stops at the progress report with the given number until the process is killed.</summary>
+    public Task<string> ChangeAndPauseAsync(string folder, string hexKey, string oldKeys, int step) => OpenAsync(folder, hexKey, oldKeys, share =>
+    {
+        if (step-- > 0) return;
+        Console.WriteLine($"paused at {share}");
+        Console.Read();
+    });
+
+    /// <summary>Disposes of the peer while it changes the key.</summary>
+    public async Task<string> ChangeAndDisposeAsync(string folder, string hexKey, string oldKeys)
+    {
+        try
+        {
+            return await OpenAsync(folder, hexKey, oldKeys, share =>
+            {
+                // The disposal runs on another thread. A pending sync ends as soon as the peer's work is cancelled.
+                var sync = Peer.SyncAsync(Timeout.InfiniteTimeSpan);
+                _ = CloseAsync();
+                sync.Wait();
+            });
+        }
+        catch (ObjectDisposedException)
+        {
+            await DisposeAsync();
+            return "cancelled";
+        }
     }
 
     public async Task<string> CloseAsync()
@@ -65,11 +95,18 @@ internal sealed class KeyedApp(string[] relays) : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _peer?.DisposeAsync() ?? ValueTask.CompletedTask;
 
+    private static byte[]? ParseKey(string hex) => hex == "" ? null : Convert.FromHexString(hex);
+
     // Reads the whole file, and returns its first characters.
     private async Task<string> StartOfAsync(Attachment file)
     {
         using var reader = new StreamReader(await Peer.Attachments.OpenAsync(file));
         return (await reader.ReadToEndAsync())[..file.Name.Length];
+    }
+
+    private sealed class Reporter(Action<double>? report) : IProgress<double>
+    {
+        public void Report(double value) => report?.Invoke(value);
     }
 
     private sealed class Upload(byte[] bytes, bool pauses) : MemoryStream(bytes)

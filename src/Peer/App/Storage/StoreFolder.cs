@@ -3,6 +3,7 @@ using Hhs.Actors.Configuration;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Private;
 using Hhs.Model.Identity;
+using Hhs.Peer.Store;
 
 namespace Hhs.Peer.App;
 
@@ -30,18 +31,24 @@ internal sealed class StoreFolder(string folder, Action<string> warn)
     /// <summary>The bytes of <see cref="HhsPeer.StoreKey"/>, or null for a plain store.</summary>
     public byte[]? Key { get; init; }
 
-    /// <summary>The cipher with the <see cref="Key"/>. It is set when the store is opened.</summary>
+    /// <summary>The value of <see cref="HhsPeer.OldStoreKeys"/>.</summary>
+    public IReadOnlyList<byte[]?> OldKeys { get; init; } = [];
+
+    /// <summary>The database's current cipher. Once the store is open, it has the <see cref="Key"/>.</summary>
     public StoreCipher? Cipher { get; private set; }
 
-    /// <summary>Opens the store, and passes it to its owner. The store is first created, migrated or repaired if necessary.</summary>
+    /// <summary>Opens the store, and passes it to its owner. The store is first created, migrated, repaired or encrypted if necessary.</summary>
     /// <param name="start">Creates the owner. If its first reads meet a corrupt database, it is called again after the repair.</param>
     /// <exception cref="JournalException">The store cannot be opened. The message names the cause, and the folder is unlocked.</exception>
     public T Open<T>(Func<DeviceJournal, T> start)
     {
+        if (Key is null && OldKeys.Count > 0) throw new ArgumentException("HhsPeer.OldStoreKeys is set, but StoreKey is null: set it to the new key.");
         try
         {
-            LockAndPrepare();
-            return StartOrRepair(start);
+            var wanted = Key is null ? null : new StoreCipher(Key);
+            LockAndPrepare(wanted);
+            if (wanted is not null && Cipher != wanted) Cipher = RunOrRepair(() => ChangeKey(wanted));
+            return RunOrRepair(() => Start(start));
         }
         catch (Exception failure)
         {
@@ -68,34 +75,43 @@ internal sealed class StoreFolder(string folder, Action<string> warn)
 
     public void Unlock() => _folderLock?.Dispose();
 
-    private void LockAndPrepare()
+    private void LockAndPrepare(StoreCipher? wanted)
     {
-        Cipher = Key is null ? null : new(Key);
         bool wasUsed = new FileInfo(Files.Marker) is { Exists: true, Length: > 0 };
         bool hasDatabase = File.Exists(Files.Database);
         if (File.Exists(Path.Join(Files.Folder, KeyFile.NodeStore)) && !wasUsed && !hasDatabase)
             throw new JournalException(JournalFault.ForeignSchema, $"{Files.Folder} is the folder of a node: choose another one, and sync with the node.");
         Directory.CreateDirectory(Files.Folder);
         // The check runs under the lock. But taking the lock would add the marker to a folder that is then refused.
-        var check = new StoreKeyCheck(Files, Cipher);
-        if (!File.Exists(Files.Marker)) check.Run(marker: null);
-        if (wasUsed && !hasDatabase && Cipher is null && OldStoreKey.Read(Files.Marker) is { } key) OldKeyRead(key);
-        _folderLock = new StoreMigration(Files) { Warn = warn, Progress = Progress, Cancel = Cancel, Locked = check.Run }.LockAndRun();
+        if (!File.Exists(Files.Marker)) FindKey(marker: null);
+        if (wasUsed && !hasDatabase && wanted is null && OldStoreKey.Read(Files.Marker) is { } key) OldKeyRead(key);
+        _folderLock = new StoreMigration(Files) { Warn = warn, Progress = Progress, Cancel = Cancel, Locked = FindKey }.LockAndRun();
+        new StoreKeyChange(Files, Progress, Cancel).DeleteDraft();
         new StoreRepair(Files, warn, Cipher).RunIfRequested();
         if (wasUsed && !File.Exists(Files.Database))
             warn($"{Files.Database} is missing, so the app starts with an empty store and a new key. A backup must include the whole folder.");
+
+        void FindKey(IStoreFile? marker) => Cipher = new StoreKeyCheck(Files, wanted).FindKey(marker, OldKeys);
     }
 
-    private T StartOrRepair<T>(Func<DeviceJournal, T> start)
+    private StoreCipher ChangeKey(StoreCipher wanted)
+    {
+        // Opening checks the database, and the write-ahead log that a crash has left.
+        new DeviceJournal(this, warn).Dispose();
+        new StoreKeyChange(Files, Progress, Cancel).Run(Cipher, wanted);
+        return wanted;
+    }
+
+    private T RunOrRepair<T>(Func<T> work)
     {
         try
         {
-            return Start(start);
+            return work();
         }
         catch (JournalException failure) when (failure.Fault == JournalFault.Corrupt)
         {
             new StoreRepair(Files, warn, Cipher).Run();
-            return Start(start);
+            return work();
         }
     }
 

@@ -10,9 +10,56 @@ namespace Hhs.Peer.App;
 [UnsupportedOSPlatform("browser")]
 internal sealed class StoreKeyCheck(DeviceFiles files, StoreCipher? cipher)
 {
+    /// <summary>Returns the key that opens the folder now: the app's key or an old one. Null means that the store is plain.</summary>
     /// <param name="marker">The locked file <see cref="DeviceFiles.Marker"/>, or null if it does not exist.</param>
+    /// <param name="oldKeys">The value of <see cref="HhsPeer.OldStoreKeys"/>.</param>
     /// <exception cref="JournalException">The key is wrong or missing, or the folder has plain data.</exception>
-    public void Run(IStoreFile? marker)
+    public StoreCipher? FindKey(IStoreFile? marker, IReadOnlyList<byte[]?> oldKeys)
+    {
+        try
+        {
+            Run(marker);
+            return cipher;
+        }
+        catch (JournalException refused) when (refused.Fault == JournalFault.NotEncrypted)
+        {
+            if (oldKeys.Contains(null) && HasPlainStore(marker)) return null;
+            throw;
+        }
+        catch (JournalException refused) when (IsOtherKey(refused))
+        {
+            foreach (var old in oldKeys.OfType<byte[]>().Select(key => new StoreCipher(key)))
+            {
+                if (new StoreKeyCheck(files, old).Fits(marker)) return old;
+            }
+            throw;
+        }
+    }
+
+    // With a damaged salt, every key but the right one finds no database.
+    private static bool IsOtherKey(JournalException refused) => refused.Fault is JournalFault.WrongKey or JournalFault.NotADatabase;
+
+    private bool Fits(IStoreFile? marker)
+    {
+        try
+        {
+            Run(marker);
+            return true;
+        }
+        catch (JournalException refused) when (IsOtherKey(refused))
+        {
+            return false;
+        }
+    }
+
+    // Leftovers alone are no store. They may be the user's last copy, which a change of the key would delete.
+    private bool HasPlainStore(IStoreFile? marker)
+    {
+        if (File.Exists(files.Database)) return StoreHeader.IsPlain(files.Database);
+        return StoreHeader.IsPlain(files.Repaired) || (marker is not null && HasOldStore(marker));
+    }
+
+    private void Run(IStoreFile? marker)
     {
         StoreHeader.Check(files.Database, cipher);
         StoreHeader.Check(files.Repaired, cipher);
