@@ -55,7 +55,7 @@ internal sealed class RowReader : IDisposable
     {
         try
         {
-            foreach (var row in await table.Queries.ReadAsync(_db, scopes, cancel).ConfigureAwait(false)) Add(row);
+            foreach (var row in await QueryAsync(() => table.Queries.ReadAsync(_db, scopes, cancel), cancel).ConfigureAwait(false)) Add(row);
         }
         catch (Exception error) when (IsAboutValue(error))
         {
@@ -72,7 +72,7 @@ internal sealed class RowReader : IDisposable
     {
         try
         {
-            foreach (var row in await table.Queries.ReadManyAsync(_db, scope, ids, cancel).ConfigureAwait(false)) Add(row);
+            foreach (var row in await QueryAsync(() => table.Queries.ReadManyAsync(_db, scope, ids, cancel), cancel).ConfigureAwait(false)) Add(row);
         }
         catch (Exception error) when (IsAboutValue(error))
         {
@@ -86,7 +86,7 @@ internal sealed class RowReader : IDisposable
         {
             try
             {
-                if (await table.Queries.ReadOneAsync(_db, scope, id, cancel).ConfigureAwait(false) is { } row) Add(row);
+                if (await QueryAsync(() => table.Queries.ReadOneAsync(_db, scope, id, cancel), cancel).ConfigureAwait(false) is { } row) Add(row);
             }
             catch (Exception error) when (IsAboutValue(error))
             {
@@ -129,8 +129,29 @@ internal sealed class RowReader : IDisposable
         return BinaryPrimitives.ReadUInt128LittleEndian(hash);
     }
 
+    // On PostgreSQL, a value that the database cannot convert would end the caller's transaction.
+    private async Task<T> QueryAsync<T>(Func<Task<T>> query, CancellationToken cancel)
+    {
+        if (_db.Database is not { ProviderName: WriteIsolation.Postgres, CurrentTransaction: { } transaction }) return await query().ConfigureAwait(false);
+        await transaction.CreateSavepointAsync(nameof(RowReader), cancel).ConfigureAwait(false);
+        try
+        {
+            var result = await query().ConfigureAwait(false);
+            await transaction.ReleaseSavepointAsync(nameof(RowReader), cancel).ConfigureAwait(false);
+            return result;
+        }
+        catch (Exception error) when (IsAboutValue(error))
+        {
+            await transaction.RollbackToSavepointAsync(nameof(RowReader), cancel).ConfigureAwait(false);
+            await transaction.ReleaseSavepointAsync(nameof(RowReader), cancel).ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    private static bool IsAboutValue(Exception error) => IsFromConversion(error) || DatabaseErrors.IsInvalidValue(error);
+
     // The app's converters can throw any exception, so only the signs of an outage are excluded.
-    private static bool IsAboutValue(Exception error) =>
+    private static bool IsFromConversion(Exception error) =>
         error is not (DbException or IOException or TimeoutException or OperationCanceledException or OutOfMemoryException)
-        && (error.InnerException is null || IsAboutValue(error.InnerException));
+        && (error.InnerException is null || IsFromConversion(error.InnerException));
 }

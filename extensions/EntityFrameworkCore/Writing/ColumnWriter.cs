@@ -21,6 +21,8 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, BatchConte
     private readonly Dictionary<RowColumn, (MergeBase Base, JsonElement Written)> _merges = [];
     // A device may send the other parts of a composite reference too. They must be those that the reference sets.
     private readonly Dictionary<RowColumn, JsonElement> _otherParts = [];
+    // The entity has 0 for a number that its JSON document lacks. If a written 0 were not saved, devices would get null again.
+    private readonly List<ColumnPath> _addedMembers = [];
 
     /// <summary>The files that the write has attached.</summary>
     public List<Attachment> Files { get; } = [];
@@ -73,9 +75,11 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, BatchConte
             if (table.FindColumn(written.Name) is { } column) await MergeAsync(row, column, written, seen).ConfigureAwait(false);
             else if (!KeepsId(row, written) && !UnwrittenValues.CanSkip(table, written)) throw Refuse.Changing(null, written.Name);
         }
+        new NestedObjects(table, row).ReplaceUntracked([.. _addedMembers, .. _values.Keys.Select(column => column.Path)]);
         await SetAsync(row, isNew: false).ConfigureAwait(false);
         row.DetectChanges();
-        return _values.Count > 0;
+        foreach (var member in _addedMembers) OlderDocuments.MarkModified(row, member);
+        return _values.Count > 0 || _addedMembers.Count > 0;
     }
 
     /// <summary>Returns true if another row has the values that were set on the new one.</summary>
@@ -120,6 +124,8 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, BatchConte
         // Devices get a text reference in the spelling of its parent's key, which the entity may lack.
         if (stored is not null && ParentKeys.CanDiffer(column)) stored = await seen.ReadPublishedAsync(column, stored).ConfigureAwait(false);
         bool isStored = await _references.MatchesAsync(column, stored, written.Value).ConfigureAwait(false);
+        bool mayBeMissing = isStored && column.CanEdit && OlderDocuments.WasMissing(column, written);
+        if (mayBeMissing && await seen.ReadPublishedAsync(column, stored).ConfigureAwait(false) is null) _addedMembers.Add(column.Path);
         // Two equal edits count as one. But two users who each add 1 to a number have made two changes, which its merge function must see.
         if (isStored && (column.Merge is null || !column.Format.IsNumber || written.IsSeenErased)) return;
         if (column.FollowsReference)
@@ -140,6 +146,7 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, BatchConte
     private async Task<object?> MergeConflictAsync(RowColumn column, object? stored, object? value, WrittenProperty written)
     {
         bool knowsSeen = column.Format.TryConvert(written.Seen, out object? seen) && !written.IsSeenErased;
+        if (OlderDocuments.WasMissing(column, written)) seen = OlderDocuments.EmptyValueOf(column.Property);
         // The function does not expect null for a required property, which is null while its optional object is missing.
         bool fitsType = column.Property.IsNullable || (seen, stored, value) is (not null, not null, not null);
         if (column.Merge is null || !knowsSeen || !fitsType) throw Refuse.Conflict(column);

@@ -19,7 +19,7 @@ internal static class DatabaseErrors
         var database = DatabaseErrorIn(error);
         var failure = database is null ? OfCode(error) : OfDatabase(database);
         if (stage == WriteStage.Preparing) return new(failure.Kind == FailureKind.Race ? FailureKind.Race : FailureKind.Outage);
-        if (failure.Kind is FailureKind.Refusal or FailureKind.Unknown && ChainOf(error).Any(IsTemporary)) return new(FailureKind.Temporary);
+        if (failure.Kind is FailureKind.Refusal or FailureKind.Unknown && IsTemporary(error)) return new(FailureKind.Temporary);
         return failure;
     }
 
@@ -40,8 +40,11 @@ internal static class DatabaseErrors
     public static bool IsIntegerTooLarge(Exception error) =>
         ChainOf(error).Any(cause => cause is OverflowException || PropertyOf(cause, "Routine") is "int84" or "int82" or "i4toi2");
 
-    private static bool IsTemporary(Exception error) => error is DbException { IsTransient: true }
-        or TimeoutException or IOException or SocketException or HttpRequestException or OperationCanceledException or OutOfMemoryException;
+    public static bool IsTemporary(Exception error) => ChainOf(error).Any(cause => cause is DbException { IsTransient: true }
+        or TimeoutException or IOException or SocketException or HttpRequestException or OperationCanceledException or OutOfMemoryException);
+
+    /// <summary>Returns true if the database could not convert a value, such as a member of a JSON document.</summary>
+    public static bool IsInvalidValue(Exception error) => DatabaseErrorIn(error) is { } database && OfDatabase(database) == ErrorCodes.Invalid;
 
     private static WriteFailure OfCode(Exception error)
     {

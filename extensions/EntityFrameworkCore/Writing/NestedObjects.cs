@@ -16,6 +16,20 @@ internal sealed class NestedObjects(RowTable table, EntityEntry row)
         foreach (var column in table.SettableColumns) Change([.. column.Path.Objects.TakeWhile(member => !ColumnPath.IsOptional(member))], _ => { });
     }
 
+    /// <summary>Replaces each untracked owned object on some paths by a copy, which EF Core then saves as a new object.</summary>
+    /// <remarks>If a stored row lacks an object, the entity keeps the one from its initializer. EF Core would ignore a change of that.</remarks>
+    public void ReplaceUntracked(List<ColumnPath> paths)
+    {
+        if (row.State is EntityState.Detached or EntityState.Added || paths.TrueForAll(path => path.Objects.Count == 0)) return;
+        var tracked = ShadowValues.WithOwned(row).Where(entry => entry.State != EntityState.Detached)
+            .Select(entry => entry.Entity).ToHashSet(ReferenceEqualityComparer.Instance);
+        foreach (var objects in paths.SelectMany(WaysToObjects).Where(objects => objects[^1] is INavigation))
+        {
+            if (ColumnPath.ValueIn(row.Entity, objects) is not { } present || tracked.Contains(present)) continue;
+            RowCopy.Set(ColumnPath.ValueIn(row.Entity, objects[..^1])!, objects[^1], CloneMethod.Invoke(present, null));
+        }
+    }
+
     /// <summary>Removes each optional object in which no value would be left. Returns the assignments that remain to be made.</summary>
     /// <remarks>The members that are not synced count too, so that a device cannot erase them.</remarks>
     public List<Assignment> RemoveEmptied(List<Assignment> assignments)
@@ -92,7 +106,7 @@ internal sealed class NestedObjects(RowTable table, EntityEntry row)
     }
 
     // A record may have only a constructor that takes all values, which are set one by one here.
-    private static object Create(Type declared)
+    public static object Create(Type declared)
     {
         var type = Nullable.GetUnderlyingType(declared) ?? declared;
         var constructor = type.GetConstructor(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic, Type.EmptyTypes);

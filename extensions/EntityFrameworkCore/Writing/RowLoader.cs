@@ -1,4 +1,5 @@
 using System.Data.SqlTypes;
+using System.Text.Json;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Metadata;
@@ -51,7 +52,11 @@ internal sealed partial class RowLoader(DeviceWrite write, RowTable table, DbCon
     }
 
     /// <summary>Returns false for the errors of a database or a connection. The app's converters can throw any other exception.</summary>
-    public static bool IsAboutValue(Exception error) => error is not IOException && Setters.IsAboutValue(error);
+    public static bool IsAboutValue(Exception error) => !DatabaseErrors.IsTemporary(error) && Setters.IsAboutValue(error);
+
+    /// <summary>Loads a row of any scope into the cleared context. Returns null if the row is gone, or has a value that cannot be read.</summary>
+    public async Task<EntityEntry?> TryLoadAsync(EntitySet set, object?[] key) =>
+        await CanLoadAsync(set, key).ConfigureAwait(false) ? await set.FindAsync(key, _cancel).ConfigureAwait(false) : null;
 
     private async Task<bool> IsAtFaultAsync(IEntityType type, EntityKey row, Exception error)
     {
@@ -61,13 +66,15 @@ internal sealed partial class RowLoader(DeviceWrite write, RowTable table, DbCon
         others.RemoveAll(key => EntityKey.Of(type, key) == row);
         foreach (object?[] key in others)
         {
-            if (await CanLoadAsync(set, key).ConfigureAwait(false)) return true;
+            // An outage may have ended between the two rows.
+            if (await CanLoadAsync(set, key).ConfigureAwait(false)) return !await CanLoadAsync(set, row.Values).ConfigureAwait(false);
         }
         return others.Count == 0 && NamesValue(error.GetBaseException());
     }
 
     // The providers report a null in a required column with several types, and a column of the wrong type with the same ones.
     private static bool NamesValue(Exception error) => error is OverflowException or FormatException or ArgumentException or SqlNullValueException
+        || error is JsonException
         || (error is InvalidCastException or InvalidOperationException && error.Message.Contains(" null", StringComparison.OrdinalIgnoreCase));
 
     private async Task<bool> CanLoadAsync(EntitySet set, object?[] key)
@@ -88,5 +95,5 @@ internal sealed partial class RowLoader(DeviceWrite write, RowTable table, DbCon
         + "Correct the row. HhsWrite has the write's values")]
     private static partial void LogUnreadable(ILogger log, Exception error, string table, string id, string? user);
 
-    private const int SamplesMax = 50;
+    public const int SamplesMax = 50;
 }

@@ -10,6 +10,9 @@ internal sealed class RowSaver(DbContext db, Departures departures, ChosenValues
 
     public async Task SaveAsync()
     {
+        // The app's rules may have loaded and changed further rows.
+        foreach (var changed in db.ChangeTracker.Entries().Where(entry => entry.State is EntityState.Added or EntityState.Modified).ToList())
+            OlderDocuments.Complete(changed);
         await departures.WatchAsync().ConfigureAwait(false);
         var written = ChosenValues.PropertiesIn(db);
         try

@@ -108,8 +108,9 @@ internal sealed class RowWriter(DeviceWrite write, RowTable table, BatchContext 
     private async Task EditAsync()
     {
         var row = await LoadAsync().ConfigureAwait(false) ?? throw Refuse.Gone(table);
+        OlderDocuments.Complete(row);
         Before = new(row);
-        context.Effects.Watch(table, row);
+        await context.Effects.WatchAsync(table, row).ConfigureAwait(false);
         List<EntityKey> formerParents = [.. EntityKey.ParentsOf(row)];
         if (await Columns.MergeIntoAsync(row).ConfigureAwait(false)) await CheckAndSaveAsync(row, formerParents).ConfigureAwait(false);
     }
@@ -123,6 +124,7 @@ internal sealed class RowWriter(DeviceWrite write, RowTable table, BatchContext 
             (Before, Identity) = (_plan?.Copy, _plan?.Identity);
             return;
         }
+        OlderDocuments.Complete(row);
         Before = new(row);
         List<EntityKey> parents = [.. EntityKey.ParentsOf(row)];
         await context.Effects.WatchAsync(parents).ConfigureAwait(false);

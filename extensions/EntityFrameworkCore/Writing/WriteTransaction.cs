@@ -96,11 +96,21 @@ internal sealed class WriteTransaction(WriteBatch batch)
                     throw;
                 }
                 if (OperatorFaults.MayCause(failure)) await ThrowIfOperatorsFaultAsync(error).ConfigureAwait(false);
-                if (DatabaseErrors.ReasonOf(error, _stage, _family.Definition.Explain) is not { } reason) throw;
-                var refusal = (error as WriteRefusedException ?? new(reason, failure.Code ?? RefusalCodes.Rule, ColumnOf(error))).For(Current);
+                if (await RefusalOfAsync(error, failure).ConfigureAwait(false) is not { } refused) throw;
+                var refusal = refused.For(Current);
                 return batch.IsRefusalFinal ? await RefuseAsync(refusal).ConfigureAwait(false) : refusal;
             }
         }
+    }
+
+    // Returns null if the write must wait.
+    private async Task<WriteRefusedException?> RefusalOfAsync(Exception error, WriteFailure failure)
+    {
+        if (error is WriteRefusedException refused) return refused;
+        if (DatabaseErrors.ReasonOf(error, _stage, _family.Definition.Explain) is { } reason)
+            return new(reason, failure.Code ?? RefusalCodes.Rule, ColumnOf(error));
+        if (failure.Kind != FailureKind.Unknown || !RowLoader.IsAboutValue(error) || _family.TableOf(Current.Change.Key) is not { } table) return null;
+        return await WithNewDbAsync(session => new ValueFaults(Current, table, session.Db, error).FindAsync()).ConfigureAwait(false);
     }
 
     private async Task ThrowIfOperatorsFaultAsync(Exception error)

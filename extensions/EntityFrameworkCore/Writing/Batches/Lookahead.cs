@@ -108,7 +108,7 @@ internal sealed class Lookahead(IReadOnlyList<DeviceWrite> writes, BatchContext 
     private async Task ReadStoredAsync(PlannedRow row)
     {
         if (await new RowLoader(row.Write, row.Table, _db).LoadAsync().ConfigureAwait(false) is not { } entry) return;
-        if (!row.IsDeletion) context.Effects.Watch(row.Table, entry);
+        if (!row.IsDeletion) await context.Effects.WatchAsync(row.Table, entry).ConfigureAwait(false);
         row.Identity = RowIdentity.Of(row.Table, entry);
         foreach (var property in entry.Properties) row.Stored[property.Metadata.Name] = property.CurrentValue;
         if (row.IsDeletion)

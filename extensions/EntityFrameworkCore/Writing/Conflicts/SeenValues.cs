@@ -17,6 +17,8 @@ internal sealed class SeenValues(DeviceWrite write, RowTable table, string id, D
         if (write.OwnProperties.Contains(written.Name)) return true;
         if (written.IsSeenErased) return false;
         if (await WasSeenAsync(column, loaded, written.Seen).ConfigureAwait(false)) return true;
+        // The edit of any member can make EF Core store the whole document.
+        if (OlderDocuments.WasMissing(column, written) && column.Format.AreEqual(loaded, OlderDocuments.EmptyValueOf(column.Property))) return true;
 
         // Devices get the column's own value, which a constructor, a getter or an interceptor can change in the entity.
         object? stored = await ReadPublishedAsync(column, loaded).ConfigureAwait(false);

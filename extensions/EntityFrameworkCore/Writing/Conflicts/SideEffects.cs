@@ -19,8 +19,10 @@ internal sealed class SideEffects(DeviceWrite write, DbContext db)
     private int _othersLeft = OtherRowsMax;
 
     /// <summary>Notes the values of a row that the batch is about to edit.</summary>
-    public void Watch(RowTable table, EntityEntry row)
+    public async Task WatchAsync(RowTable table, EntityEntry row)
     {
+        // Devices have null for a member that a JSON document lacks, whatever the entity has.
+        if (ColumnsOf(table).Any(column => column.Property.DeclaringType.IsMappedToJson())) await WatchAsync([EntityKey.Of(row)]).ConfigureAwait(false);
         var watched = RowOf(table, table.IdOf(row));
         foreach (var column in ColumnsOf(table)) watched.Former.TryAdd(column, column.ValueIn(row));
         watched.IsWhole = true;

@@ -37,18 +37,24 @@ internal sealed class KeptEntities(DbContext db, CancellationToken cancel)
     {
         var byType = rows.Distinct().ToLookup(row => db.Model.FindEntityType(row.Type)!);
         var shadows = new ShadowValues();
+        // An object that a JSON document lacks must stay untracked, because an update of its members could change nothing.
+        HashSet<object> missing = new(ReferenceEqualityComparer.Instance);
         List<(EntityKey Key, IEntityType Type, object Entity)> refreshed = [];
         foreach (var keys in byType)
         {
             foreach (var (key, stored) in await LoadAsync(keys.Key, keys).ConfigureAwait(false))
+            {
+                missing.UnionWith(OlderDocuments.MissingObjectsOf(stored));
                 refreshed.Add((key, stored.Metadata, Refresh(key, stored, shadows)));
+            }
             db.ChangeTracker.Clear();
         }
 
         foreach (var (_, type, entity) in refreshed) ClearNavigations(type, entity);
         var entries = refreshed.ToDictionary(row => row.Key, row => EntitySet.Of(db, row.Type).EntryOf(row.Entity));
         foreach (var entry in entries.Values) shadows.Restore(entry);
-        foreach (var entry in entries.Values.SelectMany(ShadowValues.WithOwned).ToList()) entry.State = EntityState.Unchanged;
+        var existing = entries.Values.SelectMany(ShadowValues.WithOwned).Where(entry => !missing.Contains(entry.Entity)).ToList();
+        foreach (var entry in existing) entry.State = EntityState.Unchanged;
         foreach (var keys in byType.Where(keys => HasAutoInclude(keys.Key))) await LoadAsync(keys.Key, keys).ConfigureAwait(false);
         return entries;
     }
