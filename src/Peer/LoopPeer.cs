@@ -406,7 +406,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
     {
         CheckCaller?.Invoke();
         var reader = new ChangeSubscription(first);
-        reader.LimitBacklog(this, id, delta);
+        reader.LimitBacklog(_objects, id, delta);
         using var registration = _calls.Ended.Register(() => reader.Changes.Writer.TryComplete(_calls.ClosedError()));
         await Loop.InvokeAsync(() =>
         {

@@ -19,9 +19,8 @@ internal class ChangeSubscription(IObjectQuery? initialQuery)
     public Channel<object> Changes { get; } = Channel.CreateUnbounded<object>();
 
     /// <summary>Makes the object pause this subscription while too many changes are unread. Call it before subscribing.</summary>
-    public void LimitBacklog(LoopPeer peer, ContentHash id, IObjectDelta delta) => Backlog = new(delta, () => peer.Loop.Post(() =>
+    public void LimitBacklog(OpenObjects objects, ContentHash id, IObjectDelta delta) => Backlog = new(delta, () => objects.Loop.Post(() =>
     {
-        var objects = peer.Replicas;
         if (objects.FindOpen(objects.Redirects.Resolve(id)) is not { } driver) return;
         objects.Recovery.Read(driver, current => current.Machine.Submit(Backlog!.Request, this));
     }));

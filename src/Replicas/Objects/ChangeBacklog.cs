@@ -1,5 +1,3 @@
-using Hhs.Actors.Collections;
-
 namespace Hhs.Actors.Objects;
 
 /// <summary>Back-pressure for one stream of changes: it counts the unread changes, and pauses the subscription while there are too many.</summary>
@@ -44,17 +42,7 @@ internal sealed class ChangeBacklog(IObjectDelta delta, Action signal)
         signal();
     }
 
-    // Maps and batches report the state of items, and signals carry no data. All other streams promise every single change.
-    private static bool MayMerge(IObjectDelta delta) => delta switch
-    {
-        ChangesWithAuthors wrapper => MayMerge(wrapper.Delta),
-        FormMessages.ChangesWithVersions wrapper => MayMerge(wrapper.Delta),
-        ObjectMessages.ChangesNested wrapper => MayMerge(wrapper.Delta),
-        RuledMapMessages.Changes wrapper => MayMerge(wrapper.Delta),
-        FormMessages.Batches or MapMessages.Changes => true,
-        ObjectMessages.Something or QueryMessages.Concerns => true,
-        _ => false,
-    };
+    private static bool MayMerge(IObjectDelta delta) => delta is IMergeableDelta { Inner: var inner } && (inner is null || MayMerge(inner));
 
     /// <summary>The number of unread changes at which a subscription pauses. Changes that are already on their way still arrive.</summary>
     public const int UnreadMax = 1024;

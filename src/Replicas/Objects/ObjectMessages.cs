@@ -107,7 +107,7 @@ public static class ObjectMessages
     }
 
     /// <summary>Reports only that the object may have changed, for subscribers that then query it themselves.</summary>
-    internal sealed record Something : IObjectDelta
+    internal sealed record Something : IMergeableDelta
     {
         /// <inheritdoc/>
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) => true;
@@ -192,8 +192,10 @@ public static class ObjectMessages
     }
 
     /// <summary>Reports the changes of an object that is nested in a set or record.</summary>
-    public sealed record ChangesNested(ContentHash Child, IObjectDelta Delta) : IObjectDelta
+    public sealed record ChangesNested(ContentHash Child, IObjectDelta Delta) : IObjectDelta, IMergeableDelta
     {
+        IObjectDelta IMergeableDelta.Inner => Delta;
+
         /// <inheritdoc/>
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) =>
             target.Scope.PartialData is null && TryGetChild(target, Child, out var child, out _) ? Delta.Between(child, before, after) : null;

@@ -42,7 +42,7 @@ internal sealed class TurnSubscription(TabTurn turn, ContentHash id, IObjectDelt
     /// <summary>Subscribes. Call it on the peer's event loop.</summary>
     public void Start()
     {
-        LimitBacklog(turn.Peer, id, delta);
+        LimitBacklog(turn.Peer.Replicas, id, delta);
         Objects.Commit();   // Commit first, so that earlier writes are not reported as changes.
         var driver = Objects.FindAndPin(CurrentId);
         if (driver is null) throw from is { IsOfServer: true } ? new HhsException(RemovedData.ByOtherTab) : new ObjectNotHereException(id);

@@ -8,8 +8,10 @@ namespace Hhs.Actors.Collections;
 
 /// <summary>Wraps the computation of a map's or list's changes, so that an app's server can name the user behind each changed item.</summary>
 /// <remarks>The object adds the signing keys. The subscriber looks up their users with <see cref="Unwrap"/>, because that reads the store.</remarks>
-internal sealed record ChangesWithAuthors(IObjectDelta Delta) : IObjectDelta
+internal sealed record ChangesWithAuthors(IObjectDelta Delta) : IMergeableDelta
 {
+    IObjectDelta IMergeableDelta.Inner => Delta;
+
     /// <inheritdoc/>
     public object? Between(ReplicatedObject target, DagVersion before, DagVersion after)
     {

@@ -22,8 +22,10 @@ internal static class FormMessages
     }
 
     /// <summary>Wraps a computation of changed items, so that each changed item carries its own version.</summary>
-    public sealed record ChangesWithVersions(IObjectDelta Delta) : IObjectDelta
+    public sealed record ChangesWithVersions(IObjectDelta Delta) : IMergeableDelta
     {
+        IObjectDelta IMergeableDelta.Inner => Delta;
+
         /// <inheritdoc/>
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after)
         {
@@ -36,7 +38,7 @@ internal static class FormMessages
 
     /// <summary>Pairs each reported change with the version of the object after that change.</summary>
     /// <remarks>The version is null if it has too many heads, or if a partial copy has received a new snapshot.</remarks>
-    public sealed record Batches(IObjectDelta Delta) : IObjectDelta
+    public sealed record Batches(IObjectDelta Delta) : IMergeableDelta
     {
         /// <summary>True to report the version with a null change if nothing has changed.</summary>
         public bool WithEmpty { get; init; }

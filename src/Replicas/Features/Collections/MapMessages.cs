@@ -242,7 +242,7 @@ internal static class MapMessages
     /// Reports the items that changed between two versions, as a list.
     /// New items appear in the order in which <see cref="Get"/> returns them. A removed item has only its key.
     /// </summary>
-    public sealed record Changes : IObjectDelta
+    public sealed record Changes : IMergeableDelta
     {
         /// <summary>The table to read, or null for the whole map.</summary>
         [field: NonSerialized]

@@ -41,7 +41,7 @@ internal static class QueryMessages
     /// A change subscription that signals when the result of a query may have changed.
     /// It always signals when it starts from the empty version, so that a new subscriber runs the query once.
     /// </summary>
-    public sealed record Concerns(ItemQuery Query) : IObjectDelta
+    public sealed record Concerns(ItemQuery Query) : IMergeableDelta
     {
         /// <summary>The table to read, or null for the whole map.</summary>
         [field: NonSerialized]

@@ -73,8 +73,10 @@ internal static class RuledMapMessages
     }
 
     /// <summary>Reports the changes of the map as an ordinary map does. A rollback is a change like any other.</summary>
-    public sealed record Changes(string Map, IObjectDelta Delta) : IObjectDelta
+    public sealed record Changes(string Map, IObjectDelta Delta) : IMergeableDelta
     {
+        IObjectDelta IMergeableDelta.Inner => Delta;
+
         /// <inheritdoc/>
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after)
         {
