@@ -1,4 +1,5 @@
 using Hhs.Model.Identity;
+using Hhs.Model.Packing;
 using Hhs.Model.States;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Conditions;
@@ -211,6 +212,17 @@ public abstract class ReplicatedObject(ObjectScope scope)
 
     /// <summary>Restores the state that <see cref="SaveIndex"/> returned, if it belongs to this log.</summary>
     internal virtual void RestoreIndex(ReadOnlySpan<byte> saved)
+    {
+    }
+
+    /// <summary>Adds the state that this object has computed from a decrypted log to the local snapshot of its private object.</summary>
+    internal virtual void SaveSnapshot(SnapshotWriter writer)
+    {
+    }
+
+    /// <summary>Restores the state that <see cref="SaveSnapshot"/> wrote. The object is newly opened, on the decrypted log as it was then.</summary>
+    /// <exception cref="InvalidDataException">The snapshot must be discarded.</exception>
+    internal virtual void RestoreSnapshot(SnapshotReader reader)
     {
     }
 

@@ -15,6 +15,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
 {
     private readonly SealedObject _sealed;
     private readonly Keyring _keys;
+    private readonly ContentReader _reader;
     private readonly List<int> _outerNumbers = [];   // For each entry of the decrypted (inner) log, its number in the encrypted (outer) log.
     private readonly InnerHeads _innerHeads;        // Recorded for an entry once nothing in its history waits, because they are final then.
     private readonly InnerHeads _revocationHeads;   // Counts only revocations. Recorded for every entry once the first entry is decrypted.
@@ -33,6 +34,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     public DecryptedContents(SealedObject obj, Keyring keys)
     {
         (_sealed, _keys) = (obj, keys);
+        _reader = new(obj, keys);
         _innerHeads = new(obj.Scope.Log, Log);
         _revocationHeads = new(obj.Scope.Log, Log);
         (_forKey, _forContent, _forHistory) = (new(_ready), new(_ready), new(_ready));
@@ -128,9 +130,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     }
 
     /// <inheritdoc/>
-    public Literal.Map PayloadOf(ContentHash entry) =>
-        _sealed.Scope.Log.TryIndex(entry, out int number) && Decrypt(number, out var content, out _) == DecryptResult.Decrypted
-        ? (Literal.Map)content!["do"]! : Literal.Map.Empty;
+    public Literal.Map PayloadOf(ContentHash entry) => _reader.PayloadOf(entry);
 
     /// <inheritdoc/>
     public Func<int, bool>? Counts(DagVersion from)
@@ -266,7 +266,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     // Returns true if the entry was appended, or is skipped permanently.
     private bool TryAppend(int entry)
     {
-        var result = Decrypt(entry, out var content, out var missingEpoch);
+        var result = _reader.Decrypt(entry, out var content, out var missingEpoch);
         if (missingEpoch is { } epoch) _forKey.Add(entry, epoch);
         if (result != DecryptResult.Decrypted) return result == DecryptResult.Invalid;
         if (content!.Count == 1 && ContentHash.TryParse(content.Text("moved"), out var to)) NotesBy(_sealed.AuthorOf(entry))[entry] = to;
@@ -338,7 +338,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
         var types = _sealed.Scope.Types;
         if (types.FindPrivate(create.Text("type") ?? "") is not { } type || type.CheckCreate(create, types, null) is not null
             || Authority.AuthorityRules.Read(create) is not null) return null;
-        var scope = new ObjectScope(_sealed.Id, Log, this, types, NoForeignObjects.Instance)
+        var scope = new ObjectScope(_sealed.Id, Log, _reader, types, NoForeignObjects.Instance)
         {
             ExternalPermissions = this, Authors = AuthorOf, Nonces = _sealed.Scope.Nonces,
         };
@@ -348,21 +348,6 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
 
     // Returns the id of the member who wrote an entry, instead of the id of the signing device, because users think of authors as people.
     private string AuthorOf(int entry) => _sealed.PersonOf(_outerNumbers[entry]);
-
-    private DecryptResult Decrypt(int entry, out Literal.Map? said, out ContentHash? missingEpoch)
-    {
-        (said, missingEpoch) = (null, null);
-        var payload = _sealed.Scope.PayloadOf(entry);
-        if (payload["content"] is not Literal.Map content) return DecryptResult.Invalid;
-        var epoch = ContentHash.Parse(content.Text("epoch"));
-        if (_keys.SeedOf(epoch) is not { } seed)
-        {
-            missingEpoch = epoch;
-            return DecryptResult.NotYetReadable;
-        }
-        return ContentCipher.Decrypt(content.Text("text")!, seed, entry == 0 ? default
-            : _sealed.Id, payload.Text(Identity.SignedPayload.Author)!, ContentHash.Parse(payload.Text("salt")), out said);
-    }
 
     /// <summary>In a space, the decrypted heads that an operation may have beyond the number of its predecessors, without listing them.</summary>
     public const int InheritedHeadsMax = 16;

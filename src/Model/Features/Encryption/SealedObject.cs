@@ -22,6 +22,9 @@ internal sealed class SealedObject : ReplicatedObject
     /// <summary>The owners by key id.</summary>
     public IReadOnlyDictionary<string, Owner> Owners { get; }
 
+    /// <summary>How many contents this device has decrypted since it loaded the object. Tests limit the work with it.</summary>
+    public int Decryptions { get; set; }
+
     /// <inheritdoc cref="DeviceClaims"/>
     public DeviceClaims Claims => field ??= new(this);
 
