@@ -10,6 +10,8 @@ namespace Hhs.Tab;
 /// </summary>
 internal sealed partial class ScriptCrypto : HostCrypto
 {
+    private bool _lacksOpenAt;
+
     public override unsafe void Hash(ReadOnlySpan<byte> bytes, Span<byte> digest)
     {
         // Pass raw memory addresses to JavaScript, because marshalling a span allocates an object. This call is frequent: each log entry needs three hashes.
@@ -22,10 +24,33 @@ internal sealed partial class ScriptCrypto : HostCrypto
     public override bool TryDecrypt(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> box, Span<byte> message) =>
         Decrypt(View(key), View(nonce), View(box), message);
 
+    public override unsafe bool OpenContent(
+        byte[] key, byte[] infoStart, ReadOnlySpan<byte> author, ReadOnlySpan<byte> salt, ReadOnlySpan<byte> text, byte[] plain)
+    {
+        if (_lacksOpenAt) return false;
+        try
+        {
+            fixed (byte* keyAt = key, infoAt = infoStart, authorAt = author, saltAt = salt, textAt = text, plainAt = plain)
+            {
+                return OpenAt(
+                    (nint)keyAt, (nint)infoAt, infoStart.Length, (nint)authorAt, (nint)saltAt, (nint)textAt, text.Length, (nint)plainAt, plain.Length);
+            }
+        }
+        catch (JSException)
+        {
+            // An app's service worker can still hold the noble.js of an earlier release.
+            _lacksOpenAt = true;
+            return false;
+        }
+    }
+
     // Casts a read-only span to a writable one, because JavaScript interop accepts only writable spans. This is safe, because the script only reads it.
     private static Span<byte> View(ReadOnlySpan<byte> bytes) => MemoryMarshal.CreateSpan(ref MemoryMarshal.GetReference(bytes), bytes.Length);
 
     [JSImport("hashAt", ScriptModules.Crypto)] private static partial void Sha256(nint bytes, int length, nint digest);
+
+    [JSImport("openAt", ScriptModules.Crypto)]
+    private static partial bool OpenAt(nint key, nint info, int infoLength, nint author, nint salt, nint text, int textLength, nint plain, int plainLength);
 
     [JSImport("seal", ScriptModules.Crypto)]
     private static partial void Encrypt(

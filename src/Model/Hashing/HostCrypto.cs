@@ -23,6 +23,16 @@ internal abstract class HostCrypto
     /// </summary>
     public abstract bool TryDecrypt(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> box, Span<byte> message);
 
+    /// <summary>Derives the key of a private object's entry, and decrypts its content. Returns false for any unusual or invalid input.</summary>
+    /// <param name="key">The 32 bytes of the epoch's key.</param>
+    /// <param name="infoStart">The HKDF info before the author and the salt.</param>
+    /// <param name="author">The author's key id in Base64.</param>
+    /// <param name="salt">The entry's salt in Base64.</param>
+    /// <param name="text">The ciphertext in Base64.</param>
+    /// <param name="plain">Receives the plaintext, and must have exactly its length.</param>
+    public abstract bool OpenContent(
+        byte[] key, byte[] infoStart, ReadOnlySpan<byte> author, ReadOnlySpan<byte> salt, ReadOnlySpan<byte> text, byte[] plain);
+
     /// <summary>
     /// The minimum message length, in bytes, for which the host's cipher (JavaScript in a browser) is used.
     /// For shorter messages, the interop call costs more than it saves.

@@ -11,8 +11,9 @@
  * @param {{ localHeapViewU8(): Uint8Array }} runtime
  * @param {(bytes: Uint8Array) => Uint8Array} sha256
  * @param {Cipher} chacha20poly1305
+ * @param {(key: Uint8Array, message: Uint8Array) => Uint8Array} hmacSha256
  */
-export const makeCryptoCalls = (runtime, sha256, chacha20poly1305) => ({
+export const makeCryptoCalls = (runtime, sha256, chacha20poly1305, hmacSha256) => ({
   verify,
   /** @type {(at: number, length: number, to: number) => void} */
   hashAt: (at, length, to) => runtime.localHeapViewU8().set(sha256(runtime.localHeapViewU8().subarray(at, at + length)), to),
@@ -23,7 +24,52 @@ export const makeCryptoCalls = (runtime, sha256, chacha20poly1305) => ({
     try { message.set(chacha20poly1305(key.slice(), nonce.slice()).decrypt(box.slice())); } catch { return false; }
     return true;
   },
+  /**
+   * Implements HostCrypto.OpenContent. The arguments are addresses and lengths in the runtime's memory.
+   * @type {(...addressesAndLengths: number[]) => boolean}
+   */
+  openAt: (key, infoStart, infoLength, author, salt, text, textLength, plain, plainLength) => {
+    const heap = runtime.localHeapViewU8();
+    const box = new Uint8Array(plainLength + TagBytes);
+    // For a key of one block, HKDF-Expand is the HMAC of the info and the byte 1 (RFC 5869, section 2.3).
+    const info = new Uint8Array(infoLength + 2 * HashBytes + 1).fill(1);
+    info.set(heap.subarray(infoStart, infoStart + infoLength));
+    const isDecoded = decodeBase64(heap.subarray(author, author + HashLetters), info.subarray(infoLength, infoLength + HashBytes))
+      && decodeBase64(heap.subarray(salt, salt + HashLetters), info.subarray(infoLength + HashBytes, -1))
+      && decodeBase64(heap.subarray(text, text + textLength), box);
+    if (!isDecoded) return false;
+    const cipher = chacha20poly1305(hmacSha256(heap.subarray(key, key + HashBytes), info), ZeroNonce);
+    try { heap.set(cipher.decrypt(box), plain); } catch { return false; }
+    return true;
+  },
 });
+
+const HashBytes = 32, HashLetters = 44, TagBytes = 16;
+const ZeroNonce = new Uint8Array(12);
+const Alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
+const Digits = Int8Array.from({ length: 256 }, (_, code) => Alphabet.indexOf(String.fromCharCode(code)));
+const Padding = '='.charCodeAt(0);
+
+/**
+ * Fills `bytes`, and returns true if the text is their canonical Base64.
+ * @type {(text: Uint8Array, bytes: Uint8Array) => boolean}
+ */
+function decodeBase64(text, bytes) {
+  if (text.length !== 4 * Math.ceil(bytes.length / 3)) return false;
+  let at = 0, bits = 0, bitCount = 0;
+  for (let written = 0; written < bytes.length; at++) {
+    const digit = Digits[text[at]];
+    if (digit < 0) return false;
+    bits = (bits << 6) | digit;
+    bitCount += 6;
+    if (bitCount < 8) continue;
+    bitCount -= 8;
+    bytes[written++] = bits >> bitCount;
+    bits &= (1 << bitCount) - 1;
+  }
+  while (at < text.length && text[at] === Padding) at++;
+  return bits === 0 && at === text.length;
+}
 
 /** @type {(keys: Bytes, signatures: Bytes, messages: Bytes, lengths: Int32Array) => Promise<string>} */
 async function verify(keys, signatures, messages, lengths) {

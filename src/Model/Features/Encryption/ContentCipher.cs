@@ -35,20 +35,32 @@ internal static class ContentCipher
         ContentHash salt, [NotNullWhen(true)] out Literal.Map? content)
     {
         content = null;
-        var box = new byte[(ciphertext.Length / 4 * 3) + 3];
-        if (!Convert.TryFromBase64String(ciphertext, box, out int length) || length < SealedBox.Overhead + HeaderBytes) return DecryptResult.Invalid;
-        var plain = new byte[length - SealedBox.Overhead];
-        using (var cipher = SealedBox.Create(KeyFor(seed, objectId, author, salt)))
-        {
-            if (!cipher.TryOpen(Nonce, box.AsSpan(0, length), plain)) return DecryptResult.Invalid;
-        }
+        return Open(ciphertext, seed, objectId, author, salt) is { } plain ? ContentIn(plain, out content) : DecryptResult.Invalid;
+    }
+
+    /// <summary>Parses a padded plaintext.</summary>
+    public static DecryptResult ContentIn(byte[] plain, out Literal.Map? content)
+    {
+        content = null;
         if (plain[0] > Version) return DecryptResult.NotYetReadable;
-        int text = BinaryPrimitives.ReadInt32BigEndian(plain.AsSpan(1));
-        if (plain[0] != Version || text < 0 || text > plain.Length - HeaderBytes || plain.Length != PaddedLength(text + HeaderBytes)
-            || plain.AsSpan(HeaderBytes + text).ContainsAnyExcept((byte)0)) return DecryptResult.Invalid;
-        if (!LiteralReader.TryRead(plain.AsSpan(HeaderBytes, text), out var literal, out _) || literal is not Literal.Map map) return DecryptResult.Invalid;
-        content = map;
-        return DecryptResult.Decrypted;
+        if (LiteralReader.TryRead(TextIn(plain).Span, out var literal, out _)) content = literal as Literal.Map;
+        return content is null ? DecryptResult.Invalid : DecryptResult.Decrypted;
+    }
+
+    /// <summary>Returns a plaintext without its header and padding. The result is empty if either is invalid.</summary>
+    public static ReadOnlyMemory<byte> TextIn(byte[] plain)
+    {
+        int length = BinaryPrimitives.ReadInt32BigEndian(plain.AsSpan(1));
+        if (plain[0] != Version || length < 0 || length > plain.Length - HeaderBytes) return default;
+        if (plain.Length != PaddedLength(length + HeaderBytes) || plain.AsSpan(HeaderBytes + length).ContainsAnyExcept((byte)0)) return default;
+        return plain.AsMemory(HeaderBytes, length);
+    }
+
+    /// <summary>Decrypts with the key of one entry. Returns false if authentication fails.</summary>
+    public static bool OpenBox(byte[] key, ReadOnlySpan<byte> box, Span<byte> plain)
+    {
+        using var cipher = SealedBox.Create(key);
+        return cipher.TryOpen(Nonce, box, plain);
     }
 
     /// <summary>
@@ -62,8 +74,19 @@ internal static class ContentCipher
         return (bytes + step - 1) / step * step;
     }
 
+    private static byte[]? Open(string ciphertext, byte[] seed, ContentHash objectId, string author, ContentHash salt)
+    {
+        var box = new byte[(ciphertext.Length / 4 * 3) + 3];
+        if (!Convert.TryFromBase64String(ciphertext, box, out int length) || length < SealedBox.Overhead + HeaderBytes) return null;
+        var plain = new byte[length - SealedBox.Overhead];
+        return OpenBox(KeyFor(seed, objectId, author, salt), box.AsSpan(0, length), plain) ? plain : null;
+    }
+
     private static byte[] KeyFor(byte[] seed, ContentHash objectId, string author, ContentHash salt) =>
-        KeyDerivation.Derive(Keyring.KeyOf(seed), "entry", objectId.ToBytes(), ContentHash.Parse(author).ToBytes(), salt.ToBytes());
+        KeyDerivation.Derive(Keyring.KeyOf(seed), KeyLabel, objectId.ToBytes(), ContentHash.Parse(author).ToBytes(), salt.ToBytes());
+
+    /// <summary>The purpose for which an entry's key is derived from its epoch's key.</summary>
+    public const string KeyLabel = "entry";
 
     /// <summary>The maximum length of an entry's content before encryption, in bytes. Longer content would not fit into an entry.</summary>
     public const int TextBytesMax = 720_896 - HeaderBytes;
