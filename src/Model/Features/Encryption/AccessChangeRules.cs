@@ -17,6 +17,8 @@ internal sealed class AccessChangeRules(SealedObject obj, DagVersion at)
             : "a device that already has access cannot join by a link";
         if (entry.Content is not null && entry.Changes.Count > 0) return "an entry that changes rights cannot also have content";
         if (entry.Content is not null && right < Right.Write) return "the author may not write";
+        // A device has no right that its person lacks, so the remaining rules cannot refuse a device's content.
+        if (entry.Content is not null && !obj.Owners.ContainsKey(entry.Author)) return null;
         bool revokesItself = entry.Changes.Any(change => change is Change.Strikes(var strike) && strike.Device == entry.Author);
         // The revocation would cancel the other changes in the same entry, because their author is the revoked device.
         if (revokesItself && entry.Changes.Count > 1) return "a device that revokes itself cannot make other changes in the same entry";

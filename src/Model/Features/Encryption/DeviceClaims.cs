@@ -23,7 +23,7 @@ internal sealed class DeviceClaims(SealedObject obj)
         .Where(claim => claim.Person == person).Select(claim => claim.Device);
 
     /// <summary>Returns the join in an entry, or null if the entry is no join.</summary>
-    public DeviceClaim? JoinIn(int entry) => obj.Scope.TagsOf(entry, SealedTags.Guest).Select(tag => In(entry, tag.Value)).FirstOrDefault();
+    public DeviceClaim? JoinIn(int entry) => ValueOf(entry, SealedTags.Guest) is { } device ? In(entry, device) : null;
 
     /// <summary>Returns the public keys on a card, with which others encrypt keys for the device.</summary>
     public BoxKeys BoxKeysOf(DeviceClaim claim)
@@ -35,14 +35,23 @@ internal sealed class DeviceClaims(SealedObject obj)
     private DeviceClaim In(int entry, string device)
     {
         if (_claims.TryGetValue((entry, device), out var known)) return known;
-        var join = obj.JoinIn(entry);
+        if (ValueOf(entry, SealedTags.Joined) is { } link) return _claims[(entry, device)] = JoinFromTags(entry, device, link);
         foreach (var card in obj.CardsIn(entry))
         {
-            DeviceClaim claim = new(entry, card.Device.KeyId.ToString(), card.Person.KeyId.ToString(), join?.Link, join?.Right ?? Right.Own);
+            DeviceClaim claim = new(entry, card.Device.KeyId.ToString(), card.Person.KeyId.ToString(), Link: null, Right.Own);
             _claims[(entry, claim.Device)] = claim;
         }
         return _claims[(entry, device)];
     }
+
+    // A join is the only change of its entry, so the tags say everything. Reading the payload could unpack a whole block of the store.
+    private DeviceClaim JoinFromTags(int entry, string device, string link)
+    {
+        var limit = ValueOf(entry, SealedTags.RightOf(Right.Write)) is null ? Right.Read : Right.Write;
+        return new(entry, device, ValueOf(entry, SealedTags.Person)!, link, limit);
+    }
+
+    private string? ValueOf(int entry, string key) => obj.Scope.TagsOf(entry, key).Select(tag => tag.Value).FirstOrDefault();
 }
 
 /// <summary>The statement of a card that a device belongs to a person.</summary>

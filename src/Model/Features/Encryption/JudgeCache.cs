@@ -4,28 +4,37 @@ namespace Hhs.Model.Types.Sealed;
 internal sealed class JudgeCache(SealedObject obj)
 {
     private readonly DagLog _log = obj.Scope.Log;
-    // The most recently used judge is last. `Version` is a version for which that judge was returned.
-    private readonly List<(RightsJudge Judge, DagVersion Version)> _recent = [];
+    private readonly List<CachedJudge> _recent = [];   // The most recently used judge is last.
 
     /// <summary>Returns the judge that knows exactly the entries of a version.</summary>
     public RightsJudge From(DagVersion version)
     {
-        var judge = _recent.FindLast(known => HasSameRights(version, known.Judge, known.Version)).Judge ?? Search(version);
-        _recent.RemoveAll(known => known.Judge == judge);
+        int index = _recent.Count - 1;
+        while (index >= 0 && !HasSameRights(version, _recent[index])) index--;
+        var found = index >= 0 ? _recent[index] : Search(version);
+        found.Version = version;
+        if (_recent.Count > 0 && _recent[^1] == found) return found.Judge;
+        _recent.Remove(found);
         if (_recent.Count == JudgesMax) _recent.RemoveAt(0);
-        _recent.Add((judge, version));
-        return judge;
+        _recent.Add(found);
+        return found.Judge;
     }
 
-    // A shortcut for consecutive writes. The search visits each branch with an entry about rights, and a removed member can add any number.
-    private bool HasSameRights(DagVersion version, RightsJudge judge, DagVersion known)
+    // A shortcut for ordinary writes. The search visits each branch with an entry about rights, and a removed member can add any number.
+    private bool HasSameRights(DagVersion version, CachedJudge known)
     {
-        if (ReferenceEquals(version, known)) return true;
+        if (ReferenceEquals(version, known.Version)) return true;
+        if (!obj.Plain.HasAtMost(known.PlainEntries, version) && !AddsOnlyContent(version, known.Version)) return false;
+        return _log.Includes(version, known.Version) || _log.Includes(version, known.Judge.From);
+    }
+
+    private bool AddsOnlyContent(DagVersion version, DagVersion known)
+    {
         foreach (int tip in version.Tips)
         {
             if (!_log.Includes(known, tip) && !IsContentOn(known, tip)) return false;
         }
-        return _log.Includes(version, known) || _log.Includes(version, judge.From);
+        return true;
     }
 
     private bool IsContentOn(DagVersion version, int entry)
@@ -34,15 +43,26 @@ internal sealed class JudgeCache(SealedObject obj)
         {
             if (!_log.Includes(version, predecessor)) return false;
         }
-        return !obj.Scope.TagsOf(entry, SealedTags.Plain.Key).Any();
+        return !obj.Plain.Contains(entry);
     }
 
-    private RightsJudge Search(DagVersion version)
+    private CachedJudge Search(DagVersion version)
     {
         var from = _log.VersionOf([.. _log.Cover(version, obj.PlainEntries)]);
-        var judges = _recent.Select(known => known.Judge);
-        return judges.FirstOrDefault(judge => judge.From.Tips.SequenceEqual(from.Tips)) ?? new(obj, from, judges);
+        return _recent.Find(known => known.Judge.From.Tips.SequenceEqual(from.Tips))
+            ?? new(new(obj, from, _recent.Select(known => known.Judge)), obj.Plain.CountIn(version));
     }
 
     private const int JudgesMax = 4;
+
+    private sealed class CachedJudge(RightsJudge judge, int plainEntries)
+    {
+        public RightsJudge Judge => judge;
+
+        // The number of entries about rights and keys that the judge knows.
+        public int PlainEntries => plainEntries;
+
+        // The last version for which the judge was returned.
+        public DagVersion Version { get; set; } = judge.From;
+    }
 }

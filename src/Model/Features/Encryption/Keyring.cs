@@ -16,7 +16,7 @@ internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecre
     private readonly Queue<Offer> _offers = [];
     private readonly Dictionary<string, int> _mismatchesBySender = [];
     private IReadOnlyList<MemberSecret> _secrets = secrets;
-    private int _nextEntry;
+    private int _seenPlainEntries;
 
     /// <summary>Returns the secret seed from which the key of an epoch (key period) is derived, or null if this device lacks the seed.</summary>
     public byte[]? SeedOf(ContentHash epoch) => _states.GetValueOrDefault(epoch)?.Seed;
@@ -48,15 +48,16 @@ internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecre
         _secrets = [.. _secrets, .. added];
         _mismatchesBySender.Clear();
         foreach (var state in _states.Values) state.ClearPending();
-        _nextEntry = 0;
+        _seenPlainEntries = 0;
     }
 
     /// <summary>Decrypts the keys that were sent to this device in the entries that arrived since the last call.</summary>
     public void CatchUp()
     {
-        for (; _nextEntry < obj.Scope.Log.Count; _nextEntry++)
+        for (; _seenPlainEntries < obj.Plain.Count; _seenPlainEntries++)
         {
-            if (obj.Scope.TagsOf(_nextEntry, SealedTags.Epoch).Any()) Read(_nextEntry);
+            int entry = obj.Plain[_seenPlainEntries];
+            if (MayHaveNewKey(entry)) Read(entry);
             // An offer stays queued if the store fails, so that the next call continues with it.
             for (; _offers.TryPeek(out var offer); _offers.Dequeue()) Verify(offer);
         }
@@ -77,6 +78,10 @@ internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecre
     /// A new key comes with such encrypted copies, so that its holders can also read older contents.
     /// </summary>
     public static byte[] CarryMask(byte[] seed, ContentHash older) => KeyDerivation.Derive(seed, "back", older.ToBytes());
+
+    // Once an epoch's key is known, only its creator can add to it, by carrying further keys.
+    private bool MayHaveNewKey(int entry) => obj.Scope.TagsOf(entry, SealedTags.Epoch)
+        .Any(tag => _states.GetValueOrDefault(tag.ValueAsHash!.Value)?.Creation is not { } creation || creation.Author == obj.AuthorOf(entry));
 
     private void Read(int entry)
     {

@@ -17,6 +17,8 @@ internal sealed class RightsJudge
     private readonly int[] _latestRevocations;
     private readonly Dictionary<int, DagVersion> _undosByStrike = [];
     private readonly Dictionary<AnswerKey, bool> _answers = [];
+    // The right of each device at the versions that have its whole history.
+    private readonly Dictionary<DeviceHistory, Right> _rights = [];
     // The answers of a judge with fewer revocations. They still hold for the entries of that judge's version.
     private readonly (DagVersion Version, Dictionary<AnswerKey, bool> Answers) _inherited = (DagVersion.Empty, []);
 
@@ -29,7 +31,7 @@ internal sealed class RightsJudge
         (_obj, _log, From) = (obj, obj.Scope.Log, from);
         _latestRevocations = [.. RevocationTags.SelectMany(key => _log.Cover(from, TagFilter.OfKeys(obj.Scope.Tag(key, "").Key)))];
         if (others.FirstOrDefault(other => other._latestRevocations.SequenceEqual(_latestRevocations)) is { } same)
-            (_answers, _inherited) = (same._answers, same._inherited);
+            (_answers, _rights, _inherited) = (same._answers, same._rights, same._inherited);
         else if (others.LastOrDefault(KeepsAnswersOf) is { } earlier)
             _inherited = (earlier.From, earlier._answers);
     }
@@ -50,6 +52,13 @@ internal sealed class RightsJudge
     public Right Of(string key, DagVersion at)
     {
         if (_obj.Owners.ContainsKey(key)) return Right.Own;
+        if (_obj.Devices.Within(at, key) is not { } history) return SearchRightOf(key, at);
+        return _rights.TryGetValue(history, out var known) ? known : _rights[history] = SearchRightOf(key, at);
+    }
+
+    /// <summary>Computes the right of a device from the log. <see cref="Of"/> caches the results.</summary>
+    public Right SearchRightOf(string key, DagVersion at)
+    {
         if (DeviceOf(key, at) is not var (person, limit)) return Right.None;
         var right = OfPerson(person, at);
         return right < limit ? right : limit;

@@ -41,6 +41,9 @@ internal sealed record SealedEntry(string Author, ContentHash Salt, IReadOnlyLis
             [.. PayloadFormat.Texts(payload["need"]).Select(need => ContentHash.Parse(need))], content);
     }
 
+    /// <summary>Returns true if a well-formed payload has content, and no other optional field.</summary>
+    public static bool HasOnlyContent(Literal.Map payload) => payload.Count == RequiredFields + 1 && payload.Has("content");
+
     /// <summary>The maximum number of changes in one entry.</summary>
     public const int ChangesMax = 64;
 
@@ -50,6 +53,7 @@ internal sealed record SealedEntry(string Author, ContentHash Salt, IReadOnlyLis
     /// <summary>The maximum number of owners of an object.</summary>
     public const int OwnersMax = 8;
 
+    private const int RequiredFields = 4;
     private const int TextUnitsMax = 961_300;   // The maximum length of an entry's ciphertext, in Base64 characters.
 
     private static readonly PayloadFormat ContentFormat = new(("epoch", true, PayloadFormat.Hash), ("text", true, PayloadFormat.Text(TextUnitsMax)));

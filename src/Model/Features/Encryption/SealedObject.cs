@@ -28,6 +28,12 @@ internal sealed class SealedObject : ReplicatedObject
     /// <inheritdoc cref="DeviceClaims"/>
     public DeviceClaims Claims => field ??= new(this);
 
+    /// <inheritdoc cref="DeviceHistories"/>
+    public DeviceHistories Devices => field ??= new(this);
+
+    /// <inheritdoc cref="PlainEntryIndex"/>
+    public PlainEntryIndex Plain => field ??= new(this);
+
     /// <inheritdoc cref="BoxIndex"/>
     public BoxIndex Boxes => field ??= new(this);
 
@@ -51,6 +57,10 @@ internal sealed class SealedObject : ReplicatedObject
         if (!BoundSignature.TryVerify(map, key, Scope, TypeId, Scope.Log.PositionOf(at), out why)) return why;
         return new AccessChangeRules(this, at).Validate(entry) is { } refusal ? Invalid(refusal) : Verdict.Valid;
     }
+
+    /// <inheritdoc/>
+    internal override SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes) =>
+        SigningKeys.AuthorKeyOf(payload) is { } key ? new(payload, key, new(Scope, TypeId, prevEntryHashes)) : null;
 
     /// <summary>Returns the reason why a create payload is invalid, or null if it is valid.</summary>
     internal static Reject? CheckCreate(Literal literal)
@@ -89,13 +99,14 @@ internal sealed class SealedObject : ReplicatedObject
     }
 
     /// <summary>Returns the key id of an entry's author.</summary>
-    public string AuthorOf(int entry) => Scope.TagsOf(entry, SealedTags.Author).First().Value;
+    public string AuthorOf(int entry) => Scope.Log.FindTag(entry, SealedTags.Author)!.Value.Value;
 
     /// <summary>Returns the key id of the person who wrote an entry. The result depends only on the entry's history, so all replicas agree on it.</summary>
     /// <remarks>If the device has cards of several people, this is the person whose rights admitted the entry. Later entries do not change that.</remarks>
     public string PersonOf(int entry)
     {
         string author = AuthorOf(entry);
+        if (Devices.Of(author)?.Claim is { } card && Scope.Log.Precedes(card.Entry, entry)) return card.Person;
         if (Claims.JoinIn(entry) is { } join) return join.Person;
         string[] persons = [.. Claims.Of(author, Scope.Log.VersionOf(entry)).Select(claim => claim.Person).Distinct().Take(2)];
         if (persons.Length < 2) return persons.FirstOrDefault(author);
@@ -174,7 +185,12 @@ internal sealed class SealedObject : ReplicatedObject
     /// <inheritdoc/>
     public override IEnumerable<Tag> Describe(Literal.Map payload, ContentHash entry)
     {
-        var parsed = SealedEntry.Read(payload, isVerified: true, out _)!;
+        if (SealedEntry.HasOnlyContent(payload)) return (Tag[])[new(SealedTags.Author, payload.Text(SignedPayload.Author)!)];
+        return Describe(SealedEntry.Read(payload, isVerified: true, out _)!);
+    }
+
+    private IEnumerable<Tag> Describe(SealedEntry parsed)
+    {
         yield return new(SealedTags.Author, parsed.Author);
         if (parsed.Changes.Count + parsed.Needs.Count > 0 || parsed.Keys is not null) yield return SealedTags.Plain;
         foreach (var tag in parsed.Changes.SelectMany(Describe)) yield return tag;
@@ -207,11 +223,16 @@ internal sealed class SealedObject : ReplicatedObject
 
     // Returns the author's public key, or null if it is unknown.
     // It is looked up among the owners, and then in the cards (signed statements that a device belongs to a person) in the history and in this entry.
-    private PublicKey? KeyOf(SealedEntry entry, DagVersion at) => Owners.GetValueOrDefault(entry.Author)?.Person ?? CardOf(entry.Author, at)?.Device
+    private PublicKey? KeyOf(SealedEntry entry, DagVersion at) =>
+        Devices.Within(at, entry.Author) is { } history ? Devices.KeyOf(history) : SearchKeyOf(entry, at);
+
+    private PublicKey? SearchKeyOf(SealedEntry entry, DagVersion at) => Owners.GetValueOrDefault(entry.Author)?.Person ?? CardOf(entry.Author, at)?.Device
         ?? EntriesTagged(at, SealedTags.Person, entry.Author).Take(1).SelectMany(CardsIn).Concat(entry.Changes.Select(CardIn).OfType<Card>())
             .SelectMany(card => new[] { card.Device, card.Person }).FirstOrDefault(key => key.KeyId.ToString() == entry.Author);
 
     private static Card? CardIn(Change change) => change is Change.AddDevice(var card) ? card : (change as Change.Joins)?.Card;
+
+    private SigningKeyCache SigningKeys => field ??= new(this);
 
     private JudgeCache Judges => field ??= new(this);
 
