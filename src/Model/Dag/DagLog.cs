@@ -34,7 +34,7 @@ namespace Hhs.Model.Dag;
 /// </remarks>
 public sealed class DagLog
 {
-    private readonly InternTable<ContentHash> _hashes;
+    private InternTable<ContentHash> _hashes;
     private readonly List<ContentHash> _payloadHashes = [];
     // The vector clock of each entry. Consecutive entries of a chain share one clock, so a stored clock can count too few entries for the
     // entry's own chain. Use ClockOf, which corrects that count.
@@ -54,8 +54,8 @@ public sealed class DagLog
     private int _clockedCount;          // The number of entries that _clockOfAll includes.
 
     // The number of entries that were loaded from a store. Their payload hashes are not in memory, and are computed on demand.
-    private readonly int _restoredCount;
-    private readonly Func<ContentHash, Position, ContentHash> _payloadHashOf =
+    private int _restoredCount;
+    private Func<ContentHash, Position, ContentHash> _payloadHashOf =
         (_, _) => throw new InvalidOperationException("no entry was restored");
     private UnindexedTags? _unindexed = new([]);
 
@@ -211,6 +211,32 @@ public sealed class DagLog
         PlaceMerge(entry, links, prev);
         return FinishAppend(entry, hash, prev, tags);
     }
+
+    /// <summary>Writes a decrypted log to a snapshot. The hashes are left out, because the encrypted log has them.</summary>
+    internal void Save(SnapshotWriter writer)
+    {
+        writer.WriteInts(_prev.Span);
+        writer.WriteInts(_prevPool.Span);
+        Merges.Save(writer);
+        writer.WriteInts(_tips.Entries);
+        Index.Save(writer);
+    }
+
+    /// <summary>Fills an empty log with the entries that <see cref="Save"/> wrote. It takes ownership of the array, which may have spare capacity.</summary>
+    internal void Restore(SnapshotReader reader, ContentHash[] hashes)
+    {
+        var prev = reader.ReadInts();
+        _hashes = new(hashes, prev.Length);
+        _restoredCount = prev.Length;
+        _payloadHashOf = (hash, _) => hash;
+        _prev.Reserve(hashes.Length);
+        PlaceSaved(prev, reader.ReadInts(), SharedMerges.ReadSaved(reader));
+        foreach (int tip in reader.ReadInts()) _tips.Add(tip, []);
+        Index.Restore(reader);
+    }
+
+    /// <summary>The hashes of all entries, by number.</summary>
+    internal ReadOnlySpan<ContentHash> Hashes => _hashes.Values;
 
     private int FinishAppend(int entry, ContentHash payloadHash, ReadOnlySpan<int> prev, IReadOnlyList<Tag> tags)
     {
@@ -659,6 +685,29 @@ public sealed class DagLog
     {
         if (prev.Length == 1) PlaceAfter(entry, prev[0]);
         else PlaceMerge(entry, prev, prev);
+    }
+
+    // Places all entries and shared merges, given the saved values of _prev and _prevPool.
+    private void PlaceSaved(ReadOnlySpan<int> prev, ReadOnlySpan<int> pool, Queue<int[]> merges)
+    {
+        for (int entry = 0; entry < prev.Length; entry++)
+        {
+            int code = prev[entry];
+            if (code < 0)
+            {
+                if (merges.Count > 0) Merges.AddSaved(merges, entry);
+                var links = pool.Slice(~code + 1, pool[~code]);
+                PlaceMerge(entry, links, SharedMerges.AreAmong(links) ? Merges.Use(links) : links);
+            }
+            else
+            {
+                PlaceAfter(entry, code);
+            }
+            int first = entry + 1;
+            while (entry + 1 < prev.Length && prev[entry + 1] == entry) entry++;
+            if (entry >= first) PlaceRun(first, entry + 1 - first);
+        }
+        Merges.AddSaved(merges, prev.Length);
     }
 
     private void PlaceAfter(int entry, int prev)

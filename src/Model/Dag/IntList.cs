@@ -26,6 +26,13 @@ internal struct IntList
         _items![Count++] = value;
     }
 
+    public void AddRange(ReadOnlySpan<int> values)
+    {
+        Reserve(Count + values.Length);
+        values.CopyTo(_items.AsSpan(Count));
+        Count += values.Length;
+    }
+
     /// <summary>Removes all values after the first <paramref name="count"/>.</summary>
     public void Truncate(int count) => Count = count;
 

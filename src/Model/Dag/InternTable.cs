@@ -38,6 +38,8 @@ internal sealed class InternTable<T>
 
     public ref readonly T this[int number] => ref _values[number];
 
+    public ReadOnlySpan<T> Values => _values.AsSpan(0, Count);
+
     public bool TryFind(T value, out int number)
     {
         int[] slots = Volatile.Read(ref _slots);

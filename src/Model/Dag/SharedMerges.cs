@@ -1,3 +1,5 @@
+using Hhs.Model.Packing;
+
 namespace Hhs.Model.Dag;
 
 /// <summary>Long lists of predecessors that a log stores once, however many entries are based on them.</summary>
@@ -76,6 +78,26 @@ internal sealed class SharedMerges(DagLog log)
 
     /// <summary>Records that a new entry has these links. Returns the entries that may get their first successor by that.</summary>
     public int[] Use(ReadOnlySpan<int> links) => EntriesOf(links, _used);
+
+    public void Save(SnapshotWriter writer)
+    {
+        writer.WriteInt(_merges.Count);
+        foreach (var merge in _merges) writer.WriteInts([.. merge.Links.Order()]);
+    }
+
+    /// <summary>Reads the links of each saved merge, for <see cref="AddSaved"/>.</summary>
+    public static Queue<int[]> ReadSaved(SnapshotReader reader)
+    {
+        Queue<int[]> saved = [];
+        for (int count = reader.ReadInt(); count > 0; count--) saved.Enqueue(reader.ReadInts().ToArray());
+        return saved;
+    }
+
+    /// <summary>Adds the next saved merges, as far as they link only to the log's first entries.</summary>
+    public void AddSaved(Queue<int[]> saved, int entries)
+    {
+        while (saved.TryPeek(out int[]? links) && links[^1] < entries) Add(saved.Dequeue());
+    }
 
     // Yields the links that no newer one covers, newest first. Each list is read only as far as the caller enumerates.
     private IEnumerable<int> Latest(int[] links, bool opensMerges)

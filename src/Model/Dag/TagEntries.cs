@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Hhs.Model.Packing;
 
 namespace Hhs.Model.Dag;
 
@@ -61,6 +62,18 @@ internal sealed class TagEntries(Func<int, (int Chain, int Position)> locate)
         ref var sorted = ref CollectionsMarshal.GetValueRefOrAddDefault(_sorted ??= [], tag, out _);
         if (sorted.End <= LatestIn(list)) CatchUp(list, ref sorted);
         return sorted.Postings;
+    }
+
+    public void Save(SnapshotWriter writer)
+    {
+        writer.WriteInts(_listOfTag.Span);
+        writer.WriteInts(_links.Span);
+    }
+
+    public void Restore(SnapshotReader reader)
+    {
+        _listOfTag.AddRange(reader.ReadInts());
+        _links.AddRange(reader.ReadInts());
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

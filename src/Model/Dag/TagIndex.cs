@@ -131,6 +131,27 @@ internal sealed class TagIndex(Func<int, (int Chain, int Position)> locate)
         return true;
     }
 
+    public void Save(SnapshotWriter writer)
+    {
+        _tags.Save(writer);
+        _entries.Save(writer);
+        writer.WriteInts(_tagsOfEntry.Span);
+        writer.WriteInts(_pool.Span);
+        writer.WriteInt(_tagsOfKey.Length);
+        foreach (var tags in _tagsOfKey) writer.WriteInts(tags.Span);
+    }
+
+    /// <summary>Fills an empty index. Only the distinct tags cost more than a copy.</summary>
+    public void Restore(SnapshotReader reader)
+    {
+        _tags.Restore(reader);
+        _entries.Restore(reader);
+        _tagsOfEntry.AddRange(reader.ReadInts());
+        _pool.AddRange(reader.ReadInts());
+        _tagsOfKey = new IntList[reader.ReadInt()];
+        foreach (ref var tags in _tagsOfKey.AsSpan()) tags.AddRange(reader.ReadInts());
+    }
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int BeginEntry()
     {

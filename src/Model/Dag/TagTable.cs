@@ -1,4 +1,7 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using System.Text;
+using Hhs.Model.Packing;
 
 namespace Hhs.Model.Dag;
 
@@ -96,6 +99,49 @@ internal sealed class TagTable
         _texts.Reserve(extrapolate(_texts.Count));
     }
 
+    public void Save(SnapshotWriter writer)
+    {
+        writer.WriteInt(_keys.Count);
+        foreach (var key in _keys) writer.WriteString(key.Name);
+        int[] keys = new int[Count], lengths = new int[Count];
+        var hashes = new ContentHash[_hashes.Count];
+        var texts = new StringBuilder();
+        for (int number = 0; number < keys.Length; number++)
+        {
+            int place = _placeOfTag[number];
+            keys[number] = _keyOfTag[number];
+            lengths[number] = place >= 0 ? NoText : _texts[~place].Length;
+            if (place >= 0) hashes[place] = _hashes[place].Hash;
+            else texts.Append(_texts[~place]);
+        }
+        writer.WriteInts(keys);
+        writer.WriteInts(lengths);
+        writer.WriteBytes(MemoryMarshal.AsBytes(hashes.AsSpan()));
+        writer.WriteString(texts.ToString());
+    }
+
+    /// <summary>Fills an empty table. The tags are added one by one, because their hash codes differ in each process.</summary>
+    public void Restore(SnapshotReader reader)
+    {
+        for (int count = reader.ReadInt(); count > 0; count--) AddKey(reader.ReadString());
+        var keys = reader.ReadInts();
+        var lengths = reader.ReadInts();
+        var hashes = MemoryMarshal.Cast<byte, ContentHash>(reader.ReadBytes().Span).ToArray();
+        string texts = reader.ReadString();
+        _hashes.Reserve(hashes.Length);
+        _texts.Reserve(keys.Length - hashes.Length);
+        for (int number = 0, offset = 0; number < keys.Length; number++)
+        {
+            if (lengths[number] == NoText)
+            {
+                Add(new(_keys[keys[number]].Name, hashes[_hashes.Count]), out _, out _);
+                continue;
+            }
+            AddText(keys[number], texts.AsSpan(offset, lengths[number]));
+            offset += lengths[number];
+        }
+    }
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int Append(int place, int keyNumber)
     {
@@ -117,6 +163,8 @@ internal sealed class TagTable
         _keysByName.Add(name, key);
         return key;
     }
+
+    private const int NoText = -1;
 
     private sealed record TagKey(string Name, int Number);
 

@@ -85,6 +85,9 @@ public sealed partial class TypeRegistry
     /// <summary>Finds the type with the given id. Returns false if the type is not registered.</summary>
     public bool TryGet(string typeId, [NotNullWhen(true)] out IReplicatedType? type) => _types.TryGetValue(typeId, out type);
 
+    /// <summary>The registered types.</summary>
+    internal IEnumerable<IReplicatedType> All => _types.Values;
+
     /// <summary>Returns the description of a type, or null if the type is not registered or has no description.</summary>
     public TypeDescription? Describe(string typeId) => TryGet(typeId, out var type) ? type.Description : null;
 

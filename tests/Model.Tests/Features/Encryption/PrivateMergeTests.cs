@@ -132,6 +132,33 @@ public sealed class PrivateMergeTests
         Assert.Contains(Enumerable.Range(0, contents.Log.Count), entry => SharedMerges.AreAmong(contents.Log.LinksOf(entry)));
     }
 
+    [Theory, InlineData(5), InlineData(6)]
+    public void The_inner_graph_follows_the_specification_across_snapshots(int seed)
+    {
+        var history = new RandomHistory(seed);
+        var keys = new Keyring(history.Forged.Sealed, ForgedLog.Owners[0]);
+        var contents = new DecryptedContents(history.Forged.Sealed, keys);
+        for (int owner = 0; owner < ForgedLog.Owners.Length; owner++)
+        {
+            for (int i = 0; i < 120; i++) history.AddEntry();
+            CatchUpAcrossSnapshots();
+            keys.Add([ForgedLog.Owners[owner]]);
+            CatchUpAcrossSnapshots();
+            history.AssertMatches(contents, owner);
+        }
+        Assert.Contains(Enumerable.Range(0, contents.Log.Count), entry => SharedMerges.AreAmong(contents.Log.LinksOf(entry)));
+
+        void CatchUpAcrossSnapshots()
+        {
+            do
+            {
+                contents.CatchUp(entriesMax: 7);
+                contents = DecryptedContents.Restore(contents.Outer, keys, contents.Save())!;
+            }
+            while (contents.Backlog > 0);
+        }
+    }
+
     private static int[] Repeat(int count, Func<int> write) => [.. Enumerable.Range(0, count).Select(_ => write())];
 
     private static int CountRecords(DecryptedContents contents) =>
