@@ -54,7 +54,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     /// The number of decrypted operations that may refer to an attached file.
     /// They are counted during decryption, so that no entry has to be decrypted again just to look for attachments.
     /// </summary>
-    public int AttachmentMentions => _builder.AttachmentMentions;
+    public int AttachmentMentions => _builder.AttachmentMentions.Length;
 
     /// <summary>The ids of the encryption keys (epochs) that this device lacks and needs to decrypt its waiting entries.</summary>
     public IReadOnlyCollection<ContentHash> MissingEpochs => _builder.Waits.ForKey.Events;
@@ -97,6 +97,9 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
         _builder.Save(writer);
         return writer.ToArray();
     }
+
+    /// <summary>Returns true if <see cref="AttachmentMentions"/> counts an entry of the decrypted log.</summary>
+    public bool MayMentionAttachment(int entry) => _builder.AttachmentMentions.BinarySearch(entry) >= 0;
 
     /// <summary>Returns the <see cref="WaitingEntries"/> that a key has signed.</summary>
     public IReadOnlyCollection<int> WaitingEntriesOf(string author) => _builder.Waits.UnreadBy(author);

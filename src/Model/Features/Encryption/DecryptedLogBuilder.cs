@@ -15,6 +15,7 @@ internal sealed class DecryptedLogBuilder
     private readonly ContentReader _reader;
     private readonly InnerHeads _revocationHeads;   // Counts only revocations. Recorded for every entry once the first entry is decrypted.
     private IntList _outerNumbers;   // For each entry of the inner log, its number in the outer log.
+    private IntList _attachmentMentions;
     private int _seenEntries, _seenEpochs;
     private int _unfinishedCalls;   // An exception can leave an entry half read. Such a state must not outlast the process.
 
@@ -41,7 +42,8 @@ internal sealed class DecryptedLogBuilder
 
     public OperationCache Operations { get; }
 
-    public int AttachmentMentions { get; private set; }
+    /// <summary>The ascending numbers of the inner entries that may refer to an attached file.</summary>
+    public ReadOnlySpan<int> AttachmentMentions => _attachmentMentions.Span;
 
     /// <summary>The number of entries that are due to be read. New keys count only after the next <see cref="CatchUp"/>.</summary>
     public int Backlog => Waits.Ready.Count + _sealed.Scope.Log.Count - _seenEntries;
@@ -73,7 +75,7 @@ internal sealed class DecryptedLogBuilder
         _revocationHeads.Save(writer);
         Waits.Save(writer);
         MoveNotes.Save(writer);
-        writer.WriteInt(AttachmentMentions);
+        writer.WriteInts(AttachmentMentions);
         Operations.Save(writer);
         writer.WriteBytes(Object!.SaveIndex(newEntriesMin: 0));
         Object.SaveSnapshot(writer);
@@ -90,7 +92,7 @@ internal sealed class DecryptedLogBuilder
         _revocationHeads.Restore(reader);
         Waits.Restore(reader);
         MoveNotes.Restore(reader);
-        AttachmentMentions = reader.ReadInt();
+        _attachmentMentions.AddRange(reader.ReadInts());
         Operations.Restore(reader);
         OpenInnerObject(_reader.PayloadOf(_sealed.Id));
         if (Object is null) throw new InvalidDataException("the first entry is unreadable");
@@ -183,7 +185,7 @@ internal sealed class DecryptedLogBuilder
     private int? AppendIfValid(int entry, Literal.Map operation, int[] links)
     {
         if (TagsOf(operation, _sealed.Scope.Log.HashOf(entry), Log.VersionOfLinks(links), entry) is not { } tags) return null;
-        if (MentionsAttachment(operation)) AttachmentMentions++;
+        if (MentionsAttachment(operation)) _attachmentMentions.Add(Log.Count);
         int number = Append(entry, links, tags);
         // A space keeps its own items, and does not read old operations again.
         if (!Object!.HasFinality) Operations.Add(number, operation);
