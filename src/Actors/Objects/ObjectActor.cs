@@ -350,7 +350,7 @@ namespace Hhs.Actors.Objects;
     private void ReportContradictingSeals()
     {
         if (!_seals.TryFindNewContradiction(out string? authority, out var seals)) return;
-        Context.Parent.Tell(new ObjectsProtocol.Contradicted(_id, authority, seals) { HasRules = _machine.SpaceWithRules is not null });
+        Context.Parent.Tell(new ObjectsProtocol.Contradicted(_id, authority, seals) { HasRules = _machine.Upkeep.SpaceWithRules is not null });
     }
 
     private void CountPartFollowers(int count)
@@ -421,7 +421,7 @@ namespace Hhs.Actors.Objects;
         _storing = null;
         _machine.Stored(entries);
         // Only now is it known whether the entries have made a space with rules readable.
-        if (_machine.SpaceWithRules is not null) ReportContradictingSeals();
+        if (_machine.Upkeep.SpaceWithRules is not null) ReportContradictingSeals();
         StopIfReleased();
         ReloadIfStored();
     }

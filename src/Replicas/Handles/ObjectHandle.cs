@@ -683,6 +683,9 @@ public sealed partial class ObjectHandle
             throw new HhsException(new(RejectCode.InvalidOperation, $"object {id} is a {Reject.Excerpt(typeId)}, not {type.Title}"));
     }
 
+    /// <inheritdoc cref="Sealing.SealAsync"/>
+    internal Task<ContentHash> SealAsync(CancellationToken cancel) => Sealing.SealAsync(this, cancel);
+
     /// <summary>Throws if the caller asked for a private object and the object is not private. A successful check is cached.</summary>
     internal async Task CheckPrivateAsync(CancellationToken cancel)
     {

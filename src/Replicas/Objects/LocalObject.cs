@@ -443,7 +443,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         failure is ArgumentException or MissingDependencyException or NotHeldException;
 
     // Null unless the object is private.
-    private EncryptedObject? Encrypted => replica.Object is SealedObject ? field ??= new(this) : null;
+    private EncryptedObject? Encrypted => replica.Object is SealedObject ? field ??= new(this, new SealRequests(this)) : null;
 
     private Func<Entry, Judgement> Admit => field ??= replica.Admit;
 

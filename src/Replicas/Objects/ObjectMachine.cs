@@ -5,7 +5,6 @@ using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Ruled;
 using Hhs.Protocols;
 using Hhs.Protocols.Parts;
 using Hhs.Protocols.Sync;
@@ -33,8 +32,7 @@ namespace Hhs.Actors.Objects;
 /// </para>
 /// <para>Threading: not thread-safe. The driver calls it from one actor or event loop, and may call it again while carrying out an effect.</para>
 /// <para>
-/// Neighbours: <see cref="LocalObject"/> writes, validates and queries. <see cref="MemberUpkeep"/> maintains a private object's keys and invitations.
-/// <see cref="SealUpkeep"/> seals a space with rules.
+/// Neighbours: <see cref="LocalObject"/> writes, validates and queries. <see cref="ObjectUpkeep"/> maintains a private object's keys and seals.
 /// <see cref="PartialCopyServer"/> serves partial copies, and <see cref="AttachmentReferenceWatcher"/> notices references to attachments.
 /// <see cref="ObjectAdmission"/> decides whether the object takes entries, and passes those from peers through the check of an app's server.
 /// </para>
@@ -47,8 +45,6 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
 {
     private readonly List<(object To, ObjectProtocol.Applied Applied, ContentHash Awaited)> _pendingAcks = [];
     private readonly AttachmentReferenceWatcher _references = new(local, setup);
-    private readonly MemberUpkeep _upkeep = new(local, setup, carryOut);
-    private readonly SealUpkeep _seals = new(local, setup, carryOut);
     private PartialCopyServer? _partHolders;
     private ReadBarrier<Request>? _barrier;   // Null unless the object has a check.
     private int _entriesToStore;   // The length of the log when the driver was last asked to store it.
@@ -85,8 +81,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         {
             bool hasListeners = HasSubscribers || HasWaiting || PartFollowers > 0;
             bool isAllStored = Durable.Count > 0 && Durable.Count == Replica.Log.Count;
-            bool hasUpkeep = _upkeep.IsScheduled || _seals.IsPending;
-            return hasListeners || !isAllStored || hasUpkeep || ReadOnlyReason is not null || Admission.Gate is { IsEmpty: false };
+            return hasListeners || !isAllStored || Upkeep.IsPending || ReadOnlyReason is not null || Admission.Gate is { IsEmpty: false };
         }
     }
 
@@ -94,10 +89,10 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     /// True if a private object's keys or invitations may need maintenance.
     /// The driver must then call <see cref="CheckUpkeep"/> once, after it has handled the requests that caused the object to be loaded.
     /// </summary>
-    public bool MayNeedUpkeep => _upkeep.MayBeNeeded;
+    public bool MayNeedUpkeep => Upkeep.MayBeNeeded;
 
-    /// <inheritdoc cref="SealUpkeep.Space"/>
-    public RuledSpace? SpaceWithRules => _seals.Space;
+    /// <inheritdoc cref="ObjectUpkeep"/>
+    public ObjectUpkeep Upkeep { get; } = new(local, setup, carryOut);
 
     /// <summary>Creates the object from its create entry, unless the log already has entries.</summary>
     /// <param name="create">The create entry.</param>
@@ -120,11 +115,11 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         var ready = mayBeMap && Admission.TakesEntries ? PartialTransactions.Pass(offered, from) : offered;
         int count = Replica.Log.Count;
         Admission.Judge(ready, from, admit, sender);
-        if (Replica.Log.Count > count) _seals.OnReceived(count);
+        if (Replica.Log.Count > count) Upkeep.OnReceived(count);
     }
 
-    /// <inheritdoc cref="SealUpkeep.OnProgress"/>
-    public void OnProgress(SyncProgress progress) => _seals.OnProgress(progress);
+    /// <inheritdoc cref="ObjectUpkeep.OnProgress"/>
+    public void OnProgress(SyncProgress progress) => Upkeep.OnProgress(progress);
 
     /// <summary>Handles the result of a request for <see cref="ObjectProtocol.Judged.WantedHeaders"/>.</summary>
     public void OnHeaders(SyncEffect.HeadersFetched fetched) => Admission.Gate?.OnHeaders(fetched);
@@ -145,10 +140,8 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         // If these are the first durable entries, the object has just arrived, so retry the requests that waited for it.
         if (Durable.Count == entries.Count) RetryWaiting();
         TellSubscribers();
-        // Schedule a check of keys and invitations. After the new entries, a member may lack the encryption key, or an invitation may be used up.
-        _upkeep.Schedule();
-        if (_upkeep.IsScheduled) _seals.Schedule();
-        _references.OnStored(isMember: _upkeep.IsScheduled);
+        bool isMember = Upkeep.ScheduleAfterCommit();
+        _references.OnStored(isMember);
         _barrier?.Release(HandleNow);
         Admission.OnStored();
         WarnOfExcessDependencies();
@@ -181,8 +174,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         else if (timer == ObjectTimer.Hold) Admission.Gate?.OnHoldTimer();
         else if (timer == ObjectTimer.Parts) PartialTransactions.OnTimer();
         else if (timer == ObjectTimer.SyncPoll) Do(ObjectEffect.ReportProgress.Instance);
-        else if (timer == ObjectTimer.Seal) SealIfDue();
-        else MaintainMembers();
+        else RunUpkeep(timer);
     }
 
     /// <summary>
@@ -191,16 +183,13 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     /// </summary>
     public void CheckUpkeep()
     {
-        if (Admission.IsClosed) return;
-        _upkeep.ScheduleIfNeeded();
-        if (local.HasJoined) _seals.Schedule();
+        if (!Admission.IsClosed) Upkeep.ScheduleAfterLoad();
     }
 
     /// <summary>Runs the maintenance of a private object's keys, invitations and seals now, if it is scheduled.</summary>
     public void RunScheduledUpkeep()
     {
-        MaintainMembers();
-        SealIfDue();
+        foreach (var timer in ObjectUpkeep.Timers) RunUpkeep(timer);
     }
 
     /// <summary>
@@ -250,7 +239,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         if (Replica.Object is not null && TryRefuseAsReadOnly(request.Caller)) return;
         var writer = Setup.WriterOf is null ? Setup.Identity : Setup.WriterOf(Replica.Id);
         if (writer is not null && Setup.BeforeWrite is { } prepare) commands = prepare(local, commands);
-        _seals.BeforeWrite(commands, Admit);
+        Upkeep.BeforeWrite(commands, Admit);
         var result = writer is not null
             ? local.Write(commands, writer, Admit, StampOf(by, request.Caller))
             : new([], default, new(new(RejectCode.InvalidOperation, "the server gives you no right to write here")));
@@ -270,19 +259,9 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
 
     private PartialTransactions PartialTransactions => field ??= new(Setup.Now, Do);
 
-    private void MaintainMembers()
+    private void RunUpkeep(ObjectTimer timer)
     {
-        if (!_upkeep.TakeScheduled()) return;
-        if (!Admission.TakesEntries) return;
-        _upkeep.Run(Admit);
-        StoreNext(ObjectEffect.Store.Later);
-    }
-
-    private void SealIfDue()
-    {
-        if (!_seals.IsPending) return;
-        _seals.Run(Admission.TakesEntries, Admit);
-        StoreNext(ObjectEffect.Store.Later);
+        if (Upkeep.Run(timer, Admission.TakesEntries, Admit)) StoreNext(ObjectEffect.Store.Later);
     }
 
     private bool TryAdmitCreate(ObjectProtocol.CreateWith create, object? caller)

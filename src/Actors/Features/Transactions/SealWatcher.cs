@@ -43,7 +43,7 @@ internal sealed class SealWatcher(ObjectMachine machine)
     private static (ReplicatedSpace Space, DagVersion At)? SpaceOf(ObjectMachine machine)
     {
         var local = machine.Local;
-        var space = machine.SpaceWithRules?.Space ?? local.Replica.Object as ReplicatedSpace;
+        var space = machine.Upkeep.SpaceWithRules?.Space ?? local.Replica.Object as ReplicatedSpace;
         return space is null ? null : (space, local.ContentsAt(local.Durable.Version)!.Value.At);
     }
 }

@@ -37,11 +37,11 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
     /// <inheritdoc/>
     public async Task<IReadOnlyList<Card>> DeviceCardsAsync() => (await ReadAsync().ConfigureAwait(false)).Devices.Cards;
 
-    /// <summary>Waits until an object has the new entries of the connected peers. It gives up if no peer syncs the object.</summary>
+    /// <inheritdoc/>
     public Task CatchUpAsync(ContentHash id, CancellationToken cancel) => home.Fetch.CatchUpAsync([id]).WaitAsync(cancel);
 
-    /// <summary>Returns the helper that appoints the sealer of a space with rules.</summary>
-    public SealerAppointment AppointmentFor(ObjectHandle space) => new(host, space);
+    /// <inheritdoc/>
+    public IPersonHost Host => host;
 
     /// <summary>Lists this device's private objects and their names for the user's other devices.</summary>
     public Task UpdateHomeAsync() => home.UpdateAsync();

@@ -17,7 +17,8 @@ namespace Hhs.Actors.Objects;
 /// The versions that callers pass always refer to the outer log.
 /// </remarks>
 /// <param name="local">The object, whose type must be <see cref="SealedObject"/>.</param>
-internal sealed class EncryptedObject(LocalObject local)
+/// <param name="seals">Handles the requests about seals.</param>
+internal sealed class EncryptedObject(LocalObject local, ISealRequests seals)
 {
     /// <summary>This device's keys and decrypted contents. Null if the object is not private, or if no key for reading was given.</summary>
     public MemberView? Members =>
@@ -54,7 +55,7 @@ internal sealed class EncryptedObject(LocalObject local)
     {
         if (command is ObjectMessages.At at) command = at.Command;
         if (Members is not { } members) return LocalObject.NoReadAccess;
-        if (IsSeal(command) && SealWriter.Of(local) is { } seals) return WriteSeal(command, seals, on, batch);
+        if (seals.TryWrite(command, on, batch, out var sealRefused)) return sealRefused;
         if (command is FormerMemberRevocation revocation) on = revocation.VersionIn(Outer);
         if (command is not IMemberCommand && AddMissingRevocations(members, ref on, batch) is { } refusal) return refusal;
         on = LimitHeads(RemoveStrangersFromHome(members, on, batch));
@@ -66,7 +67,7 @@ internal sealed class EncryptedObject(LocalObject local)
     /// <summary>Returns the details of a refusal by <see cref="Write"/>, such as the rule that a transaction breaks, or null.</summary>
     public object? Explain(IObjectCommand command, DagVersion on, SecretKey author)
     {
-        if (IsSeal(command)) return null;   // The refusal of a seal already has its details.
+        if (seals.IsSeal(command)) return null;   // The refusal of a seal already has its details.
         try
         {
             return ContentsAt(on) is var (contents, at) ? command.Explain(contents, at, author) : null;
@@ -85,6 +86,7 @@ internal sealed class EncryptedObject(LocalObject local)
         if (query is ObjectMessages.Counting counting) return new ObjectProtocol.Answered(Counts(counting, version));
         bool needsNoKey = query is MemberMessages.GetMembers or LinkMessages.GetLinks or GetPayers or GetRemovedDevices;
         if (needsNoKey) return new ObjectProtocol.Answered(query.Answer(Outer, version));
+        if (seals.Answer(query, version) is { } sealer) return new ObjectProtocol.Answered(sealer);
 
         var readable = query is AccessMessages.AsMembersSee ? Members?.At(version) : ContentsAt(version);
         if (readable is not var (contents, at))
@@ -95,7 +97,6 @@ internal sealed class EncryptedObject(LocalObject local)
                 return new ObjectProtocol.Answered(new ObjectMessages.Changed(null, unchanged));
             return new ObjectProtocol.Refused(LocalObject.NoReadAccess);
         }
-        if (query is SealMessages.GetSealer && SealWriter.Of(local) is { } seals) return new ObjectProtocol.Answered(seals.StatusAt(version));
         if (query is not ObjectMessages.Since since) return new ObjectProtocol.Answered(query.Answer(contents, at));
 
         // The caller's version refers to the encrypted log. Convert it to the matching version of the decrypted contents.
@@ -164,15 +165,6 @@ internal sealed class EncryptedObject(LocalObject local)
         return why == default ? null : why;
     }
 
-    private static bool IsSeal(IObjectCommand command) =>
-        command is SealMessages.Appoint || (command is SpaceMessages.Write(var payload) && payload.Equals(SpacePayloads.Seal));
-
-    private Reject? WriteSeal(IObjectCommand command, SealWriter seals, DagVersion on, LocalObject.Batch batch)
-    {
-        if (!Log.Includes(on, Log.FrontierVersion)) return SealNeedsLatest;
-        return command is SealMessages.Appoint appoint ? seals.Appoint(appoint.Device, appoint.By, batch) : seals.Seal(batch);
-    }
-
     private Reject? WriteEdit(IObjectCommand command, MemberView members, DagVersion on, SecretKey author, LocalObject.Batch batch)
     {
         if (members.AccessAt(Log.FrontierVersion).End is { } removed) return removed.Refusal;
@@ -222,6 +214,5 @@ internal sealed class EncryptedObject(LocalObject local)
         return query.Entries.Select((entry, i) => HasContents(entry) ? settled.VerdictOf(entry)?.IsLive ?? counts[i] : counts[i]).ToArray();
     }
 
-    private static readonly Reject SealNeedsLatest = new(RejectCode.InvalidOperation, "a seal must be based on all that is known, not on an earlier version");
     private static readonly Reject NoWriter = new(RejectCode.InvalidOperation, "the author may not write");
 }

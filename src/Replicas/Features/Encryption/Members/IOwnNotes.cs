@@ -9,6 +9,12 @@ internal interface IOwnNotes
     /// <summary>The time by which invitations expire.</summary>
     DateTimeOffset Now { get; }
 
+    /// <summary>The node or browser tab.</summary>
+    IPersonHost Host { get; }
+
+    /// <summary>Waits until an object has the new entries of the connected peers. It gives up if no peer syncs the object.</summary>
+    Task CatchUpAsync(ContentHash id, CancellationToken cancel);
+
     /// <summary>Returns true if a key is one with which this device reads and writes private objects.</summary>
     bool IsOwnKey(KeyId key);
 

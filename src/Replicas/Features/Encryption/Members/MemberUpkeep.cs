@@ -7,7 +7,7 @@ namespace Hhs.Actors.Objects;
 /// <summary>Upkeep of a private object's members and invitations: hands out missing keys and closes used-up invitations.</summary>
 /// <remarks>
 /// The upkeep runs after a random delay, so that the members' devices do not all write the same entries.
-/// <see cref="ObjectMachine"/> owns this class, and stores the entries that it writes.
+/// <see cref="ObjectUpkeep"/> owns this class, and the machine stores the entries that it writes.
 /// </remarks>
 /// <param name="local">The object. If it is not private, no upkeep is ever scheduled.</param>
 /// <param name="setup">The driver's settings.</param>

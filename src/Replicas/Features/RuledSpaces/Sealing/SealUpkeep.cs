@@ -10,7 +10,7 @@ namespace Hhs.Actors.Objects;
 /// <summary>Decides when the sealer of a space with rules seals by itself.</summary>
 /// <remarks>
 /// <para>
-/// A seal comes a second after new entries, so that one seal covers a burst of writes. <see cref="ObjectMachine"/> owns this class, and stores
+/// A seal comes a second after new entries, so that one seal covers a burst of writes. <see cref="ObjectMachine"/> stores
 /// each seal before peers learn of it.
 /// </para>
 /// <para>

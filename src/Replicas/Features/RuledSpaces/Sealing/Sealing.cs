@@ -1,4 +1,5 @@
 using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
@@ -25,12 +26,13 @@ internal static class Sealing
     /// <exception cref="HhsException">The phrase is mistyped or not an owner's, or the device may not write.</exception>
     public static async Task<ContentHash> AppointSealerAsync(this ObjectHandle space, string? words, KeyId? device = null, CancellationToken cancel = default)
     {
-        var phraseKey = words is null ? null : OwnDevices.ParsePhrase(words);
+        SecretKey? phraseKey = null;
+        if (words is not null && !RecoveryPhraseWords.TryRead(words, out phraseKey, out var why)) throw new HhsException(why);
         await space.WhenHereAsync(cancel).ConfigureAwait(false);
         await CatchUpAsync(space, cancel).ConfigureAwait(false);
         return await space.Host.Scope.RunToEndAsync(AppointAsync, cancel).ConfigureAwait(false);
 
-        Task<ContentHash> AppointAsync(CancellationToken stop) => OwnNotes.Of(space).AppointmentFor(space).WriteAsync(phraseKey, device, stop);
+        Task<ContentHash> AppointAsync(CancellationToken stop) => new SealerAppointment(space.Host.Notes.Host, space).WriteAsync(phraseKey, device, stop);
     }
 
     /// <summary>Seals any space now. The sealer of a space with rules syncs first, because its store may have lost earlier seals.</summary>
@@ -60,7 +62,7 @@ internal static class Sealing
         + $"Its next seal ends the contradiction. If this happens again, {MessageHints.AppointSealer}.";
 
     private static Task CatchUpAsync(ObjectHandle space, CancellationToken cancel) =>
-        space.Host.Scope.RunAsync(stop => OwnNotes.Of(space).CatchUpAsync(space.Root, stop), cancel);
+        space.Host.Scope.RunAsync(stop => space.Host.Notes.CatchUpAsync(space.Root, stop), cancel);
 
     private static async Task<bool> HasRulesAsync(ObjectHandle handle, CancellationToken cancel) =>
         (await handle.StatusAsync(cancel).ConfigureAwait(false)).TypeId == RuledSpaceType.Id;

@@ -7,7 +7,7 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>The command and the query for the sealer of a space with rules. <see cref="EncryptedObject"/> passes them to <see cref="SealWriter"/>.</summary>
+/// <summary>The command and the query for the sealer of a space with rules. <see cref="SealRequests"/> passes them to <see cref="SealWriter"/>.</summary>
 internal static class SealMessages
 {
     /// <summary>Command that makes a device the sealer.</summary>

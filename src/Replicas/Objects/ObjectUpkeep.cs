@@ -1,0 +1,70 @@
+using Hhs.Model.Dag;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Ruled;
+using Hhs.Protocols.Sync;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>Schedules the entries that a private object writes by itself: first those for keys and invitations, and then seals.</summary>
+/// <remarks><see cref="ObjectMachine"/> owns this class, and stores the entries. For other objects, nothing is ever scheduled.</remarks>
+/// <param name="local">The object.</param>
+/// <param name="setup">The driver's settings.</param>
+/// <param name="carryOut">Carries out each effect.</param>
+internal sealed class ObjectUpkeep(LocalObject local, ObjectMachineSetup setup, Action<ObjectEffect> carryOut)
+{
+    private readonly MemberUpkeep _members = new(local, setup, carryOut);
+    private readonly SealUpkeep _seals = new(local, setup, carryOut);
+
+    /// <inheritdoc cref="MemberUpkeep.MayBeNeeded"/>
+    public bool MayBeNeeded => _members.MayBeNeeded;
+
+    /// <summary>True if work is scheduled, so that the object must stay loaded.</summary>
+    public bool IsPending => _members.IsScheduled || _seals.IsPending;
+
+    /// <inheritdoc cref="SealUpkeep.Space"/>
+    public RuledSpace? SpaceWithRules => _seals.Space;
+
+    /// <summary>Schedules the work that was left when the object was last unloaded.</summary>
+    public void ScheduleAfterLoad()
+    {
+        _members.ScheduleIfNeeded();
+        if (local.HasJoined) _seals.Schedule();
+    }
+
+    /// <summary>Schedules the work that new entries may have caused. Returns false if this device is offline, or has never joined.</summary>
+    public bool ScheduleAfterCommit()
+    {
+        _members.Schedule();
+        if (_members.IsScheduled) _seals.Schedule();
+        return _members.IsScheduled;
+    }
+
+    /// <summary>Runs the work of a timer, if it is scheduled. Returns true if it may have written entries.</summary>
+    /// <param name="timer">One of the <see cref="Timers"/>.</param>
+    /// <param name="mayWrite">False if the object takes no entries.</param>
+    /// <param name="admit">See <see cref="ObjectMachine.Admit"/>.</param>
+    public bool Run(ObjectTimer timer, bool mayWrite, Func<Entry, Judgement>? admit)
+    {
+        if (timer == ObjectTimer.Seal)
+        {
+            if (!_seals.IsPending) return false;
+            _seals.Run(mayWrite, admit);
+            return true;
+        }
+        if (!_members.TakeScheduled() || !mayWrite) return false;
+        _members.Run(admit);
+        return true;
+    }
+
+    /// <inheritdoc cref="SealUpkeep.BeforeWrite"/>
+    public void BeforeWrite(IReadOnlyList<IObjectCommand> commands, Func<Entry, Judgement>? admit) => _seals.BeforeWrite(commands, admit);
+
+    /// <inheritdoc cref="SealUpkeep.OnReceived"/>
+    public void OnReceived(int first) => _seals.OnReceived(first);
+
+    /// <inheritdoc cref="SealUpkeep.OnProgress"/>
+    public void OnProgress(SyncProgress progress) => _seals.OnProgress(progress);
+
+    /// <summary>The timers of the upkeep, in the order in which their work runs.</summary>
+    public static readonly ObjectTimer[] Timers = [ObjectTimer.Upkeep, ObjectTimer.Seal];
+}
