@@ -326,9 +326,9 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         get
         {
             if (Durable.Count == 0) return ObjectProtocol.NotHere(replica.Id);
-            var contents = ContentsAt(Durable.Version)?.Object ?? replica.Object!;
+            string typeId = Members?.TypeId ?? replica.Object!.TypeId;
             var heads = ReadsUnstored ? replica.Log.Frontier : Durable.Frontier;
-            var status = new ObjectProtocol.Status(replica.Id, contents.TypeId, Count, heads)
+            var status = new ObjectProtocol.Status(replica.Id, typeId, Count, heads)
             {
                 MissingEntries = payloads.Journal.QuarantinedOf(replica.Id),
             };

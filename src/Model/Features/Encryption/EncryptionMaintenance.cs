@@ -14,7 +14,7 @@ namespace Hhs.Model.Types.Sealed;
 /// <param name="rotation">Finds the readers that lack a key.</param>
 /// <param name="writer">Builds the payloads.</param>
 /// <param name="own">The secret with which this device writes.</param>
-internal sealed class EncryptionMaintenance(SealedObject obj, DecryptedContents contents, Keyring keys,
+internal sealed class EncryptionMaintenance(SealedObject obj, LazyContents contents, Keyring keys,
     KeyRotation rotation, SealedWriter writer, MemberSecret own)
 {
     /// <summary>Yields the maintenance payloads to write, usually none. The caller must append each payload before it requests the next.</summary>
@@ -22,7 +22,7 @@ internal sealed class EncryptionMaintenance(SealedObject obj, DecryptedContents 
     /// <param name="random">Returns 32 cryptographically random bytes.</param>
     public IEnumerable<Literal.Map> Entries(Func<DagVersion> baseVersion, Func<byte[]> random)
     {
-        contents.CatchUp();
+        keys.CatchUp();
         if (LinksToClose(baseVersion()) is { Count: > 0 } closings) yield return writer.Write(null, closings, baseVersion(), random()).Payload;
         if (EpochsToRequest(baseVersion()) is { Count: > 0 } epochs) yield return writer.RequestKeys(epochs, baseVersion(), random());
         foreach (var payload in Answers(baseVersion, random)) yield return payload;
@@ -51,8 +51,9 @@ internal sealed class EncryptionMaintenance(SealedObject obj, DecryptedContents 
     // If an answer did not give a working key, the device asks again, up to `RequestsMax` requests in all.
     private IReadOnlyList<ContentHash> EpochsToRequest(DagVersion at)
     {
+        if (obj.JudgeFrom(at).Of(own.Id, at) < Right.Read) return [];
         var missing = contents.MissingEpochs;
-        if (missing.Count == 0 || obj.JudgeFrom(at).Of(own.Id, at) < Right.Read) return [];
+        if (missing.Count == 0) return [];
         // A newer key can come with encrypted copies of older keys.
         // Request those older keys last, because the newer key will probably supply them.
         // They are still requested in the end, because the copies can be wrong.

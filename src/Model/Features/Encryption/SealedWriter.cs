@@ -11,7 +11,7 @@ namespace Hhs.Model.Types.Sealed;
 /// <param name="contents">The object's decrypted contents on this device.</param>
 /// <param name="keys">Chooses the epoch to encrypt with.</param>
 /// <param name="own">The author's secret.</param>
-internal sealed class SealedWriter(SealedObject obj, DecryptedContents contents, KeyRotation keys, MemberSecret own)
+internal sealed class SealedWriter(SealedObject obj, LazyContents contents, KeyRotation keys, MemberSecret own)
 {
     /// <summary>Builds the signed create payload of a private object.</summary>
     /// <param name="inner">The create payload of the object to encrypt, which only members see.</param>
@@ -39,7 +39,7 @@ internal sealed class SealedWriter(SealedObject obj, DecryptedContents contents,
     /// <summary>Returns true if this member should distribute keys, because a reader lacks the current key or the key must be rotated.</summary>
     public bool ShouldDistributeKeys(DagVersion at)
     {
-        if (contents.Object is null || obj.JudgeFrom(at).Of(own.Id, at) < Right.Read) return false;
+        if (contents.Create is null || obj.JudgeFrom(at).Of(own.Id, at) < Right.Read) return false;
         var (epoch, missing) = keys.At(LatestVersion);
         return epoch is null || missing.Count > 0;
     }
@@ -72,7 +72,7 @@ internal sealed class SealedWriter(SealedObject obj, DecryptedContents contents,
         var text = Literal.Map.Of(("do", operation));
         // If this device could not decrypt some entries, the author has not seen their contents.
         // The new entry's predecessors would suggest otherwise. So record in the "on" field which decrypted entries the operation is really based on.
-        if (contents.MustNameHeads(at)) text = text.With("on", contents.HeadsToName(at, own.Id).ToLiteral());
+        if (contents.Read().MustNameHeads(at)) text = text.With("on", contents.Read().HeadsToName(at, own.Id).ToLiteral());
         return Seal(text, changes, at, random);
     }
 
@@ -83,7 +83,7 @@ internal sealed class SealedWriter(SealedObject obj, DecryptedContents contents,
     /// <param name="at">The version that the entry is based on.</param>
     /// <param name="random">32 cryptographically random bytes.</param>
     public (Literal.Map Payload, bool IsSaid) WriteOn(Position heads, Literal.Map operation, DagVersion at, ReadOnlySpan<byte> random) =>
-        Seal(Literal.Map.Of(("do", operation)).WithIf("on", contents.MustNameHeads(at) ? heads.ToLiteral() : null), [], at, random);
+        Seal(Literal.Map.Of(("do", operation)).WithIf("on", contents.Read().MustNameHeads(at) ? heads.ToLiteral() : null), [], at, random);
 
     /// <summary>
     /// Builds the payload that tells members, in encrypted form, that the object <paramref name="to"/> replaces this object.

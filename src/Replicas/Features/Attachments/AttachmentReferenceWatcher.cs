@@ -1,4 +1,5 @@
 using Hhs.Actors.Journal;
+using Hhs.Model.Json;
 using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Sealed;
 
@@ -13,6 +14,7 @@ namespace Hhs.Actors.Objects;
 internal sealed class AttachmentReferenceWatcher(LocalObject local, ObjectMachineSetup setup)
 {
     private int _checkedCount = local.Replica.Log.Count;   // The number of entries that have been checked.
+    private int _searchedCount = local.Replica.Log.Count;   // The same for the contents of a private object, which only a member checks.
     private int _decrypted;   // The number of attachment references decrypted so far in a private object.
     // Notify the host after each commit until this many entries are on disk, which covers the last reference found. Null if no notification is due.
     private int? _notifyUntil;
@@ -64,10 +66,15 @@ internal sealed class AttachmentReferenceWatcher(LocalObject local, ObjectMachin
     // They may be in old entries whose decryption key has only just arrived.
     private bool HasDecryptedMore()
     {
+        int first = _searchedCount;
+        _searchedCount = local.Replica.Log.Count;
+        if (local.Members!.Outline is { } outline && !outline.MayHaveNew(first, MayContainReference)) return false;
         int before = _decrypted;
-        _decrypted = local.Members!.AttachmentMentions;
+        _decrypted = local.Members.AttachmentMentions;
         return _decrypted > before;
     }
+
+    private static bool MayContainReference(Literal.Map content) => ReferenceMarkers.MayContainReference(JsonText.Write(content));
 
     private void Mark()
     {

@@ -63,7 +63,7 @@ internal static class HomeFirstEntries
     public static bool IsHome(MemberView view)
     {
         bool isCreatedByPhrase = view.Sealed.Owners.ContainsKey(view.Sealed.AuthorOf(0));
-        return isCreatedByPhrase && CreatePayload.Equals(view.Contents?.Scope.PayloadOf(0));
+        return isCreatedByPhrase && CreatePayload.Equals(view.Create);
     }
 
     private sealed class Payloads : IPayloadSource

@@ -9,10 +9,11 @@ using Hhs.Model.Types.Sealed;
 namespace Hhs.Actors.Private;
 
 /// <summary>A member's view of a private object: it decrypts the contents, and builds the entries that the member writes.</summary>
+/// <remarks>The log is decrypted at the first query or edit. Changes of members, the status and the upkeep usually need only the keys.</remarks>
 internal sealed class MemberView
 {
     private readonly Keyring _keyring;
-    private readonly DecryptedContents _contents;
+    private readonly LazyContents _contents;
     private readonly MemberKeys? _device;
     private readonly AccessTracker _access;
     private IReadOnlyList<MemberSecret> _keys;
@@ -37,7 +38,7 @@ internal sealed class MemberView
     {
         (Sealed, _keys) = (obj, [own]);
         _keyring = new(obj, [own, .. more]);
-        _contents = new(obj, _keyring) { WritingDevice = () => WritingKey.Id };
+        _contents = new(obj, _keyring, OpenContents);
         _access = new(obj);
         _activeKey = CreateKeyContext(own);
     }
@@ -59,10 +60,19 @@ internal sealed class MemberView
     }
 
     /// <summary>The objects that were announced as replacements for this object, each with the device that wrote the announcement. Usually empty.</summary>
-    public IReadOnlyList<(ContentHash To, string Author)> Moves => UpdatedContents().Moves;
+    public IReadOnlyList<(ContentHash To, string Author)> Moves => WithLatestKeys().Moves;
+
+    /// <inheritdoc cref="LazyContents.Outline"/>
+    public ContentsOutline? Outline => WithLatestKeys().Outline;
+
+    /// <inheritdoc cref="LazyContents.Create"/>
+    public Literal.Map? Create => WithLatestKeys().Create;
+
+    /// <summary>The type of the contents, or null if this device cannot read them.</summary>
+    public string? TypeId => Create?.Text("type");
 
     /// <inheritdoc cref="DecryptedContents.Object"/>
-    public ReplicatedObject? Contents => UpdatedContents().Object;
+    public ReplicatedObject? Contents => Create is null ? null : UpdatedContents().Object;
 
     /// <inheritdoc cref="DecryptedContents.WaitingEntries"/>
     public IReadOnlyCollection<int> WaitingEntries => UpdatedContents().WaitingEntries;
@@ -76,7 +86,7 @@ internal sealed class MemberView
     /// <summary>Returns the number of changes that are not shown, because the key for them or for one of their predecessors is missing.</summary>
     /// <param name="access">This device's access state. The result is 0 for a device that may not read.</param>
     public int WaitingForKeyAt(AccessTracker.AccessState access) =>
-        access.Access >= MemberAccess.Read && UpdatedContents().MissingEpochs.Count > 0 ? _contents.Waiting : 0;
+        access.Access >= MemberAccess.Read && WithLatestKeys().MissingEpochs.Count > 0 ? _contents.Read().Waiting : 0;
 
     /// <summary>
     /// Returns the view that this device uses to join the object by invitation.
@@ -104,7 +114,7 @@ internal sealed class MemberView
     /// </summary>
     public (ReplicatedObject Object, DagVersion At)? At(DagVersion version)
     {
-        return UpdatedContents().Object is { } contents ? (contents, _contents.At(version)) : null;
+        return Contents is { } contents ? (contents, _contents.Read().At(version)) : null;
     }
 
     /// <summary>
@@ -136,7 +146,7 @@ internal sealed class MemberView
         var writer = (ChooseKey() is var active && active.Key.Id == key.Id ? active : CreateKeyContext(key)).Sealer;
         for (bool isDone = false; !isDone;)
         {
-            UpdatedContents();
+            WithLatestKeys();
             (var payload, isDone) = writer.WriteOn(heads, operation, on(), Random());
             yield return payload;
         }
@@ -146,7 +156,7 @@ internal sealed class MemberView
     public IEnumerable<Literal.Map> RenewKey(Func<DagVersion> on)
     {
         var rotation = new KeyRotation(Sealed, _keyring, WritingKey) { FirstTrustedEntry = Sealed.Scope.Log.Count };
-        return new SealedWriter(Sealed, UpdatedContents(), rotation, WritingKey).DistributeKeys(on, Random);
+        return new SealedWriter(Sealed, WithLatestKeys(), rotation, WritingKey).DistributeKeys(on, Random);
     }
 
     /// <summary>Yields the payloads that record that another object replaces this one. Append each payload before requesting the next.</summary>
@@ -154,7 +164,7 @@ internal sealed class MemberView
     {
         for (bool isDone = false; !isDone;)
         {
-            UpdatedContents();
+            WithLatestKeys();
             (var payload, isDone) = ChooseKey().Sealer.WriteMoved(to, on(), Random());
             yield return payload;
         }
@@ -172,7 +182,7 @@ internal sealed class MemberView
         // The keys can change only when the unencrypted entries, which hold members and keys, change.
         if (_presence is var (rights, keys) && rights.Tips.SequenceEqual(judge.From.Tips)) return keys;
         bool isReader = judge.Of(current.Key.Id, latest) >= Right.Read;
-        UpdatedContents();
+        WithLatestKeys();
         bool needsKeys = current.Sealer.ShouldDistributeKeys(latest) && !current.Rotation.WouldNewKeyLeak(latest);
         _presence = (judge.From, new(isReader ? current.Rotation.SafeEpochsAt(latest) : []) { AreOwed = needsKeys });
         return _presence.Value.Keys;
@@ -193,7 +203,9 @@ internal sealed class MemberView
     /// <summary>Yields the given payloads of the upkeep. If there are none, later calls skip the search until rights or keys have changed.</summary>
     public IEnumerable<Literal.Map> SkipFinishedUpkeep(IEnumerable<Literal.Map> payloads, DagVersion at)
     {
-        int missingKeys = UpdatedContents().MissingEpochs.Count;
+        var contents = WithLatestKeys();
+        bool isReader = Sealed.JudgeFrom(at).Of(WritingKey.Id, at) >= Right.Read;
+        int missingKeys = isReader ? contents.MissingEpochs.Count : 0;
         var state = (Sealed.JudgeFrom(at).From, _keyring.Count, missingKeys);
         if (state == _upkeepDoneAt) yield break;
         bool isDone = true;
@@ -210,14 +222,18 @@ internal sealed class MemberView
 
     private (Literal.Map Payload, bool IsSaid) Next(Literal.Map? operation, IReadOnlyList<Change> changes, DagVersion at)
     {
-        UpdatedContents();
+        WithLatestKeys();
         return ChooseKey().Sealer.Write(operation, changes, at, Random());
     }
 
-    private DecryptedContents UpdatedContents()
+    private DecryptedContents OpenContents() => new(Sealed, _keyring) { WritingDevice = () => WritingKey.Id };
+
+    private DecryptedContents UpdatedContents() => WithLatestKeys().Read();
+
+    private LazyContents WithLatestKeys()
     {
         ChooseKey();
-        _contents.CatchUp();
+        _keyring.CatchUp();
         return _contents;
     }
 

@@ -93,15 +93,15 @@ internal sealed class SealingDevice
     }
 
     [MemberNotNull(nameof(Machine), nameof(_setup))]
-    public void Restart()
+    public void Restart(bool checksUpkeep = true)
     {
         _setup = new(NoForeignObjects.Instance, _identity, SystemRandom.Instance, () => TimeSpan.Zero);
-        Reload();
+        Reload(checksUpkeep);
     }
 
     /// <summary>Loads the space again, as after a passivation.</summary>
     [MemberNotNull(nameof(Machine))]
-    public void Reload()
+    public void Reload(bool checksUpkeep = true)
     {
         var payloads = new PayloadStore(Create.Hash, Journal, 1 << 20);
         var replica = ReplicaStorage.Load(Create.Hash, Journal, payloads, TypeRegistry.BuiltIn, NoForeignObjects.Instance, SystemRandom.Instance);
@@ -110,7 +110,7 @@ internal sealed class SealingDevice
         _timers.Clear();
         _owesProgress = false;
         Machine = new(local, _setup, CarryOut);
-        if (Machine.MayNeedUpkeep) Machine.CheckUpkeep();
+        if (checksUpkeep && Machine.MayNeedUpkeep) Machine.CheckUpkeep();
     }
 
     /// <summary>Writes a note, on the given version or the latest.</summary>

@@ -56,7 +56,8 @@ public sealed class GuestTests
         var secret = Member.SecretOf("laptop");
         var keys = new Keyring(_laptop.Sealed, secret);
         var (contents, keeper) = (new DecryptedContents(_laptop.Sealed, keys), new KeyRotation(_laptop.Sealed, keys, secret));
-        var upkeep = new EncryptionMaintenance(_laptop.Sealed, contents, keys, keeper, new(_laptop.Sealed, contents, keeper, secret), secret);
+        var lazy = new LazyContents(_laptop.Sealed, keys, () => contents);
+        var upkeep = new EncryptionMaintenance(_laptop.Sealed, lazy, keys, keeper, new(_laptop.Sealed, lazy, keeper, secret), secret);
         for (int times = 0; times < 2; times++)
         {
             Assert.True(IsOpen);

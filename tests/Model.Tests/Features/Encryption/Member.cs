@@ -118,7 +118,8 @@ internal sealed class Member
         var contents = new DecryptedContents(Sealed, keys);
         var keeper = new KeyRotation(Sealed, keys, _secret);
         int before = Replica.Log.Count;
-        foreach (var payload in new EncryptionMaintenance(Sealed, contents, keys, keeper, new(Sealed, contents, keeper, _secret), _secret).Entries(() => Replica.Log.FrontierVersion, Random))
+        var lazy = new LazyContents(Sealed, keys, () => contents);
+        foreach (var payload in new EncryptionMaintenance(Sealed, lazy, keys, keeper, new(Sealed, lazy, keeper, _secret), _secret).Entries(() => Replica.Log.FrontierVersion, Random))
             Assert.Null(Admit(payload, Replica.Log.Frontier));
         return Replica.Log.Count - before;
     }
@@ -147,7 +148,7 @@ internal sealed class Member
     {
         Contents.CatchUp();
         var keys = new Keyring(Sealed, _secret);
-        var writer = new SealedWriter(Sealed, Contents, new(Sealed, keys, _secret), _secret);
+        var writer = new SealedWriter(Sealed, new(Sealed, keys, () => Contents), new(Sealed, keys, _secret), _secret);
         int entries = 0;
         for (bool isSaid = false, isDecided = changes.Length > 0; !isSaid || (isDecided && writer.ShouldDistributeKeys(Replica.Log.FrontierVersion)); changes = [])
         {

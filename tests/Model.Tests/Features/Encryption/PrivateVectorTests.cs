@@ -27,7 +27,8 @@ public sealed class PrivateVectorTests
         var create = SealedWriter.Create(TextPayloads.Create("diary"), device, [Owner.Create(person)], card, new byte[32]);
         first = new("laptop", person, create, device);
         var keys = new Keyring(first.Sealed, device);
-        var writer = new SealedWriter(first.Sealed, first.Contents, new(first.Sealed, keys, device), device);
+        var contents = first.Contents;
+        var writer = new SealedWriter(first.Sealed, new(first.Sealed, keys, () => contents), new(first.Sealed, keys, device), device);
         var text = (ReplicatedText)first.Contents.Object!;
         var at = first.Replica.Log.FrontierVersion;
         (payload, _) = writer.Write(TextPayloads.Insert(text.View(first.Contents.At(at)), 0, "Dear diary"), [], at, new byte[32]);

@@ -24,7 +24,7 @@ internal sealed class RuledDevice
         (Person, _secret, _random, Replica) = (person, secret, new(seed), MemoryReplica.Of(create));
         var keys = new Keyring(Sealed, secret);
         _contents = new(Sealed, keys) { WritingDevice = () => secret.Id };
-        _writer = new(Sealed, _contents, new(Sealed, keys, secret), secret);
+        _writer = new(Sealed, new(Sealed, keys, () => _contents), new(Sealed, keys, secret), secret);
     }
 
     public MemberSecret Person { get; }

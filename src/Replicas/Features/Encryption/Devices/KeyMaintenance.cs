@@ -82,7 +82,7 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
         {
             var handle = new ObjectHandle(objects, id);
             if (await handle.ApplyAsync(new LinkMessages.Tend(), cancel).ConfigureAwait(false) != id) return false;
-            if (await handle.FindSealerAsync(cancel).ConfigureAwait(false) is not { IsThisDevice: true, MayWrite: true, Unsealed: > 0 }) return true;
+            if (!await handle.HasSealBacklogAsync(cancel).ConfigureAwait(false)) return true;
             if (sealsNow && (await handle.ProgressAsync(cancel).ConfigureAwait(false)).IsSynced)
                 await handle.ApplyAsync(new SpaceMessages.Write(SpacePayloads.Seal), cancel).ConfigureAwait(false);
             // A loaded space seals by itself. Until it has, the next start must load it again.

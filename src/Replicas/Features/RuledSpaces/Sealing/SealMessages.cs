@@ -7,7 +7,7 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>The command and the query for the sealer of a space with rules. <see cref="SealRequests"/> passes them to <see cref="SealWriter"/>.</summary>
+/// <summary>The command and the queries for the sealer of a space with rules. <see cref="SealRequests"/> passes them to <see cref="SealWriter"/>.</summary>
 internal static class SealMessages
 {
     /// <summary>Command that makes a device the sealer.</summary>
@@ -26,6 +26,13 @@ internal static class SealMessages
     {
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at) => NoRules;
+    }
+
+    /// <summary>Query for whether this device is the sealer, may write, and has changes to seal. The response is a <see cref="bool"/>.</summary>
+    public sealed record HasBacklog : IObjectQuery
+    {
+        /// <inheritdoc/>
+        public object Answer(ReplicatedObject target, DagVersion at) => false;
     }
 
     private static readonly Reject NoRules = new(RejectCode.InvalidOperation, "only a space with rules has a sealer that can be appointed");

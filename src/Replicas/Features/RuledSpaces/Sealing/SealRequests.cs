@@ -25,8 +25,12 @@ internal sealed class SealRequests(LocalObject local) : ISealRequests
     }
 
     /// <inheritdoc/>
-    public object? Answer(IObjectQuery query, DagVersion version) =>
-        query is SealMessages.GetSealer ? SealWriter.Of(local)?.StatusAt(version) : null;
+    public object? Answer(IObjectQuery query, DagVersion version) => query switch
+    {
+        SealMessages.GetSealer => SealWriter.Of(local)?.StatusAt(version),
+        SealMessages.HasBacklog => SealWriter.IfNeeded(local)?.StatusAt(version) is { IsThisDevice: true, MayWrite: true, Unsealed: > 0 },
+        _ => null,
+    };
 
     private static readonly Reject NeedsLatest = new(RejectCode.InvalidOperation, "a seal must be based on all that is known, not on an earlier version");
 }

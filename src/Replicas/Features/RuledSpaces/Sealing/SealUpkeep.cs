@@ -24,13 +24,20 @@ namespace Hhs.Actors.Objects;
 /// <param name="carryOut">Carries out each effect.</param>
 internal sealed class SealUpkeep(LocalObject local, ObjectMachineSetup setup, Action<ObjectEffect> carryOut)
 {
-    private bool _isTypeKnown, _isArmed, _isAwaitingProgress, _isHeldBack;
+    private bool _isRuled, _isArmed, _isAwaitingProgress, _isHeldBack;
     private bool _isFirstToShare;   // True if the space had no other member before this load, so that there was nobody to sync with.
     private int _polls;
     private int _entriesAtLastSeal;
 
-    /// <summary>The decrypted contents, once they are known to be a space with rules. Otherwise null.</summary>
-    public RuledSpace? Space { get; private set; }
+    /// <summary>The decrypted space with rules, if it is open or its seals may contradict each other. Otherwise null.</summary>
+    public RuledSpace? Space
+    {
+        get
+        {
+            if (!_isRuled || SealOutline.Of(local.Members!) is { MayContradict: false }) return null;
+            return RuledSpace.Of(local.Members!.Contents);
+        }
+    }
 
     /// <summary>True if a seal may be due, so that the object must stay loaded.</summary>
     public bool IsPending => _isArmed || _isHeldBack;
@@ -38,7 +45,8 @@ internal sealed class SealUpkeep(LocalObject local, ObjectMachineSetup setup, Ac
     /// <summary>Arms the timer, if the object is a space with rules. Call it on a member's device, after loading and after each commit.</summary>
     public void Schedule()
     {
-        if (!IsRuled()) return;
+        _isRuled = local.Members?.TypeId == RuledSpaceType.Id;
+        if (!_isRuled) return;
         if (HasSynced) MarkSynced();
         else AwaitProgress();
         if (_isArmed) return;
@@ -78,7 +86,7 @@ internal sealed class SealUpkeep(LocalObject local, ObjectMachineSetup setup, Ac
     public void Run(bool mayWrite, Func<Entry, Judgement>? admit)
     {
         if (!_isArmed) return;
-        bool isDue = mayWrite && local.Replica.Log.Count > _entriesAtLastSeal && new SealWriter(local, Space!).IsDue;
+        bool isDue = mayWrite && local.Replica.Log.Count > _entriesAtLastSeal && SealWriter.IfNeeded(local) is { IsDue: true };
         (_isArmed, _isHeldBack) = (false, isDue && !HasSynced);
         if (isDue && !_isHeldBack) Seal(admit);
     }
@@ -89,9 +97,9 @@ internal sealed class SealUpkeep(LocalObject local, ObjectMachineSetup setup, Ac
     public void BeforeWrite(IReadOnlyList<IObjectCommand> commands, Func<Entry, Judgement>? admit)
     {
         if (local.Replica.Object is not SealedObject obj || !commands.Any(IsAdmission)) return;
-        if (SealWriter.Of(local) is not { } seals) return;
+        if (local.Members?.TypeId != RuledSpaceType.Id) return;
         _isFirstToShare |= !WasShared(obj);
-        if (!seals.IsDue) return;
+        if (SealWriter.IfNeeded(local) is not { IsDue: true }) return;
         if (HasSynced || _isFirstToShare) Seal(admit);
         else carryOut(new ObjectEffect.Warn("a new writer can get ahead of the changes that are not final yet. Sync first, so that this device seals them"));
     }
@@ -124,15 +132,6 @@ internal sealed class SealUpkeep(LocalObject local, ObjectMachineSetup setup, Ac
         if (_isAwaitingProgress) return;
         _isAwaitingProgress = true;
         carryOut(ObjectEffect.ReportProgress.Instance);
-    }
-
-    // Other private objects are decrypted only until their type is known.
-    private bool IsRuled()
-    {
-        if (_isTypeKnown) return Space is not null;
-        if (local.Members?.Contents is not { } contents) return false;
-        (_isTypeKnown, Space) = (true, RuledSpace.Of(contents));
-        return Space is not null;
     }
 
     /// <summary>The number of reports of an unfinished sync after which the sealer stops waiting. They take a minute.</summary>

@@ -23,7 +23,15 @@ internal sealed class SealWriter(LocalObject local, RuledSpace space)
     private readonly MemberView _members = local.Members!;
 
     /// <summary>Returns the writer for an object, or null if this device cannot read the object as a space with rules.</summary>
-    public static SealWriter? Of(LocalObject local) => RuledSpace.Of(local.Members?.Contents) is { } space ? new(local, space) : null;
+    public static SealWriter? Of(LocalObject local) =>
+        local.Members is { TypeId: RuledSpaceType.Id } members ? new(local, RuledSpace.Of(members.Contents)!) : null;
+
+    /// <summary>Like <see cref="Of"/>, but returns null instead of decrypting a space in which this device has nothing to seal.</summary>
+    public static SealWriter? IfNeeded(LocalObject local)
+    {
+        if (local.Members is not { TypeId: RuledSpaceType.Id } members) return null;
+        return SealOutline.Of(members) is { MayBeDue: false } ? null : Of(local);
+    }
 
     /// <summary>True if this device is the sealer, may seal now, and has a reason to.</summary>
     public bool IsDue => WhyNotSealer(out _) is null && space.UnsealedAt(Latest) > 0 && !HaveSealsAnsweredEachOther();

@@ -18,6 +18,11 @@ internal static class Sealing
     public static async Task<SealerStatus?> FindSealerAsync(this ObjectHandle handle, CancellationToken cancel = default) =>
         await HasRulesAsync(handle, cancel).ConfigureAwait(false) ? await handle.RootHandle.SealerAsync(cancel).ConfigureAwait(false) : null;
 
+    /// <summary>Returns true if the object is a space with rules in which this device has changes to seal.</summary>
+    public static async Task<bool> HasSealBacklogAsync(this ObjectHandle handle, CancellationToken cancel) =>
+        await HasRulesAsync(handle, cancel).ConfigureAwait(false)
+        && await handle.AskAsync<bool>(new SealMessages.HasBacklog(), null, cancel).ConfigureAwait(false);
+
     /// <summary>Makes a device the sealer, and returns the entry. It syncs first, because the seals that the appointment misses stop counting.</summary>
     /// <param name="space">The space.</param>
     /// <param name="words">The recovery phrase of an owner, or null for the phrase that is stored on this device.</param>

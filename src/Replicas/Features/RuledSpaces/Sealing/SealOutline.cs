@@ -1,0 +1,61 @@
+using Hhs.Actors.Private;
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Sealed;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>Tells from a few entries whether the seals of a space with rules are a reason to decrypt it. In case of doubt, they are.</summary>
+/// <param name="members">This device's view of the space.</param>
+/// <param name="outline">The outline of its contents.</param>
+internal sealed class SealOutline(MemberView members, ContentsOutline outline)
+{
+    /// <summary>Returns null if the contents are open, so that exact answers cost nothing more.</summary>
+    public static SealOutline? Of(MemberView members) => members.Outline is { } outline ? new(members, outline) : null;
+
+    /// <summary>False if this device was never appointed, or if its last seal covers all contents.</summary>
+    public bool MayBeDue
+    {
+        get
+        {
+            if (FindSealers() is not { } sealers) return true;
+            string[] own = [.. members.Keys.Select(key => key.Id).Intersect(sealers)];
+            return own.Length > 0 && !own.Any(HasSealedAll);
+        }
+    }
+
+    /// <summary>True if the latest contents of the keys that can seal are concurrent.</summary>
+    public bool MayContradict
+    {
+        get
+        {
+            if (FindSealers() is not { } sealers) return true;
+            var latest = sealers.Union(members.Sealed.Owners.Keys).SelectMany(outline.LatestContentsOf);
+            return Log.MinimalVersionOf(latest).Tips.Length > 1;
+        }
+    }
+
+    private DagLog Log => members.Sealed.Scope.Log;
+
+    // Returns all devices that were ever appointed, or null if too many entries can be appointments. Only an owner's own key appoints.
+    private string[]? FindSealers()
+    {
+        var obj = members.Sealed;
+        var byOwners = obj.Owners.Keys.SelectMany(owner => obj.EntriesTagged(Log.FrontierVersion, SealedTags.Author, owner));
+        int[] candidates = [.. byOwners.Where(outline.HasContent).Take(ContentsOutline.EntriesMax + 1)];
+        if (candidates.Length > ContentsOutline.EntriesMax) return null;
+        var operations = candidates.Select(entry => outline.ContentOf(entry)?["do"]).OfType<Literal.Map>();
+        return [obj.AuthorOf(0), .. operations.Select(operation => operation.Text("sealer")).OfType<string>()];
+    }
+
+    private bool HasSealedAll(string device)
+    {
+        if (outline.LatestContentsOf(device) is not [var last]) return false;
+        if (Log.EntriesBetween(Log.VersionOf(last), Log.FrontierVersion).Any(outline.HasContent)) return false;
+        return WholeSeal.Equals(outline.ContentOf(last));
+    }
+
+    // A seal that lists its heads covers only a part of its history.
+    private static readonly Literal.Map WholeSeal = Literal.Map.Of(("do", SpacePayloads.Seal));
+}
