@@ -75,6 +75,7 @@ internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
             new("efcore 2 20 0", TimeoutMinutes: 10),
             new("first-sync 20 1 --app --no-tenth", TimeoutMinutes: 10),
             new("crowd 3", TimeoutMinutes: 10),
+            new("group 30 0 app --alone --guests=3", TimeoutMinutes: 10),
             new("tab 10 1", TimeoutMinutes: 10),
             new("soak 1000 100 1000", TimeoutMinutes: 10),
         ]),

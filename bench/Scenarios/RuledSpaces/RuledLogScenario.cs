@@ -13,6 +13,8 @@ internal static class RuledLogScenario
     public static void Run(TextWriter output, int transactions, int members, int perSeal)
     {
         TownLog map = new(RecordPayloads.Create("posts"), members), space = new(RuledPayloads.Create("town", Town.Rules), members);
+        map.JoinAll();
+        space.JoinAll();
         for (int i = 0; i < transactions; i++)
         {
             map.Write(i % members, RecordPayloads.Set((ItemLayout.Field(Town.KeyOf(i), ""), PostOf(map, i % members, i))));
