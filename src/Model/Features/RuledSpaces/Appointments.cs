@@ -1,3 +1,4 @@
+using Hhs.Model.Packing;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Space;
 
@@ -38,6 +39,23 @@ internal sealed class Appointments(ObjectScope scope, EntryAuthors authors, Func
         return appointments.All(other => _log.Precedes(other, entry) || _log.Precedes(entry, other));
     }
 
+    public void Save(SnapshotWriter writer)
+    {
+        CatchUp();
+        writer.WriteInts([.. _plainSeals]);
+        writer.WriteInts([.. _appointed.Keys]);
+        foreach (string device in _appointed.Values) writer.WriteString(device);
+    }
+
+    public void Restore(SnapshotReader reader)
+    {
+        var seals = reader.ReadInts();
+        _plainSeals.EnsureCapacity(seals.Length);
+        foreach (int entry in seals) _plainSeals.Add(entry);
+        foreach (int entry in reader.ReadInts()) _appointed[entry] = reader.ReadString();
+        _indexed = _log.Count;
+    }
+
     private void CatchUp()
     {
         while (_indexed < _log.Count)
@@ -62,6 +80,7 @@ internal sealed class Appointments(ObjectScope scope, EntryAuthors authors, Func
 
     private string LatestAppointed(DagVersion at)
     {
+        if (_appointed.Count == 1) return _appointed[0];
         var latest = _log.MinimalVersionOf(_appointed.Keys.Where(entry => entry == 0 || _log.Includes(at, entry)));
         return _appointed[latest.Tips.ToArray().MinBy(rankOf)];
     }

@@ -9,6 +9,7 @@ internal sealed class EntryAuthors(DecryptedContents contents)
     private readonly SealedObject _outer = contents.Outer;
     private readonly Dictionary<string, RuleAuthor?> _byDevice = new(StringComparer.Ordinal);   // For entries that know all of _cachedJudge's version.
     private RightsJudge? _cachedJudge;
+    private (DagVersion? From, RightsJudge Judge) _latest;   // All entries under one seal are judged from the same version.
 
     /// <summary>The device that created the space.</summary>
     public string Founder => _outer.AuthorOf(0);
@@ -32,7 +33,8 @@ internal sealed class EntryAuthors(DecryptedContents contents)
     public RuleAuthor? Of(int entry, DagVersion from)
     {
         var at = _outer.Scope.Log.VersionOf(contents.OuterNumberOf(entry));
-        var (device, judge) = (DeviceOf(entry), _outer.JudgeFrom(contents.OuterVersionOf(from)));
+        if (_latest.From != from) _latest = (from, _outer.JudgeFrom(contents.OuterVersionOf(from)));
+        var (device, judge) = (DeviceOf(entry), _latest.Judge);
         if (!_outer.Scope.Log.Includes(at, judge.From)) return Find(device, at, judge);
 
         // The entry follows every change of rights that counts, as most do. So its author is that of the device's other such entries.

@@ -7,26 +7,74 @@ namespace Hhs.Model.Types.Ruled;
 /// <summary>The immutable items of one map of a ruled space.</summary>
 /// <remarks>
 /// Unlike a record, it stores whole items and merges nothing, because a merge could give an item that no rule has seen.
+/// The items of the last snapshot are in an <see cref="ItemTable"/>, and a tree holds the changes since then.
 /// Source: docs/protocol/ruled-spaces.md#operations.
 /// </remarks>
 internal sealed class ItemMap : MemberState
 {
-    private readonly ImmutableSortedDictionary<string, Literal.Map> _items;
+    private static readonly ImmutableSortedDictionary<string, RuledItem?> NoChanges =
+        ImmutableSortedDictionary.Create<string, RuledItem?>(StringComparer.Ordinal);
 
-    private ItemMap(ImmutableSortedDictionary<string, Literal.Map> items) => _items = items;
+    private readonly ItemTable _saved;
+    private readonly int _savedVersion;
+    private readonly ImmutableSortedDictionary<string, RuledItem?> _changes;   // Null hides a saved item.
 
-    public static readonly ItemMap Empty = new(ImmutableSortedDictionary.Create<string, Literal.Map>(StringComparer.Ordinal));
+    public ItemMap(ItemTable saved, int savedVersion, int count, ImmutableSortedDictionary<string, RuledItem?>? changes = null) =>
+        (_saved, _savedVersion, Count, _changes) = (saved, savedVersion, count, changes ?? NoChanges);
 
-    public int Count => _items.Count;
+    public static readonly ItemMap Empty = new(ItemTable.Empty, 0, 0);
+
+    public int Count { get; }
 
     /// <summary>Returns the item with a key, or null if there is none. An item has no property whose value is null.</summary>
-    public Literal.Map? this[string key] => _items.TryGetValue(key, out var item) ? item : null;
+    public Literal.Map? this[string key] => Find(key)?.Value;
 
     /// <summary>The items, in ordinal order of their keys.</summary>
-    public IEnumerable<KeyValuePair<string, Literal.Map>> Items => _items;
+    public IEnumerable<KeyValuePair<string, Literal.Map>> Items => ToSorted().Select(item => KeyValuePair.Create(item.Key, item.Value));
+
+    public RuledItem? Find(string key) => _changes.TryGetValue(key, out var item) ? item : _saved.Find(key, _savedVersion);
+
+    /// <summary>Returns the items in ordinal order of their keys, without parsing them.</summary>
+    public RuledItem[] ToSorted()
+    {
+        var saved = _saved.ItemsOf(_savedVersion);
+        if (_changes.IsEmpty) return saved;
+        var all = new RuledItem[Count];
+        int next = 0, count = 0;
+        foreach (var (key, item) in _changes)
+        {
+            while (next < saved.Length && string.CompareOrdinal(saved[next].Key, key) < 0) all[count++] = saved[next++];
+            if (next < saved.Length && saved[next].Key == key) next++;
+            if (item is not null) all[count++] = item;
+        }
+        saved.AsSpan(next).CopyTo(all.AsSpan(count));
+        return all;
+    }
+
+    /// <summary>Compares all items with those of another map, and returns the keys that differ, in ordinal order.</summary>
+    public List<string> KeysDifferingFrom(ItemMap other)
+    {
+        List<string> keys = [];
+        var others = other.ToSorted();
+        int next = 0;
+        foreach (var item in ToSorted())
+        {
+            while (next < others.Length && string.CompareOrdinal(others[next].Key, item.Key) < 0) keys.Add(others[next++].Key);
+            var counterpart = next < others.Length && others[next].Key == item.Key ? others[next++] : null;
+            if (!RuledItem.AreEqual(item, counterpart)) keys.Add(item.Key);
+        }
+        keys.AddRange(others.Skip(next).Select(item => item.Key));
+        return keys;
+    }
 
     /// <summary>Returns a map in which the key has the given item, or has no item if that is null.</summary>
-    public ItemMap With(string key, Literal.Map? item) => new(item is null ? _items.Remove(key) : _items.SetItem(key, item));
+    public ItemMap With(string key, Literal.Map? item)
+    {
+        int others = Find(key) is null ? Count : Count - 1;
+        if (item is not null) return new(_saved, _savedVersion, others + 1, _changes.SetItem(key, new(key, item)));
+        bool isSaved = _saved.Find(key, _savedVersion) is not null;
+        return new(_saved, _savedVersion, others, isSaved ? _changes.SetItem(key, null) : _changes.Remove(key));
+    }
 
     /// <inheritdoc/>
     public override Reject? Check(Literal.Map operation) => RuledFormats.CheckOperation(operation);

@@ -7,29 +7,46 @@ namespace Hhs.Model.Types.Ruled;
 /// <summary>Parses the payloads of a space with rules. The result depends only on the payload and its history, and never on the rules.</summary>
 internal sealed class RuledEntryReader(ObjectScope scope, MapNames maps)
 {
-    private readonly Dictionary<int, SpaceEntry> _recent = [];
+    private readonly Dictionary<int, Parsed> _recent = [];
+
+    /// <summary>The JSON of the payloads that <see cref="KeepTexts"/> has chosen.</summary>
+    public EntryBytesCache Texts { get; } = new();
 
     /// <summary>Returns the parsed entry with the given number.</summary>
     public SpaceEntry EntryAt(int number)
     {
-        if (_recent.TryGetValue(number, out var known)) return known;
+        if (_recent.TryGetValue(number, out var known)) return known.Entry;
         if (number == 0) return new SpaceEntry.Create();
         if (IsRevocation(number)) return new RuledEntry.Revocation();
-        var entry = Read(scope.PayloadOf(number), scope.Log.VersionOf(number), out var why) ?? throw new UnreachableException(why.ToString());
-        Cache(number, entry);
+        var payload = PayloadOf(number);
+        var entry = Read(payload, scope.Log.VersionOf(number), out var why) ?? throw new UnreachableException(why.ToString());
+        Cache(number, payload, entry);
         return entry;
     }
 
-    /// <summary>The number of parsed entries in the cache. Any other entry has to be decrypted again.</summary>
-    public int CachedCount => _recent.Count;
-
-    public void Cache(int number, SpaceEntry entry)
+    public Literal.Map PayloadOf(int number)
     {
-        if (_recent.Count >= RecentMax) _recent.Clear();
-        _recent[number] = entry;
+        if (_recent.TryGetValue(number, out var known)) return known.Payload;
+        return Texts.Find(number) is { } text ? (Literal.Map)LiteralReader.ReadTrusted(text) : scope.PayloadOf(number);
     }
 
-    public void ClearCache() => _recent.Clear();
+    public void Cache(int number, Literal.Map payload, SpaceEntry entry)
+    {
+        if (_recent.Count >= RecentMax)
+        {
+            int median = _recent.Keys.Order().ElementAt(RecentMax / 2);
+            Evict(other => other < median);
+        }
+        _recent[number] = new(payload, entry);
+    }
+
+    public void Evict(Func<int, bool> isObsolete)
+    {
+        foreach (int number in _recent.Keys.Where(isObsolete)) _recent.Remove(number);
+    }
+
+    /// <summary>Keeps the payloads of these entries as texts, so that they need no further decryption. The most useful come first.</summary>
+    public void KeepTexts(IEnumerable<int> entries) => Texts.Keep(entries, entry => JsonText.Write(PayloadOf(entry)));
 
     public bool IsRevocation(int entry) => scope.Log.TagsOf(entry).Contains(RevocationTag);
 
@@ -94,7 +111,9 @@ internal sealed class RuledEntryReader(ObjectScope scope, MapNames maps)
     /// <summary>The index tag of each transaction.</summary>
     public static readonly Tag TransactionTag = new("transact", "t");
 
-    private static readonly Tag RevocationTag = new(ObjectScope.ExternalPermissionsKey, "t");
+    public static readonly Tag RevocationTag = new(ObjectScope.ExternalPermissionsKey, "t");
 
-    private const int RecentMax = 4096;
+    public const int RecentMax = 4096;
+
+    private sealed record Parsed(Literal.Map Payload, SpaceEntry Entry);
 }

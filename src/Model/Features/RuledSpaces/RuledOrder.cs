@@ -26,22 +26,29 @@ internal sealed class RuledOrder
 
     public Appointments Appointments { get; }
 
+    /// <summary>The number of times that an entry was judged, as a measure of work.</summary>
+    public long JudgedCount { get; private set; }
+
     public Settler<SpaceState> SettlerAt(DagVersion at)
     {
         int[] appointments = Appointments.In(at);
         int index = _settlers.FindLastIndex(known => known.Appointments.AsSpan().SequenceEqual(appointments));
-        var settler = index >= 0 ? _settlers[index].Settler : new(_scope.Log, new SettlingRules(this, appointments));
+        var settler = index >= 0 ? _settlers[index].Settler : new(_scope.Log, new SettlingRules(this, appointments)) { States = { ThinsCheckpoints = true } };
         if (index >= 0) _settlers.RemoveAt(index);
         else if (_settlers.Count == SettlersMax) _settlers.RemoveAt(0);
         _settlers.Add((appointments, settler));
         return settler;
     }
 
+    /// <summary>Drops the settlers of other sets of appointments, with their states.</summary>
+    public void KeepOnly(Settler<SpaceState> settler) => _settlers.RemoveAll(known => known.Settler != settler);
+
     // Revocations come first, so that an entry which knows one is not delayed by it.
     private Rank RankOf(int entry) => Rank.Of(_reader.IsRevocation(entry) ? 0 : 1, _scope.Id, _scope.Log.HashOf(entry));
 
     private (SettledVerdict Verdict, SpaceState After) Settle(int number, int place, SpaceState? before, DagVersion from)
     {
+        JudgedCount++;
         if (before is null) return (SettledVerdict.Live, _first);
         if (!HasContents(number)) return (SettledVerdict.Live, before);
         var author = _authors.Of(number, from);
@@ -50,7 +57,12 @@ internal sealed class RuledOrder
     }
 
     /// <summary>Returns true if an entry can change the state. Seals, revocations and the first entry cannot.</summary>
-    public bool HasContents(int entry) => entry > 0 && !_reader.IsRevocation(entry) && !_scope.Log.TagsOf(entry).Contains(ReplicatedSpace.SealTag);
+    public bool HasContents(int entry)
+    {
+        if (entry == 0) return false;
+        var tags = _scope.Log.TagsOf(entry);
+        return tags.Count == 0 || (tags[0] != ReplicatedSpace.SealTag && tags[0] != RuledEntryReader.RevocationTag);
+    }
 
     private sealed class SettlingRules(RuledOrder order, int[] appointments) : ISettlingRules<SpaceState>
     {
@@ -69,7 +81,7 @@ internal sealed class RuledOrder
             [.. _log.EntriesBetween(one, other, Revocations), .. _log.EntriesBetween(other, one, Revocations)];
     }
 
-    private static readonly TagFilter Revocations = TagFilter.OfKeys(ObjectScope.ExternalPermissionsKey);
+    private static readonly TagFilter Revocations = TagFilter.Of(RuledEntryReader.RevocationTag);
 
     private const int SettlersMax = 3;
 }

@@ -1,4 +1,5 @@
 using Hhs.Model.Identity;
+using Hhs.Model.Packing;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
@@ -22,7 +23,9 @@ internal sealed class RuledSpace : ISpaceFormat
     private readonly EntryAuthors _authors;
     private readonly EntryJudge _judge;
     private readonly RuledOrder _order;
+    private readonly RuledSnapshot _snapshot;
     private (Literal.Map? Payload, SpaceEntry? Entry) _lastChecked;
+    private int _backlogCount;   // The entries that were appended since SettleSealedBacklog last judged any.
 
     public RuledSpace(ObjectScope scope, RuleBook firstRules)
     {
@@ -33,12 +36,16 @@ internal sealed class RuledSpace : ISpaceFormat
         _order = new(scope, _reader, _authors, _judge, firstRules);
         Create = SpaceCreate.WithRules(_authors.Founder);
         Space = new(scope, this);
+        Review = new(this, _order);
+        _snapshot = new(this, _order, _reader, new(_maps, firstRules));
     }
 
     /// <summary>Returns null if the object is no space with rules.</summary>
     public static RuledSpace? Of(ReplicatedObject? target) => (target as ReplicatedSpace)?.Format as RuledSpace;
 
     public ReplicatedSpace Space { get; }
+
+    public ReviewCache Review { get; }
 
     /// <inheritdoc cref="EntryAuthors.Own"/>
     public RuleAuthor? OwnAuthor => _authors.Own;
@@ -48,15 +55,18 @@ internal sealed class RuledSpace : ISpaceFormat
     /// <summary>Returns the items of a map, or null if no rules have declared it.</summary>
     public ItemMap? MapAt(string name, DagVersion at) => ItemsOf(name, Space.Settle(at));
 
-    /// <summary>Returns the keys of the items of a map that differ between two versions. It reads only the entries whose places differ.</summary>
-    public IReadOnlyList<string> ChangedKeys(string name, DagVersion before, DagVersion after)
+    /// <summary>Returns the keys of the items of a map that differ between two versions, in ordinal order.</summary>
+    public IReadOnlyList<string> ChangedKeys(string name, DagVersion before, DagVersion after) => ChangedKeys(name, Space.Settle(before), Space.Settle(after));
+
+    /// <inheritdoc cref="ChangedKeys(string, DagVersion, DagVersion)"/>
+    public IReadOnlyList<string> ChangedKeys(string name, Settlement start, Settlement end)
     {
-        var (start, end) = (Space.Settle(before), Space.Settle(after));
         var (old, now) = (ItemsOf(name, start) ?? ItemMap.Empty, ItemsOf(name, end) ?? ItemMap.Empty);
         if (old == now) return [];
-        if (old.Count == 0 || now.Count == 0) return [.. old.Items.Concat(now.Items).Select(item => item.Key)];
+        // Entries that have left the cache would have to be decrypted again, which costs more than comparing all items.
+        if (old.Count == 0 || now.Count == 0 || Math.Abs(end.Last!.Place - start.Last!.Place) > RetainedEntries) return now.KeysDifferingFrom(old);
         var written = end.DivergingOperations(start)[_maps[name].Entry].Select(RuledPayloads.KeyOf);
-        return [.. written.Distinct().Where(key => !Equals(old[key], now[key])).Order(StringComparer.Ordinal)];
+        return [.. written.Distinct().Where(key => !RuledItem.AreEqual(old.Find(key), now.Find(key))).Order(StringComparer.Ordinal)];
     }
 
     /// <summary>Returns the part of a version whose verdicts are final.</summary>
@@ -77,6 +87,14 @@ internal sealed class RuledSpace : ISpaceFormat
     public SpaceAuthority? Authority => null;
 
     public SpaceEntry EntryAt(int number) => _reader.EntryAt(number);
+
+    public Literal.Map PayloadOf(int entry) => _reader.PayloadOf(entry);
+
+    public IEnumerable<int> NotLiveAt(int entry) => Review.NotLiveAt(entry);
+
+    public void SaveSnapshot(SnapshotWriter writer) => _snapshot.Save(writer);
+
+    public void RestoreSnapshot(SnapshotReader reader) => _snapshot.Restore(reader);
 
     public string AuthorOf(int entry) => _authors.PersonOf(entry);
 
@@ -119,7 +137,7 @@ internal sealed class RuledSpace : ISpaceFormat
     {
         SettleSealedBacklog();
         // The entry is appended next. Its parsed form is kept, because decrypting it again costs more than judging it.
-        if (ReferenceEquals(_lastChecked.Payload, payload)) _reader.Cache(_scope.Log.Count, _lastChecked.Entry!);
+        if (ReferenceEquals(_lastChecked.Payload, payload)) _reader.Cache(_scope.Log.Count, payload, _lastChecked.Entry!);
         return TagsOf(payload);
     }
 
@@ -130,10 +148,12 @@ internal sealed class RuledSpace : ISpaceFormat
     private void SettleSealedBacklog()
     {
         int last = _scope.Log.Count - 1;
-        if (_reader.CachedCount < BacklogEntriesMin || _order.HasContents(last)) return;
+        if (_backlogCount++ < BacklogEntriesMin || _order.HasContents(last)) return;
         if (!_order.Appointments.IsSeal(last, _order.Appointments.In(_scope.Log.FrontierVersion))) return;
-        Space.Settle(_scope.Log.VersionOf(last));
-        _reader.ClearCache();
+        var settled = Space.Settle(_scope.Log.VersionOf(last));
+        _reader.KeepTexts(Review.Prepare(settled));
+        _reader.Evict(entry => entry < last - RetainedEntries && _scope.Log.Precedes(entry, last));
+        _backlogCount = 0;
     }
 
     private IEnumerable<Tag> TagsOf(Literal.Map payload) => payload.Text("action") switch
@@ -159,4 +179,5 @@ internal sealed class RuledSpace : ISpaceFormat
     };
 
     private const int BacklogEntriesMin = 1024;
+    private const int RetainedEntries = 512;   // The latest entries stay cached, because concurrent ones are based on them.
 }

@@ -17,13 +17,13 @@ internal sealed class Explainer(ReplicatedSpace space, Settlement settlement)
     public Explanation Explain(Settled<SpaceState> node)
     {
         var entry = _format.EntryAt(node.Entry);
-        var payload = space.Scope.PayloadOf(node.Entry);
+        var payload = _format.PayloadOf(node.Entry);
         var resolved = entry is SpaceEntry.Resolve { Transaction: var number } ? number : (int?)null;
         var transaction = (resolved is { } t ? _format.EntryAt(t) : entry) as SpaceEntry.Transact;
         string action = payload.Text("action") ?? "revoke";   // In a private object, an entry that takes a right away has no contents.
         var explanation = new Explanation(_log.HashOf(node.Entry), action, _format.AuthorOf(node.Entry), node.Verdict, settlement.IsFinal(node.Entry))
         {
-            Require = (space.Scope.PayloadOf(resolved ?? node.Entry)["require"] as Literal.Array)?.Items.ToArray() ?? [],
+            Require = (_format.PayloadOf(resolved ?? node.Entry)["require"] as Literal.Array)?.Items.ToArray() ?? [],
             Operations = entry is SpaceEntry.Resolve { IsRetried: false } ? [] : OperationsOf(entry).ToArray(),
             Transaction = resolved is { } of ? _log.HashOf(of) : null,
         };
@@ -63,7 +63,7 @@ internal sealed class Explainer(ReplicatedSpace space, Settlement settlement)
             }
         }
         var touches = Touching(members);
-        foreach (int entry in space.Settle(own).State.NotLive)
+        foreach (int entry in _format.NotLiveAt(node.Entry))
         {
             if (entry != node.Entry && touches(entry)) yield return entry;
         }

@@ -1,3 +1,4 @@
+using Hhs.Model.Packing;
 using Hhs.Model.Settling;
 
 namespace Hhs.Model.Types.Space;
@@ -44,4 +45,19 @@ internal interface ISpaceFormat
 
     /// <summary>Returns the payload to append on top of a version.</summary>
     Literal.Map Sign(Literal.Map payload, DagVersion at, Identity.SecretKey author);
+
+    Literal.Map PayloadOf(int entry);
+
+    /// <summary>Returns the entries that are rolled back in the version whose only head is the given entry.</summary>
+    IEnumerable<int> NotLiveAt(int entry);
+
+    /// <inheritdoc cref="ReplicatedObject.SaveSnapshot"/>
+    void SaveSnapshot(SnapshotWriter writer)
+    {
+    }
+
+    /// <inheritdoc cref="ReplicatedObject.RestoreSnapshot"/>
+    void RestoreSnapshot(SnapshotReader reader)
+    {
+    }
 }

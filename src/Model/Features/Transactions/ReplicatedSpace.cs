@@ -1,4 +1,5 @@
 using Hhs.Model.Identity;
+using Hhs.Model.Packing;
 using Hhs.Model.Settling;
 using Hhs.Model.States;
 using Hhs.Model.Types.Authority;
@@ -159,6 +160,10 @@ public sealed class ReplicatedSpace : ReplicatedObject
         var settled = Settle(at);
         return SpaceStateCollections.Of(this, settled, before => settled.DivergingOperations(Settle(before)));
     }
+
+    internal override void SaveSnapshot(SnapshotWriter writer) => Format.SaveSnapshot(writer);
+
+    internal override void RestoreSnapshot(SnapshotReader reader) => Format.RestoreSnapshot(reader);
 
     /// <summary>Adds a nonce and a signature, and returns the payload to append on top of a version.</summary>
     public Literal.Map Sign(Literal.Map payload, DagVersion at, SecretKey author) => Format.Sign(payload, at, author);

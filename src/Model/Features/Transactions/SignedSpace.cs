@@ -32,6 +32,10 @@ internal sealed class SignedSpace : ISpaceFormat
 
     public SpaceEntry EntryAt(int number) => _reader.EntryAt(number);
 
+    public Literal.Map PayloadOf(int entry) => _scope.PayloadOf(entry);
+
+    public IEnumerable<int> NotLiveAt(int entry) => _settler.StateOf(_settler.At(_scope.Log.VersionOf(entry))!).NotLive;
+
     public string AuthorOf(int entry) => EntryAt(entry).Author;
 
     public MemberDefinition MemberAt(int number) => ((SpaceEntry.Member)EntryAt(number)).Definition;

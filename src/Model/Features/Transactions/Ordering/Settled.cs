@@ -8,7 +8,7 @@ namespace Hhs.Model.Settling;
 /// <typeparam name="TState">The state that entries are applied to.</typeparam>
 [EditorBrowsable(Never)] public sealed class Settled<TState> where TState : class
 {
-    internal Settled(Settled<TState>? before, int entry, bool isSeal, DagVersion authority, SettledVerdict verdict, TState state)
+    internal Settled(Settled<TState>? before, int entry, bool isSeal, DagVersion authority, SettledVerdict verdict, TState? state)
     {
         (Before, Entry, Authority, Verdict, CachedState) = (before, entry, authority, verdict, state);
         Place = before is null ? 0 : before.Place + 1;
@@ -36,7 +36,7 @@ namespace Hhs.Model.Settling;
     /// <summary>The cached state after this entry. Null if it was dropped, and must be recomputed from a nearby earlier node.</summary>
     internal TState? CachedState { get; set; }
 
-    /// <summary>True for every 64th node, which keeps its cached state permanently.</summary>
+    /// <summary>True for every 64th node, which keeps its cached state longer than the others.</summary>
     internal bool IsCheckpoint => Place % CheckpointInterval == 0;
 
     internal const int CheckpointInterval = 64;

@@ -10,7 +10,7 @@ internal static class SettledOrder
     /// <param name="rankOf">Returns the rank of an entry.</param>
     public static List<int> Sort(DagLog log, IReadOnlyList<int> entries, Func<int, Rank> rankOf)
     {
-        if (entries.Count < 2) return [.. entries];
+        if (IsChain(log, entries)) return [.. entries];
         HashSet<int> merges = [];
         foreach (int entry in entries)
         {
@@ -19,6 +19,15 @@ internal static class SettledOrder
         if (merges.Count == 0) return SortLinks(log, entries, rankOf);
         // A shared merge is taken as early as possible, so that an entry on it waits only for its predecessors.
         return SortLinks(log, [.. entries, .. merges], link => link < 0 ? BeforeAll : rankOf(link)).FindAll(link => link >= 0);
+    }
+
+    private static bool IsChain(DagLog log, IReadOnlyList<int> entries)
+    {
+        for (int i = 1; i < entries.Count; i++)
+        {
+            if (!log.LinksOf(entries[i]).Contains(entries[i - 1])) return false;
+        }
+        return true;
     }
 
     private static List<int> SortLinks(DagLog log, IReadOnlyList<int> entries, Func<int, Rank> rankOf)
@@ -37,17 +46,23 @@ internal static class SettledOrder
             }
         }
         var ready = new PriorityQueue<int, Rank>();
+        List<int> unranked = [];
         for (int i = 0; i < entries.Count; i++)
         {
-            if (pendingCount[i] == 0) ready.Enqueue(i, rankOf(entries[i]));
+            if (pendingCount[i] == 0) unranked.Add(i);
         }
         var order = new List<int>(entries.Count);
-        while (ready.TryDequeue(out int next, out _))
+        while (ready.Count + unranked.Count > 0)
         {
+            // A rank costs a hash, and an entry without a rival needs none.
+            bool hasRivals = ready.Count + unranked.Count > 1;
+            foreach (int i in unranked) ready.Enqueue(i, hasRivals ? rankOf(entries[i]) : default);
+            unranked.Clear();
+            int next = ready.Dequeue();
             order.Add(entries[next]);
             foreach (int successor in successors[next] ?? [])
             {
-                if (--pendingCount[successor] == 0) ready.Enqueue(successor, rankOf(entries[successor]));
+                if (--pendingCount[successor] == 0) unranked.Add(successor);
             }
         }
         return order;

@@ -1,3 +1,6 @@
+using System.Runtime.InteropServices;
+using Hhs.Model.Packing;
+
 namespace Hhs.Model.Settling;
 
 /// <summary>Settles a version of a log: puts its entries into one total order, and decides for each whether it is applied or rolled back.</summary>
@@ -15,10 +18,11 @@ namespace Hhs.Model.Settling;
 {
     // For each entry number, the cached total order of the version that consists of that entry and its history. Null if it is not computed yet.
     private readonly List<Settled<TState>?> _orderByEntry = [];
-    private readonly List<long> _historySizes = [];
+    private readonly List<int> _historySizes = [];
     private readonly List<(DagVersion Version, Settled<TState> Last)> _recent = [];
-    private readonly Queue<Settled<TState>> _withState = new();   // The nodes between checkpoints that cache their state, oldest first.
     private long _nodesSinceTrim;
+
+    internal StateCache<TState> States { get; } = new();
 
     /// <summary>Computes the total order of a version's entries as a linked list, and returns its last node. Returns null for the empty version.</summary>
     public Settled<TState>? At(DagVersion version)
@@ -35,28 +39,78 @@ namespace Hhs.Model.Settling;
             _recent.Insert(0, found);
             return found.Last;
         }
-        if (_nodesSinceTrim > CachedStatesMax + ((long)NodesPerEntryMax * log.Count)) TrimOrders();
+        if (_nodesSinceTrim > StateCache<TState>.RecentMax + ((long)NodesPerEntryMax * log.Count))
+            KeepOnlyPrefixesOf(_recent.Select(recent => recent.Last).MaxBy(node => node.Place));
         var last = Extend(NearestBelow(version), version);
-        if (_recent.Count == RecentMax) _recent.RemoveAt(RecentMax - 1);
-        _recent.Insert(0, (version, last));
+        AddRecent(version, last);
         return last;
     }
 
-    /// <summary>
-    /// Returns the state after a node. States are cached for recent nodes and for every 64th node, and the others are recomputed from the
-    /// nearest cached state.
-    /// </summary>
+    /// <summary>Returns the state after a node. If it is not cached, it is recomputed from the nearest cached state.</summary>
     public TState StateOf(Settled<TState> settled)
     {
-        if (settled.CachedState is { } cached) return cached;
+        if (States.Find(settled) is { } cached) return cached;
         var since = new Stack<Settled<TState>>();
         var node = settled;
-        for (; node.CachedState is null; node = node.Before!) since.Push(node);
-        var state = node.CachedState;
-        while (since.TryPop(out var next)) state = rules.Settle(next.Entry, next.Place, state, next.Authority).After;
-        settled.CachedState = state;
-        TrackCachedState(settled);
-        return state;
+        for (; node is not null && !States.Has(node); node = node.Before) since.Push(node);
+        var state = node is null ? null : States.Find(node);
+        while (since.TryPop(out var next))
+        {
+            state = rules.Settle(next.Entry, next.Place, state, next.Authority).After;
+            if (next.IsCheckpoint || next == settled) States.AddRecent(next, state);
+        }
+        return state!;
+    }
+
+    /// <summary>Writes the order of the whole log, which ends with <paramref name="last"/>. Later orders build on its nodes.</summary>
+    internal void Save(SnapshotWriter writer, Settled<TState> last)
+    {
+        writer.WriteInts(CollectionsMarshal.AsSpan(_historySizes));
+        SavedOrder.Write(writer, last);
+        writer.WriteInts(PlacesThatEndOwnHistory(last));
+        KeepOnlyPrefixesOf(last);
+        ContinueFrom(last);
+    }
+
+    /// <summary>Gives a new settler the order that <see cref="Save"/> wrote, and returns its nodes by place.</summary>
+    internal Settled<TState>[] Restore(SnapshotReader reader)
+    {
+        var historySizes = reader.ReadInts();
+        var nodes = SavedOrder.Read<TState>(reader, log, historySizes);
+        _historySizes.AddRange(historySizes);
+        CollectionsMarshal.SetCount(_orderByEntry, nodes.Length);
+        foreach (int place in reader.ReadInts()) _orderByEntry[nodes[place].Entry] = nodes[place];
+        ContinueFrom(nodes[^1]);
+        return nodes;
+    }
+
+    // Finds the nodes that a replay would put into _orderByEntry. A node's authority then reaches to the next seal.
+    private int[] PlacesThatEndOwnHistory(Settled<TState> last)
+    {
+        var barriers = rules.BarriersBetween(DagVersion.Empty, log.FrontierVersion).ToHashSet();
+        List<int> places = [];
+        bool isBeforeBarrier = false;
+        for (var node = last; node is not null; node = node.Before)
+        {
+            if (node.Seal == node) isBeforeBarrier = false;
+            if (!isBeforeBarrier && HasOnlyOwnHistory(node)) places.Add(node.Place);
+            isBeforeBarrier |= barriers.Contains(node.Entry);
+        }
+        return [.. places];
+    }
+
+    private bool HasOnlyOwnHistory(Settled<TState> node) => _historySizes[node.Entry] == node.Place + 1;
+
+    private void ContinueFrom(Settled<TState> last)
+    {
+        if (last.Seal is { } seal && seal != last) AddRecent(seal.Authority, seal);
+        AddRecent(log.FrontierVersion, last);
+    }
+
+    private void AddRecent(DagVersion version, Settled<TState> last)
+    {
+        if (_recent.Count == RecentMax) _recent.RemoveAt(RecentMax - 1);
+        _recent.Insert(0, (version, last));
     }
 
     private void CatchUp()
@@ -68,22 +122,22 @@ namespace Hhs.Model.Settling;
         }
     }
 
-    private long CountHistory(int entry)
+    private int CountHistory(int entry)
     {
         var links = log.LinksOf(entry);
         if (links is [>= 0 and var only]) return _historySizes[only] + 1;
         bool isSibling = entry > 0 && links.SequenceEqual(log.LinksOf(entry - 1));
-        return isSibling ? _historySizes[entry - 1] : log.HistorySizeOf(entry);
+        return isSibling ? _historySizes[entry - 1] : (int)log.HistorySizeOf(entry);
     }
 
     // Each merge of long branches has an order of its own, so keeping all orders would take memory that grows with the square of the log.
-    // The orders that are prefixes of the longest recent one stay, because they need no further nodes.
-    private void TrimOrders()
+    // The orders that are prefixes of the given one stay, because they need no further nodes.
+    private void KeepOnlyPrefixesOf(Settled<TState>? last)
     {
         var kept = new List<Settled<TState>>();
-        for (var node = _recent.Select(recent => recent.Last).MaxBy(last => last.Place); node is not null; node = node.Before)
+        for (var node = last; node is not null; node = node.Before)
         {
-            if (_orderByEntry[node.Entry] == node) kept.Add(node);
+            if (_orderByEntry[node.Entry] == node || (node.Seal == node && HasOnlyOwnHistory(node))) kept.Add(node);
         }
         for (int entry = 0; entry < _orderByEntry.Count; entry++) _orderByEntry[entry] = null;
         foreach (var node in kept) _orderByEntry[node.Entry] = node;
@@ -141,18 +195,16 @@ namespace Hhs.Model.Settling;
         _nodesSinceTrim++;
         // The list built so far may also be the order of a smaller version: this entry with its history. If so, cache it for that version.
         // The list must contain no other entries, and `authority` must contain no additional entry that takes a right away.
-        if (_orderByEntry[entry] is null && _historySizes[entry] == place + 1 && !rules.BarriersBetween(log.VersionOf(entry), authority).Any())
-            _orderByEntry[entry] = settled;
-        if (!settled.IsCheckpoint) TrackCachedState(settled);
+        if (_orderByEntry[entry] is null && HasOnlyOwnHistory(settled) && KnowsAllBarriers(settled)) _orderByEntry[entry] = settled;
+        States.Add(settled);
         return settled;
     }
 
-    // Drops the oldest cached state, because states are large and old states are rarely needed.
-    // The limit covers all orders together, since each concurrent entry leaves an order of its own behind.
-    private void TrackCachedState(Settled<TState> node)
+    private bool KnowsAllBarriers(Settled<TState> node)
     {
-        _withState.Enqueue(node);
-        if (_withState.Count > CachedStatesMax) _withState.Dequeue().CachedState = null;
+        // The previous entry is an ancestor. If that one knows all barriers of the same authority, no search is needed.
+        if (node.Before is { } before && before.Authority == node.Authority && _orderByEntry[before.Entry] == before) return true;
+        return !rules.BarriersBetween(log.VersionOf(node.Entry), node.Authority).Any();
     }
 
     // Returns the last node of the existing order that keeps its position when the `added` entries are inserted.
@@ -243,7 +295,6 @@ namespace Hhs.Model.Settling;
         }
     }
 
-    private const int CachedStatesMax = 2048;
     private const int NodesPerEntryMax = 8;
     private const int RecentMax = 8;
     private const int StepsDownMax = 4096;

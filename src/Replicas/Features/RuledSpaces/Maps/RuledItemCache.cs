@@ -1,14 +1,14 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Hhs.Model.Dag;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Collections;
 
 /// <summary>The indexes of one map of a ruled space, and the JSON texts that they are built from.</summary>
 /// <remarks>
-/// Only indexed queries use it, because the space itself holds the whole items. It moves between versions by the keys that differ, so a
+/// Only indexed queries use it, and it shares the texts with the space. It moves between versions by the keys that differ, so a
 /// rollback costs as much as a write. It lives as long as the space is in memory, and only the code that owns the space uses it.
 /// </remarks>
 internal sealed class RuledItemCache : IItemTexts
@@ -17,7 +17,7 @@ internal sealed class RuledItemCache : IItemTexts
 
     private readonly Dictionary<string, CachedItem> _items = new(StringComparer.Ordinal);   // Every key that the cache has seen.
     private readonly MapIndexes _indexes;
-    private DagVersion _at = DagVersion.Empty;
+    private Settlement? _at;   // It holds its state, which the space may have dropped by the next query.
 
     private RuledItemCache() => _indexes = new(this, _items);
 
@@ -46,15 +46,27 @@ internal sealed class RuledItemCache : IItemTexts
 
     private void MoveTo(RuledSpace space, string map, DagVersion at)
     {
-        if (at.Tips.SequenceEqual(_at.Tips)) return;
-        _indexes.BeginMove(_at);
-        var now = space.MapAt(map, at) ?? ItemMap.Empty;
-        foreach (string key in space.ChangedKeys(map, _at, at))
+        if (_at is null) Fill(space.MapAt(map, at) ?? ItemMap.Empty);
+        else if (at.Tips.SequenceEqual(_at.Version.Tips)) return;
+        else Update(space, map, _at, at);
+        _at = space.Space.Settle(at);
+    }
+
+    private void Fill(ItemMap items)
+    {
+        _items.EnsureCapacity(items.Count);
+        foreach (var item in items.ToSorted()) _items.Add(item.Key, new(item.Key) { Text = item.Text });
+    }
+
+    private void Update(RuledSpace space, string map, Settlement from, DagVersion to)
+    {
+        _indexes.BeginMove(from.Version);
+        var now = space.MapAt(map, to) ?? ItemMap.Empty;
+        foreach (string key in space.ChangedKeys(map, from, space.Space.Settle(to)))
         {
             var cached = CollectionsMarshal.GetValueRefOrAddDefault(_items, key, out _) ??= new(key);
             if (_indexes.Count > 0) _indexes.Outdate(key, cached.Text);
-            cached.Text = now[key] is { } item ? JsonText.Write(item) : [];
+            cached.Text = now.Find(key)?.Text ?? [];
         }
-        _at = at;
     }
 }

@@ -35,9 +35,8 @@ internal static class ReviewMessages
             var written = new List<Written>();
             foreach (var map in account.Operations.GroupBy(done => done.Member.Name, done => done.Payload))
             {
-                bool readsItems = map.Any(operation => operation.Text("action") is "update" or "increment");
-                var seen = readsItems ? ruled.MapAt(map.Key, log.VersionOf(log.PrevOf(entry))) : null;
-                var items = map.Aggregate(seen ?? ItemMap.Empty, (before, operation) => before.Apply(operation, out _) ?? before);
+                var seen = ruled.Review.ItemsSeenBy(entry, map.Key);
+                var items = map.Aggregate(seen, (before, operation) => before.Apply(operation, out _) ?? before);
                 var keys = map.Select(RuledPayloads.KeyOf).Distinct().Where(key => items[key] is not null);
                 var fields = keys.Select(key => new RecordField(StoredItem.Field(key, ""), [new(default, null, items[key])]));
                 written.Add(new(RuledPayloads.MapId(map.Key), [.. fields]));

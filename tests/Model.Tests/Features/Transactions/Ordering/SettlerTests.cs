@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
+using Hhs.Model.Packing;
 using Hhs.Model.Settling;
 
 namespace Hhs.Model.Tests.Settling;
@@ -22,6 +23,47 @@ public class SettlerTests
                 Same(history, settler, history.Log.VersionOf(history.Random.Next(entry + 1)));
                 Same(history, settler, history.Log.VersionOf(history.Random.Next(entry + 1), history.Random.Next(entry + 1)));
             }
+        }
+    }
+
+    [Fact]
+    public void An_order_that_is_saved_or_restored_at_random_points_matches_the_specification()
+    {
+        for (int seed = 0; seed < 24; seed++)
+        {
+            var history = new History(seed);
+            var settler = new Settler<string>(history.Log, history);
+            for (int entry = 0; entry < history.Count; entry++)
+            {
+                history.Append(entry);
+                Same(history, settler, history.Log.FrontierVersion);
+                Same(history, settler, history.Log.VersionOf(history.Random.Next(entry + 1)));
+                if (history.Random.Next(3) > 0) continue;
+                var writer = new SnapshotWriter();
+                settler.Save(writer, settler.At(history.Log.FrontierVersion)!);
+                settler.States.Reset([]);
+                if (history.Random.Next(3) == 0) continue;
+                settler = new(history.Log, history);
+                settler.Restore(new(writer.ToArray()));
+            }
+        }
+    }
+
+    [Fact]
+    public void With_thinned_checkpoints_few_old_states_are_kept_and_a_replay_is_shorter_than_the_age_of_its_state()
+    {
+        const int Count = 20_000;
+        var line = new History(1, mayHaveSealsAndRights: false) { IsLine = true, KeepsAll = false };
+        for (int entry = 0; entry < Count; entry++) line.Append(entry);
+        var settler = new Settler<string>(line.Log, line) { States = { ThinsCheckpoints = true } };
+        settler.At(line.Log.FrontierVersion);
+
+        Assert.InRange(Enumerable.Range(0, 16_000).Count(entry => settler.States.Has(settler.At(line.Log.VersionOf(entry))!)), 2, 12);
+        foreach (int entry in (int[])[17_000, 15_000, 12_000])
+        {
+            int before = line.SettledCount;
+            settler.StateOf(settler.At(line.Log.VersionOf(entry))!);
+            Assert.InRange(line.SettledCount - before, 1, Count - entry);
         }
     }
 
