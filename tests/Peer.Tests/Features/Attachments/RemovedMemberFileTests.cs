@@ -145,6 +145,9 @@ public sealed class RemovedMemberFileTests : IAsyncLifetime
     private async Task<TransferOutcome> OfferAsync(HhsNode device, int pieces)
     {
         var file = await Unkept.FilesOf(device.Runtime.Host).AddAsync(new MemoryStream(new byte[pieces * PieceCodec.Bytes]), "photo.jpg");
-        return (await device.AttachmentPeers.OfferAsync(file.Id, _relay.KeyId, Cancel)).Outcome;
+        var outcome = (await device.AttachmentPeers.OfferAsync(file.Id, _relay.KeyId, Cancel)).Outcome;
+        // The pieces that arrived before the refusal take room until the relay drops them.
+        if (outcome == TransferOutcome.Declined) await Eventually.Holds(() => _store.BytesOf(file.Id) == 0, "the relay has dropped the file");
+        return outcome;
     }
 }
