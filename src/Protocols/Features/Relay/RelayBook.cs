@@ -120,7 +120,7 @@ namespace Hhs.Protocols.Relay;
         // An almost complete attachment may finish even if it exceeds a quota, because stopping it would save almost no space.
         bool isNearlyComplete = hosted is { Pieces: not null, RemainingBytes: 0 } && !isNew;
         var stop = hosted.Stopped is null && !isNearlyComplete ? ExceededLimit(hosted) : null;
-        _hosted[id] = hosted with { Stopped = hosted.Stopped ?? stop };
+        if (stop is not null) Replace(hosted, hosted with { Stopped = stop });
         Used(id, now);
         return stop;
     }
@@ -150,7 +150,7 @@ namespace Hhs.Protocols.Relay;
     }
 
     /// <summary>Resumes a stopped object, regardless of the quotas.</summary>
-    internal void Resume(ContentHash id) => _hosted[id] = _hosted[id] with { Stopped = null };
+    internal void Resume(ContentHash id) => Replace(_hosted[id], _hosted[id] with { Stopped = null });
 
     /// <summary>Returns true if an object exceeds the size limit for one object. That limit does not apply to attachments.</summary>
     internal static bool IsTooLarge(HostedObject hosted, RelayQuotaSettings quotas) => hosted.Pieces is null && hosted.Bytes > quotas.ObjectBytesMax;
@@ -217,7 +217,7 @@ namespace Hhs.Protocols.Relay;
     private RelayStop? ExceededLimit(HostedObject hosted) =>
         IsTooLarge(hosted, _quotas) ? RelayStop.ObjectBytes
         : Exceeds(hosted, _usageByKey.GetValueOrDefault(hosted.Owner), _quotas.BytesPerKeyMax) ? RelayStop.KeyBytes
-        : Exceeds(hosted, _totalUsage, _quotas.BytesMax) ? RelayStop.AllBytes
+        : Exceeds(hosted, TotalUsageFor(hosted.Owner), _quotas.BytesMax) ? RelayStop.AllBytes
         : ExceedsRemovedShare(hosted) && !HasOtherObjects(hosted.Owner) ? RelayStop.KeyBytes
         : null;
 
@@ -228,6 +228,13 @@ namespace Hhs.Protocols.Relay;
         long used = _usageByKey.GetValueOrDefault(hosted.Owner).AttachmentBytes;
         long free = Math.Min(_quotas.BytesMax - _totalUsage.Bytes, (_quotas.BytesMax / 5 * 4) - _totalUsage.AttachmentBytes);
         return used + hosted.RemainingBytes > (used + free) / 2;
+    }
+
+    // Declined attachments are about to be dropped. They must not get another key's file declined, because its device would not retry for a day.
+    private QuotaUsage TotalUsageFor(KeyId key)
+    {
+        long declinedOfOthers = _totalUsage.DeclinedBytes - _usageByKey.GetValueOrDefault(key).DeclinedBytes;
+        return _totalUsage with { AttachmentBytes = _totalUsage.AttachmentBytes - declinedOfOthers };
     }
 
     private static bool Exceeds(HostedObject hosted, QuotaUsage usage, long bytesMax) =>
@@ -242,7 +249,7 @@ namespace Hhs.Protocols.Relay;
 
     private RelayLimit? ReachedKeyLimit(KeyId key)
     {
-        var (objects, bytes, _) = _usageByKey.GetValueOrDefault(key);
+        var (objects, bytes, _, _) = _usageByKey.GetValueOrDefault(key);
         if (objects >= _quotas.ObjectsPerKeyMax) return RelayLimit.ObjectsPerKey;
         return bytes >= _quotas.BytesPerKeyMax ? RelayLimit.BytesPerKey : null;
     }
@@ -277,12 +284,15 @@ namespace Hhs.Protocols.Relay;
         _totalUsage = _totalUsage.With(hosted, sign);
     }
 
-    /// <summary>Quota usage: the number of objects other than attachments, the total bytes, and the bytes of attachments.</summary>
-    private readonly record struct QuotaUsage(int Objects, long Bytes, long AttachmentBytes)
+    /// <summary>Quota usage: the number of objects other than attachments, the total bytes, and the bytes of all and of declined attachments.</summary>
+    private readonly record struct QuotaUsage(int Objects, long Bytes, long AttachmentBytes, long DeclinedBytes)
     {
-        public QuotaUsage With(HostedObject hosted, int sign) => hosted.Pieces is null
-            ? new(Objects + sign, Bytes + (sign * hosted.Bytes), AttachmentBytes)
-            : new(Objects, Bytes + (sign * hosted.Bytes), AttachmentBytes + (sign * hosted.Bytes));
+        public QuotaUsage With(HostedObject hosted, int sign)
+        {
+            long bytes = sign * hosted.Bytes;
+            if (hosted.Pieces is null) return this with { Objects = Objects + sign, Bytes = Bytes + bytes };
+            return new(Objects, Bytes + bytes, AttachmentBytes + bytes, DeclinedBytes + (hosted.Stopped is null ? 0 : bytes));
+        }
     }
 
     // The maximum size of a home object, which is kept after it expires so that a user can recover an account.

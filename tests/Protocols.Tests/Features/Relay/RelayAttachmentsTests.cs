@@ -59,6 +59,18 @@ public sealed class RelayAttachmentsTests
         Assert.Null(book.Grew(Id(101), Piece, Now));
     }
 
+    [Fact]
+    public void The_pieces_of_a_declined_file_take_no_room_from_the_files_of_other_keys_unless_it_is_kept()
+    {
+        var book = new RelayBook(null, new() { BytesMax = 100 * Piece });
+        book.Restore(new(Id(100), new(Id(-2)), Now) { Pieces = 90 });
+        Assert.Equal(RelayStop.AllBytes, book.Grew(Id(100), 15 * 87_800, Now));
+
+        Assert.Null(Begin(book, 0, pieces: 75));
+        book.Resume(Id(100));
+        Assert.Equal(RelayStop.AllBytes, Begin(book, 1, pieces: 75));
+    }
+
     private static RelayStop? Begin(RelayBook book, int number, int pieces)
     {
         Assert.IsType<RelayVerdict.Accepted>(book.Ask(Id(number), Ann, Now));
