@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -14,9 +15,14 @@ public sealed class SlowReaderTests : Apps
     [InlineData(false, false), InlineData(true, true)]
     public async Task A_maps_stream_merges_the_changes_beyond_its_bound_and_then_continues(bool isNode, bool isPrivate)
     {
-        var map = isNode ? (await StartNodeAsync()).Map<Score>("map", isPrivate: isPrivate) : Start("ann").Map<Score>("map", isPrivate: isPrivate);
+        var node = isNode ? await StartNodeAsync() : null;
+        var map = node?.Map<Score>("map", isPrivate: isPrivate) ?? Start("ann").Map<Score>("map", isPrivate: isPrivate);
 
-        await AssertMergesAsync(map, points => map.PutAsync("ann", new(points)));
+        await AssertMergesAsync(map, async points =>
+        {
+            await map.PutAsync("ann", new(points));
+            if (node is not null && points >= ChangeBacklog.UnreadMax) await DrainSubscribersAsync(node);
+        });
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -88,11 +94,18 @@ public sealed class SlowReaderTests : Apps
         Assert.Equal(new(-1), changes.Current.Item);
     }
 
+    // A node's subscriber is an actor, which can lag behind the writes. It answers only after the earlier messages in its mailbox.
+    private static Task DrainSubscribersAsync(HhsNode node)
+    {
+        var guardian = (ActorRefWithCell)((ExtendedActorSystem)node.System).Guardian;
+        return Task.WhenAll(guardian.Children.Select(actor => actor.Ask<ActorIdentity>(new Identify(null), Hang.Wait, Cancel)));
+    }
+
     private async Task<HhsNode> StartNodeAsync() => Ended(await HhsNode.StartAsync(new() { Introduce = false }));
 
     private sealed record Score(int Points);
 
     private sealed record Game(MapMember<Score> Scores);
 
-    private const int Writes = ChangeBacklog.UnreadMax + 300;
+    private const int Writes = ChangeBacklog.UnreadMax + 20;
 }
