@@ -56,7 +56,8 @@ internal static class DeviceCommand
         var line = new RestoreProgressLine(context.Report);
         var devices = new OwnDevices(node.Runtime.Host, node.PrivateIndex.Home) { OnProgress = line.Update };
         var printing = PrintResultsAsync(context.Report, new(node.Borrow(), node.Identity), devices.AddAsync(phraseKey), line.Clear);
-        for (var timeout = new SearchTimeout(node, settings, errors); await Task.WhenAny(printing, Task.Delay(PollInterval, cancel)) != printing;)
+        var timeout = new SearchTimeout(node, settings, errors, TimeProvider.System);
+        while (await Task.WhenAny(printing, Task.Delay(PollInterval, cancel)) != printing)
         {
             cancel.ThrowIfCancellationRequested();
             if (errors.PermanentError(settings.Peers) is { } why) throw new CommandException(ExitCode.Network, why);

@@ -14,28 +14,27 @@ internal static class AccessInvitationJoin
 {
     /// <summary>Makes this device a member of a private object, and prints whether it may read or write.</summary>
     /// <param name="report">The command's output.</param>
-    /// <param name="node">The node.</param>
+    /// <param name="syncNode">The node.</param>
     /// <param name="handle">The private object.</param>
     /// <param name="accessKey">The secret key from the invitation.</param>
-    /// <param name="hasTimedOutAsync">Returns true when the wait has timed out, and throws if it cannot succeed.</param>
-    /// <param name="noPeerError">Creates the error for the case that no connected peer has the object.</param>
+    /// <param name="timeout">The timeout of the wait.</param>
     /// <param name="cancel">Cancels the wait.</param>
     public static async Task JoinAsync(
-        Report report, HhsNode node, ObjectHandle handle, SecretKey accessKey, Func<Task<bool>> hasTimedOutAsync,
-        Func<CommandException> noPeerError, CancellationToken cancel)
+        Report report, SyncNode syncNode, ObjectHandle handle, SecretKey accessKey, SearchTimeout timeout, CancellationToken cancel)
     {
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var joining = node.Device.Entrance.JoinAsync(handle, accessKey, cancellation.Token);
+        var joining = syncNode.Node.Device.Entrance.JoinAsync(handle, accessKey, cancellation.Token);
         while (await Task.WhenAny(joining, Task.Delay(PollInterval, cancel)) != joining)
         {
             cancel.ThrowIfCancellationRequested();
-            if (!await hasTimedOutAsync()) continue;
+            if (!await syncNode.CheckAsync(handle, await handle.ProgressAsync(cancel), timeout)) continue;
             await cancellation.CancelAsync();
-            await RequireAccessAsync(handle, accessKey, noPeerError, cancel);
+            await RequireAccessAsync(handle, accessKey, timeout, cancel);
             joining = Task.CompletedTask;
             break;
         }
         await joining;
+        syncNode.EndProgressLine();
         var right = (await handle.StatusAsync(cancel)).Access;
         if (right < MemberAccess.Read) return;   // The invitation was revoked just now, and the command reports that separately.
         string rightText = right == MemberAccess.Read ? "read" : "read and write";
@@ -47,13 +46,13 @@ internal static class AccessInvitationJoin
     // Called when joining with an invitation has timed out.
     // Returns normally if this device already has the access that the invitation grants, for example from an earlier join.
     // Otherwise throws an error that explains why joining failed.
-    private static async Task RequireAccessAsync(ObjectHandle handle, SecretKey accessKey, Func<CommandException> noPeerError, CancellationToken cancel)
+    private static async Task RequireAccessAsync(ObjectHandle handle, SecretKey accessKey, SearchTimeout timeout, CancellationToken cancel)
     {
         var invitation = (await handle.AskAsync<LinkList>(new LinkMessages.GetLinks(), null, cancel)).Find(accessKey.KeyId);
         var granted = invitation?.Right == Right.Write ? MemberAccess.Write : MemberAccess.Read;
         if (invitation is not null && (await handle.StatusAsync(cancel)).Access >= granted) return;
         var progress = await handle.ProgressAsync(cancel);
-        if (progress.Peers + progress.Unheard == 0) throw noPeerError();
+        if (progress.Peers + progress.Unheard == 0) throw timeout.NotReceivedError(handle.Id);
         if (invitation is null && progress.IsSynced) throw new CommandException(ExitCode.Failed, $"{LinkMessages.NotOpened.Detail}. Then repeat the command");
         throw new CommandException(ExitCode.Failed,
             "you have no access yet, since the object is not synced: repeat the command with a longer --timeout. The downloaded entries are kept");

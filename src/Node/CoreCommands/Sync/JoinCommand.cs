@@ -92,7 +92,7 @@ internal static class JoinCommand
         CommandContext context, HhsSettings settings, KeyId[] inviters, SyncNode syncNode, ContentHash id, PartialCopyRequest wanted, RuleSet? original,
         string? name, bool withItems, bool untilSynced, SecretKey? accessKey, CancellationToken cancel)
     {
-        var (node, timeout) = (syncNode.Node, syncNode.NewTimeout());
+        var (node, timeout) = (syncNode.Node, syncNode.NewTimeout(joined: id));
         var names = new ObjectNames(node.Journal);
         if (name is not null) names.RequireFree(name, withItems && new LocalNames(node.Journal).TryFind(name, out var own) ? own : id);
         bool isNew = !node.Journal.Contains(id, id);
@@ -115,15 +115,13 @@ internal static class JoinCommand
             if (heldPart is not null) json["part"] = PartialCopyText.Json(heldPart);
             return json;
         }, () => $"opened {id} ({handle.TypeId}){(heldPart is null ? "" : $"\n{PartialCopyText.Of(heldPart)}")}");
-        if (accessKey is not null) await AccessInvitationJoin.JoinAsync(context.Report, node, handle, accessKey, async () =>
-        {
-            timeout.ThrowOnPermanentError();
-            return await timeout.HasExpiredAsync();
-        }, () => timeout.NotReceivedError(id), cancel);
+        if (accessKey is not null) await AccessInvitationJoin.JoinAsync(context.Report, syncNode, handle, accessKey, timeout, cancel);
         if (withItems)
         {
-            if (!await new SyncWait(SyncGoal.WeHaveTheirs) { ShouldStopAsync = _ => timeout.HasExpiredAsync() }.WaitAsync(handle, cancel))
+            var wait = new SyncWait(SyncGoal.WeHaveTheirs) { ShouldStopAsync = progress => syncNode.CheckAsync(handle, progress, timeout) };
+            if (!await wait.WaitAsync(handle, cancel))
                 throw new CommandException(ExitCode.Failed, "not synced, so your items are not copied: repeat the command with a longer --timeout");
+            syncNode.EndProgressLine();
             await node.Device.TakeNameWithItemsAsync(name!, handle, cancel);
         }
         await (untilSynced

@@ -13,7 +13,8 @@ internal sealed class PeerOptions
         "A peer that may have it; repeat for more. Default: the peers that it came from");
     private readonly Option<string[]> _tracker = Trackers.Option();
     private readonly Option<int?> _timeout = Options.Number("--timeout", "S",
-        "Seconds to find an object and to sync it. The time starts once a peer is connected or all have failed. Default: hhs.objects.fetch-timeout",
+        "Seconds to find an object and to sync it. The time starts once a peer is connected or all have failed, "
+        + "and again while the download of a join advances. Default: hhs.objects.fetch-timeout",
         "30", 1, JoinCommand.TimeoutSecondsMax);
     private readonly Option<bool> _noLan = new("--no-lan") { Description = "Do not look for the inviting device on this network (local discovery)" };
     private readonly TlsOptions _tls;

@@ -1,8 +1,8 @@
-using System.Diagnostics;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Model.Hashing;
 using Hhs.Protocols.Relay;
+using Hhs.Protocols.Sync;
 
 namespace Hhs.Node.Commands.Nodes;
 
@@ -12,10 +12,15 @@ namespace Hhs.Node.Commands.Nodes;
 /// The clock starts when the first peer is connected, all peers have failed, or connecting has timed out.
 /// Otherwise, on a slow network, a peer that is still connecting would be reported as unreachable or as lacking the object.
 /// </remarks>
-internal sealed class SearchTimeout(HhsNode node, HhsSettings settings, PeerErrors errors)
+internal sealed class SearchTimeout(HhsNode node, HhsSettings settings, PeerErrors errors, TimeProvider time)
 {
-    private readonly Stopwatch _dialling = Stopwatch.StartNew();
-    private readonly Stopwatch _searching = new();
+    private readonly long _diallingSince = time.GetTimestamp();
+    private long? _searchingSince;
+    private long _storedBytes;
+    private bool _hasSynced;
+
+    /// <summary>Gets the object whose download may take any time while it advances, or null.</summary>
+    public ContentHash? Joined { get; init; }
 
     /// <summary>Gets whether any peer has been connected so far.</summary>
     public bool WasConnected { get; private set; }
@@ -23,8 +28,18 @@ internal sealed class SearchTimeout(HhsNode node, HhsSettings settings, PeerErro
     public async Task<bool> HasExpiredAsync()
     {
         WasConnected |= (await node.PeersAsync()).Count > 0;
-        if (WasConnected || errors.WereAllTried(settings.Peers, settings.Trackers) || _dialling.Elapsed > MaxDialDuration(settings)) _searching.Start();
-        return _searching.Elapsed >= settings.Objects.FetchTimeout;
+        bool hasDialled = WasConnected || errors.WereAllTried(settings.Peers, settings.Trackers);
+        if (hasDialled || time.GetElapsedTime(_diallingSince) > MaxDialDuration(settings)) _searchingSince ??= time.GetTimestamp();
+        return _searchingSince is { } since && time.GetElapsedTime(since) >= settings.Objects.FetchTimeout;
+    }
+
+    /// <summary>Restarts the clock if <see cref="Joined"/> has grown. That ends with its first sync, so that later writes cannot prolong a wait.</summary>
+    public void OnProgress(SyncProgress progress)
+    {
+        if (Joined is not { } id || _hasSynced) return;
+        long bytes = node.Journal.BytesOf(id);
+        if (bytes != _storedBytes) _searchingSince = null;
+        (_storedBytes, _hasSynced) = (bytes, progress.IsSynced);
     }
 
     public void ThrowOnPermanentError()

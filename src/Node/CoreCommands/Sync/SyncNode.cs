@@ -39,7 +39,19 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         await work(new(context, settings, node, errors, progressLine));
     }
 
-    public SearchTimeout NewTimeout() => new(node, settings, errors);
+    public SearchTimeout NewTimeout(ContentHash? joined = null) => new(node, settings, errors, TimeProvider.System) { Joined = joined };
+
+    /// <summary>Shows the progress of a sync, and returns true if it has timed out. Throws if it cannot succeed.</summary>
+    public async Task<bool> CheckAsync(ObjectHandle handle, SyncProgress progress, SearchTimeout timeout)
+    {
+        timeout.ThrowOnPermanentError();
+        await progressLine.UpdateAsync(handle, progress);
+        timeout.OnProgress(progress);
+        return await timeout.HasExpiredAsync();
+    }
+
+    /// <inheritdoc cref="SyncProgressLine.End"/>
+    public void EndProgressLine() => progressLine.End();
 
     /// <summary>
     /// Waits until an object and its attachments are synced, and prints the result. If a name is given, the result and the warnings include it.
@@ -116,9 +128,7 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         async Task<bool> HasTimedOutAsync(SyncProgress progress)
         {
             (last, isShared) = (progress, isShared || progress.Peers + progress.Unheard > 0);
-            timeout.ThrowOnPermanentError();
-            await progressLine.UpdateAsync(handle, progress);
-            return hasTimedOut = await timeout.HasExpiredAsync();
+            return hasTimedOut = await CheckAsync(handle, progress, timeout);
         }
     }
 

@@ -76,7 +76,11 @@ internal sealed class SyncProgressLine : IDisposable
 
     private string ReceivedText => string.Create(CultureInfo.InvariantCulture, $"{Interlocked.Read(ref _received) / 1000:N0} kB");
 
-    public void Dispose() => _listener.Dispose();
+    public void Dispose()
+    {
+        End();
+        _listener.Dispose();
+    }
 
     private const string BytesReceived = "hhs.transport.bytes_received", BytesSent = "hhs.transport.bytes_sent";
     private static readonly TimeSpan UpdateInterval = TimeSpan.FromMilliseconds(500);

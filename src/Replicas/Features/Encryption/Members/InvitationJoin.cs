@@ -22,17 +22,30 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
     private readonly DeviceUser _user = new(host.Journal, host.Identity);
     private readonly ObjectHandle _root = handle.RootHandle;
     private volatile string _awaited = "";
+    private volatile bool _lacksInvitation, _isEntering;
+    private long _storedBytes;
 
     /// <exception cref="HhsException">The invitation is closed, used up or expired, or this person may not use it.</exception>
-    public Task RunAsync(CancellationToken cancel) => WaitNotice.AwaitAsync(JoinAsync(cancel), handle.Host, () => _awaited, cancel);
+    public Task RunAsync(CancellationToken cancel) => WaitNotice.AwaitAsync(JoinAsync(cancel), handle.Host, () => _awaited, HasAdvanced, cancel);
 
     /// <summary>Describes the wait for an object that has not arrived, for <see cref="WaitNotice"/>.</summary>
     public static string DescribeSource(ContentHash id) => $"a peer that sends object {id}, such as the relay or the inviter's device";
+
+    // Entering waits for no peer, but decrypts the log. Once the invitation is known to be missing, the members' writes are no progress.
+    private bool HasAdvanced()
+    {
+        if (_isEntering) return true;
+        if (_lacksInvitation) return false;
+        long before = _storedBytes;
+        _storedBytes = host.Journal.BytesOf(_root.Id);
+        return _storedBytes != before;
+    }
 
     private async Task JoinAsync(CancellationToken cancel)
     {
         var card = _user.GetOrCreate().Card;
         if (await WaitForOpeningAsync(cancel).ConfigureAwait(false) is not { } opened) return;
+        _isEntering = true;
         _awaited = $"a peer to confirm that this device has joined object {_root.Id}";
         string person = card.Person.KeyId.ToString();
         // Read the members first. A concurrent attempt on this device then cannot look like the join of another device.
@@ -43,6 +56,7 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
         if (before.Access >= MemberAccess.Read && opened.Guests.Contains(person)) return;
         if (before.Access >= MemberAccess.Read) await AskToWriteAsync(cancel).ConfigureAwait(false);
         else await EnterAsync(card, people, opened, cancel).ConfigureAwait(false);
+        _isEntering = false;
 
         var sending = new SyncWait(SyncGoal.PeerHasOurs) { Timeout = ConfirmTimeout, TimeoutWithoutPeers = TimeSpan.Zero };
         if (!await sending.WaitAsync(_root, cancel).ConfigureAwait(false))
@@ -62,6 +76,7 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
             // A reader looks a little longer, because a new invitation to write may be on its way from the relay.
             if (access >= MemberAccess.Write || (access == MemberAccess.Read && backoff >= MaxBackoff)) return null;
             RequireUnexpired();
+            _lacksInvitation = true;
             _awaited = $"the inviter's device to come online and sync object {_root.Id}, because no connected peer has the invitation";
             await Task.Delay(backoff, cancel).ConfigureAwait(false);
         }
