@@ -103,7 +103,8 @@ internal sealed class DecryptedLogBuilder
     public bool InheritsTooManyHeads(int[] links, int predecessors) =>
         Object is { HasFinality: true } && Log.Merges.HasMoreHeads(links, predecessors + DecryptedContents.InheritedHeadsMax);
 
-    private bool IsRevocation(int entry) => RightsJudge.RevocationTags.Any(key => _sealed.Scope.TagsOf(entry, key).Any());
+    private bool IsRevocation(int entry) =>
+        _sealed.Plain.Contains(entry) && RightsJudge.RevocationTags.Any(key => _sealed.Scope.TagsOf(entry, key).Any());
 
     private void ReadNew(int entry)
     {

@@ -7,7 +7,7 @@ namespace Hhs.Model.Types.Sealed;
 /// Most data types read their values from the operations. Without this cache in the snapshot, each start would decrypt every item of a map.
 /// An operation never changes, so no later entry outdates the cache.
 /// </remarks>
-internal sealed class OperationCache(DagLog log, IPayloadSource decrypted) : IScannablePayloadSource
+internal sealed class OperationCache(DagLog log, IScannablePayloadSource decrypted) : IScannablePayloadSource
 {
     private JsonBuffer _texts = new();
     private IntList _ends;   // For each entry from _first on, the offset at which its text ends. An empty text is not cached.
@@ -34,7 +34,7 @@ internal sealed class OperationCache(DagLog log, IPayloadSource decrypted) : ISc
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> ScanTextOf(ContentHash entry, int number) =>
-        Find(number) is { IsEmpty: false } text ? text : decrypted.TextOf(entry);
+        Find(number) is { IsEmpty: false } text ? text : decrypted.ScanTextOf(entry, number);
 
     public void Save(SnapshotWriter writer)
     {
