@@ -17,6 +17,7 @@ string todayFolder = Path.GetDirectoryName(testsFile)!;
 var original = LoadTests(originalFolder, todayFolder);
 var today = LoadTests(todayFolder);
 var opCodes = typeof(OpCodes).GetFields().Select(field => (OpCode)field.GetValue(null)!).ToDictionary(code => code.Value);
+var droppedInterfaces = DroppedInterfaces().ToHashSet();
 var missingPublic = new SortedSet<string>();
 
 while (Console.ReadLine() is { } test)
@@ -34,6 +35,23 @@ Module LoadTests(params string[] folders)
     context.Resolving += (_, name) =>
         folders.Select(folder => Path.Combine(folder, $"{name.Name}.dll")).Where(File.Exists).Select(context.LoadFromAssemblyPath).FirstOrDefault();
     return context.LoadFromAssemblyPath(testsFile).ManifestModule;
+}
+
+// A cast to an interface leaves no token. So an interface counts as missing if a public class no longer implements it.
+IEnumerable<string> DroppedInterfaces()
+{
+    var libraries = original.Assembly.GetReferencedAssemblies().Where(name => File.Exists(Path.Combine(originalFolder, $"{name.Name}.dll")));
+    foreach (var name in libraries)
+    {
+        foreach (var type in Load(original, name).ExportedTypes)
+        {
+            var now = Load(today, name).GetType(type.FullName!) ?? type;
+            foreach (string dropped in InterfacesOf(type).Except(InterfacesOf(now))) yield return dropped;
+        }
+    }
+
+    static Assembly Load(Module tests, AssemblyName name) => AssemblyLoadContext.GetLoadContext(tests.Assembly)!.LoadFromAssemblyName(name);
+    static IEnumerable<string> InterfacesOf(Type type) => type.GetInterfaces().Select(implemented => implemented.ToString());
 }
 
 // xUnit calls the test, the constructors of its class and its fixtures, and the sources of its data.
@@ -85,7 +103,8 @@ bool IsUsable(MemberInfo? member) => member switch
 {
     null => false,
     MethodBase { IsPrivate: true } or FieldInfo { IsPrivate: true } => member.Module == today,
-    _ => true,
+    ConstructorInfo created when created.Module != today => !created.GetParameters().Any(given => droppedInterfaces.Contains($"{given.ParameterType}")),
+    _ => !droppedInterfaces.Contains($"{member.DeclaringType}"),
 };
 
 bool IsInternal(MemberInfo? member) => member switch
