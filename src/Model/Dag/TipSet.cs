@@ -38,7 +38,8 @@ internal sealed class TipSet
         {
             foreach (int tip in prev)
             {
-                int at = _entries.BinarySearch(tip);
+                // Most entries follow the newest head, and the library's search is slow in a browser.
+                int at = _entries.Count > 0 && _entries[^1] == tip ? _entries.Count - 1 : _entries.BinarySearch(tip);
                 if (at < 0) continue;
                 _entries.RemoveAt(at);
                 RecordChange(tip, log);

@@ -44,10 +44,17 @@ public static class CanonicalJson
     /// <summary>Writes the text into a per-thread buffer. The result is valid only until the thread's next call.</summary>
     internal static ReadOnlySpan<byte> WriteToScratch(Literal literal, Form form)
     {
-        var buffer = _scratch ??= new JsonBuffer();
-        buffer.Clear();
+        var buffer = EmptyScratch();
         Write(literal, buffer, form);
         return buffer.Written;
+    }
+
+    /// <summary>Clears and returns this thread's buffer. It is valid until this thread next writes or hashes a literal without a buffer of its own.</summary>
+    internal static JsonBuffer EmptyScratch()
+    {
+        var buffer = _scratch ??= new JsonBuffer();
+        buffer.Clear();
+        return buffer;
     }
 
     private static Form FormOf(Spelling spelling) => spelling == Spelling.Rfc8785 ? Form.Rfc8785 : Form.Former;

@@ -210,6 +210,7 @@ namespace Hhs.Model.Json;
             if (SkipDigits() == 0) { Fail("a digit was expected in the exponent"); return null; }
         }
         var digits = _text[start.._offset];
+        if (digits.Length == whole && whole <= NumberText.ExactDigitsMax) return new Literal.Number(WholeNumberOf(digits));
         if (!double.TryParse(digits, NumberStyles.Float, CultureInfo.InvariantCulture, out double value) || !double.IsFinite(value))
         {
             Fail("a number that is not finite");
@@ -223,6 +224,14 @@ namespace Hhs.Model.Json;
         }
         if (_source == Source.Payload && !NumberText.IsFormatted(digits, value)) _isCanonical = false;
         return new Literal.Number(value);
+    }
+
+    // A short number of only digits is exact and canonical. The library's parser is slow in a browser.
+    private static long WholeNumberOf(ReadOnlySpan<byte> digits)
+    {
+        long value = 0;
+        foreach (byte digit in digits) value = (value * 10) + (digit - '0');
+        return value;
     }
 
     private int SkipDigits()

@@ -37,13 +37,26 @@ namespace Hhs.Model.Types.Authority;
     public static byte[] MessageOf(Literal.Map payload, ObjectScope scope, string typeId, Position prevEntryHashes) =>
         MessageOf(payload, scope.Id, typeId, prevEntryHashes);
 
-    internal static byte[] MessageOf(Literal.Map payload, ContentHash objectId, string typeId, Position prevEntryHashes) => CanonicalJson.Write(Literal.Map.Of(
-        // The fields are listed in key order, so that the map need not sort them.
-        ("object", objectId.ToString()),
-        ("payload", payload.Without(SignedPayload.Signature)),
-        ("prevEntryHashes", prevEntryHashes.ToLiteral()),
-        ("protocol", "hhs-actors/v1"),
-        ("type", typeId)));
+    // Writes the canonical JSON directly. Building its map first is slow in a browser, which needs this for each received entry.
+    internal static byte[] MessageOf(Literal.Map payload, ContentHash objectId, string typeId, Position prevEntryHashes)
+    {
+        var json = CanonicalJson.EmptyScratch();
+        json.Add("{\"object\":\""u8);
+        AddHash(objectId, json);
+        json.Add("\",\"payload\":"u8);
+        CanonicalJson.Write(payload.Without(SignedPayload.Signature), json);
+        json.Add(",\"prevEntryHashes\":{"u8);
+        for (int i = 0; i < prevEntryHashes.Count; i++)
+        {
+            json.Add(i == 0 ? "\""u8 : ",\""u8);
+            AddHash(prevEntryHashes[i], json);
+            json.Add("\":\"\""u8);
+        }
+        json.Add("},\"protocol\":\"hhs-actors/v1\",\"type\":"u8);
+        CanonicalJson.WriteString(typeId, json);
+        json.Add((byte)'}');
+        return json.Written.ToArray();
+    }
 
     /// <summary>Decodes the payload's signature. Returns false if it is missing or is not canonical Base64 of the expected length.</summary>
     internal static bool TryReadSignature(Literal.Map payload, Span<byte> signature) =>
@@ -55,6 +68,12 @@ namespace Hhs.Model.Types.Authority;
         text.Length == (bytes.Length + 2) / 3 * 4
         && Convert.TryFromBase64String(text, bytes, out int written) && written == bytes.Length
         && Convert.ToBase64String(bytes) == text;
+
+    private static void AddHash(ContentHash hash, JsonBuffer to)
+    {
+        hash.FormatTo(to.Room(ContentHash.TextLength));
+        to.Advance(ContentHash.TextLength);
+    }
 
     /// <summary>The length of a signature, in bytes. This library's own data types accept only Ed25519 signatures.</summary>
     public const int SignatureBytes = 64;

@@ -71,20 +71,28 @@ function decodeBase64(text, bytes) {
   return bits === 0 && at === text.length;
 }
 
+// Keys are kept between batches, because in a group most signatures of one batch have different authors.
+const importedKeys = new Map();
+const ImportedKeysMax = 1024;
+
+/** @type {(raw: Bytes) => Promise<CryptoKey>} */
+function importKey(raw) {
+  const name = raw.join();
+  if (importedKeys.has(name)) return importedKeys.get(name);
+  if (importedKeys.size === ImportedKeysMax) importedKeys.clear();
+  const key = crypto.subtle.importKey('raw', raw, 'Ed25519', false, ['verify']);
+  importedKeys.set(name, key);
+  return key;
+}
+
 /** @type {(keys: Bytes, signatures: Bytes, messages: Bytes, lengths: Int32Array) => Promise<string>} */
 async function verify(keys, signatures, messages, lengths) {
-  const known = new Map();
-  /** @param {number} i */
-  const keyAt = i => {
-    const raw = keys.subarray(32 * i, 32 * i + 32), name = raw.join();
-    if (!known.has(name)) known.set(name, crypto.subtle.importKey('raw', raw, 'Ed25519', false, ['verify']));
-    return known.get(name);
-  };
   try {
     let at = 0;
     return (await Promise.all(Array.from(lengths, async (length, i) => {
       const message = messages.subarray(at, at += length);
-      return await crypto.subtle.verify('Ed25519', await keyAt(i), signatures.subarray(64 * i, 64 * i + 64), message) ? '1' : '0';
+      const key = await importKey(keys.subarray(32 * i, 32 * i + 32));
+      return await crypto.subtle.verify('Ed25519', key, signatures.subarray(64 * i, 64 * i + 64), message) ? '1' : '0';
     }))).join('');
   } catch {
     return '';   // no Ed25519 here: the peer verifies itself

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Hhs.Model.Hashing;
 using Hhs.Model.Tests.Types.Sealed;
 using Hhs.Model.Types.Sealed;
+using Microsoft.AspNetCore.Http;
 
 namespace Hhs.Browser.Tests.Chromium;
 
@@ -29,6 +30,41 @@ public sealed class ScriptCipherTests(ChromiumFixture chromium) : IClassFixture<
             }
             """, JsonSerializer.Serialize(cases.Select(each => each.Arguments)));
         Assert.Equal(cases.Select(each => each.Expected), results);
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_page_uses_the_script_and_also_reads_with_the_script_of_an_earlier_release(bool hasOpenAt)
+    {
+        var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
+        await using var site = await Site.StartAsync(before: context => ServeScriptAsync(context, hasOpenAt));
+        await page.GoToAsync(new Uri(site.Address, "blank.html").AbsoluteUri);
+        Assert.Equal("milk", await page.EvaluateFunctionAsync<string>("""
+            async hasOpenAt => {
+              const opened = new Promise(resolve => { new BroadcastChannel('opened').onmessage = event => resolve(event.data); });
+              const todos = await (await hhs.open()).map('todos', { private: true });
+              await todos.put('first', { title: 'milk' });
+              const { title } = await todos.get('first');
+              return hasOpenAt && !await opened ? 'declined' : title;
+            }
+            """, hasOpenAt));
+    }
+
+    private static async Task<bool> ServeScriptAsync(HttpContext context, bool hasOpenAt)
+    {
+        if (context.Request.Path != "/noble.js" || context.Request.Query.ContainsKey("original")) return false;
+        context.Response.ContentType = "text/javascript";
+        await context.Response.WriteAsync($$"""
+            import { cryptoCalls as original } from './noble.js?original';
+            export function cryptoCalls(runtime) {
+              const { openAt, ...calls } = original(runtime), channel = new BroadcastChannel('opened');
+              const report = result => { channel.postMessage(result); return result; };
+              if ({{JsonSerializer.Serialize(hasOpenAt)}}) calls.openAt = (...addresses) => report(openAt(...addresses));
+              return calls;
+            }
+            """);
+        return true;
     }
 
     private static (byte[][] Arguments, string Expected) NextCase(Random random)

@@ -38,6 +38,9 @@ internal sealed class InnerHeads(DagLog outer, DagLog inner)
     public int[] Of(ReadOnlySpan<int> entries)
     {
         if (HaveSameCode(entries)) return LinksOf(entries[0]).ToArray();
+        // The usual merge, of two concurrent writes.
+        if (entries is [int first, int second] && (_codes[first], _codes[second]) is ( >= 0 and var one, >= 0 and var other))
+            return inner.RemoveAncestors([Math.Min(one, other), Math.Max(one, other)]);
         HashSet<int> codes = [];
         List<int> links = [];
         foreach (int entry in entries)

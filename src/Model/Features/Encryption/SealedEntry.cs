@@ -37,8 +37,8 @@ internal sealed record SealedEntry(string Author, ContentHash Salt, IReadOnlyLis
         var content = payload["content"] is Literal.Map contentMap
             ? new SealedContent(ContentHash.Parse(contentMap.Text("epoch")), contentMap.Text("text")!)
             : null;
-        return new(payload.Text(SignedPayload.Author)!, ContentHash.Parse(payload.Text("salt")), changes, keys,
-            [.. PayloadFormat.Texts(payload["need"]).Select(need => ContentHash.Parse(need))], content);
+        ContentHash[] needs = payload["need"] is { } names ? [.. PayloadFormat.Texts(names).Select(name => ContentHash.Parse(name))] : [];
+        return new(payload.Text(SignedPayload.Author)!, ContentHash.Parse(payload.Text("salt")), changes, keys, needs, content);
     }
 
     /// <summary>Returns true if a well-formed payload has content, and no other optional field.</summary>

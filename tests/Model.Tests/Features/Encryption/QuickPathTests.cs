@@ -1,6 +1,7 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
+using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Model.Tests.Types.Sealed;
@@ -32,6 +33,36 @@ public sealed class QuickPathTests
             if (envelope.IsUsual && new EpochCipher(seed, ann.Sealed.Id).Open(envelope) is not null) opened++;
         }
         Assert.InRange(opened, 700, 1_300);
+    }
+
+    [Fact]
+    public void The_signed_bytes_are_the_canonical_JSON_of_the_specified_map()
+    {
+        var random = new Random(1);
+        for (int heads = 0; heads < 100; heads++)
+        {
+            var (id, on) = (NextHash(), Position.Of([.. Enumerable.Range(0, heads).Select(_ => NextHash())]));
+            string text = OddContents.Respell(random, $"{id}");
+            var payload = Literal.Map.Of((text, new Literal.Array([.. Enumerable.Range(0, heads).Select(i => (Literal)i)])));
+            var map = Literal.Map.Of(
+                ("object", $"{id}"), ("payload", payload), ("prevEntryHashes", on.ToLiteral()), ("protocol", "hhs-actors/v1"), ("type", text));
+            Assert.Equal(CanonicalJson.Write(map), BoundSignature.MessageOf(payload.With("signature", "x"), id, text, on));
+        }
+
+        ContentHash NextHash() => ContentHash.Of(BitConverter.GetBytes(random.NextInt64()));
+    }
+
+    [Fact]
+    public void A_whole_number_has_the_value_of_the_same_number_with_a_fraction()
+    {
+        var random = new Random(1);
+        for (int i = 0; i < 2_000; i++)
+        {
+            byte[] digits = System.Text.Encoding.ASCII.GetBytes($"{random.NextInt64() >> random.Next(64)}");
+            Assert.True(LiteralReader.TryReadPayload(digits, out var whole, out bool isCanonical, out _));
+            Assert.Equal(JsonText.Write(LiteralReader.ReadTrusted([.. digits, .. ".0"u8])), JsonText.Write(whole));
+            Assert.True(!isCanonical || CanonicalJson.Write(whole).SequenceEqual(digits));
+        }
     }
 
     [Fact]
