@@ -16,5 +16,7 @@ internal sealed class TurnFile(IStoreFile file, Func<bool> isClosed) : IStoreFil
 
     public void Truncate(long length) => Open.Truncate(length);
 
+    public bool CanGrowBy(long bytes) => Open.CanGrowBy(bytes);
+
     public void Dispose() => file.Dispose();
 }

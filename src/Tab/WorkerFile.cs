@@ -24,6 +24,18 @@ internal sealed partial class WorkerFile(int number) : IStoreFile
 
     public void Truncate(long length) => ThrowIfError(Cut(number, length));
 
+    public bool CanGrowBy(long bytes)
+    {
+        try
+        {
+            return CanGrow(number, bytes);
+        }
+        catch (JSException)
+        {
+            return false;   // A cache may hold the script of an earlier release, which lacks the function.
+        }
+    }
+
     public void Dispose() => Close(number);
 
     // Throws if a JavaScript file function has returned an error message; an empty string means success.
@@ -42,6 +54,8 @@ internal sealed partial class WorkerFile(int number) : IStoreFile
     private static partial string Write(int file, [JSMarshalAs<JSType.MemoryView>] Span<byte> bytes, double at);
 
     [JSImport("cut", ScriptModules.Files)] private static partial string Cut(int file, double length);
+
+    [JSImport("canGrow", ScriptModules.Files)] private static partial bool CanGrow(int file, double bytes);
 
     [JSImport("close", ScriptModules.Files)] private static partial void Close(int file);
 }

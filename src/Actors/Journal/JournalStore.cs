@@ -42,8 +42,17 @@ namespace Hhs.Actors.Journal;
     {
         var journal = given ?? OpenProvider(settings, directory, log, cancel);
         if (journal.Persistent is { } store) store.RecoveryKey ??= KeyFile.In(directory);
+        if (journal.Server is not null && directory is not null) AddSnapshots(journal.Persistent!, directory);
         new UserSetting(journal).Recover(log);
         return journal;
+    }
+
+    // A cache does not belong into a database server and its backups, so the snapshots go into the node's folder.
+    private static void AddSnapshots(IPersistentJournal store, string directory)
+    {
+        var files = new SnapshotFiles(store, Path.GetFullPath(Path.Join(directory, "node")));
+        files.DeleteOrphans();
+        store.Snapshots = files;
     }
 
     private static IJournal OpenProvider(JournalSettings settings, string? directory, Action<string>? log, CancellationToken cancel) => settings.Provider switch

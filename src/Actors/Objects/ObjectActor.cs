@@ -139,6 +139,7 @@ namespace Hhs.Actors.Objects;
         }
         catch (Exception failure)
         {
+            _machine?.Snapshots.Stop();
             if (ObjectProtocol.IsRequest(message)) Sender.Tell(Refusal(RejectCode.Declined, $"the object failed: {failure.Message}"));
             throw;
         }
@@ -156,11 +157,12 @@ namespace Hhs.Actors.Objects;
         foreach (var follower in _followers) follower.Tell(ObjectProtocol.FollowLost.Instance);
     }
 
-    // Saves the object's index, which speeds up the next load. Skipped if several nodes share the store, because another node may own the object by now.
+    // Saves the object's index or snapshot for the next load. Skipped if several nodes share the store, because another node may own the object by now.
     private void SaveIndex()
     {
         if (_machine is null or { IsFrozen: true } || _services.IsShared) return;
         if (_readOnlyReason is not null || Durable.Count < Replica.Log.Count) return;
+        _machine.Snapshots.SaveBeforeClosing();
         try
         {
             ReplicaStorage.SaveIndex(_services.Journal, Replica);

@@ -96,6 +96,7 @@ public sealed record ObjectServices(
             IsOffline = IsOffline,
             IsChosenPeer = key => ConfiguredPeers.Contains(key) || AddedPeers.ContainsKey(key),
             SyncedSpaces = SyncedSpaces,
+            Snapshots = IsShared ? null : SnapshotPolicy.Default,   // Another node could delete the object, and leave this node's file.
             StampFor = StampFor,
             OnAttachmentReferences = MayName,
             Checks = Checks ?? (IsShared ? CheckedObjects.RequireUnchecked : null),

@@ -70,6 +70,8 @@ const fileCalls = {
   write: (file, view, position) => filesOf(file).write(file % FileCount, view, position),
   /** @type {(file: number, size: number) => string} */
   cut: (file, size) => filesOf(file).cut(file % FileCount, size),
+  /** @type {(file: number, bytes: number) => boolean} */
+  canGrow: (file, bytes) => filesOf(file).canGrow(file % FileCount, bytes),
   close: () => {},   // the files end with their store
 };
 

@@ -290,6 +290,8 @@ internal sealed class AkkaPersistenceJournal : IPersistentJournal, IServerStore
     /// <inheritdoc/>
     public IKeyFile? RecoveryKey { get; set; }
 
+    public ISnapshotStore? Snapshots { get; set; }
+
     /// <inheritdoc/>
     /// <remarks>
     /// On PostgreSQL, the old values remain on disk in dead rows until the operator rewrites Akka's table.

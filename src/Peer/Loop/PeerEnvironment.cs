@@ -43,6 +43,9 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
     /// <summary>The time without activity after which an object that the app has not used is unloaded; null to unload nothing.</summary>
     public TimeSpan? UnloadAfter { get; init; } = TimeSpan.FromSeconds(2);
 
+    /// <inheritdoc cref="ObjectMachineSetup.Snapshots"/>
+    public SnapshotPolicy? Snapshots { get; init; } = SnapshotPolicy.Default;
+
     /// <summary>The key that signs writes; null to use the key in the journal.</summary>
     public SecretKey? Identity { get; init; }
 

@@ -93,6 +93,7 @@ internal sealed class OpenObjects(
         IsOffline = IsOffline,
         IsChosenPeer = key => IsChosenPeer(key),
         Checks = environment.Checks,
+        Snapshots = environment.Snapshots,
         OnAttachmentReferences = id => MayReferenceAttachments?.Invoke(id),
         WriterOf = id => Hooks is null ? identity : Hooks.WriterOf(id),
         BeforeWrite = (local, commands) => Hooks?.BeforeWrite(local, commands) ?? commands,
@@ -190,6 +191,7 @@ internal sealed class OpenObjects(
     /// <summary>Frees the memory of an object for which <see cref="FullCopyDriver.CanUnload"/> holds. It keeps syncing.</summary>
     public void Unload(FullCopyDriver driver)
     {
+        driver.Machine.Snapshots.SaveBeforeClosing();
         CloseDriver(driver.Id, new(RejectCode.Declined, "the object was unloaded"));
         Unloaded.OnUnloaded(driver);
     }
@@ -318,6 +320,7 @@ internal sealed class OpenObjects(
     /// <summary>Closes all objects, and fails their waiting requests with the given reason.</summary>
     public void End(Reject reason)
     {
+        foreach (var driver in _open.Values.OfType<FullCopyDriver>()) driver.Machine.Snapshots.SaveBeforeClosing();
         foreach (var driver in _open.Values.ToArray()) driver.End(reason);
         Loading.Stop();
         _open.Clear();

@@ -30,8 +30,11 @@ internal sealed class BlockFile(IStoreFile file, PackingOptions options) : IDisp
     /// <summary>The length of the log at which a checkpoint is due. It grows with the catalog, which each checkpoint writes anew.</summary>
     public long LogBytesMax => Math.Max(options.LogBytes, _catalogBytes);
 
+    /// <summary>Whether the disk is full, so that the file should shrink even by a little.</summary>
+    public bool NeedsRoom { get; set; }
+
     /// <summary>Whether the gaps are larger than the next checkpoints will fill.</summary>
-    public bool ShouldShrink => Gaps.Where(FreeSpace.IsWorthFilling).Sum(gap => gap.Length) / UnusedLogsMax > LogBytesMax;
+    public bool ShouldShrink => NeedsRoom || Gaps.Where(FreeSpace.IsWorthFilling).Sum(gap => gap.Length) / UnusedLogsMax > LogBytesMax;
 
     /// <summary>Reads the header, or writes it into an empty file. Returns the catalog, or null if the file has only a log.</summary>
     /// <exception cref="JournalException">The file is not a store, or has lost its catalog.</exception>
@@ -88,6 +91,9 @@ internal sealed class BlockFile(IStoreFile file, PackingOptions options) : IDisp
         _end += record.Length;
     }
 
+    /// <inheritdoc cref="IStoreFile.CanGrowBy"/>
+    public bool CanGrowBy(long bytes) => file.CanGrowBy(bytes);
+
     /// <summary>Makes the releases that cannot replace entries refuse the file.</summary>
     public void RequireReplacements()
     {
@@ -123,7 +129,10 @@ internal sealed class BlockFile(IStoreFile file, PackingOptions options) : IDisp
         Extent[] PlaceOf(StoredBlock block) => placed.TryGetValue(block, out var extents) ? extents : block.Extents;
         byte[] catalog = encodeCatalog(PlaceOf);
         byte[] copies = [.. CatalogRecord(catalog, FirstCopy), .. new byte[CopyDistance], .. CatalogRecord(catalog, SecondCopy)];
-        long catalogStart = space.FindAfter(blocks.Select(block => PlaceOf(block)[^1].End).DefaultIfEmpty().Max(), copies.Length);
+        // On a full disk, the snapshots can give way only if there is a gap for the next catalog, which may be larger.
+        long spare = blocks.Any(block => block.IsSnapshot) ? 2L * copies.Length : 0;
+        long blocksEnd = blocks.Select(block => PlaceOf(block)[^1].End).DefaultIfEmpty().Max();
+        long catalogStart = space.FindAfter(blocksEnd, spare + copies.Length) + spare;
         try
         {
             WriteBlocks(placed);

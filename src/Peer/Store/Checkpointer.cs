@@ -6,9 +6,10 @@ namespace Hhs.Peer.Store;
 /// <remarks>The first checkpoint is also the migration from the format of earlier releases. If it fails, the store goes on with its log.</remarks>
 /// <param name="file">The file.</param>
 /// <param name="logs">The entries.</param>
+/// <param name="snapshots">The snapshots.</param>
 /// <param name="pack">Packs the tails of the logs.</param>
 /// <param name="otherState">Returns the state that is not in blocks, as changes.</param>
-internal sealed class Checkpointer(BlockFile file, ObjectLogs logs, Action pack, Func<IEnumerable<StoredChange>> otherState)
+internal sealed class Checkpointer(BlockFile file, ObjectLogs logs, SnapshotBlocks snapshots, Action pack, Func<IEnumerable<StoredChange>> otherState)
 {
     private long _garbageBytes, _failedAtBytes;
     private bool _isRequested;
@@ -67,7 +68,9 @@ internal sealed class Checkpointer(BlockFile file, ObjectLogs logs, Action pack,
         }
     }
 
-    private void Write() => file.Checkpoint([.. logs.All.SelectMany(log => log.Blocks)], placeOf => Catalog.Encode(logs, otherState(), placeOf));
+    private void Write() => file.Checkpoint(
+        [.. logs.All.SelectMany(log => log.Blocks), .. snapshots.Blocks],
+        placeOf => Catalog.Encode(logs, otherState().Concat(snapshots.Records(placeOf)), placeOf));
 
     // One pass moves the last blocks into gaps. The next can move the catalog into the space that they have left.
     private const int ShrinkPassesMax = 2;

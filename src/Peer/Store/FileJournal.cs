@@ -26,12 +26,13 @@ internal sealed class FileJournal : IPersistentJournal, IReplacingJournal
     private readonly MemoryJournal _settings = new();
     private readonly MissingEntries _missing;
     private readonly PieceStore _pieces;
+    private readonly SnapshotBlocks _snapshots;
     private readonly Checkpointer _checkpoints;
 
     /// <summary>Opens a store, or creates a store in an empty file.</summary>
     /// <param name="file">The file of records.</param>
     /// <param name="pieces">The file for pieces of attachments; null to store pieces like all other entries.</param>
-    /// <param name="reservedBytes">The free space that pieces must leave for other objects.</param>
+    /// <param name="reservedBytes">The free space that pieces and snapshots must leave for other objects.</param>
     /// <param name="packing">When to pack entries into blocks; null for the defaults.</param>
     /// <exception cref="JournalException">The file cannot be read.</exception>
     public FileJournal(IStoreFile file, IStoreFile? pieces = null, long reservedBytes = 0, PackingOptions? packing = null)
@@ -41,7 +42,8 @@ internal sealed class FileJournal : IPersistentJournal, IReplacingJournal
         _logs = new(new(_file), OnBlocksDamaged);
         _missing = new(_logs);
         _pieces = new(this, _logs, _missing, pieces is null ? null : new(pieces, file, reservedBytes));
-        _checkpoints = new(_file, _logs, () => _logs.Pack(id => !_pieces.Chains.ContainsKey(id), packing), StateOutsideBlocks);
+        Snapshots = _snapshots = new(_file, _lock, () => _checkpoints!.TryRun(), reservedBytes);
+        _checkpoints = new(_file, _logs, _snapshots, () => _logs.Pack(id => !_pieces.Chains.ContainsKey(id), packing), StateOutsideBlocks);
         TranslateIoErrors(Load);
         _pieces.RestoreSlotBackups();
         TranslateIoErrors(_pieces.ReserveSlots);
@@ -93,7 +95,11 @@ internal sealed class FileJournal : IPersistentJournal, IReplacingJournal
     /// <inheritdoc/>
     public void Append(IReadOnlyList<ObjectBatch> batches)
     {
-        using var locked = _lock.EnterScope();
+        lock (_lock) WithRoom(() => AppendOnce(batches));
+    }
+
+    private void AppendOnce(IReadOnlyList<ObjectBatch> batches)
+    {
         var runs = new List<PieceRun>();
         try
         {
@@ -137,7 +143,7 @@ internal sealed class FileJournal : IPersistentJournal, IReplacingJournal
     {
         using var locked = _lock.EnterScope();
         _pieces.EraseUnusedBytes();
-        _checkpoints.Run();
+        WithRoom(_checkpoints.Run);
         _file.EraseGaps();
     });
 
@@ -153,7 +159,7 @@ internal sealed class FileJournal : IPersistentJournal, IReplacingJournal
         using var locked = _lock.EnterScope();
         if (_logs.BytesOf(objectId) == 0 && _missing.CountOf(objectId) == 0) return;
         _pieces.DeleteSlotBackup(objectId);
-        Write(new StoredChange.Dropped(objectId));
+        WithRoom(() => Write(new StoredChange.Dropped(objectId)));
         _pieces.Drop(objectId);
         Apply(new StoredChange.Dropped(objectId));
         _checkpoints.ResetBackOff();
@@ -185,6 +191,9 @@ internal sealed class FileJournal : IPersistentJournal, IReplacingJournal
 
     /// <inheritdoc/>
     public IKeyFile? RecoveryKey { get; set; }
+
+    /// <inheritdoc/>
+    public ISnapshotStore? Snapshots { get; set; }
 
     /// <inheritdoc/>
     public void EraseOldValues() => TranslateIoErrors(() =>
@@ -336,9 +345,23 @@ internal sealed class FileJournal : IPersistentJournal, IReplacingJournal
 
     private void Commit(StoredChange change)
     {
-        Write(change);
+        WithRoom(() => Write(change));
         Apply(change);
         _checkpoints.RunIfDue();
+    }
+
+    // Runs a write. If the disk is full, the snapshots give way, and the write runs once more.
+    private void WithRoom(Action write)
+    {
+        try
+        {
+            write();
+        }
+        catch (JournalException failure) when (failure.Fault == JournalFault.Full)
+        {
+            if (!_snapshots.DeleteAll()) throw;
+            write();
+        }
     }
 
     // If the entries would make a checkpoint due, that checkpoint is their commit. So a first sync writes its entries once, and compressed.
@@ -387,8 +410,12 @@ internal sealed class FileJournal : IPersistentJournal, IReplacingJournal
                 _checkpoints.AddGarbage(_logs.BytesOf(id));
                 _file.Free(_logs.Find(id)?.Blocks ?? []);
                 _logs.Drop(id);
+                _snapshots.Delete(id);
                 _pieces.ReplayDrop(id);
                 _missing.RemoveObject(id);
+                break;
+            case StoredChange.Snapshot snapshot:
+                _snapshots.Load(snapshot);
                 break;
             case StoredChange.Missing(var ids):
                 foreach (var (objectId, entry) in ids) _missing.Add(objectId, entry);

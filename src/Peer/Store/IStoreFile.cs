@@ -13,4 +13,7 @@ internal interface IStoreFile : IDisposable
 
     /// <summary>Shortens the file to the given length.</summary>
     void Truncate(long length);
+
+    /// <summary>Returns whether the disk has this much free space. Only optional writes ask. A file that cannot find out answers true.</summary>
+    bool CanGrowBy(long bytes) => true;
 }

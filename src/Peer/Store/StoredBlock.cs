@@ -33,6 +33,9 @@ internal sealed class StoredBlock(int first, int count, long entryBytes, ulong c
     /// <summary>Whether the block is damaged, and is being removed from its log.</summary>
     public bool IsLost { get; set; }
 
+    /// <summary>Whether the block holds a snapshot instead of entries. See <see cref="SnapshotBlocks"/>.</summary>
+    public bool IsSnapshot { get; init; }
+
     public BlockIndex? Index { get; set; }
 
     public ReadOnlyMemory<byte>[]? Payloads { get; set; }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Model.Dag;
@@ -37,6 +38,9 @@ internal abstract record StoredChange
     /// <summary>A lost entry whose id is one of several. Only a catalog has this record.</summary>
     public sealed record MissingOneOf(ContentHash ObjectId, IReadOnlyList<ContentHash> PossibleIds) : StoredChange;
 
+    /// <summary>The place of a private object's snapshot. Only a catalog has this record.</summary>
+    public sealed record Snapshot(ContentHash ObjectId, Extent[] Extents) : StoredChange;
+
     /// <summary>Serializes the change as a complete record, including its header.</summary>
     public byte[] ToRecord(RecordFraming format)
     {
@@ -75,6 +79,11 @@ internal abstract record StoredChange
             case Dropped(var id):
                 buffer.Add(DroppedKind);
                 buffer.AddHash(id);
+                break;
+            case Snapshot(var id, var extents):
+                buffer.Add(SnapshotKind);
+                buffer.AddHash(id);
+                buffer.AddLengthPrefixed(MemoryMarshal.AsBytes(extents.AsSpan()));
                 break;
             case Missing(var ids):
                 buffer.Add(MissingKind);
@@ -117,6 +126,7 @@ internal abstract record StoredChange
             case RemovedKind: return new Setting(Encoding.UTF8.GetString(reader.Bytes().Span), null);
             case ReplacedKind: return new Replaced(reader.Replacement());
             case DroppedKind: return new Dropped(reader.Hash());
+            case SnapshotKind: return new Snapshot(reader.Hash(), MemoryMarshal.Cast<byte, Extent>(reader.Bytes().Span).ToArray());
             case MissingKind:
                 var missing = new (ContentHash, ContentHash)[reader.Count()];
                 for (int i = 0; i < missing.Length; i++) missing[i] = (reader.Hash(), reader.Hash());
@@ -174,6 +184,7 @@ internal abstract record StoredChange
     }
 
     private const byte EntriesKind = 1, SettingKind = 2, RemovedKind = 3, DroppedKind = 4, MissingKind = 5, ReplacedKind = 6, MissingOneOfKind = 7;
+    private const byte SnapshotKind = 8;
 
     private struct Reader(ReadOnlyMemory<byte> body)
     {

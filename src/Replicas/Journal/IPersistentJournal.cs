@@ -31,6 +31,9 @@ internal interface IPersistentJournal : IJournal
     /// <summary>The key file that is needed to decrypt the recovery phrase in the store. Null if the store has no folder for such a file.</summary>
     IKeyFile? RecoveryKey { get; set; }
 
+    /// <summary>The snapshots of private objects. Null if the store has no place for them.</summary>
+    ISnapshotStore? Snapshots { get; set; }
+
     /// <summary>Replaces a setting only if it still has the expected value. A store that several processes share does this atomically.</summary>
     /// <param name="name">The setting's name.</param>
     /// <param name="before">The expected value, or null if the setting must not exist.</param>

@@ -109,6 +109,7 @@ internal static class StoreKeys
 
     /// <summary>
     /// Key prefix, followed by an object's id. The setting caches the state that was computed from the object's long log, for faster loading.
+    /// For a private object, it holds only the salt of the snapshot's file.
     /// </summary>
     public const string Index = "index/";
 

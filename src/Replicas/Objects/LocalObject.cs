@@ -86,6 +86,9 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     /// <inheritdoc cref="EncryptedObject.Members"/>
     public MemberView? Members => Encrypted?.Members;
 
+    /// <summary>The snapshot from which a private object's contents are opened.</summary>
+    public ContentsSnapshot Snapshot { get => field ??= new(Journal.Persistent?.Snapshots); init; }
+
     /// <inheritdoc cref="EncryptedObject.HasJoined"/>
     public bool HasJoined => Encrypted is { HasJoined: true };
 

@@ -136,4 +136,7 @@ internal enum ObjectTimer
 
     /// <summary>Fires regularly while a space with rules catches up with its peers for the first time.</summary>
     SyncPoll,
+
+    /// <summary>Fires regularly while a private object's snapshot is due. See <see cref="SnapshotSaver"/>.</summary>
+    Snapshot,
 }

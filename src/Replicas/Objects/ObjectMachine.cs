@@ -94,6 +94,9 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     /// <inheritdoc cref="ObjectUpkeep"/>
     public ObjectUpkeep Upkeep { get; } = new(local, setup, carryOut);
 
+    /// <inheritdoc cref="SnapshotSaver"/>
+    public SnapshotSaver Snapshots { get; } = new(local, setup.Snapshots, carryOut);
+
     /// <summary>Creates the object from its create entry, unless the log already has entries.</summary>
     /// <param name="create">The create entry.</param>
     /// <param name="caller">The caller, which gets a response when the entry is durable. Null if the entry came from a peer.</param>
@@ -142,6 +145,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         TellSubscribers();
         bool isMember = Upkeep.ScheduleAfterCommit();
         _references.OnStored(isMember);
+        Snapshots.Schedule();
         _barrier?.Release(HandleNow);
         Admission.OnStored();
         WarnOfExcessDependencies();
@@ -174,6 +178,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         else if (timer == ObjectTimer.Hold) Admission.Gate?.OnHoldTimer();
         else if (timer == ObjectTimer.Parts) PartialTransactions.OnTimer();
         else if (timer == ObjectTimer.SyncPoll) Do(ObjectEffect.ReportProgress.Instance);
+        else if (timer == ObjectTimer.Snapshot) Snapshots.OnTimer();
         else RunUpkeep(timer);
     }
 
@@ -201,6 +206,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     public override void End(Reject why, Reject forSubscribers)
     {
         Close();
+        Snapshots.Stop();
         string outcome = IsBatchRefused ? "not stored" : "not known to be stored";
         var unstored = why with { Detail = $"{outcome}: {why.Detail}" };
         foreach (var (to, _, _) in _pendingAcks) Refuse(to, unstored);

@@ -18,6 +18,9 @@ internal sealed record ObjectMachineSetup(IForeignObjects Foreign, SecretKey Ide
     /// <summary>The spaces with rules that have synced since the device started, each with its latest entry. It outlives a loaded object.</summary>
     public ConcurrentDictionary<ContentHash, ContentHash> SyncedSpaces { get => field ??= []; init; }
 
+    /// <summary>Decides when a private object's snapshot is saved. Null to save none.</summary>
+    public SnapshotPolicy? Snapshots { get; init; }
+
     /// <summary>Returns the time and author name for a caller's write. If this is null, writes get neither.</summary>
     public Func<object, Stamp>? StampFor { get; init; }
 

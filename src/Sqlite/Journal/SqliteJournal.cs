@@ -49,6 +49,7 @@ public sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IRepla
     private readonly SqliteReplacer _replacer;
     private readonly DiskReserve? _reserve;
     private readonly DeviceEraser? _eraser;
+    private readonly SnapshotFiles? _snapshots;
 
     internal SqliteJournal(SqliteConnections connections, int? migratedFrom, string? logSetAside, SqliteOptions options)
     {
@@ -66,11 +67,13 @@ public sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IRepla
         _reserve = options.KeepsReserve ? new(connections) : null;
         _eraser = connections.Writer.IsDeviceStore ? new(connections, commit => Write(commit)) : null;
 
+        _snapshots = connections.IsReadOnly ? null : new(this, connections.Path);
         var uncompacted = LoadObjects(options.PreloadedObjects);
         if (!connections.IsReadOnly) ReclaimSpace(uncompacted);
         foreach (var (_, o) in _catalog.CachedWithoutLocking) _compactor.Schedule(o);
         Opening = new(SqliteSchema.Version, migratedFrom, _repair.LoadQuarantine()) { LogSetAside = logSetAside };
         connections.MarkOpened();
+        _snapshots?.DeleteOrphans();
     }
 
     /// <summary>Opens the store at a path, or creates a new one there.</summary>
@@ -201,6 +204,7 @@ public sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IRepla
             if (cut is not null) ClearCaches(cut.Before);
         }
         foreach (var objectId in replacement.Dropped) OnDropped(objectId);
+        if (replacement.Dropped.Count > 0) _snapshots?.DeleteOrphans();
         CompactOnDevice(batch);
         EndWriting();
     }
@@ -444,6 +448,12 @@ public sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IRepla
         set;
     }
 
+    ISnapshotStore? IPersistentJournal.Snapshots
+    {
+        get => field ?? _snapshots;
+        set;
+    }
+
     void IPersistentJournal.EraseOldValues()
     {
         using var locked = _writeLock.EnterScope();
@@ -547,8 +557,21 @@ public sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IRepla
 
     private void Write(Action commit, IReadOnlyList<ObjectBatch>? appended = null)
     {
-        if (_reserve is null) commit();
-        else _reserve.Run(appended?.Sum(BatchBytes.Of) ?? 0, commit);
+        try
+        {
+            Run();
+        }
+        catch (JournalException e) when (e.Fault == JournalFault.Full)
+        {
+            if (!SnapshotFiles.DeleteAll(_connections.Path)) throw;
+            Run();
+        }
+
+        void Run()
+        {
+            if (_reserve is null) commit();
+            else _reserve.Run(appended?.Sum(BatchBytes.Of) ?? 0, commit);
+        }
     }
 
     // On a device, a cloud drive or a cleaner may have replaced the files during the commit.

@@ -11,10 +11,11 @@ internal static class SqliteOpener
         {
             return OpenOnce(path, options);
         }
-        catch (JournalException e) when (e.Fault == JournalFault.Full && options.KeepsReserve)
+        catch (JournalException e) when (e.Fault == JournalFault.Full)
         {
             // SQLite needs space for its side files even to read.
-            DiskReserve.Release(path);
+            if (!SnapshotFiles.DeleteAll(path) && !options.KeepsReserve) throw;
+            if (options.KeepsReserve) DiskReserve.Release(path);
             return OpenOnce(path, options);
         }
     }

@@ -88,7 +88,18 @@ export class StoreDatabase {
 
   /** Chromium allows a transaction that only deletes, even beyond the quota. If a browser refuses it, the store stays read-only. */
   releaseReserve() {
-    return this.#write(meta => meta.delete('reserve'));
+    return this.#write(meta => ['reserve', 'trial'].forEach(key => meta.delete(key)));
+  }
+
+  /**
+   * Writes bytes and deletes them. Both transactions are queued at once, so no commit runs while the bytes occupy the quota.
+   * @param {number} length
+   * @returns {Promise<boolean>} False if the browser refuses.
+   */
+  fits(length) {
+    const written = this.#write(meta => meta.put(incompressibleBytes(length), 'trial'));
+    const deleted = this.#write(meta => meta.delete('trial'));
+    return Promise.all([written, deleted]).then(() => true, () => false);
   }
 
   close() { this.#connection.close(); }

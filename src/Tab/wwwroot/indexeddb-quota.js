@@ -5,6 +5,7 @@
 const PlentyBytesMin = 16 << 20;
 const ProbeBytesMin = 64 << 10;
 const ReserveBytes = 2 << 20;
+const TrialMarginBytes = 1 << 20;
 const MeasureEveryMs = 2000;
 
 /** The number of bytes by which the files may grow. There is no limit until `measure` finds one. */
@@ -15,6 +16,8 @@ export class Quota {
   #isWritable = true;
   #hasReserve = false;
   #nextMeasurementAt = 0;
+  #triedBytes = 0;   // The size of the last successful trial, less the growth since then.
+  #nextTrialAt = 0;
 
   /**
    * @param {import('./indexeddb-database.js').StoreDatabase} database
@@ -34,10 +37,22 @@ export class Quota {
   take(growth) {
     if (this.#isWritable && growth <= this.#freeBytes) {
       this.#freeBytes -= growth;
+      this.#triedBytes -= growth;
       return;
     }
     if (performance.now() >= this.#nextMeasurementAt) this.measure();   // the user may have freed space
     throw new DOMException('the browser has no more space for this site, or cannot write to IndexedDB', 'QuotaExceededError');
+  }
+
+  /**
+   * Whether an optional write has room. It must not fail a commit, which may also hold a user's write. If the room is unknown, a trial begins.
+   * @param {number} bytes
+   */
+  isKnownToFit(bytes) {
+    if (this.#freeBytes < Infinity) return bytes <= this.#freeBytes;
+    if (bytes <= this.#triedBytes) return true;
+    if (performance.now() >= this.#nextTrialAt) this.#runTrial(bytes + TrialMarginBytes);
+    return false;
   }
 
   /** Sets space aside before attachments can fill the quota, because deleting them takes a write, too. */
@@ -54,6 +69,15 @@ export class Quota {
     this.#isWritable = bytes > 0;
     this.#freeBytes = bytes === this.#plentyBytes ? Infinity : bytes / 2;   // the other half is for the database's overhead
     this.#nextMeasurementAt = performance.now() + MeasureEveryMs;
+  }
+
+  /** @param {number} bytes */
+  async #runTrial(bytes) {
+    this.#nextTrialAt = Infinity;
+    this.#triedBytes = 0;
+    const fits = await this.#database.fits(bytes);
+    if (fits) this.#triedBytes += bytes;
+    this.#nextTrialAt = fits ? 0 : performance.now() + MeasureEveryMs;
   }
 
   async #largestWrite() {

@@ -121,6 +121,8 @@ export class IndexedDbStore {
       this.#quota.take(size - this.#files[file].size);
       this.#truncate(file, size);
     }),
+    /** @type {(file: number, bytes: number) => boolean} */
+    canGrow: (file, bytes) => this.#files[file].size + bytes <= FileMiBMax << 20 && this.#quota.isKnownToFit(bytes),
     close: () => {},   // the connection ends with the worker
     key: () => this.#files[Key].read(0, this.#files[Key].size),
     eraseKey: () => this.#truncate(Key, 0),

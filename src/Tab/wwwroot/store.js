@@ -204,6 +204,13 @@ const guarded = what => (...args) => {
   try { what(...args); return ''; } catch (failure) { return `${failure.name}: ${failure.message}`; }
 };
 
+// A browser does not report its remaining quota. The store discards the zeros if a crash leaves them.
+const tryGrowing = guarded((to, bytes) => {
+  const size = to.getSize();
+  to.truncate(size + bytes);
+  to.truncate(size);
+});
+
 function fileOf(number) {
   if (number === 1 && !pieces) throw new Error(`the file of attachments does not open (${whyNoPieces.name}): close the other tabs of this site`);
   return [file, pieces][number];
@@ -217,6 +224,7 @@ export const calls = {
   read: guarded((n, view, at) => { const bytes = new Uint8Array(view.byteLength); fileOf(n).read(bytes, { at: startOf(n) + at }); view.set(bytes); }),
   write: guarded((n, view, at) => { proof = null; put(fileOf(n), view.slice(), startOf(n) + at, startProof); }),
   cut: guarded((n, length) => { fileOf(n).truncate(startOf(n) + length); fileOf(n).flush(); }),
+  canGrow: (n, bytes) => tryGrowing(fileOf(n), bytes) === '',
   close: n => [file, pieces][n]?.close(),
   key: () => key,
   eraseKey,

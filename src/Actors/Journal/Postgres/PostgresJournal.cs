@@ -328,6 +328,8 @@ namespace Hhs.Actors.Journal.Postgres;
 
     IKeyFile? IPersistentJournal.RecoveryKey { get; set; }
 
+    ISnapshotStore? IPersistentJournal.Snapshots { get; set; }
+
     bool IPersistentJournal.TryReplaceSetting(string name, byte[]? before, byte[] value) =>
         Read(connection => SettingRows.TryReplace(connection, name, before, value));
 

@@ -28,6 +28,7 @@ internal sealed class DeviceJournal : IPersistentJournal, IReplacingJournal
         RecoveryKey = new StoreKeyFile(KeyFile.In(folder.Files.Folder)!, this);
         var options = SqliteOptions.Device with { RefusesEmpty = true, KeepsReserve = true, Log = warn, Repaired = OnQuarantined, Cipher = folder.Cipher };
         _database = SqliteJournal.Open(folder.Files.Database, options);
+        Snapshots = _database.Persistent!.Snapshots;
     }
 
     public event Action<ContentHash>? EntriesLost;
@@ -35,6 +36,8 @@ internal sealed class DeviceJournal : IPersistentJournal, IReplacingJournal
     public StoreFolder Folder { get; }
 
     public IKeyFile? RecoveryKey { get; set; }
+
+    public ISnapshotStore? Snapshots { get; set; }
 
     /// <inheritdoc cref="SqliteJournal.FreeBytes"/>
     public long? FreeBytes => Use(() => _database.FreeBytes);

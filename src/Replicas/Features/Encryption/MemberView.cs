@@ -46,6 +46,9 @@ internal sealed class MemberView
     /// <summary>The encrypted object, as every peer sees it.</summary>
     public SealedObject Sealed { get; }
 
+    /// <summary>Opens the contents. By default, no stored snapshot is used.</summary>
+    public ContentsSnapshot Snapshot { get => field ??= new(store: null); init; }
+
     /// <summary>The key with which this device currently writes to the object.</summary>
     public MemberSecret WritingKey => ChooseKey().Key;
 
@@ -226,7 +229,7 @@ internal sealed class MemberView
         return ChooseKey().Sealer.Write(operation, changes, at, Random());
     }
 
-    private DecryptedContents OpenContents() => new(Sealed, _keyring) { WritingDevice = () => WritingKey.Id };
+    private DecryptedContents OpenContents() => Snapshot.Open(Sealed, _keyring, Keys, () => WritingKey.Id);
 
     private DecryptedContents UpdatedContents() => WithLatestKeys().Read();
 

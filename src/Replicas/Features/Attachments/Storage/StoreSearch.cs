@@ -174,7 +174,8 @@ internal sealed class StoreSearch(AttachmentManagerSetup setup, SerialQueue queu
         if (!Journal.TryGetSetting(StoreKeys.Person, out _) && setup.IsHosted(id)) yield break;
         var replica = ReplicaStorage.Load(id, Journal, new(id, Journal, 0), setup.Types);
         if (replica.Object is not SealedObject obj) yield break;
-        if (new MemberView(obj, new MemberKeys(Journal, setup.Identity)).At(replica.Log.FrontierVersion) is not var (inner, _)) yield break;
+        var view = new MemberView(obj, new MemberKeys(Journal, setup.Identity)) { Snapshot = new(Journal.Persistent?.Snapshots) };
+        if (view.At(replica.Log.FrontierVersion) is not var (inner, _)) yield break;
         for (int entry = 0; entry < inner.Scope.Log.Count && Journal.Contains(id, id); entry++) yield return inner.Scope.TextOf(entry);
     }
 

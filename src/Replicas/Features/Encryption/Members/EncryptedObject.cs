@@ -22,7 +22,7 @@ internal sealed class EncryptedObject(LocalObject local, ISealRequests seals)
 {
     /// <summary>This device's keys and decrypted contents. Null if the object is not private, or if no key for reading was given.</summary>
     public MemberView? Members =>
-        local.DecryptionKey is { } reader ? field ??= new(Outer, new MemberKeys(local.Journal, reader)) : null;
+        local.DecryptionKey is { } reader ? field ??= new(Outer, new MemberKeys(local.Journal, reader)) { Snapshot = local.Snapshot } : null;
 
     /// <summary>True if the object is private and its log knows one of this device's keys, even if the device was removed later.</summary>
     public bool HasJoined
