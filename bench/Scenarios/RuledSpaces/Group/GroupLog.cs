@@ -10,7 +10,7 @@ namespace Hhs.Bench.RuledSpaces;
 /// <summary>The sizes of a <see cref="GroupLog"/>. <c>Unsealed</c> counts the posts after the last seal. A private map has only the posts.</summary>
 internal sealed record GroupShape(int Posts, int Guests, int PerSeal = 10, int Unsealed = 0, bool IsMap = false);
 
-/// <summary>The history of a group under the rules of samples/Coop, written without running any peer. Source: bench/README.md#a-groups-space.</summary>
+/// <summary>The history of a group under the rules of samples/Coop, written without running any peer. See bench/README.md#a-groups-space.</summary>
 internal sealed class GroupLog
 {
     private readonly List<int> _members = [0];

@@ -3,7 +3,7 @@ using Hhs.Bench.Peers;
 
 namespace Hhs.Bench.RuledSpaces;
 
-/// <summary>Compares the first sync and next visit of a group's space with their baselines. Source: bench/README.md#a-groups-space.</summary>
+/// <summary>Compares the first sync and next visit of a group's space with their baselines. See bench/README.md#a-groups-space.</summary>
 internal sealed class GroupScenario(GroupDevices devices, GroupShape shape, int visits, GroupOptions options, string folder)
 {
     private readonly List<Comparison> _lines = [];
