@@ -30,6 +30,8 @@ internal sealed class RuledEntryReader(ObjectScope scope, MapNames maps)
         return Texts.Find(number) is { } text ? (Literal.Map)LiteralReader.ReadTrusted(text) : scope.PayloadOf(number);
     }
 
+    public byte[] TextOf(int number) => Texts.Find(number) ?? JsonText.Write(PayloadOf(number));
+
     public void Cache(int number, Literal.Map payload, SpaceEntry entry)
     {
         if (_recent.Count >= RecentMax)
@@ -46,7 +48,7 @@ internal sealed class RuledEntryReader(ObjectScope scope, MapNames maps)
     }
 
     /// <summary>Keeps the payloads of these entries as texts, so that they need no further decryption. The most useful come first.</summary>
-    public void KeepTexts(IEnumerable<int> entries) => Texts.Keep(entries, entry => JsonText.Write(PayloadOf(entry)));
+    public void KeepTexts(IEnumerable<int> entries) => Texts.Keep(entries, TextOf);
 
     public bool IsRevocation(int entry) => scope.Log.TagsOf(entry).Contains(RevocationTag);
 

@@ -78,6 +78,9 @@ internal sealed class RuledSpace : ISpaceFormat
     /// <summary>Returns the number of transactions, amendments, retries and dismissals of a version that are not final.</summary>
     public int UnsealedAt(DagVersion at) => _scope.Log.EntriesBetween(FinalVersionAt(at), at).Count(_order.HasContents);
 
+    /// <summary>Returns the JSON of an entry's payload, if possible without decrypting it.</summary>
+    public ReadOnlyMemory<byte> TextOf(int entry) => _reader.TextOf(entry);
+
     // The members of ISpaceFormat.
 
     public string TypeId => RuledPayloads.TypeId;

@@ -24,9 +24,9 @@ internal static class RuledReferences
         foreach (int entry in space.Scope.Log.EntriesBetween(since, at).Concat(RestoredSince(before, now)))
         {
             if (review.IsUnwanted(entry)) finder.SearchIgnored(space.Scope, entry);
-            else SearchEntry(space, entry, searched, finder);
+            else SearchEntry(ruled, entry, searched, finder);
         }
-        if (before is null) SearchSettled(space, space.Settle(since), searched, finder);
+        if (before is null) SearchSettled(ruled, space.Settle(since), searched, finder);
     }
 
     private static IEnumerable<int> RestoredSince(DagVersion? before, Settlement now)
@@ -37,23 +37,24 @@ internal static class RuledReferences
         return then == still ? [] : then.Keys.Where(entry => !still.ContainsKey(entry));
     }
 
-    private static void SearchSettled(ReplicatedSpace space, Settlement settled, HashSet<int> searched, ReferenceFinder finder)
+    private static void SearchSettled(RuledSpace ruled, Settlement settled, HashSet<int> searched, ReferenceFinder finder)
     {
         foreach (var map in settled.Members)
         {
-            foreach (var (key, item) in ((ItemMap)settled.Member(map.Id)!).Items) finder.SearchPayload(JsonText.Write(new Literal.Array([key, item])));
+            foreach (var item in ((ItemMap)settled.Member(map.Id)!).ToSorted())
+                finder.SearchPayload([(byte)'[', .. JsonText.Write(item.Key), (byte)',', .. item.Text, (byte)']']);
         }
-        foreach (int transaction in new SpaceReview(settled).Entries) SearchEntry(space, transaction, searched, finder);
+        foreach (int transaction in new SpaceReview(settled).Entries) SearchEntry(ruled, transaction, searched, finder);
     }
 
     // A retry has no operations of its own, and names the transaction that has them.
-    private static void SearchEntry(ReplicatedSpace space, int entry, HashSet<int> searched, ReferenceFinder finder)
+    private static void SearchEntry(RuledSpace ruled, int entry, HashSet<int> searched, ReferenceFinder finder)
     {
         if (!searched.Add(entry)) return;
-        var text = space.Scope.TextOf(entry).Span;
+        var text = ruled.TextOf(entry).Span;
         finder.SearchPayload(text);
         if (text.IndexOf("\"action\":\"resolve\""u8) < 0) return;
-        if (!ContentHash.TryParse(space.Scope.PayloadOf(entry).Text("transaction"), out var hash)) return;
-        if (space.Scope.Log.TryIndex(hash, out int resolved) && searched.Add(resolved)) finder.SearchPayload(space.Scope.TextOf(resolved).Span);
+        if (!ContentHash.TryParse(ruled.PayloadOf(entry).Text("transaction"), out var hash)) return;
+        if (ruled.Space.Scope.Log.TryIndex(hash, out int resolved) && searched.Add(resolved)) finder.SearchPayload(ruled.TextOf(resolved).Span);
     }
 }
