@@ -61,8 +61,8 @@ internal sealed class EntryAuthors(DecryptedContents contents)
 
     private string[] LinksOf(string person, DagVersion at, RightsJudge judge)
     {
-        var joins = _outer.EntriesTagged(at, SealedTags.Person, person).Where(entry => _outer.JoinIn(entry) is not null && judge.Counts(entry));
-        return [.. joins.Select(entry => _outer.JoinIn(entry)!.Link).Distinct().Order(StringComparer.Ordinal)];
+        var joins = _outer.EntriesTagged(at, SealedTags.Person, person).Where(entry => _outer.Claims.JoinIn(entry) is not null && judge.Counts(entry));
+        return [.. joins.Select(entry => _outer.Claims.JoinIn(entry)!.Link!).Distinct().Order(StringComparer.Ordinal)];
     }
 
     private static string NameOf(Right right) => right switch
