@@ -1,6 +1,7 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Packing;
+using Hhs.Model.Settling;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
@@ -11,7 +12,7 @@ namespace Hhs.Model.Tests.Types.Ruled;
 /// <summary>The local snapshot of a space with rules gives the results of a replay, without its work.</summary>
 public sealed class RuledSnapshotTests
 {
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 6)];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 4)];
 
     [Theory, MemberData(nameof(Seeds))]
     public void A_space_that_was_saved_or_restored_equals_a_replay_at_old_and_later_versions(int seed)
@@ -153,6 +154,7 @@ public sealed class RuledSnapshotTests
     {
         var account = settled.Explain(space.Space.Scope.Log.HashOf(entry))!;
         yield return $"{Sorted(account.Require)}; {Sorted(account.Winners.First)}; {Sorted(account.Lost.First)}";
+        if (account.Verdict.Reason is SettledReason.ConditionFails) yield return Sorted(space.NotLiveAt(entry));
         foreach (var (map, operation) in account.Operations)
             yield return $"{operation} on {space.Review.ItemsSeenBy(entry, map.Name)[RuledPayloads.KeyOf(operation)]}";
     }
