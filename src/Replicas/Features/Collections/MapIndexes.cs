@@ -5,8 +5,7 @@ namespace Hhs.Actors.Collections;
 /// <summary>The indexes of one map. The first query that needs an index builds it.</summary>
 /// <remarks>An index is dropped when it is the least recently used of too many, when too many items have changed, or with its map's cache.</remarks>
 /// <param name="items">The cache that owns these indexes, and reports its changes to them.</param>
-/// <param name="cached">That cache's items by key.</param>
-internal sealed class MapIndexes(IItemTexts items, Dictionary<string, CachedItem> cached)
+internal sealed class MapIndexes(IItemTexts items)
 {
     private readonly List<ItemIndex> _indexes = [];   // The most recently used index is last.
     private DagVersion _movedFrom = DagVersion.Empty;
@@ -32,7 +31,7 @@ internal sealed class MapIndexes(IItemTexts items, Dictionary<string, CachedItem
     /// <summary>Builds a part of a query's index, so that a UI thread can pause in between. Returns false if at most so many rows are left.</summary>
     public bool BuildStep(ItemQuery query, int rows)
     {
-        if (cached.Count <= rows) return false;
+        if (items.KeyCount <= rows) return false;
         var index = Take(new IndexSearch(query).Columns);
         bool hasBuilt = index.BuildStep(rows);
         _indexes.Add(index);
@@ -67,7 +66,7 @@ internal sealed class MapIndexes(IItemTexts items, Dictionary<string, CachedItem
             _indexes[i].Outdate(key, before);
             // Drop an index in which many items have changed.
             // Rebuilding it costs no more than updating it, and dropping it frees the old JSON texts that it holds.
-            if (_indexes[i].OutdatedCount > FewItems + (cached.Count / 4)) _indexes.RemoveAt(i);
+            if (_indexes[i].OutdatedCount > FewItems + (items.KeyCount / 4)) _indexes.RemoveAt(i);
         }
         if (_oldTexts?.Count > FewItems || _indexes.Count == 0) _oldTexts = null;
     }
@@ -80,9 +79,9 @@ internal sealed class MapIndexes(IItemTexts items, Dictionary<string, CachedItem
             _indexes.Remove(index);
             return index;
         }
-        items.ReadAll();
+        var texts = items.AllTexts();
         if (_indexes.Count == IndexesMax) _indexes.RemoveAt(0);
-        return new(columns, cached);
+        return new(columns, texts);
     }
 
     private const int IndexesMax = 8;

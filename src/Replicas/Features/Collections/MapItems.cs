@@ -38,7 +38,7 @@ internal sealed class MapItems : IItemTexts
     private MapItems(ReplicatedRecord record, MapTable? table = null)
     {
         (_record, _table, _view) = (record, table, record.View(DagVersion.Empty));
-        Indexes = new(this, _items);
+        Indexes = new(this);
     }
 
     /// <summary>The indexes that answer queries over the cached items.</summary>
@@ -137,6 +137,16 @@ internal sealed class MapItems : IItemTexts
 
     /// <summary>Reads all unread items into the cache. That is much faster than reading them one by one.</summary>
     public void ReadAll() => ReadSome(_unreadCount);
+
+    int IItemTexts.KeyCount => _items.Count;
+
+    Queue<(string Key, byte[] Text)> IItemTexts.AllTexts()
+    {
+        ReadAll();
+        Queue<(string, byte[])> texts = new(_items.Count);
+        foreach (var item in _items.Values) if (item.Text!.Length > 0) texts.Enqueue((item.Key, item.Text));
+        return texts;
+    }
 
     /// <summary>
     /// Does the next step of reading all items at a version, so that a UI thread can pause in between.

@@ -77,6 +77,8 @@ namespace Hhs.Model.Settling;
     {
         var historySizes = reader.ReadInts();
         var nodes = SavedOrder.Read<TState>(reader, log, historySizes);
+        // Without some room, the first new entry would double both lists.
+        _historySizes.Capacity = _orderByEntry.Capacity = nodes.Length + (nodes.Length / 16);
         _historySizes.AddRange(historySizes);
         CollectionsMarshal.SetCount(_orderByEntry, nodes.Length);
         foreach (int place in reader.ReadInts()) _orderByEntry[nodes[place].Entry] = nodes[place];

@@ -20,13 +20,8 @@ internal sealed class ItemIndex
     private List<IndexRow>? _unsorted;
 
     /// <param name="columns">The properties to sort by.</param>
-    /// <param name="items">All items by key. They must have been read.</param>
-    public ItemIndex(ItemOrder[] columns, Dictionary<string, CachedItem> items)
-    {
-        _columns = columns;
-        (_unplaced, _unsorted) = (new(items.Count), new(items.Count));
-        foreach (var item in items.Values) if (item.Text!.Length > 0) _unplaced.Enqueue((item.Key, item.Text));
-    }
+    /// <param name="items">All existing items. The index empties the queue.</param>
+    public ItemIndex(ItemOrder[] columns, Queue<(string Key, byte[] Text)> items) => (_columns, _unplaced, _unsorted) = (columns, items, new(items.Count));
 
     /// <summary>The rows, as of the last <see cref="Refresh"/>.</summary>
     public SortedRows Rows { get; private set; } = null!;

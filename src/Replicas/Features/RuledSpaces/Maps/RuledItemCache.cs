@@ -1,25 +1,24 @@
 using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using Hhs.Model.Dag;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>The indexes of one map of a ruled space, and the JSON texts that they are built from.</summary>
+/// <summary>The indexes of one map of a ruled space.</summary>
 /// <remarks>
-/// Only indexed queries use it, and it shares the texts with the space. It moves between versions by the keys that differ, so a
+/// Only indexed queries use it, and it shares the items' texts with the space. It moves between versions by the keys that differ, so a
 /// rollback costs as much as a write. It lives as long as the space is in memory, and only the code that owns the space uses it.
 /// </remarks>
 internal sealed class RuledItemCache : IItemTexts
 {
     private static readonly ConditionalWeakTable<RuledSpace, Dictionary<string, RuledItemCache>> Caches = [];
 
-    private readonly Dictionary<string, CachedItem> _items = new(StringComparer.Ordinal);   // Every key that the cache has seen.
     private readonly MapIndexes _indexes;
+    private ItemMap _items = ItemMap.Empty;
     private Settlement? _at;   // It holds its state, which the space may have dropped by the next query.
 
-    private RuledItemCache() => _indexes = new(this, _items);
+    private RuledItemCache() => _indexes = new(this);
 
     /// <summary>Returns the indexes of a map at a version. They are valid until the next call with another version.</summary>
     public static MapIndexes IndexesAt(RuledSpace space, string map, DagVersion at)
@@ -37,36 +36,26 @@ internal sealed class RuledItemCache : IItemTexts
     public static bool HasIndexes(RuledSpace space, string map) =>
         Caches.TryGetValue(space, out var caches) && caches.GetValueOrDefault(map)?._indexes.Count > 0;
 
-    // A move reads each changed item at once, so none is ever unread.
-    void IItemTexts.ReadAll()
+    int IItemTexts.KeyCount => _items.Count;
+
+    Queue<(string Key, byte[] Text)> IItemTexts.AllTexts()
     {
+        Queue<(string, byte[])> texts = new(_items.Count);
+        foreach (var item in _items.ToSorted()) texts.Enqueue((item.Key, item.Text));
+        return texts;
     }
 
-    byte[] IItemTexts.TextOf(string key) => _items[key].Text!;
+    public byte[] TextOf(string key) => _items.Find(key)?.Text ?? [];
 
     private void MoveTo(RuledSpace space, string map, DagVersion at)
     {
-        if (_at is null) Fill(space.MapAt(map, at) ?? ItemMap.Empty);
-        else if (at.Tips.SequenceEqual(_at.Version.Tips)) return;
-        else Update(space, map, _at, at);
-        _at = space.Space.Settle(at);
-    }
-
-    private void Fill(ItemMap items)
-    {
-        _items.EnsureCapacity(items.Count);
-        foreach (var item in items.ToSorted()) _items.Add(item.Key, new(item.Key) { Text = item.Text });
-    }
-
-    private void Update(RuledSpace space, string map, Settlement from, DagVersion to)
-    {
-        _indexes.BeginMove(from.Version);
-        var now = space.MapAt(map, to) ?? ItemMap.Empty;
-        foreach (string key in space.ChangedKeys(map, from, space.Space.Settle(to)))
+        if (_at is not null && at.Tips.SequenceEqual(_at.Version.Tips)) return;
+        var settled = space.Space.Settle(at);
+        if (_at is not null)
         {
-            var cached = CollectionsMarshal.GetValueRefOrAddDefault(_items, key, out _) ??= new(key);
-            if (_indexes.Count > 0) _indexes.Outdate(key, cached.Text);
-            cached.Text = now.Find(key)?.Text ?? [];
+            _indexes.BeginMove(_at.Version);
+            foreach (string key in space.ChangedKeys(map, _at, settled)) _indexes.Outdate(key, TextOf(key));
         }
+        (_at, _items) = (settled, space.MapAt(map, at) ?? ItemMap.Empty);
     }
 }
