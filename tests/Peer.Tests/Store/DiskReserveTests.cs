@@ -22,6 +22,23 @@ public sealed class DiskReserveTests : IAsyncLifetime
     }
 
     [Theory, Trait("Category", "Long")]
+    [InlineData(true), InlineData(false)]
+    public void A_snapshot_that_does_not_fit_leaves_no_file_and_a_stored_one_gives_way_to_entries(bool isDevice)
+    {
+        Assert.SkipUnless(_isMounted, "no right to mount a disk");
+        using IJournal journal = isDevice ? Open() : SqliteJournal.Open(_store.Database);
+        var snapshots = journal.Persistent!.Snapshots!;
+        Assert.False(snapshots.HasRoom(1));
+        snapshots.Write(ObjectId(1), new byte[17 << 20]);
+        Assert.Null(snapshots.Read(ObjectId(1)));
+
+        snapshots.Write(ObjectId(1), new byte[13 << 20]);
+        Assert.NotNull(snapshots.Read(ObjectId(1)));
+        for (int i = 0; i < 8; i++) journal.Append(ObjectId(1), RandomEntry(700_000));
+        Assert.Null(snapshots.Read(ObjectId(1)));
+    }
+
+    [Theory, Trait("Category", "Long")]
     [InlineData(60_000, false), InlineData(700_000, false), InlineData(700_000, true)]
     public void On_a_full_disk_the_store_opens_accepts_small_writes_and_regains_space_after_a_drop(int entryBytes, bool isReserveOpen)
     {
