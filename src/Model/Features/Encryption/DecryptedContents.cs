@@ -19,7 +19,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     private readonly SealedObject _sealed;
     private readonly Keyring _keys;
     private readonly DecryptedLogBuilder _builder;
-    private readonly Dictionary<DagVersion, Dictionary<int, bool>> _counts = new(ReferenceEqualityComparer.Instance);
+    private readonly EffectiveEntries _effective;
 
     /// <summary>Decrypts the whole log.</summary>
     public DecryptedContents(SealedObject obj, Keyring keys) : this(obj, keys, writingDevice: null) => CatchUp();
@@ -28,6 +28,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     {
         (_sealed, _keys, WritingDevice) = (obj, keys, writingDevice);
         _builder = new(obj, keys, this);
+        _effective = new(obj, OuterNumberOf);
     }
 
     /// <summary>
@@ -78,6 +79,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
         {
             if (!SnapshotHeader.Matches(reader, obj, keys)) return null;
             var contents = Unread(obj, keys, writingDevice);
+            contents._effective.Restore(reader);
             contents._builder.Restore(reader);
             return reader.IsAtEnd ? contents : null;
         }
@@ -94,6 +96,8 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
         if (!_builder.CanSave) return null;
         var writer = new SnapshotWriter();
         SnapshotHeader.Write(writer, _sealed, _keys);
+        // A space saves its verdicts instead.
+        _effective.Save(writer, JudgeFrom(Log.FrontierVersion), Object!.HasFinality ? 0 : Log.Count);
         _builder.Save(writer);
         return writer.ToArray();
     }
@@ -148,7 +152,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     /// <inheritdoc/>
     public DagVersion BoundOf(DagVersion start, DagVersion end)
     {
-        var (from, to) = (_sealed.JudgeFrom(OuterVersionOf(start)), _sealed.JudgeFrom(OuterVersionOf(end)));
+        var (from, to) = (JudgeFrom(start), JudgeFrom(end));
         bool areRightsSame = from == to || !(from.HasRevocations || to.HasRevocations);
         return areRightsSame ? ObjectDelta.BoundOf(Log, start, end) : ObjectDelta.StableBoundOf(Log, start, end);
     }
@@ -174,22 +178,11 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     /// <summary>Returns the version of the encrypted log that has the same heads as a version of the decrypted log.</summary>
     public DagVersion OuterVersionOf(DagVersion version) => _sealed.Scope.Log.VersionOf([.. version.Tips.ToArray().Select(OuterNumberOf)]);
 
-    // A revocation can cancel an entry by taking away its author's right to write.
     // Returns a predicate that is true for the entries of the decrypted log that still take effect.
     // Only the revocations in version `from` count. Returns null if there are none.
-    private Func<int, bool>? CountsFrom(DagVersion from)
-    {
-        var judge = _sealed.JudgeFrom(OuterVersionOf(from));
-        if (!judge.HasRevocations) return null;
-        if (!_counts.TryGetValue(judge.From, out var known))
-        {
-            if (_counts.Count >= CachedVersionsMax) _counts.Clear();
-            _counts.Add(judge.From, known = []);
-        }
-        return entry => known.TryGetValue(entry, out bool counts) ? counts : known[entry] = MayWrite(OuterNumberOf(entry));
+    private Func<int, bool>? CountsFrom(DagVersion from) => _effective.AccordingTo(JudgeFrom(from));
 
-        bool MayWrite(int outer) => outer == 0 || judge.Of(_sealed.AuthorOf(outer), _sealed.Scope.Log.VersionOf(outer)) >= Right.Write;
-    }
+    private RightsJudge JudgeFrom(DagVersion inner) => _sealed.JudgeFrom(OuterVersionOf(inner));
 
     // The heads of a version with waiting entries change with each key, so they are not recorded.
     // The search goes back from the latest heads, and its cost depends on the entries that the version lacks.
@@ -215,6 +208,4 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
 
     /// <summary>In a space, the decrypted heads that an operation may have beyond the number of its predecessors, without listing them.</summary>
     public const int InheritedHeadsMax = 16;
-
-    private const int CachedVersionsMax = 4;
 }
