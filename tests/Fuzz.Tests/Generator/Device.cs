@@ -28,6 +28,9 @@ internal sealed class Device : IForeignObjects
 
     public LocalObject Local { get; private set; }
 
+    /// <summary>The snapshots from which <see cref="Reload"/> restores a private object. If null, it decrypts the whole log.</summary>
+    public SavedSnapshots? Snapshots { get; set; }
+
     public DagLog Log => Local.Replica.Log;
 
     public ReplicatedObject Object => Local.Replica.Object!;
@@ -38,8 +41,13 @@ internal sealed class Device : IForeignObjects
     {
         var payloads = new PayloadStore(_id, _journal, cachedBytesMax: 1 << 20);
         var replica = ReplicaStorage.Load(_id, _journal, payloads, TypeRegistry.BuiltIn, _permissions, _random);
-        Local = new(replica, payloads) { DecryptionKey = Key.Signing, CallFailed = ExceptionDispatchInfo.Throw };
+        Local = new(replica, payloads) { DecryptionKey = Key.Signing, CallFailed = ExceptionDispatchInfo.Throw, Snapshot = new(Snapshots) };
         Local.Durable.AdvanceTo(replica.Log.Count);
+    }
+
+    public void SaveSnapshot()
+    {
+        if (Local.Members is { Contents: not null } members) Snapshots!.Write(_id, Local.Snapshot.Create(members.Keys)!);
     }
 
     public Judgement Receive(Entry entry)

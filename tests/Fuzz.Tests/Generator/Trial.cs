@@ -4,6 +4,7 @@ namespace Hhs.Fuzz.Tests.Generator;
 /// <remarks>
 /// The seed chooses a kind of object, for which <see cref="Planner"/> draws steps. Playing them checks the progress and the secrecy.
 /// <see cref="OrderLaw"/> then replays the entries. For some seeds, <see cref="WorkLaw"/> enlarges the history, and all is checked again.
+/// For the other seeds, <see cref="SnapshotLaw"/> continues a private history.
 /// </remarks>
 internal sealed class Trial
 {
@@ -31,8 +32,9 @@ internal sealed class Trial
         var planner = new Planner(_source, _dice);
         _steps = planner.Steps;
         planner.Draw();
-        OrderLaw.Check(planner.History, new(_seed));
+        OrderLaw.Check(planner.History, _seed);
         if (_seed % 3 == 0) Enlarge(planner.History);
+        else CheckSnapshots(planner.History);
     });
 
     /// <summary>Leaves out each step that the violation does not need.</summary>
@@ -71,7 +73,13 @@ internal sealed class Trial
         CheckPromises(_steps);
     }
 
-    private void CheckPromises(IReadOnlyList<Step> steps) => OrderLaw.Check(Play(steps), new(_seed));
+    private void CheckSnapshots(History history)
+    {
+        _lastCheck = steps => SnapshotLaw.Check(Play(steps), new(~_seed));
+        SnapshotLaw.Check(history, new(~_seed));
+    }
+
+    private void CheckPromises(IReadOnlyList<Step> steps) => OrderLaw.Check(Play(steps), _seed);
 
     private History Play(IEnumerable<Step> steps)
     {

@@ -15,6 +15,9 @@ internal enum Law
     /// <summary>Removed users get no right back, and all their secrets together open no later write.</summary>
     Removal,
 
+    /// <summary>Contents that come from a snapshot equal those of a replay, also after later entries and keys.</summary>
+    Snapshot,
+
     /// <summary>Work grows in proportion to the bytes, and that of a write does not depend on the entries of removed users.</summary>
     Work,
 }

@@ -1,26 +1,37 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Fuzz.Tests.Generator;
 
-/// <summary>Replays a history in other orders, with reads and reloads between arrivals, and compares the outcomes.</summary>
+/// <summary>Replays a history in other orders, with reads, snapshots and reloads between arrivals, and compares the outcomes.</summary>
 internal static class OrderLaw
 {
-    public static void Check(History history, Dice dice)
+    public static void Check(History history, int seed)
     {
+        // Snapshots have their own dice, so that they do not change a seed's orders of arrival.
+        Dice dice = new(seed), snapshots = new(~seed);
         string[] expected = Outcome.Of(history.Source);
-        Compare(expected, Replay(history, dice, isNewestFirst: true, reloads: 0), "in the opposite order");
-        var device = Replay(history, dice, isNewestFirst: false, reloads: 2);
+        Compare(expected, Replay(history, dice, isNewestFirst: true, reloads: 0, snapshots: null), "in the opposite order");
+        var device = Replay(history, dice, isNewestFirst: false, reloads: 2, snapshots);
         Compare(expected, device, "in a random order");
+        if (device.Object is SealedObject)
+        {
+            device.SaveSnapshot();
+            device.Reload();
+            Compare(expected, device, "after a reload from a snapshot");
+            Violation.Require(device.Local.Snapshot.IsRestored, Law.Snapshot, "a valid snapshot is discarded");
+        }
+        device.Snapshots = null;
         device.Reload();
         Compare(expected, device, "after a reload");
     }
 
-    private static Device Replay(History history, Dice dice, bool isNewestFirst, int reloads)
+    private static Device Replay(History history, Dice dice, bool isNewestFirst, int reloads, Dice? snapshots)
     {
         var permissions = history.Permissions is { } other ? new Device(other.Accepted[0], Cast.Ann.Device) : null;
         var pendingPermissions = new Queue<Entry>(Reorder(history.Permissions?.Accepted ?? [], dice, isNewestFirst));
-        var device = new Device(history.Accepted[0], Cast.Ann.Device, permissions);
+        var device = new Device(history.Accepted[0], Cast.Ann.Device, permissions) { Snapshots = snapshots is null ? null : new(snapshots) };
         foreach (var entry in Reorder([.. history.Accepted, .. history.Refused], dice, isNewestFirst))
         {
             Judgement verdict;
@@ -29,6 +40,7 @@ internal static class OrderLaw
             if (device.Log.Contains(entry.Hash) != history.Log.Contains(entry.Hash))
                 throw new Violation(Law.Order, $"an entry is valid in only one order: {verdict}");
             if (dice.Next(history.Log.Count) < Reads) Outcome.ItemsOf(device);
+            if (snapshots?.Next(history.Log.Count) < Saves) device.SaveSnapshot();
             if (dice.Next(history.Log.Count) < reloads) device.Reload();
         }
         permissions?.ReceiveAll(pendingPermissions);
@@ -51,12 +63,9 @@ internal static class OrderLaw
         }
     }
 
-    private static void Compare(string[] expected, Device device, string situation)
-    {
-        string[] actual = Outcome.Of(device);
-        string? lost = expected.Except(actual).FirstOrDefault(), added = actual.Except(expected).FirstOrDefault();
-        Violation.Require(lost is null && added is null, Law.Order, $"the outcome differs: {situation}, '{lost}' became '{added}'");
-    }
+    private static void Compare(string[] expected, Device device, string situation) =>
+        Outcome.RequireSame(expected, Outcome.Of(device), Law.Order, situation);
 
     private const int Reads = 20;
+    private const int Saves = 4;
 }

@@ -15,12 +15,19 @@ internal static class Outcome
     public static string[] Of(Device device) => [.. RightsOf(device), .. VerdictsOf(device), $"items {ItemsOf(device)}"];
 
     /// <summary>Reads all items, and returns their hash.</summary>
-    public static string ItemsOf(Device device)
+    public static string ItemsOf(Device device) => ContentsOf(device) is var (contents, at) ? ItemsOf(contents, at) : "unreadable";
+
+    public static string ItemsOf(ReplicatedObject contents, DagVersion at)
     {
-        if (ContentsOf(device) is not var (contents, at)) return "unreadable";
         if (RuledSpace.Of(contents) is not { } space) return ObjectState.Of(contents, at).Head.Root.Short;
-        var items = space.MapAt(InnerOperations.Map, at)?.Items.Select(item => $"{item.Key} {CanonicalJson.Hash(item.Value)}") ?? [];
-        return CanonicalJson.Hash(string.Concat(items)).Short;
+        var items = space.Space.Settle(at).Members.SelectMany(map => space.MapAt(map.Name, at)!.Items);
+        return CanonicalJson.Hash(string.Concat(items.Select(item => $"{item.Key} {CanonicalJson.Hash(item.Value)}"))).Short;
+    }
+
+    public static void RequireSame(string[] expected, string[] actual, Law law, string situation)
+    {
+        string? lost = expected.Except(actual).FirstOrDefault(), added = actual.Except(expected).FirstOrDefault();
+        Violation.Require(lost is null && added is null, law, $"the outcome differs: {situation}, '{lost}' became '{added}'");
     }
 
     public static (ReplicatedObject Object, DagVersion At)? ContentsOf(Device device) =>
