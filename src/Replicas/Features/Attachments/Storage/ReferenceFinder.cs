@@ -17,6 +17,9 @@ internal sealed class ReferenceFinder(IReadOnlyCollection<ContentHash> searchedI
 
     public List<Attachment> References { get; } = [];
 
+    /// <summary>True if any text can matter, and not only references.</summary>
+    public bool SearchesIds => !_searchedIds.IsEmpty;
+
     /// <summary>The searched ids that were found.</summary>
     public HashSet<ContentHash> FoundIds { get; } = [];
 

@@ -2,6 +2,7 @@ using Hhs.Actors.Spaces;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Attachments;
@@ -42,15 +43,24 @@ internal static class RuledReferences
         foreach (var map in settled.Members)
         {
             foreach (var item in ((ItemMap)settled.Member(map.Id)!).ToSorted())
-                finder.SearchPayload([(byte)'[', .. JsonText.Write(item.Key), (byte)',', .. item.Text, (byte)']']);
+            {
+                // A key can contain an id, but no reference.
+                if (finder.SearchesIds) finder.SearchPayload([(byte)'[', .. JsonText.Write(item.Key), (byte)',', .. item.Text, (byte)']']);
+                else finder.SearchPayload(item.Text);
+            }
         }
         foreach (int transaction in new SpaceReview(settled).Entries) SearchEntry(ruled, transaction, searched, finder);
     }
+
+    private static bool IsTransactionWithoutReference(ReplicatedSpace space, int entry) =>
+        space.Scope.Log.TagsOf(entry).Contains(RuledEntryReader.TransactionTag)
+        && !((DecryptedContents)space.Scope.ExternalPermissions!).MayMentionAttachment(entry);
 
     // A retry has no operations of its own, and names the transaction that has them.
     private static void SearchEntry(RuledSpace ruled, int entry, HashSet<int> searched, ReferenceFinder finder)
     {
         if (!searched.Add(entry)) return;
+        if (!finder.SearchesIds && IsTransactionWithoutReference(ruled.Space, entry)) return;
         var text = ruled.TextOf(entry).Span;
         finder.SearchPayload(text);
         if (text.IndexOf("\"action\":\"resolve\""u8) < 0) return;
