@@ -483,6 +483,9 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     private object AnswerAt(IObjectQuery query, DagVersion version)
     {
         if (query is PresenceMessages.GetKeys) return new ObjectProtocol.Answered(PresenceMessages.GetKeys.Of(Members));
+        // This query starts a subscription that needs no contents, such as that of presence.
+        if (query is ObjectMessages.Since { Delta: ObjectMessages.Something, Version.Count: 0 } && Members?.TypeId is not null)
+            return new ObjectProtocol.Answered(new ObjectMessages.Changed(true, replica.Log.PositionOf(version)));
         if (Encrypted is { } encrypted) return encrypted.Answer(query, version);
         if (query is AccessMessages.AsMembersSee) return new ObjectProtocol.Refused(NoReadAccess);
         replica.Object!.Scope.Reader = DecryptionKey?.KeyId;

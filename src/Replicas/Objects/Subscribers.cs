@@ -34,7 +34,7 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
     /// <summary>Adds a subscriber, which receives the changes after <paramref name="since"/>, or after the current durable version if that is null.</summary>
     public void Add(T subscriber, IObjectDelta delta, LocalObject local, Position? since = null)
     {
-        var contents = local.Replica.Object is null ? null : local.ContentsAt(local.Durable.Version);
+        var contents = local.Replica.Object is null ? null : DurableContents(local, NeedsContents(delta));
         var lastSent = contents?.At;
         var log = contents?.Object.Scope.Log ?? local.Replica.Log;
         if (since is not null) lastSent = log.TryVersion(since, out var known) ? known : null;
@@ -86,7 +86,8 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
     public void Notify(LocalObject local)
     {
         if (_subscriptions.Count == 0 || local.Replica.Object is not { } root || root.References.Any(IsMissing)) return;
-        if (local.ContentsAt(local.Durable.Version) is not var (now, version)) return;
+        bool needsContents = local.Members is null || _subscriptions.Values.Any(one => NeedsContents(one.Delta));
+        if (DurableContents(local, needsContents) is not var (now, version)) return;
         (DagVersion From, PartialCopyDiff Change)? rebased = null;
         foreach (var (subscriber, subscription) in _subscriptions)
         {
@@ -115,6 +116,7 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
 
         object? ChangeFor(Subscription subscription)
         {
+            if (!NeedsContents(subscription.Delta)) return true;
             // Two versions of the same log instance can be compared directly. Only a partial copy ever gets a new log.
             // The test uses the log and not the object instance, because an object is recreated on the same log once its protocol rules are known.
             if (subscription.Target is null || subscription.Target.Scope.Log == now.Scope.Log)
@@ -131,6 +133,15 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
     {
         foreach (var subscriber in _subscriptions.Keys) send(subscriber, why);
         _subscriptions.Clear();
+    }
+
+    private static bool NeedsContents(IObjectDelta delta) => delta is not ObjectMessages.Something;
+
+    // Presence and the stream of access changes need only to know that the log has grown. For them, a private object stays encrypted.
+    private static (ReplicatedObject Object, DagVersion At)? DurableContents(LocalObject local, bool needsContents)
+    {
+        if (!needsContents && local.Members?.TypeId is not null) return (local.Replica.Object!, local.Durable.Version);
+        return local.ContentsAt(local.Durable.Version);
     }
 
     private bool IsMissing(ContentHash id) => !foreign.TryGet(id, out _);

@@ -68,6 +68,13 @@ internal sealed class ContentsOutline(SealedObject obj, Keyring keys)
         return _contents[entry] = content!;
     }
 
+    /// <summary>Returns the data type that a create payload names, or null if the payload is invalid inside a private object.</summary>
+    public static IReplicatedType? TypeOf(Literal.Map create, TypeRegistry types)
+    {
+        if (types.FindPrivate(create.Text("type") ?? "") is not { } type) return null;
+        return type.CheckCreate(create, types, null) is null && Authority.AuthorityRules.Read(create) is null ? type : null;
+    }
+
     private DagVersion Latest => obj.Scope.Log.FrontierVersion;
 
     private void CatchUp()
@@ -79,9 +86,7 @@ internal sealed class ContentsOutline(SealedObject obj, Keyring keys)
     private Literal.Map? ReadCreate()
     {
         if (ContentOf(0) is not { Count: 1 } content || content["do"] is not Literal.Map create) return null;
-        var types = obj.Scope.Types;
-        if (types.FindPrivate(create.Text("type") ?? "") is not { } type) return null;
-        return type.CheckCreate(create, types, null) is null && Authority.AuthorityRules.Read(create) is null ? create : null;
+        return TypeOf(create, obj.Scope.Types) is null ? null : create;
     }
 
     /// <summary>The most entries that are decrypted for a question about moves or seals.</summary>

@@ -222,8 +222,7 @@ internal sealed class DecryptedLogBuilder
     private Tag[]? OpenInnerObject(Literal.Map create)
     {
         var types = _sealed.Scope.Types;
-        if (types.FindPrivate(create.Text("type") ?? "") is not { } type || type.CheckCreate(create, types, null) is not null
-            || Authority.AuthorityRules.Read(create) is not null) return null;
+        if (ContentsOutline.TypeOf(create, types) is not { } type) return null;
         var scope = new ObjectScope(_sealed.Id, Log, Operations, types, NoForeignObjects.Instance)
         {
             ExternalPermissions = _permissions, Authors = AuthorOf, Nonces = _sealed.Scope.Nonces,
