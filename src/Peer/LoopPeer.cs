@@ -424,7 +424,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
         }
         finally
         {
-            Loop.Post(() => _objects.FindOpen(Resolve(id))?.Machine.RemoveCaller(reader));
+            Loop.Post(() => _objects.FindOpen(Resolve(id))?.RemoveCaller(reader));
         }
     }
 

@@ -3,6 +3,7 @@ using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
+using Hhs.Model.Types.Sealed;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
 
@@ -30,17 +31,25 @@ internal sealed class FullCopyDriver : ObjectDriver
         Machine = new(local, objects.Setup, Execute) { IsFrozen = objects.Setup.Checks is not null && FrozenObjects.Contains(objects.Journal, id) };
         _sync = new(id);
         _syncedLog = new(local.Durable);
-        _intake = new(() => Object, () => Loop.Post(_intake!.ProcessNext), objects.Verify, VerifyBatchMin) { BatchEntriesMax = objects.BatchEntriesMax };
-        _timers = new(Loop, Machine.TimerFired);
+        _intake = new(() => Object, () => Loop.Post(AdmitNext), objects.Verify, VerifyBatchMin) { BatchEntriesMax = objects.BatchEntriesMax };
+        _timers = new(Loop, timer => RunInBackground(() => Machine.TimerFired(timer), maySeal: timer == ObjectTimer.Seal));
+        if (objects.IsOnUiThread)
+        {
+            Decryption = new(local, objects, _intake);
+            Machine.TryDeferRead = read => Decryption.TryDefer(read, readsContents: true);
+        }
         objects.RegisterIfAttachment(this);
         if (IsStored) StartSyncing();
         else Seek();
-        if (Machine.MayNeedUpkeep) Loop.Post(Machine.CheckUpkeep);
+        if (Machine.MayNeedUpkeep) Loop.Post(() => RunInBackground(Machine.CheckUpkeep, maySeal: false));
     }
 
     public override ObjectMachine Machine { get; }
 
     public override LocalObject Local => Machine.Local;
+
+    /// <summary>Null unless the peer runs on a browser's UI thread.</summary>
+    public SteppedDecryption? Decryption { get; }
 
     /// <summary>The sync state machine; null until the object's create entry is stored, or if the peer never syncs.</summary>
     public TopicSync? Sync { get; private set; }
@@ -55,7 +64,7 @@ internal sealed class FullCopyDriver : ObjectDriver
 
     /// <summary>Whether the stored heads can stand in for this driver: no work is unfinished, and all peers have the same entries.</summary>
     public bool CanUnload =>
-        Sync is { IsIdle: true } sync && Substitute is null && !Machine.MustStayLoaded && !HasProgressWaiters
+        Sync is { IsIdle: true } sync && Substitute is null && !Machine.MustStayLoaded && !HasProgressWaiters && Decryption?.IsIdle != false
         && Local.Durable.Frontier.Count <= FrontierCodec.HashesMax
         && OpenedDependencies.All(id => Objects.FindOpen(id) is { IsStored: true })
         && Peers.All(connection => UnloadedObject.Supports(connection) && sync.AgreedWith(connection.Peer) is not null);
@@ -77,11 +86,18 @@ internal sealed class FullCopyDriver : ObjectDriver
     public override void Handle(object message, object sender)
     {
         if (message is ObjectProtocol.Apply or ObjectProtocol.ApplyAll or ObjectProtocol.Ask && TryHold(message, sender)) return;
+        if (Decryption is not null && TryDefer(message, sender)) return;
         // A Take request imports existing entries. Register the call as a writer in the next commit, so that the call fails if the store
         // refuses those entries.
         if (message is ObjectProtocol.Take) Objects.OnWritten(this, [], sender);
         if (message is ObjectProtocol.ShareWith(var original)) Respond(sender, (object?)Objects.ShareWith(this, original) ?? new ObjectProtocol.Applied(Id));
         else base.Handle(message, sender);
+    }
+
+    public override void RemoveCaller(object caller)
+    {
+        Decryption?.RemoveCaller(caller);
+        base.RemoveCaller(caller);
     }
 
     public override void OnPeerLeft(PeerId peer)
@@ -125,6 +141,7 @@ internal sealed class FullCopyDriver : ObjectDriver
     public override void End(Reject why)
     {
         _timers.CancelAll();
+        Decryption?.End(why, Respond);
         base.End(why);
         Sync?.Release();
     }
@@ -186,6 +203,9 @@ internal sealed class FullCopyDriver : ObjectDriver
             case SyncEffect.Found(var create) when !Objects.IsAsExpected(create): Machine.FetchFailed(AttachmentIndex.NotTheAttachment); break;
             case SyncEffect.Found(var create): Machine.Create(new(create), caller: null); break;
             case SyncEffect.GaveUp(var why): Machine.FetchFailed(why); break;
+            case SyncEffect.Offer offer when Decryption is not null && Object is SealedObject:
+                foreach (var entries in offer.Entries.Chunk(SteppedDecryption.StepEntries)) ValidateOffered(offer with { Entries = entries });
+                break;
             case SyncEffect.Offer offer: ValidateOffered(offer); break;
             case SyncEffect.HeadersFetched fetched: Machine.OnHeaders(fetched); break;
             case SyncEffect.PartRequested(var from, var asked): Machine.OnPartMessage(from, asked); break;
@@ -210,6 +230,22 @@ internal sealed class FullCopyDriver : ObjectDriver
         if (Objects.Find(Objects.Redirects.Resolve(Id)) is { } current) Objects.Recovery.Submit(current, request, sender);
         else Respond(sender, ObjectProtocol.NotHere(Id));
     }) == true;
+
+    private bool TryDefer(object request, object sender) => Decryption!.TryDefer(request, sender, () =>
+    {
+        if (!Objects.Setup.HasStoppedWaiting!(sender)) Objects.Recovery.Submit(this, request, sender);
+    });
+
+    private void RunInBackground(Action work, bool maySeal)
+    {
+        if (Decryption?.TryDefer(work, readsContents: maySeal && SealOutline.Of(Local.Members!) is { MayBeDue: true }) != true) work();
+    }
+
+    private void AdmitNext()
+    {
+        _intake.ProcessNext();
+        Decryption?.OnAdmitted();
+    }
 
     // Requests the object from peers without a timeout, for as long as this peer runs.
     private void Seek()

@@ -79,9 +79,12 @@ internal abstract class ObjectDriver : ISyncTarget
         var response = new TaskCompletionSource<object>();
         Handle(new ObjectProtocol.Ask(query), response);
         if (!response.TrySetCanceled()) return (response.Task.Result as ObjectProtocol.Answered)?.Value;
-        Machine.RemoveCaller(response);
+        RemoveCaller(response);
         return null;
     }
+
+    /// <inheritdoc cref="ObjectMachineBase.RemoveCaller"/>
+    public virtual void RemoveCaller(object caller) => Machine.RemoveCaller(caller);
 
     public void OnPeerJoined(ISyncConnection connection)
     {

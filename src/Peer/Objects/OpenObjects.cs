@@ -59,8 +59,13 @@ internal sealed class OpenObjects(
 
     public VerifySignatures? Verify => verify;
 
+    public bool IsOnUiThread => environment.Tab is not null;
+
     /// <summary>The size of a batch of received entries. In a browser's tab, a batch blocks the UI, and 128 entries take about 25 ms.</summary>
-    public int BatchEntriesMax => environment.Tab is null ? EntryIntake.DefaultBatchEntries : 128;
+    public int BatchEntriesMax => IsOnUiThread ? 128 : EntryIntake.DefaultBatchEntries;
+
+    /// <summary>The time after which <see cref="SteppedDecryption"/> reads the rest at once, so that the waiting requests do not time out.</summary>
+    public TimeSpan DecryptionWaitMax { get; set; } = TimeSpan.FromSeconds(20);
 
     /// <summary>Whether the signatures of entries from the app's server are verified too.</summary>
     public bool VerifiesAllSignatures { get; set; }
@@ -320,7 +325,11 @@ internal sealed class OpenObjects(
     /// <summary>Closes all objects, and fails their waiting requests with the given reason.</summary>
     public void End(Reject reason)
     {
-        foreach (var driver in _open.Values.OfType<FullCopyDriver>()) driver.Machine.Snapshots.SaveBeforeClosing();
+        foreach (var driver in _open.Values.OfType<FullCopyDriver>())
+        {
+            driver.Decryption?.Finish();
+            driver.Machine.Snapshots.SaveBeforeClosing();
+        }
         foreach (var driver in _open.Values.ToArray()) driver.End(reason);
         Loading.Stop();
         _open.Clear();

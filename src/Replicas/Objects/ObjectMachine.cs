@@ -63,6 +63,9 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     /// <summary>A wrapper around <see cref="Replica.Admit"/> for locally written entries, for example for tracing. Null for none.</summary>
     public Func<Entry, Judgement>? Admit { get; init; }
 
+    /// <inheritdoc cref="AttachmentReferenceWatcher.TryDeferRead"/>
+    public Func<Action, bool>? TryDeferRead { get => _references.TryDeferRead; set => _references.TryDeferRead = value; }
+
     /// <summary>True if the journal has refused a batch, and is known to have stored none of it.</summary>
     public bool IsBatchRefused { get; set; }
 
@@ -142,7 +145,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         AcknowledgeDurable();
         // If these are the first durable entries, the object has just arrived, so retry the requests that waited for it.
         if (Durable.Count == entries.Count) RetryWaiting();
-        TellSubscribers();
+        if (HasSubscribers && TryDeferRead?.Invoke(TellSubscribers) != true) TellSubscribers();
         bool isMember = Upkeep.ScheduleAfterCommit();
         _references.OnStored(isMember);
         Snapshots.Schedule();

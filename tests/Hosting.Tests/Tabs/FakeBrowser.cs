@@ -40,6 +40,9 @@ internal sealed class FakeBrowser
 
         public int Turns => Volatile.Read(ref _turns);
 
+        /// <summary>Called wherever a real browser could paint.</summary>
+        public Action? OnYield { get; set; }
+
         /// <summary>The store of the latest turn.</summary>
         public FakeStore? Store { get; private set; }
 
@@ -124,7 +127,11 @@ internal sealed class FakeBrowser
             return Store;
         }
 
-        public Task? YieldIfDue() => null;
+        public Task? YieldIfDue()
+        {
+            OnYield?.Invoke();
+            return null;
+        }
 
         public void ReloadAfterSignOut() => Interlocked.Increment(ref _reloads);
 

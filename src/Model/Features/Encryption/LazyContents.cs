@@ -7,12 +7,13 @@ namespace Hhs.Model.Types.Sealed;
 internal sealed class LazyContents(SealedObject obj, Keyring keys, Func<DecryptedContents> open)
 {
     private readonly ContentsOutline _outline = new(obj, keys);
+    private bool _isPartlyRead;
 
     /// <summary>The contents, which may lack the newest entries. Null until they are opened.</summary>
     public DecryptedContents? Opened { get; private set; }
 
-    /// <summary>The outline, or null once the contents are opened.</summary>
-    public ContentsOutline? Outline => Opened is null ? _outline : null;
+    /// <summary>The outline, or null once the contents are opened and read.</summary>
+    public ContentsOutline? Outline => Opened is null || _isPartlyRead ? _outline : null;
 
     /// <inheritdoc cref="ContentsOutline.Create"/>
     public Literal.Map? Create => _outline.Create;
@@ -23,12 +24,22 @@ internal sealed class LazyContents(SealedObject obj, Keyring keys, Func<Decrypte
     /// <inheritdoc cref="DecryptedContents.Moves"/>
     public IReadOnlyList<(ContentHash To, string Author)> Moves => Outline is { MayHaveMoved: false } ? [] : Read().Moves;
 
-    /// <summary>Returns the contents, with all entries that this device can decrypt.</summary>
-    public DecryptedContents Read()
+    /// <summary>Returns about how many entries a read of the contents would decrypt now, or else a read of the moves and missing epochs.</summary>
+    public int BacklogFor(bool readsContents)
+    {
+        if (Create is null) return 0;
+        if (Opened is null) return readsContents || _outline.MayLackKeys || _outline.MayHaveMoved ? obj.Scope.Log.Count : 0;
+        Opened.CatchUp(entriesMax: 0);   // This notices new keys.
+        return Opened.Backlog;
+    }
+
+    /// <summary>Returns the contents, after decrypting the entries that are due, up to a limit.</summary>
+    public DecryptedContents Read(int entriesMax = int.MaxValue)
     {
         keys.CatchUp();
         Opened ??= open();
-        Opened.CatchUp();
+        Opened.CatchUp(entriesMax);
+        _isPartlyRead = Opened.Backlog > 0;
         return Opened;
     }
 }

@@ -47,9 +47,9 @@ internal sealed class TurnSubscription(TabTurn turn, ContentHash id, IObjectDelt
         var driver = Objects.FindAndPin(CurrentId);
         if (driver is null) throw from is { IsOfServer: true } ? new HhsException(RemovedData.ByOtherTab) : new ObjectNotHereException(id);
         _isOfServer = Collection is not null;
-        _shown = from ?? VersionOf(driver.Local);
-        if (from is { IsOfServer: true } && driver.Local is { } local && !local.Replica.Log.TryVersion(from.Heads, out _)) ResumeOnOtherLog(driver, from);
-        else Objects.Recovery.Submit(driver, new ObjectProtocol.Subscribe(delta) { From = from?.Heads }, this);
+        _shown = from;
+        var decryption = (driver as FullCopyDriver)?.Decryption;
+        if (decryption?.TryDefer(() => Subscribe(driver), readsContents: true, this) != true) Subscribe(driver);
         _end = turn.Peer.Ended.Register(OnPeerStopping);
     }
 
@@ -75,7 +75,14 @@ internal sealed class TurnSubscription(TabTurn turn, ContentHash id, IObjectDelt
     public void Dispose()
     {
         _end.Unregister();
-        turn.Peer.Loop.Post(() => Objects.FindOpen(CurrentId)?.Machine.RemoveCaller(this));
+        turn.Peer.Loop.Post(() => Objects.FindOpen(CurrentId)?.RemoveCaller(this));
+    }
+
+    private void Subscribe(ObjectDriver driver)
+    {
+        _shown ??= VersionOf(driver.Local);
+        if (from is { IsOfServer: true } && driver.Local is { } local && !local.Replica.Log.TryVersion(from.Heads, out _)) ResumeOnOtherLog(driver, from);
+        else Objects.Recovery.Submit(driver, new ObjectProtocol.Subscribe(delta) { From = from?.Heads }, this);
     }
 
     private void Add(object? value, ShownVersion? reached) => Enqueue(new Item(value, reached, turn.WhenCommittedAsync()));

@@ -21,6 +21,9 @@ internal sealed class AttachmentReferenceWatcher(LocalObject local, ObjectMachin
     private bool? _isMember;
     private bool _isMarked;
 
+    /// <summary>Returns true if the driver postpones a read of a private object's contents, and calls it later. Null if it never does.</summary>
+    public Func<Action, bool>? TryDeferRead { get; set; }
+
     /// <summary>Checks the entries that were just added to the replica for attachment references. Call it before they are written to the store.</summary>
     public void OnAdmitted()
     {
@@ -69,8 +72,20 @@ internal sealed class AttachmentReferenceWatcher(LocalObject local, ObjectMachin
         int first = _searchedCount;
         _searchedCount = local.Replica.Log.Count;
         if (local.Members!.Outline is { } outline && !outline.MayHaveNew(first, MayContainReference)) return false;
+        return TryDeferRead?.Invoke(CheckDecrypted) != true && HasMoreMentions();
+    }
+
+    private void CheckDecrypted()
+    {
+        if (!HasMoreMentions()) return;
+        _notifyUntil = local.Replica.Log.Count;
+        OnStored(isMember: true);
+    }
+
+    private bool HasMoreMentions()
+    {
         int before = _decrypted;
-        _decrypted = local.Members.AttachmentMentions;
+        _decrypted = local.Members!.AttachmentMentions;
         return _decrypted > before;
     }
 

@@ -86,6 +86,12 @@ internal sealed class MemberView
     /// <inheritdoc cref="DecryptedContents.WaitingEntriesOf"/>
     public IReadOnlyCollection<int> WaitingEntriesOf(string author) => UpdatedContents().WaitingEntriesOf(author);
 
+    /// <inheritdoc cref="LazyContents.BacklogFor"/>
+    public int BacklogFor(bool readsContents) => WithLatestKeys().BacklogFor(readsContents);
+
+    /// <inheritdoc cref="LazyContents.Read"/>
+    public DecryptedContents ReadSome(int entriesMax) => WithLatestKeys().Read(entriesMax);
+
     /// <summary>Returns the number of changes that are not shown, because the key for them or for one of their predecessors is missing.</summary>
     /// <param name="access">This device's access state. The result is 0 for a device that may not read.</param>
     public int WaitingForKeyAt(AccessTracker.AccessState access) =>

@@ -84,8 +84,7 @@ internal sealed class EncryptedObject(LocalObject local, ISealRequests seals)
     public object Answer(IObjectQuery query, DagVersion version)
     {
         if (query is ObjectMessages.Counting counting) return new ObjectProtocol.Answered(Counts(counting, version));
-        bool needsNoKey = query is MemberMessages.GetMembers or LinkMessages.GetLinks or GetPayers or GetRemovedDevices;
-        if (needsNoKey) return new ObjectProtocol.Answered(query.Answer(Outer, version));
+        if (NeedsNoKey(query)) return new ObjectProtocol.Answered(query.Answer(Outer, version));
         if (seals.Answer(query, version) is { } sealer) return new ObjectProtocol.Answered(sealer);
 
         var readable = query is AccessMessages.AsMembersSee ? Members?.At(version) : ContentsAt(version);
@@ -106,6 +105,9 @@ internal sealed class EncryptedObject(LocalObject local, ISealRequests seals)
         var change = since.Delta.Between(contents, before, at);
         return new ObjectProtocol.Answered(new ObjectMessages.Changed(change, Log.PositionOf(version)));
     }
+
+    /// <summary>Returns true if a query reads only the unencrypted parts of the log.</summary>
+    public static bool NeedsNoKey(IObjectQuery query) => query is MemberMessages.GetMembers or LinkMessages.GetLinks or GetPayers or GetRemovedDevices;
 
     /// <summary>Returns a copy of the status with the fields that only a private object has.</summary>
     public ObjectProtocol.Status WithAccess(ObjectProtocol.Status status)
