@@ -8,6 +8,11 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
 {
     private const string Question = "Who mends <b>bicycles</b>?";
     private const string Advert = "Cheap watches";
+    private const string RecordProgress = """
+        window.shownProgress = '';
+        new MutationObserver(() => shownProgress ||= document.querySelector('.welcome [role=status]')?.textContent ?? '')
+          .observe(document.body, { subtree: true, childList: true });
+        """;
 
     [Fact(Timeout = Hang.Test)]
     public async Task Three_members_post_vote_lend_and_pay_and_offline_work_that_breaks_a_rule_is_rolled_back()
@@ -24,12 +29,14 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         string link = await ann.InviteAsync();
 
         var bob = await Neighbour.VisitAsync(bobs, link);
+        await bob.Page.EvaluateExpressionAsync(RecordProgress);
         await bob.SubmitAsync("Join the co-op", new { name = "Bob" });
         var cy = await Neighbour.VisitAsync(cys, link);
         await cy.SubmitAsync("Join the co-op", new { name = "Cy" });
         await cy.SeesAsync("Ann’s device makes changes final");
 
         await PostAsync(ann, bob, cy);
+        Assert.Matches(@"Changes so far: \d", await bob.Page.EvaluateExpressionAsync<string>("shownProgress"));
         await VoteAsync(ann, bob, cy);
         await PayAsync(ann, bob, cy);
         await WorkOfflineAsync(app, ann, bob, cy);
