@@ -4,8 +4,8 @@ namespace Hhs.Model.Dag;
 
 /// <summary>Reads the tags of one <see cref="LogBlock"/>, and returns their numbers in a <see cref="TagTable"/>.</summary>
 /// <remarks>
-/// A page runs this in an interpreter for every tag of a log, so two common cases skip <see cref="TagCode"/>: a hash that came shortly before,
-/// such as an author, and a short ASCII text under the key of the previous text, such as the name of a field.
+/// A page runs this in an interpreter for every tag of a log, so the common cases skip <see cref="TagCode"/>: a hash that came shortly before,
+/// such as an author, and a hash or a short ASCII text under the key of the previous one, such as the name of a field.
 /// </remarks>
 internal ref struct StoredTagReader(ReadOnlySpan<byte> block, TagTable table, TagCode.KeyPool keys)
 {
@@ -15,6 +15,8 @@ internal ref struct StoredTagReader(ReadOnlySpan<byte> block, TagTable table, Ta
     private readonly char[] _text = new char[ContentHash.TextLength - 1];   // A text of this length cannot spell a hash.
     private ReadOnlySpan<byte> _textKey;   // The encoded key of the last tag with a text.
     private int _textKeyNumber;
+    private ReadOnlySpan<byte> _hashKey;   // The encoded key of the last decoded tag with a hash.
+    private string _hashKeyText = "";
 
     /// <summary>Reads the tag at an offset, and advances the offset. Returns -1 if no whole tag ends by <paramref name="end"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -49,7 +51,21 @@ internal ref struct StoredTagReader(ReadOnlySpan<byte> block, TagTable table, Ta
             return _recentNumbers[slot];
         }
         _recentStarts[slot] = at;
-        return _recentNumbers[slot] = ReadAny(ref at, end);
+        return _recentNumbers[slot] = ReadNewHash(ref at, next);
+    }
+
+    private int ReadNewHash(ref int at, int next)
+    {
+        int digest = next - ContentHash.SizeBytes;
+        if (!IsRepeated(_hashKey, at))
+        {
+            var rest = _block[at..next];
+            if (!TagCode.TryReadTag(ref rest, keys, out var tag)) return -1;
+            _hashKey = _block[at..(digest - 1)];
+            _hashKeyText = tag.Key;
+        }
+        at = next;
+        return table.Add(new(_hashKeyText, ContentHash.FromDigest(_block[digest..next])), out _, out _);
     }
 
     private int ReadAnyText(ref int at, int value, int end)
@@ -78,5 +94,5 @@ internal ref struct StoredTagReader(ReadOnlySpan<byte> block, TagTable table, Ta
         return earlier.Length > 0;
     }
 
-    private const int RecentHashes = 64;
+    private const int RecentHashes = 256;
 }

@@ -8,7 +8,8 @@ internal sealed class EntryAuthors(DecryptedContents contents)
 {
     private readonly SealedObject _outer = contents.Outer;
     private readonly Dictionary<string, RuleAuthor?> _byDevice = new(StringComparer.Ordinal);   // For entries that know all of _cachedJudge's version.
-    private RightsJudge? _cachedJudge;
+    private readonly Dictionary<DeviceHistory, RuleAuthor?> _byHistory = [];   // For judges with the revocations of _historyJudge.
+    private RightsJudge? _cachedJudge, _historyJudge;
     private (DagVersion? From, RightsJudge Judge) _latest;   // All entries under one seal are judged from the same version.
 
     /// <summary>The device that created the space.</summary>
@@ -51,7 +52,17 @@ internal sealed class EntryAuthors(DecryptedContents contents)
     /// <summary>Returns true for an owner's own key, which comes from her recovery phrase.</summary>
     public bool IsOwnerKey(string key) => _outer.Owners.ContainsKey(key);
 
-    private RuleAuthor? Find(string device, DagVersion at, RightsJudge judge)
+    /// <summary>Returns the author of a device's entry at a version of the encrypted log, or null if the device may not write there.</summary>
+    public RuleAuthor? Find(string device, DagVersion at, RightsJudge judge)
+    {
+        if (IsOwnerKey(device) || _outer.Devices.Within(at, device) is not { } history) return Search(device, at, judge);
+        // Each join brings a new judge, but changes nothing about the other members.
+        if (_historyJudge?.SharesAnswersWith(judge) != true) _byHistory.Clear();
+        _historyJudge = judge;
+        return _byHistory.TryGetValue(history, out var known) ? known : _byHistory[history] = Search(device, at, judge);
+    }
+
+    private RuleAuthor? Search(string device, DagVersion at, RightsJudge judge)
     {
         var right = judge.Of(device, at);
         if (right < Right.Write) return null;
