@@ -181,6 +181,9 @@ public sealed class PayloadLimitTests
         // Bounds of a device's attempts to open keys. They refuse no payload, and HostileEntryTests reaches them.
         "Keyring.BoxesPerHintMax", "Keyring.MismatchesMax",
 
+        // Bounds of shortcuts. Beyond them, the general code gives the same verdict.
+        "DeviceHistories.EntriesMax", "SigningKeyCache.KeysMax",
+
         // Thresholds between a fast and a general way to the same result.
         "DagLog.SearchedChainsMax", "EntryClocks.CachedMax", "EntryClocks.SmallChainsMax", "FlatClock.ChainsPerEntryMax", "SimpleCapabilities.AttachedHeadsMax",
 
