@@ -28,6 +28,7 @@ internal sealed class HonestPeer : IListener
     private readonly TypeRegistry? _types;
     private readonly List<PeerAddress> _dialled = [];
     private readonly HashSet<ContentHash> _written = [];
+    private readonly MemorySnapshots _snapshots = new();
     private StoredCopies _copies = null!;
     private int _life;
     private long _second;
@@ -97,6 +98,7 @@ internal sealed class HonestPeer : IListener
         {
             Sync = _seed % 3 == 0 ? Bounds with { PendingPayloadBytesMax = 64 << 10 } : Bounds,
             UnloadAfter = UnloadsObjects ? TimeSpan.FromMilliseconds(100) : null,
+            Snapshots = _world.HasSnapshotsOnDisk ? new(IdleEntriesMin: 4 + (_seed & 15), ClosingEntriesMin: 2) : null,
         };
         if (_seed % 5 < 2) environment = environment with { Dialling = environment.Dialling.ForPage() };
         if (_world.Attachments is { } rules)
@@ -282,7 +284,9 @@ internal sealed class HonestPeer : IListener
         var files = Array.ConvertAll(Disks, disk => disk.Open());
         // The keeper of attachments catches all exceptions. A process that dies in one file writes no more to the other.
         foreach (var disk in _world.HasAlbum ? Disks : []) disk.Crashed = Crash;
-        return new(files[0], files.ElementAtOrDefault(1), packing: _seed % 17 < 12 ? VirtualDisk.SmallBlocks : null);
+        var journal = new FileJournal(files[0], files.ElementAtOrDefault(1), packing: _seed % 17 < 12 ? VirtualDisk.SmallBlocks : null);
+        if (!_world.HasSnapshotsOnDisk) journal.Snapshots = _snapshots;
+        return journal;
 
         void Crash()
         {

@@ -15,7 +15,7 @@ internal sealed class PeerWorld
     private readonly List<HonestPeer> _honest = [], _all = [];
     private bool _isPumping;
 
-    public PeerWorld(int seed) => (World, Dials) = (new(seed) { AfterEach = Pump }, new(this));
+    public PeerWorld(int seed) => (World, Dials, Snapshots) = (new(seed) { AfterEach = Pump }, new(this), new(seed));
 
     public DialCheck Dials { get; }
 
@@ -48,6 +48,11 @@ internal sealed class PeerWorld
 
     /// <summary>Whether each peer must stay within its <see cref="Budgets"/>.</summary>
     public bool ChecksBudgets { get; init; } = true;
+
+    /// <summary>Whether peers save snapshots by themselves, on their disks. Otherwise <see cref="Snapshots"/> saves them in memory.</summary>
+    public bool HasSnapshotsOnDisk { get; init; }
+
+    public SnapshotCheck Snapshots { get; }
 
     /// <summary>Told of a peer that has done a step.</summary>
     public Action<HonestPeer>? Stepped { get; set; }
@@ -210,6 +215,7 @@ internal sealed class PeerWorld
                     if (!peer.Step()) continue;
                     any = true;
                     Stepped?.Invoke(peer);
+                    if (Snapshots.Look(peer) is { } difference) Found(difference);
                     LookAt(peer);
                     if (++steps > StepsAtOnceMax) throw new InvalidOperationException($"{peer.Name} never runs out of work, though no time passes");
                 }

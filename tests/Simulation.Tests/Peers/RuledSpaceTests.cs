@@ -10,7 +10,8 @@ public class RuledSpaceTests
     {
         var counters = RunSeeds(Plan.FirstWithRuledSpace, 16);
         string[] situations = ["joins", "rollbacks", "unchecked transact: void", "automatic seals", "appointments", "final verdicts"];
-        Assert.All(situations, situation => Assert.NotEqual(0, counters[situation]));
+        string[] snapshots = ["snapshots from disk", "snapshots from memory", "starts from a snapshot"];
+        Assert.All(situations.Concat(snapshots), situation => Assert.NotEqual(0, counters[situation]));
     }
 
     [Fact, Trait("Category", "Long"), Trait("Category", "Release")]

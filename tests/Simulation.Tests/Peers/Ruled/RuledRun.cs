@@ -27,11 +27,12 @@ internal sealed class RuledRun
     public static Violation? Of(Plan plan, out string history, RuledCounters counters)
     {
         // The budget of processor time is the only check whose verdict can depend on the machine.
-        var world = new PeerWorld(plan.Seed) { ChecksBudgets = false };
+        var world = new PeerWorld(plan.Seed) { ChecksBudgets = false, HasSnapshotsOnDisk = plan.Seed % 3 == 0 };
         var found = HostileRun.OnOwnThread(() =>
         {
             var run = new RuledRun(plan, world);
             var broken = run.Run();
+            run._town.Counters.Add(world.HasSnapshotsOnDisk ? "snapshots from disk" : "snapshots from memory", world.Snapshots.Comparisons);
             lock (counters) counters.Add(run._town.Counters);
             return broken;
         });

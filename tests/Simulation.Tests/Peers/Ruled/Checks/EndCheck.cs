@@ -62,7 +62,7 @@ internal sealed class EndCheck(Town town)
         var objects = device.Peer.Tab.Replicas;
         var payloads = new PayloadStore(town.Id, objects.Journal, 1 << 20);
         var replica = ReplicaStorage.Load(town.Id, objects.Journal, payloads, objects.Types, objects);
-        var copy = new LocalObject(replica, payloads) { DecryptionKey = objects.Identity };
+        var copy = new LocalObject(replica, payloads) { DecryptionKey = objects.Identity, Snapshot = new(store: null) };
         copy.Durable.AdvanceTo(copy.Replica.Log.Count);
         town.Counters.Add("fresh loads");
         return stepwise.DifferenceTo(ShownSpace.Of(copy)!) is { } difference ? new("load", $"{device.Name} and a fresh load show {difference}") : null;

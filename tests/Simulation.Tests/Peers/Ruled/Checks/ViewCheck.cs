@@ -25,6 +25,7 @@ internal sealed class ViewCheck(Town town)
             town.Entries.AddStored(peer, copy, entry);
         }
         var shown = peer.IsHonestDevice ? ShownSpace.Of(copy) : null;
+        if (seen.Copy is null && copy.Snapshot.IsRestored) town.Counters.Add("starts from a snapshot");
         var heads = shown?.Space.Scope.Log.PositionOf(shown.At);
         _seen[peer] = (copy, log.Count, heads);
         if (heads is not null && !heads.Equals(seen.Shown)) Check(peer, shown!, heads);
