@@ -17,7 +17,7 @@ public sealed class ReleasedPageTests(ChromiumFixture chromium) : IClassFixture<
     {
         using var zip = await ZipFile.OpenReadAsync(Checkout.At("tests/Browser.Tests/Released/pages.zip"));
         var releases = zip.Entries.GroupBy(file => file.FullName.Split('/')[0]).ToList();
-        Assert.Equal(["6171b5a", "3dc5460f", "b3dc385e", "0bc3fe50", "c818b2a0"], releases.Select(release => release.Key));
+        Assert.Equal(["6171b5a", "3dc5460f", "b3dc385e", "0bc3fe50", "c818b2a0", "3a9af6486"], releases.Select(release => release.Key));
         var page = await chromium.OpenAsync(await chromium.StartAsync());
 
         foreach (var release in releases)
@@ -136,13 +136,14 @@ public sealed class ReleasedPageTests(ChromiumFixture chromium) : IClassFixture<
 
     private const string ShowStore = """
         async (store, names) => {
-          const kinds = { notes: 'text', secret: 'text', steps: 'list', title: 'register', visits: 'counter', diary: 'log' };
+          const kinds = { notes: 'text', secret: 'text', steps: 'list', title: 'register', visits: 'counter', diary: 'log', town: 'space' };
           const opened = await hhs.open({ store });
           const shown = {};
           for (const name of names) {
             const object = await opened[kinds[name] ?? 'map'](name);
-            const all = await object.all();
+            const all = await (name === 'town' ? object.items('Posts') : object.all());
             shown[name] = { id: object.id, all: all instanceof Map ? Object.fromEntries(all) : all };
+            if (name === 'town') shown.town.final = await object.items('Posts', { final: true });
           }
           for (const { care } of Object.values(shown.plants?.all ?? {})) {
             const { size } = await opened.blob(care);
