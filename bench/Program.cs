@@ -164,7 +164,7 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
             a => HostileScenario.RunToFirst(output, a.Int("COUNT"))),
         new("histories COUNT=100000 FIRST-SEED=1000000", "Random transactions, checked by an oracle.",
             a => HistoriesScenario.Run(output, a.Int("COUNT"), a.Int("FIRST-SEED"))),
-        new("generate COUNT=1000 FIRST-SEED=1000", "Signed histories of hostile members, checked by five laws.",
+        new("generate COUNT=1000 FIRST-SEED=1000", "Signed histories of hostile members, checked by six laws.",
             a => SeedRunner.Run(output, a.Int("COUNT"), a.Int("FIRST-SEED"))),
         new("generate-one SEED=0", "One of those histories, shortened if it breaks a law.",
             a => SeedRunner.Show(output, a.Int("SEED"))),

@@ -182,7 +182,7 @@ public sealed class PayloadLimitTests
         "Keyring.BoxesPerHintMax", "Keyring.MismatchesMax",
 
         // Bounds of shortcuts. Beyond them, the general code gives the same verdict.
-        "DeviceHistories.EntriesMax", "SigningKeyCache.KeysMax",
+        "ContentsOutline.CachedMax", "ContentsOutline.EntriesMax", "ContentsOutline.SearchedMax", "DeviceHistories.EntriesMax", "SigningKeyCache.KeysMax",
 
         // Thresholds between a fast and a general way to the same result.
         "DagLog.SearchedChainsMax", "EntryClocks.CachedMax", "EntryClocks.SmallChainsMax", "FlatClock.ChainsPerEntryMax", "SimpleCapabilities.AttachedHeadsMax",

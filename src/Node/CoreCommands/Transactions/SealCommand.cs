@@ -61,7 +61,7 @@ internal static class SealCommand
     {
         var phraseKey = RecoveryPhraseInput.ReadPhrase(context.Report);
         await using var sync = await RemovalSync.BeginAsync(context, target, peers, cancel);
-        var entry = await OwnNotes.Of(sync.Object).AppointmentFor(sync.Object).WriteAsync(phraseKey, device, cancel);
+        var entry = await new SealerAppointment(sync.Object.Host.Notes.Host, sync.Object).WriteAsync(phraseKey, device, cancel);
         var sealer = await sync.Object.SealerAsync(cancel);
         Write(context, entry, $"{(sealer.IsThisDevice ? "this device" : $"the device {sealer.Device}")} is the sealer");
         await sync.EndAsync("the seals that had not arrived here yet stop counting");
