@@ -37,5 +37,5 @@ internal static class DataFolder
         }
     }
 
-    private const string NodeFilePatterns = "identity.json*\nstore.db*\nrecovery.key\ntracker.announcements*\ncontrol.sock\n";
+    private const string NodeFilePatterns = "identity.json*\nstore.db*\nrecovery.key\ntracker.announcements*\ncontrol.sock\nnode.snapshot-*\n";
 }

@@ -35,8 +35,17 @@ internal sealed class SnapshotSaver
     {
         _isArmed = false;
         _ticks++;
-        if (_pending is not null) WritePending();
-        else if (IsDue) SaveIfIdle();
+        try
+        {
+            if (_pending is not null) WritePending();
+            else if (IsDue) SaveIfIdle();
+        }
+        catch (OutOfMemoryException failure)
+        {
+            // A save needs several copies of the items, so it can fail for an object that works otherwise.
+            Stop();
+            Warn(failure);
+        }
         Schedule();
     }
 
@@ -58,7 +67,7 @@ internal sealed class SnapshotSaver
         }
         catch (Exception failure)
         {
-            _carryOut(new ObjectEffect.Warn($"its snapshot was not saved, so the next start is slower: {failure}"));
+            Warn(failure);
         }
     }
 
@@ -70,6 +79,8 @@ internal sealed class SnapshotSaver
     private bool IsDue => _policy?.IsDueWhenIdle(Snapshot.Lengths.Outer, Snapshot.UnsavedEntries) == true;
 
     private bool IsAllStored => _local.Durable.Count == _local.Replica.Log.Count;
+
+    private void Warn(Exception failure) => _carryOut(new ObjectEffect.Warn($"its snapshot was not saved, so the next start is slower: {failure}"));
 
     private void Arm(TimeSpan after)
     {

@@ -129,7 +129,7 @@ public abstract class ReplicatedRuns : GuardedObject
         // The permissions may change before the object is next opened, and the cached state would then be wrong.
         if (_state is null || Counts(Scope.Log.FrontierVersion) is not null) return null;
         _state.CatchUp();
-        if (_state.NewlyAppliedCount < minNewEntries) return null;
+        if (_state.WasInterrupted || _state.NewlyAppliedCount < minNewEntries) return null;
         var bytes = new JsonBuffer();
         RunIndex.WriteHeader(Scope.Log, bytes);
         _state.WriteTo(bytes);

@@ -25,6 +25,7 @@ internal sealed class RunState
     private readonly Dictionary<int, int> _currentSpot = [];   // Maps each moved element to the tree node at which it appears at the latest version.
     // One bit per element. It is set if, at the latest version, the element is deleted or its insert is ignored for lack of permission.
     private readonly BitArray _hidden = new(0);
+    private int _unfinishedCalls;
 
     public RunState(ReplicatedRuns runs)
     {
@@ -42,6 +43,9 @@ internal sealed class RunState
     /// <summary>The number of entries applied since the state was created, loaded or last serialized.</summary>
     public int NewlyAppliedCount { get; private set; }
 
+    /// <summary>True if an error has interrupted an update. Such a state must not be saved, so that the next start repairs it.</summary>
+    public bool WasInterrupted => _unfinishedCalls > 0;
+
     /// <summary>The elements that were ever moved.</summary>
     public IEnumerable<int> MovedElements => _moved;
 
@@ -50,6 +54,7 @@ internal sealed class RunState
     {
         var frontier = _log.FrontierVersion;
         if (ReferenceEquals(frontier, Applied)) return;
+        _unfinishedCalls++;
         var isEffective = _runs.Counts(frontier);
         var movedElements = new HashSet<int>();
         foreach (int entry in _log.EntriesBetween(Applied, frontier, _runs.OperationFilter)) Apply(entry, isEffective, movedElements);
@@ -57,6 +62,7 @@ internal sealed class RunState
         Applied = frontier;
         if (havePermissionsChanged) RecomputeVisibility(isEffective);
         else foreach (int element in movedElements) UpdateMovedElement(element, isEffective);
+        _unfinishedCalls--;
     }
 
     /// <summary>Returns true if permissions may have changed between two versions, so that different operations may be ignored.</summary>

@@ -27,8 +27,7 @@ internal sealed class ContentsSnapshot(ISnapshotStore? store)
     /// <summary>Returns the contents from the stored snapshot, or unread contents if there is no valid one.</summary>
     public DecryptedContents Open(SealedObject obj, Keyring keyring, IReadOnlyList<MemberSecret> keys, Func<string> writingDevice)
     {
-        byte[]? plain = store?.Read(obj.Id) is { } stored ? new SnapshotCipher(obj.Id, keys).Decrypt(stored) : null;
-        var restored = plain is null ? null : DecryptedContents.Restore(obj, keyring, plain, writingDevice);
+        var restored = TryRestore(obj, keyring, keys, writingDevice);
         var contents = restored ?? DecryptedContents.Unread(obj, keyring, writingDevice);
         IsRestored = restored is not null;
         _opened = (obj, contents);
@@ -51,5 +50,18 @@ internal sealed class ContentsSnapshot(ISnapshotStore? store)
         var contents = _opened!.Value.Contents;
         contents.CatchUp(entriesMax);
         return contents.Backlog == 0;
+    }
+
+    private DecryptedContents? TryRestore(SealedObject obj, Keyring keyring, IReadOnlyList<MemberSecret> keys, Func<string> writingDevice)
+    {
+        try
+        {
+            byte[]? plain = store?.Read(obj.Id) is { } stored ? new SnapshotCipher(obj.Id, keys).Decrypt(stored) : null;
+            return plain is null ? null : DecryptedContents.Restore(obj, keyring, plain, writingDevice);
+        }
+        catch (OutOfMemoryException)
+        {
+            return null;   // A replay needs no large array.
+        }
     }
 }
