@@ -72,7 +72,9 @@ internal sealed class AttachmentReferenceWatcher(LocalObject local, ObjectMachin
         int first = _searchedCount;
         _searchedCount = local.Replica.Log.Count;
         if (local.Members!.Outline is { } outline && !outline.MayHaveNew(first, MayContainReference)) return false;
-        return TryDeferRead?.Invoke(CheckDecrypted) != true && HasMoreMentions();
+        if (TryDeferRead?.Invoke(CheckDecrypted) != true) return HasMoreMentions();
+        Mark();   // The entries are stored before the check, and the page may close in between.
+        return false;
     }
 
     private void CheckDecrypted()
