@@ -9,11 +9,11 @@ using Hhs.Protocols.Relay;
 
 namespace Hhs.Peer.Tests.Attachments;
 
-/// <summary>Ann and Eve upload files to a relay that allows both keys. It has room for 40 pieces of attachments.</summary>
+/// <summary>Ann and Eve upload files to a relay that allows both keys. It has room for 160 pieces of attachments.</summary>
 [Trait("Category", "Long")]
 public sealed class RemovedMemberFileTests : IAsyncLifetime
 {
-    private static readonly RelayQuotaSettings Quotas = new() { BytesMax = 50 * PieceCodec.EncryptedBytes };
+    private static readonly RelayQuotaSettings Quotas = new() { BytesMax = 200 * PieceCodec.EncryptedBytes };
 
     private readonly MemoryJournal _store = new();
     private HhsNode _ann = null!, _eve = null!, _relay = null!;
@@ -41,12 +41,12 @@ public sealed class RemovedMemberFileTests : IAsyncLifetime
         await RemoveEveAsync();
         await RelayKnowsAsync(removals: 1);
 
-        Assert.Equal(TransferOutcome.Whole, await OfferAsync(_eve, pieces: 10));
-        Assert.Equal(TransferOutcome.Declined, await OfferAsync(_eve, pieces: 25));
+        Assert.Equal(TransferOutcome.Whole, await OfferAsync(_eve, pieces: 40));
+        Assert.Equal(TransferOutcome.Declined, await OfferAsync(_eve, pieces: 100));
         await _relay.DisposeAsync();
         await StartRelayAsync(Quotas);
-        Assert.Equal(TransferOutcome.Declined, await OfferAsync(_eve, pieces: 25));
-        Assert.Equal(TransferOutcome.Whole, await OfferAsync(_ann, pieces: 25));
+        Assert.Equal(TransferOutcome.Declined, await OfferAsync(_eve, pieces: 100));
+        Assert.Equal(TransferOutcome.Whole, await OfferAsync(_ann, pieces: 100));
     }
 
     [Theory(Timeout = Hang.Test)]
@@ -66,7 +66,7 @@ public sealed class RemovedMemberFileTests : IAsyncLifetime
         await _relay.DisposeAsync();
         await StartRelayAsync(Quotas);
 
-        Assert.Equal(isAccepted ? TransferOutcome.Whole : TransferOutcome.Declined, await OfferAsync(_eve, pieces: 30));
+        Assert.Equal(isAccepted ? TransferOutcome.Whole : TransferOutcome.Declined, await OfferAsync(_eve, pieces: 120));
 
         bool KnowsMembers() => _store.TryGetSetting(StoreKeys.RelayRemoved + other.Id, out var text)
             && Encoding.UTF8.GetString(text.Span).Contains(_eve.KeyId.ToString(), StringComparison.Ordinal) == isMember;
@@ -82,7 +82,7 @@ public sealed class RemovedMemberFileTests : IAsyncLifetime
         await _group.AddMemberAsync(await _eve.Devices.CardAsync(), MemberRight.Write);
         await RelayKnowsAsync(removals: 0);
 
-        Assert.Equal(TransferOutcome.Whole, await OfferAsync(_eve, pieces: 30));
+        Assert.Equal(TransferOutcome.Whole, await OfferAsync(_eve, pieces: 120));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -92,17 +92,17 @@ public sealed class RemovedMemberFileTests : IAsyncLifetime
         await _group.AddMemberAsync(await _eve.Devices.CardAsync(), MemberRight.Write);
         await RemoveEveAsync();
 
-        Assert.Equal(TransferOutcome.Whole, await OfferAsync(_eve, pieces: 30));
+        Assert.Equal(TransferOutcome.Whole, await OfferAsync(_eve, pieces: 120));
     }
 
     [Fact(Timeout = Hang.Test)]
     public async Task A_quota_for_each_key_replaces_the_limit_for_removed_members()
     {
         await StartRelayAsync(Quotas with { BytesPerKeyMax = Quotas.BytesMax });
-        await JoinAsync();
+        await JoinAsync(tracksMembers: false);
         await RemoveEveAsync();
 
-        Assert.Equal(TransferOutcome.Whole, await OfferAsync(_eve, pieces: 30));
+        Assert.Equal(TransferOutcome.Whole, await OfferAsync(_eve, pieces: 120));
     }
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -119,13 +119,16 @@ public sealed class RemovedMemberFileTests : IAsyncLifetime
         foreach (var device in (HhsNode[])[_ann, _eve])
         {
             device.Peers.Add(_relay.Address());
+            await Eventually.Holds(async () => (await _relay.Peers.ListAsync()).Any(peer => peer.KeyId == device.KeyId), "the relay lists the device");
             await Eventually.Holds(async () => (await device.AttachmentPeers.PersistentPeersAsync(Cancel)).Contains(_relay.KeyId), "it is connected");
-            await Eventually.Holds(async () => (await _relay.Peers.ListAsync()).Any(peer => peer.KeyId == device.KeyId), "the relay knows so");
         }
     }
 
-    private async Task JoinAsync()
+    private async Task JoinAsync(bool tracksMembers = true)
     {
+        // Joining leaves an empty object behind. Until the relay has read it, Eve's files could belong to it.
+        var own = (await _eve.Map<string>("forum", isPrivate: true).RecordAsync()).Object;
+        if (tracksMembers) await Eventually.Holds(() => _store.TryGetSetting(StoreKeys.RelayRemoved + own.Id, out _), "the relay has read it");
         string invitation = await _ann.Map<string>("forum", isPrivate: true).InviteAsync(MemberRight.Write);
         await _eve.Map<string>("forum", isPrivate: true).JoinAsync(invitation);
         await Eventually.Holds(async () => (await _group.MembersAsync()).Count == 2, "Eve has joined");
