@@ -25,7 +25,7 @@ internal sealed class RuledSnapshot(RuledSpace space, RuledOrder order, RuledEnt
         order.Appointments.Save(writer);
         settler.Save(writer, settled.Last!);
         writer.WriteInts([.. nodes.Select(node => node.Place)]);
-        settler.States.Reset(nodes.Zip(states.Save(writer, saved)).ToDictionary());
+        settler.States.Reset(ByNode(nodes, states.Save(writer, saved)));
         entries.Texts.Save(writer);
         space.Review.Save(writer);
         order.KeepOnly(settler);
@@ -37,10 +37,13 @@ internal sealed class RuledSnapshot(RuledSpace space, RuledOrder order, RuledEnt
         var settler = order.SettlerAt(_log.FrontierVersion);
         var all = settler.Restore(reader);
         var nodes = Array.ConvertAll(reader.ReadInts().ToArray(), place => all[place]);
-        settler.States.Reset(nodes.Zip(states.Restore(reader)).ToDictionary());
+        settler.States.Reset(ByNode(nodes, states.Restore(reader)));
         entries.Texts.Restore(reader);
         space.Review.Restore(reader);
     }
+
+    private static Dictionary<Settled<SpaceState>, Func<SpaceState>> ByNode(IEnumerable<Settled<SpaceState>> nodes, Lazy<SpaceState>[] states) =>
+        nodes.Zip(states).ToDictionary(pair => pair.First, Func<SpaceState> (pair) => () => pair.Second.Value);
 
     // Chooses the last node, the last seal, the last final entry, and the oldest cached states within 16, 128, 1,024... places of the end.
     private List<Settled<SpaceState>> NodesToSave(Settlement settled, StateCache<SpaceState> cache)

@@ -6,7 +6,7 @@ internal sealed class StateCache<TState> where TState : class
 {
     private readonly Queue<Settled<TState>> _recent = new();
     private readonly Dictionary<int, Settled<TState>> _checkpoints = [];   // By place. Empty if checkpoints stay forever.
-    private Dictionary<Settled<TState>, Lazy<TState>> _saved = [];
+    private Dictionary<Settled<TState>, Func<TState>> _saved = [];
     private (Settled<TState>? Node, TState? State) _seal;
 
     /// <summary>True if the gaps between checkpoints double with their age. That suits a space that admits entries without reading old states.</summary>
@@ -17,7 +17,7 @@ internal sealed class StateCache<TState> where TState : class
     public TState? Find(Settled<TState> node)
     {
         if (node.CachedState is { } state) return state;
-        return node == _seal.Node ? _seal.State : _saved.GetValueOrDefault(node)?.Value;
+        return node == _seal.Node ? _seal.State : _saved.GetValueOrDefault(node)?.Invoke();
     }
 
     /// <summary>Registers a new node, which has its state.</summary>
@@ -37,7 +37,7 @@ internal sealed class StateCache<TState> where TState : class
     }
 
     /// <summary>Replaces the cached states by those of a snapshot.</summary>
-    public void Reset(Dictionary<Settled<TState>, Lazy<TState>> saved)
+    public void Reset(Dictionary<Settled<TState>, Func<TState>> saved)
     {
         foreach (var node in _recent.Concat(_checkpoints.Values)) node.CachedState = null;
         _recent.Clear();
