@@ -130,6 +130,7 @@ public sealed class ActorThreadTests
             ArgumentSyntax { Parent.Parent: InvocationExpressionSyntax call } => IsOnOwnThread(call.Expression),
             ArgumentSyntax { Parent.Parent: ObjectCreationExpressionSyntax made } given =>
                 IsOnOwnThread(made.Type) || OnOwnThread.Contains($"{made.Type}.{given.NameColon?.Name}"),
+            AssignmentExpressionSyntax { Parent.Parent: ObjectCreationExpressionSyntax made } set => OnOwnThread.Contains($"{made.Type}.{set.Left}"),
             _ => false,
         };
 
@@ -141,6 +142,7 @@ public sealed class ActorThreadTests
     [
         "Become", "Enter", "Receive", "ReceiveAny", "ReceiveAsync", "ReceiveNews", "ReceiveWithRetry", "ObjectStrategy", "OneForOneStrategy", "nameof",
         "EntryIntake.target", "RulesOf", "_budget.Next", "_intake.Add", "_part.Open", "ObjectMachine", "PartMachine", "ProgressWaiters",
+        "RelayBook.HasOtherObjects", "RemovedDevices",
         .. typeof(Enumerable).GetMethods().Select(method => method.Name), "ConvertAll", "Exists", "FindAll", "RemoveAll", "RemoveWhere",
     ];
 

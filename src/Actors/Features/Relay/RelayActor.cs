@@ -63,8 +63,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         ActorNote.Begin(Context, "decides what is hosted for whom");
         (_setup, _objects) = (setup, objects);
         var quotas = setup.Settings.Quotas;
-        _removed = new(setup.Journal, setup.Settings, FindRemoved);
-        _book = new(Allowed(setup.Settings), quotas)
+        _removed = new RemovedDevices(setup.Journal, setup.Settings, FindRemoved);
+        _book = new RelayBook(Allowed(setup.Settings), quotas)
         {
             IsHome = id => PrivateObjects.IsHome(setup.Journal, id),
             IsRemoved = _removed.Contains,
