@@ -37,9 +37,13 @@ internal sealed class MemoryReplica : IPayloadSource
     /// <summary>How often a payload was asked for.</summary>
     public int Reads { get; private set; }
 
+    /// <summary>An entry whose payload cannot be read, as after an error of the disk.</summary>
+    public ContentHash? Unreadable { get; set; }
+
     public Literal.Map PayloadOf(ContentHash entry)
     {
         Reads++;
+        if (entry == Unreadable) throw new IOException("the payload cannot be read");
         return _payloads[entry];
     }
 

@@ -52,6 +52,21 @@ public sealed class TextTests : ReplicatedTypeContract
     }
 
     [Fact]
+    public void A_text_saves_no_index_after_a_read_error_has_interrupted_its_update()
+    {
+        var replica = MemoryReplica.Of(TextPayloads.Create("t"));
+        for (int i = 0; i < 3; i++) replica.Append(TextPayloads.Insert(((ReplicatedText)replica.Replica.Object!).View(replica.Log.FrontierVersion), 0, "ab"));
+        var reopened = replica.Reopen();
+        var text = (ReplicatedText)reopened.Replica.Object!;
+
+        reopened.Unreadable = reopened.Log.HashOf(3);
+        Assert.Throws<IOException>(() => text.View(reopened.Log.FrontierVersion).Text);
+        reopened.Unreadable = null;
+
+        Assert.Null(text.SaveIndex(minNewEntries: 0));
+    }
+
+    [Fact]
     public void The_delta_of_a_keystroke_allocates_as_little_in_a_long_text_as_in_a_short_one()
     {
         Assert.InRange(BytesOfKeystrokes(parts: 100), 0, 2 * BytesOfKeystrokes(parts: 1));
