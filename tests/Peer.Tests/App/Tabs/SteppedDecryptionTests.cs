@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Hosting.Tests.Tabs;
@@ -32,6 +33,8 @@ public sealed class SteppedDecryptionTests : Apps
         var joined = await first.JoinSpaceAsync<Town>("town", await town.InviteAsync(MemberRight.Write));
         Assert.Equal(Posts, await joined.Map(t => t.Posts).CountAsync());
         var post = new Post(await joined.AuthorAsync(), "mine");
+        // A scan for attachments could otherwise read the space before the next tab counts.
+        await peer.Loop.InvokeAsync(() => ReferenceMarkers.Remove(peer.Replicas.Follow(id).Local!.Journal, id));
         await first.DisposeAsync();
         await founder.DisposeAsync();
         Assert.InRange(joining.Admitted.Most, 1, StepMax);
