@@ -112,13 +112,14 @@ internal sealed class Member
     }
 
     /// <summary>Does what a member's node does by itself; answers how many entries that took.</summary>
-    public int Tend()
+    public int Tend(bool isOpened = false)
     {
         var keys = new Keyring(Sealed, _secret);
         var contents = new DecryptedContents(Sealed, keys);
         var keeper = new KeyRotation(Sealed, keys, _secret);
         int before = Replica.Log.Count;
         var lazy = new LazyContents(Sealed, keys, () => contents);
+        if (isOpened) lazy.Read();
         foreach (var payload in new EncryptionMaintenance(Sealed, lazy, keys, keeper, new(Sealed, lazy, keeper, _secret), _secret).Entries(() => Replica.Log.FrontierVersion, Random))
             Assert.Null(Admit(payload, Replica.Log.Frontier));
         return Replica.Log.Count - before;

@@ -75,9 +75,10 @@ public sealed class UpkeepTests
         var text = Literal.Map.Of(("epoch", none), ("text", Convert.ToBase64String(new byte[100])));
         Assert.Null(_manager.Forge(_manager.Replica.Log.Frontier, ("content", text)));
         Meet();
-        Assert.Equal(1, _laptop.Tend());
+        // No entry hands out this key, so a device misses it only once it has opened the contents.
+        Assert.Equal(1, _laptop.Tend(isOpened: true));
         Meet();
-        Assert.Equal(0, _laptop.Tend() + _manager.Tend());
+        Assert.Equal(0, _laptop.Tend(isOpened: true) + _manager.Tend(isOpened: true));
     }
 
     [Fact]
