@@ -26,11 +26,15 @@ internal readonly ref struct CoverQuery
     private CoverQuery(DagLog log, Postings[] terms, DagVersion concurrentTo, bool lackingAnyTip) =>
         (_log, _terms, _concurrentTo, _lackingAnyTip) = (log, terms, concurrentTo, lackingAnyTip);
 
-    /// <summary>Returns the cover. The search ends early at a result for which <paramref name="suffices"/> is true, and returns the results so far.</summary>
+    /// <summary>Returns the cover of the entries that match a filter.</summary>
     public static IReadOnlyList<int> Run(DagLog log, DagVersion from, DagVersion concurrentTo, TagFilter filter, Func<int, bool>? predicate,
+        bool lackingAnyTip = false) =>
+        log.TryFindPostings(filter, out var terms) ? Run(log, from, concurrentTo, terms, predicate, lackingAnyTip) : [];
+
+    /// <summary>Returns the cover of the entries that are in all lists. The search ends at a result for which <paramref name="suffices"/> is true.</summary>
+    public static IReadOnlyList<int> Run(DagLog log, DagVersion from, DagVersion concurrentTo, Postings[] terms, Func<int, bool>? predicate,
         bool lackingAnyTip = false, Func<int, bool>? suffices = null)
     {
-        if (!log.TryFindPostings(filter, out var terms)) return [];
         if (terms is [{ ChainCount: 1 } only] && concurrentTo.Tips.Length == 0)
         {
             // Fast path for the common case that all entries with the tag lie in one chain (a linear sequence of entries).
@@ -46,6 +50,22 @@ internal readonly ref struct CoverQuery
         var query = new CoverQuery(log, terms, concurrentTo, lackingAnyTip);
         var cursors = terms.Length > 0 ? query.CursorsOfTerm(from) : query.CursorsOfAll(from.Clock);
         return log.SortByHash(query.FindMaximal(cursors, predicate, suffices));
+    }
+
+    /// <summary>Returns any matching entry of a list, or null. Unlike the search for a cover, it need not visit all chains.</summary>
+    public static int? FindAny(DagLog log, DagVersion from, DagVersion concurrentTo, Postings term, Func<int, bool> predicate)
+    {
+        var query = new CoverQuery(log, [term], concurrentTo, lackingAnyTip: false);
+        for (int n = 0; n < term.ChainCount; n++)
+        {
+            if (query.CursorOfTerm(n, from) is not { } cursor) continue;
+            for (int at = cursor.At; at >= cursor.Low; at--)
+            {
+                int entry = query.EntryAt(cursor with { At = at });
+                if (predicate(entry)) return entry;
+            }
+        }
+        return null;
     }
 
     private List<int> FindMaximal(List<Cursor> cursors, Func<int, bool>? predicate, Func<int, bool>? suffices)
@@ -85,28 +105,34 @@ internal readonly ref struct CoverQuery
     private List<Cursor> CursorsOfTerm(DagVersion from)
     {
         var cursors = new List<Cursor>();
-        ref readonly var term = ref _terms[0];
-        for (int n = 0; n < term.ChainCount; n++)
+        for (int n = 0; n < _terms[0].ChainCount; n++)
         {
-            int chain = term.Chain(n);
-            int end = _log.CountIncluded(term, n, from);
-            if (end > 0) AddConcurrent(cursors, new(chain, n, _log.CountIncluded(term, n, _concurrentTo), end - 1));
+            if (CursorOfTerm(n, from) is { } cursor) cursors.Add(cursor);
         }
         return cursors;
+    }
+
+    private Cursor? CursorOfTerm(int nth, DagVersion from)
+    {
+        ref readonly var term = ref _terms[0];
+        int end = _log.CountIncluded(term, nth, from);
+        return end > 0 ? ConcurrentPartOf(new(term.Chain(nth), nth, _log.CountIncluded(term, nth, _concurrentTo), end - 1)) : null;
     }
 
     private List<Cursor> CursorsOfAll(HistoryClock history)
     {
         var cursors = new List<Cursor>();
         foreach (var (chain, _, end) in HistoryClock.Differences(HistoryClock.Empty, history))
-            AddConcurrent(cursors, new(chain, 0, _concurrentTo.Clock.Get(chain), end - 1));
+        {
+            if (ConcurrentPartOf(new(chain, 0, _concurrentTo.Clock.Get(chain), end - 1)) is { } cursor) cursors.Add(cursor);
+        }
         return cursors;
     }
 
-    // Narrows a cursor to the entries that are concurrent with the version _concurrentTo, and adds it unless it is then empty.
+    // Narrows a cursor to the entries that are concurrent with the version _concurrentTo. Returns null if there are none.
     // A chain has three parts: first that version's history, then the concurrent entries, and last the version's descendants.
     // cursor.Low already excludes the first part. A binary search finds where the last part begins.
-    private void AddConcurrent(List<Cursor> cursors, Cursor cursor)
+    private Cursor? ConcurrentPartOf(Cursor cursor)
     {
         int low = cursor.Low, end = cursor.At + 1;
         if (_concurrentTo.Tips.Length > 0)
@@ -117,7 +143,7 @@ internal readonly ref struct CoverQuery
                 if (_log.DescendsFrom(EntryAt(cursor with { At = middle }), _concurrentTo, ofAllTips: _lackingAnyTip)) end = middle; else low = middle + 1;
             }
         }
-        if (end > cursor.Low) cursors.Add(cursor with { At = end - 1 });
+        return end > cursor.Low ? cursor with { At = end - 1 } : null;
     }
 
     private int EntryAt(Cursor cursor) =>

@@ -16,6 +16,7 @@ internal sealed class RightsJudge
     private readonly DagLog _log;
     private readonly int[] _latestRevocations;
     private readonly Dictionary<int, DagVersion> _undosByStrike = [];
+    private readonly Dictionary<(string Key, string Value), ChangeSearch> _searches = [];
     private readonly Dictionary<AnswerKey, bool> _answers = [];
     // The right of each device at the versions that have its whole history.
     private readonly Dictionary<DeviceHistory, Right> _rights = [];
@@ -115,9 +116,10 @@ internal sealed class RightsJudge
     private bool IsDeviceRevoked(string device, string person, DagVersion at)
     {
         string struck = SealedTags.RevokedDeviceValue(device, person);
-        return _obj.EntriesTagged(at, SealedTags.RevokedDevice, struck).Count > 0 || HasConcurrent(at, SealedTags.RevokedDevice, struck, IsByPerson);
+        if (_obj.EntriesTagged(at, SealedTags.RevokedDevice, struck).Count > 0) return true;
+        return Search(SealedTags.RevokedDevice, struck, IsByPerson)?.FindBeside(at, From, strike => !IsStrikeUndoneFor(strike, at)) is not null;
 
-        bool IsByPerson(int strike) => _obj.AuthorOf(strike) == person && !IsStrikeUndoneFor(strike, at) && !IsBesideDemotion(strike, person);
+        bool IsByPerson(int strike) => _obj.AuthorOf(strike) == person && !IsBesideDemotion(strike, person);
     }
 
     /// <summary>Returns true if an owner's personal key has undone a device's revocation, and so restored the writes of the given version.</summary>
@@ -149,9 +151,12 @@ internal sealed class RightsJudge
     /// <summary>Returns the entry that opened an invitation link, or null if the link is not open at the version.</summary>
     public int? OpeningOf(string link, DagVersion at)
     {
+        var openings = Search(SealedTags.Link, link, IsByManager);
+        if (openings?.FindIn(at) is not { } opening) return null;
         // An invitation link that two concurrent entries opened is treated as closed, because it is unclear which entry's settings apply.
-        if (_obj.EntriesTagged(at, SealedTags.Link, link).Where(IsByManager).Take(2).ToArray() is not [var opening]) return null;
-        bool isClosed = _obj.EntriesTagged(at, SealedTags.Closed, link).Any(IsByManager) || HasConcurrent(at, SealedTags.Closed, link, IsByManager);
+        if (openings.FindIn(at, other => other != opening) is not null) return null;
+        if (Search(SealedTags.Closed, link, IsByManager) is not { } closings) return opening;
+        bool isClosed = closings.FindIn(at) is not null || closings.FindBeside(at, From) is not null;
         return isClosed ? null : opening;
     }
 
@@ -161,7 +166,7 @@ internal sealed class RightsJudge
     /// So the number of predecessors does not matter: a removal of the manager applies if it is before the entry or concurrent with it.
     /// </remarks>
     public bool IsByManager(int entry) =>
-        Once(Question.IsByManager, entry, () => Manages(_obj.AuthorOf(entry), _log.VersionOf(entry)) && !IsUndone(entry));
+        Once(Question.IsByManager, entry, () => !IsUndone(entry) && Manages(_obj.AuthorOf(entry), _log.VersionOf(entry)));
 
     private bool IsJoinValid(DeviceClaim join) => IsLinkOpenAt(join) && !IsUndone(join.Entry);
 
@@ -185,10 +190,13 @@ internal sealed class RightsJudge
     // Returns true if the person has the right at a version. Follows the steps in docs/protocol/private.md#rights.
     private bool Has(string person, Right right, DagVersion at)
     {
-        if (IsTakenBeside(at, person, right)) return false;
+        if (Search(SealedTags.RightOf(right), person, entry => DecidesRight(entry, right)) is not { } changes) return false;
+        var takings = TakingsOf(person, right);
+        if (takings?.FindBeside(at, From) is not null) return false;
+        // If the right is taken only after an entry, each grant in the entry's history holds. So the latest need not be found.
+        if (at.Tips.Length == 1 && takings?.FindIn(at) is null) return changes.FindIn(at) is not null;
         // One grant suffices. Judging the concurrent ones too would search their authors' appointments once for each.
-        var changes = Filter(SealedTags.RightOf(right), person);
-        return CoverQuery.Run(_log, at, DagVersion.Empty, changes, entry => DecidesRight(entry, right), suffices: Grants).Any(Grants);
+        return changes.HasLatest(at, Grants);
 
         bool Grants(int entry) => !IsTaking(entry) && !IsTakenBeside(entry, person, right);
 
@@ -196,10 +204,9 @@ internal sealed class RightsJudge
     }
 
     private bool IsTakenBeside(int entry, string person, Right right) =>
-        Once(Question.IsTakenBeside, entry, () => IsTakenBeside(_log.VersionOf(entry), person, right), person, right);
+        Once(Question.IsTakenBeside, entry, () => TakingsOf(person, right)?.FindBeside(_log.VersionOf(entry), From) is not null, person, right);
 
-    private bool IsTakenBeside(DagVersion at, string person, Right right) =>
-        HasConcurrent(at, SealedTags.TakenOf(right), person, entry => DecidesRight(entry, right));
+    private ChangeSearch? TakingsOf(string person, Right right) => Search(SealedTags.TakenOf(right), person, entry => DecidesRight(entry, right));
 
     // Returns true if an entry that gives or takes the right takes effect.
     private bool DecidesRight(int entry, Right right)
@@ -235,10 +242,16 @@ internal sealed class RightsJudge
         return _answers[key] = isInherited ? known : decide();
     }
 
-    private bool HasConcurrent(DagVersion at, string key, string value, Func<int, bool>? counts) =>
-        CoverQuery.Run(_log, From, at, Filter(key, value), counts, suffices: _ => true).Count > 0;
-
-    private TagFilter Filter(string key, string value) => TagFilter.Of(_obj.Scope.Tag(key, value));
+    // Returns null if no entry has the tag. All calls for one tag must pass the same condition.
+    private ChangeSearch? Search(string key, string value, Func<int, bool> counts)
+    {
+        if (!_log.TryFindPostings(TagFilter.Of(_obj.Scope.Tag(key, value)), out var terms)) return null;
+        if (_searches.TryGetValue((key, value), out var known) && known.TaggedCount == terms[0].Count) return known;
+        var search = new ChangeSearch(_log, terms[0], counts);
+        // Most members have one grant. Keeping its search would only take memory.
+        if (search.TaggedCount > 1) _searches[(key, value)] = search;
+        return search;
+    }
 
     /// <summary>The index tag keys that mark entries which take access away, and which can therefore cause other entries to be ignored.</summary>
     /// <remarks>An entry that takes any right also takes the right to manage.</remarks>

@@ -1,3 +1,4 @@
+using Hhs.Model.Dag;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Tests.Private.FormerMembers;
@@ -12,20 +13,91 @@ public sealed class JudgingCostTests
     public void With_four_times_the_concurrent_grants_an_entry_takes_at_most_five_times_the_work_after(string kind) =>
         Assert.InRange(WorkAfter(kind, grants: 80), 0, 5 * WorkAfter(kind, grants: 20));
 
+    [Theory]
+    [InlineData("undone appointments"), InlineData("undone grants"), InlineData("revoked appointer"), InlineData("concurrent demotions")]
+    [InlineData("overruled grants")]
+    public void With_four_times_the_void_grants_an_entry_takes_at_most_five_times_the_work(string cause) =>
+        Assert.InRange(WorkWithVoidGrants(cause, count: 100), 0, 5 * WorkWithVoidGrants(cause, count: 25));
+
+    [Fact]
+    public void With_four_times_the_undone_openings_of_a_link_an_entry_takes_at_most_five_times_the_work() =>
+        Assert.InRange(WorkWithUndoneOpenings(count: 60), 0, 5 * WorkWithUndoneOpenings(count: 15));
+
+    [Fact]
+    public void An_appointment_counts_between_undone_ones()
+    {
+        var log = new SignedLog();
+        var start = log.Add(_eve, Right.Read);
+        var appointments = Branch(log, log.Ann.Device, start, Appointment, count: 9);
+        UndoAll(log, [.. appointments[..4], .. appointments[5..]]);
+        var judge = log.Sealed.JudgeFrom(log.Log.FrontierVersion);
+
+        // The repeated searches make the judge drop the undone entries.
+        for (int round = 0; round < 3; round++) Assert.Equal([appointments[4]], appointments.Where(IsManagerAt));
+        Assert.True(IsManagerAt(log.Decide(log.Ann.Device, start, Appointment)));
+
+        bool IsManagerAt(Position version) => judge.OfPerson(_eve.Person.Id, log.VersionOf(version)) == Right.Manage;
+    }
+
+    private Change Appointment => new Change.GrantRight(_eve.Person.Id, Right.Manage);
+
     // Each grant to Bob depends on all of Eve's appointments.
     private long WorkAfter(string kind, int grants)
     {
         var log = new SignedLog();
         var owner = log.Ann.Device;
         var start = log.Add(_eve, Right.Read);
-        for (int i = 0; i < grants; i++) log.Decide(owner, start, new Change.GrantRight(_eve.Person.Id, Right.Manage));
+        Branch(log, owner, start, Appointment, grants);
         var appointed = log.Add(_bob, Right.Read);
-        for (int i = 0; i < grants; i++) log.Decide(_eve.Device, appointed, new Change.GrantRight(_bob.Person.Id, Right.Write));
-        var merged = log.Sign(owner, log.Heads, log.NewHash());
+        Branch(log, _eve.Device, appointed, new Change.GrantRight(_bob.Person.Id, Right.Write), grants);
+        var merged = Merge(log);
         if (kind == "undo") log.Decide(owner, merged, new Change.UndoEntry(merged[0]));
         else if (kind == "revocation") log.Decide(_eve.Device, start, new Change.Strikes(DeviceRevocation.Create(_eve.Person, $"{log.NewHash()}")));
         else log.Decide(owner, start, new Change.Takes(_eve.Person.Id, Right.Manage));
+        return WorkOfBobsEntry(log);
+    }
 
+    private long WorkWithVoidGrants(string cause, int count)
+    {
+        var log = new SignedLog();
+        log.Add(_bob, Right.Read);
+        var start = log.Add(_eve, Right.Read);
+        var appointments = Branch(log, log.Ann.Device, start, Appointment, count);
+        var grants = Branch(log, _eve.Device, Merge(log), new Change.GrantRight(_bob.Person.Id, Right.Write), count);
+        Merge(log);
+        if (cause == "undone appointments") UndoAll(log, appointments);
+        else if (cause == "undone grants") UndoAll(log, grants);
+        else if (cause == "revoked appointer") log.Decide(log.Ann.Person, start, log.Ann.Strike);
+        else if (cause == "overruled grants") log.Decide(log.Ann.Device, start, new Change.Takes(_bob.Person.Id, Right.Write));
+        else Branch(log, log.Ann.Device, start, new Change.Takes(_eve.Person.Id, Right.Manage), count);
+        return WorkOfBobsEntry(log);
+    }
+
+    // Each of Bob's joins depends on all openings.
+    private long WorkWithUndoneOpenings(int count)
+    {
+        var log = new SignedLog();
+        var openings = Branch(log, log.Ann.Device, log.Heads, log.Opening("link"), count);
+        UndoAll(log, openings[1..]);
+        var open = log.Heads;
+        for (int i = 0; i < count; i++) log.JoinOn(open, _bob, "link");
+        UndoAll(log, [Merge(log)]);
+        return WorkOfBobsEntry(log);
+    }
+
+    private static Position[] Branch(SignedLog log, MemberSecret by, Position on, Change change, int count) =>
+        [.. Enumerable.Range(0, count).Select(_ => log.Decide(by, on, change))];
+
+    private static Position Merge(SignedLog log) => log.Sign(log.Ann.Device, log.Heads, log.NewHash());
+
+    private static void UndoAll(SignedLog log, Position[] entries)
+    {
+        var undos = entries.Select(entry => new Change.UndoEntry(entry[0]));
+        foreach (var changes in AccessChangeRules.SplitIntoEntries(undos)) log.Decide(log.Ann.Device, log.Heads, changes);
+    }
+
+    private long WorkOfBobsEntry(SignedLog log)
+    {
         long before = GC.GetAllocatedBytesForCurrentThread();
         log.Sign(_bob.Device, log.Heads, log.NewHash());
         return GC.GetAllocatedBytesForCurrentThread() - before;
