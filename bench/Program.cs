@@ -35,6 +35,8 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
             a => TabScenario.RunAsync(output, a.Int("ENTRIES"), a.Int("CHANGES"))),
         new("tab-writes RUNTIME...", "A page's own writes, and the size of its download.",
             a => WritesScenario.RunAsync(output, a.Rest)),
+        new("blazor-forum LAB=artifacts/blazor-lab POSTS=3000", "The UI thread of a Blazor app in an encrypted forum, beside the app's start.",
+            a => BlazorForumScenario.RunAsync(output, a["LAB"], a.Int("POSTS"))),
         new("blazor-tabs APP=artifacts/blazor-lab WRITES=80", "A Blazor app's writes in one tab, and in two at once.",
             a => BlazorTabsScenario.RunAsync(output, a["APP"], a.Int("WRITES"))),
         new("tab-find ITEMS=100000", "A page's queries, beside Dexie.",
