@@ -244,14 +244,15 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// <exception cref="HhsException">The rules have a mistake, a class does not fit them, or there is neither such a space nor a text.</exception>
     public async Task<IRuledSpace<T>> RuledSpaceAsync<[DynamicallyAccessedMembers(RuledShape.Constructors)] T>(
         string name, string? rules, JsonSerializerContext types, CancellationToken cancel = default) where T : class =>
-        await new TypedRuledSpace<T>(name, rules, Objects, new(typeof(T), ArgumentChecks.NotNull(types)))
+        await new TypedRuledSpace<T>(name, rules, Objects, await ShapeAsync<T>(ArgumentChecks.NotNull(types)).ConfigureAwait(false))
             .OpenedAsync(cancel).ConfigureAwait(false);
 
     /// <summary>Opens or creates a space with rules, and serializes its items by reflection.</summary>
     /// <inheritdoc cref="RuledSpaceAsync{T}(string, string?, JsonSerializerContext, CancellationToken)"/>
     [RequiresUnreferencedCode(NeedsReflection), RequiresDynamicCode(NeedsReflection)]
     public async Task<IRuledSpace<T>> RuledSpaceAsync<T>(string name, string? rules = null, CancellationToken cancel = default) where T : class =>
-        await new TypedRuledSpace<T>(name, rules, Objects, new(typeof(T), null)).OpenedAsync(cancel).ConfigureAwait(false);
+        await new TypedRuledSpace<T>(name, rules, Objects, await ShapeAsync<T>(null).ConfigureAwait(false))
+            .OpenedAsync(cancel).ConfigureAwait(false);
 
     /// <summary>Joins a space with rules by an invitation, and gives it a name. Repeating the call changes nothing.</summary>
     /// <remarks>If no peer can be reached, the call returns with a warning, and the join continues in the background, also after a restart.</remarks>
@@ -263,14 +264,15 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// <exception cref="HhsException">The invitation is invalid or admits nobody, or the name belongs to another space with transactions.</exception>
     public async Task<IRuledSpace<T>> JoinSpaceAsync<[DynamicallyAccessedMembers(RuledShape.Constructors)] T>(
         string name, string invitation, JsonSerializerContext types, CancellationToken cancel = default) where T : class =>
-        await new TypedRuledSpace<T>(name, null, Objects, new(typeof(T), ArgumentChecks.NotNull(types)))
+        await new TypedRuledSpace<T>(name, null, Objects, await ShapeAsync<T>(ArgumentChecks.NotNull(types)).ConfigureAwait(false))
             .JoinedAsync(invitation, cancel).ConfigureAwait(false);
 
     /// <summary>Joins a space with rules by an invitation, and serializes its items by reflection.</summary>
     /// <inheritdoc cref="JoinSpaceAsync{T}(string, string, JsonSerializerContext, CancellationToken)"/>
     [RequiresUnreferencedCode(NeedsReflection), RequiresDynamicCode(NeedsReflection)]
     public async Task<IRuledSpace<T>> JoinSpaceAsync<T>(string name, string invitation, CancellationToken cancel = default) where T : class =>
-        await new TypedRuledSpace<T>(name, null, Objects, new(typeof(T), null)).JoinedAsync(invitation, cancel).ConfigureAwait(false);
+        await new TypedRuledSpace<T>(name, null, Objects, await ShapeAsync<T>(null).ConfigureAwait(false))
+            .JoinedAsync(invitation, cancel).ConfigureAwait(false);
 
     // Methods that return handles for the other data types. The methods have the same names as in HhsNode. Source: docs/types/README.md.
 
@@ -616,6 +618,13 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     private AppObjects Objects => new(this);
 
     private AppSyncStates SyncStates => new(this);
+
+    // Building the JSON metadata takes about as long as Blazor's first rendering, which usually makes this call. So it gets a task of its own.
+    private static async Task<RuledShape<T>> ShapeAsync<[DynamicallyAccessedMembers(RuledShape.Constructors)] T>(JsonSerializerContext? types) where T : class
+    {
+        if (OperatingSystem.IsBrowser()) await Task.Yield();
+        return new(typeof(T), types);
+    }
 
     private ReplicatedMap<T> CreateMap<T>(string name, JsonTypeInfo<T>? type, bool isPrivate) where T : notnull =>
         new(name, ServerCollections.Find(name, "map", isPrivate) ?? Objects, CreateSerializer(type, isPrivate), isPrivate);
