@@ -16,17 +16,29 @@ internal static class StoredReferences
         if (objects.Loading.IsPinned(id) || !objects.Has(id)) return false;
         var unloaded = objects.Unloaded.Find(id);
         if (unloaded is null && scan.Since is not null) return false;
-        var found = objects.Results.Find(id, Kind) is { } words
-            ? Parse(words) with { Version = unloaded!.Heads }
-            : objects.Recovery.Read(objects.GetOrOpen(id), driver => ScanAndStore(objects, driver, scan));
-        return found is not null && response.TrySetResult(new ObjectProtocol.Answered(found));
+        if (objects.Results.Find(id, Kind) is { } words)
+            return response.TrySetResult(new ObjectProtocol.Answered(Parse(words) with { Version = unloaded!.Heads }));
+        return TryScan(objects, id, scan, response);
     }
 
-    private static NamingMessages.Naming? ScanAndStore(OpenObjects objects, ObjectDriver driver, NamingMessages.GetNamed scan)
+    // A browser's UI thread first decrypts a long log in steps. The scan waits for that here, so that its result is stored too.
+    private static bool TryScan(OpenObjects objects, ContentHash id, NamingMessages.GetNamed scan, TaskCompletionSource<object> response)
     {
-        if (driver.TryAnswerNow(scan with { Since = null }) is not NamingMessages.Naming found) return null;
+        return objects.Recovery.Read(objects.GetOrOpen(id), driver => TryDefer(driver) || TryScanNow(objects, driver, scan, response));
+
+        bool TryDefer(ObjectDriver driver) => (driver as FullCopyDriver)?.Decryption?.TryDefer(Resume, readsContents: true, response) == true;
+
+        void Resume()
+        {
+            if (!TryScan(objects, id, scan, response)) objects.Recovery.Submit(objects.GetOrOpen(id), new ObjectProtocol.Ask(scan), response);
+        }
+    }
+
+    private static bool TryScanNow(OpenObjects objects, ObjectDriver driver, NamingMessages.GetNamed scan, TaskCompletionSource<object> response)
+    {
+        if (driver.TryAnswerNow(scan with { Since = null }) is not NamingMessages.Naming found) return false;
         if (found.IsWhole) objects.Results.TryPut(driver, Kind, found.Ids.Zip(found.Sizes, (file, size) => $"{file}{size:x}"));
-        return found;
+        return response.TrySetResult(new ObjectProtocol.Answered(found));
     }
 
     private static NamingMessages.Naming Parse(string[] words) => new(

@@ -79,9 +79,28 @@ internal sealed class AttachmentReferenceWatcher(LocalObject local, ObjectMachin
 
     private void CheckDecrypted()
     {
-        if (!HasMoreMentions()) return;
-        _notifyUntil = local.Replica.Log.Count;
-        OnStored(isMember: true);
+        if (HasMoreMentions())
+        {
+            _notifyUntil = local.Replica.Log.Count;
+            OnStored(isMember: true);
+        }
+        else if (_decrypted == 0) RemoveNeedlessMarker();
+    }
+
+    // The marker would make later starts open the object for a scan.
+    // It stays in a store with attachments, because the search before a deletion also marks objects that have an id in a string.
+    private void RemoveNeedlessMarker()
+    {
+        try
+        {
+            if (!ReferenceMarkers.Has(local.Journal, local.Replica.Id) || AttachmentIndex.All(local.Journal).Count > 0) return;
+            _isMarked = false;
+            ReferenceMarkers.Remove(local.Journal, local.Replica.Id);
+        }
+        catch (JournalException)
+        {
+            // A marker that stays costs only time.
+        }
     }
 
     private bool HasMoreMentions()

@@ -33,8 +33,7 @@ public sealed class SteppedDecryptionTests : Apps
         var joined = await first.JoinSpaceAsync<Town>("town", await town.InviteAsync(MemberRight.Write));
         Assert.Equal(Posts, await joined.Map(t => t.Posts).CountAsync());
         var post = new Post(await joined.AuthorAsync(), "mine");
-        // A scan for attachments could otherwise read the space before the next tab counts.
-        await peer.Loop.InvokeAsync(() => ReferenceMarkers.Remove(peer.Replicas.Follow(id).Local!.Journal, id));
+        Assert.False(await peer.Loop.GetAsync(() => ReferenceMarkers.Has(peer.Journal, id)), "each turn would open the space to scan it");
         await first.DisposeAsync();
         await founder.DisposeAsync();
         Assert.InRange(joining.Admitted.Most, 1, StepMax);

@@ -119,6 +119,20 @@ internal sealed class StoreSearch(AttachmentManagerSetup setup, SerialQueue queu
         }
     }
 
+    /// <summary>Yields the payloads of a private object. It decrypts them on demand, so that the search's pauses also divide that work.</summary>
+    public static IEnumerable<ReadOnlyMemory<byte>> PayloadsOf(MemberView view)
+    {
+        if (view.Create is null) yield break;
+        int next = 0;
+        DecryptedContents contents;
+        do
+        {
+            contents = view.ReadSome(StepEntries);
+            while (next < contents.Log.Count) yield return contents.Object!.Scope.TextOf(next++);
+        }
+        while (contents.Backlog > 0);
+    }
+
     // Flags every partial copy as possibly containing attachment references, without reading it.
     // Partial copies are few and small, so needless scans cost little.
     private void MarkPartialCopies()
@@ -175,11 +189,12 @@ internal sealed class StoreSearch(AttachmentManagerSetup setup, SerialQueue queu
         var replica = ReplicaStorage.Load(id, Journal, new(id, Journal, 0), setup.Types);
         if (replica.Object is not SealedObject obj) yield break;
         var view = new MemberView(obj, new MemberKeys(Journal, setup.Identity)) { Snapshot = new(Journal.Persistent?.Snapshots) };
-        if (view.At(replica.Log.FrontierVersion) is not var (inner, _)) yield break;
-        for (int entry = 0; entry < inner.Scope.Log.Count && Journal.Contains(id, id); entry++) yield return inner.Scope.TextOf(entry);
+        using var payloads = PayloadsOf(view).GetEnumerator();
+        while (Journal.Contains(id, id) && payloads.MoveNext()) yield return payloads.Current;
     }
 
     private const long Done = long.MaxValue;
+    private const int StepEntries = 16;
     private const int ObjectWork = 16;   // For throttling, opening one object counts as reading this many entries.
     private static readonly byte[] TextTypeId = Encoding.UTF8.GetBytes(TextType.Id);
     private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(10);
