@@ -325,11 +325,7 @@ internal sealed class OpenObjects(
     /// <summary>Closes all objects, and fails their waiting requests with the given reason.</summary>
     public void End(Reject reason)
     {
-        foreach (var driver in _open.Values.OfType<FullCopyDriver>())
-        {
-            driver.Decryption?.Finish();
-            driver.Machine.Snapshots.SaveBeforeClosing();
-        }
+        foreach (var driver in _open.Values.OfType<FullCopyDriver>()) driver.Machine.Snapshots.SaveBeforeClosing();
         foreach (var driver in _open.Values.ToArray()) driver.End(reason);
         Loading.Stop();
         _open.Clear();

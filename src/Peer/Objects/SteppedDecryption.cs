@@ -54,12 +54,6 @@ internal sealed class SteppedDecryption(LocalObject local, OpenObjects objects, 
 
     public void RemoveCaller(object caller) => _waiting = new(_waiting.Where(waiting => waiting.Caller != caller));
 
-    /// <summary>Reads the rest at once, so that a snapshot can keep it. Two busy tabs could otherwise interrupt each other for ever.</summary>
-    public void Finish()
-    {
-        if (!IsIdle && !_isOff) OpenObjects.TryStore(() => Read(int.MaxValue));
-    }
-
     /// <summary>Drops the waiting work, and refuses its callers.</summary>
     public void End(Reject why, Action<object, object> respond)
     {
@@ -83,16 +77,23 @@ internal sealed class SteppedDecryption(LocalObject local, OpenObjects objects, 
         objects.Loop.Post(Step);
         objects.Commit();   // The loop commits by itself only when it is idle.
         bool isOverdue = objects.Loop.Now - _startedAt > objects.DecryptionWaitMax;
-        if (!_isOff && local.Members!.BacklogFor(readsContents: true) > 0) Read(isOverdue ? int.MaxValue : StepEntries);
+        if (!_isOff && HasUnread()) Read(isOverdue ? int.MaxValue : StepEntries);
         else ReleaseNext();
     }
 
-    private void Read(int entriesMax)
+    private bool HasUnread() => TurnOffOnFailure(() => local.Members!.BacklogFor(readsContents: true) > 0);
+
+    private void Read(int entriesMax) => TurnOffOnFailure(() =>
+    {
+        var contents = local.Members!.ReadSome(entriesMax);
+        return RuledSpace.Of(contents.Object)?.Space.Settle(contents.Log.FrontierVersion);
+    });
+
+    private T TurnOffOnFailure<T>(Func<T> read)
     {
         try
         {
-            var contents = local.Members!.ReadSome(entriesMax);
-            RuledSpace.Of(contents.Object)?.Space.Settle(contents.Log.FrontierVersion);
+            return read();
         }
         catch
         {

@@ -16,7 +16,9 @@ internal sealed class SnapshotSaver
     private (int Outer, int Inner) _lengthsAtTick;
     private byte[]? _pending;   // A snapshot that waits until the store has measured its free space.
     private int _ticks, _quietTicks;
+    private int _measuredEntries;   // The number of unsaved entries for which the store has measured its free space.
     private bool _isArmed;
+    private bool _wasDropped;   // The last snapshot found no room, so closing tries once more.
 
     public SnapshotSaver(LocalObject local, SnapshotPolicy? policy, Action<ObjectEffect> carryOut)
     {
@@ -28,6 +30,7 @@ internal sealed class SnapshotSaver
     /// <summary>Starts the timer if a snapshot may be due. Call it after each commit.</summary>
     public void Schedule()
     {
+        if (IsDueWhenClosing && Snapshot.UnsavedEntries > _measuredEntries) MeasureRoom();
         if (!_isArmed && (IsDue || _pending is not null)) Arm(Tick);
     }
 
@@ -54,9 +57,9 @@ internal sealed class SnapshotSaver
     {
         try
         {
-            if (IsAllStored && _policy?.IsDueWhenClosing(Snapshot.Lengths.Outer, Snapshot.UnsavedEntries) == true)
+            if (IsAllStored && IsDueWhenClosing)
             {
-                Snapshot.TryCatchUp(StepEntries);
+                Snapshot.TryCatchUp(StepEntries);   // A partly read log is saved too, so that two busy tabs both advance.
                 Save();
             }
             else if (_pending is not null) WritePending();
@@ -78,6 +81,8 @@ internal sealed class SnapshotSaver
 
     private bool IsDue => _policy?.IsDueWhenIdle(Snapshot.Lengths.Outer, Snapshot.UnsavedEntries) == true;
 
+    private bool IsDueWhenClosing => _policy is not null && (_wasDropped || _policy.IsDueWhenClosing(Snapshot.Lengths.Outer, Snapshot.UnsavedEntries));
+
     private bool IsAllStored => _local.Durable.Count == _local.Replica.Log.Count;
 
     private void Warn(Exception failure) => _carryOut(new ObjectEffect.Warn($"its snapshot was not saved, so the next start is slower: {failure}"));
@@ -86,6 +91,13 @@ internal sealed class SnapshotSaver
     {
         _isArmed = true;
         _carryOut(new ObjectEffect.ArmTimer(ObjectTimer.Snapshot, after));
+    }
+
+    // IndexedDB measures by a trial write, which a closing object cannot wait for. Doubling keeps the trials of a long sync few.
+    private void MeasureRoom()
+    {
+        _measuredEntries = 2 * Snapshot.UnsavedEntries;
+        Snapshot.Store!.HasRoom(Snapshot.SavedBytes + (_measuredEntries * TypicalEntryBytes));
     }
 
     private void SaveIfIdle()
@@ -106,7 +118,7 @@ internal sealed class SnapshotSaver
 
     private void Save()
     {
-        (_ticks, _quietTicks) = (0, 0);
+        (_ticks, _quietTicks, _measuredEntries) = (0, 0, 0);
         _pending = Snapshot.Create(_local.Members!.Keys);
         if (_pending is not null) WritePending();
     }
@@ -114,14 +126,16 @@ internal sealed class SnapshotSaver
     private void WritePending()
     {
         var store = Snapshot.Store!;
-        if (store.HasRoom(_pending!.Length)) store.Write(_local.Replica.Id, _pending);
+        bool hasRoom = store.HasRoom(_pending!.Length);
+        if (hasRoom) store.Write(_local.Replica.Id, _pending);
         else if (_ticks < RoomTicksMax) return;
-        _pending = null;
+        (_pending, _wasDropped) = (null, !hasRoom);
     }
 
     private const int IdleTicks = 3;
     private const int BusyTicksMax = 400;   // An object that is never idle is saved after a minute.
     private const int RoomTicksMax = 40;
     private const int StepEntries = 128;
+    private const long TypicalEntryBytes = 64;   // In a compressed snapshot.
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(150);
 }

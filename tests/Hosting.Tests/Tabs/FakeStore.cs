@@ -27,7 +27,7 @@ internal sealed class FakeStore : ITabStore
 {
     private readonly FakeDatabase _database;
     private readonly FakeBrowser.Tab _tab;
-    private readonly MemoryFile _records = new(), _pieces = new();
+    private readonly MemoryFile _records = new() { NeedsTrial = true }, _pieces = new();
     private readonly FileJournal _journal;
     private readonly TaskCompletionSource<CommitFailure> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _lock = new();

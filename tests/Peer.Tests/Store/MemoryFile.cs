@@ -5,6 +5,8 @@ namespace Hhs.Peer.Tests.Store;
 /// <summary>A file in memory that can be full, and can crash before a write or in its middle.</summary>
 internal sealed class MemoryFile : IStoreFile
 {
+    private long _triedBytes = -1;
+
     /// <summary>All that is in it. Each write makes a new array, so one that was taken stays as it is.</summary>
     public byte[] Bytes { get; set; } = [];
 
@@ -12,6 +14,12 @@ internal sealed class MemoryFile : IStoreFile
 
     /// <summary>Asked before each half of a write, and before a truncation.</summary>
     public Func<bool>? Crashes { get; set; }
+
+    /// <summary>Whether optional writes have room.</summary>
+    public bool HasSpareRoom { get; set; } = true;
+
+    /// <summary>Whether room for an optional write is known only after an earlier question has begun a trial, as in IndexedDB.</summary>
+    public bool NeedsTrial { get; init; }
 
     public long Length => Bytes.Length;
 
@@ -39,6 +47,13 @@ internal sealed class MemoryFile : IStoreFile
         byte[] next = new byte[length];
         Bytes.AsSpan(0, (int)Math.Min(length, Length)).CopyTo(next);
         Bytes = next;
+    }
+
+    public bool CanGrowBy(long bytes)
+    {
+        if (!NeedsTrial || bytes <= _triedBytes) return HasSpareRoom;
+        _triedBytes = bytes + (1 << 20);
+        return false;
     }
 
     public void Dispose()

@@ -18,6 +18,9 @@ internal sealed class ContentsSnapshot(ISnapshotStore? store)
     /// <summary>True if the contents have come from a snapshot.</summary>
     public bool IsRestored { get; private set; }
 
+    /// <summary>The size of the snapshot that was last read or created, or 0.</summary>
+    public int SavedBytes { get; private set; }
+
     /// <summary>The lengths of the encrypted and the decrypted log, or zeros while nobody reads the contents.</summary>
     public (int Outer, int Inner) Lengths => _opened is var (outer, contents) ? (outer.Scope.Log.Count, contents.Log.Count) : default;
 
@@ -41,7 +44,10 @@ internal sealed class ContentsSnapshot(ISnapshotStore? store)
     {
         var (obj, contents) = _opened!.Value;
         _saved = Lengths;
-        return contents.Save() is { } plain ? new SnapshotCipher(obj.Id, keys).Encrypt(plain) : null;
+        if (contents.Save() is not { } plain) return null;
+        byte[] encrypted = new SnapshotCipher(obj.Id, keys).Encrypt(plain);
+        SavedBytes = encrypted.Length;
+        return encrypted;
     }
 
     /// <summary>Decrypts some of the entries that no query has needed yet. Returns false if more remain.</summary>
@@ -56,7 +62,9 @@ internal sealed class ContentsSnapshot(ISnapshotStore? store)
     {
         try
         {
-            byte[]? plain = store?.Read(obj.Id) is { } stored ? new SnapshotCipher(obj.Id, keys).Decrypt(stored) : null;
+            if (store?.Read(obj.Id) is not { } stored) return null;
+            SavedBytes = stored.Length;
+            byte[]? plain = new SnapshotCipher(obj.Id, keys).Decrypt(stored);
             return plain is null ? null : DecryptedContents.Restore(obj, keyring, plain, writingDevice);
         }
         catch (OutOfMemoryException)
