@@ -431,6 +431,7 @@ internal sealed class FileJournal : IPersistentJournal, IReplacingJournal
     {
         // A removal reads all blocks of the object, which the next start should not have to repeat.
         if (replacement.Removed.Count > 0 && _logs.Find(replacement.ObjectId) is { Blocks.Count: > 0 }) _checkpoints.Request();
+        if (replacement.Removed.Count > 0) _snapshots.Delete(replacement.ObjectId);
         _checkpoints.AddGarbage(_logs.Remove(replacement.ObjectId, replacement.Removed));
         foreach (var entry in replacement.Removed) _missing.Remove(entry);
         Apply(new ObjectBatch(replacement.ObjectId, replacement.Added));

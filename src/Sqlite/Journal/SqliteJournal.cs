@@ -204,7 +204,7 @@ public sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IRepla
             if (cut is not null) ClearCaches(cut.Before);
         }
         foreach (var objectId in replacement.Dropped) OnDropped(objectId);
-        if (replacement.Dropped.Count > 0) _snapshots?.DeleteOrphans();
+        if (replacement.Dropped.Count > 0 || replacement.Removed.Count > 0) _snapshots?.DeleteOrphans();
         CompactOnDevice(batch);
         EndWriting();
     }
@@ -563,7 +563,9 @@ public sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IRepla
         }
         catch (JournalException e) when (e.Fault == JournalFault.Full)
         {
-            if (!SnapshotFiles.DeleteAll(_connections.Path)) throw;
+            // Snapshots are files of their own, so they do not count towards the store's limit.
+            bool isAtOwnLimit = _options.BytesMax is not null && _snapshots?.HasRoom(appended?.Sum(BatchBytes.Of) ?? 0) == true;
+            if (isAtOwnLimit || !SnapshotFiles.DeleteAll(_connections.Path)) throw;
             Run();
         }
 

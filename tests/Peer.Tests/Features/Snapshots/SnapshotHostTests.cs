@@ -118,6 +118,51 @@ public sealed class SnapshotHostTests : Apps
         Assert.Null(SnapshotIn(store));
     }
 
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(true), InlineData(false)]
+    public async Task A_snapshot_is_deleted_by_the_commit_of_a_wipe_which_keeps_the_first_entry(bool isPage)
+    {
+        await (await CreateAsync(isPage)).DisposeAsync();
+        using (var store = OpenStore(isPage))
+        {
+            Assert.NotNull(SnapshotIn(store));
+            var removed = store.ReadIndex(_id).Skip(1).Select(entry => entry.Header.Hash).ToHashSet();
+            store.Replacing.Replace(new(_id, removed, [], [(StoreKeys.Index + _id, null)]));
+        }
+        Assert.Empty(Files);
+        using var reopened = OpenStore(isPage);
+        Assert.Null(SnapshotIn(reopened));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_store_at_its_own_size_limit_keeps_its_snapshots()
+    {
+        await (await CreateAsync(isPage: false)).DisposeAsync();
+        using IJournal store = SqliteJournal.Open(StorePath, bytesMax: 1 << 20);
+        Assert.Equal(JournalFault.Full, Assert.Throws<JournalException>(() => store.PutSetting("large", new byte[2 << 20])).Fault);
+        Assert.NotNull(SnapshotIn(store));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_snapshot_that_found_no_room_is_tried_again_at_closing()
+    {
+        var file = new MemoryFile { HasSpareRoom = false };
+        await using (var peer = StartPeer(new FileJournal(file)))
+        {
+            await WriteAsync(await peer.CreateAsync(Create, isPrivate: true), FirstNotes);
+            await peer.Loop.InvokeAsync(() =>
+            {
+                peer.Replicas.Commit();
+                var machine = (ObjectMachine)peer.Replicas.GetOrOpen(_id).Machine;
+                for (int tick = 0; tick < 100; tick++) machine.Snapshots.OnTimer();
+                Assert.Null(SnapshotIn(peer.Journal));
+                file.HasSpareRoom = true;
+            });
+        }
+        using var store = new FileJournal(file);
+        Assert.NotNull(SnapshotIn(store));
+    }
+
     [Fact(Timeout = Hang.Test)]
     public async Task A_file_lacks_its_salt_and_is_deleted_at_the_next_start_once_its_setting_is_gone()
     {
@@ -175,7 +220,9 @@ public sealed class SnapshotHostTests : Apps
 
     private IJournal OpenStore(bool isPage) => isPage ? new FileJournal(new DiskFile(StorePath)) : SqliteJournal.Open(StorePath);
 
-    private LoopPeer StartPeer(bool isPage) => new(OpenStore(isPage), WebSocketFrames.ConnectAsync, environment: PeerEnvironment.Default with
+    private LoopPeer StartPeer(bool isPage) => StartPeer(OpenStore(isPage));
+
+    private LoopPeer StartPeer(IJournal store) => new(store, WebSocketFrames.ConnectAsync, environment: PeerEnvironment.Default with
     {
         Identity = _identity,
         IsOffline = true,
