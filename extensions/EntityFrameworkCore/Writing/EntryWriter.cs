@@ -12,9 +12,11 @@ internal static class EntryWriter
         if (entry.IsAtomic) return await DecideAsync(entry).ConfigureAwait(false) is { } whole ? [whole] : [];
         if (await TryTogetherAsync(entry).ConfigureAwait(false)) return [];
         List<ItemRefusal> refusals = [];
-        foreach (var row in entry.Rows)
+        var rows = entry.AtomicParts;
+        foreach (var (index, row) in rows.Index())
         {
-            if (await DecideAsync(entry with { Rows = [row] }).ConfigureAwait(false) is { } refusal) refusals.Add(refusal);
+            var later = rows.Skip(index + 1).Concat(entry.Later);
+            if (await DecideAsync(row with { Later = later }).ConfigureAwait(false) is { } refusal) refusals.Add(refusal);
         }
         return refusals;
     }
@@ -42,7 +44,7 @@ internal static class EntryWriter
         return refusal;
     }
 
-    private static async Task<ItemRefusal?> ApplyOrRefuseAsync(WriteBatch batch)
+    private static async Task<ItemRefusal?> ApplyOrRefuseAsync(WriteBatch batch, RowTable? workingTable = null)
     {
         var trials = new OrderTrials(batch);
         try
@@ -53,7 +55,11 @@ internal static class EntryWriter
         {
             var transaction = trials.Deciding;
             var row = transaction.Current;
-            if (await new FailedWrite(batch, row, error, transaction.IsOutage).TryRefuseAsync().ConfigureAwait(false) is { } refusal) return refusal;
+            var failed = new FailedWrite(batch, transaction, error);
+            // The write gets another attempt after the dry run, because a fault of all rows may just have ended.
+            if (workingTable is null && await failed.FindWorkingTableAsync().ConfigureAwait(false) is { } table)
+                return await ApplyOrRefuseAsync(batch, table).ConfigureAwait(false);
+            if (await failed.TryRefuseAsync(workingTable).ConfigureAwait(false) is { } refusal) return refusal;
             if (row.Cancel.IsCancellationRequested) throw;
             // The core's message names only the map.
             throw new InvalidOperationException($"A device's write of '{Reject.Excerpt(row.Change.Key)}' could not be applied to the tables.", error);

@@ -1,7 +1,11 @@
 namespace Hhs.EntityFrameworkCore;
 
 /// <summary>A write that has failed, with the names that an operator needs to find it.</summary>
-internal sealed record WaitingWrite(Guid Id, string Map, string Table, string Key, string? User);
+internal sealed record WaitingWrite(Guid Id, string Map, string Table, string Key, string? User)
+{
+    /// <summary>True if the write holds up other rows with an error that is unlikely to pass.</summary>
+    public bool IsUrgent { get; init; }
+}
 
 /// <summary>The period in which a saved write to the same table proves that a failing write is itself the cause.</summary>
 internal readonly record struct EvidencePeriod(DateTime After, DateTime Until);
@@ -32,7 +36,7 @@ internal sealed class WaitingWrites
             // The write might have succeeded while its device was away, so the writes that were saved then prove nothing.
             var repeatedSince = previous.IsRepeatedAt(uptime) ? previous.RepeatedSince : now;
             _entries[write.Id] = new(write, since, repeatedSince, now, uptime);
-            if (now - since < RefuseAfter) return (false, null);
+            if (now - since < (write.IsUrgent ? RefuseUrgentAfter : RefuseAfter)) return (false, null);
             // The period ends at the previous failure, so that a whole attempt has failed after a service has come back for others.
             var period = new EvidencePeriod(NewestFailureIn(write.Table, uptime), previous.FailedAt);
             return (false, period.After < period.Until ? period : null);
@@ -42,6 +46,12 @@ internal sealed class WaitingWrites
     public bool Contains(Guid id)
     {
         lock (_lock) return _entries.ContainsKey(id);
+    }
+
+    /// <summary>Returns the time of a write's first failure after the last outage, or null if there is none.</summary>
+    public DateTime? FailingSince(Guid id)
+    {
+        lock (_lock) return _entries.GetValueOrDefault(id)?.FailingSince;
     }
 
     /// <summary>Forgets a write that is saved or refused.</summary>
@@ -70,6 +80,9 @@ internal sealed class WaitingWrites
     public static TimeSpan Uptime => TimeSpan.FromMilliseconds(Environment.TickCount64);
 
     public static readonly TimeSpan RefuseAfter = TimeSpan.FromMinutes(15);
+
+    /// <summary>The time for a write that holds up other rows. It allows a few attempts, so that a brief fault refuses nothing.</summary>
+    public static readonly TimeSpan RefuseUrgentAfter = TimeSpan.FromSeconds(5);
 
     /// <summary>Beyond this number, the write whose last attempt is the oldest is forgotten, and its time starts again.</summary>
     public const int WritesMax = 10_000;

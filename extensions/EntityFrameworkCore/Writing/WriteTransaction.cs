@@ -33,6 +33,9 @@ internal sealed class WriteTransaction(WriteBatch batch)
     /// <summary>After an exception, true if the write cannot have caused it. The app's execution strategy can hide the last attempt's own error.</summary>
     public bool IsOutage { get; private set; } = true;
 
+    /// <summary>After an exception, true if the commit has failed.</summary>
+    public bool HasReachedCommit => _stage == WriteStage.Committing;
+
     /// <summary>The row that was handled last, which is at fault for an error.</summary>
     public DeviceWrite Current { get; private set; } = batch.First;
 

@@ -19,8 +19,12 @@ internal static class WritingSetup
             var family = entry.Services.GetRequiredKeyedService<RowFamily>(rows.Family);
             List<Change<JsonObject>> changes = [.. entry.Changes.Cast<Change<JsonObject>>()];
             if (family.ScopeOf(changes[0].Name) is not { } scope) return [.. changes.Select(change => NoRows(change.Key))];
-            var batch = new WriteBatch([.. changes.Select(change => new DeviceWrite(family, scope, change, entry.User, entry.Cancel))]);
-            return await EntryWriter.WriteAsync(batch with { BeginRow = entry.BeginItem, Steps = entry.Steps }).ConfigureAwait(false);
+            var later = entry.Later.Where(write => write.Count > 0).Select(BatchOf).SelectMany(write => write.AtomicParts);
+            var batch = BatchOf(changes) with { BeginRow = entry.BeginItem, Steps = entry.Steps, Later = later };
+            return await EntryWriter.WriteAsync(batch).ConfigureAwait(false);
+
+            WriteBatch BatchOf(IEnumerable<object> written) =>
+                new([.. written.Select(change => new DeviceWrite(family, scope, (Change<JsonObject>)change, entry.User, entry.Cancel))]);
         }
 
         Task<int> ApplyAdditionsAsync(CheckedEntry run)

@@ -22,4 +22,7 @@ internal sealed record CheckedEntry(
 {
     /// <summary>The steps of a transaction, in the order in which its device made them. They are hostile, and empty if the device has sent none.</summary>
     public IReadOnlyList<TransactionStep> Steps { get; init; } = [];
+
+    /// <summary>After a failed check, the changes of each write that waits behind this one. They are estimates, and must not be applied.</summary>
+    public IReadOnlyList<IReadOnlyList<object>> Later { get; init; } = [];
 }

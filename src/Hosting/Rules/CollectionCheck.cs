@@ -42,13 +42,16 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
 
     public bool IsPaused => _users.Recovery?.Policy.HoldsCheckedWrites == true;
 
-    public async Task<IReadOnlyList<ItemRefusal>> CheckAsync(KeyId author, IReadOnlyList<IProposedChange> changes)
+    public Task<IReadOnlyList<ItemRefusal>> CheckAsync(KeyId author, IReadOnlyList<IProposedChange> changes) => CheckFirstAsync(author, changes, []);
+
+    public async Task<IReadOnlyList<ItemRefusal>> CheckFirstAsync(KeyId author, IReadOnlyList<IProposedChange> changes, IEnumerable<ProposedWrite> later)
     {
+        ProposedWrite[] blocked = rule.EntryCheck is not null && _waitingDevices.ContainsKey(author) ? [.. later] : [];
         using var timeout = new CancellationTokenSource(_users.Options.CallbackTimeout);
         var currentKey = new StrongBox<string>("");
         try
         {
-            var refusals = await Task.Run(() => AskAppAsync(author, changes, currentKey, timeout)).WaitAsync(timeout.Token).ConfigureAwait(false);
+            var refusals = await Task.Run(() => AskAppAsync(author, changes, blocked, currentKey, timeout)).WaitAsync(timeout.Token).ConfigureAwait(false);
             EndFailure(author);
             return refusals;
         }
@@ -91,12 +94,13 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
     public void Repair(MergedEntries merged) => RepairReporter.RepairAndReport(services, () => name, merged);
 
     private async Task<List<ItemRefusal>> AskAppAsync(
-        KeyId author, IReadOnlyList<IProposedChange> changes, StrongBox<string> currentKey, CancellationTokenSource timeout)
+        KeyId author, IReadOnlyList<IProposedChange> changes, ProposedWrite[] blocked, StrongBox<string> currentKey, CancellationTokenSource timeout)
     {
         var cancel = timeout.Token;
         var login = await _logins.FindAsync(author).ConfigureAwait(false);
+        var later = Array.ConvertAll(blocked, write => ReadLeading(write.Changes, login.UserId!));
         var refusals = rule.EntryCheck is { } check
-            ? await AskAboutEntryAsync(check, changes, login.UserId!, new([], login.Claims, services, BeginItem, cancel)).ConfigureAwait(false)
+            ? await AskAboutEntryAsync(check, changes, login.UserId!, new([], login.Claims, services, BeginItem, cancel) { Later = later }).ConfigureAwait(false)
             : await AskAboutItemsAsync(changes, login.UserId!, login.Claims, BeginItem, cancel).ConfigureAwait(false);
         if (refusals.Count == 0) _users.OldData?.OnApproved(name, login.UserId!, changes);
         return refusals;
@@ -127,16 +131,23 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
     private async Task<int> AskAboutAdditionsAsync(KeyId author, IReadOnlyList<IProposedChange> additions, CancellationToken cancel)
     {
         var login = await _logins.FindAsync(author).ConfigureAwait(false);
-        List<object> read = [];
-        foreach (var proposed in additions)
-        {
-            if (rule.Reader.Read(proposed, name, login.UserId!, out object? change) is not null) break;
-            read.Add(change!);
-        }
+        var read = ReadLeading(additions, login.UserId!);
         if (read.Count == 0) return 0;
         int applied = await rule.AdditionsCheck!(new(read, login.Claims, services, _ => { }, cancel)).ConfigureAwait(false);
         if (applied > 0) _users.OldData?.OnApproved(name, login.UserId!, [.. additions.Take(applied)]);
         return applied;
+    }
+
+    // Stops at the first change that cannot be read.
+    private List<object> ReadLeading(IReadOnlyList<IProposedChange> changes, string userId)
+    {
+        List<object> read = [];
+        foreach (var proposed in changes)
+        {
+            if (rule.Reader.Read(proposed, name, userId, out object? change) is not null) break;
+            read.Add(change!);
+        }
+        return read;
     }
 
     private async Task<List<ItemRefusal>> AskAboutItemsAsync(

@@ -12,6 +12,9 @@ internal sealed record WriteBatch(IReadOnlyList<DeviceWrite> Rows)
     /// <summary>The hostile steps of a transaction, or none.</summary>
     public IReadOnlyList<TransactionStep> Steps { get; init; } = [];
 
+    /// <summary>The device's writes that wait behind this one, as far as they are known. They serve only for a <see cref="DryRun"/>.</summary>
+    public IEnumerable<WriteBatch> Later { get; init; } = [];
+
     /// <summary>The order in which the rows are tried now, or null if there is only one.</summary>
     public OrderTrial? Trial { get; init; }
 
@@ -23,6 +26,9 @@ internal sealed record WriteBatch(IReadOnlyList<DeviceWrite> Rows)
 
     /// <summary>False for several rows that their device has not marked as a transaction. They may also be saved singly.</summary>
     public bool IsAtomic => Rows.Count == 1 || First.Change.IsInTransaction;
+
+    /// <summary>The batch itself if it is atomic, and otherwise a batch for each row.</summary>
+    public List<WriteBatch> AtomicParts => IsAtomic ? [this] : [.. Rows.Select(row => this with { Rows = [row] })];
 
     /// <summary>True if a refusal ends the batch. Otherwise its rows are tried singly next, or in another order.</summary>
     public bool IsRefusalFinal => IsAtomic && Trial is null;

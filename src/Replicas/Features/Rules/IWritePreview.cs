@@ -20,6 +20,12 @@ internal interface IWritePreview
     /// <param name="basedOn">Those of the entry's ancestors that are in the log. The preview holds only if the others have not written the key.</param>
     ProposedWrite? OfAddition(ReplicatedObject target, Entry entry, DagVersion basedOn) => null;
 
+    /// <summary>Previews an entry as if its ancestors outside the log had not been written. Returns null if that is not possible.</summary>
+    /// <param name="target">The object.</param>
+    /// <param name="entry">The entry, which is not validated. A malformed one can cause an exception.</param>
+    /// <param name="basedOn">Those of the entry's ancestors that are in the log.</param>
+    ProposedWrite? OfLater(ReplicatedObject target, Entry entry, DagVersion basedOn) => null;
+
     /// <summary>Starts the previews of a backlog that begins with a refused entry. All predecessors of that entry are in the log.</summary>
     IWriteForecast Forecast(ReplicatedObject target, Entry refused);
 

@@ -35,6 +35,9 @@ internal sealed class EntryReview(ReplicatedObject target, IObjectCheck check, O
     /// <summary>The entry and the later parts of its transaction, which share its verdict.</summary>
     public required IReadOnlyList<OfferedEntry> Parts { get; init; }
 
+    /// <summary>The author's writes that wait behind the entry. They are previewed only if the check asks for them.</summary>
+    public IEnumerable<ProposedWrite> Later { get; init; } = [];
+
     public OfferedEntry Offer => offer;
 
     public KeyId Author => author;
@@ -91,7 +94,7 @@ internal sealed class EntryReview(ReplicatedObject target, IObjectCheck check, O
             throw new InvalidOperationException($"the server changed the item during each of {AttemptsMax} checks. A check must not write the item");
         _proposal = proposal;
         _isEarly = proposal.NeedsCheck && check.MayReadOtherCollections && !Held.IsInOrder(offer.Device, offer.Entry.Hash);
-        _answer = proposal.NeedsCheck && !offer.IsApplied ? check.CheckAsync(author, proposal.Changes) : Task.FromResult(proposal.Refusals);
+        _answer = proposal.NeedsCheck && !offer.IsApplied ? check.CheckFirstAsync(author, proposal.Changes, Later) : Task.FromResult(proposal.Refusals);
     }
 
     private const int AttemptsMax = 8;

@@ -55,6 +55,13 @@ internal interface IObjectCheck
     /// <param name="changes">The write's <see cref="ProposedWrite.Changes"/>; at least one.</param>
     Task<IReadOnlyList<ItemRefusal>> CheckAsync(KeyId author, IReadOnlyList<IProposedChange> changes);
 
+    /// <summary>Works like <see cref="CheckAsync"/> for a device's first queued write, and also offers the writes that wait behind it.</summary>
+    /// <param name="author">The key that has signed the writes.</param>
+    /// <param name="changes">The changes to judge.</param>
+    /// <param name="later">See <see cref="LaterWrites"/>. Enumerate it only before the call returns, because that reads the object.</param>
+    Task<IReadOnlyList<ItemRefusal>> CheckFirstAsync(KeyId author, IReadOnlyList<IProposedChange> changes, IEnumerable<ProposedWrite> later) =>
+        CheckAsync(author, changes);
+
     /// <summary>Tells a device that the app would refuse its entry. The answer arrives as <see cref="ObjectProtocol.Recheck"/>.</summary>
     void OnHeld(KeyId device, ContentHash entry);
 

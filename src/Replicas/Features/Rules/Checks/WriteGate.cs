@@ -229,7 +229,16 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
             else if (!offer.IsApplied && offer.Quota?.RequestRoom(offer.Device, local.Replica.Id) == false) Postpone(offer.Device);
             else if (Merges?.RequestRoom(offer.Entry, offer.Device, out payer) == false) Postpone(offer.Device);
             else if (offer.IsApplied || !Runs.TryStart(offer, author))
-                _review = new(Target, check, offer, author, _verdicts) { Parts = parts, MayWriteAt = mayWriteAt, Held = _held, MergePayer = payer };
+            {
+                _review = new(Target, check, offer, author, _verdicts)
+                {
+                    Parts = parts,
+                    Later = LaterWrites.Preview(Target, check.Preview, () => new(Target, _queue, _held, offer, author)),
+                    MayWriteAt = mayWriteAt,
+                    Held = _held,
+                    MergePayer = payer,
+                };
+            }
         }
         catch (JournalException failure)
         {

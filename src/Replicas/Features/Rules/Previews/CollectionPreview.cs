@@ -67,6 +67,14 @@ internal sealed class CollectionPreview(bool isList) : IWritePreview
     }
 
     /// <inheritdoc/>
+    public ProposedWrite? OfLater(ReplicatedObject target, Entry entry, DagVersion basedOn)
+    {
+        if (target is not ReplicatedRecord record || entry.Payload is not Literal.Map payload) return null;
+        if (payload.Text("action") is not ("set" or "remove") || PayloadBounds.Check(payload) is not null) return null;
+        return OfFields(new(record), [entry], basedOn);
+    }
+
+    /// <inheritdoc/>
     public IWriteForecast Forecast(ReplicatedObject target, Entry refused)
     {
         if (target is not ReplicatedRecord record) return new LogForecast();
