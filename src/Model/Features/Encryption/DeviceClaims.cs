@@ -1,6 +1,6 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Says which person each card of a private object names. An entry is parsed once for that, because cards are large.</summary>
+/// <summary>Says which person each card of a private object names. Cards are large, so it prefers the tags, and parses an entry at most once.</summary>
 internal sealed class DeviceClaims(SealedObject obj)
 {
     private readonly Dictionary<(int Entry, string Device), DeviceClaim> _claims = [];
@@ -36,6 +36,9 @@ internal sealed class DeviceClaims(SealedObject obj)
     {
         if (_claims.TryGetValue((entry, device), out var known)) return known;
         if (ValueOf(entry, SealedTags.Joined) is { } link) return _claims[(entry, device)] = JoinFromTags(entry, device, link);
+        // The tags do not say which card is whose, so they suffice only for the cards of one person.
+        string[] persons = [.. obj.Scope.TagsOf(entry, SealedTags.CardPerson).Select(tag => tag.Value).Distinct()];
+        if (persons is [var person]) return _claims[(entry, device)] = new(entry, device, person, Link: null, Right.Own);
         foreach (var card in obj.CardsIn(entry))
         {
             DeviceClaim claim = new(entry, card.Device.KeyId.ToString(), card.Person.KeyId.ToString(), Link: null, Right.Own);

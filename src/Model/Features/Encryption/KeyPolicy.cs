@@ -41,7 +41,7 @@ internal sealed class KeyPolicy(SealedObject obj, RightsJudge judge)
         if (judge.DeviceOf(device, _at) is not var (person, _)) return null;
         if (judge.OfPerson(person, _at) < Right.Read || Disputes.IsShutOut(person)) return null;
         var card = obj.Claims.Of(device, _at).First(claim => claim.Person == person);
-        return new(ContentHash.Parse(device), obj.Claims.BoxKeysOf(card));
+        return new(ContentHash.Parse(device), () => obj.Claims.BoxKeysOf(card));
     }
 
     private KeyRecipient? DecideLink(string id)

@@ -29,6 +29,19 @@ public sealed class KeyHoldersTests
     }
 
     [Fact]
+    public void Listing_the_recipients_reads_a_card_only_when_its_keys_are_needed()
+    {
+        var tablet = Member.SecretOf("tablet");
+        int entry = _ann.Replica.Log.Count;
+        _ann.Decide(new Change.AddDevice(Card.Create(_ann.Person, tablet)));
+        var reopened = _ann.Replica.Reopen();
+        reopened.Unreadable = reopened.Log.HashOf(entry);
+        var recipients = KeyRecipient.At((SealedObject)reopened.Replica.Object!, reopened.Log.FrontierVersion);
+        reopened.Unreadable = null;
+        Assert.Equal(tablet.Boxes.ToString(), recipients.Single(reader => reader.Id.ToString() == tablet.Id).Boxes.ToString());
+    }
+
+    [Fact]
     public void Removing_a_member_forces_the_list_of_encryption_key_holders_to_be_recomputed()
     {
         _ann.Decide(new Change.GrantRight(_bob.Id, Right.Write), new Change.AddDevice(_phone.Card));
