@@ -15,15 +15,13 @@ public sealed class Settlement
     private readonly ReplicatedSpace _space;
     private readonly Settled<SpaceState>? _last;
     private readonly SpaceState _state;
-    private readonly Dictionary<int, Settled<SpaceState>> _byEntry = [];
     private readonly Lazy<SealFinality> _finality;
     private readonly Explainer _explainer;
-    private Settled<SpaceState>? _unindexed;   // The last node that is not in _byEntry yet.
+    private NodesByEntry<SpaceState>? _byEntry;
 
     internal Settlement(ReplicatedSpace space, DagVersion version, Settled<SpaceState>? last, SpaceState state)
     {
         (_space, Version, _last, _state) = (space, version, last, state);
-        _unindexed = last;
         _finality = new(() => SealFinality.Of(space.Scope.Log, last), isThreadSafe: false);
         _explainer = new(space, this);
     }
@@ -91,12 +89,12 @@ public sealed class Settlement
 
     internal bool IsFinal(int entry) => _space.Scope.Log.Includes(FinalVersion, entry);
 
-    // Indexes the order from its end, and only as far as needed, because most queries are about recent entries.
     internal Settled<SpaceState>? Find(int entry)
     {
         if (!_space.Scope.Log.Includes(Version, entry)) return null;
-        for (; !_byEntry.ContainsKey(entry); _unindexed = _unindexed.Before) _byEntry.Add(_unindexed!.Entry, _unindexed);
-        return _byEntry[entry];
+        if (_last!.Entry == entry) return _last;
+        _byEntry ??= new(_last, _space.Scope.Log.Count);
+        return _byEntry.Find(entry);
     }
 
     private Settled<SpaceState>? Find(ContentHash entry) => _space.Scope.Log.TryIndex(entry, out int number) ? Find(number) : null;
