@@ -38,6 +38,22 @@ public sealed class UnopenedSpaceTests
     }
 
     [Fact]
+    public void A_space_is_marked_for_a_scan_while_the_check_of_its_new_attachment_is_postponed()
+    {
+        Action? postponed = null;
+        _bob.Machine.TryDeferRead = read =>
+        {
+            postponed = read;
+            return true;
+        };
+        Assert.Empty(ReferenceMarkers.MarkedObjects(_bob.Journal));
+        _ann.WriteUnchecked(Photo);
+        _bob.Receive(_ann);
+        Assert.NotNull(postponed);
+        Assert.Single(ReferenceMarkers.MarkedObjects(_bob.Journal));
+    }
+
+    [Fact]
     public void New_entries_are_searched_for_attachments_without_the_old_ones()
     {
         _ann.Note();
