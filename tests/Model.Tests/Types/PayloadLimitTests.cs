@@ -173,7 +173,7 @@ public sealed class PayloadLimitTests
         "RuledEntryReader.RecentMax", "RuledOrder.SettlersMax", "Map.InsertionSortMax", "RecentSnapshot.ElementsMax",
         "NumberText.BytesMax", "NumberText.DigitsMax", "NumberText.ExactDigitsMax", "Reject.ExcerptUnitsMax", "ReplicatedCapabilities.CachedJudgesMax", "ReplicatedCapabilities.CachedKeysMax",
         "ReplicatedRecord.ChildrenOpenMax", "ReplicatedSet.ChildrenOpenMax", "Settlement.ReviewedMax", "StateCache`1.RecentMax", "Settler`1.RecentMax",
-        "Settler`1.NodesPerEntryMax", "EntryBytesCache.BytesMax",
+        "Settler`1.NodesPerEntryMax", "EntryBytesCache.BytesMax", "ItemTable.IndexesMax", "RuledEntryReader.BacklogBytesMax",
         "Settler`1.StepsDownMax", "SpaceEntryReader.RecentMax", "StateChanges.EntriesMax", "StateHead.TypeIdUnitsMax", "StateLimits.KeyBytesMax",
         "StateLimits.LevelsMax", "StateLimits.NodeRecordsMax", "StateLimits.ProofItemsMax", "TextConverter`1.TextBytesMax", "TreeItem.ShortMax",
         "SpellingDifferences.SameOrderMax", "UnindexedTags.CachedKeysMax", "UnindexedTags.SearchesMax", "Varint.BytesMax",

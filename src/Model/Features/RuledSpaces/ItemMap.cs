@@ -15,16 +15,17 @@ internal sealed class ItemMap : MemberState
     private static readonly ImmutableSortedDictionary<string, RuledItem?> NoChanges =
         ImmutableSortedDictionary.Create<string, RuledItem?>(StringComparer.Ordinal);
 
-    private readonly ItemTable _saved;
     private readonly int _savedVersion;
     private readonly ImmutableSortedDictionary<string, RuledItem?> _changes;   // Null hides a saved item.
 
     public ItemMap(ItemTable saved, int savedVersion, int count, ImmutableSortedDictionary<string, RuledItem?>? changes = null) =>
-        (_saved, _savedVersion, Count, _changes) = (saved, savedVersion, count, changes ?? NoChanges);
+        (Saved, _savedVersion, Count, _changes) = (saved, savedVersion, count, changes ?? NoChanges);
 
     public static readonly ItemMap Empty = new(ItemTable.Empty, 0, 0);
 
     public int Count { get; }
+
+    public ItemTable Saved { get; }
 
     /// <summary>Returns the item with a key, or null if there is none. An item has no property whose value is null.</summary>
     public Literal.Map? this[string key] => Find(key)?.Value;
@@ -32,12 +33,12 @@ internal sealed class ItemMap : MemberState
     /// <summary>The items, in ordinal order of their keys.</summary>
     public IEnumerable<KeyValuePair<string, Literal.Map>> Items => ToSorted().Select(item => KeyValuePair.Create(item.Key, item.Value));
 
-    public RuledItem? Find(string key) => _changes.TryGetValue(key, out var item) ? item : _saved.Find(key, _savedVersion);
+    public RuledItem? Find(string key) => _changes.TryGetValue(key, out var item) ? item : Saved.Find(key, _savedVersion);
 
     /// <summary>Returns the items in ordinal order of their keys, without parsing them.</summary>
     public RuledItem[] ToSorted()
     {
-        var saved = _saved.ItemsOf(_savedVersion);
+        var saved = Saved.ItemsOf(_savedVersion);
         if (_changes.IsEmpty) return saved;
         var all = new RuledItem[Count];
         int next = 0, count = 0;
@@ -49,6 +50,23 @@ internal sealed class ItemMap : MemberState
         }
         saved.AsSpan(next).CopyTo(all.AsSpan(count));
         return all;
+    }
+
+    /// <summary>Applies an index of the last snapshot to this version. Returns null if the snapshot has no index with that id.</summary>
+    public SavedIndex? FindIndex(string id)
+    {
+        if (Saved.FindIndex(id) is not { } order) return null;
+        bool[] isLeft = UnchangedRows();
+        int[] sorted = new int[order.Length];
+        int count = 0;
+        foreach (int row in order)
+        {
+            if (isLeft[row]) sorted[count++] = row;
+            isLeft[row] = false;
+        }
+        List<RuledItem> unsorted = [.. _changes.Values.OfType<RuledItem>()];
+        for (int row = Array.IndexOf(isLeft, true); row >= 0; row = Array.IndexOf(isLeft, true, row + 1)) unsorted.Add(Saved[row]);
+        return new(Saved, sorted.AsMemory(0, count), unsorted);
     }
 
     /// <summary>Compares all items with those of another map, and returns the keys that differ, in ordinal order.</summary>
@@ -71,9 +89,9 @@ internal sealed class ItemMap : MemberState
     public ItemMap With(string key, Literal.Map? item)
     {
         int others = Find(key) is null ? Count : Count - 1;
-        if (item is not null) return new(_saved, _savedVersion, others + 1, _changes.SetItem(key, new(key, item)));
-        bool isSaved = _saved.Find(key, _savedVersion) is not null;
-        return new(_saved, _savedVersion, others, isSaved ? _changes.SetItem(key, null) : _changes.Remove(key));
+        if (item is not null) return new(Saved, _savedVersion, others + 1, _changes.SetItem(key, new(key, item)));
+        bool isSaved = Saved.Find(key, _savedVersion) is not null;
+        return new(Saved, _savedVersion, others, isSaved ? _changes.SetItem(key, null) : _changes.Remove(key));
     }
 
     /// <inheritdoc/>
@@ -114,6 +132,16 @@ internal sealed class ItemMap : MemberState
 
     /// <summary>The properties of one item. An update beyond it is not possible, because each update copies the item before any rule sees it.</summary>
     public const int PropertiesMax = 128;
+
+    private bool[] UnchangedRows()
+    {
+        bool[] isUnchanged = Saved.RowsOf(_savedVersion);
+        foreach (string key in _changes.Keys)
+        {
+            if (Saved.FindRow(key, _savedVersion) is >= 0 and var row) isUnchanged[row] = false;
+        }
+        return isUnchanged;
+    }
 
     private static Literal.Map? Sums(Literal.Map item, Literal.Map amounts, out Reject why)
     {

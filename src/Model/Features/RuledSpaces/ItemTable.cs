@@ -6,32 +6,47 @@ namespace Hhs.Model.Types.Ruled;
 /// <param name="items">The items. A key occurs once for each of its values.</param>
 /// <param name="masks">For each item, a bit for each version that has it.</param>
 /// <param name="counts">The number of items of each version.</param>
-internal sealed class ItemTable(RuledItem[] items, int[] masks, int[] counts)
+/// <param name="indexes">For each id of an index, some of the rows in its order. That order holds in every version.</param>
+internal sealed class ItemTable(PackedItems items, int[] masks, int[] counts, OrderedDictionary<string, int[]> indexes)
 {
-    public static readonly ItemTable Empty = new([], [], []);
+    public static readonly ItemTable Empty = new(PackedItems.Of([]), [], [], []);
+
+    public RuledItem this[int row] => items[row];
+
+    /// <summary>The saved indexes, from the most to the least recently used.</summary>
+    public IEnumerable<SortedItems> Indexes => indexes.Select(index => new SortedItems(index.Key, index.Value.Select(row => items[row])));
+
+    /// <summary>Returns the sorted rows of a saved index, or null.</summary>
+    public int[]? FindIndex(string id) => indexes.GetValueOrDefault(id);
+
+    /// <summary>Returns true if an index can be saved without displacing another.</summary>
+    public bool HasRoomFor(string id) => indexes.Count < IndexesMax || indexes.ContainsKey(id);
 
     /// <summary>Returns the versions, in the order in which they were added.</summary>
     public ItemMap[] ToMaps() => [.. counts.Select((count, version) => new ItemMap(this, version, count))];
 
-    public RuledItem? Find(string key, int version)
+    public RuledItem? Find(string key, int version) => FindRow(key, version) is >= 0 and var row ? items[row] : null;
+
+    /// <summary>Returns the row of a version's item, or -1.</summary>
+    public int FindRow(string key, int version)
     {
         int row = 0;
-        for (int end = items.Length; row < end;)
+        for (int end = masks.Length; row < end;)
         {
             int middle = (row + end) / 2;
-            if (string.CompareOrdinal(items[middle].Key, key) < 0) row = middle + 1;
+            if (items.KeyOf(middle).SequenceCompareTo(key) < 0) row = middle + 1;
             else end = middle;
         }
-        for (; row < items.Length && items[row].Key == key; row++)
+        for (; row < masks.Length && items.KeyOf(row).SequenceEqual(key); row++)
         {
-            if ((masks[row] & (1 << version)) != 0) return items[row];
+            if ((masks[row] & (1 << version)) != 0) return row;
         }
-        return null;
+        return -1;
     }
 
     public RuledItem[] ItemsOf(int version)
     {
-        if (items.Length == 0) return [];
+        if (masks.Length == 0) return [];
         var found = new RuledItem[counts[version]];
         for (int row = 0, count = 0; count < found.Length; row++)
         {
@@ -40,57 +55,37 @@ internal sealed class ItemTable(RuledItem[] items, int[] masks, int[] counts)
         return found;
     }
 
-    /// <summary>Returns a table with one more version.</summary>
-    public ItemTable With(ItemMap map)
+    /// <summary>Returns for each row whether a version has it.</summary>
+    public bool[] RowsOf(int version)
     {
-        var merged = new RuledItem[items.Length + map.Count];
-        int[] mergedMasks = new int[merged.Length];
-        int row = 0, count = 0;
-        foreach (var item in map.ToSorted())
-        {
-            bool isKnown = false;
-            while (!isKnown && row < items.Length && (items[row] == item || string.CompareOrdinal(items[row].Key, item.Key) <= 0))
-            {
-                isKnown = RuledItem.AreEqual(items[row], item);
-                merged[count] = items[row];
-                mergedMasks[count++] = masks[row++];
-            }
-            if (!isKnown) merged[count++] = item;
-            mergedMasks[count - 1] |= 1 << counts.Length;
-        }
-        return new([.. merged.AsSpan(0, count), .. items.AsSpan(row)], [.. mergedMasks.AsSpan(0, count), .. masks.AsSpan(row)], [.. counts, map.Count]);
+        bool[] has = new bool[masks.Length];
+        for (int row = 0; row < has.Length; row++) has[row] = (masks[row] & (1 << version)) != 0;
+        return has;
     }
 
-    /// <summary>Writes the table, and drops the parsed forms of its items.</summary>
     public void Save(SnapshotWriter writer)
     {
-        var texts = new JsonBuffer();
-        foreach (var item in items)
-        {
-            item.Compact();
-            texts.Add(item.Text);
-        }
-        writer.WriteString(string.Concat(Array.ConvertAll(items, item => item.Key)));
-        writer.WriteInts(Array.ConvertAll(items, item => item.Key.Length));
-        writer.WriteBytes(texts.Written);
-        writer.WriteInts(Array.ConvertAll(items, item => item.Text.Length));
+        items.Save(writer);
         writer.WriteInts(masks);
         writer.WriteInts(counts);
+        writer.WriteInt(indexes.Count);
+        foreach (var (id, rows) in indexes)
+        {
+            writer.WriteString(id);
+            writer.WriteInts(rows);
+        }
     }
 
     public static ItemTable Restore(SnapshotReader reader)
     {
-        string keys = reader.ReadString();
-        var keyLengths = reader.ReadInts();
-        var texts = reader.ReadBytes().Span;
-        var textLengths = reader.ReadInts();
-        var items = new RuledItem[keyLengths.Length];
-        for (int row = 0, keyStart = 0, textStart = 0; row < items.Length; row++)
-        {
-            items[row] = new(keys.Substring(keyStart, keyLengths[row]), texts.Slice(textStart, textLengths[row]).ToArray());
-            keyStart += keyLengths[row];
-            textStart += textLengths[row];
-        }
-        return new(items, reader.ReadInts().ToArray(), reader.ReadInts().ToArray());
+        var items = PackedItems.Restore(reader);
+        int[] masks = reader.ReadInts().ToArray();
+        int[] counts = reader.ReadInts().ToArray();
+        OrderedDictionary<string, int[]> indexes = [];
+        for (int left = reader.ReadInt(); left > 0; left--) indexes[reader.ReadString()] = reader.ReadInts().ToArray();
+        return new(items, masks, counts, indexes);
     }
+
+    /// <summary>The indexes that are saved with one map. Any other is built again after a start.</summary>
+    public const int IndexesMax = 8;
 }

@@ -8,6 +8,9 @@ namespace Hhs.Model.Types.Ruled;
 internal sealed class RuledEntryReader(ObjectScope scope, MapNames maps)
 {
     private readonly Dictionary<int, Parsed> _recent = [];
+    // The JSON of new entries that left _recent before a seal came. They are judged later, and would be decrypted again for that.
+    private Dictionary<int, byte[]> _backlog = [];
+    private long _backlogBytes;
 
     /// <summary>The JSON of the payloads that <see cref="KeepTexts"/> has chosen.</summary>
     public EntryBytesCache Texts { get; } = new();
@@ -27,25 +30,33 @@ internal sealed class RuledEntryReader(ObjectScope scope, MapNames maps)
     public Literal.Map PayloadOf(int number)
     {
         if (_recent.TryGetValue(number, out var known)) return known.Payload;
-        return Texts.Find(number) is { } text ? (Literal.Map)LiteralReader.ReadTrusted(text) : scope.PayloadOf(number);
+        return FindText(number) is { } text ? (Literal.Map)LiteralReader.ReadTrusted(text) : scope.PayloadOf(number);
     }
 
-    public byte[] TextOf(int number) => Texts.Find(number) ?? JsonText.Write(PayloadOf(number));
+    public byte[] TextOf(int number) => FindText(number) ?? JsonText.Write(PayloadOf(number));
 
     public void Cache(int number, Literal.Map payload, SpaceEntry entry)
     {
         if (_recent.Count >= RecentMax)
         {
             int median = _recent.Keys.Order().ElementAt(RecentMax / 2);
-            Evict(other => other < median);
+            foreach (int other in _recent.Keys.Where(other => other < median)) MoveToBacklog(other);
         }
-        _recent[number] = new(payload, entry);
+        _recent[number] = new(payload, entry, IsNew: number == scope.Log.Count);
     }
 
     public void Evict(Func<int, bool> isObsolete)
     {
         foreach (int number in _recent.Keys.Where(isObsolete)) _recent.Remove(number);
+        foreach (int number in _backlog.Keys.Where(isObsolete))
+        {
+            _backlogBytes -= _backlog[number].Length;
+            _backlog.Remove(number);
+        }
     }
+
+    /// <summary>Drops the texts that were kept for judging. Call it when all entries are judged.</summary>
+    public void ClearBacklog() => (_backlog, _backlogBytes) = ([], 0);
 
     /// <summary>Keeps the payloads of these entries as texts, so that they need no further decryption. The most useful come first.</summary>
     public void KeepTexts(IEnumerable<int> entries) => Texts.Keep(entries, TextOf);
@@ -64,6 +75,17 @@ internal sealed class RuledEntryReader(ObjectScope scope, MapNames maps)
             "rules" => RuleBook.TryRead(payload.Text("text")!, out why) is { } rules ? new RuledEntry.Amendment(rules, payload.Text("key")) : null,
             _ => payload.Text("sealer") is { } device ? new RuledEntry.Appointment(device) : new SpaceEntry.Seal(""),
         };
+    }
+
+    private byte[]? FindText(int number) => Texts.Find(number) ?? _backlog.GetValueOrDefault(number);
+
+    private void MoveToBacklog(int number)
+    {
+        _recent.Remove(number, out var parsed);
+        if (!parsed!.IsNew || _backlogBytes >= BacklogBytesMax) return;
+        byte[] text = JsonText.Write(parsed.Payload);
+        _backlog[number] = text;
+        _backlogBytes += text.Length;
     }
 
     private SpaceEntry.Transact? ReadTransaction(Literal.Map payload, out Reject why)
@@ -117,5 +139,7 @@ internal sealed class RuledEntryReader(ObjectScope scope, MapNames maps)
 
     public const int RecentMax = 4096;
 
-    private sealed record Parsed(Literal.Map Payload, SpaceEntry Entry);
+    private const int BacklogBytesMax = 32 << 20;   // Further entries are decrypted again.
+
+    private sealed record Parsed(Literal.Map Payload, SpaceEntry Entry, bool IsNew);
 }

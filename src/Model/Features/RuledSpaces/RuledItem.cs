@@ -3,30 +3,41 @@ namespace Hhs.Model.Types.Ruled;
 /// <summary>One version of an item, as a parsed value, a JSON text or both. Each form is made on demand, on any thread.</summary>
 internal sealed class RuledItem
 {
+    private readonly Range _range = ..;
     private volatile Literal.Map? _value;
-    private volatile byte[]? _text;
+    private volatile byte[]? _bytes;
+    private volatile byte[]? _copy;
 
     public RuledItem(string key, Literal.Map value) => (Key, _value) = (key, value);
 
-    public RuledItem(string key, byte[] text) => (Key, _text) = (key, text);
+    /// <summary>Creates an item whose text is a range of an array, which other items may share.</summary>
+    public RuledItem(string key, byte[] bytes, Range range) => (Key, _bytes, _range) = (key, bytes, range);
 
     public string Key { get; }
 
     /// <summary>The parsed item. It is cached, or many small transactions on a large item would each pay for its size.</summary>
-    public Literal.Map Value => _value ??= (Literal.Map)LiteralReader.ReadTrusted(_text);
+    public Literal.Map Value => _value ??= (Literal.Map)LiteralReader.ReadTrusted(Text);
 
-    public byte[] Text => _text ??= JsonText.Write(Value);
+    public ReadOnlySpan<byte> Text => Bytes.AsSpan(_range);
+
+    /// <summary>Returns the text as an array, which all callers share.</summary>
+    public byte[] TextToArray() => _range.End.IsFromEnd ? Bytes : _copy ??= Text.ToArray();
 
     /// <summary>Keeps only the text, which needs far less memory.</summary>
     public void Compact()
     {
-        _text = Text;
+        _bytes = Bytes;
         _value = null;
     }
 
     public static bool AreEqual(RuledItem? one, RuledItem? other)
     {
         if (one == other) return true;
-        return one is not null && other is not null && one.Key == other.Key && one.Value.Equals(other.Value);
+        if (one is null || other is null || one.Key != other.Key) return false;
+        // Each save gives an unchanged item a new object. Comparing the texts spares parsing both.
+        if (one._bytes is not null && other._bytes is not null && one.Text.SequenceEqual(other.Text)) return true;
+        return one.Value.Equals(other.Value);
     }
+
+    private byte[] Bytes => _bytes ??= JsonText.Write(Value);
 }

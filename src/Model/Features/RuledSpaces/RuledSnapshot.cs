@@ -25,10 +25,11 @@ internal sealed class RuledSnapshot(RuledSpace space, RuledOrder order, RuledEnt
         order.Appointments.Save(writer);
         settler.Save(writer, settled.Last!);
         writer.WriteInts([.. nodes.Select(node => node.Place)]);
-        settler.States.Reset(ByNode(nodes, states.Save(writer, saved)));
+        settler.States.Reset(ByNode(nodes, states.Save(writer, saved, space.Indexes)));
         entries.Texts.Save(writer);
         space.Review.Save(writer);
         order.KeepOnly(settler);
+        entries.ClearBacklog();
     }
 
     public void Restore(SnapshotReader reader)

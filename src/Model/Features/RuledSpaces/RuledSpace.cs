@@ -47,6 +47,12 @@ internal sealed class RuledSpace : ISpaceFormat
 
     public ReviewCache Review { get; }
 
+    /// <summary>The indexes that the next snapshot includes. The code that answers queries sets them.</summary>
+    public IMapIndexSource? Indexes { get; set; }
+
+    /// <summary>Called with the number of rows that the first query of an index has sorted. A new snapshot would spare the next start that work.</summary>
+    public Action<long>? OnIndexSorted { get; set; }
+
     /// <inheritdoc cref="EntryAuthors.Own"/>
     public RuleAuthor? OwnAuthor => _authors.Own;
 

@@ -9,13 +9,13 @@ namespace Hhs.Model.Types.Ruled;
 internal sealed class SavedStates(MapNames names, RuleBook firstRules)
 {
     /// <summary>Writes states of one order, the latest first. Returns equal states that are built on the saved texts, and need less memory.</summary>
-    public Lazy<SpaceState>[] Save(SnapshotWriter writer, RuledState[] states)
+    public Lazy<SpaceState>[] Save(SnapshotWriter writer, RuledState[] states, IMapIndexSource? indexes)
     {
         // Maps are only ever added. So the maps of an earlier state are the first ones of the latest.
         int[] maps = [.. states[0].Places.OrderBy(map => map.Value).Select(map => map.Key)];
         RuledState[] compact = [.. states];
         writer.WriteInt(maps.Length);
-        foreach (int map in maps) SaveMap(writer, map, compact);
+        foreach (int map in maps) SaveMap(writer, map, compact, indexes);
         writer.WriteInt(states.Length);
         foreach (var state in states) writer.WriteBytes(Encode(state));
         return [.. compact.Select(state => new Lazy<SpaceState>(state))];
@@ -36,12 +36,12 @@ internal sealed class SavedStates(MapNames names, RuleBook firstRules)
     }
 
     // States that share a version of the map go on sharing it, because subscriptions compare maps by reference.
-    private void SaveMap(SnapshotWriter writer, int map, RuledState[] states)
+    private void SaveMap(SnapshotWriter writer, int map, RuledState[] states, IMapIndexSource? indexes)
     {
         ItemMap[] byState = [.. states.Select(state => state.Members.GetValueOrDefault(map)).OfType<ItemMap>()];
         ItemMap[] distinct = [.. byState.Distinct()];
         int[] versions = Array.ConvertAll(byState, items => Array.IndexOf(distinct, items));
-        var table = distinct.Aggregate(ItemTable.Empty, (merged, items) => merged.With(items));
+        var table = ItemTableBuilder.Build(distinct, indexes?.Take(names.At(map).Name) ?? []);
         writer.WriteString(names.At(map).Name);
         table.Save(writer);
         writer.WriteInts(versions);

@@ -1,3 +1,5 @@
+using Hhs.Model.Types.Ruled;
+
 namespace Hhs.Actors.Collections;
 
 /// <summary>The JSON texts of a map's cached items, from which <see cref="MapIndexes"/> builds its indexes.</summary>
@@ -11,4 +13,7 @@ internal interface IItemTexts
 
     /// <summary>Returns the JSON text for a key that the cache knows. The text is empty if the item does not exist.</summary>
     byte[] TextOf(string key);
+
+    /// <summary>Returns all existing items, most of them sorted by these columns. Returns null if no such order is saved.</summary>
+    SavedIndex? FindSaved(ItemOrder[] columns) => null;
 }

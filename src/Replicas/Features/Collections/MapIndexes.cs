@@ -17,6 +17,9 @@ internal sealed class MapIndexes(IItemTexts items)
     /// <summary>The number of indexes.</summary>
     public int Count => _indexes.Count;
 
+    /// <summary>The indexes that have their rows, the most recently used first.</summary>
+    public IEnumerable<ItemIndex> Built => Enumerable.Reverse(_indexes).Where(index => index.Rows is not null);
+
     /// <summary>Runs a query, after building or updating the index that it needs.</summary>
     public IndexSearch Search(ItemQuery query)
     {
@@ -66,10 +69,12 @@ internal sealed class MapIndexes(IItemTexts items)
             _indexes[i].Outdate(key, before);
             // Drop an index in which many items have changed.
             // Rebuilding it costs no more than updating it, and dropping it frees the old JSON texts that it holds.
-            if (_indexes[i].OutdatedCount > FewItems + (items.KeyCount / 4)) _indexes.RemoveAt(i);
+            if (_indexes[i].OutdatedCount > UpdateLimit) _indexes.RemoveAt(i);
         }
         if (_oldTexts?.Count > FewItems || _indexes.Count == 0) _oldTexts = null;
     }
+
+    private int UpdateLimit => FewItems + (items.KeyCount / 4);
 
     // The index leaves the list while the caller works on it. If that work fails halfway, the broken index is then never used again.
     private ItemIndex Take(ItemOrder[] columns)
@@ -79,9 +84,9 @@ internal sealed class MapIndexes(IItemTexts items)
             _indexes.Remove(index);
             return index;
         }
-        var texts = items.AllTexts();
         if (_indexes.Count == IndexesMax) _indexes.RemoveAt(0);
-        return new(columns, texts);
+        if (items.FindSaved(columns) is { } saved && saved.Unsorted.Count <= UpdateLimit) return new(columns, saved);
+        return new(columns, items.AllTexts());
     }
 
     private const int IndexesMax = 8;

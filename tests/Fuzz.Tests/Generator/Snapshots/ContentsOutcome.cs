@@ -53,6 +53,7 @@ internal static class ContentsOutcome
         var settled = space.Space.Settle(at);
         var state = (RuledState)settled.State;
         yield return $"sealer {Cast.NameOf(space.SealerAt(at))}, latest seals {contents.Names(space.LatestSeals(at))}";
+        foreach (string line in IndexOutcome.Of(space, at)) yield return line;
         yield return $"rules {state.Rules.Text}";
         yield return $"maps {string.Join(' ', settled.Members.Select(map => (map.Name, state.ItemsOf(map).Count)))}";
         yield return $"closed {contents.Names(state.Closed)}, other void entries {contents.Names(state.Others)}";

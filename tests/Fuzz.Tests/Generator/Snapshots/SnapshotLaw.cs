@@ -42,6 +42,7 @@ internal sealed class SnapshotLaw
         }
         CheckDecryptions();
         Compare();
+        CheckIndexes();
     }
 
     private void Restore(byte[] snapshot) =>
@@ -66,6 +67,17 @@ internal sealed class SnapshotLaw
         RuledSpace.Of(_restored.Object)?.Space.Settle(_restored.Log.FrontierVersion).Review();
         int count = _sealed.Decryptions - before;
         Violation.Require(count <= DecryptionsMax, Law.Snapshot, $"a start decrypts old entries: {count}");
+    }
+
+    // No query comes between the two restarts, so the second snapshot must take over the indexes of the first.
+    private void CheckIndexes()
+    {
+        if (RuledSpace.Of(_restored.Object) is not { } space) return;
+        IndexOutcome.Of(space, _restored.Log.FrontierVersion);
+        Restore(_restored.Save()!);
+        Restore(_restored.Save()!);
+        long count = IndexOutcome.CountSortedRows(RuledSpace.Of(_restored.Object)!);
+        Violation.Require(count == 0, Law.Snapshot, $"a start sorts old items: {count}");
     }
 
     private const int Rounds = 8;

@@ -90,6 +90,18 @@ public sealed class RuledSnapshotTests
     }
 
     [Fact]
+    public void A_join_decrypts_each_entry_once_if_more_are_unsealed_than_stay_parsed()
+    {
+        var olga = new RuledTown().Olga;
+        for (int i = 0; i < RuledEntryReader.RecentMax + 10; i++) olga.Transact(Post($"{i}", olga));
+        int before = olga.Sealed.Decryptions;
+        var joined = Open(olga);
+        Assert.Equal(RuledEntryReader.RecentMax + 10, RuledSpace.Of(joined.Object)!.MapAt("Posts", joined.Log.FrontierVersion)!.Count);
+        joined.Save();
+        Assert.InRange(olga.Sealed.Decryptions - before, joined.Log.Count, joined.Log.Count + 2);
+    }
+
+    [Fact]
     public void Maps_on_saved_items_behave_like_dictionaries()
     {
         var random = new Random(1);
@@ -115,7 +127,7 @@ public sealed class RuledSnapshotTests
     private static ItemMap[] SaveAndRestore(ItemMap[] maps)
     {
         var writer = new SnapshotWriter();
-        maps.Aggregate(ItemTable.Empty, (table, map) => table.With(map)).Save(writer);
+        ItemTableBuilder.Build(maps, []).Save(writer);
         return ItemTable.Restore(new(writer.ToArray())).ToMaps();
     }
 

@@ -40,7 +40,8 @@ internal static class RuledReferences
 
     private static void SearchSettled(RuledSpace ruled, Settlement settled, HashSet<int> searched, ReferenceFinder finder)
     {
-        foreach (var map in settled.Members)
+        bool mayHaveAny = finder.SearchesIds || ContentsOf(ruled.Space).AttachmentMentions > 0;
+        foreach (var map in mayHaveAny ? settled.Members : [])
         {
             foreach (var item in ((ItemMap)settled.Member(map.Id)!).ToSorted())
             {
@@ -54,7 +55,9 @@ internal static class RuledReferences
 
     private static bool IsTransactionWithoutReference(ReplicatedSpace space, int entry) =>
         space.Scope.Log.TagsOf(entry).Contains(RuledEntryReader.TransactionTag)
-        && !((DecryptedContents)space.Scope.ExternalPermissions!).MayMentionAttachment(entry);
+        && !ContentsOf(space).MayMentionAttachment(entry);
+
+    private static DecryptedContents ContentsOf(ReplicatedSpace space) => (DecryptedContents)space.Scope.ExternalPermissions!;
 
     // A retry has no operations of its own, and names the transaction that has them.
     private static void SearchEntry(RuledSpace ruled, int entry, HashSet<int> searched, ReferenceFinder finder)

@@ -26,6 +26,9 @@ internal class ItemField
     /// <summary>An id that is equal for all fields that read the same values, so that their queries share indexes.</summary>
     public string Id { get; } = "";
 
+    /// <summary>True if the values can depend on this machine's time zone.</summary>
+    public virtual bool ReadsTimes => false;
+
     /// <summary>
     /// Reads this property from an item's JSON, and appends its value to a sort key.
     /// Returns false if the value is known only after deserializing the item into the app's type.

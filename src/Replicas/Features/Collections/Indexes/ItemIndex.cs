@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Actors.Collections;
 
@@ -10,7 +11,7 @@ namespace Hhs.Actors.Collections;
 /// </remarks>
 internal sealed class ItemIndex
 {
-    private readonly ItemOrder[] _columns;
+    private readonly TimeZoneInfo? _zone;
     private readonly SortKey _scratch = new();
     // The items that changed since the index was last refreshed: each key with the item's old JSON text, which is needed to find its old
     // row. An empty text means that the item did not exist.
@@ -21,7 +22,24 @@ internal sealed class ItemIndex
 
     /// <param name="columns">The properties to sort by.</param>
     /// <param name="items">All existing items. The index empties the queue.</param>
-    public ItemIndex(ItemOrder[] columns, Queue<(string Key, byte[] Text)> items) => (_columns, _unplaced, _unsorted) = (columns, items, new(items.Count));
+    public ItemIndex(ItemOrder[] columns, Queue<(string Key, byte[] Text)> items) : this(columns) => (_unplaced, _unsorted) = (items, new(items.Count));
+
+    /// <summary>Continues a saved index. Its unsorted items count as new ones.</summary>
+    public ItemIndex(ItemOrder[] columns, SavedIndex saved) : this(columns)
+    {
+        Rows = new(saved, item => RowOf(item.Key, item.TextToArray())!);
+        foreach (var item in saved.Unsorted) Outdate(item.Key, []);
+    }
+
+    private ItemIndex(ItemOrder[] columns) => (Columns, _zone) = (columns, ZoneOf(columns));
+
+    public ItemOrder[] Columns { get; }
+
+    /// <summary>True if the rows depend on a time zone that this machine no longer has.</summary>
+    public bool HasZoneChanged => !ReferenceEquals(_zone, ZoneOf(Columns));
+
+    /// <summary>The number of rows that were sorted into the index, instead of being taken from a snapshot.</summary>
+    public long PlacedCount { get; private set; }
 
     /// <summary>The rows, as of the last <see cref="Refresh"/>.</summary>
     public SortedRows Rows { get; private set; } = null!;
@@ -35,11 +53,14 @@ internal sealed class ItemIndex
     /// <summary>The number of items that have changed since the last query that used this index.</summary>
     public int OutdatedCount => _outdated.Count;
 
+    /// <summary>Returns this machine's time zone if the order of some columns can depend on it.</summary>
+    public static TimeZoneInfo? ZoneOf(ItemOrder[] columns) => Array.Exists(columns, column => column.Field.ReadsTimes) ? TimeZoneInfo.Local : null;
+
     public bool HasColumns(ItemOrder[] columns)
     {
-        if (columns.Length != _columns.Length) return false;
+        if (columns.Length != Columns.Length) return false;
         for (int i = 0; i < columns.Length; i++)
-            if (columns[i].Field.Id != _columns[i].Field.Id || columns[i].IsDescending != _columns[i].IsDescending) return false;
+            if (columns[i].Field.Id != Columns[i].Field.Id || columns[i].IsDescending != Columns[i].IsDescending) return false;
         return true;
     }
 
@@ -62,7 +83,8 @@ internal sealed class ItemIndex
         if (_unplaced is not null)
         {
             MakeRows(_unplaced.Count);
-            (Rows, _unplaced, _unsorted) = (new(_unsorted!), null, null);
+            PlacedCount = _unsorted!.Count;
+            (Rows, _unplaced, _unsorted) = (new(_unsorted), null, null);
         }
         if (_outdated.Count == 0) return;
         foreach (var (key, before) in _outdated)
@@ -70,10 +92,16 @@ internal sealed class ItemIndex
             if (before!.Length > 0 && !Undecided.Remove(key)) Rows.Remove(RowOf(key, before)!);
             byte[] now = textOf(key);
             if (now.Length == 0) continue;
-            if (RowOf(key, now) is { } row) Rows.Add(row);
+            if (RowOf(key, now) is { } row) Place(row);
             else Undecided.Add(key, now);
         }
         _outdated.Clear();
+    }
+
+    private void Place(IndexRow row)
+    {
+        Rows.Add(row);
+        PlacedCount++;
     }
 
     private void MakeRows(int count)
@@ -90,7 +118,7 @@ internal sealed class ItemIndex
     private IndexRow? RowOf(string key, byte[] text)
     {
         _scratch.Clear();
-        foreach (var column in _columns)
+        foreach (var column in Columns)
         {
             int start = _scratch.Length;
             if (!column.Field.TryAdd(text, _scratch)) return null;

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Actors.Collections;
 
@@ -38,12 +39,33 @@ internal sealed class IndexRow(byte[] sort, string key, byte[] text)
 /// </remarks>
 internal sealed class SortedRows
 {
-    private readonly List<List<IndexRow>> _blocks = [];   // No block is empty.
+    private readonly List<RowBlock> _blocks = [];   // No block is empty.
 
     public SortedRows(List<IndexRow> rows)
     {
         rows.Sort(IndexRow.Compare);
-        for (int at = 0; at < rows.Count; at += BlockRowsMax / 2) _blocks.Add(rows.GetRange(at, Math.Min(BlockRowsMax / 2, rows.Count - at)));
+        for (int at = 0; at < rows.Count; at += BlockRowsMax / 2) _blocks.Add(new(rows.GetRange(at, Math.Min(BlockRowsMax / 2, rows.Count - at))!));
+    }
+
+    /// <summary>Takes the sorted part of a saved index. <paramref name="rowOf"/> is called only for the rows that are read.</summary>
+    public SortedRows(SavedIndex saved, Func<RuledItem, IndexRow> rowOf)
+    {
+        var sorted = saved.Sorted.Span;
+        for (int at = 0; at < sorted.Length; at += BlockRowsMax / 2)
+        {
+            List<int> numbers = [];
+            numbers.AddRange(sorted.Slice(at, Math.Min(BlockRowsMax / 2, sorted.Length - at)));
+            _blocks.Add(new([], new(numbers, saved.Table, rowOf)));
+        }
+    }
+
+    /// <summary>Returns the items in their order, for a snapshot.</summary>
+    public IEnumerable<RuledItem> ToItems()
+    {
+        foreach (var block in _blocks)
+        {
+            for (int at = 0; at < block.Count; at++) yield return block.ItemAt(at);
+        }
     }
 
     public IndexRow this[long position] => _blocks[(int)(position >> 32)][(int)position];
@@ -66,7 +88,7 @@ internal sealed class SortedRows
     public void Add(IndexRow row)
     {
         long position = PositionOf(row);
-        if (_blocks.Count == 0) _blocks.Add([]);
+        if (_blocks.Count == 0) _blocks.Add(new([]));
         int blockIndex = Math.Min((int)(position >> 32), _blocks.Count - 1);
         var block = _blocks[blockIndex];
         block.Insert(blockIndex == position >> 32 ? (int)position : block.Count, row);
@@ -83,7 +105,6 @@ internal sealed class SortedRows
         if (block[(int)position].Key != row.Key) throw new UnreachableException("an index lacks an item");
         block.RemoveAt((int)position);
         if (block.Count == 0) _blocks.RemoveAt((int)(position >> 32));
-        else if (block.Count < block.Capacity / 4) block.TrimExcess();
     }
 
     private long PositionOf(IndexRow row) => FirstNot(other => IndexRow.Compare(other, row) < 0);

@@ -18,6 +18,9 @@ internal class TypedField(FieldStep[] steps, ValueKind kind, byte[][] listed, st
     : ItemField(idPrefix + IdOf(steps, kind, listed, zone))
 {
     /// <inheritdoc/>
+    public override bool ReadsTimes => kind is ValueKind.DateTime or ValueKind.DateTimeOffset or ValueKind.DateOnly;
+
+    /// <inheritdoc/>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public override bool TryAdd(ReadOnlySpan<byte> item, SortKey key)
     {

@@ -1,4 +1,4 @@
-using System.Runtime.CompilerServices;
+using System.Text;
 using Hhs.Model.Dag;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
@@ -7,55 +7,57 @@ namespace Hhs.Actors.Collections;
 
 /// <summary>The indexes of one map of a ruled space.</summary>
 /// <remarks>
-/// Only indexed queries use it, and it shares the items' texts with the space. It moves between versions by the keys that differ, so a
-/// rollback costs as much as a write. It lives as long as the space is in memory, and only the code that owns the space uses it.
+/// Only indexed queries use it. It moves between versions by the keys that differ, so a rollback costs as much as a write.
+/// It lives until the next snapshot, and only the code that owns the space uses it.
 /// </remarks>
 internal sealed class RuledItemCache : IItemTexts
 {
-    private static readonly ConditionalWeakTable<RuledSpace, Dictionary<string, RuledItemCache>> Caches = [];
-
-    private readonly MapIndexes _indexes;
     private ItemMap _items = ItemMap.Empty;
     private Settlement? _at;   // It holds its state, which the space may have dropped by the next query.
 
-    private RuledItemCache() => _indexes = new(this);
+    public RuledItemCache() => Indexes = new(this);
 
-    /// <summary>Returns the indexes of a map at a version. They are valid until the next call with another version.</summary>
-    public static MapIndexes IndexesAt(RuledSpace space, string map, DagVersion at)
-    {
-        var caches = Caches.GetValue(space, static _ => new(StringComparer.Ordinal));
-        // The cache is put back afterwards, so that one whose move has failed halfway is never used again.
-        if (!caches.Remove(map, out var cache)) cache = new();
-        cache.MoveTo(space, map, at);
-        // The names of empty maps are not kept, because a caller can make up any number of them.
-        if (cache._items.Count > 0) caches.Add(map, cache);
-        return cache._indexes;
-    }
+    public MapIndexes Indexes { get; }
 
-    /// <summary>Returns true if a query has built an index of the map.</summary>
-    public static bool HasIndexes(RuledSpace space, string map) =>
-        Caches.TryGetValue(space, out var caches) && caches.GetValueOrDefault(map)?._indexes.Count > 0;
+    public int KeyCount => _items.Count;
 
-    int IItemTexts.KeyCount => _items.Count;
+    /// <summary>The orders of the indexes, for a snapshot.</summary>
+    public IEnumerable<SortedItems> Orders =>
+        Indexes.Built.Where(index => !index.HasZoneChanged).Select(index => new SortedItems(IdOf(index.Columns), index.Rows.ToItems()));
+
+    /// <summary>Returns true if a snapshot would hold nearly all items of an index, and lose no other index for it.</summary>
+    public bool IsWorthSaving(ItemIndex index) => index.Undecided.Count <= KeyCount / 8 && _items.Saved.HasRoomFor(IdOf(index.Columns));
+
+    SavedIndex? IItemTexts.FindSaved(ItemOrder[] columns) => _items.FindIndex(IdOf(columns));
 
     Queue<(string Key, byte[] Text)> IItemTexts.AllTexts()
     {
         Queue<(string, byte[])> texts = new(_items.Count);
-        foreach (var item in _items.ToSorted()) texts.Enqueue((item.Key, item.Text));
+        foreach (var item in _items.ToSorted()) texts.Enqueue((item.Key, item.TextToArray()));
         return texts;
     }
 
-    public byte[] TextOf(string key) => _items.Find(key)?.Text ?? [];
+    public byte[] TextOf(string key) => _items.Find(key)?.TextToArray() ?? [];
 
-    private void MoveTo(RuledSpace space, string map, DagVersion at)
+    public void MoveTo(RuledSpace space, string map, DagVersion at)
     {
         if (_at is not null && at.Tips.SequenceEqual(_at.Version.Tips)) return;
         var settled = space.Space.Settle(at);
         if (_at is not null)
         {
-            _indexes.BeginMove(_at.Version);
-            foreach (string key in space.ChangedKeys(map, _at, settled)) _indexes.Outdate(key, TextOf(key));
+            Indexes.BeginMove(_at.Version);
+            foreach (string key in space.ChangedKeys(map, _at, settled)) Indexes.Outdate(key, TextOf(key));
         }
         (_at, _items) = (settled, space.MapAt(map, at) ?? ItemMap.Empty);
     }
+
+    // A saved order holds only for the code that has sorted it. This library can change while the model stays the same.
+    private static string IdOf(ItemOrder[] columns)
+    {
+        string zone = ItemIndex.ZoneOf(columns) is { } local ? HashOf(local).ToString() : "";
+        var fields = columns.Select(column => (column.IsDescending ? "-" : "+") + column.Field.Id);
+        return $"{typeof(ItemIndex).Module.ModuleVersionId} {Environment.Version.Major} {zone} {string.Join('\n', fields)}";
+    }
+
+    private static ContentHash HashOf(TimeZoneInfo zone) => ContentHash.Of(Encoding.UTF8.GetBytes(zone.ToSerializedString()));
 }

@@ -66,7 +66,7 @@ internal static class RuledMapMessages
                 _ => Unsupported(Query),
             };
 
-            IndexSearch Search(ItemQuery query) => RuledItemCache.IndexesAt(space, Map, at).Search(query);
+            IndexSearch Search(ItemQuery query) => RuledIndexes.Of(space).Search(Map, at, query);
         }
 
         private static IEnumerable<StoredItem> All(ItemMap items) => items.Items.Select(item => new StoredItem(item.Key, true, item.Value));
@@ -94,7 +94,7 @@ internal static class RuledMapMessages
             {
                 if (before.Tips.Length == 0) return true;
                 if (space.ChangedKeys(Map, before, after).Count == 0) return false;
-                return !RuledItemCache.HasIndexes(space, Map) || RuledItemCache.IndexesAt(space, Map, after).MayAffect(query.Where, before);
+                return RuledIndexes.Of(space).MayAffect(Map, query.Where, before, after);
             }
         }
 

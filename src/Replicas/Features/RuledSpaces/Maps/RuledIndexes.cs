@@ -1,0 +1,46 @@
+using Hhs.Model.Dag;
+using Hhs.Model.Types.Ruled;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>The indexes of all maps of a ruled space. Only the code that owns the space uses them. Source: docs/internals/snapshots.md#indexes.</summary>
+internal sealed class RuledIndexes(RuledSpace space) : IMapIndexSource
+{
+    private readonly Dictionary<string, RuledItemCache> _caches = new(StringComparer.Ordinal);
+
+    public static RuledIndexes Of(RuledSpace space) => (RuledIndexes)(space.Indexes ??= new RuledIndexes(space));
+
+    public IndexSearch Search(string map, DagVersion at, ItemQuery query)
+    {
+        var cache = CacheAt(map, at);
+        ItemIndex[] known = [.. cache.Indexes.Built];
+        var search = cache.Indexes.Search(query);
+        var index = cache.Indexes.Built.First();
+        if (!known.Contains(index) && IsRecent(at) && cache.IsWorthSaving(index)) space.OnIndexSorted?.Invoke(index.PlacedCount);
+        return search;
+    }
+
+    /// <inheritdoc cref="MapIndexes.MayAffect"/>
+    public bool MayAffect(string map, ItemCondition[] conditions, DagVersion before, DagVersion after)
+    {
+        bool hasIndexes = _caches.GetValueOrDefault(map)?.Indexes.Count > 0;
+        return !hasIndexes || CacheAt(map, after).Indexes.MayAffect(conditions, before);
+    }
+
+    IEnumerable<SortedItems> IMapIndexSource.Take(string map) => _caches.Remove(map, out var cache) ? cache.Orders : [];
+
+    private RuledItemCache CacheAt(string map, DagVersion at)
+    {
+        // The cache is put back afterwards, so that one whose move has failed halfway is never used again.
+        if (!_caches.Remove(map, out var cache)) cache = new();
+        cache.MoveTo(space, map, at);
+        // The names of empty maps are not kept, because a caller can make up any number of them.
+        if (cache.KeyCount > 0) _caches.Add(map, cache);
+        return cache;
+    }
+
+    // A snapshot keeps only the order of the latest items, so it would not help a query of an old version.
+    private bool IsRecent(DagVersion at) => space.Space.Scope.Log.Count - space.Space.Scope.Log.HistorySizeOf(at) <= RecentEntries;
+
+    private const int RecentEntries = 16;
+}
