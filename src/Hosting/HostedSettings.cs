@@ -1,7 +1,7 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Settings;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -18,9 +18,9 @@ namespace Hhs.Hosting;
 internal sealed partial class HostedSettings(IServiceProvider services, ILoggerFactory loggers)
 {
     private readonly ILogger _log = loggers.CreateLogger<HostedNode>();
+    private readonly ConcurrentDictionary<string, string> _reasonsByInvalidKey = new(StringComparer.Ordinal);
     private volatile ActorSystem? _system;
     private volatile bool _isSystemKnown;
-    private volatile string? _storeMistake;
 
     /// <summary>The node's settings, after <see cref="Resolve"/>.</summary>
     public HhsSettings Value { get; private set; } = null!;
@@ -42,9 +42,10 @@ internal sealed partial class HostedSettings(IServiceProvider services, ILoggerF
         var options = services.GetRequiredService<IOptions<HhsOptions>>().Value;
         if (options.IsPreliminary) options = services.GetRequiredService<IOptionsFactory<HhsOptions>>().Create(Options.DefaultName);
         Value = options.Settings;
-        // The app has tried to name a store, so running in memory would lose its data.
-        if (_storeMistake is { } mistake && Value is { DataDirectory: null, Store: null, Journal.Provider: JournalProvider.Sqlite })
-            throw new OptionsValidationException(Options.DefaultName, typeof(HhsOptions), [mistake]);
+        foreach (var (key, reason) in _reasonsByInvalidKey)
+        {
+            if (EssentialSettings.IsMissing(key, Value)) throw new OptionsValidationException(Options.DefaultName, typeof(HhsOptions), [reason]);
+        }
         if (!Value.Singletons.IsShared && !string.IsNullOrEmpty(Hocon.GetString("hhs.cluster.listen"))) LogAlone();
     }
 
@@ -83,7 +84,7 @@ internal sealed partial class HostedSettings(IServiceProvider services, ILoggerF
 
     private void OnInvalid(string key, string reason)
     {
-        if (key.StartsWith("hhs.data", StringComparison.OrdinalIgnoreCase) || key == "hhs.journal.provider") _storeMistake = reason;
+        _reasonsByInvalidKey[key] = reason;
         LogInvalid(key, reason);
     }
 

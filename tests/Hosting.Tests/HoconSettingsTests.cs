@@ -81,6 +81,7 @@ public sealed class HoconSettingsTests : IDisposable
     [Theory(Timeout = Hang.Test)]
     [InlineData("hhs.greeting = hello", "hhs.greeting is not a setting")]
     [InlineData("hhs.mesh.redial-min = soon", "hhs.mesh.redial-min in the HOCON is ignored")]
+    [InlineData("hhs.relay { enabled = true, alow = [] }", "hhs.relay in the HOCON is ignored")]
     [InlineData("hhs.journal = 5", "hhs.journal in the HOCON is ignored")]
     [InlineData("hhs.cluster.listen = \"127.0.0.1:4053\"", "WithHhsCluster")]
     public async Task A_wrong_setting_in_the_HOCON_is_ignored_with_a_warning_and_the_others_apply(string hocon, string named)
@@ -106,9 +107,26 @@ public sealed class HoconSettingsTests : IDisposable
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("hhs.data-diretory = data", "hhs.data-diretory is not a setting")]
+    [InlineData("hhs.dta-directory = data", "hhs.dta-directory is not a setting")]
+    [InlineData("hhs.jurnal.provider = postgresql", "hhs.jurnal is not a setting")]
     [InlineData("hhs.journal.provider = postgress", "hhs.journal.provider")]
     public async Task A_wrong_setting_in_the_HOCON_that_would_leave_the_data_in_memory_fails_the_start(string hocon, string named) =>
         Assert.Contains(named, (await Assert.ThrowsAsync<OptionsValidationException>(() => AddItemAsync(TestHost.Builder(), hocon))).Message, StringComparison.Ordinal);
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("hhs.relay { allow = [KEY], bytes-mx = 1GiB }", "hhs.relay.bytes-mx")]
+    [InlineData("hhs.relay.alow = [KEY]", "hhs.relay.alow")]
+    [InlineData("hhs.realy.allow = [KEY]", "hhs.realy")]
+    [InlineData("hhs.allow = [KEY]", "hhs.allow")]
+    [InlineData("hhs.stageing = monday", "hhs.stageing")]
+    [InlineData("hhs.RefuseOriginal = true", "hhs.RefuseOriginal")]
+    [InlineData("hhs.introduce = of", "hhs.introduce")]
+    public async Task A_wrong_setting_in_the_HOCON_that_would_drop_a_protection_fails_the_start(string hocon, string named)
+    {
+        hocon = hocon.Replace("KEY", Quoted(Convert.ToBase64String(new byte[32])), StringComparison.Ordinal);
+        var refused = await Assert.ThrowsAsync<OptionsValidationException>(() => AddItemAsync(TestHost.Builder(("relay:enabled", "true")), hocon));
+        Assert.Contains(named, refused.Message, StringComparison.Ordinal);
+    }
 
     [Fact(Timeout = Hang.Test)]
     public async Task An_app_can_read_the_options_while_it_builds_its_HOCON()
