@@ -6,7 +6,7 @@ namespace Hhs.Actors.Journal;
 /// <summary>Chooses the native SQLite libraries of all stores, once for the process.</summary>
 /// <remarks>
 /// Any library of the app can replace SQLitePCLRaw's global provider, and a connection that reaches another native library crashes the process.
-/// So a store keeps its provider, and calls it directly. Freezing a plain provider instead would silently turn off a cipher that the app sets later.
+/// So a store keeps its provider, and calls it directly. Freezing the provider instead would silently turn off a cipher that the app sets later.
 /// </remarks>
 internal static class SqliteLibrary
 {
@@ -39,8 +39,6 @@ internal static class SqliteLibrary
     {
         // Replacing the app's provider would pass its open connections to another library, and could turn off its encryption.
         if (!HasProvider()) Batteries_V2.Init();
-        // With the cipher's bundle, EF Core and sqlite-net would choose different libraries, and crash each other's connections.
-        if (raw.GetNativeLibraryName() == "sqlite3mc") raw.FreezeProvider();
         return (ISQLite3Provider)typeof(raw).GetProperty("Provider", BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static)!.GetValue(null)!;
     }
 
