@@ -13,6 +13,7 @@ namespace Hhs.Peer.App;
 internal sealed class FolderLifetime(HhsPeer app) : AppLifetime(app)
 {
     private readonly TaskCompletionSource<PublicKey> _keyOfOldStore = new();
+    private readonly List<string> _newRescueCopies = [];
     private Task<RunningPeer>? _opening;
     private volatile RunningPeer? _running;
     private volatile Exception? _lastFailure;
@@ -88,6 +89,7 @@ internal sealed class FolderLifetime(HhsPeer app) : AppLifetime(app)
             Cancel = Closing,
             Key = App.StoreKey,
             OldKeys = App.OldStoreKeys,
+            NewRescueCopies = _newRescueCopies,
         };
         var platform = new PeerPlatform(PeerEnvironment.Default, EntryIntake.VerifyInParallelAsync);
         return folder.Open(journal => new RunningPeer(App, addresses, new FolderStore(journal), warn, platform));

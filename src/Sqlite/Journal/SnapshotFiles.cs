@@ -55,6 +55,20 @@ internal sealed class SnapshotFiles(IJournal journal, string storePath) : ISnaps
     /// <summary>Deletes all snapshots of a store. Returns true if that has freed space.</summary>
     public static bool DeleteAll(string storePath) => FilesOf(Path.GetFullPath(storePath)).Count(TryDelete) > 0;
 
+    /// <summary>Runs a write. If the disk is full, deletes the store's snapshots and runs it again.</summary>
+    public static void RunWithRoom(string storePath, Action write)
+    {
+        try
+        {
+            write();
+        }
+        catch (JournalException failure) when (failure.Fault == JournalFault.Full)
+        {
+            if (!DeleteAll(storePath)) throw;
+            write();
+        }
+    }
+
     private byte[]? SaltOf(ContentHash objectId) =>
         journal.TryGetSetting(StoreKeys.Index + objectId, out var salt) && salt.Length == SnapshotCipher.SaltBytes ? salt.ToArray() : null;
 

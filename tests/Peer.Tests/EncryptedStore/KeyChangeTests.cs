@@ -90,13 +90,42 @@ public sealed class KeyChangeTests : KeyedApps
 
         ChangeDatabase(bytes => bytes[^1] ^= 1);
 
+        await AssertKeepsRescueCopyAsync(app, OtherKey, Key, Database + ".damaged");
         Assert.Equal("opened", await ChangeAsync(app, OtherKey, Key));
         Assert.Equal("opened", await OpenAsync(app, OtherKey));
         Assert.Equal(id, await app.AskAsync("id"));
     }
 
+    [Theory(Timeout = Hang.Test), InlineData("device.db.damaged"), InlineData("store.hhs.damaged")]
+    public async Task The_start_that_makes_a_rescue_copy_keeps_it_and_the_next_start_encrypts(string copy)
+    {
+        WriteOld("ann", old =>
+        {
+            old.PutSetting(Canary, new byte[1]);
+            old.PutSetting("later", new byte[1]);
+        });
+        var app = Run();
+        if (copy == "device.db.damaged")
+        {
+            Assert.Equal("opened", await OpenAsync(app, key: ""));
+            await File.WriteAllTextAsync(Database + ".needs-repair", "", Cancel);
+        }
+        else
+        {
+            byte[] bytes = await File.ReadAllBytesAsync(FolderOf("ann/store.hhs"), Cancel);
+            bytes[bytes.AsSpan().IndexOf("canary"u8)] ^= 1;
+            await File.WriteAllBytesAsync(FolderOf("ann/store.hhs"), bytes, Cancel);
+        }
+
+        await AssertKeepsRescueCopyAsync(app, Key, "", Path.Join(Folder, copy));
+
+        Assert.Equal("opened", await ChangeAsync(app, Key, ""));
+        await app.AskAsync("close");
+        AssertNoPlainData();
+    }
+
     [Fact(Timeout = Hang.Test)]
-    public async Task A_change_on_a_full_disk_leaves_the_store_with_its_old_key()
+    public async Task A_change_on_a_full_disk_leaves_the_old_key_unless_snapshots_can_make_room()
     {
         Directory.CreateDirectory(Folder);
         bool isMounted = OperatingSystem.IsLinux() && (await AppProcess.RunAsync("mount", "-t", "tmpfs", "-o", "size=4m", "tmpfs", Folder)).Code == 0;
@@ -112,6 +141,13 @@ public sealed class KeyChangeTests : KeyedApps
 
             AssertNoDraft();
             Assert.Equal("opened", await OpenAsync(app, key: ""));
+            Assert.Equal("21 and 1", await app.AskAsync("read"));
+
+            await app.AskAsync("close");
+            using (var store = SqliteJournal.Open(Database, SqliteOptions.Device))
+                store.Persistent!.Snapshots!.Write(store.Objects[0].ObjectId, new byte[100]);
+            File.Move(Path.Join(Folder, "filler"), Directory.GetFiles(Folder, "*.snapshot-*")[0], overwrite: true);
+            Assert.Equal("opened", await ChangeAsync(app, Key, ""));
             Assert.Equal("21 and 1", await app.AskAsync("read"));
         }
         finally
@@ -132,6 +168,13 @@ public sealed class KeyChangeTests : KeyedApps
     }
 
     private Task<string> ChangeAsync(AppProcess app, string key, string oldKeys) => app.AskAsync($"change\t{Folder}\t{key}\t{oldKeys}");
+
+    private async Task AssertKeepsRescueCopyAsync(AppProcess app, string key, string oldKeys, string copy)
+    {
+        Assert.Contains($"{Path.GetFileName(copy)}* out of the folder", await ChangeAsync(app, key, oldKeys), StringComparison.Ordinal);
+        Assert.StartsWith("refused", await app.AskAsync("read"), StringComparison.Ordinal);
+        Assert.True(File.Exists(copy));
+    }
 
     private void AssertNoDraft() => Assert.Empty(Directory.GetFiles(Folder, "*.encrypting*"));
 

@@ -37,6 +37,11 @@ internal sealed class StoreFolder(string folder, Action<string> warn)
     /// <summary>The database's current cipher. Once the store is open, it has the <see cref="Key"/>.</summary>
     public StoreCipher? Cipher { get; private set; }
 
+    /// <summary>The copies of damaged stores that the peer has made in all its attempts to open. The user could not save them yet.</summary>
+    public List<string> NewRescueCopies { get; init; } = [];
+
+    private StoreRepair Repair => new(Files, warn, Cipher) { CopyKept = NewRescueCopies.Add };
+
     /// <summary>Opens the store, and passes it to its owner. The store is first created, migrated, repaired or encrypted if necessary.</summary>
     /// <param name="start">Creates the owner. If its first reads meet a corrupt database, it is called again after the repair.</param>
     /// <exception cref="JournalException">The store cannot be opened. The message names the cause, and the folder is unlocked.</exception>
@@ -63,7 +68,7 @@ internal sealed class StoreFolder(string folder, Action<string> warn)
     public void Erase()
     {
         KeyFile.In(Files.Folder)!.Erase();
-        new StoreRepair(Files, warn).DeleteDamagedCopies();
+        Repair.DeleteDamagedCopies();
         File.Delete(Files.OldPieces);
         // After a crash, the app must find the current database or none. So old copies go first, and the write-ahead log goes last.
         foreach (string suffix in (string[])["-wal.foreign*", ".*", "", "-*"])
@@ -86,8 +91,9 @@ internal sealed class StoreFolder(string folder, Action<string> warn)
         if (!File.Exists(Files.Marker)) FindKey(marker: null);
         if (wasUsed && !hasDatabase && wanted is null && OldStoreKey.Read(Files.Marker) is { } key) OldKeyRead(key);
         _folderLock = new StoreMigration(Files) { Warn = warn, Progress = Progress, Cancel = Cancel, Locked = FindKey }.LockAndRun();
+        if (!hasDatabase && File.Exists(Files.DamagedCopy)) NewRescueCopies.Add(Files.DamagedCopy);
         new StoreKeyChange(Files, Progress, Cancel).DeleteDraft();
-        new StoreRepair(Files, warn, Cipher).RunIfRequested();
+        Repair.RunIfRequested();
         if (wasUsed && !File.Exists(Files.Database))
             warn($"{Files.Database} is missing, so the app starts with an empty store and a new key. A backup must include the whole folder.");
 
@@ -96,6 +102,8 @@ internal sealed class StoreFolder(string folder, Action<string> warn)
 
     private StoreCipher ChangeKey(StoreCipher wanted)
     {
+        // The change deletes rescue copies, because they lack the new key. Opening without the change would make the app discard its old key.
+        if (NewRescueCopies.Find(File.Exists) is { } copy) throw UnsavedCopy(copy);
         // Opening checks the database, and the write-ahead log that a crash has left.
         new DeviceJournal(this, warn).Dispose();
         new StoreKeyChange(Files, Progress, Cancel).Run(Cipher, wanted);
@@ -110,7 +118,7 @@ internal sealed class StoreFolder(string folder, Action<string> warn)
         }
         catch (JournalException failure) when (failure.Fault == JournalFault.Corrupt)
         {
-            new StoreRepair(Files, warn, Cipher).Run();
+            Repair.Run();
             return work();
         }
     }
@@ -130,6 +138,11 @@ internal sealed class StoreFolder(string folder, Action<string> warn)
             throw;
         }
     }
+
+    private static JournalException UnsavedCopy(string copy) => new(
+        JournalFault.InputOutput,
+        $"The store was damaged and has been rebuilt, but does not have its new key yet. The change of the key deletes the old file {copy}. "
+            + $"To keep it, move {Path.GetFileName(copy)}* out of the folder. Then start the app again.");
 
     // By default, "device.db.*" would also match "device.db".
     private static readonly EnumerationOptions ExactPatterns = new() { MatchType = MatchType.Simple, AttributesToSkip = 0, IgnoreInaccessible = false };

@@ -24,7 +24,7 @@ internal sealed class StoreKeyChange(DeviceFiles files, Action<double> progress,
         using var storeLock = StoreLock.Take(files.Database);
         try
         {
-            WriteDraft(oldCipher, newCipher);
+            SnapshotFiles.RunWithRoom(files.Database, () => WriteDraft(oldCipher, newCipher));
             ReportOrCancel(CopyShare);
             DeleteOldData();
             progress(CopyShare);
@@ -47,6 +47,7 @@ internal sealed class StoreKeyChange(DeviceFiles files, Action<double> progress,
 
     private void WriteDraft(StoreCipher? oldCipher, StoreCipher newCipher)
     {
+        DeleteDraft();
         using var source = new SqliteSession(files.Database, SessionMode.ReadWrite, CacheKibibytes, cipher: oldCipher);
         // The old database must be whole without its write-ahead log, which is deleted before the commit.
         source.EmptyLog();

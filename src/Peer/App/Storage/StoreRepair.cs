@@ -11,6 +11,9 @@ namespace Hhs.Peer.App;
 [UnsupportedOSPlatform("browser")]
 internal sealed class StoreRepair(DeviceFiles files, Action<string> warn, StoreCipher? cipher = null)
 {
+    /// <summary>Receives the path under which a repair has kept the damaged database.</summary>
+    public Action<string>? CopyKept { get; init; }
+
     private string RequestFile => files.Database + ".needs-repair";
 
     private string Draft => files.RepairDraft;
@@ -51,12 +54,9 @@ internal sealed class StoreRepair(DeviceFiles files, Action<string> warn, StoreC
     /// <exception cref="JournalException">The database cannot be repaired, and has lost nothing by the attempt.</exception>
     public void Run()
     {
-        DeleteWithSideFiles(Draft);
         try
         {
-            SqliteSalvage.Copy(files.Database, Draft, cipher);
-            // Closing a database moves its write-ahead log into the file, unless the disk is full.
-            if (SqliteJournal.HasLog(Draft)) throw new JournalException(JournalFault.Full, "the repaired copy is incomplete");
+            SnapshotFiles.RunWithRoom(files.Database, WriteDraft);
             DeleteWithSideFiles(DamagedCopy);
             File.Move(Draft, Repaired);
         }
@@ -78,6 +78,14 @@ internal sealed class StoreRepair(DeviceFiles files, Action<string> warn, StoreC
         File.Delete(files.DamagedCopy);
     }
 
+    private void WriteDraft()
+    {
+        DeleteWithSideFiles(Draft);
+        SqliteSalvage.Copy(files.Database, Draft, cipher);
+        // Closing a database moves its write-ahead log into the file, unless the disk is full.
+        if (SqliteJournal.HasLog(Draft)) throw new JournalException(JournalFault.Full, "the repaired copy is incomplete");
+    }
+
     private void Install()
     {
         FolderFlush.Flush(files.Folder);
@@ -89,6 +97,7 @@ internal sealed class StoreRepair(DeviceFiles files, Action<string> warn, StoreC
         FolderFlush.Flush(files.Folder);   // The old write-ahead log must be gone before the new database appears.
         File.Move(Repaired, files.Database, overwrite: true);
         FolderFlush.Flush(files.Folder);
+        CopyKept?.Invoke(DamagedCopy);
         warn($"{files.Database} was damaged, and was rebuilt from its intact parts. Delete the old file {DamagedCopy} when you miss nothing.");
     }
 
