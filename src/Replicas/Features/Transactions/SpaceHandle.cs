@@ -307,14 +307,9 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     /// <param name="cancel">Ends the stream.</param>
     public async IAsyncEnumerable<TransactionFate> FatesAsync(Explanation since, [EnumeratorCancellation] CancellationToken cancel = default)
     {
-        var last = ArgumentChecks.NotNull(since);
-        var explanations = Object.SubscribeAsync<object>(new SpaceMessages.FateOf(since.Entry), ExplainKnown(since.Entry), cancel);
-        await foreach (object item in explanations.ConfigureAwait(false))
-        {
-            if (item is not Explanation now) throw new HhsException((Model.Reject)item);
-            foreach (var fate in TransactionFate.Between(last, now)) yield return fate;
-            last = now;
-        }
+        ArgumentChecks.NotNull(since);
+        var explanations = Object.SubscribeAsync<object>(new SpaceMessages.FateOf(since.Entry), ExplainKnown(since.Entry), CancellationToken.None);
+        await foreach (var fate in FateStream.ReadAsync(since, explanations, cancel).ConfigureAwait(false)) yield return fate;
     }
 
     // Internal helpers for the methods above.

@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Hashing;
@@ -56,6 +57,26 @@ public sealed class ConflictingTransactionsTests
         Assert.IsType<TransactionFate.Final>(fates.Current);
         Assert.Equal(lost, fates.Current.Account.Verdict.Fate);
         Assert.True((await pair.Bobs.ExplainAsync(winner.Entry)).IsFinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_unread_stream_of_fates_keeps_each_change_and_no_repeated_explanation()
+    {
+        await using var pair = await SpacePair.StartAsync();
+        var open = (await pair.Buy(pair.Bobs, 12, "bob")).Account with { IsFinal = false };
+        var final = open with { IsFinal = true };
+        var explanations = Channel.CreateBounded<object>(1);
+        await explanations.Writer.WriteAsync(final, Cancel);
+        await using var fates = FateStream.ReadAsync(open, explanations.Reader.ReadAllAsync(Cancel), Cancel).GetAsyncEnumerator(Cancel);
+        Assert.True(await fates.MoveNextAsync());
+
+        // The channel has room for one item, so these writes finish only if the stream takes them.
+        foreach (var explanation in Enumerable.Repeat(final, 100).Concat([open, final])) await explanations.Writer.WriteAsync(explanation, Cancel);
+
+        Assert.True(await fates.MoveNextAsync());
+        Assert.IsType<TransactionFate.Contradicted>(fates.Current);
+        Assert.True(await fates.MoveNextAsync());
+        Assert.IsType<TransactionFate.Final>(fates.Current);
     }
 
     [Fact(Timeout = Hang.Test)]
