@@ -21,6 +21,10 @@ export function checkedOptions(options, own) {
     if (given[name] !== undefined && given[name] !== own[name]) report(`'${name}' is not an option of this call`, false);
     delete given[name];
   }
+  if (own.type !== 'space' && !canBeRules(given.rules)) {
+    if (given.rules) report("'rules' is not an option of this call", false);
+    delete given.rules;
+  }
   return given;
 }
 
@@ -28,13 +32,34 @@ export function checkedOptions(options, own) {
  * The server creates its collections, so no option of a new object can apply to one.
  * @param {string} collection
  * @param {Record<string, unknown>} options
- * @param {string[]} allowed The options that the call reads itself.
  */
-export function checkForServer(collection, options, allowed) {
+export function checkForServer(collection, options) {
   const problem = `is not an option of '${collection}', which your server creates and protects. For an object of this store, add { local: true }`;
   for (const [name, value] of Object.entries(options)) {
-    if (value && !allowed.includes(name)) report(`'${name}' ${problem}`, Protection.test(name));
+    if (value && name !== 'withItems') report(`'${name}' ${problem}`, Protection.test(name));
   }
+}
+
+/**
+ * A family only reads the server's maps, so ignoring `local` sends no data to the server.
+ * @param {string} family
+ * @param {Record<string, unknown>} options
+ */
+export function checkForFamily(family, options) {
+  const problem = `is not an option of '${family}', whose maps your server creates and protects. Leave it out`;
+  for (const [name, value] of Object.entries(options)) {
+    if (!value || name === 'version' || name === 'compareAs') continue;
+    report(`'${name}' ${problem}`, name !== 'local' && Protection.test(name));
+  }
+}
+
+/**
+ * Returns false for values that an app has under this name for its own use, such as the validators of a form.
+ * @param {unknown} value
+ */
+function canBeRules(value) {
+  if (!value || Array.isArray(value)) return false;
+  return typeof value === 'string' || typeof value === 'object';
 }
 
 /**

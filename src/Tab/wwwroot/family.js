@@ -5,10 +5,11 @@ import { listen } from './listen.js';
 import { live, reused } from './live.js';
 import { checked, plain } from './map.js';
 import { stepsOf } from './undo.js';
+import { keepLatest, mergeUpdates } from './unread.js';
 
 /** @typedef {import('./hhs.js').FamilyQuery<import('./hhs.js').Value>} Query */
 /** @typedef {Map<string, Map<string, unknown>>} Maps */
-/** @typedef {{ name: string, isFirst?: boolean, items?: { key: string, item?: unknown, removed?: boolean }[] }} Update */
+/** @typedef {import('./unread.js').Update} Update */
 
 export class MapFamily {
   #link;
@@ -59,7 +60,7 @@ export class MapFamily {
   async *#watchAll(signal) {
     /** @type {Maps} */
     const maps = new Map();
-    for await (const { message, isFirst, isLatest } of listen(this.#link, { ...this.#about, as: 'family' }, signal)) {
+    for await (const { message, isFirst, isLatest } of listen(this.#link, { ...this.#about, as: 'family', merge: mergeUpdates }, signal)) {
       if (isFirst) maps.clear();
       for (const update of message.updates) apply(update, maps);
       if (isLatest) yield new Map([...maps].sort(([one], [other]) => one < other ? -1 : 1));
@@ -72,7 +73,7 @@ export class MapFamily {
    */
   async *#watchQuery(query, signal) {
     let shown;
-    for await (const { message, isLatest } of listen(this.#link, { ...this.#about, ...argumentsOf(query), as: 'familyQuery' }, signal)) {
+    for await (const { message, isLatest } of listen(this.#link, { ...this.#about, ...argumentsOf(query), as: 'familyQuery', merge: keepLatest }, signal)) {
       if (!isLatest) continue;
       /** @type {unknown[]} */
       const found = reused(shown, message.found);

@@ -1,7 +1,7 @@
 // Replicated data in a web page: kept by the browser, written offline, synced with peers that nobody has to trust. Types: hhs.d.ts.
 
 import { Attachments, setFetchMax } from './attachments.js';
-import { checkedOptions, checkForServer } from './create-options.js';
+import { checkedOptions, checkForFamily, checkForServer } from './create-options.js';
 import { MapFamily } from './family.js';
 import { HhsError, OwnLink } from './link.js';
 import { followStoreSync } from './listen.js';
@@ -21,6 +21,7 @@ import './stored-access.js';
 import './stored-data.js';
 import './stored-saving.js';
 import './stored-state.js';
+import './unread.js';
 
 export { live } from './live.js';
 export { isCurrent } from './stored-results.js';
@@ -154,7 +155,7 @@ class Hhs {
 
   async maps(name, options) {
     this.#requireServer('maps');
-    checkForServer(name, checkedOptions(options, { name }), ['version', 'compareAs']);
+    checkForFamily(name, checkedOptions(options, { name }));
     const family = new MapFamily(this.#link, normal(name), versionProperty(options?.version), options?.compareAs);
     await this.#storedOr(`${family.name}/`, this.#link.call('family.open', { family: family.name }));
     return family;
@@ -267,7 +268,7 @@ class Hhs {
   async #named(name, type, options, kind = kinds[type], more) {
     const given = withRulesText(options, { name, type });
     if (this.#login && !(given.local || given.private || given.invitation)) {
-      checkForServer(name, given, ['withItems']);
+      checkForServer(name, given);
       return this.#ofServer(normal(name), type, kind, more);
     }
     const asked = { ...given, name: normal(name), type, isMap: kind === ReplicatedMap };

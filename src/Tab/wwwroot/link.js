@@ -1,6 +1,7 @@
 // How a page talks to the peer, which runs in a worker: of this page, or of another tab.
 
 import { AddBatch } from './add-batch.js';
+import { bounded } from './unread.js';
 
 /** Something was refused, or cannot be done. */
 export class HhsError extends Error {
@@ -249,9 +250,14 @@ export class Feed {
   #stop;
   #abort = () => this.#end();
 
-  constructor(link, args, signal) {
+  /** With `merge`, a function of unread.js, a slow loop gets many changes as one. */
+  constructor(link, { merge = null, ...args }, signal) {
     this.#signal = signal;
-    this.#stop = link.listen(args, change => { this.#waiting.push(change); this.#wake?.(); }, why => this.#end(why));
+    this.#stop = link.listen(args, change => {
+      this.#waiting.push(change);
+      if (merge) this.#waiting = bounded(this.#waiting, merge);
+      this.#wake?.();
+    }, why => this.#end(why));
     signal?.addEventListener('abort', this.#abort);
   }
 

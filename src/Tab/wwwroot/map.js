@@ -3,6 +3,7 @@
 import { copyOf, HhsError } from './link.js';
 import { live, reused } from './live.js';
 import { ReplicatedObject } from './objects.js';
+import { keepLatest, mergeItems } from './unread.js';
 
 export class ReplicatedMap extends ReplicatedObject {
   listensAs = 'map';
@@ -92,7 +93,7 @@ export class ReplicatedMap extends ReplicatedObject {
   // Only what has changed is read.
   async *#watchAll(signal) {
     let items = new Map();   // with those that are gone: one that comes back has its old place, as in all()
-    for await (const [told, feed] of this.told({ all: true }, signal)) {
+    for await (const [told, feed] of this.told({ all: true, merge: mergeItems }, signal)) {
       if (told.isAnew) items = new Map();
       for (const { key, item, removed } of told.items) items.set(key, removed ? undefined : item ?? null);
       if (feed.length === 0) yield new Map([...items].filter(([, item]) => item !== undefined));
@@ -102,7 +103,7 @@ export class ReplicatedMap extends ReplicatedObject {
   // The peer tells whole answers. A tab that takes over tells the last one again.
   async *#watchSome(args, signal) {
     let shown;
-    for await (const [{ found }, feed] of this.told({ all: true, ...args }, signal, 'query')) {
+    for await (const [{ found }, feed] of this.told({ all: true, ...args, merge: keepLatest }, signal, 'query')) {
       if (!found || feed.length > 0) continue;
       const before = shown;
       shown = reused(before, mapOf(found));

@@ -111,7 +111,7 @@ class RuledMap extends ReplicatedMap {
  */
 export function withRulesText(options, own) {
   const { rules, ...others } = checkedOptions(options, own);
-  return rules === undefined || rules === null ? others : { private: true, ...others, rules: textOf(rules) };
+  return rules === undefined || rules === null || rules === false ? others : { private: true, ...others, rules: textOf(rules) };
 }
 
 /** @param {unknown} rules */

@@ -29,5 +29,13 @@ public sealed class ServerOptionTests(ChromiumFixture chromium) : IClassFixture<
         }
         same(await failureOf(h.map('boards/a', { private: false, invitation: '', withItems: true, seed: undefined, version: '_rev' })), 'done');
         same(String(await (await h.counter('visits', { local: true, initial: 7 })).all()), '7');
+
+        for (const options of [{ local: true }, { rules: [() => true] }, { rules: false }]) {
+          same(await failureOf(h.maps('boards', options)), await failureOf(h.maps('boards')));
+          same(await failureOf(h.map('form', { local: true, ...options })), 'done');
+          if (!options.local) same(await failureOf(h.map('boards/a', options)), 'done');
+        }
+        same((await failureOf(h.maps('boards', { private: true }))).includes('local'), false);
+        same((await failureOf(h.space('club', { rules: Promise.resolve('{}') }))).includes("'rules' is to be"), true);
         """);
 }
