@@ -103,9 +103,6 @@ internal sealed class DecryptedLogBuilder
     public bool InheritsTooManyHeads(int[] links, int predecessors) =>
         Object is { HasFinality: true } && Log.Merges.HasMoreHeads(links, predecessors + DecryptedContents.InheritedHeadsMax);
 
-    private bool IsRevocation(int entry) =>
-        _sealed.Plain.Contains(entry) && RightsJudge.RevocationTags.Any(key => _sealed.Scope.TagsOf(entry, key).Any());
-
     private void ReadNew(int entry)
     {
         if (Waits.IsUnread(0)) Waits.ForContent.Add(entry, 0);
@@ -113,7 +110,7 @@ internal sealed class DecryptedLogBuilder
         {
             if (!Heads.Has(predecessor)) Waits.ForHistory.Add(entry, predecessor);
         }
-        Read(entry, isUnread: !IsRevocation(entry));
+        Read(entry, isUnread: !_sealed.IsRevocation(entry));
         _seenEntries++;
     }
 
@@ -141,7 +138,7 @@ internal sealed class DecryptedLogBuilder
     // So the copy depends only on earlier revocations, and not on content entries.
     private int? AppendRevocation(int entry)
     {
-        if (Log.Count == 0 || !IsRevocation(entry)) return null;
+        if (Log.Count == 0 || !_sealed.IsRevocation(entry)) return null;
         int[] earlier = _revocationHeads.Before(entry);
         return Append(entry, earlier.Length > 0 ? earlier : [0], [new(ObjectScope.ExternalPermissionsKey, "t")]);
     }

@@ -179,6 +179,9 @@ internal sealed class SealedObject : ReplicatedObject
     public IReadOnlyList<int> EntriesWithKey(DagVersion after, DagVersion upTo, string key) =>
         Scope.Log.EntriesBetween(after, upTo, TagFilter.OfKeys(Scope.Tag(key, "").Key));
 
+    /// <summary>Returns true if an entry takes a right away, revokes a device, closes a link or undoes a change.</summary>
+    internal bool IsRevocation(int entry) => Plain.Contains(entry) && RightsJudge.RevocationTags.Any(key => Scope.TagsOf(entry, key).Any());
+
     /// <inheritdoc/>
     protected override IEnumerable<Tag> DescribeCreate() => Describe(_create, Id);
 

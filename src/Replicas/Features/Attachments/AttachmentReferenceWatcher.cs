@@ -52,18 +52,23 @@ internal sealed class AttachmentReferenceWatcher(LocalObject local, ObjectMachin
     private bool HasNewReferences(int newCount)
     {
         if (local.Replica.Object is AttachmentObject) return false;
-        if (local.Replica.Object is SealedObject)
+        if (local.Replica.Object is SealedObject encrypted)
         {
             // Only members can decrypt references. Membership is cached, because a relay would otherwise query its store for each entry.
             // A command-line process is not notified when the device becomes a member, so it does not trust a cached "no".
             if (_isMember is null || (setup.IsOffline && _isMember == false)) _isMember = local.HasJoined;
-            return _isMember.Value && HasDecryptedMore();
+            return _isMember.Value && (HasDecryptedMore() || MayRestoreReferences(encrypted, newCount));
         }
         var unstored = local.Unstored;
         for (int i = Math.Max(0, unstored.Count - newCount); i < unstored.Count; i++)
             if (ReferenceMarkers.MayContainReference(unstored[i].Payload.Span)) return true;
         return false;
     }
+
+    // A scan skips the late writes of a removed member. They count again once her removal is undone or overruled.
+    private bool MayRestoreReferences(SealedObject encrypted, int newCount) =>
+        Enumerable.Range(local.Replica.Log.Count - newCount, newCount).Any(encrypted.IsRevocation)
+        && ReferenceMarkers.Has(local.Journal, local.Replica.Id);
 
     // Returns whether more attachment references have been decrypted since the last call.
     // They may be in old entries whose decryption key has only just arrived.

@@ -56,7 +56,7 @@ internal sealed class AccessTracker(SealedObject obj)
         if (RightAt(frontier, keys) is > Right.None and var right) return new((MemberAccess)right);
         // A removed device keeps showing its last version as a member, and that version must include the device's own writes.
         // So find those writes. They normally precede the removal in the local log, but they can follow it if the object was downloaded again.
-        var own = _log.MinimalVersionOf(keys.SelectMany(key => _log.Cover(frontier, Tagged(SealedTags.Author, key), entry => !IsRevocation(entry))));
+        var own = _log.MinimalVersionOf(keys.SelectMany(key => _log.Cover(frontier, Tagged(SealedTags.Author, key), entry => !obj.IsRevocation(entry))));
         // If the previous call also found no access, and the device has written nothing since, only the entries added since that call need checking.
         bool isIncremental = entries > _cached.Entries && _cached.Standing.Access <= MemberAccess.None && own.Tips.SequenceEqual(_own.Tips);
         if (isIncremental && hasSameRights) return _cached.Standing;
@@ -106,8 +106,6 @@ internal sealed class AccessTracker(SealedObject obj)
 
     private Right RightAt(DagVersion version, string[] keys) =>
         version.Tips.Length == 0 ? Right.None : keys.Max(key => obj.JudgeFrom(version).Of(key, version));
-
-    private bool IsRevocation(int entry) => RightsJudge.RevocationTags.Any(key => obj.Scope.TagsOf(entry, key).Any());
 
     private TagFilter Tagged(string key, string value) => TagFilter.Of(obj.Scope.Tag(key, value));
 

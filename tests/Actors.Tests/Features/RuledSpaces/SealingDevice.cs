@@ -57,6 +57,9 @@ internal sealed class SealingDevice
     /// <summary>The entries that the machine has passed on to its peers.</summary>
     public List<ContentHash> Announced { get; } = [];
 
+    /// <summary>How often the machine has asked for a scan for attachments.</summary>
+    public int RequestedScans { get; private set; }
+
     public DagLog Log => Machine.Local.Replica.Log;
 
     public Entry[] Entries => [.. Machine.Local.ReadLog(new(0, int.MaxValue)).Entries];
@@ -95,7 +98,7 @@ internal sealed class SealingDevice
     [MemberNotNull(nameof(Machine), nameof(_setup))]
     public void Restart(bool checksUpkeep = true)
     {
-        _setup = new(NoForeignObjects.Instance, _identity, SystemRandom.Instance, () => TimeSpan.Zero);
+        _setup = new(NoForeignObjects.Instance, _identity, SystemRandom.Instance, () => TimeSpan.Zero) { OnAttachmentReferences = _ => RequestedScans++ };
         Reload(checksUpkeep);
     }
 
