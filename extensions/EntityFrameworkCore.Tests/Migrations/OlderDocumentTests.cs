@@ -20,6 +20,7 @@ public sealed class OlderDocumentTests
 
         Assert.Null(await server.WriteAsync(new TestEntry().Edit("Wall:1", new { }, new { coats = 2 }).Changes));
         Assert.Equal("Coats was changed meanwhile.", await server.WriteAsync(new TestEntry().Edit("Wall:1", new { }, new { coats = 3 }).Changes));
+        Assert.Equal("Coats was changed meanwhile.", await server.WriteAsync(new TestEntry().Edit("Wall:1", new { }, new { coats = 0 }).Changes));
 
         var documents = await server.WithDbAsync(db => db.Database.SqlQueryRaw<string>("select Details from Wall").ToListAsync());
         Assert.Equal(["""{"Removed":7,"Coats":2}"""], documents);
@@ -38,6 +39,43 @@ public sealed class OlderDocumentTests
 
         Assert.Equal(0, await db.SaveChangesAsync());
         Assert.IsType<Size>(Assert.Single(OlderDocuments.MissingObjectsOf(row)));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Two_edits_of_a_new_text_member_are_merged()
+    {
+        using var database = new TestDatabase(Provider.Sqlite);
+        await using var server = await new RowsServer<OwnedDb>(database, hhs => hhs.AddRows<OwnedDb, int>("reps", rows => rows
+            .Table(db => db.Set<Wall>().Select(w => Row.For(w.RepId, w)), w => new { w.Details.Colour })
+            .CanEdit(w => new { w.Details.Colour })
+            .Merge(w => w.Details.Colour, (seen, stored, written) => $"{stored} {written[seen.Length..]}"))).StartAsync();
+        await server.WithDbAsync(db => db.Database.ExecuteSqlRawAsync("insert into Wall (RepId, Details) values (1, '{{}}')"));
+
+        Assert.Null(await server.WriteAsync(new TestEntry().Edit("Wall:1", new { }, new { colour = "red" }).Changes));
+        Assert.Null(await server.WriteAsync(new TestEntry().Edit("Wall:1", new { }, new { colour = "blue" }).Changes));
+
+        Assert.Equal("\"red blue\"", await ReadPublishedAsync(server, 1, "colour"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_rule_can_add_to_a_list_in_the_older_document_of_another_row()
+    {
+        using var database = new TestDatabase(Provider.Sqlite);
+        await using var server = await new RowsServer<OwnedDb>(database, hhs => hhs.AddRows<OwnedDb, int>("reps", rows => rows
+            .Table(db => db.Set<Wall>().Select(w => Row.For(w.RepId, w)), w => w.Name)
+            .CanEdit(w => w.Name)
+            .Check(async change =>
+            {
+                (await change.Db.Set<Wall>().SingleAsync(w => w.Id == 2)).Details.Holes.Add(new() { Depth = 2 });
+                return null;
+            }))).StartAsync();
+        const string Insert = """insert into Wall (RepId, Details) values (1, '{{}}'), (1, '{{"Holes":[{{"Depth":1}}]}}')""";
+        await server.WithDbAsync(db => db.Database.ExecuteSqlRawAsync(Insert));
+
+        Assert.Null(await server.WriteAsync(new TestEntry().Edit("Wall:1", new { }, new { name = "north" }).Changes));
+
+        var other = await server.WithDbAsync(db => db.Set<Wall>().SingleAsync(w => w.Id == 2));
+        Assert.Equal([1, 2], other.Details.Holes.Select(hole => hole.Depth));
     }
 
     private static async Task EditEachMemberAsync<TDb>(Provider provider) where TDb : DbContext

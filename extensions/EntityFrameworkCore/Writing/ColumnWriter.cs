@@ -146,7 +146,7 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, BatchConte
     private async Task<object?> MergeConflictAsync(RowColumn column, object? stored, object? value, WrittenProperty written)
     {
         bool knowsSeen = column.Format.TryConvert(written.Seen, out object? seen) && !written.IsSeenErased;
-        if (OlderDocuments.WasMissing(column, written)) seen = OlderDocuments.EmptyValueOf(column.Property);
+        if (OlderDocuments.WasMissing(column, written)) seen = OlderDocuments.SeenValueOf(column.Property);
         // The function does not expect null for a required property, which is null while its optional object is missing.
         bool fitsType = column.Property.IsNullable || (seen, stored, value) is (not null, not null, not null);
         if (column.Merge is null || !knowsSeen || !fitsType) throw Refuse.Conflict(column);

@@ -44,6 +44,13 @@ internal static class OlderDocuments
         return property.ClrType.IsValueType ? Activator.CreateInstance(property.ClrType) : null;
     }
 
+    /// <summary>Returns the seen value of a missing member for a merge function, which does not expect null.</summary>
+    public static object? SeenValueOf(IProperty property)
+    {
+        if (property.ClrType == typeof(string)) return "";
+        return property.ClrType == typeof(byte[]) ? Array.Empty<byte>() : EmptyValueOf(property);
+    }
+
     /// <summary>Makes the next save write a member, although its loaded value is unchanged.</summary>
     public static void MarkModified(EntityEntry row, ColumnPath path)
     {

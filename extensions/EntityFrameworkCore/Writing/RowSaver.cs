@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
 
 namespace Hhs.EntityFrameworkCore;
 
@@ -11,7 +12,7 @@ internal sealed class RowSaver(DbContext db, Departures departures, ChosenValues
     public async Task SaveAsync()
     {
         // The app's rules may have loaded and changed further rows.
-        foreach (var changed in db.ChangeTracker.Entries().Where(entry => entry.State is EntityState.Added or EntityState.Modified).ToList())
+        foreach (var changed in db.ChangeTracker.Entries().Where(MayBeWritten).ToList())
             OlderDocuments.Complete(changed);
         await departures.WatchAsync().ConfigureAwait(false);
         var written = ChosenValues.PropertiesIn(db);
@@ -30,6 +31,10 @@ internal sealed class RowSaver(DbContext db, Departures departures, ChosenValues
             chosen.Note(written);
         }
     }
+
+    // EF Core writes an unchanged object of a JSON document too, if another part of that document has changed.
+    private static bool MayBeWritten(EntityEntry entry) =>
+        entry.State is EntityState.Added or EntityState.Modified || (entry.State == EntityState.Unchanged && entry.Metadata.IsMappedToJson());
 
     // An older app may have its auditing or its soft deletes only in SaveChanges, which SaveChangesAsync would bypass.
     private static bool OverridesOnlySyncSave(Type context)

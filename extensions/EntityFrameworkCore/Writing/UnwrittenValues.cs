@@ -27,9 +27,11 @@ internal static partial class UnwrittenValues
         : [];
 
     /// <summary>Returns true if an edit only fills in a default for a column that was added after the device got its copy of the row.</summary>
-    /// <remarks>If the user may edit the column and it can be null, she may have seen null and replaced it.</remarks>
+    /// <remarks>If the user may edit the column and it can be null or missing, she may have seen null and replaced it.</remarks>
     public static bool FillsInDefault(RowColumn column, WrittenProperty written) =>
-        written is { IsSeenErased: false, Seen.ValueKind: JsonValueKind.Null } && !(column.CanEdit && column.Path.IsNullable) && IsEmpty(written.Value);
+        written is { IsSeenErased: false, Seen.ValueKind: JsonValueKind.Null }
+        && !(column.CanEdit && (column.Path.IsNullable || OlderDocuments.WasMissing(column, written)))
+        && IsEmpty(written.Value);
 
     // A decimal with trailing zeros travels as a string.
     [GeneratedRegex("""^(null|false|0|\[\]|"(|\\u0000|0\.0+|0{8}(-0000){3}-0{12}|0001-01-01(T00:00:00(Z|\+00:00)?)?|00:00:00)")\z""")]
