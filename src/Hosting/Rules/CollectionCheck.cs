@@ -100,7 +100,8 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
         var login = await _logins.FindAsync(author).ConfigureAwait(false);
         var later = Array.ConvertAll(blocked, write => ReadLeading(write.Changes, login.UserId!));
         var refusals = rule.EntryCheck is { } check
-            ? await AskAboutEntryAsync(check, changes, login.UserId!, new([], login.Claims, services, BeginItem, cancel) { Later = later }).ConfigureAwait(false)
+            ? await AskAboutEntryAsync(check, changes, login.UserId!, new([], login.Claims, services, BeginItem, cancel) { Later = later })
+                .ConfigureAwait(false)
             : await AskAboutItemsAsync(changes, login.UserId!, login.Claims, BeginItem, cancel).ConfigureAwait(false);
         if (refusals.Count == 0) _users.OldData?.OnApproved(name, login.UserId!, changes);
         return refusals;
