@@ -6,6 +6,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Sealed;
+using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Node;
 
@@ -22,7 +23,7 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
     private readonly DeviceUser _user = new(host.Journal, host.Identity);
     private readonly ObjectHandle _root = handle.RootHandle;
     private volatile string _awaited = "";
-    private volatile bool _lacksInvitation, _isEntering;
+    private volatile bool _lacksInvitation, _isEntering, _isDownloading;
     private long _storedBytes;
 
     /// <exception cref="HhsException">The invitation is closed, used up or expired, or this person may not use it.</exception>
@@ -38,7 +39,21 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
         if (_lacksInvitation) return false;
         long before = _storedBytes;
         _storedBytes = host.Journal.BytesOf(_root.Id);
-        return _storedBytes != before;
+        return _isDownloading || _storedBytes != before;
+    }
+
+    // On a slow line or device, many seconds pass before the entries of one answer are stored.
+    private async Task DownloadAsync(CancellationToken cancel)
+    {
+        await handle.WhenHereAsync(cancel).ConfigureAwait(false);
+        await new SyncWait(SyncGoal.WeHaveTheirs) { ShouldStopAsync = OnProgressAsync }.WaitAsync(handle, cancel).ConfigureAwait(false);
+        _isDownloading = false;
+
+        Task<bool> OnProgressAsync(SyncProgress progress)
+        {
+            _isDownloading = progress is { IsUnderWay: true } or { Peers: > 0, Waiting: > 0 };
+            return Task.FromResult(false);
+        }
     }
 
     private async Task JoinAsync(CancellationToken cancel)
@@ -70,7 +85,7 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
         _awaited = DescribeSource(_root.Id);
         for (var backoff = InitialBackoff; ; backoff = backoff < MaxBackoff ? 2 * backoff : backoff)
         {
-            await handle.WhenSyncedAsync(cancel).ConfigureAwait(false);
+            await DownloadAsync(cancel).ConfigureAwait(false);
             if ((await _root.AllInvitationsAsync(cancel).ConfigureAwait(false)).Find(link.KeyId) is { } opened) return opened;
             var access = (await _root.StatusAsync(cancel).ConfigureAwait(false)).Access;
             // A reader looks a little longer, because a new invitation to write may be on its way from the relay.
