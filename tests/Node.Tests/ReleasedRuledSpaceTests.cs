@@ -59,6 +59,28 @@ public sealed class ReleasedRuledSpaceTests
         Task<string> OldPostAsync(string by, int code) => RunAsync(released, data, code, "tx", "forum", "--do", $$"""Posts put old {"by":"{{by}}"}""");
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_release_reads_and_writes_a_store_with_a_snapshot_and_its_post_shows_after_the_next_update()
+    {
+        string released = ReleasedProgram.Since(3094, "spaces with rules");
+        var cancel = TestContext.Current.CancellationToken;
+        using var data = new DataFolder();
+        var settings = new HhsSettings { DataDirectory = data.Path, Introduce = false };
+        await using (var node = await HhsNode.StartAsync(settings))
+        {
+            var forum = await node.RuledSpaceAsync<Forum>("forum", Rules.Replace("after.by == author", "true", StringComparison.Ordinal), cancel: cancel);
+            await Task.WhenAll(Enumerable.Range(0, 250).Select(number => PostAsync(forum, $"post-{number}")));
+        }
+        Assert.Single(Directory.GetFiles(data.Path, "*.snapshot-*"));
+
+        Assert.Contains("post-249", await RunAsync(released, data, ExitCode.Ok, "show", "forum"), StringComparison.Ordinal);
+        await RunAsync(released, data, ExitCode.Ok, "tx", "forum", "--do", """Posts put old {"by":"Ann"}""");
+
+        await using var updated = await HhsNode.StartAsync(settings);
+        var posts = (await updated.RuledSpaceAsync<Forum>("forum", cancel: cancel)).Map(maps => maps.Posts);
+        Assert.Equal(251, (await posts.ToDictionaryAsync(cancel)).Count);
+    }
+
     // Ann and Bob post, and the released guest syncs both posts.
     private static async Task ShareAsync(string released, DataFolder guestData, CancellationToken cancel)
     {
