@@ -51,11 +51,11 @@ internal sealed class RuledItemCache : IItemTexts
         (_at, _items) = (settled, space.MapAt(map, at) ?? ItemMap.Empty);
     }
 
-    // A saved order holds only for the code that has sorted it. This library can change while the model stays the same.
+    // A saved order holds only for the code that has sorted it. These libraries can change while the model stays the same.
     private static string IdOf(ItemOrder[] columns)
     {
         string zone = ItemIndex.ZoneOf(columns) is { } local ? HashOf(local).ToString() : "";
-        var fields = columns.Select(column => (column.IsDescending ? "-" : "+") + column.Field.Id);
+        var fields = columns.Select(column => $"{column.Field.GetType().Module.ModuleVersionId} {(column.IsDescending ? '-' : '+')}{column.Field.Id}");
         return $"{typeof(ItemIndex).Module.ModuleVersionId} {Environment.Version.Major} {zone} {string.Join('\n', fields)}";
     }
 
