@@ -22,16 +22,17 @@ internal sealed partial class FailedWrite(WriteBatch batch, WriteTransaction att
     // A dry run does not commit, so it says nothing about a failing commit.
     private bool CanDryRunTell => IsUnknownError && !attempt.HasReachedCommit;
 
-    /// <summary>Returns the table of the failing row if the write keeps failing, and a later write could change another row of that table.</summary>
+    /// <summary>Returns the table of the failing row if the write keeps failing, and a similar later write to another row would work.</summary>
     public async Task<RowTable?> FindWorkingTableAsync()
     {
-        bool isOverdue = _family.UtcNow - _family.Waiting.FailingSince(batch.Id) >= WaitingWrites.RefuseUrgentAfter;
+        bool isOverdue = _family.UtcNow - _family.Waiting.UnknownErrorSince(batch.Id) >= WaitingWrites.RefuseUrgentAfter;
         if (!isOverdue || !CanDryRunTell) return null;
-        // The newest writes are taken, because earlier attempts have tried the older ones.
-        foreach (var later in batch.Later.Where(later => later.Rows.Any(IsOtherRowOfTable)).TakeLast(DryRunsMax))
+        // Further writes to a row can depend on its first one. The newest rows are taken, so that a new write gets its chance.
+        var similar = batch.Later.Where(later => later.Rows.Any(IsSimilar)).DistinctBy(later => later.Rows.First(IsSimilar).Change.Key);
+        foreach (var later in similar.TakeLast(DryRunsMax))
         {
             var changed = await DryRun.FindChangedAsync(later, () => batch.BeginRow(_write.Change.Key)).ConfigureAwait(false);
-            if (changed.Exists(IsOtherRowOfTable)) return _table;
+            if (changed.Exists(IsSimilar)) return _table;
         }
         return null;
     }
@@ -43,7 +44,7 @@ internal sealed partial class FailedWrite(WriteBatch batch, WriteTransaction att
         var change = _write.Change;
         var waiting = new WaitingWrite(batch.Id, change.Name, _table?.Name ?? "unknown", Reject.Excerpt(change.Key), change.UserId)
         {
-            IsUrgent = IsUnknownError && batch.Later.Any(later => later.Rows.Any(IsOtherRow)),
+            UnknownErrorSince = IsUnknownError ? _family.Waiting.UnknownErrorSince(batch.Id) ?? _family.UtcNow : null,
         };
         var (isFirst, evidence) = _family.Waiting.OnFailure(waiting, attempt.IsOutage, _family.UtcNow, WaitingWrites.Uptime);
         if (isFirst) LogWaiting(_family.Log, error, waiting.User, waiting.Key, waiting.Table, waiting.Map);
@@ -59,9 +60,15 @@ internal sealed partial class FailedWrite(WriteBatch batch, WriteTransaction att
         return refusal;
     }
 
-    private bool IsOtherRow(DeviceWrite row) => row.Change.Key != _write.Change.Key;
-
-    private bool IsOtherRowOfTable(DeviceWrite row) => IsOtherRow(row) && _family.TableOf(row.Change.Key) == _table;
+    // Only a write that runs the same code of the app proves anything. A faulty deployment can break all additions, or one column.
+    private bool IsSimilar(DeviceWrite row)
+    {
+        var (failing, other) = (_write.Change, row.Change);
+        if (other.Key == failing.Key || _family.TableOf(other.Key) != _table) return false;
+        if (failing.IsRemoved) return other.IsRemoved;
+        if (_write.IsAddition) return row.IsAddition;
+        return other.IsEdit && failing.Written.All(property => other.Written.Any(same => same.Name == property.Name));
+    }
 
     private async Task<bool> HasSavedOthersAsync(string keyPrefix, EvidencePeriod? evidence, CancellationToken cancel)
     {

@@ -3,8 +3,8 @@ namespace Hhs.EntityFrameworkCore;
 /// <summary>A write that has failed, with the names that an operator needs to find it.</summary>
 internal sealed record WaitingWrite(Guid Id, string Map, string Table, string Key, string? User)
 {
-    /// <summary>True if the write holds up other rows with an error that is unlikely to pass.</summary>
-    public bool IsUrgent { get; init; }
+    /// <summary>The time since which each attempt has failed with an error that is unlikely to pass. Null after any other error.</summary>
+    public DateTime? UnknownErrorSince { get; init; }
 }
 
 /// <summary>The period in which a saved write to the same table proves that a failing write is itself the cause.</summary>
@@ -36,7 +36,7 @@ internal sealed class WaitingWrites
             // The write might have succeeded while its device was away, so the writes that were saved then prove nothing.
             var repeatedSince = previous.IsRepeatedAt(uptime) ? previous.RepeatedSince : now;
             _entries[write.Id] = new(write, since, repeatedSince, now, uptime);
-            if (now - since < (write.IsUrgent ? RefuseUrgentAfter : RefuseAfter)) return (false, null);
+            if (now - since < RefuseAfter) return (false, null);
             // The period ends at the previous failure, so that a whole attempt has failed after a service has come back for others.
             var period = new EvidencePeriod(NewestFailureIn(write.Table, uptime), previous.FailedAt);
             return (false, period.After < period.Until ? period : null);
@@ -48,10 +48,10 @@ internal sealed class WaitingWrites
         lock (_lock) return _entries.ContainsKey(id);
     }
 
-    /// <summary>Returns the time of a write's first failure after the last outage, or null if there is none.</summary>
-    public DateTime? FailingSince(Guid id)
+    /// <inheritdoc cref="WaitingWrite.UnknownErrorSince"/>
+    public DateTime? UnknownErrorSince(Guid id)
     {
-        lock (_lock) return _entries.GetValueOrDefault(id)?.FailingSince;
+        lock (_lock) return _entries.GetValueOrDefault(id)?.Write.UnknownErrorSince;
     }
 
     /// <summary>Forgets a write that is saved or refused.</summary>

@@ -61,19 +61,34 @@ public sealed class BlockedRowsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_write_that_holds_up_another_table_is_refused_as_soon_as_another_device_has_changed_its_table()
+    public async Task An_edit_of_another_column_refuses_nothing_whether_it_waits_or_is_saved()
     {
         using var database = new TestDatabase(Provider.Sqlite);
         await using var server = await StartAsync(database);
-        var write = Edit(server, "Visit:1", "bad");
+        var other = BatchOf(server, new TestEntry().Edit("Visit:2", new { status = "Planned" }, new { status = "Completed" }));
+        var write = Edit(server, "Visit:1", "good") with { Later = [other] };
+        _app.Fault = (_, notes) => notes is null ? null : new KeyNotFoundException();
+
+        await AssertWaitsAsync(write);
+        await AssertWaitsAsync(write);
+        Assert.Empty(await EntryWriter.WriteAsync(other));
+        await AssertWaitsAsync(write);
+        await AssertWaitsAsync(write);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_time_of_network_errors_does_not_count_toward_a_quick_refusal()
+    {
+        using var database = new TestDatabase(Provider.Sqlite);
+        await using var server = await StartAsync(database);
+        var write = Edit(server, "Visit:1", "bad") with { Later = [Edit(server, "Visit:2", "good")] };
+        _app.Fault = (_, notes) => notes == "bad" ? new HttpRequestException() : null;
+        await AssertWaitsAsync(write);
+
         _app.Fault = (_, notes) => notes == "bad" ? new KeyNotFoundException() : null;
 
         await AssertWaitsAsync(write);
-        Assert.Empty(await EntryWriter.WriteAsync(Edit(server, "Visit:2", "good")));
-        await AssertWaitsAsync(write);
-        await AssertWaitsAsync(write with { Later = [Edit(server, "Visit:1", "good")] });
-
-        Assert.Equal(FailedWrite.Reason, Assert.Single(await EntryWriter.WriteAsync(write with { Later = [TickTask(server)] })).Reason);
+        Assert.Equal(FailedWrite.Reason, Assert.Single(await EntryWriter.WriteAsync(write)).Reason);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -107,8 +122,8 @@ public sealed class BlockedRowsTests
         return await new RowsServer<CareDb>(database, hhs => hhs.AddRows<CareDb, int>("carers", rows =>
         {
             rows.Table(db => db.Tasks.Select(t => Row.For(t.VisitId, t)), t => t.Done).CanEdit(t => t.Done);
-            rows.Table(db => db.Visits.Select(v => Row.For(v.CarerId, v)), v => v.Notes)
-                .CanEdit(v => v.Notes)
+            rows.Table(db => db.Visits.Select(v => Row.For(v.CarerId, v)), v => new { v.Notes, v.Status })
+                .CanEdit(v => new { v.Notes, v.Status })
                 .Merge(v => v.Notes, (_, _, written) => _app.Run("merge", written) ?? written)
                 .Check(change => _app.Run("rule", change.After!.Notes));
         }))
