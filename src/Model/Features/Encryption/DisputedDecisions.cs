@@ -70,6 +70,8 @@ internal sealed class DisputedDecisions(SealedObject obj, RightsJudge judge)
         var strikes = StrikesOfAuthor(entry);
         var version = _log.VersionOf(entry);
         if (strikes.Count == 0 || strikes.Any(strike => judge.IsStrikeUndoneFor(strike, version))) return false;
+        // A removed member could otherwise end the dispute, by another revocation on a version that has the entry.
+        if (strikes.Where(IsByMember).ToArray() is [_, ..] byMembers) strikes = byMembers;
         // The recovery phrase decides, because a device that was behind can have copied its revocation to an older version.
         string person = obj.PersonOf(entry);
         if (strikes.Any(strike => obj.AuthorOf(strike) == person && _log.Precedes(entry, strike))) return false;
@@ -79,6 +81,10 @@ internal sealed class DisputedDecisions(SealedObject obj, RightsJudge judge)
 
         bool IsWitness(int other) => judge.IsByManager(other) && strikes.Any(strike => _log.Precedes(strike, other));
     }
+
+    // Returns false if the entry's author was removed concurrently.
+    private bool IsByMember(int entry) => obj.EntriesTagged(_at, SealedTags.TakenOf(Right.Read), obj.PersonOf(entry))
+        .Where(judge.Counts).All(removal => _log.Precedes(entry, removal) || _log.Precedes(removal, entry));
 
     private IEnumerable<int> GrantsTo(string person, Right right) => obj.GrantsTo(person, right, _at).Where(judge.Counts);
 }
