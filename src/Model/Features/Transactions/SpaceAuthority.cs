@@ -18,10 +18,14 @@ internal sealed class SpaceAuthority : IPayloadSource
     // For each entry, an early entry of its history that knows the same changes of rights. Entries with the same base share their answers.
     private readonly List<int> _bases = [];
     private readonly Dictionary<(string KeyId, int Base), long> _seniorities = [];
+    private readonly RightsGroups _groups;
+    private Dictionary<(string KeyId, string Capability, (int, int) Group), bool> _answers = [];
+    private DagVersion? _answersFrom;
 
     public SpaceAuthority(ObjectScope space, SpaceEntryReader reader, Literal.Map create)
     {
         (_log, _reader, _create) = (space.Log, reader, create);
+        _groups = new(_log);
         var scope = new ObjectScope(space.Id, space.Log, this, space.Types, NoForeignObjects.Instance);
         Capabilities = (ReplicatedCapabilities)CapabilityType.Ours.Open(scope, create);
     }
@@ -40,10 +44,16 @@ internal sealed class SpaceAuthority : IPayloadSource
         var tags = _log.TagsOf(entry);
         bool changesRights = tags.Any(tag => tag.Key is CapabilityTags.Barrier or CapabilityTags.Creates or CapabilityTags.Grants);
         _bases.Add(changesRights ? entry : BaseOf(_log.PrevOf(entry)) ?? entry);
+        bool isRevoke = tags.Any(tag => tag.Key == CapabilityTags.Barrier);
+        _groups.Append(entry, changesRights, isRevoke);
+        if (isRevoke)
+        {
+            _answersFrom = null;
+            return;
+        }
         string? pair = null, capability = null;
         foreach (var tag in tags)
         {
-            if (tag.Key == CapabilityTags.Barrier) return;
             if (tag.Key == CapabilityTags.Grants) pair = tag.Value;
             if (tag.Key == CapabilityTags.GrantedCap) capability = tag.Value;
         }
@@ -54,6 +64,15 @@ internal sealed class SpaceAuthority : IPayloadSource
     }
 
     public bool Has(string keyId, string capability, DagVersion at, DagVersion from)
+    {
+        if (at == from || at.Tips is not [int entry]) return Judge(keyId, capability, at, from);
+        if (from != _answersFrom) (_answersFrom, _answers) = (from, []);
+        var question = (keyId, capability, _groups.GroupOf(entry));
+        if (!_answers.TryGetValue(question, out bool holds)) _answers.Add(question, holds = Judge(keyId, capability, at, from));
+        return holds;
+    }
+
+    private bool Judge(string keyId, string capability, DagVersion at, DagVersion from)
     {
         // A revoke outside the history can be concurrent with a version, although it follows the version's base.
         bool knowsAllRevokes = at == from || _log.EntriesBetween(at, from, Barrier).Count == 0;

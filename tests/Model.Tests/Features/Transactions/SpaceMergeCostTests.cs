@@ -62,4 +62,40 @@ public sealed class SpaceMergeCostTests
 
         ContentHash Write(SecretKey by, Literal.Map payload, Position on) => replica.Append(space.Sign(payload, replica.Version(on.Hashes), by), on);
     });
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void Writes_beside_many_void_revokes_do_not_read_the_revokes_again(bool writesMerge) => Allocations.AssertProportional(80, count =>
+    {
+        SecretKey ann = SpaceReplica.Key(0), eve = SpaceReplica.Key(1), mia = SpaceReplica.Key(2);
+        var replica = MemoryReplica.Of(SpacePayloads.Create(new()
+        {
+            Seed = "space",
+            Creators = [ann.PublicKey],
+            Capabilities = new Dictionary<string, IReadOnlyList<string>> { ["admin"] = [], ["write"] = ["admin"] },
+            Requires = new Dictionary<string, string> { ["op"] = "write" },
+        }));
+        var space = (ReplicatedSpace)replica.Replica.Object!;
+        var counter = Write(ann, SpacePayloads.Member("stock", CounterPayloads.Create("stock", 1)), [space.Id]);
+        var appointed = Grant(eve, "admin");
+        var granted = Grant(mia, "write");
+        for (int i = 0; i < count; i++)
+        {
+            Write(eve, Revoke(mia, "write").With("nonce", $"{i}"), [appointed]);
+            Write(mia, SpacePayloads.Op($"{counter}", CounterPayloads.Add(i + 1)), writesMerge ? [granted, appointed] : [granted]);
+        }
+        Write(ann, Revoke(eve, "admin"), [appointed]);
+        Write(ann, Revoke(mia, "write"), replica.Log.Frontier);
+        return Allocations.Of(() => Assert.Empty(space.Settle(replica.Log.FrontierVersion).State.NotLive));
+
+        ContentHash Grant(SecretKey to, string capability)
+        {
+            var enrolled = Write(ann, SpacePayloads.Op(SpacePayloads.Capabilities, CapabilityPayloads.AddIdentity(to.PublicKey)), [counter]);
+            return Write(ann, SpacePayloads.Op(SpacePayloads.Capabilities, CapabilityPayloads.Grant($"{to.KeyId}", capability, [space.Id])), [enrolled]);
+        }
+
+        Literal.Map Revoke(SecretKey from, string capability) =>
+            SpacePayloads.Op(SpacePayloads.Capabilities, CapabilityPayloads.Revoke($"{from.KeyId}", capability, [space.Id]));
+
+        ContentHash Write(SecretKey by, Literal.Map payload, Position on) => replica.Append(space.Sign(payload, replica.Version(on.Hashes), by), on);
+    });
 }
