@@ -30,6 +30,10 @@ internal sealed class ReflectionResolver : IJsonTypeInfoResolver
         {
             throw Trimmed(type, "the names of its constructor's parameters");
         }
+        catch (NotSupportedException) when (type.Namespace == "System.Collections.Immutable")
+        {
+            throw Trimmed(type, "the method that creates it");
+        }
         for (var part = type; described.Kind == JsonTypeInfoKind.Object && part is not null; part = part.BaseType)
         {
             foreach (var field in part.GetFields(Declared))
