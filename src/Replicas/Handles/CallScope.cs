@@ -15,6 +15,12 @@ internal class CallScope
     /// <summary>Runs a call that waits for no peer. Only a frozen tab is interrupted in it, and then begins it again.</summary>
     public virtual Task<T> RunToEndAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancel) => call(cancel);
 
+    /// <summary>Marks the rest of the calling method, which must be async, as a write that first opens or reads its object.</summary>
+    /// <remarks>A hidden tab then gets the store at once, whereas its other reads may wait.</remarks>
+    public virtual void AnnounceWrite()
+    {
+    }
+
     /// <summary>Waits while another tab has the store. A loop that polls must await it, because each poll would take the store back.</summary>
     public virtual Task WhenActiveAsync(CancellationToken cancel) => Task.CompletedTask;
 

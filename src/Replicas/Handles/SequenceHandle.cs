@@ -48,6 +48,7 @@ public sealed partial class SequenceHandle(ObjectHandle handle) : TypedHandle<Se
     /// <remarks>It writes several entries if the items come from more than 1,024 inserts, or from more than 64 separate ranges of one insert.</remarks>
     public async Task DeleteAsync(int index, int count, CancellationToken cancel = default)
     {
+        Object.Host.Scope.AnnounceWrite();
         // Resolve the indices to item ids first, so that concurrent inserts cannot shift the range.
         var parts = await Object.AskAsync<IReadOnlyList<Literal.Map>>(new SequenceMessages.PlanDelete(index, count), null, cancel).ConfigureAwait(false);
         foreach (var part in parts) await Object.ApplyAsync(new ObjectMessages.Operation(part), cancel).ConfigureAwait(false);

@@ -45,6 +45,7 @@ public sealed partial class TextHandle(ObjectHandle handle) : TypedHandle<TextDe
     /// <summary>Deletes <paramref name="count"/> code units, starting at an index.</summary>
     public async Task DeleteAsync(int index, int count, CancellationToken cancel = default)
     {
+        Object.Host.Scope.AnnounceWrite();
         // Resolve the indices to character ids first, so that concurrent inserts cannot shift the range.
         foreach (var part in await Object.AskAsync<IReadOnlyList<Literal.Map>>(new TextMessages.PlanDelete(index, count), null, cancel).ConfigureAwait(false))
             await Object.ApplyAsync(new ObjectMessages.Operation(part), cancel).ConfigureAwait(false);

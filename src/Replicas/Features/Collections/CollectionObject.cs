@@ -75,6 +75,7 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
     /// <returns>The task of the started write.</returns>
     public async Task<TWrite> InOrderAsync<TWrite>(Func<Task<TWrite>> begin, CancellationToken cancel) where TWrite : Task
     {
+        Scope.AnnounceWrite();
         await _writeOrder.WaitAsync(cancel).ConfigureAwait(false);
         try
         {

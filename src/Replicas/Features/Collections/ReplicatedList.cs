@@ -39,6 +39,7 @@ internal class ReplicatedList<T> : IReplicatedList<T>, IChangeBatches<ListChange
     {
         ArgumentOutOfRangeException.ThrowIfNegative(index);
         ArgumentNullException.ThrowIfNull(key);
+        _record.Scope.AnnounceWrite();
         if ((await _record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get([key]), cancel).ConfigureAwait(false)).Count == 0)
             throw new HhsException(new(RejectCode.InvalidOperation, $"there is no item '{Reject.Excerpt(key)}'"));
         var target = await EnsureOrderAsync(cancel).ConfigureAwait(false);

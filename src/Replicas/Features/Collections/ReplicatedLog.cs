@@ -29,6 +29,7 @@ internal class ReplicatedLog<T>(string name, INamedObjects objects, ItemSerializ
     public async Task AppendRangeAsync(IEnumerable<T> items, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(items);
+        _log.Scope.AnnounceWrite();
         await _log.OpenAsync(cancel).ConfigureAwait(false);
         var pendingWrites = new Queue<Task>();
         foreach (var item in items)

@@ -82,6 +82,7 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
     /// <summary>Writes serialized items in batches, and returns how many of them were new or different.</summary>
     internal async Task<int> PutAsync(IEnumerable<StoredItem> items, CancellationToken cancel)
     {
+        record.Scope.AnnounceWrite();
         int count = 0;
         var pendingWrites = new Queue<Task>();
         var seen = new HashSet<string>(StringComparer.Ordinal);
@@ -111,6 +112,7 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
     {
         RequireOwn(key);
         ArgumentNullException.ThrowIfNull(change);
+        record.Scope.AnnounceWrite();
         return await Calls.ChangeAsync(key, () => UpdateWithSlotAsync(key, change, cancel), cancel).ConfigureAwait(false);
     }
 
@@ -134,6 +136,7 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
         bool hasVersion = version.Length > 0;
         var form = hasVersion ? format.WriteWithoutCounterLimits(key, item) : format.Write(key, item);
         var pattern = hasVersion ? format.Patterns.Of(item, form.Properties) as Literal.Map : null;
+        record.Scope.AnnounceWrite();
         var saved = await Calls.ChangeAsync(key, SaveCoreAsync, cancel).ConfigureAwait(false);
         return saved is null ? item : format.Read(saved);   // `saved` is null if another writer removed the item right after it was saved.
 
@@ -414,6 +417,7 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
 
     private async Task<bool> RemoveCoreAsync(string key, CancellationToken cancel)
     {
+        record.Scope.AnnounceWrite();
         if (await FindAsync(key, cancel).ConfigureAwait(false) is null) return false;
         var remove = new MapMessages.RemoveIfThere(key);
         return await record.TryApplyAsync(remove, MapMessages.NothingToDo, cancel).ConfigureAwait(false);

@@ -84,6 +84,7 @@ public sealed class ReplicatedRows
         {
             changes = transaction.End();
         }
+        _map.Scope.AnnounceWrite();
         await _calls.TransactAsync(WriteAsync, cancel).ConfigureAwait(false);
         return result;
 

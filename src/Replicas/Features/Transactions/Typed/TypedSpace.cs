@@ -18,6 +18,7 @@ internal abstract class TypedSpace<T> : IReplicatedSpace<T> where T : class
         Action<T, Transaction> build, OnConflict onConflict = OnConflict.Review, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(build);
+        _space?.Object.Host.Scope.AnnounceWrite();
         var (space, members) = await EnsureMembersAsync(cancel).ConfigureAwait(false);
         return await space.TransactAsync(transaction => build(Make(members), transaction), onConflict, cancel).ConfigureAwait(false);
     }
