@@ -71,6 +71,23 @@ class RuledMap extends ReplicatedMap {
   // The hooks tell the maps of one space apart as they do the tables of a map.
   get place() { return { ...super.place, table: this.#map }; }
 
+  /**
+   * The plain key comes first, because rules that accept it may refuse a longer one. Apps do the same in RuledMap.cs.
+   * @param {unknown} item
+   */
+  async add(item) {
+    try {
+      return await super.add(item);
+    } catch (failure) {
+      const isRefused = failure instanceof HhsError && failure.code === 'RuleFails';
+      if (!isRefused || !(await super.ask('ruled.rules')).includes(OwnKeyRule)) throw failure;
+    }
+    const [random] = crypto.getRandomValues(new BigUint64Array(1));
+    const key = `${random.toString(16).padStart(16, '0')}:${await super.ask('ruled.author')}`;
+    await this.put(key, item);
+    return key;
+  }
+
   /** @param {string} key */
   delete(key) { return this.remove(key); }
 
@@ -121,4 +138,5 @@ function textOf(rules) {
   throw new HhsError('InvalidOperation', "'rules' is to be a JSON text, or the object that it stands for");
 }
 
+const OwnKeyRule = 'key.endsWith(author)';
 const MapCalls = /^(map\.(add|all|count|find|get|increment|put|remove|update)|object\.(compare|conflicts|status|whenHere|whenSynced))$/;

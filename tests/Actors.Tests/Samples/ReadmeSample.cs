@@ -15,9 +15,11 @@ public sealed class ReadmeSample
     {
         using var Console = new StringWriter();
         string rules = """
-            { "maps": { "Posts": {
+            { "amend": { "Only an owner changes the rules.": "right == 'own'" },
+              "maps": { "Posts": {
                 "fields": { "by": "string", "text": "string" },
-                "add": { "Post in your own name.": "after.by == author" } } } }
+                "add": { "Post in your own name.": "after.by == author", "End the key with your id.": "key.endsWith(author)" },
+                "remove": { "Ask a manager.": "before.by == author || right != 'write'" } } } }
             """;
         await using var ann = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var annsForum = await ann.RuledSpaceAsync<Forum>("forum", rules);

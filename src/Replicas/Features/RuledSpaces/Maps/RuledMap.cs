@@ -1,5 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
 
 namespace Hhs.Actors.Collections;
 
@@ -12,6 +13,24 @@ internal sealed class RuledMap<T>(CollectionObject space, string map, ItemSerial
     : ReplicatedMap<T>(space.Through(new RuledMapMessages.View(map)), format), IReplicatedMap<T> where T : notnull
 {
     private readonly string _name = map;
+
+    // The plain key comes first, because rules that accept it may refuse a longer one. Pages do the same in ruled.js.
+    async Task<string> IReplicatedMap<T>.AddAsync(T item, CancellationToken cancel)
+    {
+        try
+        {
+            return await AddAsync(item, cancel).ConfigureAwait(false);
+        }
+        catch (TransactionRefusedException)
+        {
+            string rules = await space.AskAsync<string>(new RuledMessages.GetRules(), cancel).ConfigureAwait(false);
+            if (!rules.Contains(OwnKeyRule, StringComparison.Ordinal)) throw;
+        }
+        string author = await space.AskAsync<string>(new RuledMessages.GetAuthor(), cancel).ConfigureAwait(false);
+        string key = $"{StoredItem.NewKey()}:{author}";
+        await PutAsync(key, item, cancel).ConfigureAwait(false);
+        return key;
+    }
 
     Task<IReadOnlyDictionary<string, Authorship>> IReplicatedMap<T>.AuthorsAsync(CancellationToken cancel) =>
         throw Refusal(nameof(AuthorsAsync), "store the author in a property that the rules check");
@@ -29,5 +48,6 @@ internal sealed class RuledMap<T>(CollectionObject space, string map, ItemSerial
 
     private NotSupportedException Refusal(string method, string advice) => new($"{method} does not apply to {_name}, a map of a space with rules: {advice}");
 
+    private const string OwnKeyRule = "key.endsWith(author)";
     private const string UseSpace = "only the whole space is stored and shared";
 }

@@ -1,0 +1,32 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Spaces;
+using Hhs.Peer.Tests.App;
+
+namespace Hhs.Peer.Tests.RuledSpaces;
+
+/// <summary>The key that <c>AddAsync</c> chooses in a space with rules.</summary>
+public sealed class AddedKeyTests : Apps
+{
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("key.endsWith(author)", true)]
+    [InlineData("key.endsWith(author) || right == 'own'", false)]
+    [InlineData("key.size() <= 16", false)]
+    public async Task A_new_key_names_its_author_only_if_the_rules_demand_it_and_a_refusal_does_not_blame_the_key(string rule, bool namesAuthor)
+    {
+        var box = await Start("app").RuledSpaceAsync<Box>("box", $$"""
+            { "maps": { "Notes": { "fields": { "text": "string" }, "add": { "Bad key.": "{{rule}}", "Write something.": "after.text != ''" } } } }
+            """);
+        var notes = box.Map(b => b.Notes);
+
+        string key = await notes.AddAsync(new("Hello"));
+        var refusal = await Assert.ThrowsAsync<TransactionRefusedException>(() => notes.AddAsync(new("")));
+
+        Assert.Equal(namesAuthor, key.EndsWith(await box.AuthorAsync(), StringComparison.Ordinal));
+        Assert.Equal([key], (await notes.ToDictionaryAsync()).Keys);
+        Assert.Equal("Write something.", refusal.Message);
+    }
+
+    private sealed record Note(string Text);
+
+    private sealed record Box(MapMember<Note> Notes);
+}
