@@ -24,6 +24,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     private readonly ActorNote _note = ActorNote.Begin(Context, "syncs the object with its peers");
     private readonly DurablePrefix _replica;
     private readonly GossipSetup _setup;
+    private readonly DeliveryTracker _deliveries;   // It belongs to the parent. This actor reads only IsStarted.
     private readonly TopicPeers _peers;
     private readonly string _topic;
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -41,14 +42,16 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     private int _tracedCount;
     private int? _piecesMax;   // If the object is being fetched only as an attachment, the maximum number of pieces that it may have. Otherwise null.
     private bool _owesProgress;
+    private Position[] _reportedHeads = [];
     private ObjectSync _sync;
     private TopicSync? _machine;   // The sync state machine. Null until the object's first entry is stored.
 
-    public static Props Props(DurablePrefix replica, GossipSetup setup) => Akka.Actor.Props.Create(() => new GossipActor(replica, setup));
+    public static Props Props(DurablePrefix replica, DeliveryTracker deliveries, GossipSetup setup) =>
+        Akka.Actor.Props.Create(() => new GossipActor(replica, deliveries, setup));
 
-    public GossipActor(DurablePrefix replica, GossipSetup setup)
+    public GossipActor(DurablePrefix replica, DeliveryTracker deliveries, GossipSetup setup)
     {
-        (_replica, _setup, _topic) = (replica, setup, replica.Id.ToString());
+        (_replica, _deliveries, _setup, _topic) = (replica, deliveries, setup, replica.Id.ToString());
         (_peers, _sync) = (new(_topic), new(replica.Id));
         _waiters = new ProgressWaiters(keys => _machine?.ProgressAt(Now, keys) ?? default, (caller, progress) => ((IActorRef)caller).Tell(progress),
             after => Timers.StartSingleTimer(nameof(WaitersTick), WaitersTick.Instance, after));
@@ -88,6 +91,9 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
 
     /// <summary>A peer that had sent a partial sync request has left the topic.</summary>
     internal sealed record PartLeft(PeerId Peer);
+
+    /// <summary>The latest heads of all peers, for the <see cref="DeliveryTracker"/>.</summary>
+    internal sealed record Announced(Position[] Heads);
 
     private sealed record HandOverTick
     {
@@ -162,7 +168,11 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
 
     private void ReceiveWaiters()
     {
-        Receive<ObjectProtocol.AwaitProgress>(question => _waiters.Add(question, Sender));
+        Receive<ObjectProtocol.AwaitProgress>(question =>
+        {
+            ReportHeads();
+            _waiters.Add(question, Sender);
+        });
         Receive<WaitersTick>(_ => _waiters.Answer(isTimeUp: true));
     }
 
@@ -323,9 +333,17 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     {
         foreach (var effect in effects) CarryOut(effect);
         _peers.Flush();
+        ReportHeads();
         _waiters.Answer(isTimeUp: false);
         ReportProgressIfOwed();
         if (_unannounced.Count > 0) TraceAnnouncements(effects);
+    }
+
+    private void ReportHeads()
+    {
+        if (!_deliveries.IsStarted || _machine?.AnnouncedByAll() is not { } heads || heads.SequenceEqual(_reportedHeads)) return;
+        _reportedHeads = heads;
+        Context.Parent.Tell(new Announced(heads));
     }
 
     private void ReportProgressIfOwed()

@@ -242,7 +242,7 @@ namespace Hhs.Actors.Objects;
         };
         _seals = new(_machine);
         Become(_note.Enter(Open));
-        _gossip = Context.StartActor(GossipActor.Props(Durable, _services.ForGossip).OnStoreThreads(_services.Journal), "gossip");
+        _gossip = Context.StartActor(GossipActor.Props(Durable, _machine.Local.Deliveries, _services.ForGossip).OnStoreThreads(_services.Journal), "gossip");
         if (_observed.Ids.Count > 0) StartFollowing();
         Stash.UnstashAll();
         if (_machine.MayNeedUpkeep) Self.Tell(CheckUpkeep.Instance);
@@ -286,6 +286,7 @@ namespace Hhs.Actors.Objects;
         Receive<ObjectEffect.Await>(finished => finished.Then());
         Receive<SyncEffect.HeadersFetched>(fetched => _machine.OnHeaders(fetched));
         Receive<SyncProgress>(progress => _machine.OnProgress(progress));
+        Receive<GossipActor.Announced>(announced => _machine.Local.Deliveries.OnAnnounced(announced.Heads));
         Receive<CheckUpkeep>(_ => _machine.CheckUpkeep());
         Receive<string>(_ => Sender.Tell(_sentChanges.CountOf(Sender)), text => text == SentChanges.Question);
         Receive<object>(message =>

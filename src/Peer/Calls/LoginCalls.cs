@@ -4,6 +4,7 @@ using Hhs.Actors.Replay;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Peer.Login;
 using Hhs.Protocols.Login;
 using static Hhs.Peer.Calls.PageCall;
 
@@ -33,10 +34,19 @@ internal static class LoginCalls
         ("refused", CallResults.List(state.Refused.Select(ToJson))), ("ignoredReason", LogReplay.RightLost),
         ("rejected", CallResults.List(state.Rejected.Select(run => CallResults.List([CallResults.Version(run.Before), CallResults.Version(run.Version)])))));
 
-    /// <summary>Streams the sync state of all collections together.</summary>
-    public static async IAsyncEnumerable<Literal> StoreStatesAsync(LoopPeer peer, [EnumeratorCancellation] CancellationToken cancel)
+    /// <summary>Streams the state of an object's sync with the server, or else with peers.</summary>
+    public static async IAsyncEnumerable<Literal> StatesAsync(LoopPeer peer, ContentHash id, [EnumeratorCancellation] CancellationToken cancel)
     {
-        await foreach (var state in peer.Login.StoreStates.StatesAsync(cancel).ConfigureAwait(false))
+        bool hasServer = await peer.Loop.GetAsync(() => peer.HasLogin && peer.Login.States.Has(id)).ConfigureAwait(false);
+        var states = hasServer ? peer.Login.StatesAsync(id, cancel) : new RelaySyncStates(peer).OfObjectAsync(id, cancel);
+        await foreach (var state in states.ConfigureAwait(false)) yield return ToJson(state);
+    }
+
+    /// <summary>Streams the sync state of all collections together.</summary>
+    public static async IAsyncEnumerable<Literal> StoreStatesAsync(LoopPeer peer, bool hasServer, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        var states = hasServer ? peer.Login.StoreStates.StatesAsync(cancel) : new RelaySyncStates(peer).OfStoreAsync(cancel);
+        await foreach (var state in states.ConfigureAwait(false))
         {
             var rejected = state.Rejected.SelectMany(each => each.Value.Select(write => ToJson(write).With("name", each.Key)));
             yield return Literal.Map.Of(

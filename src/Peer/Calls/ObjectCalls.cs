@@ -17,6 +17,8 @@ internal static class ObjectCalls
         Idempotent("object.status", async call =>
             StatusToJson(call, await (await call.GetObjectAsync().ConfigureAwait(false)).StatusAsync().ConfigureAwait(false))),
         Idempotent("object.whenHere", async call => call.Describe(await WaitForObjectAsync(call).ConfigureAwait(false))),
+        Idempotent("object.isDelivered", async call =>
+            await (await call.GetObjectAsync().ConfigureAwait(false)).IsDeliveredAsync(call.Id("entry")).ConfigureAwait(false)),
         Idempotent("object.whenSynced", async call =>
             await CallResults.DoneAsync((await WaitForObjectAsync(call).ConfigureAwait(false)).WhenSyncedAsync()).ConfigureAwait(false)),
         // The next two calls read a value and apply an operation for any data type.

@@ -22,7 +22,7 @@ internal static class PageChanges
         "family" => FamilyCalls.ChangesAsync(new(peer, arguments), cancel),
         "familyQuery" => LoginCalls.RestartOnNewSchemaAsync(peer, stop => FamilyCalls.ResultsAsync(new(peer, arguments), stop), cancel),
         "query" when arguments.Has("isOfServer") => LoginCalls.RestartOnNewSchemaAsync(peer, stop => WatchObjectAsync(peer, arguments, stop), cancel),
-        "storeSync" => LoginCalls.StoreStatesAsync(peer, cancel),
+        "storeSync" => LoginCalls.StoreStatesAsync(peer, hasServer: !arguments.Has("withPeers"), cancel),
         _ => WatchObjectAsync(peer, arguments, cancel),
     };
 
@@ -43,7 +43,7 @@ internal static class PageChanges
         }
         if (call.TextOrNull("as") == "sync")
         {
-            await foreach (var state in peer.Login.StatesAsync(handle.Root, cancel).ConfigureAwait(false)) yield return LoginCalls.ToJson(state);
+            await foreach (var state in LoginCalls.StatesAsync(peer, handle.Root, cancel).ConfigureAwait(false)) yield return state;
             cancel.ThrowIfCancellationRequested();
             throw new HhsException(OpenViews.Closed);
         }

@@ -94,6 +94,13 @@ internal sealed class FullCopyDriver : ObjectDriver
         else base.Handle(message, sender);
     }
 
+    public override int CountUndelivered()
+    {
+        Local.Deliveries.Start();
+        ReportHeads();
+        return Local.Deliveries.Undelivered().Count(entry => !Machine.Upkeep.IsKnownSeal(entry));
+    }
+
     public override void RemoveCaller(object caller)
     {
         Decryption?.RemoveCaller(caller);
@@ -127,6 +134,7 @@ internal sealed class FullCopyDriver : ObjectDriver
     {
         // Report the entries before they are sent, so that the server's answer cannot overtake the refresh of the sync state.
         Objects.Hooks?.OnSyncActivity(Id);
+        Objects.OnSyncChanged(Id);
         _isInCommit = true;
         Machine.Stored(entries);
         _isInCommit = false;
@@ -148,6 +156,7 @@ internal sealed class FullCopyDriver : ObjectDriver
 
     protected override SyncProgress GetProgress(ContentHash[]? keys)
     {
+        ReportHeads();
         var progress = Sync?.ProgressAt(Loop.Now, keys) ?? default;
         // The stored log exchanges no entries while it has a substitute.
         return Substitute is null ? progress : progress with { IsUnderWay = true, Untaken = Local.Durable.Frontier.Count };
@@ -159,6 +168,7 @@ internal sealed class FullCopyDriver : ObjectDriver
         if (input is SyncInput.MessageArrived message) UpdateReceived(message.Peer);
         else if (input is SyncInput.EntriesAdmitted) UpdateReceived();
         ExecuteAll(effects);
+        ReportHeads();
         ReportProgressIfOwed();
     }
 
@@ -213,6 +223,11 @@ internal sealed class FullCopyDriver : ObjectDriver
         }
     }
 
+    private void ReportHeads()
+    {
+        if (Local.Deliveries.IsStarted && Sync is not null) Local.Deliveries.OnAnnounced(Sync.AnnouncedByAll());
+    }
+
     private void ReportProgressIfOwed()
     {
         if (!_owesProgress || GetProgress(null) is not { Peers: > 0 } progress) return;
@@ -238,7 +253,9 @@ internal sealed class FullCopyDriver : ObjectDriver
 
     private void RunInBackground(Action work, bool maySeal)
     {
-        if (Decryption?.TryDefer(work, readsContents: maySeal && SealOutline.Of(Local.Members!) is { MayBeDue: true }) != true) work();
+        if (Decryption?.TryDefer(work, readsContents: maySeal && SealsNeedContents()) != true) work();
+
+        bool SealsNeedContents() => SealOutline.Of(Local.Members!) is { MayBeDue: true } or { MayNeedWarning: true };
     }
 
     private void AdmitNext()

@@ -83,6 +83,9 @@ internal abstract class ObjectDriver : ISyncTarget
         return null;
     }
 
+    /// <summary>Returns the number of this device's writes that no peer has stored.</summary>
+    public virtual int CountUndelivered() => GetProgress(null).Untaken;
+
     /// <inheritdoc cref="ObjectMachineBase.RemoveCaller"/>
     public virtual void RemoveCaller(object caller) => Machine.RemoveCaller(caller);
 
@@ -125,6 +128,7 @@ internal abstract class ObjectDriver : ISyncTarget
     protected void Advance(SyncInput input)
     {
         if (!_isClosed) Step(input);
+        Objects.OnSyncChanged(Id);
         if (input is not (SyncInput.TimerFired or SyncInput.Drained))
         {
             Objects.Loading.OnActivity(Id);

@@ -96,6 +96,7 @@ internal sealed class OpenObjects(
     public ObjectMachineSetup Setup => field ??= new(this, identity, Random, () => loop.Now)
     {
         IsOffline = IsOffline,
+        WarnsOfContradictions = true,
         IsChosenPeer = key => IsChosenPeer(key),
         Checks = environment.Checks,
         Snapshots = environment.Snapshots,
@@ -122,11 +123,16 @@ internal sealed class OpenObjects(
     /// <inheritdoc cref="ObjectMachineSetup.OnAttachmentReferences"/>
     public event Action<ContentHash>? MayReferenceAttachments;
 
+    /// <summary>Raised when an object's entries, its peers or their heads may have changed. Any thread may subscribe.</summary>
+    public event Action<ContentHash>? SyncChanged;
+
     /// <inheritdoc cref="ObjectMachineSetup.IsChosenPeer"/>
     public Predicate<KeyId> IsChosenPeer { get; set; } = _ => false;
 
     /// <summary>The hooks of the login at an app's server; null until this peer uses a login.</summary>
     public IObjectHooks? Hooks { get; set; }
+
+    public void OnSyncChanged(ContentHash id) => SyncChanged?.Invoke(id);
 
     public void Log(string message) => log(message);
 
@@ -252,6 +258,7 @@ internal sealed class OpenObjects(
         CloseDriver(id, reason);
         Unloaded.Remove(id);
         Loading.Remove(id);
+        OnSyncChanged(id);
     }
 
     /// <summary>Deletes the entries of an object, and the settings that depend on them. Returns the error, or null on success.</summary>

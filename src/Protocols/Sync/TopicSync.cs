@@ -202,6 +202,13 @@ namespace Hhs.Protocols.Sync;
     /// <summary>The local heads that peers have named in earlier parts of a frontier that takes several messages.</summary>
     internal IEnumerable<ContentHash> EarlierParts => _context.Peers.Values.SelectMany(peer => peer.EarlierParts);
 
+    /// <summary>Returns the heads that the peers with a full copy have announced.</summary>
+    internal Position[] AnnouncedByAll()
+    {
+        var peers = _context.Peers.Values.Where(peer => !_context.IsBlocked(peer) && !peer.HasPartialCopy);
+        return [.. peers.SelectMany(peer => (Position[])[peer.Announced ?? Position.Empty, peer.EarlierParts]).Where(heads => heads.Count > 0)];
+    }
+
     /// <summary>Like <see cref="AnnouncedBy"/>, for an object that syncs with only one key.</summary>
     internal Position? AnnouncedByLastPeer => _context.Peers.Values.LastOrDefault()?.Announced;
 

@@ -329,6 +329,18 @@ public sealed partial class ObjectHandle
     public Task<SyncProgress> ProgressAsync(CancellationToken cancel = default) =>
         SendAsync<SyncProgress>(ObjectProtocol.GetProgress.Instance, cancel);
 
+    /// <summary>Returns true if a relay or another peer has stored an entry, and false while the entry is only on this device.</summary>
+    /// <remarks>It works offline. Attachments are uploaded separately. Source: docs/peer-to-peer/rules.md#delivery.</remarks>
+    /// <exception cref="HhsException">This device has only a partial copy.</exception>
+    public async Task<bool> IsDeliveredAsync(ContentHash entry, CancellationToken cancel = default)
+    {
+        var (root, query) = (new ObjectHandle(_host, Root), new DeliveryTracker.Query(entry));
+        if (await root.AskAsync<bool>(query, null, cancel).ConfigureAwait(false)) return true;
+        // The query may have started the tracking. The sync reports the peers' heads before it responds.
+        await ProgressAsync(cancel).ConfigureAwait(false);
+        return await root.AskAsync<bool>(query, null, cancel).ConfigureAwait(false);
+    }
+
     /// <summary>Waits until the object's first entry has arrived. It completes at once if the object was stored locally when you opened it.</summary>
     /// <param name="cancel">Cancels the wait. The node still fetches the object.</param>
     /// <exception cref="HhsException">The object has a different type than the type that you opened it as.</exception>

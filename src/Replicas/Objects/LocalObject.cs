@@ -71,6 +71,17 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     /// <summary>The store that holds the object.</summary>
     public IJournal Journal => payloads.Journal;
 
+    /// <inheritdoc cref="DeliveryTracker"/>
+    public DeliveryTracker Deliveries => field ??= new(this);
+
+    /// <summary>Returns false if another device has written the entry. Only a private object knows that, and an owner's phrase can be anywhere.</summary>
+    public bool MayBeOwn(int entry)
+    {
+        if (Members is not { } members) return true;
+        string author = members.Sealed.AuthorOf(entry);
+        return members.Sealed.Owners.ContainsKey(author) || members.Keys.Any(key => key.Id == author);
+    }
+
     /// <summary>The maximum number of predecessors of a locally written entry.</summary>
     public int TipsMax => tipsMax;
 

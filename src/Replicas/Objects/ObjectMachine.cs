@@ -121,7 +121,9 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         var ready = mayBeMap && Admission.TakesEntries ? PartialTransactions.Pass(offered, from) : offered;
         int count = Replica.Log.Count;
         Admission.Judge(ready, from, admit, sender);
-        if (Replica.Log.Count > count) Upkeep.OnReceived(count);
+        if (Replica.Log.Count == count) return;
+        Upkeep.OnReceived(count);
+        local.Deliveries.OnReceived(count);
     }
 
     /// <inheritdoc cref="ObjectUpkeep.OnProgress"/>
@@ -149,6 +151,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         bool isMember = Upkeep.ScheduleAfterCommit();
         _references.OnStored(isMember);
         Snapshots.Schedule();
+        local.Deliveries.Advance();
         _barrier?.Release(HandleNow);
         Admission.OnStored();
         WarnOfExcessDependencies();
@@ -234,6 +237,9 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         if (Admission.TryHandle(request.Unwrapped, request.Caller)) return true;
         switch (request.Unwrapped)
         {
+            case ObjectProtocol.Ask { Query: DeliveryTracker.Query(var entry) }:
+                Answer(request.Caller, new ObjectProtocol.Answered(local.Deliveries.IsDelivered(entry)));
+                break;
             case ObjectProtocol.CreateWith create: Create(create, request.Caller); break;
             case ObjectProtocol.GetLog get: Answer(request.Caller, local.ReadLog(get)); break;
             case ObjectProtocol.Open open: OnOpen(open, request); break;

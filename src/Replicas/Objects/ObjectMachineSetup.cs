@@ -15,6 +15,9 @@ internal sealed record ObjectMachineSetup(IForeignObjects Foreign, SecretKey Ide
     /// <summary>True if no peer will ever connect, so that missing data cannot arrive.</summary>
     public bool IsOffline { get; init; }
 
+    /// <summary>True if the machine warns of contradicting seals in a space with rules. A node reports those itself, with a metric.</summary>
+    public bool WarnsOfContradictions { get; init; }
+
     /// <summary>The spaces with rules that have synced since the device started, each with its latest entry. It outlives a loaded object.</summary>
     public ConcurrentDictionary<ContentHash, ContentHash> SyncedSpaces { get => field ??= []; init; }
 

@@ -24,6 +24,9 @@ internal sealed class ObjectUpkeep(LocalObject local, ObjectMachineSetup setup, 
     /// <inheritdoc cref="SealUpkeep.Space"/>
     public RuledSpace? SpaceWithRules => _seals.Space;
 
+    /// <inheritdoc cref="SealUpkeep.IsKnownSeal"/>
+    public bool IsKnownSeal(int entry) => _seals.IsKnownSeal(entry);
+
     /// <summary>Schedules the work that was left when the object was last unloaded.</summary>
     public void ScheduleAfterLoad()
     {

@@ -60,6 +60,9 @@ internal sealed class SyncStateTracker(
         }
     }
 
+    /// <summary>Returns true for a collection of the server.</summary>
+    public bool Has(ContentHash id) => collections.ById.ContainsKey(objects.Redirects.Resolve(id));
+
     /// <summary>Returns the keys of a map's unsaved items, and then each change of them. The stream ends when the map is closed.</summary>
     /// <exception cref="HhsException">The object does not belong to the server.</exception>
     public async IAsyncEnumerable<UnsavedKeysChange> UnsavedKeysAsync(ContentHash id, MapTable? table, [EnumeratorCancellation] CancellationToken cancel)

@@ -98,7 +98,11 @@ internal sealed class SealingDevice
     [MemberNotNull(nameof(Machine), nameof(_setup))]
     public void Restart(bool checksUpkeep = true)
     {
-        _setup = new(NoForeignObjects.Instance, _identity, SystemRandom.Instance, () => TimeSpan.Zero) { OnAttachmentReferences = _ => RequestedScans++ };
+        _setup = new(NoForeignObjects.Instance, _identity, SystemRandom.Instance, () => TimeSpan.Zero)
+        {
+            OnAttachmentReferences = _ => RequestedScans++,
+            WarnsOfContradictions = true,
+        };
         Reload(checksUpkeep);
     }
 
@@ -203,5 +207,5 @@ internal sealed class SealingDevice
         }
     }
 
-    public const string Rules = """{ "maps": { "Notes": { "fields": {}, "add": {} } } }""";
+    public const string Rules = """{ "maps": { "Notes": { "fields": {}, "add": {} }, "Loans": { "fields": { "by": "string" }, "add": {} } } }""";
 }

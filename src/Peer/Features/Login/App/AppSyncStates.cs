@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Peer.Login;
 
 namespace Hhs.Peer.App;
 
@@ -10,10 +12,11 @@ internal sealed class AppSyncStates(HhsPeer app)
 {
     /// <inheritdoc cref="HhsPeer.SyncStatesAsync"/>
     public IAsyncEnumerable<SyncState> OfCollectionAsync(string name, CancellationToken cancel) =>
-        app.Lifetime.WatchAsync(stop => ReadCollectionAsync(name, stop), cancel);
+        app.Lifetime.WatchAsync(stop => app.Server is null ? ReadWithPeersAsync(name, stop) : ReadCollectionAsync(name, stop), cancel);
 
     /// <inheritdoc cref="HhsPeer.StoreSyncStatesAsync"/>
-    public IAsyncEnumerable<StoreSyncState> OfStoreAsync(CancellationToken cancel) => app.Lifetime.WatchAsync(ReadStoreAsync, cancel);
+    public IAsyncEnumerable<StoreSyncState> OfStoreAsync(CancellationToken cancel) =>
+        app.Lifetime.WatchAsync(stop => app.Server is null ? ReadStoreWithPeersAsync(stop) : ReadStoreAsync(stop), cancel);
 
     /// <inheritdoc cref="HhsPeer.UnsavedKeysAsync"/>
     public IAsyncEnumerable<IReadOnlySet<string>> UnsavedKeysAsync(string name, MapTable? table, CancellationToken cancel) =>
@@ -44,6 +47,20 @@ internal sealed class AppSyncStates(HhsPeer app)
         await peer.Loop.InvokeAsync(() => peer.Login.Dismiss(id)).ConfigureAwait(false);
     }, cancel);
 
+    private async IAsyncEnumerable<SyncState> ReadWithPeersAsync(string name, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        var peer = (await app.Lifetime.OpenAsync(cancel)).Peer;
+        if (!new LocalNames(peer.Journal).TryFind(name, out var id))
+            throw HhsException.Invalid($"this peer has no Server, and no object '{name}': create or join it first");
+        await foreach (var state in new RelaySyncStates(peer).OfObjectAsync(id, cancel).ConfigureAwait(false)) yield return state;
+    }
+
+    private async IAsyncEnumerable<StoreSyncState> ReadStoreWithPeersAsync([EnumeratorCancellation] CancellationToken cancel)
+    {
+        var peer = (await app.Lifetime.OpenAsync(cancel)).Peer;
+        await foreach (var state in new RelaySyncStates(peer).OfStoreAsync(cancel).ConfigureAwait(false)) yield return state;
+    }
+
     private async IAsyncEnumerable<SyncState> ReadCollectionAsync(string name, [EnumeratorCancellation] CancellationToken cancel)
     {
         var running = await app.Lifetime.OpenAsync(cancel);
@@ -54,7 +71,6 @@ internal sealed class AppSyncStates(HhsPeer app)
 
     private async IAsyncEnumerable<StoreSyncState> ReadStoreAsync([EnumeratorCancellation] CancellationToken cancel)
     {
-        app.ServerCollections.RequireServer();
         var running = await app.Lifetime.OpenAsync(cancel);
         await running.WaitForLoginAsync(cancel).ConfigureAwait(false);
         await foreach (var state in running.Peer.Login.StoreStates.StatesAsync(cancel).ConfigureAwait(false))

@@ -36,17 +36,35 @@ internal sealed class SealOutline(MemberView members, ContentsOutline outline)
         }
     }
 
+    /// <summary>True if the seals may contradict each other, or a device of the latest appointments may not write.</summary>
+    public bool MayNeedWarning
+    {
+        get
+        {
+            if (MayContradict || FindAppointments() is not { } appointments) return true;
+            var judge = members.Sealed.JudgeFrom(Log.FrontierVersion);
+            int[] latest = [.. Log.MinimalVersionOf(appointments.Keys).Tips];
+            return latest.Any(entry => judge.Of(appointments[entry], Log.FrontierVersion) < Right.Write);
+        }
+    }
+
     private DagLog Log => members.Sealed.Scope.Log;
 
-    // Returns all devices that were ever appointed, or null if too many entries can be appointments. Only an owner's own key appoints.
-    private string[]? FindSealers()
+    private string[]? FindSealers() => FindAppointments()?.Values.ToArray();
+
+    // Returns the device that each appointment names, or null if too many entries can be appointments. Only an owner's own key appoints.
+    private Dictionary<int, string>? FindAppointments()
     {
         var obj = members.Sealed;
         var byOwners = obj.Owners.Keys.SelectMany(owner => obj.EntriesTagged(Log.FrontierVersion, SealedTags.Author, owner));
         int[] candidates = [.. byOwners.Where(outline.HasContent).Take(ContentsOutline.EntriesMax + 1)];
         if (candidates.Length > ContentsOutline.EntriesMax) return null;
-        var operations = candidates.Select(entry => outline.ContentOf(entry)?["do"]).OfType<Literal.Map>();
-        return [obj.AuthorOf(0), .. operations.Select(operation => operation.Text("sealer")).OfType<string>()];
+        Dictionary<int, string> appointments = new() { [0] = obj.AuthorOf(0) };
+        foreach (int entry in candidates)
+        {
+            if (outline.ContentOf(entry)?["do"] is Literal.Map operation && operation.Text("sealer") is { } device) appointments[entry] = device;
+        }
+        return appointments;
     }
 
     private bool HasSealedAll(string device)

@@ -42,11 +42,22 @@ internal sealed class SealUpkeep(LocalObject local, ObjectMachineSetup setup, Ac
     /// <summary>True if a seal may be due, so that the object must stay loaded.</summary>
     public bool IsPending => _isArmed || _isHeldBack;
 
+    /// <summary>Returns true if an entry of the encrypted log is a seal. It opens no contents, and returns false while they are being opened.</summary>
+    public bool IsKnownSeal(int entry)
+    {
+        if (local.Members is not { TypeId: RuledSpaceType.Id } members) return false;
+        if (members.Outline is { } outline) return SpacePayloads.Seal.Equals(outline.ContentOf(entry)?["do"]);
+        if (members.BacklogFor(readsContents: true) > ContentsOutline.EntriesMax) return false;
+        var inner = members.Contents!.Scope.Log;
+        return inner.TryIndex(local.Replica.Log.HashOf(entry), out int number) && inner.TagsOf(number).Contains(ReplicatedSpace.SealTag);
+    }
+
     /// <summary>Arms the timer, if the object is a space with rules. Call it on a member's device, after loading and after each commit.</summary>
     public void Schedule()
     {
         _isRuled = local.Members?.TypeId == RuledSpaceType.Id;
         if (!_isRuled) return;
+        local.Deliveries.Start();
         if (HasSynced) MarkSynced();
         else AwaitProgress();
         if (_isArmed) return;
