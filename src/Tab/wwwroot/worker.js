@@ -247,7 +247,7 @@ async function start({ store, notKept, isWatched, ...how }) {
   // What runs often is compiled. That costs more than it gains as early as the runtime begins with it: a first sync took a third more of the processor.
   const made = dotnet.withRuntimeOptions(['--jiterpreter-minimum-trace-hit-count=20000']).create();
   const [runtime, why] = await Promise.race([Promise.all([made, notKept ?? openStoreWithResults(store, how)]), broken]);
-  runtime.setModuleImports('worker', { tell, eraseResults, note: what => console.info(`hhs: ${what}`) });
+  runtime.setModuleImports('worker', { tell, eraseResults, note: what => console.warn(`hhs: ${what}`) });
   runtime.setModuleImports('file', storage.calls);
   runtime.setModuleImports('crypto', cryptoCalls(runtime));
   runtime.setModuleImports('blobs', blobCalls);

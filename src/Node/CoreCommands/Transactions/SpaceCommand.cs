@@ -1,5 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
+using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Node.Commands.Spaces;
 
@@ -31,6 +32,7 @@ internal static class SpaceCommand
         await using var store = await context.OpenStoredAsync();
         var handle = await ObjectCommand.OpenAsync(store, target, null);
         if (!TypeNames.IsSpace(handle.TypeId)) throw TypeNames.WrongTypeError(handle, command, "space");
+        if (handle.TypeId == RuledSpaceType.Id) await Sealing.WarnIfSealerIsGoneAsync(handle, context.Report.Warn);
         return await EndedAccess.WriteAsync(store, handle, async () => await run(context, await OpenAsync(handle)));
     }
 

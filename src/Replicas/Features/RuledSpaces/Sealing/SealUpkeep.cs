@@ -24,6 +24,7 @@ namespace Hhs.Actors.Objects;
 /// <param name="carryOut">Carries out each effect.</param>
 internal sealed class SealUpkeep(LocalObject local, ObjectMachineSetup setup, Action<ObjectEffect> carryOut)
 {
+    private readonly SealerWarnings _warnings = new(local, setup, carryOut);
     private bool _isRuled, _isArmed, _isAwaitingProgress, _isHeldBack;
     private bool _isFirstToShare;   // True if the space had no other member before this load, so that there was nobody to sync with.
     private int _polls;
@@ -97,6 +98,7 @@ internal sealed class SealUpkeep(LocalObject local, ObjectMachineSetup setup, Ac
     public void Run(bool mayWrite, Func<Entry, Judgement>? admit)
     {
         if (!_isArmed) return;
+        _warnings.Check();
         bool isDue = mayWrite && local.Replica.Log.Count > _entriesAtLastSeal && SealWriter.IfNeeded(local) is { IsDue: true };
         (_isArmed, _isHeldBack) = (false, isDue && !HasSynced);
         if (isDue && !_isHeldBack) Seal(admit);

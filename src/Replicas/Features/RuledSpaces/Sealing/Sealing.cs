@@ -56,15 +56,18 @@ internal static class Sealing
     {
         if (await handle.FindSealerAsync().ConfigureAwait(false) is not { } sealer) return;
         if (sealer.MayWrite && sealer.Person.ToString() != leaving) return;
-        (warn ?? handle.Host.Runtime.Warn)(
-            $"the device {sealer.Device} was the sealer of the space {handle.Root}. Nothing becomes final now: {MessageHints.AppointSealer}");
+        (warn ?? handle.Host.Runtime.Warn)(SealerIsGone(sealer.Device.ToString(), handle.Root));
     }
+
+    /// <summary>Returns the warning about a sealer that was removed or revoked, or may only read.</summary>
+    public static string SealerIsGone(string sealer, ContentHash space) =>
+        $"the device {sealer} was the sealer of the space {space}. Nothing becomes final now: {MessageHints.AppointSealer}";
 
     /// <summary>Returns a warning about contradicting seals in a space with rules, with instructions for the user.</summary>
     public static string Contradiction(string sealer, IReadOnlyList<ContentHash> seals) =>
         $"seals were written on branches that do not know of each other ({string.Join(", ", seals)}): what only one of them made final is not final. "
         + $"The sealer {sealer} was restored from a backup or runs on two machines, or two sealers were appointed at the same time. "
-        + $"Its next seal ends the contradiction. If this happens again, {MessageHints.AppointSealer}.";
+        + $"Its next seal ends the contradiction. If this happens again, stop one of the machines, or {MessageHints.AppointSealer}.";
 
     private static Task CatchUpAsync(ObjectHandle space, CancellationToken cancel) =>
         space.Host.Scope.RunAsync(stop => space.Host.Notes.CatchUpAsync(space.Root, stop), cancel);
