@@ -43,6 +43,18 @@ internal sealed class RuledOrder
     /// <summary>Drops the settlers of other sets of appointments, with their states.</summary>
     public void KeepOnly(Settler<SpaceState> settler) => _settlers.RemoveAll(known => known.Settler != settler);
 
+    /// <summary>Judges entries in the given order, from a state, and returns those that do not count.</summary>
+    public HashSet<int> LosersInOrder(SpaceState state, IEnumerable<int> entries, DagVersion from)
+    {
+        HashSet<int> losers = [];
+        foreach (int entry in entries)
+        {
+            (var verdict, state) = Settle(entry, int.MaxValue, state, from);
+            if (!verdict.IsLive) losers.Add(entry);
+        }
+        return losers;
+    }
+
     // Revocations come first, so that an entry which knows one is not delayed by it.
     private Rank RankOf(int entry) => Rank.Of(_reader.IsRevocation(entry) ? 0 : 1, _scope.Id, _scope.Log.HashOf(entry));
 

@@ -82,7 +82,13 @@ internal sealed class RuledSpace : ISpaceFormat
     public string SealerAt(DagVersion at) => _order.Appointments.SealerAt(at);
 
     /// <summary>Returns the number of transactions, amendments, retries and dismissals of a version that are not final.</summary>
-    public int UnsealedAt(DagVersion at) => _scope.Log.EntriesBetween(FinalVersionAt(at), at).Count(_order.HasContents);
+    public int UnsealedAt(DagVersion at) => ChangesBetween(FinalVersionAt(at), at).Count();
+
+    /// <summary>Returns the transactions, amendments, retries and dismissals that only the second version has.</summary>
+    public IEnumerable<int> ChangesBetween(DagVersion start, DagVersion end) => _scope.Log.EntriesBetween(start, end).Where(_order.HasContents);
+
+    /// <summary>Returns the changes between two versions that would be rolled back in the given order.</summary>
+    public HashSet<int> LosersInOrder(DagVersion start, int[] changes, DagVersion end) => _order.LosersInOrder(Space.Settle(start).State, changes, end);
 
     /// <summary>Returns the JSON of an entry's payload, if possible without decrypting it.</summary>
     public ReadOnlyMemory<byte> TextOf(int entry) => _reader.TextOf(entry);

@@ -149,14 +149,15 @@ internal sealed class MemberView
     /// <param name="key">One of the view's keys.</param>
     /// <param name="operation">The operation to encrypt.</param>
     /// <param name="heads">See <see cref="SealedWriter.WriteOn"/>.</param>
+    /// <param name="isPart">True if the operation must leave out the other heads.</param>
     /// <param name="on">Returns the version that the next entry is based on.</param>
-    public IEnumerable<Literal.Map> EntriesBy(MemberSecret key, Literal.Map operation, Position heads, Func<DagVersion> on)
+    public IEnumerable<Literal.Map> EntriesBy(MemberSecret key, Literal.Map operation, Position heads, bool isPart, Func<DagVersion> on)
     {
         var writer = (ChooseKey() is var active && active.Key.Id == key.Id ? active : CreateKeyContext(key)).Sealer;
         for (bool isDone = false; !isDone;)
         {
             WithLatestKeys();
-            (var payload, isDone) = writer.WriteOn(heads, operation, on(), Random());
+            (var payload, isDone) = writer.WriteOn(heads, isPart, operation, on(), Random());
             yield return payload;
         }
     }

@@ -51,11 +51,10 @@ internal sealed class SealWriter(LocalObject local, RuledSpace space)
     public Reject? Seal(LocalObject.Batch batch)
     {
         if (WhyNotSealer(out var key) is { } why) return why;
-        do
+        foreach (int[] part in EarlierParts().Append([.. Latest.Tips]))
         {
-            if (Append(_members, key!, SpacePayloads.Seal, batch) is { } refusal) return refusal;
+            if (SealPart(key!, part, batch) is { } refusal) return refusal;
         }
-        while (Latest.Tips.Length > 1);
         return null;
     }
 
@@ -75,10 +74,12 @@ internal sealed class SealWriter(LocalObject local, RuledSpace space)
         // The phrase gets a view of its own, so that the device's lasting view never holds it.
         var phrase = new MemberView(Sealed, owner, [.. _members.Keys]);
         // A reader can have made a key that opens only for the phrase, and the sealer would wait forever for an appointment under that key.
-        if (AppendAll(phrase.RenewKey, ChooseOuterHeads(ChooseInnerHeads()), batch) is { } refusal) return refusal;
+        if (AppendAll(phrase.RenewKey, ChooseOuterHeads(ChooseInnerHeads(Latest)), batch) is { } refusal) return refusal;
         // A new key carries a limited number of old ones, so the appointment builds on the entries that a device can read now.
         bool hasNewKey = Sealed.KeyPolicyAt(Outer.FrontierVersion).RecipientOf(_members.WritingKey.Id) is not null;
-        return Append(hasNewKey ? _members : phrase, owner, RuledPayloads.Appoint(device), batch);
+        // An appointment is a seal too. It leaves competing transactions to the new sealer, which orders them by their arrival.
+        var covered = hasNewKey && EarlierParts() is [var first, ..] ? WithSeals(first) : Latest;
+        return Append(hasNewKey ? _members : phrase, owner, RuledPayloads.Appoint(device), covered, batch);
     }
 
     private SealedObject Sealed => _members.Sealed;
@@ -121,10 +122,34 @@ internal sealed class SealWriter(LocalObject local, RuledSpace space)
         return covered.Concat(uncovered).All(entry => Inner.TagsOf(entry).Contains(ReplicatedSpace.SealTag));
     }
 
-    private Reject? Append(MemberView view, MemberSecret key, Literal.Map seal, LocalObject.Batch batch)
+    private IReadOnlyList<int[]> EarlierParts() => SealPlan.EarlierParts(space, Latest, OuterEntryOf);
+
+    // A device's seal also follows its own seals that an appointment has passed over.
+    private DagVersion WithSeals(int[] heads)
     {
-        var heads = ChooseInnerHeads();
-        if (AppendAll(on => view.EntriesBy(key, seal, Inner.PositionOf(heads), on), ChooseOuterHeads(heads), batch) is { } refusal) return refusal;
+        var latest = Latest;
+        var counting = Inner.MinimalVersionOf(space.LatestSeals(latest).Append(0));
+        var passedOver = Inner.EntriesBetween(counting, latest, ReplicatedSpace.Seals).Where(seal => local.MayBeOwn(OuterEntryOf(seal)));
+        return Inner.MinimalVersionOf(heads.Union(counting.Tips.ToArray()).Union(passedOver));
+    }
+
+    private Reject? SealPart(MemberSecret key, int[] heads, LocalObject.Batch batch)
+    {
+        var covered = WithSeals(heads);
+        do
+        {
+            if (Append(_members, key, SpacePayloads.Seal, covered, batch) is { } refusal) return refusal;
+            covered = WithSeals(heads);
+        }
+        while (covered.Tips.Length > 1);
+        return null;
+    }
+
+    private Reject? Append(MemberView view, MemberSecret key, Literal.Map seal, DagVersion covered, LocalObject.Batch batch)
+    {
+        var heads = ChooseInnerHeads(covered);
+        bool isPart = !Inner.Includes(covered, Latest);
+        if (AppendAll(on => view.EntriesBy(key, seal, Inner.PositionOf(heads), isPart, on), ChooseOuterHeads(heads), batch) is { } refusal) return refusal;
         return Inner.PositionOf(Latest).Contains(batch.Last) ? null : Invalid("this device cannot read its own seal");
     }
 
@@ -140,12 +165,11 @@ internal sealed class SealWriter(LocalObject local, RuledSpace space)
     }
 
     // The oldest heads go first, so that new ones cannot keep them unsealed.
-    private DagVersion ChooseInnerHeads()
+    private DagVersion ChooseInnerHeads(DagVersion covered)
     {
-        var latest = Latest;
         int countMax = Math.Max(2, local.TipsMax / 2);
-        if (latest.Tips.Length <= countMax) return latest;
-        return Inner.MinimalVersionOf(space.LatestSeals(latest).Union(latest.Tips.ToArray()).Take(countMax));
+        if (covered.Tips.Length <= countMax) return covered;
+        return Inner.MinimalVersionOf(space.LatestSeals(covered).Union(covered.Tips.ToArray()).Take(countMax));
     }
 
     // The remaining room goes to removals first. Without them, the seal would make a removed member's writes final.
