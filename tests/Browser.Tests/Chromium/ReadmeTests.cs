@@ -17,7 +17,7 @@ public sealed class ReadmeTests(ChromiumFixture chromium) : IClassFixture<Chromi
     record Job(string Title, bool IsClosed = false);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_Readme_sample_page_saves_a_job_shows_the_servers_changes_and_reports_a_rejected_write()
+    public async Task The_Readme_sample_page_saves_a_job_shows_the_servers_changes_reports_a_rejected_write_and_reloads_offline()
     {
         await using var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
         await using var app = BuildApp();
@@ -35,10 +35,15 @@ public sealed class ReadmeTests(ChromiumFixture chromium) : IClassFixture<Chromi
             await jobs.update('valve', { title: 'Too late' });
             await shows('0 unsaved. This job is closed.');
             same((await failureOf(hhs.map('jobs/south'))).split(':')[0], 'Declined');
+            await window.cached;
             """);
         Assert.Equal("Replace the valve", (await jobs.GetAsync("valve"))?.Title);
         await page.GoToAsync("about:blank");
+        string address = app.Urls.Single();
         await app.StopAsync();
+
+        await page.GoToAsync(address);
+        await CheckedSite.RunAsync(page, "await until(() => document.body.innerText.includes('Replace the valve'));");
     }
 
     private static WebApplication BuildApp()
@@ -62,6 +67,7 @@ public sealed class ReadmeTests(ChromiumFixture chromium) : IClassFixture<Chromi
         app.MapGet("/login", () => Results.SignIn(new(new ClaimsIdentity([new(ClaimTypes.Name, "ann"), new("team", "north")], "Test"))));
         // The test needs the script's variables, and the script never gets past its last loop.
         string html = Checkout.Samples("README.md", "html").Single()
+            .Replace("keepOffline({", "window.cached = keepOffline({", StringComparison.Ordinal)
             .Replace("for await", "Object.assign(window, { hhs, jobs }); for await", StringComparison.Ordinal);
         app.MapGet("/", () => Results.Content(html, "text/html"));
         return app;
