@@ -30,13 +30,13 @@ internal sealed class RulesDemo(DemoStage stage)
 
         stage.Announce("Ann opens an account of 2 hours for each member. Bob writes a post.");
         await _ann.WriteAsync(Transaction([.. new[] { ann, bob, eve }.Select(person => ("Accounts", RuledPayloads.Put(person, Hours(2))))]));
-        await _bob.WriteAsync(Transaction(("Posts", RuledPayloads.Put("p1", Literal.Map.Of(("by", bob), ("text", Post))))));
+        await _bob.WriteAsync(Transaction(("Posts", RuledPayloads.Put($"p1:{bob}", Literal.Map.Of(("by", bob), ("text", Post))))));
         await Members.AgreeAsync(_town);
 
         stage.Announce("Eve tries to edit Bob's post, and to take his hours. Her app refuses, so she removes its check and tries again.");
         RuleAttempt[] attempts =
         [
-            await CheatAsync("edits Bob's post", OwnText, ("Posts", RuledPayloads.Update("p1", Literal.Map.Of(("text", Forgery))))),
+            await CheatAsync("edits Bob's post", OwnText, ("Posts", RuledPayloads.Update($"p1:{bob}", Literal.Map.Of(("text", Forgery))))),
             await CheatAsync("takes Bob's hours", OwnHours, Transfer(from: bob, to: eve)),
         ];
 
@@ -127,14 +127,17 @@ internal sealed class RulesDemo(DemoStage stage)
     private static readonly string[] Searched = [RulesVerdict.Notice, Post, Forgery, OwnText, OwnHours];
 
     private const string Rules = $$"""
-        { "maps": {
+        { "amend": { "Only an owner changes the rules.": "right == 'own'" },
+          "maps": {
             "Posts": { "fields": { "by": "string", "text": "string" },
-              "add": { "Post in your own name.": "after.by == author" },
-              "edit": { "{{OwnText}}": "before.by == author && changed == ['text']" } },
+              "add": { "Post in your own name.": "after.by == author", "End the key with your id.": "key.endsWith(author)" },
+              "edit": { "{{OwnText}}": "before.by == author && changed == ['text']" },
+              "remove": { "Ask a manager.": "before.by == author || right != 'write'" } },
             "Accounts": { "fields": { "hours": "int" },
               "add": { "Managers open accounts.": "right != 'write' && after.hours == 2" },
-              "edit": { "{{OwnHours}}": "key == author || after.hours > before.hours",
+              "edit": { "{{OwnHours}}": "key == author || changed == ['hours'] && after.hours > before.hours",
                         "Hours are only moved.": "net.Accounts.hours == 0" },
+              "remove": { "An account stays.": "false" },
               "check": { "Not enough hours.": "after.hours >= 0" } } } }
         """;
 }

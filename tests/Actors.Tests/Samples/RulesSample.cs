@@ -17,9 +17,10 @@ public sealed class RulesSample
     record Notice(string Text);
     record Newsroom(MapMember<Invite> Invites, MapMember<Notice> Notices);
 
-    record Motion(string From, string To, long Votes);
-    record Vote;
-    record Council(MapMember<Motion> Motions, MapMember<Vote> Votes);
+    record Voter;
+    record Motion(string To, long Votes);
+    record Vote(string To, long Count = 1);
+    record Council(MapMember<Voter> Voters, MapMember<Motion> Motions, MapMember<Vote> Votes);
 
     [Fact(Timeout = Hang.Test)]
     public async Task Bob_joins_is_paid_and_may_not_remove_Anns_post()
@@ -70,8 +71,14 @@ public sealed class RulesSample
 
         var bobsTown = await bob.JoinSpaceAsync<Newsroom>("town", invitation);
         await Eventually.Holds(async () => (await bobsTown.ReadAsync(t => t.Invites)).Count == 1, "Bob has the role");
-        Assert.Null(await bobsTown.WhyRefusedAsync((t, tx) => tx.Put(t.Notices, "n", new("Market on Friday"))));
-        Assert.Equal("Only editors publish.", await town.WhyRefusedAsync((t, tx) => tx.Put(t.Notices, "n", new("Market on Friday"))));
+        var notice = new Notice("Market on Friday");
+        await bobsTown.Map(t => t.Notices).AddAsync(notice);
+        var refused = await Assert.ThrowsAsync<TransactionRefusedException>(() => town.Map(t => t.Notices).AddAsync(notice));
+        Assert.Equal("Only editors publish.", refused.Message);
+
+        await town.Map(t => t.Invites).RemoveAsync($"{link}");
+        await Eventually.Holds(async () => (await bobsTown.ReadAsync(t => t.Invites)).Count == 0, "Bob has lost the role");
+        await Assert.ThrowsAsync<TransactionRefusedException>(() => bobsTown.Map(t => t.Notices).AddAsync(notice));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -84,16 +91,19 @@ public sealed class RulesSample
         var bobsTown = await bob.JoinSpaceAsync<Council>("town", await town.InviteAsync(MemberRight.Write));
         string me = await town.AuthorAsync(), bobsId = await bobsTown.AuthorAsync();
 
-        await town.TransactAsync((t, tx) => tx.Put(t.Motions, "m1", new(From: rules, To: newRules, Votes: 0)));
-        await town.TransactAsync((t, tx) => tx.Put(t.Votes, "m1" + me, new()).Increment(t.Motions, "m1", m => m.Votes, 1));
-        Assert.Equal("Vote once.", await town.WhyRefusedAsync((t, tx) => tx.Put(t.Votes, "m1" + me, new()).Increment(t.Motions, "m1", m => m.Votes, 1)));
-        var refused = await Assert.ThrowsAsync<TransactionRefusedException>(() => town.SetRulesAsync(newRules, key: "m1"));
-        Assert.Equal("Two members must vote for it.", refused.Message);
+        await town.TransactAsync((t, tx) => tx.Put(t.Voters, me, new()).Put(t.Voters, bobsId, new()));
+        await town.TransactAsync((t, tx) => tx.Put(t.Motions, "open", new(To: newRules, Votes: 0)));
+        await town.TransactAsync((t, tx) => tx.Put(t.Votes, me, new(To: newRules, Count: 1)).Increment(t.Motions, "open", m => m.Votes, 1));
+        string? why = await town.WhyRefusedAsync((t, tx) => tx.Put(t.Votes, me, new(newRules)).Increment(t.Motions, "open", m => m.Votes, 1));
+        Assert.Equal("Count each vote once.", why);
+        var refused = await Assert.ThrowsAsync<TransactionRefusedException>(() => town.SetRulesAsync(newRules));
+        Assert.Equal("Two voters must agree to this text.", refused.Message);
 
         await Eventually.Holds(async () => (await bobsTown.ReadAsync(t => t.Votes)).Count == 1, "Bob has Ann's vote");
-        await bobsTown.TransactAsync((t, tx) => tx.Put(t.Votes, "m1" + bobsId, new()).Increment(t.Motions, "m1", m => m.Votes, 1));
+        await bobsTown.TransactAsync((t, tx) => tx.Put(t.Votes, bobsId, new(newRules)).Increment(t.Motions, "open", m => m.Votes, 1));
         await Eventually.Holds(async () => (await town.ReadAsync(t => t.Votes)).Count == 2, "Ann has Bob's vote");
-        await town.SetRulesAsync(newRules, key: "m1");               // after Bob has voted, too
+        await town.SetRulesAsync(newRules);                          // after Bob has voted, too
+        await town.TransactAsync((t, tx) => tx.Remove(t.Motions, "open").Remove(t.Votes, me).Remove(t.Votes, bobsId));
         Assert.Equal(newRules, await town.RulesAsync());
     }
 
