@@ -12,21 +12,48 @@ internal sealed class RuleCaseReader(RuleBook rules)
     public IReadOnlyList<RuleCase> Read(string text, string path)
     {
         var file = Fields(ItemOperations.Properties(ItemOperations.Json(text, path), path), path, "items", "cases");
-        var maps = WithItems(rules.Maps.Keys.ToDictionary(name => name, _ => ItemMap.Empty, StringComparer.Ordinal), file["items"], path);
+        var maps = WithItems(new Dictionary<string, ItemMap>(), file["items"], path);
         if (file["cases"] is not Literal.Array { Items.Length: > 0 } cases) throw Mistake(path, "\"cases\" must be a list of at least one case");
-        return [.. cases.Items.ToArray().Select((each, i) => ReadCase(each, maps, $"case {i + 1}", $"{path}, case {i + 1}"))];
+        return [.. cases.Items.ToArray().SelectMany((each, i) => ReadCaseOrSequence(each, maps, $"case {i + 1}", $"{path}, case {i + 1}"))];
     }
 
-    private RuleCase ReadCase(Literal literal, Dictionary<string, ItemMap> maps, string defaultName, string place)
+    private List<RuleCase> ReadCaseOrSequence(Literal literal, IReadOnlyDictionary<string, ItemMap> maps, string defaultName, string place)
+    {
+        if (literal is not Literal.Map map || !map.Has("sequence")) return [ReadCase(literal, maps, defaultName, place)];
+        var fields = Fields(literal, place, "name", "items", "sequence");
+        if (fields["sequence"] is not Literal.Array { Items.Length: > 0 } steps) throw Mistake(place, "\"sequence\" must be a list of at least one case");
+        return ReadSequence(steps.Items, WithItems(maps, fields["items"], place), Text(fields, "name", place) ?? defaultName, place);
+    }
+
+    // Each step starts from the items and the rules that the earlier ones have left. So the steps after an unexpected outcome would mean nothing.
+    private List<RuleCase> ReadSequence(ReadOnlySpan<Literal> steps, IReadOnlyDictionary<string, ItemMap> maps, string name, string place)
+    {
+        List<RuleCase> cases = [];
+        var reader = this;
+        foreach (var literal in steps)
+        {
+            string number = $"step {cases.Count + 1}";
+            var step = reader.ReadCase(literal, maps, number, $"{place}, {number}");
+            cases.Add(step with { Name = $"{name}, {step.Name}" });
+            var (refusal, _) = step.Judge(out maps);
+            if (!step.Expects(refusal) || cases.Count == steps.Length) break;
+            if (refusal is null && step.Amendment is var (text, _))
+                reader = new(RulesFile.Parse(text, $"{place}, {number}: \"amend\" must have the rules for the later steps"));
+        }
+        return cases;
+    }
+
+    private RuleCase ReadCase(Literal literal, IReadOnlyDictionary<string, ItemMap> maps, string defaultName, string place)
     {
         var fields = Fields(literal, place, "name", "author", "right", "links", "items", "do", "amend", "key", "refused");
-        if (fields.Has("do") == fields.Has("amend")) throw Mistake(place, "a case has either \"do\" or \"amend\"");
+        if (fields.Has("do") == fields.Has("amend")) throw Mistake(place, "a case has either \"do\" or \"amend\", or is a \"sequence\"");
         if (fields.Has("key") && !fields.Has("amend")) throw Mistake(place, "\"key\" belongs to \"amend\"");
         var refused = fields["refused"] ?? false;
         if (refused is not (Literal.Boolean or Literal.String)) throw Mistake(place, "\"refused\" must be a rule's reason, true or false");
 
         return new(
             Text(fields, "name", place) ?? defaultName,
+            rules,
             ReadAuthor(fields, place),
             WithItems(maps, fields["items"], place),
             fields["do"] is { } operations ? ReadOperations(operations, place) : [],
@@ -59,9 +86,10 @@ internal sealed class RuleCaseReader(RuleBook rules)
     }
 
     // Puts items without judging them. A null removes an item that the file's own items have.
-    private Dictionary<string, ItemMap> WithItems(Dictionary<string, ItemMap> maps, Literal? items, string place)
+    private Dictionary<string, ItemMap> WithItems(IReadOnlyDictionary<string, ItemMap> earlier, Literal? items, string place)
     {
-        maps = new(maps, StringComparer.Ordinal);
+        var maps = new Dictionary<string, ItemMap>(earlier, StringComparer.Ordinal);
+        foreach (string name in rules.Maps.Keys) maps.TryAdd(name, ItemMap.Empty);
         foreach (var (name, map) in Entries(items ?? Literal.Map.Empty, place))
         {
             Declared(name, place);

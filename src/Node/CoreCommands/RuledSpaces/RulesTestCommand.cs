@@ -14,7 +14,8 @@ internal static class RulesTestCommand
         var rulesFile = new Argument<string?>("RULES") { Description = "The JSON file of the rules", CustomParser = Paths.Parse };
         var casesFile = new Argument<string?>("CASES")
         {
-            Description = "JSON: {\"items\":{MAP:{KEY:{...}}}, \"cases\":[{\"author\":\"ann\", \"do\":[[MAP,\"put\",KEY,{...}]], \"refused\":REASON}]}",
+            Description = "JSON: {\"items\":{MAP:{KEY:{...}}}, \"cases\":[{\"author\":\"ann\", \"do\":[[MAP,\"put\",KEY,{...}]], \"refused\":REASON}]}. "
+                + "In a case {\"sequence\":[CASE, ...]}, each builds on the earlier ones",
             Arity = ArgumentArity.ZeroOrOne,
             CustomParser = Paths.Parse,
         };
@@ -23,24 +24,35 @@ internal static class RulesTestCommand
         {
             var report = new Report(parsed.GetValue(GlobalOptions.Json));
             var rules = RulesFile.Read(parsed.GetValue(rulesFile)!);
-            if (parsed.GetValue(casesFile) is { } path) return Run(report, rules, new RuleCaseReader(rules).Read(RulesFile.ReadText(path), path));
+            WarnOfMissingActions(report, rules);
+            if (parsed.GetValue(casesFile) is { } path) return Run(report, new RuleCaseReader(rules).Read(RulesFile.ReadText(path), path));
             report.Write(() => new JsonObject { ["maps"] = JsonLine.Array(rules.Maps.Keys, name => name) }, () => "no mistake found");
             return ExitCode.Ok;
         });
         return command;
     }
 
-    private static int Run(Report report, RuleBook rules, IReadOnlyList<RuleCase> cases)
+    private static void WarnOfMissingActions(Report report, RuleBook rules)
     {
-        int failed = cases.Count(each => !Passes(report, rules, each));
+        const string ifIntended = "If you intend that, give it a rule that is \"false\"";
+        if (rules.Amend is null) report.Warn($"the rules have no \"amend\", so nobody can ever correct them. {ifIntended}");
+        foreach (var (name, map) in rules.Maps)
+        {
+            if (map.Remove is null) report.Warn($"{name} has no \"remove\", so nobody can remove an item, even an abusive one. {ifIntended}");
+        }
+    }
+
+    private static int Run(Report report, IReadOnlyList<RuleCase> cases)
+    {
+        int failed = cases.Count(each => !Passes(report, each));
         int passed = cases.Count - failed;
         report.Write(() => new JsonObject { ["passed"] = passed, ["failed"] = failed }, () => $"{passed} passed, {failed} failed");
         return failed == 0 ? ExitCode.Ok : ExitCode.Failed;
     }
 
-    private static bool Passes(Report report, RuleBook rules, RuleCase sample)
+    private static bool Passes(Report report, RuleCase sample)
     {
-        var (refusal, steps) = sample.Judge(rules);
+        var (refusal, steps) = sample.Judge(out _);
         bool isExpected = sample.Expects(refusal);
         string outcome = refusal is null ? "allowed" : $"refused: {RefusalText.Of(refusal)}";
         string verdict = isExpected ? $"ok    {sample.Name}: {outcome}" : $"FAIL  {sample.Name}: expected {Expectation(sample.Refused)}, but it is {outcome}";

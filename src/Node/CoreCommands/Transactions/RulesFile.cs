@@ -18,11 +18,14 @@ internal static class RulesFile
     }
 
     /// <summary>Returns the rules in a file, if they are well formed and have no likely mistake.</summary>
-    public static RuleBook Read(string path)
+    public static RuleBook Read(string path) => Parse(ReadText(path), path);
+
+    /// <summary>Checks a text as <see cref="Read"/> does. The report of a mistake begins with <paramref name="source"/>.</summary>
+    public static RuleBook Parse(string text, string source)
     {
-        var rules = RuleBook.TryRead(ReadText(path), out var why);
+        var rules = RuleBook.TryRead(text, out var why);
         string? mistake = rules is null ? why.Detail : rules.FindMistake();
-        return mistake is null ? rules! : throw CommandException.BadInput($"{path}: {Report.Visible(mistake)}");
+        return mistake is null ? rules! : throw CommandException.BadInput($"{source}: {Report.Visible(mistake)}");
     }
 
     /// <summary>Returns a preparation that passes the checked text of the rules in a hidden option.</summary>

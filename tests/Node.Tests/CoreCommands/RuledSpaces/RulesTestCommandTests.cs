@@ -17,7 +17,7 @@ public sealed partial class RulesTestCommandTests : IDisposable
         var outcome = await TestAsync(blocks[0], blocks[1]);
         Assert.Equal((ExitCode.Ok, ""), (outcome.Code, outcome.Errors));
         Assert.Contains("ok    Bob edits Ann's post: refused: Edit only your own text. (Posts 'p1')", outcome.Output, StringComparison.Ordinal);
-        Assert.EndsWith("4 passed, 0 failed", outcome.Output.TrimEnd(), StringComparison.Ordinal);
+        Assert.EndsWith("7 passed, 0 failed", outcome.Output.TrimEnd(), StringComparison.Ordinal);
         Assert.False(Directory.Exists(Store));
     }
 
@@ -49,7 +49,53 @@ public sealed partial class RulesTestCommandTests : IDisposable
         Assert.Equal((5, "M"), (outcome.Json[1].GetProperty("steps").GetInt32(), outcome.Json[1].GetProperty("refused").GetProperty("map").GetString()));
     }
 
+    [Fact]
+    public async Task A_step_of_a_sequence_builds_on_the_allowed_steps_before_it_and_the_next_case_starts_again()
+    {
+        var outcome = await TestAsync(Rules, """
+            { "cases": [
+                { "items": { "M": { "k": { "n": 1 } } }, "sequence": [
+                    { "author": "a", "do": [["M", "increment", "k", { "n": 5 }]] },
+                    { "author": "b", "do": [["M", "increment", "k", { "n": -6 }]], "refused": "Positive." },
+                    { "author": "b", "do": [["M", "increment", "k", { "n": -5 }]] },
+                    { "author": "a", "links": ["x", "y"], "right": "own", "amend": "new", "key": "k" } ] },
+                { "author": "a", "do": [["M", "update", "k", { "n": 1 }]], "refused": true } ] }
+            """);
+        Assert.EndsWith("5 passed, 0 failed", outcome.Output.TrimEnd(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_amendment_judges_the_later_steps_and_a_sequence_ends_at_its_first_failure()
+    {
+        var outcome = await TestAsync("""{ "amend": {}, "maps": { "M": { "fields": {} } } }""", """
+            { "cases": [ { "name": "Upgrade", "sequence": [
+                { "author": "a", "amend": "{ \"maps\": { \"N\": { \"fields\": {}, \"add\": {} } } }" },
+                { "author": "a", "do": [["N", "put", "k", {}]] },
+                { "author": "a", "amend": "{}" },
+                { "author": "a", "do": [["N", "put", "l", {}]] } ] } ] }
+            """);
+        Assert.Equal(ExitCode.Failed, outcome.Code);
+        Assert.Contains("FAIL  Upgrade, step 3: expected no refusal", outcome.Output, StringComparison.Ordinal);
+        Assert.EndsWith("2 passed, 1 failed", outcome.Output.TrimEnd(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_missing_amend_or_remove_is_pointed_out_and_fails_nothing()
+    {
+        const string rules = """{ "maps": { "Posts": { "fields": {}, "add": {} }, "Accounts": { "fields": {}, "remove": { "It stays.": "false" } } } }""";
+        var outcome = await InProcess.RunAsync("rules", "test", Write("rules.json", rules, Encoding.UTF8));
+        Assert.Equal(ExitCode.Ok, outcome.Code);
+        Assert.Contains("the rules have no \"amend\"", outcome.Errors, StringComparison.Ordinal);
+        Assert.Contains("Posts has no \"remove\"", outcome.Errors, StringComparison.Ordinal);
+        Assert.DoesNotContain("Accounts", outcome.Errors, StringComparison.Ordinal);
+    }
+
     [Theory]
+    [InlineData("""{"cases":[{"sequence":[]}]}""", "\"sequence\" must be a list")]
+    [InlineData("""{"cases":[{"sequence":[{"sequence":[]}]}]}""", "case 1, step 1: 'sequence' is unknown")]
+    [InlineData("""
+        {"items":{"M":{"k":{"n":1}}},"cases":[{"sequence":[{"author":"a","links":["x","y"],"right":"own","amend":"new","key":"k"},{}]}]}
+        """, "must have the rules for the later steps")]
     [InlineData("{", "is not valid JSON")]
     [InlineData("""{"cases":[],"cases":[]}""", "is not valid JSON")]
     [InlineData("[]", "must be a JSON object")]
