@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
+using Hhs.Actors.Spaces;
 using Hhs.Model.Settling;
+using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Node.Output;
 
@@ -8,6 +10,7 @@ internal static class RefusalText
 {
     public static string Of(SettledReason.RuleFails refusal)
     {
+        if (refusal.Reason is RuleJudge.NoRule or RuleJudge.NoMap) return Report.Visible(RuledReasons.Of(refusal));
         string item = refusal.Map.Length == 0 ? "" : $"{refusal.Map} '{refusal.Key}'";
         string details = string.Join(": ", ((string?[])[item, refusal.Error]).Where(part => !string.IsNullOrEmpty(part)));
         return Report.Visible(details.Length == 0 ? refusal.Reason : $"{refusal.Reason} ({details})");

@@ -42,7 +42,7 @@ internal static class RuledSpaceCalls
 
     /// <summary>Describes a failed rule: its reason for the user, and its error for the developer.</summary>
     public static Literal.Map FailureToJson(SettledReason.RuleFails rule) =>
-        Literal.Map.Of(("map", rule.Map), ("key", rule.Key), ("reason", rule.Reason), ("error", CallResults.OrNull(rule.Error)));
+        Literal.Map.Of(("map", rule.Map), ("key", rule.Key), ("reason", RuledReasons.Of(rule)), ("error", CallResults.OrNull(rule.Error)));
 
     /// <summary>Warns the developer if a space that the call has opened has other rules than its argument <c>rules</c>.</summary>
     public static Task WarnIfRulesDifferAsync(CallArguments call, ObjectHandle found, string name) => call.Has("rules") && found.TypeId == RuledSpaceType.Id
@@ -63,7 +63,7 @@ internal static class RuledSpaceCalls
         var refusal = await space.RefusalOfAsync(transaction, default).ConfigureAwait(false);
         var rule = refusal?.Reason as SettledReason.RuleFails;
         return Literal.Map.Of(
-            ("isAllowed", refusal is null), ("reason", CallResults.OrNull(rule?.Reason ?? refusal?.Text)), ("error", CallResults.OrNull(rule?.Error)));
+            ("isAllowed", refusal is null), ("reason", CallResults.OrNull(refusal?.Text)), ("error", CallResults.OrNull(rule?.Error)));
     }
 
     // A misspelled map would otherwise look empty. It is no error, because an amendment that declares the map may be on its way.

@@ -150,6 +150,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         if (HasSubscribers && TryDeferRead?.Invoke(TellSubscribers) != true) TellSubscribers();
         bool isMember = Upkeep.ScheduleAfterCommit();
         _references.OnStored(isMember);
+        Rollbacks.AfterCommit();
         Snapshots.Schedule();
         local.Deliveries.Advance();
         _barrier?.Release(HandleNow);
@@ -260,6 +261,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
             : new([], default, new(new(RejectCode.InvalidOperation, "the server gives you no right to write here")));
         if (result.Admitted.Count > 0) ServerSeals.AfterOwnWrite(local, Setup.Identity);
         if (result.Admitted.Count > 0) Do(new ObjectEffect.Wrote(result.Admitted, request.Caller));
+        if (result is { Admitted.Count: > 0, Refused: null }) Rollbacks.AfterWrite(commands[^1], result.Last);
         object answer = result.ToResponse(by);
         if (answer is ObjectProtocol.Applied applied) Acknowledge(request.Caller, applied);
         else Answer(request.Caller, answer);
@@ -273,6 +275,8 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     private ObjectAdmission Admission => field ??= new(local, Setup, Do, StoreNext, FetchFailed);
 
     private PartialTransactions PartialTransactions => field ??= new(Setup.Now, Do);
+
+    private RollbackWarnings Rollbacks => field ??= new(local, Do);
 
     private void RunUpkeep(ObjectTimer timer)
     {

@@ -38,7 +38,7 @@ internal sealed class EntryJudge(RuledEntryReader reader, MapNames maps, EntryAu
     private SettledReason? Transact(SpaceEntry.Transact transaction, RuleAuthor author, ref RuledState state)
     {
         var before = state;
-        if (FindUndeclaredMap(transaction, before.Rules) is { } undeclared) return new SettledReason.RuleFails(undeclared, "", "The rules have no such map.");
+        if (FindUndeclaredMap(transaction, before.Rules) is { } undeclared) return new SettledReason.RuleFails(undeclared, "", RuleJudge.NoMap);
         if (FindFailedCondition(transaction, before) is { } failed) return failed;
         if (Apply(transaction, ref state) is { } inapplicable) return inapplicable;
         var touched = transaction.Ops.Select(operation => (operation.Target.Name, RuledPayloads.KeyOf(operation.Payload)));

@@ -15,6 +15,8 @@ internal sealed class ReviewCache(RuledSpace space, RuledOrder order)
     private readonly EntryBytesCache _notLive = new(), _items = new();
     private long _judgedCount;   // The entries that were judged only to fill this cache.
 
+    public RuleWinners Winners { get; } = new(space, order);
+
     /// <inheritdoc cref="ISpaceFormat.NotLiveAt"/>
     public IEnumerable<int> NotLiveAt(int entry) => CachedNotLiveAt(entry) ?? space.Space.Settle(_log.VersionOf(entry)).State.NotLive;
 
@@ -38,7 +40,9 @@ internal sealed class ReviewCache(RuledSpace space, RuledOrder order)
         var state = settled.State;
         int[] open = [.. state.Open.Keys.Where(entry => !state.Unauthorized.ContainsKey(entry)).Order().Take(Settlement.ReviewedMax)];
         _items.Keep(open, entry => WithinBudget(settled, () => EncodeItems(entry)));
-        var failed = FailedConditions(settled, open);
+        var lost = NodesOf(settled, open);
+        Winners.Prepare(Enumerable.Reverse(lost));
+        var failed = lost.FindAll(node => node.Verdict.Reason is SettledReason.ConditionFails);
         _notLive.Keep(failed.Select(node => node.Entry).Reverse(), entry => WithinBudget(settled, () => EncodeNotLive(entry)));
         return [.. open.Concat(state.NotLive).Concat(failed.SelectMany(RivalsOf)).Distinct().Take(2 * Settlement.ReviewedMax)];
 
@@ -49,24 +53,26 @@ internal sealed class ReviewCache(RuledSpace space, RuledOrder order)
     {
         _notLive.Save(writer);
         _items.Save(writer);
+        Winners.Cache.Save(writer);
     }
 
     public void Restore(SnapshotReader reader)
     {
         _notLive.Restore(reader);
         _items.Restore(reader);
+        Winners.Cache.Restore(reader);
     }
 
-    private static List<Settled<SpaceState>> FailedConditions(Settlement settled, int[] open)
+    private static List<Settled<SpaceState>> NodesOf(Settlement settled, int[] open)
     {
-        List<Settled<SpaceState>> failed = [];
+        List<Settled<SpaceState>> nodes = [];
         var node = settled.Last!;
         foreach (int place in open.Select(entry => settled.State.Open[entry]).OrderDescending())
         {
             while (node.Place > place) node = node.Before!;
-            if (node.Verdict.Reason is SettledReason.ConditionFails) failed.Add(node);
+            nodes.Add(node);
         }
-        return failed;
+        return nodes;
     }
 
     private int[]? CachedNotLiveAt(int entry) => _notLive.Find(entry) is { } bytes ? new SnapshotReader(bytes).ReadInts().ToArray() : null;

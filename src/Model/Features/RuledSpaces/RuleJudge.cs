@@ -16,6 +16,9 @@ internal static class RuleJudge
     /// <summary>The reason if the rules lack the action.</summary>
     public const string NoRule = "no rule allows this";
 
+    /// <summary>The reason if a transaction names a map that the rules do not declare.</summary>
+    public const string NoMap = "The rules have no such map.";
+
     /// <summary>The reason if the rules need more than <see cref="RuleEvaluator.StepsMax"/> steps.</summary>
     public const string TooManySteps = "too many steps";
 
@@ -44,6 +47,7 @@ internal static class RuleJudge
             scope.Item = change;
             var action = change.Before is null ? change.Rules.Add : change.After is null ? change.Rules.Remove : change.Rules.Edit;
             var failure = Require(action, evaluator, change.Map, change.Key);
+            if (failure is { Reason: NoRule }) return failure with { Error = MissingRule(change) };
             if (change.After is not null) failure ??= Require(change.Rules.Check, evaluator, change.Map, change.Key);
             steps = evaluator.Steps;
             if (failure is not null) return failure;
@@ -52,8 +56,23 @@ internal static class RuleJudge
     }
 
     /// <summary>Judges a new text by the present rules.</summary>
-    public static SettledReason.RuleFails? JudgeAmendment(RuleBook book, RuleAuthor author, Func<string, ItemMap> maps, string? key, string newText) =>
-        Require(book.Amend, new(new AmendmentScope(book, author, maps, key, newText)), map: "", key ?? "");
+    public static SettledReason.RuleFails? JudgeAmendment(RuleBook book, RuleAuthor author, Func<string, ItemMap> maps, string? key, string newText)
+    {
+        var failure = Require(book.Amend, new(new AmendmentScope(book, author, maps, key, newText)), map: "", key ?? "");
+        if (failure is not { Reason: NoRule }) return failure;
+        return failure with { Error = "the rules have no amend, so they are permanent. Copy the items into a new space" };
+    }
+
+    private static string MissingRule(ItemChange change)
+    {
+        string missing = change switch
+        {
+            { Before: null } => $"add, and '{change.Key}' does not exist",
+            { After: null } => $"remove, so '{change.Key}' stays",
+            _ => $"edit, and '{change.Key}' already exists",
+        };
+        return $"{change.Map} has no rule for {missing}";
+    }
 
     private static string? FindMisfit(ItemChange change)
     {

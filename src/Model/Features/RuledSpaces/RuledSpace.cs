@@ -93,6 +93,21 @@ internal sealed class RuledSpace : ISpaceFormat
     /// <summary>Returns the JSON of an entry's payload, if possible without decrypting it.</summary>
     public ReadOnlyMemory<byte> TextOf(int entry) => _reader.TextOf(entry);
 
+    /// <summary>Returns the operations of a transaction or a retry. Other entries have none.</summary>
+    public (MemberDefinition Target, Literal.Map Payload)[] OperationsOf(int entry) => EntryAt(entry) switch
+    {
+        SpaceEntry.Transact transaction => transaction.Ops,
+        SpaceEntry.Resolve { IsRetried: true } retry => OperationsOf(retry.Transaction),
+        _ => [],
+    };
+
+    /// <summary>Returns true if an entry has an operation on an item.</summary>
+    public bool Writes(int entry, string map, string key) =>
+        OperationsOf(entry).Any(operation => operation.Target.Name == map && RuledPayloads.KeyOf(operation.Payload) == key);
+
+    /// <summary>Returns the tag of the entries that name a map.</summary>
+    public static Tag TagOfMap(string name) => new(ReplicatedSpace.MemberKey, RuledPayloads.MapId(name));
+
     // The members of ISpaceFormat.
 
     public string TypeId => RuledPayloads.TypeId;
@@ -106,6 +121,8 @@ internal sealed class RuledSpace : ISpaceFormat
     public Literal.Map PayloadOf(int entry) => _reader.PayloadOf(entry);
 
     public IEnumerable<int> NotLiveAt(int entry) => Review.NotLiveAt(entry);
+
+    public IEnumerable<int> WinnersAgainst(Settled<SpaceState> lost) => Review.Winners.Of(lost);
 
     public void SaveSnapshot(SnapshotWriter writer) => _snapshot.Save(writer);
 
@@ -173,7 +190,7 @@ internal sealed class RuledSpace : ISpaceFormat
 
     private IEnumerable<Tag> TagsOf(Literal.Map payload) => payload.Text("action") switch
     {
-        "transact" => [RuledEntryReader.TransactionTag, .. SpacePayloads.MembersIn(payload).Distinct().Select(TagOfMap)],
+        "transact" => [RuledEntryReader.TransactionTag, .. SpacePayloads.MembersIn(payload).Distinct().Select(CachedTagOf)],
         "resolve" when payload.Text("how") == "retry" && _scope.Log.TryIndex(ContentHash.Parse(payload.Text("transaction")!), out int retried) =>
             [.. _scope.TagsOf(retried, ReplicatedSpace.MemberKey).Take(EntryJudge.MapsEverMax)],
         "seal" when payload.Text("sealer") is { } device => [ReplicatedSpace.SealTag, new(Appointments.SealerKey, device)],
@@ -181,7 +198,7 @@ internal sealed class RuledSpace : ISpaceFormat
         _ => [],
     };
 
-    private Tag TagOfMap(string name) => new(ReplicatedSpace.MemberKey, _maps[name].Id);
+    private Tag CachedTagOf(string name) => new(ReplicatedSpace.MemberKey, _maps[name].Id);
 
     private ItemMap? ItemsOf(string name, Settlement settled) =>
         _maps.Find(name) is { } map ? (ItemMap?)settled.State.Members.GetValueOrDefault(map.Entry) : null;

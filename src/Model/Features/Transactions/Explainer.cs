@@ -26,6 +26,7 @@ internal sealed class Explainer(ReplicatedSpace space, Settlement settlement)
             Require = (_format.PayloadOf(resolved ?? node.Entry)["require"] as Literal.Array)?.Items.ToArray() ?? [],
             Operations = entry is SpaceEntry.Resolve { IsRetried: false } ? [] : OperationsOf(entry).ToArray(),
             Transaction = resolved is { } of ? _log.HashOf(of) : null,
+            Winners = node.Verdict.IsLive ? Named.None : InOrder(_format.WinnersAgainst(node)),
         };
         return node.Verdict.Reason switch
         {
@@ -82,6 +83,7 @@ internal sealed class Explainer(ReplicatedSpace space, Settlement settlement)
     private Named InOrder(IEnumerable<int> entries)
     {
         var nodes = entries.Distinct().Select(entry => settlement.Find(entry)!).OrderBy(node => node.Place).ToList();
+        if (nodes.Count == 0) return Named.None;
         return new(nodes.Take(Limits.WinnersMax).Select(node => _log.HashOf(node.Entry)).ToArray(), nodes.Count);
     }
 

@@ -29,6 +29,7 @@ public sealed record Explanation(ContentHash Entry, string Action, string Author
     /// A listed entry is applied before this entry, and can make the failed condition false.
     /// This entry's author did not see its effect, because it was concurrent or was rolled back at that time.
     /// Concurrent entries that take away a needed capability are listed too.
+    /// If a rule has failed, these are the concurrent writes of the refused item, or else amendments and writes of the items that it names.
     /// </remarks>
     public Named Winners { get; init; } = Named.None;
 

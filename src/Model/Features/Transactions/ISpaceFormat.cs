@@ -51,6 +51,9 @@ internal interface ISpaceFormat
     /// <summary>Returns the entries that are rolled back in the version whose only head is the given entry.</summary>
     IEnumerable<int> NotLiveAt(int entry);
 
+    /// <summary>Returns the entries that may have made an entry break a rule, or have made its operation impossible.</summary>
+    IEnumerable<int> WinnersAgainst(Settled<SpaceState> lost) => [];
+
     /// <inheritdoc cref="ReplicatedObject.SaveSnapshot"/>
     void SaveSnapshot(SnapshotWriter writer)
     {

@@ -32,7 +32,8 @@ internal static class ConflictCommands
         var command = new Command("resolve", "Resolve a conflict, or retry or dismiss a transaction that was rolled back") { words, subject };
         return ObjectCommand.WithWriteAction(command, async (parsed, store, handle) =>
         {
-            if (TypeNames.IsSpace(handle.TypeId)) return await ReviewCommand.ResolveAsync(await SpaceCommand.OpenAsync(handle), parsed.GetValue(words)!);
+            if (TypeNames.IsSpace(handle.TypeId))
+                return await ReviewCommand.ResolveAsync(await SpaceCommand.OpenAsync(handle), parsed.GetValue(words)!, new CommandContext(parsed).Report);
             string choice = ParseChoice(parsed.GetValue(words)!);
             var all = await handle.ConflictsAsync();
             string? subjectFilter = parsed.GetValue(subject);

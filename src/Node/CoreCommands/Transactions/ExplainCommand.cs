@@ -12,7 +12,7 @@ internal static class ExplainCommand
     public static Command Make()
     {
         var entry = SpaceCommand.Entry();
-        var command = new Command("explain", "Explain why a transaction is committed (live) or rolled back (void), and whether that is final") { entry };
+        var command = new Command("explain", "Explain why a transaction counts or is rolled back, and whether that is final") { entry };
         return SpaceCommand.On(command, async (parsed, context, space) =>
         {
             var hash = await SpaceCommand.EntryOf(space, parsed.GetValue(entry)!);
@@ -42,7 +42,7 @@ internal static class ExplainCommand
     private static async Task<List<string>> LinesOf(Explanation explanation, ExplanationText text, SpaceHandle space)
     {
         var lines = new List<string> { $"{explanation.Action}  {explanation.Entry}{(explanation.Author.Length > 0 ? $"  by {explanation.Author}" : "")}" };
-        Line("verdict", ExplanationText.Fate(explanation.Verdict.Fate) + (explanation.Verdict.IsLive ? "" : $": {text.Reason(explanation)}"));
+        Line("verdict", explanation.Verdict.IsLive ? "counts" : $"rolled back: {text.Reason(explanation)}");
         if (explanation.Transaction is { } transaction) Line("answers", transaction.ToString());
         foreach (string required in text.Preconditions(explanation)) Line("required", required);
         foreach (string done in ExplanationText.Operations(explanation)) Line(explanation.Verdict.IsLive ? "did" : "would do", done);

@@ -13,6 +13,14 @@ namespace Hhs.Node.Commands.Spaces;
 /// <param name="members">The objects of the space, used to show names instead of ids.</param>
 internal sealed class ExplanationText(IReadOnlyList<SpaceMember> members)
 {
+    /// <summary>Returns the state of an entry in the manual's words.</summary>
+    public static string State(Explanation explanation)
+    {
+        string finality = explanation.IsFinal ? "final" : "not final";
+        return explanation.Verdict.IsLive ? finality : $"rolled back ({finality})";
+    }
+
+    /// <summary>Returns the name of a fate in JSON.</summary>
     public static string Fate(Fate fate) => fate switch { Model.Settling.Fate.Live => "live", Model.Settling.Fate.Void => "void", _ => "pending" };
 
     /// <summary>Returns the reason why an entry is not committed, or an empty string if it is committed.</summary>

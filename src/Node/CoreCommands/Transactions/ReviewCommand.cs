@@ -1,4 +1,5 @@
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Commands.Spaces;
@@ -21,7 +22,7 @@ internal static class ReviewCommand
             CustomParser = Numbers.Parser("--most", "10 or 1000", 1, 1000),
             DefaultValueFactory = _ => LimitDefault,
         };
-        var command = new Command("review", "List the rolled-back (void) transactions of a space that wait for your decision") { skip, limit };
+        var command = new Command("review", "List the rolled-back transactions of a space that wait for your decision") { skip, limit };
         return SpaceCommand.On(command, async (parsed, context, space) =>
         {
             var items = await space.ReviewAsync(parsed.GetValue(skip), parsed.GetValue(limit));
@@ -34,10 +35,10 @@ internal static class ReviewCommand
             else if (items.Count == 0) Console.Out.WriteLine("no transaction waits for a decision");
             else
             {
-                context.Report.Table(["entry", "author", "", "would do", "why not", "winners"], [.. items.Select(item => (string[])
+                context.Report.Table(["entry", "author", "state", "would do", "why not", "winners"], [.. items.Select(item => (string[])
                 [
                     item.Entry.ToString(), item.Author[..Math.Min(8, item.Author.Length)],
-                    ExplanationText.Fate(item.Verdict.Fate) + (item.IsFinal ? ", final" : ""),
+                    ExplanationText.State(item),
                     string.Join("; ", ExplanationText.Operations(item)), text.Reason(item),
                     string.Join(", ", item.Winners.First.Select(winner => winner.Short)),
                 ])]);
@@ -52,7 +53,7 @@ internal static class ReviewCommand
     }
 
     /// <summary>Retries or dismisses a rolled-back transaction. Returns the new entry, and a word that describes the action.</summary>
-    public static async Task<(ContentHash? Entry, string Done)> ResolveAsync(SpaceHandle space, string[] words)
+    public static async Task<(ContentHash? Entry, string Done)> ResolveAsync(SpaceHandle space, string[] words, Report report)
     {
         if (words is not [var text, "retry" or "dismiss"])
         {
@@ -61,7 +62,23 @@ internal static class ReviewCommand
                 + "'hhs review SPACE' lists them. To resolve a conflict between plain writes, write the value again with 'hhs tx'");
         }
         var transaction = await SpaceCommand.EntryOf(space, text);
-        return words[1] == "retry" ? (await space.RetryAsync(transaction), "retried") : (await space.DismissAsync(transaction), "dismissed");
+        if (words[1] == "retry") return (await space.RetryAsync(transaction), "retried");
+        var dismissal = await space.DismissAsync(transaction);
+        await WarnOfRollbacksAsync(space, dismissal, report);
+        return (dismissal, "dismissed");
+    }
+
+    /// <summary>Warns if a new entry dismisses or repeats a transaction whose rollback is not final. The object's own warning goes to a node's log.</summary>
+    public static async Task WarnOfRollbacksAsync(SpaceHandle space, ContentHash written, Report report)
+    {
+        try
+        {
+            foreach (string warning in await space.Object.AskAsync<string[]>(new RollbackMessages.GetWarnings(written))) report.Warn(warning);
+        }
+        catch (HhsException failure)   // The entry is written, so the command must not fail.
+        {
+            report.Warn($"rolled-back transactions could not be checked: {failure.Message}");
+        }
     }
 
     private const int LimitDefault = 100;

@@ -21,7 +21,7 @@ internal static class TxCommand
             + "With rules: \"MAP put KEY {JSON}\", \"MAP update KEY {JSON}\", \"MAP increment KEY {JSON}\", \"MAP delete KEY\"");
         var onConflict = new Option<string>("--on-conflict")
         {
-            Description = "If a concurrent transaction wins: void rolls this one back, review also lists it in 'hhs review'",
+            Description = "After a rollback, void keeps it out of a typed C# app's review. 'hhs review' lists both. Default: review with rules, else void",
             HelpName = "void|review",
         };
         var json = Values.JsonOption();
@@ -40,7 +40,10 @@ internal static class TxCommand
             foreach (string text in parsed.GetValue(operations)!) syntax.Operation(text, transaction);
             if (transaction.Operations.Count == 0)
                 throw CommandException.BadInput("the transaction does nothing: add an operation, such as --do \"stock add -1\"");
-            Write(context.Report, await space.TransactAsync(transaction, OnConflictOf(parsed.GetValue(onConflict) ?? fromFile.OnConflict)));
+            string byDefault = space.Create.HasRules ? "review" : "void";
+            var outcome = await space.TransactAsync(transaction, OnConflictOf(parsed.GetValue(onConflict) ?? fromFile.OnConflict ?? byDefault));
+            Write(context.Report, outcome);
+            await ReviewCommand.WarnOfRollbacksAsync(space, outcome.Entry, context.Report);
             return ExitCode.Ok;
         });
     }
@@ -51,12 +54,12 @@ internal static class TxCommand
         string fate = ExplanationText.Fate(outcome.Verdict.Fate);
         report.Write(
             () => new JsonObject { ["entry"] = outcome.Entry.ToString(), ["fate"] = fate, ["final"] = outcome.IsFinal, ["canBeFinal"] = outcome.CanBeFinal },
-            () => $"{fate}  {outcome.Entry}{(outcome.Verdict.IsLive ? "" : ": 'hhs explain' says why")}");
+            () => $"{ExplanationText.State(outcome.Account)}  {outcome.Entry}{(outcome.Verdict.IsLive ? "" : ": 'hhs explain' says why")}");
     }
 
-    private static OnConflict OnConflictOf(string? text) => text switch
+    private static OnConflict OnConflictOf(string text) => text switch
     {
-        null or "void" => OnConflict.Void,
+        "void" => OnConflict.Void,
         "review" => OnConflict.Review,
         _ => throw CommandException.BadInput($"--on-conflict '{text}': expected void or review"),
     };

@@ -70,11 +70,37 @@ internal static class RuledMessages
         }
     }
 
-    /// <summary>A query that returns true if an item, or its absence, is the same with only the final transactions.</summary>
+    /// <summary>A query that returns true if an item, or its absence, is final, and this person's last write of it was not rolled back.</summary>
     public sealed record IsFinal(string Map, string Key) : Query
     {
-        protected override object AnswerFor(ReplicatedSpace space, RuledSpace ruled, DagVersion at) =>
-            Equals(ruled.MapAt(Map, at)?[Key], ruled.MapAt(Map, ruled.FinalVersionAt(at))?[Key]);
+        protected override object AnswerFor(ReplicatedSpace space, RuledSpace ruled, DagVersion at)
+        {
+            var item = ruled.MapAt(Map, at)?[Key];
+            if (!Equals(item, ruled.MapAt(Map, ruled.FinalVersionAt(at))?[Key])) return false;
+            var now = space.Settle(at);
+            // After a dismissal, the mark describes the winner's item. Without an item, it could only be taken for the success of the lost write.
+            return !IsLastOwnWriteIn(item is null ? now.State.NotLive : now.State.Open.Keys, ruled, now);
+        }
+
+        private bool IsLastOwnWriteIn(IEnumerable<int> rolledBack, RuledSpace ruled, Settlement now)
+        {
+            if (!rolledBack.Any()) return false;
+            var (log, onMap) = (ruled.Space.Scope.Log, RuledSpace.TagOfMap(Map));
+            string person = (string)new GetAuthor().AnswerFor(ruled.Space, now.Version);
+            int lost = rolledBack.Where(entry => log.TagsOf(entry).Contains(onMap) && IsOwnWrite(entry)).DefaultIfEmpty(-1).Max();
+            if (lost < 0) return false;
+            if (HasWinnersValue(log.HashOf(lost), ruled, now)) return true;
+            var later = log.EntriesBetween(log.VersionOf(lost), now.Version, TagFilter.Of(onMap));
+            return !later.Any(entry => log.Precedes(lost, entry) && IsOwnWrite(entry) && now.Find(entry)!.Verdict.IsLive);
+
+            bool IsOwnWrite(int entry) => ruled.AuthorOf(entry) == person && ruled.Writes(entry, Map, Key);
+        }
+
+        // After a double booking, this spares decrypting the loser's later writes.
+        private bool HasWinnersValue(ContentHash lost, RuledSpace ruled, Settlement now) =>
+            ruled.MapAt(Map, now.Version)?[Key] is { } item
+            && now.Explain(lost)!.Winners.First is [.., var winner]
+            && now.Explain(winner)!.Operations.Any(operation => operation.Payload.Equals(RuledPayloads.Put(Key, item)));
     }
 
     /// <summary>A query that refuses a space without rules.</summary>

@@ -78,7 +78,7 @@ public static class SpaceMessages
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at)
         {
             var now = target.Settle(at);
-            return new SpaceReview(now).Entries.Skip(Skip).Take(Most).Select(entry => now.Explain(target.Scope.Log.HashOf(entry))!).ToArray();
+            return new SpaceReview(now).Page(Skip, Most, includesVoid: true).Select(entry => now.Explain(target.Scope.Log.HashOf(entry))!).ToArray();
         }
     }
 
@@ -176,16 +176,20 @@ public static class SpaceMessages
                 case SettledReason.ConditionFails(var index, var seen) reason:
                     var condition = ((Literal.Array)source["require"]!).Items[index];
                     string message = $"condition {index} does not hold: {SpaceText.Condition(condition, nameOf)}; seen: {SpaceText.Seen(seen)}";
+                    if (space.Create.HasRules) message = RuledReasons.Of(reason, condition) ?? message;
                     return new SpaceRefusal(reason, condition, message);
                 case SettledReason.NotAllowed(var capability) reason:
                     return new SpaceRefusal(reason, null, capability.Length == 0
                         ? "only the transaction's author and creators may resolve it" : $"author '{author}' does not have capability '{capability}'");
+                case SettledReason.Inapplicable reason when space.Create.HasRules:
+                    var operation = (Literal.Map)((Literal.Array)source["ops"]!).Items[reason.Index];
+                    return new SpaceRefusal(reason, null, RuledReasons.Of(reason, operation.Text("member")!));
                 case SettledReason.Inapplicable(var index, var rejected) reason:
                     return new SpaceRefusal(reason, null, $"operation {index} is not possible: {rejected.Detail}");
                 case SettledReason.MemberVoid(var member) reason:
                     return new SpaceRefusal(reason, null, $"member '{nameOf(member.ToString())}' is void: its author lost the permission to add it");
                 case SettledReason.RuleFails reason:
-                    return new SpaceRefusal(reason, null, reason.Reason);
+                    return new SpaceRefusal(reason, null, RuledReasons.Of(reason));
                 case SettledReason.Revived reason:
                     return new SpaceRefusal(reason, null, "the transaction is live: there is nothing to resolve");
                 case SettledReason.Dismissed(var by) reason:

@@ -1,3 +1,4 @@
+using Hhs.Model.Settling;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
@@ -23,6 +24,10 @@ internal sealed class SpaceReview(Settlement settled)
             return RuledSpace.Of(_space)?.OwnFirst(shown) ?? shown;
         }
     }
+
+    /// <summary>Returns a part of <see cref="Entries"/>, with or without the transactions that were written with <see cref="OnConflict.Void"/>.</summary>
+    public IEnumerable<int> Page(int skip, int most, bool includesVoid) =>
+        Entries.Where(entry => includesVoid || settled.Find(entry)!.Verdict.Fate == Fate.Pending).Skip(skip).Take(most);
 
     /// <summary>The number of <see cref="Entries"/>.</summary>
     public int Count => settled.OpenCount - Hidden.Count(settled.State.Open.ContainsKey);

@@ -1,5 +1,6 @@
 using Hhs.Model.Json;
 using Hhs.Model.Settling;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;
@@ -55,15 +56,17 @@ public static class SpaceText
     internal static string Reason(Explanation explanation, Func<string, string> nameOf) => explanation.Verdict.Reason switch
     {
         null => "",
+        SettledReason.ConditionFails failed when HasRules(explanation) && RuledReasons.Of(failed, explanation.Require[failed.Index]) is { } text => text,
+        SettledReason.Inapplicable failed when HasRules(explanation) => RuledReasons.Of(failed, explanation.Operations[failed.Index].Member.Name),
         SettledReason.ConditionFails(var index, var seen) => FailedCondition(explanation.Require[index], seen, nameOf),
         SettledReason.NotAllowed("") => "only the transaction's author and creators may resolve it",
         SettledReason.NotAllowed(var capability) => $"its author does not have capability '{capability}'",
         SettledReason.MemberVoid(var member) => $"member {nameOf(member.ToString())} is void",
         SettledReason.Inapplicable(var index, var why) => $"operation {index} is not possible: {why.Detail}",
         SettledReason.Dismissed(var by) => $"it was given up by {by}",
-        SettledReason.RuleFails broken => broken.Reason,
+        SettledReason.RuleFails broken => RuledReasons.Of(broken),
         SettledReason.Resolved => "the transaction was already resolved by another entry",
-        SettledReason.Revived => "the transaction is live again",
+        SettledReason.Revived => "the transaction is live again: its first attempt counts, so do not repeat it",
         var other => other.ToString()!,
     };
 
@@ -88,6 +91,8 @@ public static class SpaceText
         Literal.Array { Items.Length: 1 } one => Argument(one.Items[0]),
         _ => value.ToString(),
     };
+
+    private static bool HasRules(Explanation explanation) => explanation.Operations is [var (map, _), ..] && map.Id == RuledPayloads.MapId(map.Name);
 
     // Formats the value that a condition found. Its JSON shape depends on the member's data type.
     // Each of several concurrently written values is a map with an optional "value" field.

@@ -1,4 +1,5 @@
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Space;
 
@@ -45,17 +46,20 @@ public sealed class TransactionOutcome
     public IAsyncEnumerable<TransactionFate> FatesAsync(CancellationToken cancel = default) => Space.FatesAsync(Account, cancel);
 
     /// <summary>Waits until the outcome is final. Returns true if the transaction is committed, and false if it is rolled back or rejected.</summary>
-    /// <remarks>In a space of your server, the outcome is final as soon as the server has saved or rejected the transaction.</remarks>
+    /// <remarks>
+    /// For a retry, it is true if any attempt of the transaction is committed.
+    /// In a space of your server, the outcome is final as soon as the server has saved or rejected the transaction.
+    /// </remarks>
     /// <exception cref="HhsException">The space has no seal authority, or was closed first.</exception>
     public async Task<bool> WhenFinalAsync(CancellationToken cancel = default)
     {
-        if (IsFinal) return IsLive;
+        if (IsFinal) return await CountsAsync(Account, cancel).ConfigureAwait(false);
         if (!CanBeFinal) throw HhsException.Invalid("the space has no seal authority, so no transaction becomes final");
         try
         {
             await foreach (var fate in FatesAsync(cancel).ConfigureAwait(false))
             {
-                if (fate is TransactionFate.Final) return fate.Account.Verdict.IsLive;
+                if (fate is TransactionFate.Final) return await CountsAsync(fate.Account, cancel).ConfigureAwait(false);
             }
             cancel.ThrowIfCancellationRequested();
         }
@@ -64,6 +68,15 @@ public sealed class TransactionOutcome
             throw WaitNotice.Cancelled("the sealer, which seals only while it runs, and after it has synced with a peer", cancelled, cancel);
         }
         throw HhsException.Invalid("the space was closed before the transaction became final");
+    }
+
+    // A retry gives way to another attempt that counts. A caller who took that for a failure would pay again.
+    private async Task<bool> CountsAsync(Explanation final, CancellationToken cancel)
+    {
+        if (final is not { Transaction: { } retried, Operations.Count: > 0, Verdict.Reason: { } reason }) return final.Verdict.IsLive;
+        if (reason is SettledReason.Revived) return true;
+        if (reason is not SettledReason.Resolved) return false;
+        return await Space.Object.AskAsync<bool>(new RollbackMessages.IsRetried(retried), null, cancel).ConfigureAwait(false);
     }
 
     private SpaceHandle Space =>

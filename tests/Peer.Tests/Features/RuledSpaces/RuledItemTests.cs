@@ -157,7 +157,7 @@ public sealed class RuledItemTests : Apps
         foreach (var condition in hold) Assert.Null(await box.WhyRefusedAsync((_, tx) => tx.Require(condition).Remove(items, "a")));
         foreach (var condition in fail) Assert.Contains("does not hold: ", await box.WhyRefusedAsync((_, tx) => tx.Require(condition).Remove(items, "a")));
         var refused = await Assert.ThrowsAsync<TransactionRefusedException>(() => box.TransactAsync((_, tx) => tx.Require(fail[0]).Remove(items, "a")));
-        Assert.StartsWith("condition 0 does not hold: Items present b/", refused.Message);
+        Assert.StartsWith("a precondition does not hold: Items 'b' does not exist", refused.Message);
         Assert.Contains("does nothing", await RefusalAsync(box.WhyRefusedAsync((_, _) => { })));
     }
 
@@ -204,7 +204,10 @@ public sealed class RuledItemTests : Apps
 
         var review = await box.ReviewAsync();
 
-        Assert.Equal(["operation 0 is not possible: there is no item 'missing'", "the item does not fit"], review.Select(lost => lost.Reason));
+        Assert.Equal(
+            ["the change of Items is not possible: there is no item 'missing'",
+                "the item does not fit Items: the property 'likes' is declared as int, but is a string"],
+            review.Select(lost => lost.Reason));
         Assert.Equal(["a"], review.SelectMany(lost => lost.ItemsOf(b => b.Items).Keys));
         foreach (var lost in review) await lost.DismissAsync();
         Assert.Empty(await box.ReviewAsync());

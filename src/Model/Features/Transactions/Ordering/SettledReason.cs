@@ -42,7 +42,7 @@ public abstract record SettledReason
     /// <param name="Reason">The rule's reason, which is meant for the user.</param>
     public sealed record RuleFails(string Map, string Key, string Reason) : SettledReason
     {
-        /// <summary>The details for the developer, if the rule has failed with an error or the item does not fit its fields. Otherwise null.</summary>
+        /// <summary>The details for the developer, if a rule is missing or has failed with an error, or the item does not fit. Otherwise null.</summary>
         public string? Error { get; init; }
     }
 }

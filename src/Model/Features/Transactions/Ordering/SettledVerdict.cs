@@ -11,7 +11,7 @@ public enum Fate
     Live,
     /// <summary>The entry is rolled back.</summary>
     Void,
-    /// <summary>The entry is rolled back, and waits for a user to retry or dismiss it.</summary>
+    /// <summary>The entry is rolled back, and waits for a user to retry or dismiss it. It does not mean "not final".</summary>
     Pending,
 }
 

@@ -33,7 +33,7 @@ public sealed class LostTransaction<T> where T : class
     /// </summary>
     public bool IsOwn { get; private init; }
 
-    /// <summary>The full explanation: author, conditions, operations and winning transactions.</summary>
+    /// <summary>The full explanation: author, conditions, operations, winning transactions, and whether the rollback is final.</summary>
     public Explanation Account { get; private init; }
 
     /// <summary>
@@ -84,11 +84,11 @@ public sealed class LostTransaction<T> where T : class
     {
         var retry = await Origin.Space.RetryAsync(Entry, cancel).ConfigureAwait(false);
         // The retry is written, so cancellation is ignored from this point on.
-        return new(Origin.Space, await Origin.Space.ExplainAsync(retry, CancellationToken.None).ConfigureAwait(false));
+        return await Origin.Space.OutcomeOfAsync(retry).ConfigureAwait(false);
     }
 
     /// <summary>Dismisses the transaction. Only its author may do this, and in a space without rules also the space's creator.</summary>
-    /// <exception cref="TransactionRefusedException">The transaction is in effect, is already resolved, or belongs to another node.</exception>
+    /// <inheritdoc cref="SpaceHandle.DismissAsync(ContentHash, CancellationToken)" path="/remarks|/exception"/>
     public Task DismissAsync(CancellationToken cancel = default) => Origin.Space.DismissAsync(Entry, cancel);
 
     private Source Origin => _source.Target ?? throw HhsException.Invalid(

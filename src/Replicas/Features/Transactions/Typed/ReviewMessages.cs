@@ -1,7 +1,6 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Dag;
-using Hhs.Model.Settling;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Ruled;
@@ -21,9 +20,9 @@ internal static class ReviewMessages
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at)
         {
             var now = target.Settle(at);
-            var pending = new SpaceReview(now).Entries.Where(entry => now.Find(entry)!.Verdict.Fate == Fate.Pending);
-            if (RuledSpace.Of(target) is not { } ruled) return pending.Skip(Skip).Take(Most).Select(entry => LostOf(target, now, entry)).ToArray();
-            return pending.Skip(Skip).Take(Most).Select(entry => LostOf(ruled, now, entry)).ToArray();
+            var page = new SpaceReview(now).Page(Skip, Most, includesVoid: false);
+            if (RuledSpace.Of(target) is not { } ruled) return page.Select(entry => LostOf(target, now, entry)).ToArray();
+            return page.Select(entry => LostOf(ruled, now, entry)).ToArray();
         }
 
         // A modified client's transaction may never have been in effect. So its operations are applied to the items that its author saw,
@@ -72,8 +71,10 @@ internal static class ReviewMessages
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after)
         {
             if (target is not ReplicatedSpace space || before.Tips.Length == 0) return true;
-            var (then, now) = (space.Settle(before).State, space.Settle(after).State);
-            return ReferenceEquals(then.Open, now.Open) && ReferenceEquals(then.Places, now.Places) ? null : true;
+            var (then, now) = (space.Settle(before), space.Settle(after));
+            if (!ReferenceEquals(then.State.Open, now.State.Open) || !ReferenceEquals(then.State.Places, now.State.Places)) return true;
+            // With rules, an app waits for a rollback to be final before it dismisses the transaction.
+            return space.Create.HasRules && now.State.Open.Keys.Any(entry => then.IsFinal(entry) != now.IsFinal(entry)) ? true : null;
         }
     }
 

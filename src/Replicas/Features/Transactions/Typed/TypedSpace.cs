@@ -84,7 +84,7 @@ internal abstract class TypedSpace<T> : IReplicatedSpace<T> where T : class
         IAsyncEnumerable<object> ChangesAsync(CancellationToken stop) => named.ChangesAsync<object>(new ReviewMessages.Touched(), withAll: true, stop);
 
         static bool AreSame(IReadOnlyList<LostTransaction<T>> a, IReadOnlyList<LostTransaction<T>> b) =>
-            a.Select(lost => (lost.Entry, lost.Reason)).SequenceEqual(b.Select(lost => (lost.Entry, lost.Reason)));
+            a.Select(lost => (lost.Entry, lost.Reason, lost.Account.IsFinal)).SequenceEqual(b.Select(lost => (lost.Entry, lost.Reason, lost.Account.IsFinal)));
     }
 
     public async Task<string> InviteAsync(CancellationToken cancel = default)

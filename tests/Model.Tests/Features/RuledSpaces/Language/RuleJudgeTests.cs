@@ -38,8 +38,9 @@ public sealed class RuleJudgeTests
     {
         const string Rules = """{"maps":{"M":{"fields":{"n":"int?"},"add":{},"check":{"R":"true"}}}}""";
         Assert.Null(Judge(Rules, "{}", Item("{}")));
-        Assert.Equal(new("M", "k", RuleJudge.NoRule), Judge(Rules, Item("{}"), Item("""{"n":1}""")));
-        Assert.Equal(new("M", "k", RuleJudge.NoRule), Judge(Rules, Item("{}"), "{}"));
+        Assert.Equal(new("M", "k", RuleJudge.NoRule) { Error = "M has no rule for edit, and 'k' already exists" },
+            Judge(Rules, Item("{}"), Item("""{"n":1}""")));
+        Assert.Equal(new("M", "k", RuleJudge.NoRule) { Error = "M has no rule for remove, so 'k' stays" }, Judge(Rules, Item("{}"), "{}"));
     }
 
     [Fact]

@@ -1,0 +1,49 @@
+using Hhs.Actors.Spaces;
+using Hhs.Model.Dag;
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Sealed;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>Queries about the further course of a rolled-back transaction.</summary>
+internal static class RollbackMessages
+{
+    /// <summary>Returns true if this person's transaction is in the review of a space with rules, and another device has yet to seal it.</summary>
+    public sealed record AwaitsSealer(ContentHash Transaction) : ObjectQuery<ReplicatedSpace>
+    {
+        internal override object AnswerFor(ReplicatedSpace target, DagVersion at)
+        {
+            if (RuledSpace.Of(target) is not { } ruled || !target.Scope.Log.TryIndex(Transaction, out int entry)) return false;
+            var now = target.Settle(at);
+            if (!now.State.Open.ContainsKey(entry) || now.IsFinal(entry) || ruled.AuthorOf(entry) != ruled.OwnAuthor?.Person) return false;
+            return ruled.SealerAt(at) != ((DecryptedContents)target.Scope.ExternalPermissions!).WritingDevice?.Invoke();
+        }
+    }
+
+    /// <summary>Returns true if a retry of a transaction counts.</summary>
+    public sealed record IsRetried(ContentHash Transaction) : ObjectQuery<ReplicatedSpace>
+    {
+        internal override object AnswerFor(ReplicatedSpace target, DagVersion at)
+        {
+            if (!target.Scope.Log.TryIndex(Transaction, out int entry)) return false;
+            for (var node = target.Settle(at).Last; node is not null && node.Entry != entry; node = node.Before)
+            {
+                if (node.Verdict.IsLive && target.Format.EntryAt(node.Entry) is SpaceEntry.Resolve resolve && resolve.Transaction == entry)
+                    return resolve.IsRetried;
+            }
+            return false;
+        }
+    }
+
+    /// <summary>Returns the warnings of <see cref="RollbackWatch"/> about an entry that this device has just written, as an array of strings.</summary>
+    public sealed record GetWarnings(ContentHash Written) : ObjectQuery<ReplicatedSpace>
+    {
+        internal override object AnswerFor(ReplicatedSpace target, DagVersion at)
+        {
+            List<string> warnings = [];
+            new RollbackWatch(warnings.Add).OnWritten(target.Settle(at), Written);
+            return warnings.ToArray();
+        }
+    }
+}

@@ -1,0 +1,82 @@
+using Hhs.Model.Json;
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Actors.Spaces;
+
+/// <summary>Warns if the user dismisses or repeats a transaction whose rollback is not final, and again if that transaction comes back.</summary>
+/// <remarks>The first warning depends only on the log. The second needs the space to stay loaded. Not thread-safe.</remarks>
+/// <param name="warn">Passes a warning to the app.</param>
+internal sealed class RollbackWatch(Action<string> warn)
+{
+    private readonly HashSet<ContentHash> _givenUp = [];
+    private (object? Open, string Author, int[] Entries) _own;   // Most writes leave the review unchanged.
+
+    /// <summary>True if <see cref="OnChanged"/> has anything to check.</summary>
+    public bool IsWatching => _givenUp.Count > 0;
+
+    /// <summary>Checks an entry that this device has just written.</summary>
+    public void OnWritten(Settlement now, ContentHash written)
+    {
+        var (space, log) = (now.Space, now.Space.Scope.Log);
+        if (now.State is { Open.IsEmpty: true, Closed.IsEmpty: true } || !log.TryIndex(written, out int number)) return;
+        string author = space.Format.AuthorOf(number);
+        switch (space.Format.EntryAt(number))
+        {
+            case SpaceEntry.Resolve { IsRetried: false, Transaction: var dismissed } when !now.IsFinal(dismissed) && !DismissalHolds(space, author):
+                GiveUp(log.HashOf(dismissed), "so it can still count despite its dismissal. Do not repeat it before the rollback is final");
+                break;
+            case SpaceEntry.Transact repeat:
+                foreach (int lost in OwnRollbacks(now, author).Where(lost => !now.IsFinal(lost) && Repeats(space, repeat, lost)))
+                    GiveUp(log.HashOf(lost), "and a new transaction resembles it, so both can count. A retry counts only once");
+                break;
+        }
+    }
+
+    /// <summary>Checks whether a transaction that the user has given up counts again.</summary>
+    public void OnChanged(Settlement now)
+    {
+        foreach (var transaction in _givenUp)
+        {
+            bool isBack = now.VerdictOf(transaction) is { IsLive: true };
+            if (isBack) warn($"transaction {transaction} was rolled back, but counts again. If you have repeated it, check whether it counts twice");
+            if (isBack || now.IsFinal(transaction)) _givenUp.Remove(transaction);
+        }
+    }
+
+    private void GiveUp(ContentHash transaction, string consequence)
+    {
+        if (_givenUp.Contains(transaction)) return;
+        if (_givenUp.Count < Capacity) _givenUp.Add(transaction);
+        warn($"the rollback of transaction {transaction} is not final, {consequence}");
+    }
+
+    private int[] OwnRollbacks(Settlement now, string author)
+    {
+        var state = now.State;
+        if (ReferenceEquals(_own.Open, state.Open) && _own.Author == author) return _own.Entries;
+        var own = state.Open.Keys.Where(entry => !now.IsFinal(entry)).OrderDescending().Where(entry => now.Space.Format.AuthorOf(entry) == author);
+        _own = (state.Open, author, [.. own.Take(ComparedRollbacks)]);
+        return _own.Entries;
+    }
+
+    // Without rules, only a concurrent seal overrides a dismissal.
+    private static bool DismissalHolds(ReplicatedSpace space, string author) => !space.Create.HasRules && (space.Create.SealAuthority ?? author) == author;
+
+    private static bool Repeats(ReplicatedSpace space, SpaceEntry.Transact repeat, int entry)
+    {
+        var lost = (SpaceEntry.Transact)space.Format.EntryAt(entry);
+        if (lost.Ops.Length != repeat.Ops.Length) return false;
+        return lost.Ops.Zip(repeat.Ops).All(pair => pair.First.Target.Id == pair.Second.Target.Id && Resemble(pair.First.Payload, pair.Second.Payload));
+
+        bool Resemble(Literal.Map one, Literal.Map other)
+        {
+            if (!space.Create.HasRules) return one.Equals(other);
+            if (one.Text("action") != other.Text("action")) return false;
+            // An app gives each new item, such as a receipt, a new key and a new time.
+            return one.Text("action") == "put" || RuledPayloads.KeyOf(one) == RuledPayloads.KeyOf(other);
+        }
+    }
+
+    private const int Capacity = 1000, ComparedRollbacks = 32;
+}
