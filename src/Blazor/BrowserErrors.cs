@@ -5,6 +5,9 @@ namespace Hhs.Blazor;
 /// <summary>Words the errors of a store in a browser. The scripts return an error as <c>NAME: MESSAGE</c>, because an exception loses its name.</summary>
 internal static class BrowserErrors
 {
+    /// <summary>Whether the unique index of turn-database.js has refused a commit, because another turn has claimed the store.</summary>
+    public static bool IsTakeover(string error) => error.StartsWith("ConstraintError", StringComparison.Ordinal);
+
     public static JournalException OfOpening(string folder, string error)
     {
         var fault = error.Split(':')[0] switch

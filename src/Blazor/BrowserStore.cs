@@ -32,7 +32,9 @@ internal sealed partial class BrowserStore : ITabStore
     public static async Task<ITabStore> OpenAsync(string folder, Action<string> warn)
     {
         var store = new BrowserStore(folder);
-        if (await Open(store._turn, folder, store.OnFailure).ConfigureAwait(false) is { } error) throw BrowserErrors.OfOpening(folder, error);
+        string? error = await Open(store._turn, folder, store.OnFailure).ConfigureAwait(false);
+        if (error is not null && BrowserErrors.IsTakeover(error)) throw new StoreTakenOverException();
+        if (error is not null) throw BrowserErrors.OfOpening(folder, error);
         try
         {
             store.ReadJournal();

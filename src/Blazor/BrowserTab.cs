@@ -20,6 +20,8 @@ internal sealed partial class BrowserTab(string folder, Action<string> warn) : I
 
     public VerifySignatures Verify => WebCrypto.VerifyAsync;
 
+    public bool WasCleared => _tab is not null && FollowsClearing();
+
     private JSObject Tab => _tab ?? throw new UnreachableException("the tab has not started");
 
     public async Task<bool> StartAsync(Action<TabEvent> report)
@@ -46,7 +48,9 @@ internal sealed partial class BrowserTab(string folder, Action<string> warn) : I
 
     public Task? YieldIfDue() => Stopwatch.GetElapsedTime(_resumedAt) < Slice ? null : YieldAsync();
 
-    public void ReloadAfterSignOut() => Reload();
+    public void ReloadAfterSignOut() => Reload(isCleared: false);
+
+    public void ReloadAfterClearing() => Reload(isCleared: true);
 
     public void Stop()
     {
@@ -75,7 +79,9 @@ internal sealed partial class BrowserTab(string folder, Action<string> warn) : I
 
     [JSImport("nextTask", ScriptModules.Tabs)] private static partial Task NextTask();
 
-    [JSImport("reloadAfterSignOut", ScriptModules.Tabs)] private static partial void Reload();
+    [JSImport("reload", ScriptModules.Tabs)] private static partial void Reload(bool isCleared);
+
+    [JSImport("wasCleared", ScriptModules.Tabs)] private static partial bool FollowsClearing();
 
     [JSImport("stop", ScriptModules.Tabs)] private static partial void Stop(JSObject tab);
 

@@ -11,6 +11,7 @@ public static class HhsPeerServiceCollectionExtensions
     /// <summary>Registers an <see cref="HhsPeer"/> that stores its data in the browser. All tabs with the same <see cref="HhsPeer.Folder"/> share it.</summary>
     /// <remarks>
     /// The peer is scoped, so that it can use Blazor's token provider. The components of a WebAssembly app share one scope.
+    /// Register your services that use the peer as scoped too, because a singleton would get a second peer.
     /// On a server, as during prerendering, resolving the peer throws <see cref="InvalidOperationException"/>.
     /// </remarks>
     /// <param name="services">The app's services.</param>
@@ -33,5 +34,6 @@ public static class HhsPeerServiceCollectionExtensions
 
     private const string NotInBrowser =
         "The HhsPeer of AddHhsPeer stores its data in the browser, but this code runs on the server (prerendering, InteractiveServer or InteractiveAuto). "
-        + "Give the component \"@rendermode @(new InteractiveWebAssemblyRenderMode(prerender: false))\".";
+        + "Give the component \"@rendermode @(new InteractiveWebAssemblyRenderMode(prerender: false))\". "
+        + "In a test, such as with bUnit, register a peer with a temporary folder instead: AddScoped(_ => new HhsPeer { Folder = folder }).";
 }

@@ -1,19 +1,24 @@
 // A sign-out in one tab reloads the others, which clears their memory. The app ends the user's login only afterwards.
 // So a reloaded tab that opened its store at once could download that user's data again. It waits for the user instead.
+// A tab that finds its store deleted reloads too. It waits only while it is hidden, because a frozen tab may have missed a sign-out.
 import { watchUse } from './use.js';
 
-const Key = 'hhs signed out';
+const Key = 'hhs signed out', Cleared = 'cleared';
+const beforeReload = readStateBeforeReload();
 
-export function reloadAfterSignOut() {
+export const wasCleared = beforeReload === Cleared;
+
+/** @param {boolean} isCleared Whether the store is gone, although no tab has reported a sign-out. */
+export function reload(isCleared) {
   try {
-    sessionStorage.setItem(Key, document.visibilityState);
+    sessionStorage.setItem(Key, isCleared ? Cleared : document.visibilityState);
   } finally {
     location.reload();
   }
 }
 
 /**
- * Resolves at once, unless this page follows `reloadAfterSignOut` and the user has not returned to it.
+ * Resolves at once, unless this page follows `reload` and the user has not returned to it.
  * @param {AbortSignal} signal Ends the wait.
  * @returns {Promise<void>}
  */
@@ -25,16 +30,15 @@ export function untilUserReturns(signal) {
 const returned = watchReturn();
 
 async function watchReturn() {
-  const before = readVisibilityBeforeReload();
-  if (before === null) return;
-  const hasBecomeVisible = before === 'hidden' && !document.hidden;
+  if (beforeReload === null) return;
+  const mustWait = document.hidden || beforeReload === 'visible';
   const ending = new AbortController();
-  if (!hasBecomeVisible) await new Promise(resolve => watchUse(() => resolve(undefined), ending.signal));
+  if (mustWait) await new Promise(resolve => watchUse(() => resolve(undefined), ending.signal));
   ending.abort();
   sessionStorage.removeItem(Key);
 }
 
-function readVisibilityBeforeReload() {
+function readStateBeforeReload() {
   try {
     return sessionStorage.getItem(Key);
   } catch {

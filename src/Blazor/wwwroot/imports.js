@@ -1,5 +1,5 @@
 // The functions that the package's C# code imports. ScriptModules.cs loads this module.
-import { reloadAfterSignOut } from './after-sign-out.js';
+import { reload, wasCleared } from './after-sign-out.js';
 import { cryptoCalls } from './noble.js';
 import { keepPaceWhenHidden, nextTask } from './scheduling.js';
 import { Tab } from './tab.js';
@@ -37,7 +37,8 @@ const tabCalls = {
   stop: tab => tab.stop(),
   isVisible: () => !document.hidden,
   nextTask,
-  reloadAfterSignOut,
+  reload,
+  wasCleared: () => wasCleared,
 };
 
 /** The imports of BrowserStore.cs. */

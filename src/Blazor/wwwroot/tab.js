@@ -5,6 +5,9 @@ import { watchUse } from './use.js';
 /** @type {Map<string, Tab>} The started peers of this page, by the names of their stores. */
 const started = new Map();
 
+const SecondPeer = 'another HhsPeer of this page uses it. A singleton service gets a peer of its own, so register such a service with AddScoped. '
+  + 'Otherwise dispose of the other peer, or choose another folder';
+
 /** The events, messages and lock of one peer. The names of the events are those of TabEvent.cs, and the peer makes all decisions. */
 export class Tab {
   #name;
@@ -29,7 +32,7 @@ export class Tab {
     if (signal.aborted) return;
     // Both peers would take each click as their own, and pull the store away from each other.
     if ((started.get(this.#name) ?? this) !== this) {
-      throw new DOMException('another HhsPeer of this page uses it: dispose of that one, or choose another folder', 'NoModificationAllowedError');
+      throw new DOMException(SecondPeer, 'NoModificationAllowedError');
     }
     started.set(this.#name, this);
     this.#onEvent = onEvent;

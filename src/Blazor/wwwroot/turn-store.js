@@ -7,6 +7,9 @@ import { isNamed, TurnDatabase } from './turn-database.js';
 /** @type {Set<string>} The stores whose next turn measures the free space first, so that it refuses what does not fit before the commit. */
 const crowded = new Set();
 
+/** The errors of a connection that the browser has closed, as it does when it deletes the site's data. A new connection works. */
+const InterruptionErrors = ['AbortError', 'InvalidStateError', 'TransactionInactiveError', 'UnknownError'];
+
 /** The files of a store in memory, from the moment at which this tab gets the store until it lets go. */
 export class TurnStore {
   #database;
@@ -31,7 +34,18 @@ export class TurnStore {
    * @param {string} name
    * @param {OnFailure} onFailure
    */
-  static async open(name, onFailure) {
+  static open(name, onFailure) {
+    return TurnStore.#openOnce(name, onFailure).catch(error => {
+      if (!InterruptionErrors.some(each => isNamed(error, each))) throw error;
+      return TurnStore.#openOnce(name, onFailure);
+    });
+  }
+
+  /**
+   * @param {string} name
+   * @param {OnFailure} onFailure
+   */
+  static async #openOnce(name, onFailure) {
     const leave = await announceConnection(name);
     /** @type {TurnDatabase | undefined} */
     let database;

@@ -1,5 +1,5 @@
 /**
- * Reports each sign that the user works in this tab: it becomes visible, or gets the focus, a click or a key.
+ * Reports each sign that the user works in this tab: it becomes visible, or gets the focus, a click, a key, a scroll or a dropped file.
  * @param {() => void} onUse
  * @param {AbortSignal} signal Ends the reports.
  */
@@ -9,5 +9,5 @@ export function watchUse(onUse, signal) {
   };
   document.addEventListener('visibilitychange', report, { signal });
   addEventListener('focus', report, { signal });   // of the window only, because an app may focus its elements by itself
-  for (const input of ['pointerdown', 'keydown']) addEventListener(input, report, { signal, capture: true, passive: true });
+  for (const input of ['pointerdown', 'keydown', 'wheel', 'drop']) addEventListener(input, report, { signal, capture: true, passive: true });
 }

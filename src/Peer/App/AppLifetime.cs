@@ -23,6 +23,9 @@ internal abstract class AppLifetime(HhsPeer app)
     /// <inheritdoc cref="HhsPeer.IsPaused"/>
     public virtual bool IsPaused => false;
 
+    /// <summary>Whether the page was reloaded because the browser had deleted its store.</summary>
+    public virtual bool WasCleared => false;
+
     /// <summary>Each call of the app that uses the result of <see cref="OpenAsync"/> must run in this scope.</summary>
     public virtual CallScope Scope => CallScope.Direct;
 

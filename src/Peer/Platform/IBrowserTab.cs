@@ -8,6 +8,9 @@ internal interface IBrowserTab
     /// <summary>Verifies signatures with the browser's own code.</summary>
     VerifySignatures Verify { get; }
 
+    /// <summary>Whether this page follows <see cref="ReloadAfterClearing"/>. It is known after the start.</summary>
+    bool WasCleared { get; }
+
     /// <summary>Begins to report events, never from within a call of this interface. After a failure, it may be called again.</summary>
     /// <returns>Whether the tab is visible.</returns>
     Task<bool> StartAsync(Action<TabEvent> report);
@@ -22,6 +25,7 @@ internal interface IBrowserTab
     void ReleaseLock();
 
     /// <summary>Loads the store. From then on, the commits of its former holders fail. After a failure, nothing stays open.</summary>
+    /// <exception cref="StoreTakenOverException">Another tab has opened the store meanwhile.</exception>
     Task<ITabStore> OpenStoreAsync();
 
     /// <summary>Lets the browser paint and handle input. Returns null if it has done so recently.</summary>
@@ -29,6 +33,9 @@ internal interface IBrowserTab
 
     /// <summary>Reloads the page after a sign-out in another tab. The new page opens no store until the user returns to it.</summary>
     void ReloadAfterSignOut();
+
+    /// <summary>Reloads the page after the browser has deleted its store. The new page goes on as soon as it is visible.</summary>
+    void ReloadAfterClearing();
 
     /// <summary>Stops reporting events, so that another peer can start.</summary>
     void Stop();

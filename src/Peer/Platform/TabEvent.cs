@@ -16,4 +16,8 @@ internal enum TabEvent
     /// <summary>The holder of the lock has answered, so it is not frozen.</summary>
     OtherHoldsStore,
     OtherSignedOut,
+    /// <summary>A paused window is visible, and asks the holder whether there are new entries.</summary>
+    OtherIsVisible,
+    /// <summary>The holder has new entries, and can spare the store.</summary>
+    OtherHasNews,
 }

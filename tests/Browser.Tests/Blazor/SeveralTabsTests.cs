@@ -102,6 +102,70 @@ public sealed class SeveralTabsTests(LabFixture lab) : IClassFixture<LabFixture>
         await _first.ShowsAsync("#rows", "secret");
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task Tabs_whose_components_read_on_each_pause_come_to_rest()
+    {
+        await _second.CallAsync("ShowReader");
+        await _second.ShowsAsync("#read", "0");
+        await _first.SwitchToAsync(from: _second);
+        await _first.CallAsync("ShowReader");
+        await _first.CallAsync("Put", Todos, "one");
+        await _first.ShowsAsync("#read", "1");
+
+        // Only a tab that does not want the store asks whether it is free.
+        await _second.RunAsync("""
+            const { request } = LockManager.prototype, probes = [];
+            LockManager.prototype.request = function (name, options, use) {
+              probes.push(options.ifAvailable === true);
+              return request.call(this, name, options, use);
+            };
+            await until(() => probes.length > 0);
+            same([document.hidden, probes[0], paused.textContent, read.textContent], [true, true, 'True', '0']);
+            """);
+
+        await _second.SwitchToAsync(from: _first);
+        await _second.ShowsAsync("#read", "1");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_call_succeeds_although_its_tab_stalls_while_it_opens_the_store_and_loses_it()
+    {
+        var breakpoint = await Breakpoint.SetAsync(_first.Page);
+        var stalled = _first.RunAsync("""
+            const { transaction } = IDBDatabase.prototype;
+            IDBDatabase.prototype.transaction = function (stores, mode, ...rest) {
+              if (mode !== 'readwrite') { IDBDatabase.prototype.transaction = transaction; debugger; }
+              return transaction.call(this, stores, mode, ...rest);
+            };
+            await addMany('a', 1);
+            """);
+        await breakpoint.Reached;
+        await _second.RunAsync("await addMany('b', 1);");
+
+        await breakpoint.ResumeAsync();
+
+        await stalled;
+        await _second.ShowsAsync("#rows", "a0,b0");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task After_the_browser_has_deleted_the_store_the_visible_tab_goes_on_as_a_new_device_without_a_click()
+    {
+        await _first.Page.CloseAsync();
+        string key = await _second.CallAsync<string>("Open");
+        var reloaded = _second.Page.WaitForNavigationAsync();
+
+        await _second.Page.Client.SendAsync("Storage.clearDataForOrigin", new { origin = $"{Server.Site.Address}", storageTypes = "indexeddb" });
+        await Server.Todos["a"].PutAsync("news", new("news"));
+
+        await reloaded;
+        await _second.WhenReadyAsync();
+        await _second.CallAsync("Show", Todos);
+        await _second.ShowsAsync("#rows", "news");
+        Assert.NotEqual(key, await _second.CallAsync<string>("Open"));
+        await _second.ReturnsAsync("the browser has deleted the data of this site", "Warnings");
+    }
+
     // A runtime that schedules its thread pool in another way would make hidden tabs slow again, and no other test would notice.
     [Fact(Timeout = Hang.Test)]
     public async Task A_hidden_tab_writes_without_timers_that_have_no_delay_because_browsers_throttle_them() => await _first.RunAsync("""

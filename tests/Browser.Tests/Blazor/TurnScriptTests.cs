@@ -51,6 +51,22 @@ public sealed class TurnScriptTests(LabFixture lab) : IClassFixture<LabFixture>,
         """);
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_store_opens_although_the_browser_closes_its_connection_at_any_step() => await RunAsync(await OpenAsync(), """
+        const { transaction } = IDBDatabase.prototype;
+        for (const step of [1, 2, 3]) {
+          let count = 0;
+          IDBDatabase.prototype.transaction = function (...all) {
+            if (++count === step) this.close();
+            return transaction.apply(this, all);
+          };
+          const store = await open();
+          append(store, 'a');
+          same([await store.committed(), text(store).length], [true, step]);
+          await store.close();
+        }
+        """);
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_tab_that_freezes_during_a_commit_blocks_no_other_tab_and_learns_that_its_write_is_stored()
     {
         var frozen = await OpenAsync();

@@ -71,6 +71,25 @@ public sealed class CommitTests : TabTest
         Assert.Equal(0, tab.Tab.Reloads);
     }
 
+    [Theory(Timeout = Hang.Test), InlineData("the first commit"), InlineData("the new key"), InlineData("a timeout")]
+    public async Task A_call_waits_for_the_next_turn_if_a_takeover_ends_the_opening_at(string step)
+    {
+        var slow = Open();
+        slow.Tab.OnLoaded = () =>
+        {
+            slow.Tab.OnLoaded = null;
+            Browser.Database.Owner = null;
+            if (step == "the new key") return;
+            if (step == "the first commit") throw new Peer.App.StoreTakenOverException();
+            slow.Tab.Raise(Peer.App.TabEvent.LockLost);
+            throw new JournalException(JournalFault.Locked, "IndexedDB does not answer");
+        };
+
+        await slow.Board.AddAsync(new Card("one"));
+
+        Assert.Equal((2, 1), (slow.Tab.Turns, await slow.Board.CountAsync()));
+    }
+
     [Fact(Timeout = Hang.Test)]
     public async Task A_store_that_cannot_be_opened_fails_the_call_and_releases_the_lock()
     {

@@ -32,13 +32,21 @@ internal sealed class FakeBrowser
         private Action<TabEvent>? _report;
         private volatile TaskCompletionSource? _frozen;
         private volatile bool _holdsEvents;
-        private int _reloads, _turns;
+        private int _reloads, _turns, _probes;
 
         public VerifySignatures Verify => EntryIntake.VerifyInParallelAsync;
+
+        public bool WasCleared { get; set; }
 
         public int Reloads => Volatile.Read(ref _reloads);
 
         public int Turns => Volatile.Read(ref _turns);
+
+        /// <summary>How often the tab has found the lock taken, without asking for it.</summary>
+        public int Probes => Volatile.Read(ref _probes);
+
+        /// <summary>Runs when the tab has loaded the store.</summary>
+        public Action? OnLoaded { get; set; }
 
         /// <summary>Called wherever a real browser could paint.</summary>
         public Action? OnYield { get; set; }
@@ -95,6 +103,7 @@ internal sealed class FakeBrowser
             {
                 if (mode == LockMode.IfAvailable && browser._holder is not null)
                 {
+                    Interlocked.Increment(ref _probes);
                     Raise(TabEvent.LockUnavailable);
                     return;
                 }
@@ -124,6 +133,7 @@ internal sealed class FakeBrowser
             await Task.Yield();
             Store = new(browser.Database, this);
             Interlocked.Increment(ref _turns);
+            OnLoaded?.Invoke();
             return Store;
         }
 
@@ -134,6 +144,12 @@ internal sealed class FakeBrowser
         }
 
         public void ReloadAfterSignOut() => Interlocked.Increment(ref _reloads);
+
+        public void ReloadAfterClearing()
+        {
+            WasCleared = true;
+            Interlocked.Increment(ref _reloads);
+        }
 
         public void Stop()
         {

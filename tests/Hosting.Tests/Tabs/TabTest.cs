@@ -21,11 +21,12 @@ public abstract class TabTest : IAsyncLifetime
     /// <summary>While it is false, the tabs cannot log in at the server.</summary>
     protected bool IsOnline { get; set; } = true;
 
-    /// <summary>No tab counts as frozen, and no call is interrupted, unless a test says so.</summary>
+    /// <summary>No tab counts as frozen or refreshes, and no call is interrupted or delayed, unless a test says so.</summary>
     private protected TurnTimings Timings { get; set; } = new()
     {
         Linger = TimeSpan.FromMilliseconds(10), AskInterval = TimeSpan.FromMilliseconds(10), ProbeInterval = TimeSpan.FromMilliseconds(20),
         StealAfter = Hang.Wait, RecallLimit = Hang.Wait, DelayMax = TimeSpan.FromSeconds(10),
+        ReadDelay = TimeSpan.Zero, RefreshInterval = TimeSpan.FromDays(1),
     };
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;

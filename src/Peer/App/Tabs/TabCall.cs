@@ -28,6 +28,9 @@ internal abstract class TabCall(CallKind kind)
 {
     public CallKind Kind => kind;
 
+    /// <summary>Whether the call waits for a turn without asking for it, because of <see cref="CallCauses.IsReaction"/>.</summary>
+    public bool IsReaction { get; init; }
+
     /// <summary>Runs the call, and gives the caller its result after the commit. Returns false if the call must run again in a later turn.</summary>
     public abstract Task<bool> TryRunAsync(TabTurn turn);
 

@@ -26,7 +26,7 @@ internal sealed class TabCallQueue(EventLoop loop, TurnTimings timings)
         queued.Node = _calls.AddLast(queued);
         queued.Cancellation = cancel.Register(() => loop.Post(() => FailIfWaiting(queued, new OperationCanceledException(cancel))));
         queued.Cancel = cancel;
-        SetDemanding(queued, call.Kind != CallKind.Passive);
+        SetDemanding(queued, call.Kind != CallKind.Passive && !call.IsReaction);
         if (_turn is not null) Start(queued, _turn);
     }
 

@@ -39,6 +39,8 @@ internal sealed class TabLifetime : AppLifetime, ITurnOwner
 
     public override bool IsPaused => _isPaused;
 
+    public override bool WasCleared => _tab.WasCleared;
+
     public override string? WhyNotOpen => _lastFailure ?? (_isPaused ? "another tab has the store, and syncs it" : null);
 
     public override RunningPeer? OpenInBackground()
@@ -100,10 +102,12 @@ internal sealed class TabLifetime : AppLifetime, ITurnOwner
         if (!hasKey && await turn.WhenCommittedAsync().ConfigureAwait(false) is { } failure)
         {
             await turn.EndAsync().ConfigureAwait(false);
+            if (failure.IsTakenOver) throw new StoreTakenOverException();
             throw new HhsException(new(RejectCode.NotStored, failure.Reason));
         }
         if (_key is null && turn.Journal.Quarantine.Count is > 0 and var missing)
             Warn($"the browser's store is damaged. Missing changes: at least {missing}. They will be fetched again from a peer that has them.");
+        if (_key is null && WasCleared) Warn("the browser has deleted the data of this site, and the page goes on as a new device with an empty store");
         (_key, _lastFailure) = (turn.Peer.Identity.PublicKey, null);
         return turn;
     }
@@ -120,10 +124,14 @@ internal sealed class TabLifetime : AppLifetime, ITurnOwner
     void ITurnOwner.OnPausedChanged(bool isPaused)
     {
         _isPaused = isPaused;
-        _warnings.Run(App.RaisePausedChanged);
+        _warnings.Run(() =>
+        {
+            _turns.Causes.MarkReaction();
+            App.RaisePausedChanged();
+        });
     }
 
-    void ITurnOwner.OnErasedElsewhere() => OnErasedElsewhere();
+    void ITurnOwner.OnErasedElsewhere() => OnStoreGone(_tab.ReloadAfterSignOut);
 
     protected override async Task<RunningPeer> BeginOpening(CancellationToken cancel)
     {
@@ -140,7 +148,7 @@ internal sealed class TabLifetime : AppLifetime, ITurnOwner
     {
         var stored = journal.TryGetSetting(StoreKeys.Identity, out var seed) ? SecretKey.FromSeed(seed.Span) : null;
         if (_key is null || _key.KeyId == stored?.KeyId) return stored is not null;
-        OnErasedElsewhere();
+        OnStoreGone(_tab.ReloadAfterClearing);
         throw new StoreErasedException();
     }
 
@@ -159,11 +167,11 @@ internal sealed class TabLifetime : AppLifetime, ITurnOwner
         _ = CloseAsync();
     }
 
-    private void OnErasedElsewhere()
+    private void OnStoreGone(Action reload)
     {
         if (_isErased) return;
         _isErased = true;
         _ = CloseAsync();
-        _tab.ReloadAfterSignOut();
+        reload();
     }
 }

@@ -56,9 +56,12 @@ internal sealed class TabObjectHost : IObjectHost, IPermissionsHost
         });
     }
 
-    public Task<T> AskAsync<T>(ContentHash id, object message, CancellationToken cancel = default) => message is ObjectProtocol.AwaitProgress
-        ? WaitAsync(CallKind.Passive, peer => peer.AskAsync<T>(id, message, cancel), cancel)
-        : _turns.RunAsync(CallKind.Request, attempt => attempt.Turn.Peer.AskAsync<T>(id, message, attempt.Writes, cancel), cancel);
+    public Task<T> AskAsync<T>(ContentHash id, object message, CancellationToken cancel = default)
+    {
+        if (message is ObjectProtocol.AwaitProgress) return WaitAsync(CallKind.Passive, peer => peer.AskAsync<T>(id, message, cancel), cancel);
+        if (message is ObjectProtocol.Apply or ObjectProtocol.ApplyAll) _turns.OnWrite();
+        return _turns.RunAsync(CallKind.Request, attempt => attempt.Turn.Peer.AskAsync<T>(id, message, attempt.Writes, cancel), cancel);
+    }
 
     public Task<ObjectProtocol.Status> WhenHereAsync(ContentHash id, CancellationToken cancel) =>
         WaitAsync(CallKind.Request, peer => peer.WhenHereAsync(id, cancel), cancel);

@@ -15,8 +15,18 @@ internal sealed class TabScope(TabTurns turns, TabObjectHost host) : CallScope
         return true;
     }, cancel);
 
-    public override Task<T> RunToEndAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancel) =>
-        turns.RunAsync(CallKind.Uninterruptible, attempt => call(attempt.Cancel), cancel);
+    public override Task<T> RunToEndAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancel)
+    {
+        // Such calls write, except for the previews that a component may render.
+        if (!turns.Causes.IsReaction) turns.OnWrite();
+        return turns.RunAsync(CallKind.Uninterruptible, attempt => call(attempt.Cancel), cancel);
+    }
+
+    public override void AnnounceWrite()
+    {
+        turns.Causes.MarkWrite();
+        turns.OnWrite();   // The write may first wait for an earlier call that is delayed.
+    }
 
     public override Task WhenActiveAsync(CancellationToken cancel) => turns.Current is null ? turns.NextAsync(CallKind.Passive, cancel) : Task.CompletedTask;
 

@@ -44,6 +44,8 @@ internal sealed class TabTurn(ITabStore store, Action beforeErasing) : ITabStore
         return () => untilEnd?.Invoke() != false;
     }
 
+    public long CountEntries() => Journal.Objects.Sum(stored => (long)stored.EntryCount);
+
     public void HoldFrames(bool isHeld)
     {
         if (isHeld) _heldFrames ??= new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -16,6 +16,7 @@ internal sealed class TabTurns : ITurnEffects
     private bool _isStarting, _isStarted, _isStopping, _hasClosedStore, _hadTurn, _isPaused;
     private IDisposable? _timer;
     private TimeSpan? _wakeAt;
+    private long? _announcedEntries;
 
     public TabTurns(IBrowserTab tab, ITurnOwner owner, TurnTimings timings)
     {
@@ -27,13 +28,23 @@ internal sealed class TabTurns : ITurnEffects
     /// <summary>The turn that takes calls; null if there is none.</summary>
     public TabTurn? Current => _current;
 
+    public CallCauses Causes { get; } = new();
+
+    /// <summary>Asks for the store without the delay of reads.</summary>
+    public void OnWrite()
+    {
+        Causes.EndReactions();
+        _loop.Post(_machine.OnWrite);
+    }
+
     /// <inheritdoc cref="IBrowserTab.YieldIfDue"/>
     public Task? YieldIfDue() => _tab.YieldIfDue();
 
     /// <summary>Runs work in a turn, and returns its result when all that it has written or read is committed.</summary>
     public Task<T> RunAsync<T>(CallKind kind, Func<CallAttempt, Task<T>> work, CancellationToken cancel)
     {
-        var call = new TabCall<T>(kind, work, cancel);
+        if (kind != CallKind.Passive && Causes.IsWrite) OnWrite();
+        var call = new TabCall<T>(kind, work, cancel) { IsReaction = Causes.IsReaction };
         if (!_loop.Post(() => Add(call, cancel))) call.Fail(_owner.ClosedError());
         return call.Result;
     }
@@ -101,9 +112,19 @@ internal sealed class TabTurns : ITurnEffects
     {
         if (_stopped.Task.IsCompleted) return;
         if (happened == TabEvent.OtherSignedOut) OnOtherSignedOut();
+        else if (happened == TabEvent.OtherIsVisible) AnnounceNews();
         else if (happened == TabEvent.Online) _current?.Peer.DialNow();
         else if (happened == TabEvent.LockUnavailable && _machine.Phase != TurnPhase.Probing) OnOpenFailed(new JournalException(JournalFault.Locked, NoLock));
         else _machine.OnEvent(happened, _loop.Now);
+    }
+
+    private void AnnounceNews()
+    {
+        if (_current is not { IsOver: false } turn || !_machine.CanSpareStore(_loop.Now)) return;
+        long entries = turn.CountEntries();
+        if (entries == _announcedEntries) return;
+        _announcedEntries = entries;
+        _tab.Broadcast(TabEvent.OtherHasNews);
     }
 
     // The lock may be granted next, and opening would create a new store.
@@ -134,6 +155,12 @@ internal sealed class TabTurns : ITurnEffects
 
     private void OnOpenFailed(Exception failure)
     {
+        // A tab that has stalled can get any error, such as a timeout. The next turn repeats an error that has another cause.
+        if (failure is StoreTakenOverException || _machine.IsOpeningInVain)
+        {
+            _machine.OnOpeningTakenOver(_loop.Now);
+            return;
+        }
         _owner.OnOpenFailed(failure);
         _machine.OnOpenFailed(_loop.Now);
         _calls.FailActive(failure);
@@ -142,6 +169,8 @@ internal sealed class TabTurns : ITurnEffects
     private void OnOpened(TabTurn turn)
     {
         (_current, _hadTurn) = (turn, true);
+        _announcedEntries ??= turn.CountEntries();
+        Causes.EndReactions();
         _machine.OnOpened(_loop.Now);
         _owner.OnTurnStarted(turn);
         _calls.SetTurn(turn);

@@ -4,20 +4,30 @@ namespace Hhs.Peer.App;
 /// <remarks>
 /// <para>The inputs are the browser's events, the app's calls, and the results of opening and closing. <see cref="Advance"/> must follow each.</para>
 /// <para>
-/// A call takes the store, and so does the tab that the user has used last. Any other tab takes it only if it is free, so that syncing goes on.
+/// A write takes the store, and so does the tab that the user has used last. Reads of other tabs take it as <see cref="ReadBackOff"/> allows.
+/// A visible window takes it to show new entries. Any other tab takes it only if it is free, so that syncing goes on.
 /// A holder that does not answer is frozen, and loses the lock. That is safe even if the holder was only slow, because the store refuses its later commits.
 /// </para>
 /// </remarks>
 internal sealed class TurnMachine(ITurnEffects effects, TurnTimings timings)
 {
+    private readonly ReadBackOff _reads = new(timings);
     private CallDemand _calls;
     private bool _isUsed;        // The user has used no other tab since this one.
-    private bool _mustCatchUp;   // The user has come to this tab since its last turn.
-    private bool _mustClose, _hasFailed, _isStopping;
-    private TimeSpan _phaseStart, _lastCall, _lastAsk, _silence, _retryDelay;
+    private bool _mustCatchUp;   // The user has come to this tab since its last turn, or can see that it lacks entries.
+    private bool _mustWrite;     // A write waits for the next turn.
+    private bool _isVisible, _hadTurn, _mustClose, _hasFailed, _isStopping;
+    private TimeSpan _phaseStart, _turnStart, _lastCall, _lastAsk, _lastUse, _silence, _retryDelay, _refreshDue;
+    private bool _isRefreshing;
     private TimeSpan _stealAfter = timings.StealAfter;
 
     public TurnPhase Phase { get; private set; }
+
+    /// <summary>Whether another tab has stolen the lock while this tab is opening the store.</summary>
+    public bool IsOpeningInVain => Phase == TurnPhase.Opening && _mustClose;
+
+    /// <summary>Whether another window can have a turn without interrupting a call or the user's typing.</summary>
+    public bool CanSpareStore(TimeSpan now) => Phase == TurnPhase.Holding && !_calls.IsRunning && now >= _lastUse + timings.InputPause;
 
     public void OnEvent(TabEvent happened, TimeSpan now)
     {
@@ -25,10 +35,15 @@ internal sealed class TurnMachine(ITurnEffects effects, TurnTimings timings)
         {
             case TabEvent.Used:
                 if (!_isUsed) effects.Broadcast(TabEvent.OtherUsed);
-                (_isUsed, _mustCatchUp) = (true, Phase is not (TurnPhase.Holding or TurnPhase.Recalled));
+                (_isUsed, _mustCatchUp) = (true, !IsOpen);
+                (_isVisible, _isRefreshing, _lastUse) = (true, false, now);
+                _reads.Reset();
                 break;
             case TabEvent.Hidden:
-                (_isUsed, _mustCatchUp) = (false, false);
+                (_isVisible, _isUsed, _mustCatchUp) = (false, false, false);
+                break;
+            case TabEvent.OtherHasNews when _isVisible && !IsOpen:
+                (_mustCatchUp, _isRefreshing) = (true, true);
                 break;
             case TabEvent.OtherUsed:
                 _isUsed = false;
@@ -41,11 +56,12 @@ internal sealed class TurnMachine(ITurnEffects effects, TurnTimings timings)
                 _silence = TimeSpan.Zero;
                 break;
             case TabEvent.LockGranted when !_isStopping && Phase is TurnPhase.Probing or TurnPhase.Requesting or TurnPhase.Stealing:
-                (_mustClose, _hasFailed) = (false, false);
+                (_mustClose, _hasFailed, _turnStart) = (false, false, now);
                 Enter(TurnPhase.Opening, now);
                 effects.OpenStore();
                 break;
             case TabEvent.LockUnavailable when Phase == TurnPhase.Probing:
+                if (_isVisible && now >= _refreshDue) effects.Broadcast(TabEvent.OtherIsVisible);
                 Pause(now);
                 break;
             case TabEvent.LockLost when HasLock:
@@ -62,9 +78,15 @@ internal sealed class TurnMachine(ITurnEffects effects, TurnTimings timings)
         _calls = calls;
     }
 
+    public void OnWrite()
+    {
+        _mustWrite = !IsOpen;
+        _reads.Reset();
+    }
+
     public void OnOpened(TimeSpan now)
     {
-        (_mustCatchUp, _lastCall) = (false, now);
+        (_mustCatchUp, _mustWrite, _hadTurn, _lastCall) = (false, false, true, now);
         Enter(TurnPhase.Holding, now);
     }
 
@@ -73,7 +95,13 @@ internal sealed class TurnMachine(ITurnEffects effects, TurnTimings timings)
 
     public void OnOpenFailed(TimeSpan now)
     {
-        _hasFailed = true;
+        (_hasFailed, _mustWrite) = (true, false);
+        OnClosed(now);
+    }
+
+    public void OnOpeningTakenOver(TimeSpan now)
+    {
+        _mustClose = true;
         OnClosed(now);
     }
 
@@ -82,6 +110,10 @@ internal sealed class TurnMachine(ITurnEffects effects, TurnTimings timings)
         // A full store usually stays full, and each attempt loads all of it.
         _retryDelay = _hasFailed ? Min(2 * _retryDelay + timings.ProbeInterval, timings.DelayMax) : TimeSpan.Zero;
         if (!_mustClose) _stealAfter = timings.StealAfter;
+        _reads.OnTurnEnded(isComplete: !_mustClose && !_hasFailed, now);
+        _refreshDue = now + timings.RefreshInterval;
+        if (_isRefreshing) _refreshDue += Min(RefreshPauseFactor * (now - _turnStart), timings.DelayMax);
+        _isRefreshing = false;
         Pause(now);
     }
 
@@ -98,19 +130,24 @@ internal sealed class TurnMachine(ITurnEffects effects, TurnTimings timings)
         _ => null,
     };
 
+    private bool IsOpen => Phase is TurnPhase.Holding or TurnPhase.Recalled;
+
     private bool HasLock => Phase is TurnPhase.Opening or TurnPhase.Holding or TurnPhase.Recalled or TurnPhase.Closing;
 
     private TimeSpan? RequestIfDue(TimeSpan now)
     {
-        bool isWanted = _calls.IsWaiting || _isUsed || _mustCatchUp;
+        bool isCalled = _calls.IsWaiting && now >= _reads.Due;
+        bool isNeeded = _isUsed || _mustCatchUp || _mustWrite;
+        bool isWanted = isCalled || isNeeded;
         var due = _phaseStart + _retryDelay + (isWanted ? TimeSpan.Zero : timings.ProbeInterval);
-        if (now < due && !_calls.IsWaiting) return due;
+        if (now < due && !isCalled) return due;
         if (!isWanted)
         {
             Enter(TurnPhase.Probing, now);
             effects.RequestLock(LockMode.IfAvailable);
             return null;
         }
+        if (!isNeeded && _hadTurn) _reads.OnRequestedForReads();
         Enter(TurnPhase.Requesting, now);
         effects.RequestLock(LockMode.Wait);
         _silence = TimeSpan.Zero;
@@ -167,6 +204,9 @@ internal sealed class TurnMachine(ITurnEffects effects, TurnTimings timings)
     private void Enter(TurnPhase phase, TimeSpan now) => (Phase, _phaseStart) = (phase, now);
 
     private static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
+
+    // Both windows load the store for a refresh, so a large store is refreshed less often.
+    private const int RefreshPauseFactor = 4;
 }
 
 /// <summary>The actions that <see cref="TurnMachine"/> asks for. Their results come back as later inputs.</summary>

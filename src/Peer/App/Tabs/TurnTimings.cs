@@ -16,6 +16,17 @@ internal sealed record TurnTimings
 
     public TimeSpan ProbeInterval { get; init; } = TimeSpan.FromSeconds(2);
 
+    /// <summary>The first delay of <see cref="ReadBackOff"/>.</summary>
+    public TimeSpan ReadDelay { get; init; } = TimeSpan.FromMinutes(1);
+
+    public TimeSpan ReadDelayMax { get; init; } = TimeSpan.FromMinutes(15);
+
+    /// <summary>The shortest pause of a visible window before it takes a turn to show new entries.</summary>
+    public TimeSpan RefreshInterval { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The time after the user's last input in which the holder invites no other window to refresh.</summary>
+    public TimeSpan InputPause { get; init; } = TimeSpan.FromSeconds(2);
+
     /// <summary>The limit of each delay that grows after failures.</summary>
     public TimeSpan DelayMax { get; init; } = TimeSpan.FromMinutes(1);
 }

@@ -84,6 +84,8 @@ internal sealed class SimulatedTabs
 
         public int Turns { get; private set; }
 
+        public bool IsReading { get; private set; }
+
         /// <summary>Whether the browser runs this tab's timers only once a second.</summary>
         public bool IsThrottled { get; set; }
 
@@ -92,8 +94,10 @@ internal sealed class SimulatedTabs
         public void Write(int count)
         {
             Writes += count;
-            _tabs.After(TimeSpan.Zero, this, () => { });
+            _tabs.After(TimeSpan.Zero, this, _machine.OnWrite);
         }
+
+        public void Read() => _tabs.After(TimeSpan.Zero, this, () => IsReading = true);
 
         public void Freeze(TimeSpan duration) => _frozenUntil = _tabs.Now + duration;
 
@@ -108,7 +112,8 @@ internal sealed class SimulatedTabs
             }
             work();
             if (HasStore && Writes > 0 && !_isRunning) StartWrite();
-            _machine.OnCalls(new(Writes > 0 && !_isRunning, _isRunning, MustFinish: false), _tabs.Now);
+            if (HasStore) IsReading = false;
+            _machine.OnCalls(new(IsReading || (Writes > 0 && !_isRunning), _isRunning, MustFinish: false), _tabs.Now);
             var wakeAt = _machine.Advance(_tabs.Now);
             if (wakeAt is { } due && wakeAt != _wakeAt) _tabs.After(IsThrottled ? Max(due - _tabs.Now, Second) : due - _tabs.Now, this, () => _wakeAt = null);
             _wakeAt = wakeAt;
@@ -173,6 +178,7 @@ internal sealed class SimulatedTabs
         private void StartWrite()
         {
             _isRunning = true;
+            _machine.OnWrite();
             _tabs.After(WriteTime, this, () =>
             {
                 _isRunning = false;

@@ -89,6 +89,50 @@ public sealed class TurnMachineTests
         Assert.True(tabs.RunUntil(() => tabs.All.All(tab => tab.Writes == 0), FromMinutes(3)));
     }
 
+    [Theory, InlineData(TabEvent.Used), InlineData(TabEvent.Hidden)]
+    internal void A_hidden_tab_that_polls_takes_the_store_less_and_less_often(TabEvent otherTab)
+    {
+        var tabs = new SimulatedTabs(2, seed: 1);
+        tabs.All[0].Raise(otherTab);
+
+        Poll(tabs, FromHours(1));
+
+        Assert.InRange(tabs.All[1].Turns, 6, 10);
+    }
+
+    [Theory, InlineData("a write"), InlineData("the user"), InlineData("a free store")]
+    public void A_delayed_read_runs_at_once_after(string cause)
+    {
+        var tabs = new SimulatedTabs(2, seed: 1);
+        var (used, hidden) = (tabs.All[0], tabs.All[1]);
+        used.Raise(TabEvent.Used);
+        Poll(tabs, FromSeconds(20));
+        Assert.False(tabs.RunUntil(() => !hidden.IsReading, FromSeconds(10)));
+
+        if (cause == "a write") hidden.Write(1);
+        else if (cause == "the user") hidden.Raise(TabEvent.Used);
+        else used.Stop();
+
+        Assert.True(tabs.RunUntil(() => !hidden.IsReading, FromSeconds(3)));
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void Only_a_visible_window_takes_a_turn_for_new_entries(bool isVisible)
+    {
+        var tabs = new SimulatedTabs(2, seed: 1);
+        var (beside, used) = (tabs.All[0], tabs.All[1]);
+        beside.Raise(TabEvent.Used);
+        tabs.Run(FromSeconds(5));
+        if (!isVisible) beside.Raise(TabEvent.Hidden);
+        used.Raise(TabEvent.Used);
+        tabs.Run(FromMinutes(1));
+
+        beside.Raise(TabEvent.OtherHasNews);
+        tabs.Run(FromMinutes(1));
+
+        Assert.Equal((isVisible ? 2 : 1, TurnPhase.Holding), (beside.Turns, used.Phase));
+    }
+
     [Fact]
     public void A_store_that_keeps_failing_is_opened_less_and_less_often()
     {
@@ -98,5 +142,13 @@ public sealed class TurnMachineTests
         tabs.Run(FromMinutes(10));
 
         Assert.InRange(tabs.Turns, 10, 15);
+    }
+
+    private static void Poll(SimulatedTabs tabs, TimeSpan duration)
+    {
+        for (var end = tabs.Now + duration; tabs.Now < end; tabs.Run(FromSeconds(2)))
+        {
+            foreach (var tab in tabs.All) tab.Read();
+        }
     }
 }
