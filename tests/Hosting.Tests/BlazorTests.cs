@@ -1,12 +1,13 @@
 using Hhs.Actors.Collections;
 using Hhs.Hosting.Tests.Samples;
+using Hhs.Peer;
 using Microsoft.AspNetCore.Components.Web;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting.Tests;
 
-/// <summary>The component of docs/platforms/blazor.md. Its renderer has Blazor Server's synchronization context, and refuses to render outside it.</summary>
+/// <summary>The components of docs/platforms/blazor.md. The renderer has Blazor Server's synchronization context, and refuses to render outside it.</summary>
 public sealed class BlazorTests
 {
     [Fact(Timeout = Hang.Test)]
@@ -32,5 +33,24 @@ public sealed class BlazorTests
             Task ShowsAsync(string html) => Eventually.Holds(async () => await HtmlAsync() == html, html);
         }
         await host.StopAsync();
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_forum_offers_to_create_a_missing_space_and_follows_a_stored_one()
+    {
+        using var folder = new DataFolder();
+        await using var services = new ServiceCollection().AddLogging().AddScoped(_ => new HhsPeer { Folder = folder.Path }).BuildServiceProvider();
+        await using var renderer = new HtmlRenderer(services, services.GetRequiredService<ILoggerFactory>());
+        var component = await renderer.Dispatcher.InvokeAsync(() => renderer.RenderComponentAsync<Forum>());
+        Assert.Contains("Create a forum", await HtmlAsync(), StringComparison.Ordinal);
+
+        const string Rules = """{ "maps": { "Posts": { "fields": { "by": "string", "text": "string" }, "add": {} } } }""";
+        var town = await services.GetRequiredService<HhsPeer>().RuledSpaceAsync<Forum.Town>("town", Rules);
+        component = await renderer.Dispatcher.InvokeAsync(() => renderer.RenderComponentAsync<Forum>());
+        await town.Map(t => t.Posts).AddAsync(new(await town.AuthorAsync(), "hello"));
+
+        await Eventually.Holds(async () => (await HtmlAsync()).Contains("<p>hello</p>", StringComparison.Ordinal), "the post shows");
+
+        Task<string> HtmlAsync() => renderer.Dispatcher.InvokeAsync(() => component.ToHtmlString());
     }
 }
