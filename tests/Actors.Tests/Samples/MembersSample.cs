@@ -36,7 +36,7 @@ public sealed class MembersSample
         await shared.JoinAsync(invitation);                     // returns when Bob is a member
         Assert.Equal("bread", (await shared.GetAsync("first"))?.Text);
 
-        var group = (await notes.RecordAsync()).Object;
+        var group = await notes.ObjectAsync();
         var bobsId = await bob.Devices.PersonIdAsync();         // the Person of Bob's entry in MembersAsync()
         await Eventually.Holds(async () => (await group.MembersAsync()).Count == 2, "Ann has heard of Bob");
         await group.SetMemberRightAsync(bobsId, MemberRight.Manage);

@@ -25,7 +25,7 @@ public sealed class PermissionsSample
 
         var bobsTodos = bob.Map<Todo>("todos");
         await bobsTodos.JoinAsync(invitation);
-        await (await bobsTodos.RecordAsync()).Object.WhenSyncedAsync();
+        await bobsTodos.WhenSyncedAsync();
 
         var bobsTeam = await bobsTodos.CapabilitiesAsync();
         await bobsTeam.GrantNowAsync(eve.PublicKey, "write");

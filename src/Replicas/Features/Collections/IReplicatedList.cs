@@ -15,6 +15,13 @@ public interface IReplicatedList<T> where T : notnull
     /// <summary>The same items as a map by key. Use it to read a single item, to run queries, or to resolve conflicts.</summary>
     IReplicatedMap<T> Items { get; }
 
+    /// <summary>Returns the object that stores the list. It has the id, the status and the history, and the people who share a private list.</summary>
+    Task<ObjectHandle> ObjectAsync(CancellationToken cancel = default) => Items.ObjectAsync(cancel);
+
+    /// <inheritdoc cref="ObjectHandle.WhenSyncedAsync"/>
+    async Task WhenSyncedAsync(CancellationToken cancel = default) =>
+        await (await ObjectAsync(cancel).ConfigureAwait(false)).WhenSyncedAsync(cancel).ConfigureAwait(false);
+
     /// <summary>Returns the permissions that protect the list, for granting and revoking. It waits until they have arrived.</summary>
     /// <exception cref="HhsException">The list was created without permissions.</exception>
     Task<CapabilitiesHandle> CapabilitiesAsync(CancellationToken cancel = default) => Items.CapabilitiesAsync(cancel);

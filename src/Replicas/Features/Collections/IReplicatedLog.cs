@@ -79,6 +79,13 @@ public interface IReplicatedLog<T> where T : notnull
     /// <summary>Returns the handle of the underlying log object, which has its id, entries and status.</summary>
     Task<LogHandle> LogAsync(CancellationToken cancel = default);
 
+    /// <summary>Returns the object that stores the log. It has the id, the status and the history, and the people who share a private log.</summary>
+    async Task<ObjectHandle> ObjectAsync(CancellationToken cancel = default) => (await LogAsync(cancel).ConfigureAwait(false)).Object;
+
+    /// <inheritdoc cref="ObjectHandle.WhenSyncedAsync"/>
+    async Task WhenSyncedAsync(CancellationToken cancel = default) =>
+        await (await ObjectAsync(cancel).ConfigureAwait(false)).WhenSyncedAsync(cancel).ConfigureAwait(false);
+
     /// <summary>Returns the permissions that protect the log, for granting and revoking. It waits until they have arrived.</summary>
     /// <exception cref="HhsException">The log was created without permissions.</exception>
     async Task<CapabilitiesHandle> CapabilitiesAsync(CancellationToken cancel = default) =>

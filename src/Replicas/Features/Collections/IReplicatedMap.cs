@@ -185,6 +185,13 @@ public interface IReplicatedMap<T> where T : notnull
     /// <summary>Returns the handle of the record that stores the map, which has its id, log and status.</summary>
     Task<RecordHandle> RecordAsync(CancellationToken cancel = default);
 
+    /// <summary>Returns the object that stores the map. It has the id, the status and the history, and the people who share a private map.</summary>
+    async Task<ObjectHandle> ObjectAsync(CancellationToken cancel = default) => (await RecordAsync(cancel).ConfigureAwait(false)).Object;
+
+    /// <inheritdoc cref="ObjectHandle.WhenSyncedAsync"/>
+    async Task WhenSyncedAsync(CancellationToken cancel = default) =>
+        await (await ObjectAsync(cancel).ConfigureAwait(false)).WhenSyncedAsync(cancel).ConfigureAwait(false);
+
     /// <summary>Returns the permissions that protect the map, for granting and revoking. It waits until they have arrived.</summary>
     /// <exception cref="HhsException">The map was created without permissions.</exception>
     async Task<CapabilitiesHandle> CapabilitiesAsync(CancellationToken cancel = default) =>

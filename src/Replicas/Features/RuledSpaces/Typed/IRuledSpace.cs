@@ -11,7 +11,7 @@ namespace Hhs.Actors.Collections;
 /// A change that breaks a rule only after concurrent changes have arrived is rolled back, and appears in the review.
 /// </para>
 /// <para>
-/// To list and remove members, use the <c>Object</c> of <see cref="IReplicatedSpace{T}.SpaceAsync"/>.
+/// To list and remove people, use <see cref="IReplicatedSpace{T}.ObjectAsync"/>.
 /// Until a joined space and its key have arrived, streams wait, and other calls throw an <see cref="HhsException"/> that says what is missing.
 /// Source: docs/reference/rules.md.
 /// </para>

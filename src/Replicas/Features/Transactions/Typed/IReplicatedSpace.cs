@@ -29,7 +29,8 @@ public interface IReplicatedSpace<T> where T : class
     /// <summary>Applies a transaction with <see cref="OnConflict.Review"/>, and returns the outcome once the transaction is durable.</summary>
     Task<TransactionOutcome> TransactAsync(Action<T, Transaction> build, CancellationToken cancel) => TransactAsync(build, OnConflict.Review, cancel);
 
-    /// <summary>Returns the current members, for use with the handle from <see cref="SpaceAsync"/>.</summary>
+    /// <summary>Returns the space's maps and other objects, for use with the handle from <see cref="SpaceAsync"/>.</summary>
+    /// <remarks>To list people, call <see cref="ObjectHandle.MembersAsync"/> on the result of <see cref="ObjectAsync"/>.</remarks>
     Task<T> MembersAsync(CancellationToken cancel = default);
 
     /// <summary>Reads all members at one version: <c>(shop, now) => (now.ItemOf(shop.Articles, "pen"), now.ValueOf(shop.Stock, "pen"))</c>.</summary>
@@ -66,8 +67,11 @@ public interface IReplicatedSpace<T> where T : class
     /// </remarks>
     IAsyncEnumerable<IReadOnlyList<LostTransaction<T>>> WatchReviewAsync(CancellationToken cancel = default);
 
-    /// <summary>Creates an invitation for another node's <see cref="JoinAsync"/>. Anyone who has the invitation can read.</summary>
-    /// <remarks>Without permissions, that person can also write.</remarks>
+    /// <summary>Creates an invitation for another node's <see cref="JoinAsync"/>. It gives no access to a space with rules.</summary>
+    /// <remarks>
+    /// To let somebody into a space with rules, pass a right: <c>InviteAsync(MemberRight.Write)</c>.
+    /// In any other space, anyone who has the invitation can read. Without permissions, that person can also write.
+    /// </remarks>
     /// <exception cref="HhsException">No guest could reach the space by the invitation.</exception>
     Task<string> InviteAsync(CancellationToken cancel = default);
 
@@ -84,6 +88,13 @@ public interface IReplicatedSpace<T> where T : class
     /// Returns the untyped handle of the space. Use it to get the id and status, to watch changes, to explain rollbacks, and to make transactions final.
     /// </summary>
     Task<SpaceHandle> SpaceAsync(CancellationToken cancel = default);
+
+    /// <summary>Returns the object that stores the space. It has the id, the status and the history, and the people who share a private space.</summary>
+    async Task<ObjectHandle> ObjectAsync(CancellationToken cancel = default) => (await SpaceAsync(cancel).ConfigureAwait(false)).Object;
+
+    /// <inheritdoc cref="ObjectHandle.WhenSyncedAsync"/>
+    async Task WhenSyncedAsync(CancellationToken cancel = default) =>
+        await (await ObjectAsync(cancel).ConfigureAwait(false)).WhenSyncedAsync(cancel).ConfigureAwait(false);
 
     /// <summary>Returns the permissions that protect the space, for granting and revoking. It waits until they have arrived.</summary>
     /// <exception cref="HhsException">The space was created without permissions.</exception>
