@@ -478,6 +478,8 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
 
     string IPersonHost.DeviceName => OperatingSystem.IsBrowser() ? "browser" : Environment.MachineName;
 
+    IEnumerable<string> IDeviceHost.ConnectionErrors => Peers.Where(peer => !peer.IsConnected).Select(peer => peer.Trouble).OfType<string>();
+
     TimeSpan IPersonHost.PeerTimeout => ObjectSearchTimeout;
 
     async Task<bool> IPersonHost.HasPeersAsync() =>

@@ -15,7 +15,23 @@ internal sealed class AppObjects(HhsPeer app) : INamedObjects
     public async Task<NameBinding> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
     {
         var peer = await app.Lifetime.OpenForUserAsync(cancel);
-        return await peer.Device.OpenAsync(name, create, isPrivate, cancel).ConfigureAwait(false);
+        return await peer.Device.OpenAsync(name, CreateAndWarn, isPrivate, cancel).ConfigureAwait(false);
+
+        Literal.Map CreateAndWarn(string seed)
+        {
+            if (!isPrivate && app is { Server: not null, Peers.Count: 0, Via.Count: 0 })
+            {
+                ((IObjectHost)peer).Warn($"'{name}' stays on this device, because this call does not use your Server. "
+                    + "To open the server's data, use Map, List, Log, TextAsync or ServerSpaceAsync");
+            }
+            return create(seed);
+        }
+    }
+
+    public async Task<NameBinding> OpenRuledAsync(string name, Literal.Map? create, IReadOnlyCollection<string> ownerCards, CancellationToken cancel)
+    {
+        var peer = await app.Lifetime.OpenForUserAsync(cancel);
+        return await peer.Device.OpenRuledAsync(name, create, ownerCards, cancel).ConfigureAwait(false);
     }
 
     public async Task<ObjectHandle> JoinAsync(ObjectInvitation invitation, string? name, string? part, CancellationToken cancel)

@@ -254,6 +254,26 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
         await new TypedRuledSpace<T>(name, rules, Objects, await ShapeAsync<T>(null).ConfigureAwait(false))
             .OpenedAsync(cancel).ConfigureAwait(false);
 
+    /// <summary>Opens a space with rules, or creates it with further owners. Each owner can appoint a sealer.</summary>
+    /// <remarks>The other owners join by an invitation. Owners cannot change later: a space in use keeps its own, with a warning if one is missing.</remarks>
+    /// <typeparam name="T">The class that declares the maps: see <see cref="IRuledSpace{T}"/>.</typeparam>
+    /// <param name="name">The local name of the space.</param>
+    /// <param name="rules">The rules of a new space.</param>
+    /// <param name="ownerCards">The results of <see cref="UserDevices.OwnerCardAsync"/> on the devices of up to seven other people.</param>
+    /// <param name="types">The source-generated JSON metadata of the item types, such as <c>AppJson.Default</c>.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The rules have a mistake, a class does not fit them, a card is invalid, or there are too many owners.</exception>
+    [OverloadResolutionPriority(-1)]
+    public Task<IRuledSpace<T>> RuledSpaceAsync<[DynamicallyAccessedMembers(RuledShape.Constructors)] T>(
+        string name, string rules, IReadOnlyCollection<string> ownerCards, JsonSerializerContext types, CancellationToken cancel = default)
+        where T : class => FoundAsync<T>(name, rules, ownerCards, ArgumentChecks.NotNull(types), cancel);
+
+    /// <summary>Opens a space with rules, or creates it with further owners. It serializes the items by reflection.</summary>
+    /// <inheritdoc cref="RuledSpaceAsync{T}(string, string, IReadOnlyCollection{string}, JsonSerializerContext, CancellationToken)"/>
+    [OverloadResolutionPriority(-1), RequiresUnreferencedCode(NeedsReflection), RequiresDynamicCode(NeedsReflection)]
+    public Task<IRuledSpace<T>> RuledSpaceAsync<T>(string name, string rules, IReadOnlyCollection<string> ownerCards, CancellationToken cancel = default)
+        where T : class => FoundAsync<T>(name, rules, ownerCards, null, cancel);
+
     /// <summary>Joins a space with rules by an invitation, and gives it a name. Repeating the call changes nothing.</summary>
     /// <remarks>If no peer can be reached, the call returns with a warning, and the join continues in the background, also after a restart.</remarks>
     /// <typeparam name="T">The class that declares the maps: see <see cref="IRuledSpace{T}"/>.</typeparam>
@@ -492,7 +512,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     public Task<ObjectHandle> FollowAsync(ContentHash id, CancellationToken cancel = default) => Lifetime.Scope.RunAsync(
         async stop => Lifetime.Scope.ForApp(await (await Lifetime.OpenForUserAsync(stop)).FollowAsync(id).ConfigureAwait(false)), cancel);
 
-    // The following methods sync on demand, report the sync state, and sign out at the server.
+    // The following methods sync on demand, report the sync state, and sign out.
 
     /// <summary>Reconnects, and waits until all changes are sent and received. Call it when the app resumes, or in a background job.</summary>
     /// <returns>
@@ -570,10 +590,10 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// <param name="lose">Whether to discard data that may exist only on this device.</param>
     /// <exception cref="HhsException">
     /// <paramref name="lose"/> is false, and writes or files are unsaved, rejected writes are not dismissed, or an object exists only on this device.
+    /// Without a <see cref="Server"/>, also if the user still has to write down the recovery phrase: see <see cref="UserDevices.ForgetWordsAsync"/>.
     /// </exception>
     public async Task SignOutAsync(bool lose = false)
     {
-        if (Server is null) throw new InvalidOperationException("only a peer with a Server has a user who can sign out");
         RunningPeer? running = null;
         Task signingOut = Lifetime.Scope.RunToEndAsync(BeginAsync, CancellationToken.None);
         await signingOut.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -585,9 +605,10 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
         async Task<bool> BeginAsync(CancellationToken stop)
         {
             running = await Lifetime.OpenAsync(stop);
-            running.Guard!.ExemptCurrentTask();
+            running.Guard?.ExemptCurrentTask();
             if (!lose) await Lifetime.ConfirmStoreAsync(running.Peer).ConfigureAwait(false);
-            await running.Peer.Login.SignOutAsync(lose).ConfigureAwait(false);
+            if (Server is null) await new LocalSignOut(running.Peer).RunAsync(lose).ConfigureAwait(false);
+            else await running.Peer.Login.SignOutAsync(lose).ConfigureAwait(false);
             return true;
         }
     }
@@ -624,6 +645,17 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     {
         if (OperatingSystem.IsBrowser()) await Task.Yield();
         return new(typeof(T), types);
+    }
+
+    private async Task<IRuledSpace<T>> FoundAsync<[DynamicallyAccessedMembers(RuledShape.Constructors)] T>(
+        string name, string rules, IReadOnlyCollection<string> ownerCards, JsonSerializerContext? types, CancellationToken cancel) where T : class
+    {
+        var cards = ArgumentChecks.CopyNotNull(ownerCards);
+        var space = new TypedRuledSpace<T>(name, ArgumentChecks.NotNull(rules), Objects, await ShapeAsync<T>(types).ConfigureAwait(false))
+        {
+            OwnerCards = cards,
+        };
+        return await space.OpenedAsync(cancel).ConfigureAwait(false);
     }
 
     private ReplicatedMap<T> CreateMap<T>(string name, JsonTypeInfo<T>? type, bool isPrivate) where T : notnull =>

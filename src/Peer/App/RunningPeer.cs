@@ -45,7 +45,7 @@ internal sealed class RunningPeer
 
     public LoginProgress LoginProgress => new(_hasAwaitedLogin || _platform.Login.WasAwaited, Guard?.IsConfirmed == true);
 
-    public bool IsSignedOut => Server is not null && Peer.Login.IsSignedOut;
+    public bool IsSignedOut => Peer.HasLogin && Peer.Login.IsSignedOut;
 
     /// <summary>After <see cref="StopAsync"/>, the outcome of erasing the files of a user who has signed out.</summary>
     public Task Erased { get; private set; } = Task.CompletedTask;

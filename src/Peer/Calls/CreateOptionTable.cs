@@ -57,7 +57,7 @@ internal static class CreateOptionTable
     }
 
     private static readonly string[] WordsForPrivate = ["encrypt", "encrypted", "isPrivate", "private"];
-    private static readonly string[] Flags = ["forOriginals", "local", "private", "withItems"];
+    private static readonly string[] Flags = ["create", "forOriginals", "local", "private", "withItems"];
 
     // The page's script removes these names from an app's options, in create-options.js.
     private static readonly string[] AddedByScript = ["id", "isMap", "isOfServer", "name", "path", "stamps", "step", "type"];

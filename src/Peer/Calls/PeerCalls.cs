@@ -4,6 +4,8 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Json;
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Space;
 using Hhs.Peer.Sessions;
 using static Hhs.Peer.Calls.PageCall;
 
@@ -31,6 +33,7 @@ internal static class PeerCalls
         Idempotent("peer.disconnect", call => Task.FromResult(RunAction(() => call.Peer.Names.RemoveStoredPeer(ParseAddress(call))))),
         Idempotent("peer.online", call => Task.FromResult(RunAction(() => call.Peer.SetOnline(call.Flag("online"))))),
         Idempotent("peer.dial", call => Task.FromResult(RunAction(call.Peer.DialNow))),
+        Idempotent("peer.signOut", call => CallResults.DoneAsync(new LocalSignOut(call.Peer).RunAsync(call.Flag("lose")))),
     ];
 
     private static async Task<Literal> CreateAsync(CallArguments call)
@@ -55,9 +58,9 @@ internal static class PeerCalls
         bool isPrivate = call.Flag("private");
         var (wanted, refusal) = ParseNamedOptions(call);
         if (wanted is not null) wanted = await WithManagersAsync(call, wanted).ConfigureAwait(false);
-        var named = await call.Peer.Device.OpenAsync(name, _ => wanted ?? throw refusal!, CreatePayloads.ParseRuleSet(call), isPrivate, default)
-            .ConfigureAwait(false);
-        var found = named.Current.Object;
+        var found = (await ResolveAsync(call, wanted, refusal).ConfigureAwait(false)).Current.Object;
+        // The mistake in the rules says more than that the space which has the name is not private.
+        if (refusal is not null && isPrivate && call.Has("rules") && found.TypeId == SpaceType.Id) throw refusal;
         if (isPrivate && found.TypeId.Length > 0) await found.RequirePrivate().CheckPrivateAsync(default).ConfigureAwait(false);
         if (wanted is not null && ExistingPermissions.HasPermissions(wanted))
         {
@@ -66,6 +69,25 @@ internal static class PeerCalls
         }
         return await DescribeWithWarningAsync(call, found, name, refusal).ConfigureAwait(false);
     }
+
+    private static async Task<NameBinding> ResolveAsync(CallArguments call, Literal.Map? wanted, HhsException? refusal)
+    {
+        var (device, name) = (call.Peer.Device, call.Text("name"));
+        bool onlyOpens = IsSpace(call) && call.Has("create") && call.Value("create") is Literal.Boolean { Value: false };
+        if (onlyOpens) return await device.OpenRuledAsync(name, null, [], default).ConfigureAwait(false);
+        if (wanted?.Text("type") != RuledSpaceType.Id)
+        {
+            return await device.OpenAsync(name, _ => wanted ?? throw refusal!, CreatePayloads.ParseRuleSet(call), call.Flag("private"), default)
+                .ConfigureAwait(false);
+        }
+        string[] owners = call.Has("owners") ? [.. call.Texts("owners")] : [];
+        var named = await device.OpenRuledAsync(name, wanted, owners, default).ConfigureAwait(false);
+        if (named.Current.Object is not { TypeId: RuledSpaceType.Id } space) return named;
+        if (await SharedOwnership.FindMissingOwnerAsync(name, space, owners).ConfigureAwait(false) is { } missing) call.Warnings.Add(missing);
+        return named;
+    }
+
+    private static bool IsSpace(CallArguments call) => call.TextOrNull("type") == "space";
 
     private static async Task CheckPermissionsAsync(CallArguments call, ObjectHandle found, Literal.Map wanted, bool isJoined)
     {
@@ -90,7 +112,10 @@ internal static class PeerCalls
     {
         try
         {
-            return (CreatePayloads.Create(call, "invitation", "local", "rules", "withItems"), null);
+            List<string> options = ["invitation", "local", "rules", "withItems"];
+            if (IsSpace(call)) options.Add("create");
+            if (call.Has("rules")) options.Add("owners");
+            return (CreatePayloads.Create(call, options), null);
         }
         catch (HhsException refusal)
         {

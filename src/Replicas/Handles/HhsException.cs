@@ -62,6 +62,10 @@ public sealed class ObjectNotHereException : HhsException
     {
     }
 
+    internal ObjectNotHereException(ContentHash id, string cause) : base(new(RejectCode.Declined, Describe(id)), Describe(id) + cause, id.ToString())
+    {
+    }
+
     private ObjectNotHereException(SerializationInfo info, StreamingContext context) : base(info, context)
     {
     }

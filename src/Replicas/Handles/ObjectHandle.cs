@@ -224,6 +224,10 @@ public sealed partial class ObjectHandle
         {
             throw await AccessErrorAsync(cancel).ConfigureAwait(false);
         }
+        catch (ObjectNotHereException) when (ConnectionTrouble is { Length: > 0 } trouble)
+        {
+            throw new ObjectNotHereException(Root, trouble);
+        }
     }
 
     /// <summary>Returns the conflicts between concurrent operations. The list is empty for types that have no conflicts.</summary>
@@ -718,6 +722,8 @@ public sealed partial class ObjectHandle
         if (status.TypeId == SealedType.Id) throw AccessErrors.For(this, status.Access);
     }
 
+    private string? ConnectionTrouble => Host.Runtime.Entrance?.Trouble;
+
     private async Task<HhsException> AccessErrorAsync(CancellationToken cancel) =>
         AccessErrors.For(this, (await StatusAsync(cancel).ConfigureAwait(false)).Access);
 
@@ -750,6 +756,10 @@ public sealed partial class ObjectHandle
         catch (HhsException refused) when (refused.Why == LocalObject.NoReadAccess)
         {
             throw await AccessErrorAsync(cancel).ConfigureAwait(false);
+        }
+        catch (ObjectNotHereException) when (ConnectionTrouble is { Length: > 0 } trouble)
+        {
+            throw new ObjectNotHereException(Root, trouble);
         }
         // A write that changed nothing reports either no entry or, for a membership command, the object's first entry (whose hash is Root).
         bool wroteEntry = applied.Entry != default && applied.Entry != Root;

@@ -128,6 +128,18 @@ internal sealed class Device : INamedObjects
             return own ?? await _host.CreateAsync(name, create, rules, isPrivate, cancel).ConfigureAwait(false);
         }, cancel);
 
+    /// <inheritdoc/>
+    public Task<NameBinding> OpenRuledAsync(string name, Literal.Map? create, IReadOnlyCollection<string> ownerCards, CancellationToken cancel) =>
+        ResolveNameAsync(name, async () =>
+        {
+            var spaces = new RuledSpaceNames(_host, PrivateIndex.Home, Entrance);
+            if (await spaces.FindStoredAsync(name, isFounding: create is not null, ownerCards).ConfigureAwait(false) is { } id)
+                return await ResumeAsync(id, cancel).ConfigureAwait(false);
+            var space = await spaces.FetchOrFoundAsync(name, create, ownerCards, cancel).ConfigureAwait(false);
+            PrivateIndex.RequestUpdate();
+            return space;
+        }, cancel);
+
     /// <summary>Opens the object with the given name, or returns null if there is none. It never writes the name, which another instance may change.</summary>
     public Task<NameBinding?> TryOpenAsync(string name) => RunSerializedAsync(async () =>
     {
@@ -211,7 +223,7 @@ internal sealed class Device : INamedObjects
     {
         InvitationRedeemer.RequireUnexpired(invitation, Journal, Maintenance.Notes.Now);
         var handle = await JoinAsync(invitation with { Link = null }, null, null, cancel).ConfigureAwait(false);
-        await Entrance.JoinAsync(handle, invitation.Link, cancel).ConfigureAwait(false);
+        await Entrance.JoinUnlessMemberAsync(handle, invitation.Link, cancel).ConfigureAwait(false);
         var status = await handle.StatusAsync(cancel).ConfigureAwait(false);
         return new(_setup.Objects, handle.Id) { TypeId = status.TypeId };   // For a private object, this is the type of the decrypted contents.
     }

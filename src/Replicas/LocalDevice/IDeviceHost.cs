@@ -13,6 +13,9 @@ namespace Hhs.Actors.LocalDevice;
 /// </summary>
 internal interface IDeviceHost : IPersonHost, IAttachmentHost
 {
+    /// <summary>The reasons why the host's connections fail. It is empty for a host that logs them itself. Any thread may read it.</summary>
+    IEnumerable<string> ConnectionErrors => [];
+
     /// <summary>Throws if the host has stopped.</summary>
     /// <exception cref="ObjectDisposedException">The host has stopped.</exception>
     void ThrowIfStopped();

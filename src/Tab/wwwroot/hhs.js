@@ -5,6 +5,7 @@ import { checkedOptions, checkForFamily, checkForServer } from './create-options
 import { MapFamily } from './family.js';
 import { HhsError, OwnLink } from './link.js';
 import { followStoreSync } from './listen.js';
+import { LocalUser } from './local-user.js';
 import { Login } from './login.js';
 import { ItemList, ReplicatedMap, versionProperty } from './map.js';
 import { kinds, ReplicatedObject } from './objects.js';
@@ -14,6 +15,7 @@ import { defaultStore, SharedLink } from './tabs.js';
 import { stepsOf } from './undo.js';
 // Other modules import these. Naming them here saves a round trip if this file is published unbundled.
 import './add-batch.js';
+import './erasing.js';
 import './last-edits.js';
 import './login-probe.js';
 import './presence.js';
@@ -44,7 +46,10 @@ export async function open({
   const [why, ofUser] = await Promise.all([whyNothingIsKept(keep), login?.findStore()]);
   const usesResults = storedResults && !why, lastVisit = usesResults ? await readResults(ofUser) : undefined;
   if (!lastVisit) await refreshed;
-  const link = why ? new OwnLink(from, why, onLoading) : new SharedLink(from, store ?? ofUser ?? await defaultStore(from), onLoading, refreshed);
+  const storeName = why ? undefined : store ?? ofUser ?? await defaultStore(from);
+  if (!login && !why) await LocalUser.finishSignOut(storeName);
+  const link = why ? new OwnLink(from, why, onLoading) : new SharedLink(from, storeName, onLoading, refreshed);
+  const localUser = login ? null : new LocalUser(link, storeName);
   if (name || !times) link.stamps = { name, times };
   if (usesResults) link.results = new StoredResults(ofUser, link, login, lastVisit);
   if (lastVisit) link.beginEarly(lastVisit.store);
@@ -55,7 +60,7 @@ export async function open({
   document.addEventListener('visibilitychange', () => document.hidden || dial(), { signal: link.ending });
   const started = start(link, login, { fetchMax, peers, via });
   const openStored = keep ? null : () => open({ server, token, runtime, peers });
-  const hhs = new Hhs(link, lastVisit?.store.identity ?? await started, login, openStored);
+  const hhs = new Hhs(link, lastVisit?.store.identity ?? await started, login, openStored, localUser);
   hhs.ready = started.then(known => { Object.assign(hhs, known); });
   hhs.ready.catch(failure => failure.code === 'Closed' || reportError(failure));
   if (lastVisit) guardWaitingWrites(link, started);
@@ -137,9 +142,11 @@ class Hhs {
   #link;
   #login;
   #openStored;   // with keep: false, opens the store that the browser keeps for this user
+  #localUser;    // without a login
   #attachments;
 
-  constructor(link, { keyId, publicKey, notKept }, login, openStored) {
+  constructor(link, { keyId, publicKey, notKept }, login, openStored, localUser) {
+    this.#localUser = localUser;
     [this.#link, this.#login, this.#openStored] = [link, login, openStored];
     this.#attachments = new Attachments(link, login !== null);
     this.keyId = keyId;
@@ -224,12 +231,12 @@ class Hhs {
     await this.#link.call('login.dismissByName', { name: normal(name) });
   }
 
-  onSignedOut(told) { return this.#login?.onSignedOut(told) ?? (() => {}); }
+  onSignedOut(told) { return (this.#login ?? this.#localUser).onSignedOut(told); }
 
   async signOut({ lose = false } = {}) {
-    if (!this.#login) throw new HhsError('InvalidOperation', 'only a store that was opened with a server has a user');
     await Promise.all([...this.#link.editors].map(finish => finish()));
     await stepsOf(this.#link).inTurn(async () => {
+      if (!this.#login) return this.#localUser.signOut(lose, this.notKept);
       if (!lose && this.notKept && await this.#login.hasStoredData()) await this.#signOutStored();
       await this.#login.signOut(lose);
     });

@@ -4,7 +4,7 @@
 export function keepEdits(store, tab, identity, calls) {
   const edits = calls.filter(({ call }) => call === 'text.edit').map(({ args }) => JSON.parse(args)).filter(({ splices }) => splices?.length > 0);
   try {
-    if (edits.length > 0) localStorage.setItem(prefixOf(store) + tab, JSON.stringify({ keyId: identity?.keyId, edits }));
+    if (edits.length > 0) localStorage.setItem(editsPrefix(store) + tab, JSON.stringify({ keyId: identity?.keyId, edits }));
   } catch (failure) {
     reportError(failure);
   }
@@ -12,11 +12,11 @@ export function keepEdits(store, tab, identity, calls) {
 
 /** Writes what pages have kept. Only a failure that may pass leaves it for the next time. */
 export async function writeKeptEdits(store, link) {
-  for (const key of Object.keys(localStorage).filter(key => key.startsWith(prefixOf(store)))) {
+  for (const key of Object.keys(localStorage).filter(key => key.startsWith(editsPrefix(store)))) {
     const { keyId, edits = [] } = JSON.parse(localStorage.getItem(key)) ?? {};
     const outcomes = keyId === link.identity.keyId ? await Promise.allSettled(edits.map(edit => link.call('text.edit', edit))) : [];
     if (!outcomes.some(({ reason }) => ['Closed', 'NotStored', 'TimedOut'].includes(reason?.code))) localStorage.removeItem(key);
   }
 }
 
-const prefixOf = store => `hhs edits ${encodeURIComponent(store)} `;
+export const editsPrefix = store => `hhs edits ${encodeURIComponent(store)} `;

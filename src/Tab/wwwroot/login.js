@@ -1,7 +1,8 @@
 // The page's side of an app's own login: who is logged in, a store for each user, and signing out. Source: docs/server/login.md.
+import { erase, guarded, opfsKey, remembered, storesToErase, ToErase, wasInOpfs } from './erasing.js';
 import { HhsError } from './link.js';
 import { LoginProbe } from './login-probe.js';
-import { deleteStoredData, hasDatabase, hasStoredData, markAsInOpfs, OpfsUnavailableError } from './stored-data.js';
+import { hasDatabase, hasStoredData, markAsInOpfs } from './stored-data.js';
 
 export class Login {
   #url;
@@ -260,34 +261,5 @@ function renewalMs(expiresIn) {
   return expiresIn ? Math.min(Math.max(Number(expiresIn) * 1000 / 8, RenewMinMs), RenewMaxMs) : RenewDefaultMs;
 }
 
-// Under the store's lock, so that no tab has its files open. A suspended tab keeps them, and the next open() tries again.
-async function erase(store) {
-  const start = encodeURIComponent(store), removeAll = () => deleteStoredData(store, wasInOpfs(store));
-  const mayHaveData = await navigator.locks?.query().then(() => true, ({ name }) => name !== 'SecurityError');
-  for (let left = mayHaveData ? 50 : 0; left > 0; left--) {
-    const trouble = await navigator.locks.request(`hhs ${store}`, { signal: AbortSignal.timeout(EraseMs) }, removeAll).then(() => null, failure => failure);
-    if (!trouble) break;
-    if (trouble instanceof OpfsUnavailableError) {
-      throw new HhsError('NotStored', `you are signed out, but your data is not deleted, because ${trouble.message}: reload the page to try again`);
-    }
-    if (left === 1 || trouble.name === 'TimeoutError') throw new HhsError('NotStored', 'you are signed out, but another tab still has your data: close it');
-    await new Promise(next => setTimeout(next, EraseMs / 50));
-  }
-  for (const key of remembered.keys().filter(key => key === ToErase + store || key.includes(start))) remembered.set(key, null);
-}
-
-const storesToErase = () => remembered.keys().filter(key => key.startsWith(ToErase)).map(key => key.slice(ToErase.length));
-const opfsKey = store => `hhs opfs ${encodeURIComponent(store)}`;   // erase() removes each key that has the encoded name
-const wasInOpfs = store => remembered.get(opfsKey(store)) !== null;
-
-// A browser can refuse localStorage. Then nobody is remembered offline.
-const guarded = (use, otherwise) => { try { return use(); } catch { return otherwise; } };
-const remembered = {
-  get isKept() { return guarded(() => !!localStorage, false); },
-  keys: () => guarded(() => Object.keys(localStorage), []),
-  get: key => guarded(() => localStorage.getItem(key), null),
-  set: (key, value) => guarded(() => value === null ? localStorage.removeItem(key) : localStorage.setItem(key, value)),
-};
-
-const ToErase = 'hhs erase ', Last = 'hhs last ', Ended = 'hhs ended ', CheckMs = 5000, FirstMs = 60_000, EraseMs = 10_000;
+const Last = 'hhs last ', Ended = 'hhs ended ', CheckMs = 5000, FirstMs = 60_000;
 const RenewMinMs = 1000, RenewDefaultMs = 10_000, RenewMaxMs = 300_000;

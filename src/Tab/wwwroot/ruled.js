@@ -50,7 +50,7 @@ export class RuledSpace extends Space {
    */
   async #warnIfUnknown(member) {
     const warning = await this.ask('ruled.checkMap', { member }).catch(() => '');
-    if (warning) console.warn(`hhs: '${this.name}': ${warning}`);
+    if (warning) console.warn(`hhs: '${this.name ?? this.id}': ${warning}`);
   }
 }
 
@@ -117,7 +117,7 @@ class RuledMap extends ReplicatedMap {
 
   /** @param {string} call */
   #refusal(call) {
-    return new HhsError('InvalidOperation', `${call} does not apply to ${this.#map}, a map of a space with rules: use the space '${this.name}'`);
+    return new HhsError('InvalidOperation', `${call} does not apply to ${this.#map}, a map of a space with rules: use the space '${this.name ?? this.id}'`);
   }
 }
 

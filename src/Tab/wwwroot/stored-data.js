@@ -2,6 +2,7 @@
 
 const DatabasePrefix = 'hhs store ';   // as in store.js, which a bundled page cannot import
 const OpfsMarkPrefix = 'hhs opfs ';
+const FileKinds = /^(hhs|key|made|pieces|results)($|[.@])/;   // the store 'app' must not take the files of the store 'app.v2'
 const BlockedMs = 10_000, RetryMs = 100, OpfsAttempts = 5;
 
 /** OPFS cannot be opened now, and it may have files of the store. */
@@ -74,9 +75,9 @@ async function deleteDatabase(store) {
  */
 async function findFiles(store, wasInOpfs) {
   const folder = await openOpfs(wasInOpfs || !!await withCaches(caches => caches.has(OpfsMarkPrefix + store)));
-  const files = [];
+  const files = [], prefix = `${encodeURIComponent(store)}.`;
   for await (const file of folder?.keys() ?? []) {
-    if (file.startsWith(`${encodeURIComponent(store)}.`)) files.push(file);
+    if (file.startsWith(prefix) && FileKinds.test(file.slice(prefix.length))) files.push(file);
   }
   return { folder, files };
 }

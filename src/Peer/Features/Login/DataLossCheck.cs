@@ -3,6 +3,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Peer.Objects;
@@ -20,8 +21,11 @@ internal sealed class DataLossCheck(CollectionTable table, ServerLink link, Sync
     public async Task RunIfNoLossAsync(bool lose, Action action)
     {
         var loss = await WaitForNoLossAsync(lose ? () => Task.FromResult<Func<string?>>(() => null) : CheckStoreAsync, action).ConfigureAwait(false);
-        if (loss is not null) throw new HhsException(new(RejectCode.Declined, $"{loss}, or sign out with 'lose'"));
+        if (loss is not null) throw Refusal(loss);
     }
+
+    /// <summary>Returns the error of a sign-out that would lose data.</summary>
+    public static HhsException Refusal(string loss) => new(new(RejectCode.Declined, $"{loss}, or sign out with 'lose'"));
 
     /// <summary>Checks whether deleting a server-hosted collection from this device would lose data. Returns a description of that data, or null.</summary>
     /// <remarks>
@@ -124,11 +128,11 @@ internal sealed class DataLossCheck(CollectionTable table, ServerLink link, Sync
     // The user's index of encrypted objects is skipped, because it has no data of its own.
     private List<(ContentHash Id, long Entries)> OtherObjects()
     {
-        var attachments = AttachmentIndex.All(Journal).Keys.ToHashSet();
+        var skipped = AttachmentIndex.All(Journal).Keys.Concat(PrivateObjects.HomesIn(Journal)).ToHashSet();
         return
         [
             .. Journal.Objects.Select(stored => (Id: stored.ObjectId, Entries: stored.EntryCount))
-                .Where(item => item.Entries > 1 && !attachments.Contains(item.Id) && item.Id != device.PrivateIndex.Home.Id && !IsOfServer(item.Id)),
+                .Where(item => item.Entries > 1 && !skipped.Contains(item.Id) && !IsOfServer(item.Id)),
         ];
     }
 

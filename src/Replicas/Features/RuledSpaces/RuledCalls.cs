@@ -1,6 +1,7 @@
 using System.Text;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Ruled;
 
@@ -9,6 +10,12 @@ namespace Hhs.Actors.Spaces;
 /// <summary>The calls on a space with rules that apps, pages and commands share.</summary>
 internal static class RuledCalls
 {
+    /// <summary>The refusal of a call that may only open a space.</summary>
+    public static readonly Reject NoSpace = new(RejectCode.Declined, "this device has no space of that name");
+
+    public static HhsException NoSpaceError(string name) =>
+        new(NoSpace, $"this device has no space '{name}': join it by an invitation, or pass its rules to create it");
+
     /// <summary>Parses the rules that a user has written.</summary>
     /// <exception cref="HhsException">The text is malformed, or has a mistake such as an unknown property.</exception>
     public static RuleBook ReadRules(string text)

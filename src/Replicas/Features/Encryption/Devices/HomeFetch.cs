@@ -102,11 +102,12 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
     /// Finds the object that is called <paramref name="name"/> on another of the user's devices, and starts to fetch it without waiting.
     /// Returns null if there is no such object.
     /// </summary>
-    public async Task<ObjectHandle?> FollowNamedAsync(string name)
+    public async Task<ObjectHandle?> FollowNamedAsync(string name, ContentHash except = default)
     {
         var record = await home.ReadAsync().ConfigureAwait(false);
         var isPlanted = await home.PlantedNames.ReadAsync().ConfigureAwait(false);
-        if (record.ObjectsNamed(name).FirstOrDefault(one => ShouldFetch(one) && !isPlanted(name, one.Id)) is not { } found) return null;
+        var named = record.ObjectsNamed(name).Where(one => one.Id != except);
+        if (named.FirstOrDefault(one => ShouldFetch(one) && !isPlanted(name, one.Id)) is not { } found) return null;
         SaveInviter(found);
         return await FollowAsync(found).ConfigureAwait(false);
     }
@@ -192,6 +193,7 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
             string name = number == 1 ? wanted : $"{wanted}-{number}";
             if (LocalNames.WhyInvalid(name) is not null) return null;
             if (!names.TryFind(name, out var other) || other == id) return name;
+            if (BlankSpace.Is(other, host.Journal, host.Identity.PublicKey)) return name;
         }
         return null;
     }

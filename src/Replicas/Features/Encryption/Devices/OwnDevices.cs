@@ -52,7 +52,7 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         var unusedObjects = new UnusedObjects(host, home);
         var existing = new LocalNames(host.Journal).All.Select(name => name.Id).ToHashSet();
         var unused = await unusedObjects.FindAsync(earlier).ConfigureAwait(false);
-        RequireNoLoss(words, earlier, unused);
+        await RequireNoLossAsync(words, earlier).ConfigureAwait(false);
         var record = await SwitchUserAsync(words, host.PeerTimeout).ConfigureAwait(false);
         var fetch = new HomeFetch(host, home) { OnProgress = OnProgress };
         foreach (var missing in await fetch.FetchAsync(record.Objects.Where(one => one.IsTrusted)).ConfigureAwait(false))
@@ -73,13 +73,12 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
 
     // Throws if switching to the recovery phrase `words` would lose objects. The switch destroys the old recovery phrase on this device.
     // If the user has not written that phrase down, its objects could never be recovered.
-    private void RequireNoLoss(SecretKey words, HomeRecord record, IReadOnlyList<UnusedObjects.Unused> unused)
+    private async Task RequireNoLossAsync(SecretKey words, HomeRecord record)
     {
         if (_own.Secret is not { PublicKey: var before }) return;
         if (before.Equals(words.PublicKey)) return;
         if (!PrivateObjects.AreOwnedBy(before, host.Journal)) return;
-        var all = home.Objects.Concat(record.Objects.Select(one => one.Id));
-        if (!all.Except(unused.Select(one => one.Handle.Id)).Any()) return;
+        if (!await new UnusedObjects(host, home).IsAnyInUseAsync(record).ConfigureAwait(false)) return;
         throw HhsException.Invalid(
             $"this device has private objects whose recovery phrase has not been written down, and they would be lost: {MessageHints.WriteDownPhrase}");
     }

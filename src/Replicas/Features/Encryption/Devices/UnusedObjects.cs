@@ -1,4 +1,5 @@
 using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Model;
@@ -6,6 +7,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
@@ -26,10 +28,10 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
 
     /// <summary>Returns the private objects on this device that were never written or shared.</summary>
     /// <param name="record">The current user's list of objects, which tells which objects other devices have.</param>
-    public async Task<IReadOnlyList<Unused>> FindAsync(HomeRecord record)
+    /// <param name="only">The one object to examine, or null for all.</param>
+    public async Task<IReadOnlyList<Unused>> FindAsync(HomeRecord record, ContentHash? only = null)
     {
-        var elsewhere = record.Fields.Where(field => !_keys.Has(field.Device)).Select(field => field.Object).OfType<ContentHash>();
-        var candidates = home.Objects.Except(elsewhere).ToHashSet();
+        var candidates = home.Objects.Except(Elsewhere(record)).Where(id => only is null || id == only).ToHashSet();
         var names = new LocalNames(host.Journal).All.Where(name => candidates.Contains(name.Id));
         var found = new List<Unused>();
         foreach (var group in names.GroupBy(name => name.Id, name => name.Name))
@@ -39,6 +41,34 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
             if (await ReadAsync(group.Single(), handle).ConfigureAwait(false) is { } unused) found.Add(unused);
         }
         return found;
+    }
+
+    /// <summary>Returns true if the user has an object that only the present recovery phrase could recover.</summary>
+    /// <param name="record">The current user's list of objects.</param>
+    public async Task<bool> IsAnyInUseAsync(HomeRecord record)
+    {
+        var elsewhere = Elsewhere(record).ToHashSet();
+        foreach (var id in home.Objects.Union(record.Objects.Select(one => one.Id)))
+        {
+            if (elsewhere.Contains(id) || !home.Fetch.IsStored(id)) return true;
+            if (await IsStrangerInAsync(id).ConfigureAwait(false)) continue;
+            var unused = await ReadAsync("", await host.FollowAsync(id).ConfigureAwait(false)).ConfigureAwait(false);
+            if (unused is null) return true;
+            // An app may know an unnamed object by its id. But it opens a space with rules by name, so that one has lost its name.
+            int names = new LocalNames(host.Journal).All.Count(name => name.Id == id);
+            bool hasGivenWay = names == 0 && unused.Create.Text("type") == RuledSpaceType.Id;
+            if (names != 1 && !hasGivenWay) return true;
+        }
+        return false;
+    }
+
+    /// <summary>Returns true if an invitation to a stored object was refused, and the user has never been its member.</summary>
+    public async Task<bool> IsStrangerInAsync(ContentHash id)
+    {
+        if (!home.Fetch.IsStored(id) || !host.Journal.TryGetSetting(StoreKeys.LinkRefused + id, out _)) return false;
+        var people = await (await host.FollowAsync(id).ConfigureAwait(false)).AllPeopleAsync(default).ConfigureAwait(false);
+        var person = new DeviceUser(host.Journal, host.Identity).GetOrCreate().Card.Person.KeyId;
+        return _keys.Ids.Append(person).All(key => people.AnyKnown(key.ToString()) is null);
     }
 
     /// <summary>
@@ -66,6 +96,9 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
         await MoveAsync(unused, await host.FollowAsync(create.Hash).ConfigureAwait(false)).ConfigureAwait(false);
     }
 
+    private IEnumerable<ContentHash> Elsewhere(HomeRecord record) =>
+        record.Fields.Where(field => !_keys.Has(field.Device)).Select(field => field.Object).OfType<ContentHash>();
+
     private async Task<Unused?> ReadAsync(string name, ObjectHandle handle)
     {
         if (await CountContentsAsync(handle, 1).ConfigureAwait(false) > 0) return null;
@@ -83,6 +116,7 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
 
     private static bool IsEmpty(Literal.Map create)
     {
+        if (create.Text("type") == RuledSpaceType.Id) return true;
         // An app-defined type may keep its initial value in any field of the create payload, so such an object is never assumed to be empty.
         if (TypeRegistry.BuiltIn.Describe(create.Text("type") ?? "") is null) return false;
         return !create.Has("initial") && !create.Has("initialElements");

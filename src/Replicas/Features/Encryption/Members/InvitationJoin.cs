@@ -27,7 +27,21 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
     private long _storedBytes;
 
     /// <exception cref="HhsException">The invitation is closed, used up or expired, or this person may not use it.</exception>
-    public Task RunAsync(CancellationToken cancel) => WaitNotice.AwaitAsync(JoinAsync(cancel), handle.Host, () => _awaited, HasAdvanced, cancel);
+    public Task RunAsync(CancellationToken cancel) =>
+        WaitNotice.AwaitAsync(JoinAsync(cancel), handle.Host, () => _awaited + DescribeTrouble(host), HasAdvanced, cancel);
+
+    /// <summary>Returns true if the stored entries show that the invitation has nothing more to give to this device. It asks no peer.</summary>
+    public async Task<bool> IsDoneAsync(CancellationToken cancel)
+    {
+        if (handle.TypeId.Length == 0) return false;
+        var status = await _root.StatusAsync(cancel).ConfigureAwait(false);
+        if (status.Access < MemberAccess.Read || status.TypeId == SealedType.Id) return false;
+        if ((await _root.AllInvitationsAsync(cancel).ConfigureAwait(false)).Find(link.KeyId) is not { } opened) return false;
+        return await IsAdmittedAsync(status, opened, cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the errors of the device's connections as further sentences of a message, or an empty text.</summary>
+    public static string DescribeTrouble(IDeviceHost host) => string.Concat(host.ConnectionErrors.Select(error => $". {error}"));
 
     /// <summary>Describes the wait for an object that has not arrived, for <see cref="WaitNotice"/>.</summary>
     public static string DescribeSource(ContentHash id) => $"a peer that sends object {id}, such as the relay or the inviter's device";
@@ -58,17 +72,15 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
 
     private async Task JoinAsync(CancellationToken cancel)
     {
-        var card = _user.GetOrCreate().Card;
+        _user.GetOrCreate();
         if (await WaitForOpeningAsync(cancel).ConfigureAwait(false) is not { } opened) return;
         _isEntering = true;
         _awaited = $"a peer to confirm that this device has joined object {_root.Id}";
-        string person = card.Person.KeyId.ToString();
+        var card = _user.GetOrCreate().Card;   // The user may have typed a recovery phrase during the wait.
         // Read the members first. A concurrent attempt on this device then cannot look like the join of another device.
         var people = await _root.AllPeopleAsync(cancel).ConfigureAwait(false);
         var before = await _root.StatusAsync(cancel).ConfigureAwait(false);
-        if (before.Access >= (MemberAccess)opened.Right) return;
-        // A guest whose role was lowered since may still open the same invitation, as a page does at each visit.
-        if (before.Access >= MemberAccess.Read && opened.Guests.Contains(person)) return;
+        if (await IsAdmittedAsync(before, opened, cancel).ConfigureAwait(false)) return;
         if (before.Access >= MemberAccess.Read) await AskToWriteAsync(cancel).ConfigureAwait(false);
         else await EnterAsync(card, people, opened, cancel).ConfigureAwait(false);
         _isEntering = false;
@@ -76,6 +88,15 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
         var sending = new SyncWait(SyncGoal.PeerHasOurs) { Timeout = ConfirmTimeout, TimeoutWithoutPeers = TimeSpan.Zero };
         if (!await sending.WaitAsync(_root, cancel).ConfigureAwait(false))
             handle.Host.Runtime.Warn($"no peer has confirmed the join of object {_root.Id} yet: the members learn of it when this device has synced");
+    }
+
+    private async Task<bool> IsAdmittedAsync(ObjectProtocol.Status status, LinkList.Listed opened, CancellationToken cancel)
+    {
+        // A guest whose role was lowered since may still open the same invitation, as a page does at each visit.
+        if (opened.Guests.Contains(_user.GetOrCreate().Card.Person.KeyId.ToString())) return status.Access >= MemberAccess.Read;
+        if (status.Access < (MemberAccess)opened.Right) return false;
+        if (await MissedRole.DescribeAsync(_root, link.KeyId, cancel).ConfigureAwait(false) is { } missed) handle.Host.Runtime.Warn(missed);
+        return true;
     }
 
     // Returns null if the invitation is unknown, but this device is a member anyway.

@@ -30,8 +30,15 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
     /// <summary>Waits until an object has arrived. With an invitation's secret, it also makes this device a member. The secret is not stored.</summary>
     /// <exception cref="HhsException">The invitation does not give this device access.</exception>
     public Task JoinAsync(ObjectHandle handle, SecretKey? link, CancellationToken cancel) => link is null
-        ? WaitNotice.AwaitAsync(handle.WhenHereAsync(cancel), handle.Host, () => InvitationJoin.DescribeSource(handle.Root), cancel)
+        ? WaitNotice.AwaitAsync(handle.WhenHereAsync(cancel), handle.Host, () => InvitationJoin.DescribeSource(handle.Root) + Trouble, cancel)
         : new InvitationJoin(host, handle, link).RunAsync(cancel);
+
+    /// <summary>Works like <see cref="JoinAsync"/>, but a member who opens an invitation again waits for no peer.</summary>
+    public async Task JoinUnlessMemberAsync(ObjectHandle handle, SecretKey? link, CancellationToken cancel)
+    {
+        if (link is not null && await new InvitationJoin(host, handle, link).IsDoneAsync(cancel).ConfigureAwait(false)) return;
+        await JoinAsync(handle, link, cancel).ConfigureAwait(false);
+    }
 
     /// <summary>Stores an invitation's secret, replacing any earlier one, and joins in the background. The object's log may arrive much later.</summary>
     public void Begin(ObjectHandle handle, SecretKey link)
@@ -101,7 +108,9 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
             if (await CanProceedAsync(handle, link.KeyId, CancellationToken.None).ConfigureAwait(false)) lastProgress = time.GetTimestamp();
             bool isConnected = await host.IsConnectedAsync().ConfigureAwait(false);
             if (time.GetElapsedTime(lastProgress) < (isConnected ? ConnectedTimeout : OfflineTimeout)) continue;
-            handle.Host.Runtime.Warn($"this device is no member of object {handle.Root} yet. It joins as soon as a peer that has the invitation is connected");
+            bool isReadable = handle.TypeId is not ("" or SealedType.Id);
+            string state = isReadable ? "has not used the new invitation to" : "is no member of";
+            handle.Host.Runtime.Warn($"this device {state} object {handle.Root} yet. It joins as soon as a peer that has the invitation is connected{Trouble}");
             return;
         }
         if (AttemptFor(handle.Root) is { IsFaulted: true } failed) await failed.ConfigureAwait(false);
@@ -116,7 +125,16 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
     }
 
     /// <summary>Returns the reason why an invitation has not made this device a member of an object, or null if it has used none.</summary>
-    public HhsException? Explain(ContentHash id) => RefusalFor(id) ?? (StoredLink(id) is null ? null : new(AccessErrors.NotAMember, StillJoining));
+    public HhsException? Explain(ContentHash id) => RefusalFor(id) ?? (StoredLink(id) is null ? null : new(AccessErrors.NotAMember, StillJoining + Trouble));
+
+    /// <summary>Returns the reason why the last invitation to an object was refused, or null.</summary>
+    public HhsException? RefusalFor(ContentHash id) =>
+        host.Journal.TryGetSetting(StoreKeys.LinkRefused + id, out var reason)
+            ? new(AccessErrors.NotAMember, DescribeRefusal(Encoding.UTF8.GetString(reason.Span)))
+            : null;
+
+    /// <inheritdoc cref="InvitationJoin.DescribeTrouble"/>
+    public string Trouble => InvitationJoin.DescribeTrouble(host);
 
     // Completes when this device is a member, or the stored invitation has been refused.
     private async Task AttemptAsync(ObjectHandle handle, CancellationToken replaced)
@@ -126,7 +144,7 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
         string? reason = null;
         try
         {
-            await JoinAsync(handle, SecretKey.FromSeed(Mask(stored.Span, id)), replaced).ConfigureAwait(false);
+            await JoinUnlessMemberAsync(handle, SecretKey.FromSeed(Mask(stored.Span, id)), replaced).ConfigureAwait(false);
         }
         catch (HhsException refused) when (refused.Why.Code == RejectCode.InvalidOperation)
         {
@@ -159,11 +177,6 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
             return false;
         }
     }
-
-    private HhsException? RefusalFor(ContentHash id) =>
-        host.Journal.TryGetSetting(StoreKeys.LinkRefused + id, out var reason)
-            ? new(AccessErrors.NotAMember, DescribeRefusal(Encoding.UTF8.GetString(reason.Span)))
-            : null;
 
     private static string DescribeRefusal(string refusal) => refusal.Contains("is not open any more", StringComparison.Ordinal)
         ? "the invitation is used up or revoked, so this device is no member: ask for a new one"

@@ -1,12 +1,14 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Settings;
 using Hhs.Actors.Spaces;
 using Hhs.Model;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
+using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.Collections;
 
@@ -30,14 +32,22 @@ internal class TypedRuledSpace<T> : TypedSpace<T>, IRuledSpace<T> where T : clas
     {
         shape.RequireFit(rules);
         (_name, _rules, _shape) = (ArgumentChecks.NotNull(name), rules, shape);
-        _named = new(name, RuledSpaceType.Id, Create, objects, isPrivate: true) { DescribeHiddenData = count => DescribeHiddenData(name, count) };
+        _named = new(name, RuledSpaceType.Id, Create, new Resolver(this, objects), isPrivate: true)
+        {
+            DescribeHiddenData = count => DescribeHiddenData(name, count),
+        };
     }
+
+    /// <summary>The owner cards of a new space's other owners.</summary>
+    public IReadOnlyCollection<string> OwnerCards { get; init; } = [];
 
     public override async Task OpenAsync(CancellationToken cancel)
     {
         try
         {
             var space = await HandleAsync(cancel).ConfigureAwait(false);
+            if (await SharedOwnership.FindMissingOwnerAsync(_name, space.Object, OwnerCards).ConfigureAwait(false) is { } missing)
+                space.Object.Host.Runtime.Warn(missing);
             string text = await space.WarnIfRulesDifferAsync(_name, _rules, cancel).ConfigureAwait(false);
             // The members may have changed the rules since this version of the app was built. It must still open, and can do what still fits.
             if (text != _rules && _shape.FindMisfit(RuleBook.TryRead(text, out _)!) is { } misfit)
@@ -76,6 +86,9 @@ internal class TypedRuledSpace<T> : TypedSpace<T>, IRuledSpace<T> where T : clas
         if (exists) await _named.JoinAsync(invitation, new NamedMemberMessages.CountWrites(), null, cancel).ConfigureAwait(false);
         else await _named.SwitchToAsync(parsed, null, cancel).ConfigureAwait(false);
         await OpenAsync(cancel).ConfigureAwait(false);
+        if (!exists || parsed.Link is not { } link) return;
+        var check = MissedRole.DescribeAsync(await _named.OpenAsync(cancel).ConfigureAwait(false), link.KeyId, cancel);
+        if (await CollectionObject.OrDefaultAsync(check).ConfigureAwait(false) is { } missed) throw HhsException.Invalid(missed);
     }
 
     public IReplicatedMap<TItem> Map<TItem>(Func<T, MapMember<TItem>> map) where TItem : notnull
@@ -138,9 +151,7 @@ internal class TypedRuledSpace<T> : TypedSpace<T>, IRuledSpace<T> where T : clas
 
     private MapMember<TItem> Select<TItem>(Func<T, MapMember<TItem>> map) where TItem : notnull => ArgumentChecks.NotNull(map)(_shape.Maps);
 
-    private Literal.Map Create(string seed) => _rules is null
-        ? throw new HhsException(NoSpace, $"this device has no space '{_name}': join it by an invitation, or pass its rules to create it")
-        : RuledPayloads.Create(seed, _rules);
+    private Literal.Map Create(string seed) => RuledPayloads.Create(seed, _rules!);
 
     // With a text of rules, this creates the space.
     private async Task<bool> ExistsAsync(CancellationToken cancel)
@@ -150,11 +161,24 @@ internal class TypedRuledSpace<T> : TypedSpace<T>, IRuledSpace<T> where T : clas
             await _named.OpenAsync(cancel).ConfigureAwait(false);
             return true;
         }
-        catch (HhsException refused) when (refused.Why == NoSpace)
+        catch (HhsException refused) when (refused.Why == RuledCalls.NoSpace)
         {
             return false;
         }
     }
 
-    private static readonly Reject NoSpace = new(RejectCode.Declined, "this device has no space of that name");
+    // Opens the name as that of a space with rules, so that an unused object gives way.
+    private sealed class Resolver(TypedRuledSpace<T> space, INamedObjects objects) : INamedObjects
+    {
+        public CallScope Scope => objects.Scope;
+
+        public Task<NameBinding> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel) =>
+            objects.OpenRuledAsync(name, space._rules is null ? null : create(SystemRandom.NewSeed()), space.OwnerCards, cancel);
+
+        public Task<ObjectHandle> JoinAsync(ObjectInvitation invitation, string? name, string? part, CancellationToken cancel) =>
+            objects.JoinAsync(invitation, name, part, cancel);
+
+        public Task JoinWithItemsAsync(ObjectInvitation invitation, string name, CancellationToken cancel) =>
+            objects.JoinWithItemsAsync(invitation, name, cancel);
+    }
 }
