@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
@@ -13,6 +14,7 @@ namespace Hhs.Peer;
 internal sealed class PageNames(LoopPeer peer)
 {
     private readonly LocalNames _names = new(peer.Journal);
+    private readonly ConcurrentDictionary<ContentHash, string> _openedSpaces = [];
 
     public IReadOnlyList<(string Name, ContentHash Id)> All => _names.All;
 
@@ -61,6 +63,17 @@ internal sealed class PageNames(LoopPeer peer)
             await peer.Device.TakeNameWithItemsAsync(name, handle, CancellationToken.None).ConfigureAwait(false);
         await peer.Loop.InvokeAsync(() => name = AssignFreeName(name, handle.Id)).ConfigureAwait(false);
         return (handle, name);
+    }
+
+    /// <summary>Notes that a page has opened a space by a name.</summary>
+    public void OnSpaceOpened(ContentHash id, string name) => _openedSpaces[id] = name;
+
+    /// <summary>Warns once if a page still uses a space that has given its name to another one. A page's objects do not follow their names.</summary>
+    public void WarnIfReplaced(ContentHash id)
+    {
+        if (!_openedSpaces.TryGetValue(id, out string? name) || !_names.TryFind(name, out var current) || current == id) return;
+        if (!_openedSpaces.TryRemove(id, out _)) return;
+        ((IObjectHost)peer).Warn($"'{name}' is another space now, so open it again. Your earlier object still reads and writes the former space, {id}");
     }
 
     /// <summary>Adds a peer to stay connected to, and stores its address, so that the page dials it again after a restart.</summary>

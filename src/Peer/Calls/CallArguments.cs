@@ -30,6 +30,7 @@ internal sealed class CallArguments(LoopPeer peer, Literal.Map arguments)
         // Following a closed collection would make the peer search for it without end.
         if (Flag("isOfServer") && await peer.Loop.GetAsync(() => LoginCalls.IsClosed(peer, Id("id"))).ConfigureAwait(false))
             throw new HhsException(OpenViews.Closed);
+        peer.Names.WarnIfReplaced(Id("id"));
         var handle = await peer.FollowAsync(Id("id")).ConfigureAwait(false);
         if (Flag("private")) handle = handle.RequirePrivate();
         if (Has("path")) foreach (string child in Texts("path")) handle = await handle.NestedAsync(ParseId(child)).ConfigureAwait(false);

@@ -125,6 +125,7 @@ internal static class PeerCalls
 
     private static async Task<Literal> DescribeWithWarningAsync(CallArguments call, ObjectHandle found, string name, HhsException? refusal)
     {
+        if (IsSpace(call)) call.Peer.Names.OnSpaceOpened(found.Id, name);
         await RuledSpaceCalls.WarnIfRulesDifferAsync(call, found, name).ConfigureAwait(false);
         if (refusal is not null)
         {

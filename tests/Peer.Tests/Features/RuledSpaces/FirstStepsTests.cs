@@ -19,7 +19,7 @@ public sealed class FirstStepsTests : SharingUsers
     public static MatrixTheoryData<string, bool> Orders => new(
     [
         "open found", "open restart join", "open phrase", "open owners", "found restart join", "found restart phrase", "found restart owners",
-        "dead-link restart found", "found dead-link phrase", "phrase open found join",
+        "dead-link restart found", "dead-link found phrase", "phrase open found join",
     ], [false, true]);
 
     [Theory(Timeout = Hang.Test), MemberData(nameof(Orders))]
@@ -60,6 +60,21 @@ public sealed class FirstStepsTests : SharingUsers
 
         Assert.Single(await again.ReadAsync(t => t.Proposals));
         await WarnsAsync("is no owner of it");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_own_space_keeps_its_name_after_a_refused_join_and_a_page_is_warned_of_using_it_after_a_successful_one()
+    {
+        await FoundAsync();
+        var bob = await AppAsync("Bob");
+        var own = await NamedAsync(bob, ("private", true), ("rules", Town.Rules));
+
+        await StepAsync(bob, "dead-link");
+        Assert.Equal(own, await bob.IdOfAsync("town"));
+
+        await PageStepAsync(bob, "join");
+        await CallTable.InvokeAsync(bob.Opened, "ruled.author", Literal.Map.Of(("id", $"{own}")));
+        await WarnsAsync("'town' is another space now");
     }
 
     [Fact(Timeout = Hang.Test)]

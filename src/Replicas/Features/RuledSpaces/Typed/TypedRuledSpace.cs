@@ -83,7 +83,7 @@ internal class TypedRuledSpace<T> : TypedSpace<T>, IRuledSpace<T> where T : clas
         if (parsed.TypeName is { Length: > 0 } type and not (SealedType.Id or RuledSpaceType.Id))
             throw HhsException.Invalid($"the invitation is to a {Reject.Excerpt(type)}, not to a space with rules");
         bool exists = await ExistsAsync(cancel).ConfigureAwait(false);
-        if (exists) await _named.JoinAsync(invitation, new NamedMemberMessages.CountWrites(), null, cancel).ConfigureAwait(false);
+        if (exists) await ReplaceAsync(invitation, cancel).ConfigureAwait(false);
         else await _named.SwitchToAsync(parsed, null, cancel).ConfigureAwait(false);
         await OpenAsync(cancel).ConfigureAwait(false);
         if (!exists || parsed.Link is not { } link) return;
@@ -152,6 +152,21 @@ internal class TypedRuledSpace<T> : TypedSpace<T>, IRuledSpace<T> where T : clas
     private MapMember<TItem> Select<TItem>(Func<T, MapMember<TItem>> map) where TItem : notnull => ArgumentChecks.NotNull(map)(_shape.Maps);
 
     private Literal.Map Create(string seed) => RuledPayloads.Create(seed, _rules!);
+
+    // The name moves before the join is judged, so that the join outlasts a restart. A refusal must not cost the user her former space.
+    private async Task ReplaceAsync(string invitation, CancellationToken cancel)
+    {
+        var former = await _named.OpenAsync(cancel).ConfigureAwait(false);
+        try
+        {
+            await _named.JoinAsync(invitation, new NamedMemberMessages.CountWrites(), null, cancel).ConfigureAwait(false);
+        }
+        catch (HhsException refused) when (refused.Why == AccessErrors.NotAMember)
+        {
+            await _named.Scope.RunAsync(_ => former.Host.Notes.Host.NameAsync(_name, former.Id), CancellationToken.None).ConfigureAwait(false);
+            throw;
+        }
+    }
 
     // With a text of rules, this creates the space.
     private async Task<bool> ExistsAsync(CancellationToken cancel)
