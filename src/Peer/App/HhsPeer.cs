@@ -154,11 +154,15 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     public IReadOnlyList<PeerState> Connections => Lifetime.OpenInBackground()?.Connections ?? new AppAddresses(this).Disconnected(Lifetime.WhyNotOpen);
 
     /// <summary>Whether this tab of a browser has given the store to another tab, so that its live lists and streams may show old data.</summary>
-    /// <remarks>The tab catches up at its next call, or when the user returns. Outside a browser, it is false. Source: docs/platforms/blazor.md.</remarks>
+    /// <remarks>The tab catches up at its next write, or when the user returns. Outside a browser, it is false. Source: docs/platforms/blazor.md.</remarks>
     public bool IsPaused => Lifetime.IsPaused;
 
-    /// <summary>Raised after <see cref="IsPaused"/> has changed.</summary>
+    /// <summary>Raised after <see cref="IsPaused"/> has changed. The reads that a handler causes in a paused tab wait for its next turn.</summary>
     public event EventHandler? PausedChanged;
+
+    /// <summary>Whether this page was reloaded because the browser had deleted the store. The peer is then a new device, without the former data.</summary>
+    /// <remarks>Read it after <see cref="OpenAsync"/>, or after any other awaited call. Outside a browser, it is false.</remarks>
+    public bool WasCleared => Lifetime.WasCleared;
 
     /// <summary>Adds and reads photos, PDFs and other files that items refer to.</summary>
     public AttachmentStore Attachments => LazyInitializer.EnsureInitialized(ref field, Objects.CreateAttachments);

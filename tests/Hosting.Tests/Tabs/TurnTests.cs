@@ -256,7 +256,7 @@ public sealed class TurnTests : TabTest
 
         await Assert.ThrowsAnyAsync<ObjectDisposedException>(() => first.Board.AddAsync(new("two")));
 
-        Assert.Equal((1, true), (first.Tab.Reloads, first.Tab.WasCleared));
+        Assert.Equal((1, true), (first.Tab.Reloads, first.App.WasCleared));
     }
 
     // Timers keep a peer for half a minute.
