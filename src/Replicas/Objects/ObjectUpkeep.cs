@@ -14,6 +14,7 @@ internal sealed class ObjectUpkeep(LocalObject local, ObjectMachineSetup setup, 
 {
     private readonly MemberUpkeep _members = new(local, setup, carryOut);
     private readonly SealUpkeep _seals = new(local, setup, carryOut);
+    private readonly AmendmentWarning _amendments = new(carryOut);
 
     /// <inheritdoc cref="MemberUpkeep.MayBeNeeded"/>
     public bool MayBeNeeded => _members.MayBeNeeded;
@@ -52,6 +53,7 @@ internal sealed class ObjectUpkeep(LocalObject local, ObjectMachineSetup setup, 
         {
             if (!_seals.IsPending) return false;
             _seals.Run(mayWrite, admit);
+            if (SpaceWithRules is { } space) _amendments.Check(space);
             return true;
         }
         if (!_members.TakeScheduled() || !mayWrite) return false;
