@@ -31,6 +31,13 @@ public sealed class RuledSpaceTests
             Assert.Equal(new SettledReason.RuleFails("Accounts", me, "Not enough time."), refused.Reason);
             await banks.SetRulesAsync(await banks.RulesAsync() + " ");
         }
+        foreach (var node in cluster.Nodes)
+        {
+            // The rules would refuse the property that this class adds.
+            var newer = await node.RuledSpaceAsync<NewBank>("bank");
+            await newer.TransactAsync((bank, tx) => tx.Put(bank.Accounts, me, new(7)).Set(bank.Accounts, me, account => account.Minutes, 8));
+            await newer.Map(bank => bank.Accounts).PutAsync(me, new(0));
+        }
         Assert.Equal(0, await all[1].ReadFinalAsync((bank, final) => final.ItemOf(bank.Accounts, me)!.Minutes));
 
         Action<Bank, Transaction> Spend(long minutes) => (bank, tx) => tx.Increment(bank.Accounts, me, account => account.Minutes, -minutes);
@@ -56,6 +63,10 @@ public sealed class RuledSpaceTests
     private sealed record Account(long Minutes);
 
     private sealed record Bank(MapMember<Account> Accounts);
+
+    private sealed record NewAccount([Counter] long Minutes, bool IsClosed = false);
+
+    private sealed record NewBank(MapMember<NewAccount> Accounts);
 
     private const string Rules = """
         { "amend": {},

@@ -98,13 +98,20 @@ internal static class MapCalls
     private static async Task<Literal> SaveAsync(CallArguments call)
     {
         var items = new PageItems(call);
+        string owner = items.HasRules ? "space" : "hhs";
         if (items.VersionProperty is null)
-            throw CallArguments.InvalidArgument("save", "needs the versions of items: open the map by hhs.map(name, { version: '_rev' })");
+            throw CallArguments.InvalidArgument("save", $"needs the versions of items: open the map by {owner}.map(name, {{ version: '_rev' }})");
         var form = items.ParseItem(items.ParseKey());
-        if (items.ParseVersion() is { Length: > 0 } version)
-            return items.ToJson(await ItemForms.SaveAsync(await call.GetObjectAsync().ConfigureAwait(false), form, version).ConfigureAwait(false));
-        await WriteAsync(call, form, replacesItem: true).ConfigureAwait(false);
+        if (items.ParseVersion() is not { Length: > 0 } version) await WriteAsync(call, form, replacesItem: true).ConfigureAwait(false);
+        else if (items.HasRules) await SaveWithRulesAsync(call, RuledForms.Parse(form.Key, version), form).ConfigureAwait(false);
+        else return items.ToJson(await ItemForms.SaveAsync(await call.GetObjectAsync().ConfigureAwait(false), form, version).ConfigureAwait(false));
         return await GetAsync(call).ConfigureAwait(false);
+    }
+
+    private static async Task SaveWithRulesAsync(CallArguments call, Literal.Map opened, StoredItem form)
+    {
+        var now = await ReadStoredItemAsync(call).ConfigureAwait(false) ?? throw RuledForms.Removed(form.Key);
+        await WriteAsync(call, RuledForms.Edits(opened, form, null, now.Properties), replacesItem: false).ConfigureAwait(false);
     }
 
     // Edits a list, like JavaScript's splice: removes 'count' items at 'index', and inserts 'items'.

@@ -13,6 +13,9 @@ internal sealed class PageItems(CallArguments call)
     /// <summary>The name of the property that carries an item's version; null if the map was opened without versions.</summary>
     public string? VersionProperty { get; } = call.TextOrNull("versionIn");
 
+    /// <summary>True if the map belongs to a space with rules.</summary>
+    public bool HasRules => call.Has("ruledMap");
+
     /// <summary>The table in the argument <c>table</c>; null if the call is about the whole map.</summary>
     public MapTable? Table => call.TextOrNull("table") is { } name ? ParseTable(name) : null;
 
@@ -51,13 +54,13 @@ internal sealed class PageItems(CallArguments call)
         VersionProperty is not null && call.Value("item") is Literal.Map item ? new CallArguments(call.Peer, item).TextOrNull(VersionProperty) : null;
 
     /// <summary>Wraps a query so that its items include their versions, if the page has asked for versions.</summary>
-    public IObjectQuery WithVersions(IObjectQuery query) => VersionProperty is null ? query : new FormMessages.WithVersions(query);
+    public IObjectQuery WithVersions(IObjectQuery query) => VersionProperty is null || HasRules ? query : new FormMessages.WithVersions(query);
 
     /// <summary>
     /// Wraps a delta (a query for the changes between two versions), so that each changed item includes its version.
     /// Returns the delta unchanged if the web page has not asked for versions.
     /// </summary>
-    public IObjectDelta WithVersions(IObjectDelta delta) => VersionProperty is null ? delta : new FormMessages.ChangesWithVersions(delta);
+    public IObjectDelta WithVersions(IObjectDelta delta) => VersionProperty is null || HasRules ? delta : new FormMessages.ChangesWithVersions(delta);
 
     /// <summary>Converts items into a JSON array of <c>{ item, key }</c>. A removed item becomes <c>{ key, removed: true }</c>.</summary>
     /// <remarks>The stored JSON is copied where possible, because parsing it would take most of the time.</remarks>
@@ -84,7 +87,8 @@ internal sealed class PageItems(CallArguments call)
     {
         if (item?.Itself is not Literal.Boolean { Value: true }) return CallResults.OrNull(item?.Itself);
         var properties = item.Properties;
-        return VersionProperty is null || properties.Equals(ItemJson.Null) ? properties : properties.With(VersionProperty, item.Version!);
+        if (VersionProperty is null || properties.Equals(ItemJson.Null)) return properties;
+        return properties.With(VersionProperty, HasRules ? RuledForms.VersionOf(item.Key, properties.Without(VersionProperty)) : item.Version!);
     }
 
     /// <summary>Throws if a property name is empty or contains a slash.</summary>

@@ -66,7 +66,8 @@ internal static class CommandPlanner
     {
         if (commands is not [IConcurrentCommand request]) return null;
         var log = local.Replica.Log;
-        if (local.ContentsAt(log.FrontierVersion) is not var (contents, now)) return LocalObject.NoReadAccess;
+        // The write itself says why this device has no access.
+        if (local.ContentsAt(log.FrontierVersion) is not var (contents, now)) return null;
         var (operations, unseen) = (new List<IObjectCommand>(), new List<ContentHash>());
         try
         {

@@ -11,6 +11,7 @@ namespace Hhs.Actors.Objects;
 /// <remarks>
 /// Its operations follow all known entries except the unseen writes.
 /// It is planned and written in the same call, so it cannot overwrite an entry that arrives in between.
+/// A command that lists no unseen writes uses this only to plan its operations.
 /// </remarks>
 internal interface IConcurrentCommand : IObjectCommand
 {

@@ -2,7 +2,7 @@
 
 import { checkedOptions } from './create-options.js';
 import { HhsError } from './link.js';
-import { ReplicatedMap } from './map.js';
+import { ReplicatedMap, versionProperty } from './map.js';
 import { Space, transactionArguments } from './objects.js';
 
 /** @typedef {import('./hhs.js').SpaceTransaction} SpaceTransaction */
@@ -34,14 +34,16 @@ export class RuledSpace extends Space {
   /**
    * Equal names return the same object, so that a component can call it at each render.
    * @param {string} name
+   * @param {{ version?: string }} [options]
    */
-  map(name) {
+  map(name, options) {
     if (typeof name !== 'string' || name === '') throw new HhsError('InvalidOperation', "map takes the name of a map in the rules, such as 'Posts'");
-    if (!this.#maps.has(name)) {
-      this.#maps.set(name, this.viewAs(RuledMap, { ruledMap: name }));
+    const versionIn = versionProperty(options?.version), id = JSON.stringify([name, versionIn]);
+    if (!this.#maps.has(id)) {
+      this.#maps.set(id, this.viewAs(RuledMap, { ruledMap: name, versionIn }));
       this.#warnIfUnknown(name);
     }
-    return this.#maps.get(name);
+    return this.#maps.get(id);
   }
 
   /**
@@ -139,4 +141,4 @@ function textOf(rules) {
 }
 
 const OwnKeyRule = 'key.endsWith(author)';
-const MapCalls = /^(map\.(add|all|count|find|get|increment|put|remove|update)|object\.(compare|conflicts|status|whenHere|whenSynced))$/;
+const MapCalls = /^(map\.(add|all|count|find|get|increment|put|remove|save|update)|object\.(compare|conflicts|status|whenHere|whenSynced))$/;

@@ -190,13 +190,15 @@ internal sealed class RuledSpace : ISpaceFormat
 
     private IEnumerable<Tag> TagsOf(Literal.Map payload) => payload.Text("action") switch
     {
-        "transact" => [RuledEntryReader.TransactionTag, .. SpacePayloads.MembersIn(payload).Distinct().Select(CachedTagOf)],
+        "transact" => [RuledEntryReader.TransactionTag, .. SpacePayloads.MembersIn(payload).Distinct().Select(CachedTagOf), .. StartTagOf(payload)],
         "resolve" when payload.Text("how") == "retry" && _scope.Log.TryIndex(ContentHash.Parse(payload.Text("transaction")!), out int retried) =>
             [.. _scope.TagsOf(retried, ReplicatedSpace.MemberKey).Take(EntryJudge.MapsEverMax)],
         "seal" when payload.Text("sealer") is { } device => [ReplicatedSpace.SealTag, new(Appointments.SealerKey, device)],
         "seal" => [ReplicatedSpace.SealTag],
         _ => [],
     };
+
+    private static Tag[] StartTagOf(Literal.Map payload) => payload.Text("nonce") == StartTag.Key ? [StartTag] : [];
 
     private Tag CachedTagOf(string name) => new(ReplicatedSpace.MemberKey, _maps[name].Id);
 
@@ -209,6 +211,9 @@ internal sealed class RuledSpace : ISpaceFormat
         RuledEntry.Appointment when !_authors.IsOwnerKey(_authors.WritingDevice ?? "") => "Only an owner's recovery phrase appoints a sealer.",
         _ => null,
     };
+
+    /// <summary>The index tag of a transaction that only gives a missing number its first value. Its key is that transaction's nonce.</summary>
+    public static readonly Tag StartTag = new("start", "t");
 
     private const int BacklogEntriesMin = 1024;
     private const int RetainedEntries = 512;   // The latest entries stay cached, because concurrent ones are based on them.

@@ -35,6 +35,9 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
     /// <summary>The part of the object that this instance reads and writes; null for the whole object.</summary>
     public IObjectView? View { get; private init; }
 
+    /// <summary>The host of the object, or null before it is opened.</summary>
+    public IObjectHost? Host => _target?.Current.Object.Host;
+
     /// <inheritdoc cref="INamedObjects.Scope"/>
     public CallScope Scope => objects.Scope;
 

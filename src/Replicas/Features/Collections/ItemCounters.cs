@@ -38,7 +38,7 @@ internal sealed class ItemCounters<T> where T : notnull
 
     /// <summary>
     /// Returns <paramref name="written"/> with each new counter value replaced by an addition of the difference.
-    /// A change from or to null still sets the value.
+    /// A change from or to null still sets the value, except that a space with rules counts from null as from 0.
     /// </summary>
     /// <param name="seen">The stored item.</param>
     /// <param name="before">The stored item after deserializing and serializing it, which is the value that the app saw.</param>
@@ -47,8 +47,9 @@ internal sealed class ItemCounters<T> where T : notnull
     {
         foreach (string name in _names)
         {
-            if (!ItemNumber.TryRead(written.Properties[name], out decimal newValue) || !ItemNumber.TryRead(before.Properties[name], out decimal oldValue))
-                continue;
+            if (!ItemNumber.TryRead(written.Properties[name], out decimal newValue)) continue;
+            bool countsFromNull = _format.IsExact && newValue != 0 && decimal.IsInteger(newValue);
+            if (!ItemNumber.TryRead(before.Properties[name], out decimal oldValue) && !countsFromNull) continue;
             var storedProperties = seen.Properties;
             string[] stored = StoredNamesOf(name, storedProperties);
             string? matchingName = stored.FirstOrDefault(each => ItemNumber.TryRead(storedProperties[each], out decimal number) && number == oldValue);
@@ -58,6 +59,34 @@ internal sealed class ItemCounters<T> where T : notnull
             written = written.With(written.Properties.Without(name)).Adding(matchingName ?? name, newValue - oldValue, start: oldValue);
         }
         return UnderStoredNames(seen, written);
+    }
+
+    /// <summary>Returns the edits of a form in a space with rules, with each counter shifted by the additions since the form was opened.</summary>
+    /// <param name="opened">The item as the form first showed it.</param>
+    /// <param name="now">The item as the app would read it now.</param>
+    /// <param name="edits">The properties that the user has edited.</param>
+    public StoredItem WithAdditionsSince(Literal.Map opened, Literal.Map now, StoredItem edits)
+    {
+        foreach (string name in _names)
+        {
+            if (!ItemNumber.TryRead(opened[name], out decimal old) || !ItemNumber.TryRead(now[name], out decimal present)) continue;
+            // A form that is submitted twice must not count twice.
+            if (!ItemNumber.TryRead(edits.Properties[name], out decimal wanted) || wanted == present) continue;
+            edits = edits.With(edits.Properties.With(name, (double)(wanted + present - old)));
+        }
+        return edits;
+    }
+
+    /// <summary>Returns an item that names its counters to a space with rules, by adding 0 to each. A cluster's earlier nodes ignore that.</summary>
+    public StoredItem Marked(StoredItem item) => _format.IsExact && _names.Count > 0
+        ? new(item.Key, item.Itself, item.Properties) { Additions = _names.Select(name => new AdditionMessages.Addition(name, 0)).ToArray() }
+        : item;
+
+    /// <summary>Returns the warning for a put that replaces the value of a counter in a space with rules, or null.</summary>
+    public string? WarningFor(StoredItem stored, StoredItem written)
+    {
+        string? replaced = _format.IsExact ? _names.FirstOrDefault(name => !stored.Has(name, written.Properties[name] ?? ItemJson.Absent)) : null;
+        return replaced is null ? null : ItemWarnings.CounterIsSet(typeof(T), replaced);
     }
 
     /// <summary>True if an item can have a counter that is stored under a former name.</summary>

@@ -51,6 +51,6 @@ internal static class ItemForms
         return form.With(Literal.Map.FromPairs([.. edits]));
     }
 
-    private static HhsException NoVersion(string key, string version) =>
+    public static HhsException NoVersion(string key, string version) =>
         new(new(RejectCode.InvalidOperation, $"'{Surrogates.Replace(Reject.Excerpt(version))}' is not a version of item '{Reject.Excerpt(key)}'"));
 }

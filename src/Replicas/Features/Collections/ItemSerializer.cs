@@ -88,6 +88,9 @@ internal sealed class ItemSerializer<T> where T : notnull
     /// </summary>
     public ValuePatterns Patterns => field ??= new(_type.Options);
 
+    /// <inheritdoc cref="UntouchedValues{T}"/>
+    public UntouchedValues<T> Untouched => field ??= new(this);
+
     /// <summary>The JSON names of the type's properties, without the version property.</summary>
     public IEnumerable<string> Names => _type.Properties.Select(p => p.Name).Where(name => name != VersionName);
 
@@ -117,16 +120,19 @@ internal sealed class ItemSerializer<T> where T : notnull
     public IReadOnlyList<string> FormerNamesOf(string property) => _formerNames.GetValueOrDefault(property, []);
 
     /// <summary>Returns the default value of each property, found by deserializing an empty item. The result is empty if that fails.</summary>
-    public Literal.Map Defaults()
+    public Literal.Map Defaults() => ViewOf(Literal.Map.Empty) ?? Literal.Map.Empty;
+
+    /// <summary>Returns stored properties as the type reads and writes them, with its computed properties. Returns null if that fails.</summary>
+    public Literal.Map? ViewOf(Literal.Map stored)
     {
         try
         {
-            return ToLiteral(Read(Literal.Map.Empty)) as Literal.Map ?? Literal.Map.Empty;
+            return ToLiteral(Read(stored)) as Literal.Map;
         }
-        // Catch everything, because serializing runs the app's computed properties, which can throw any exception on an empty item.
+        // Catch everything, because serializing runs the app's computed properties, which can throw any exception on an unexpected item.
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
-            return Literal.Map.Empty;
+            return null;
         }
     }
 
@@ -211,7 +217,7 @@ internal sealed class ItemSerializer<T> where T : notnull
         if (!hasProperties) return Read(subject, item.Itself!);
         if (_formerNames.Count > 0 && WithCurrentNames(item.Properties) is { } renamed)
             return Read(subject, WithVersion(JsonText.Write(renamed), item.Version));
-        return Read(subject, WithVersion(item.Text, item.Version));
+        return Read(subject, WithVersion(item.Text, IsExact && _version is not null ? RuledVersionOf(item) : item.Version));
     }
 
     /// <summary>Deserializes an item of a map. Returns false and the reason instead of throwing.</summary>
@@ -231,12 +237,12 @@ internal sealed class ItemSerializer<T> where T : notnull
     public string? VersionOf(T value) => _version?.GetValue(value ?? throw new ArgumentNullException(nameof(value)));
 
     /// <summary>Wraps a query so that its items come with their versions, if the type has a version property.</summary>
-    public IObjectQuery Versioned(IObjectQuery query) => _version is null ? query : new FormMessages.WithVersions(query);
+    public IObjectQuery Versioned(IObjectQuery query) => _version is null || IsExact ? query : new FormMessages.WithVersions(query);
 
     /// <summary>
     /// Wraps a computation of changes so that each changed item carries its version. Returns it unchanged if the type has no version property.
     /// </summary>
-    public IObjectDelta Versioned(IObjectDelta delta) => _version is null ? delta : new FormMessages.ChangesWithVersions(delta);
+    public IObjectDelta Versioned(IObjectDelta delta) => _version is null || IsExact ? delta : new FormMessages.ChangesWithVersions(delta);
 
     /// <summary>Returns a log item with its version property filled. The version is the hash of the entry that appended the item.</summary>
     public Literal Versioned(LogRecord record) => _version is not null && record.Value is Literal.Map item && !item.Equals(ItemJson.Null)
@@ -295,6 +301,9 @@ internal sealed class ItemSerializer<T> where T : notnull
     /// Returns null if there are none, or if the property has its own converter.
     /// </summary>
     public Literal? PatternOf<TValue>(string property, TValue value, Literal written) => TypeOf(property) is null ? null : Patterns.Of(value, written);
+
+    private string RuledVersionOf(StoredItem item) =>
+        RuledForms.VersionOf(item.Key, _notStored.Aggregate(ViewOf(item.Properties) ?? Literal.Map.Empty, (view, name) => view.Without(name)));
 
     private ReadOnlySpan<byte> WithVersion(ReadOnlySpan<byte> item, string? version) =>
         _version is null || JsonMembers.IsNull(item) ? item : _version.AppendTo(item, version);

@@ -75,7 +75,8 @@ internal abstract class QueryRun<T> where T : notnull
             var matches = new List<QueryMatch<T>>();
             for (int i = 0; i < items.Count && matches.Count < wanted; i++)
             {
-                if (_format.TryRead(items[i], out var item, out _) && _conditions.HoldFor(item)) matches.Add(new(items[i].Key, item, items[i]));
+                if (!_format.TryRead(items[i], out var item, out _)) ItemWarnings.WarnOfUnreadable(_record.Host, typeof(T));
+                else if (_conditions.HoldFor(item)) matches.Add(new(items[i].Key, item, items[i]));
                 if (_record.Scope.PauseAfter(i + 1) is { } pause) await pause.ConfigureAwait(false);
             }
             return matches;

@@ -58,7 +58,7 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
     /// <summary>The order of the calls. The tables of one map share it.</summary>
     internal ItemCallQueue Calls { get; init; } = new();
 
-    /// <summary>Gets the reason when a read of many items leaves one out. It must not block or throw.</summary>
+    /// <summary>Gets the reason when a read of many items leaves one out, in place of the general warning. It must not block or throw.</summary>
     internal Action<string>? OnUnreadable { get; init; }
 
     // Methods that write items.
@@ -66,15 +66,11 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
     public async Task<string> AddAsync(T item, CancellationToken cancel = default)
     {
         string key = Table?.NewKey() ?? StoredItem.NewKey();
-        await PutAsync(key, item, cancel).ConfigureAwait(false);
+        await PutInOrderAsync(key, item, isNew: true, cancel).ConfigureAwait(false);
         return key;
     }
 
-    public async Task PutAsync(string key, T item, CancellationToken cancel = default)
-    {
-        var written = format.Write(RequireOwn(key), item);
-        await Calls.PutAsync(key, () => PutOneAsync([written], cancel), cancel).ConfigureAwait(false);
-    }
+    public Task PutAsync(string key, T item, CancellationToken cancel = default) => PutInOrderAsync(key, item, isNew: false, cancel);
 
     public Task<int> PutAsync(IEnumerable<KeyValuePair<string, T>> items, CancellationToken cancel = default) =>
         PutAsync(items.Select(item => format.Write(RequireOwn(item.Key), item.Value)), cancel);
@@ -94,8 +90,8 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
             int repeatedKeys = last.Count(item => !seen.Add(item.Key));
             if (repeatedKeys > 0) await Task.WhenAll(pendingWrites).ConfigureAwait(false);
 
-            var renamed = await UnderStoredNamesAsync(last, cancel).ConfigureAwait(false);
-            var changed = await FindChangedAsync(renamed, cancel).ConfigureAwait(false);
+            var fitted = await FitToStoredAsync(last, cancel).ConfigureAwait(false);
+            var changed = await FindChangedAsync(fitted, cancel).ConfigureAwait(false);
             count += changed.Count;
             var target = await record.OpenAsync(cancel).ConfigureAwait(false);
             foreach (var batch in BatchesOf(changed))
@@ -125,8 +121,8 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
         changed = change(item);
         if (Differences(before, format.WriteWithoutCounterLimits(seen.Key, changed)) is not { } written) return null;
         written = format.Counters.WithAdditions(seen, before, format.Counters.RequireWithinLimits(written));
-        // In a ruled space, another spelling is another property.
-        return format.IsCaseSensitive && record.View is null ? written.InOwnSpelling(seen) : written;
+        if (format.IsExact) return format.Untouched.Restore(seen, written);
+        return format.IsCaseSensitive ? written.InOwnSpelling(seen) : written;
     }
 
     public async Task<T> SaveAsync(string key, T item, CancellationToken cancel = default)
@@ -144,9 +140,10 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
         {
             if (!hasVersion)
             {
-                await PutOneAsync([form], cancel).ConfigureAwait(false);
+                await PutOneAsync([form], isNew: false, cancel).ConfigureAwait(false);
                 return await FindAsync(key, cancel).ConfigureAwait(false);
             }
+            if (format.IsExact) return await SaveWithRulesAsync(RuledForms.Parse(key, version), form, pattern, cancel).ConfigureAwait(false);
             var handle = await record.OpenAsync(cancel).ConfigureAwait(false);
             // If the type has a renamed counter property, read the current item to learn under which name the counter is stored.
             // Another release of the app may have written the counter since the user opened the edit form.
@@ -246,6 +243,7 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
     {
         if (item.Itself is null) return new(item.Key, default, IsRemoved: true) { UserId = item.UserId };
         if (format.TryRead(item, out var value, out string why)) return new(item.Key, value, IsRemoved: false) { UserId = item.UserId };
+        ItemWarnings.WarnOfUnreadable(record.Host, typeof(T));
         return new(item.Key, default, IsRemoved: false) { Problem = why, UserId = item.UserId };
     }
 
@@ -295,11 +293,17 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
         return key;
     }
 
-    private async Task PutOneAsync(IReadOnlyList<StoredItem> one, CancellationToken cancel)
+    private async Task PutInOrderAsync(string key, T item, bool isNew, CancellationToken cancel)
+    {
+        var written = format.Write(RequireOwn(key), item);
+        await Calls.PutAsync(key, () => PutOneAsync([written], isNew, cancel), cancel).ConfigureAwait(false);
+    }
+
+    private async Task PutOneAsync(IReadOnlyList<StoredItem> one, bool isNew, CancellationToken cancel)
     {
         var stored = await record.InOrderAsync<Task>(async () =>
         {
-            one = await UnderStoredNamesAsync(one, cancel).ConfigureAwait(false);
+            if (!isNew) one = await FitToStoredAsync(one, cancel).ConfigureAwait(false);
             var changed = await FindChangedAsync(one, cancel).ConfigureAwait(false);
             var target = await record.OpenAsync(cancel).ConfigureAwait(false);
             if (changed.Count > 0) return WriteItemAsync(target, AsComplete(changed[0]), cancel);
@@ -381,11 +385,27 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
     private async Task<bool> TryChangeAsync(StoredItem seen, StoredItem written, CancellationToken cancel)
     {
         var parts = ItemBatches.For(record.View, [written]).ToList();
+        // With rules, the serializer makes the versions, and the space must learn that the app has seen one.
+        if (format is { IsExact: true, VersionName: not null }) seen = seen.WithVersion("");
         var first = new MapMessages.Change(seen, parts[0][0]);
         if (!await record.TryApplyAsync(first, MapMessages.ChangedMeanwhile, cancel).ConfigureAwait(false)) return false;
         foreach (var part in parts.Skip(1))
             await record.ApplyAsync(new MapMessages.Put(part), CancellationToken.None).ConfigureAwait(false);
         return true;
+    }
+
+    private async Task<StoredItem?> SaveWithRulesAsync(Literal.Map opened, StoredItem form, Literal.Map? pattern, CancellationToken cancel)
+    {
+        while (true)
+        {
+            var seen = await FindAsync(form.Key, cancel).ConfigureAwait(false) ?? throw RuledForms.Removed(form.Key);
+            var now = format.ViewOf(seen.Properties) ?? Literal.Map.Empty;
+            var edits = format.Counters.WithAdditionsSince(opened, now, RuledForms.Edits(opened, form, pattern, now));
+            var written = format.Counters.Marked(format.Untouched.Restore(seen, format.Counters.RequireWithinLimits(edits)));
+            if (RuledDraft.Differences(seen.Properties, written.Properties).Count == 0) return seen;
+            if (await TryChangeAsync(seen, written, cancel).ConfigureAwait(false)) return await FindAsync(form.Key, cancel).ConfigureAwait(false);
+            await Task.Delay(RetryDelay, cancel).ConfigureAwait(false);
+        }
     }
 
     // Returns the properties that must be written to turn one item into another, or null if the items are equal.
@@ -423,16 +443,21 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
         return await record.TryApplyAsync(remove, MapMessages.NothingToDo, cancel).ConfigureAwait(false);
     }
 
-    // The app may have renamed a counter property, for example from Likes to Votes. A stored item may still use Likes.
-    // So this method returns the items with their counters renamed to match the stored items.
-    private async ValueTask<IReadOnlyList<StoredItem>> UnderStoredNamesAsync(
-        IReadOnlyList<StoredItem> items, CancellationToken cancel)
+    // Returns the items with the stored names of renamed counters, and the stored form of untouched values.
+    private async ValueTask<IReadOnlyList<StoredItem>> FitToStoredAsync(IReadOnlyList<StoredItem> items, CancellationToken cancel)
     {
-        if (!format.Counters.HasRenamed) return items;
+        if (!format.Counters.HasRenamed && !format.Untouched.CanDiffer) return items;
         var query = new MapMessages.Get([.. items.Select(item => item.Key)]);
         var found = await record.AskAsync<IReadOnlyList<StoredItem>>(query, cancel).ConfigureAwait(false);
         var stored = found.ToDictionary(item => item.Key, StringComparer.Ordinal);
-        return [.. items.Select(item => format.Counters.UnderStoredNames(stored.GetValueOrDefault(item.Key), item))];
+        return [.. items.Select(item => stored.TryGetValue(item.Key, out var old) ? FitTo(old, item) : item)];
+    }
+
+    private StoredItem FitTo(StoredItem stored, StoredItem item)
+    {
+        item = format.Counters.UnderStoredNames(stored, format.Untouched.Restore(stored, item));
+        ItemWarnings.WarnOnce(record.Host, format.Counters.WarningFor(stored, item));
+        return format.Counters.Marked(item);
     }
 
     // Returns the items that are new or differ from the stored items.
@@ -470,7 +495,9 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
             else unreadable.Add(item.Key, why);
             if (record.Scope.PauseAfter(items.Count + unreadable.Count) is { } pause) await pause.ConfigureAwait(false);
         }
-        if (unreadable.Count > 0) OnUnreadable?.Invoke(unreadable.Values.First());
+        if (unreadable.Count == 0) return (items, unreadable);
+        if (OnUnreadable is null) ItemWarnings.WarnOfUnreadable(record.Host, typeof(T));
+        else OnUnreadable(unreadable.Values.First());
         return (items, unreadable);
     }
 

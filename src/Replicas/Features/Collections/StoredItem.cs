@@ -68,6 +68,9 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
         return [.. "{"u8, .. members.SkipLast(1), .. "}"u8];
     }
 
+    /// <summary>Returns the properties of <see cref="Additions"/>, each with the number to start from if the item lacks it.</summary>
+    public Literal.Map StartValues() => Literal.Map.FromPairs([.. Additions.Select(each => KeyValuePair.Create(each.Property, (Literal)(double)each.Start))]);
+
     /// <summary>Returns a copy with other properties.</summary>
     public StoredItem With(Literal.Map other) => new(Key, Itself, other) { Additions = Additions };
 

@@ -55,7 +55,8 @@ internal sealed class RollbackWatch(Action<string> warn)
     {
         var state = now.State;
         if (ReferenceEquals(_own.Open, state.Open) && _own.Author == author) return _own.Entries;
-        var own = state.Open.Keys.Where(entry => !now.IsFinal(entry)).OrderDescending().Where(entry => now.Space.Format.AuthorOf(entry) == author);
+        var notFinal = state.Open.Keys.Where(entry => !now.IsFinal(entry)).Except(CounterStarts.RolledBackIn(now));
+        var own = notFinal.OrderDescending().Where(entry => now.Space.Format.AuthorOf(entry) == author);
         _own = (state.Open, author, [.. own.Take(ComparedRollbacks)]);
         return _own.Entries;
     }

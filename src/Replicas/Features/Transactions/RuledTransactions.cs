@@ -1,5 +1,7 @@
 using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
 using Hhs.Model.Json;
+using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
@@ -10,22 +12,27 @@ namespace Hhs.Actors.Spaces;
 internal static class RuledTransactions
 {
     /// <exception cref="ArgumentException">The transaction is empty, or names a map or an operation that the space does not have.</exception>
-    public static Literal.Map PayloadOf(SpaceMessages.Transact transaction, Settlement now)
+    public static Literal.Map PayloadOf(SpaceMessages.Transact transaction, Settlement now) => DraftOf(transaction, now).ToPayload();
+
+    /// <summary>Returns the <see cref="CounterStarts"/> that a transaction needs. A space without rules needs none.</summary>
+    public static IEnumerable<IObjectCommand> StartsBefore(SpaceMessages.Transact transaction, ReplicatedObject target, DagVersion at) =>
+        RuledSpace.Of(target) is { } ruled && transaction.Operations.Any(operation => operation.Change.IsIncrement())
+            ? CounterStarts.Before(ruled.Space.Settle(at), now => DraftOf(transaction, now))
+            : [];
+
+    private static RuledDraft DraftOf(SpaceMessages.Transact transaction, Settlement now)
     {
+        if (transaction.Operations.Count == 0) throw new ArgumentException("the transaction does nothing: give it at least one operation");
         var names = now.Members.ToDictionary(map => map.Id.ToString(), map => map.Name, StringComparer.Ordinal);
-        var (operations, written) = (new List<(string, Literal.Map)>(), new Dictionary<ContentHash, ItemMap>());
+        var conditions = transaction.Require.Select(condition => WithNames(EqualValues.WithStoredValues(condition, now)));
+        var draft = new RuledDraft(now, [.. conditions], transaction.OnConflict == OnConflict.Review);
         foreach (var each in transaction.Operations)
         {
             string name = NameOf(each.Member.ToString());
             // An operation is built on the earlier ones, because a put of an existing item keeps the properties that the app does not know.
-            var items = written.GetValueOrDefault(each.Member) ?? (ItemMap)now.Member(each.Member)!;
-            var operation = each.Change.MakeRuled(items);
-            operations.Add((name, operation));
-            if (items.Check(operation) is null) written[each.Member] = items.Apply(operation, out _) ?? items;
+            draft.Add(name, each.Change.MakeRuled(draft.ItemsOf(name)), each.Change.Counters());
         }
-        if (operations.Count == 0) throw new ArgumentException("the transaction does nothing: give it at least one operation");
-        var conditions = transaction.Require.Select(condition => WithNames(EqualValues.WithStoredValues(condition, now)));
-        return SpacePayloads.Transact(conditions, operations, transaction.OnConflict == OnConflict.Review);
+        return draft;
 
         string NameOf(string id) => names.GetValueOrDefault(id) ?? throw new ArgumentException($"the space has no map {id}");
 

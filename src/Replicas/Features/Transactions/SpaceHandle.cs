@@ -232,8 +232,17 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     /// <summary>
     /// Returns a snapshot of members at an earlier version. A null version means the latest local version, and an empty list selects all members.
     /// </summary>
-    public Task<SpaceSnapshot> ReadAtAsync(Position? at, IReadOnlyList<SpaceMember> members, CancellationToken cancel) =>
-        Object.AskAsync<SpaceSnapshot>(new SpaceMessages.Read(ArgumentChecks.CopyNotNull(members)), at, cancel);
+    public Task<SpaceSnapshot> ReadAtAsync(Position? at, IReadOnlyList<SpaceMember> members, CancellationToken cancel)
+    {
+        return AskAsync(new(ArgumentChecks.CopyNotNull(members)));
+
+        async Task<SpaceSnapshot> AskAsync(SpaceMessages.Read query)
+        {
+            var snapshot = await Object.AskAsync<SpaceSnapshot>(query, at, cancel).ConfigureAwait(false);
+            snapshot.Host = Object.Host;
+            return snapshot;
+        }
+    }
 
     // Methods that explain, retry and finalize transactions, and that list conflicts.
 

@@ -21,8 +21,15 @@ public static class SpaceMessages
     }
 
     /// <summary>Writes a transaction: its conditions, and the operations that take effect if the conditions hold.</summary>
-    public sealed record Transact(IReadOnlyList<Requirement> Require, IReadOnlyList<SpaceOperation> Operations, OnConflict OnConflict) : Command
+    public sealed record Transact(IReadOnlyList<Requirement> Require, IReadOnlyList<SpaceOperation> Operations, OnConflict OnConflict)
+        : Command, IConcurrentCommand
     {
+        Reject? IConcurrentCommand.Plan(ReplicatedObject target, DagVersion now, List<IObjectCommand> operations, List<ContentHash> unseenEntries)
+        {
+            operations.AddRange(RuledTransactions.StartsBefore(this, target, now).Append(this));
+            return null;
+        }
+
         internal override Literal.Map PayloadFor(ReplicatedSpace space, DagVersion at)
         {
             var now = space.Settle(at);

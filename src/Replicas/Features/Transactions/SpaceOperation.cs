@@ -27,11 +27,21 @@ public sealed class SpaceOperation
 
     internal static SpaceOperation Of(ContentHash member, Literal.Map payload) => new(member, new FixedPayload(payload));
 
+    /// <summary>Creates an operation on a counter of an item in a space with rules. A missing counter has the value <paramref name="start"/>.</summary>
+    internal static SpaceOperation Of(ContentHash member, Literal.Map payload, string counter, Literal start) =>
+        new(member, new OnCounter(payload, counter, start));
+
     /// <summary>Creates an operation that takes indices. The indices refer to the state before the transaction.</summary>
     internal static SpaceOperation WithIndices(ContentHash member, string word, params Literal[] arguments) => new(member, new InWords(word, arguments));
 
     internal abstract record Edit
     {
+        /// <summary>Returns the counters of the item in a space with rules. See <see cref="RuledDraft.Add"/>.</summary>
+        public virtual Literal.Map Counters() => Literal.Map.Empty;
+
+        /// <summary>Returns true if the edit adds to a number of an item in a space with rules.</summary>
+        public virtual bool IsIncrement() => false;
+
         public abstract IEnumerable<Literal.Map> Make(MemberState state);
 
         /// <summary>Builds the operation for a map of a space with rules.</summary>
@@ -39,8 +49,15 @@ public sealed class SpaceOperation
         public virtual Literal.Map MakeRuled(ItemMap items) => throw new ArgumentException("a space with rules has only maps");
     }
 
-    private sealed record FixedPayload(Literal.Map Payload) : Edit
+    private sealed record OnCounter(Literal.Map Payload, string Name, Literal Start) : FixedPayload(Payload)
     {
+        public override Literal.Map Counters() => Literal.Map.Of((Name, Start));
+    }
+
+    private record FixedPayload(Literal.Map Payload) : Edit
+    {
+        public override bool IsIncrement() => Payload.Text("action") == "increment";
+
         public override IEnumerable<Literal.Map> Make(MemberState state) => [Payload];
 
         public override Literal.Map MakeRuled(ItemMap items) => RuledTransactions.FromRecordOperation(Payload);

@@ -40,7 +40,9 @@ internal sealed class SpaceReview(Settlement settled)
         return device != OwnDevice && !ServedSpace.IsServed(_space.Create);
     }
 
-    private IEnumerable<int> Hidden => settled.State.Unauthorized.IsEmpty || MayResolveAll() ? [] : settled.State.Unauthorized.Keys.Where(IsUnwanted);
+    private IEnumerable<int> Hidden => Unwanted.Union(CounterStarts.RolledBackIn(settled));
+
+    private IEnumerable<int> Unwanted => settled.State.Unauthorized.IsEmpty || MayResolveAll() ? [] : settled.State.Unauthorized.Keys.Where(IsUnwanted);
 
     private string? OwnDevice =>
         field ??= (_space.Scope.ExternalPermissions as DecryptedContents)?.WritingDevice?.Invoke() ?? _space.Scope.Reader?.ToString();

@@ -40,6 +40,10 @@ public sealed class SpaceSnapshot
     /// <summary>The number of transactions that are waiting to be retried or dismissed.</summary>
     public int OpenCount { get; }
 
+    /// <summary>The host that warns if a typed read leaves an item out.</summary>
+    [field: NonSerialized]
+    internal IObjectHost? Host { get; set; }
+
     /// <summary>Returns the exact total of a counter.</summary>
     public BigInteger ValueOf(CounterMember counter) => Get<BigInteger>(counter);
 

@@ -46,7 +46,6 @@ public sealed class RuledItemTests : Apps
         Assert.Contains(".Items is no map of the rules, which have 'Accounts'", await RefusalAsync(Peer.RuledSpaceAsync<Box<Note>>("box", Town.Rules)));
         Assert.Contains("String is stored as string: take a record", await RefusalAsync(OpenAsync<string>("{}")));
         Assert.StartsWith("Renamed.text has [FormerNames]", await RefusalAsync(OpenAsync<Renamed>("""{ "text": "string" }""")));
-        Assert.StartsWith("Versioned.version has [Version]", await RefusalAsync(OpenAsync<Versioned>("{}")));
         Assert.StartsWith("Note.By is a String", (await Assert.ThrowsAsync<ArgumentException>(() => Peer.RuledSpaceAsync<Note>("box", Town.Rules))).Message);
         Assert.StartsWith("this device has no space 'box'", await RefusalAsync(Peer.RuledSpaceAsync<Town>("box")));
         Assert.Null(await Peer.IdOfAsync("box"));
@@ -243,8 +242,6 @@ public sealed class RuledItemTests : Apps
     private sealed record Price(decimal Amount, double Ratio = 1, string? Note = "none");
 
     private sealed record Renamed([FormerNames("title")] string Text);
-
-    private sealed record Versioned([Version] string? Version);
 }
 
 internal enum Role { Guest, Admin }

@@ -1,4 +1,5 @@
 using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
 using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
@@ -31,6 +32,14 @@ internal static class RuledItemWrites
         return refusal is null ? operations : null;
     }
 
+    /// <summary>Returns the counters of a command's item. See <see cref="RuledDraft.Add"/>.</summary>
+    public static Literal.Map CountersOf(IObjectCommand command) => command switch
+    {
+        MapMessages.Change change => change.Written.StartValues(),
+        MapMessages.Put { Items: [var item] } => item.StartValues(),
+        _ => Literal.Map.Empty,
+    };
+
     /// <summary>Answers <see cref="MapMessages.New"/>: returns the wanted items that are new or differ, ready to be written.</summary>
     public static StoredItem[] Changed(MapMessages.New wanted, ItemMap items)
     {
@@ -56,7 +65,7 @@ internal static class RuledItemWrites
         if (!IsObject(item)) return NoObject;
         if (items[item.Key] is not { } old) operations.Add(RuledPayloads.Put(item.Key, Differences(Literal.Map.Empty, item)));
         else if (Differences(old, item) is { Count: > 0 } changed) operations.Add(RuledPayloads.Update(item.Key, changed));
-        if (item.Additions.Count == 0) return null;
+        if (item.Additions.All(addition => addition.Amount == 0)) return null;
         return Increment(item.Key, [.. item.Additions.Select(addition => (addition.Property, addition.Amount))], items, operations);
     }
 
@@ -80,13 +89,18 @@ internal static class RuledItemWrites
     private static bool IsUnchanged(StoredItem seen, StoredItem written, ItemMap items)
     {
         var before = seen.Properties;
-        return items[seen.Key] is { } now && written.Properties.Entries.ToArray().All(property => Equals(before[property.Key], now[property.Key]));
+        if (items[seen.Key] is not { } now) return false;
+        // A counter that was just started still has the value that the caller has seen.
+        foreach (var (name, start) in written.StartValues().Entries)
+        {
+            if (!before.Has(name) && start.Equals(now[name])) now = now.Without(name);
+        }
+        // A caller that has seen the item's version may depend on all properties.
+        if (seen.Version is not null) return before.Equals(now);
+        return written.Properties.Entries.ToArray().All(property => Equals(before[property.Key], now[property.Key]));
     }
 
-    private static Literal.Map Differences(Literal.Map old, StoredItem written) =>
-        Literal.Map.FromPairs([.. written.Properties.Entries.ToArray().Where(property => !Equals(old[property.Key], ValueOrNull(property.Value)))]);
-
-    private static Literal? ValueOrNull(Literal value) => value.Equals(ItemJson.Null) || value.Equals(ItemJson.Absent) ? null : value;
+    private static Literal.Map Differences(Literal.Map old, StoredItem written) => RuledDraft.Differences(old, written.Properties);
 
     private static readonly Reject NoWholeAmount = new(RejectCode.InvalidOperation, "a space with rules adds only whole numbers of at most 15 digits");
 }

@@ -1,5 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Actors.Spaces;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
@@ -24,8 +25,18 @@ internal static class RuledMapMessages
     }
 
     /// <summary>Writes a command of an ordinary map as a transaction, which stays in the review if it is rolled back.</summary>
-    public sealed record Write(string Map, IObjectCommand Command) : IObjectCommand
+    public sealed record Write(string Map, IObjectCommand Command) : IConcurrentCommand
     {
+        /// <inheritdoc/>
+        public Reject? Plan(ReplicatedObject target, DagVersion now, List<IObjectCommand> operations, List<ContentHash> unseen)
+        {
+            bool isIncrement = Command is AdditionMessages.Add or MapMessages.Change { Written.Additions.Count: > 0 };
+            if (isIncrement && RuledSpace.Of(target) is { } ruled)
+                operations.AddRange(CounterStarts.Before(ruled.Space.Settle(now), settled => DraftAt(settled, out _)));
+            operations.Add(this);
+            return null;
+        }
+
         /// <inheritdoc/>
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) =>
             TransactionAt(target, at, out why)?.Build(target, at, author, out why);
@@ -37,8 +48,15 @@ internal static class RuledMapMessages
         {
             why = NotRuled(target);
             if (RuledSpace.Of(target) is not { } space) return null;
-            if (RuledItemWrites.OperationsOf(Command, ItemsAt(space, Map, at), out why) is not { } operations) return null;
-            return new SpaceMessages.Write(SpacePayloads.Transact([], operations.Select(operation => (Map, operation)), true));
+            return DraftAt(space.Space.Settle(at), out why) is { } draft ? new SpaceMessages.Write(draft.ToPayload()) : null;
+        }
+
+        private RuledDraft? DraftAt(Settlement now, out Reject why)
+        {
+            var draft = new RuledDraft(now, [], isReviewed: true);
+            if (RuledItemWrites.OperationsOf(Command, draft.ItemsOf(Map), out why) is not { } operations) return null;
+            foreach (var operation in operations) draft.Add(Map, operation, RuledItemWrites.CountersOf(Command));
+            return draft;
         }
     }
 

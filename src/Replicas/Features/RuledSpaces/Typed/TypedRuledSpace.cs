@@ -115,21 +115,21 @@ internal class TypedRuledSpace<T> : TypedSpace<T>, IRuledSpace<T> where T : clas
         var transaction = new Transaction();
         ArgumentChecks.NotNull(build)(_shape.Maps, transaction);
         var space = await HandleAsync(cancel).ConfigureAwait(false);
+        transaction = await PrepareAsync(space, transaction, cancel).ConfigureAwait(false);
         return (await space.RefusalOfAsync(transaction, cancel).ConfigureAwait(false))?.Text;
     }
 
     public async Task<TResult> ReadFinalAsync<TResult>(Func<T, SpaceSnapshot, TResult> read, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(read);
-        return read(_shape.Maps, await _named.AskAsync<SpaceSnapshot>(new RuledMessages.ReadFinal(Array.Empty<SpaceMember>()), cancel).ConfigureAwait(false));
+        return read(_shape.Maps, await FinalSnapshotAsync([], cancel).ConfigureAwait(false));
     }
 
     public async Task<IReadOnlyDictionary<string, TItem>> ReadFinalAsync<TItem>(Func<T, MapMember<TItem>> map, CancellationToken cancel = default)
         where TItem : notnull
     {
         var member = Select(map);
-        SpaceMember[] one = [member.Record];
-        return (await _named.AskAsync<SpaceSnapshot>(new RuledMessages.ReadFinal(one), cancel).ConfigureAwait(false)).ItemsOf(member);
+        return (await FinalSnapshotAsync([member.Record], cancel).ConfigureAwait(false)).ItemsOf(member);
     }
 
     public Task<bool> IsFinalAsync<TItem>(Func<T, MapMember<TItem>> map, string key, CancellationToken cancel = default) where TItem : notnull =>
@@ -145,9 +145,19 @@ internal class TypedRuledSpace<T> : TypedSpace<T>, IRuledSpace<T> where T : clas
     // The rules declare the maps, so none is ever added, and the class needs no list of them.
     protected override Task<NamedMembers> MembersOfAsync(SpaceHandle space, CancellationToken cancel) => Task.FromResult(new NamedMembers([]));
 
+    protected override ValueTask<Transaction> PrepareAsync(SpaceHandle space, Transaction transaction, CancellationToken cancel) =>
+        ClusterPuts.FitAsync(space, transaction, cancel);
+
     protected override T Make(NamedMembers members) => _shape.Maps;
 
     protected override Task<string> OwnAuthorAsync(SpaceHandle space, CancellationToken cancel) => AuthorAsync(cancel);
+
+    private async Task<SpaceSnapshot> FinalSnapshotAsync(SpaceMember[] maps, CancellationToken cancel)
+    {
+        var snapshot = await _named.AskAsync<SpaceSnapshot>(new RuledMessages.ReadFinal(maps), cancel).ConfigureAwait(false);
+        snapshot.Host = _named.Host;
+        return snapshot;
+    }
 
     private MapMember<TItem> Select<TItem>(Func<T, MapMember<TItem>> map) where TItem : notnull => ArgumentChecks.NotNull(map)(_shape.Maps);
 

@@ -69,8 +69,20 @@ public static class SpaceCollections
         new(await space.MemberAsync<LogMember>(name).ConfigureAwait(false), new(type));
 
     /// <summary>Adds an item, or writes the changed properties if the item exists.</summary>
-    public static Transaction Put<T>(this Transaction transaction, MapMember<T> map, string key, T item) where T : notnull =>
-        transaction.Do(new SpaceOperation(map.Record.Id, new PutItem(map.Format.Write(key, item), map.Format.ReplacesAllProperties)));
+    public static Transaction Put<T>(this Transaction transaction, MapMember<T> map, string key, T item) where T : notnull
+    {
+        var format = map.Format;
+        var written = format.Counters.Marked(format.Write(key, item));
+        var put = new PutItem(written, format.ReplacesAllProperties) { FitTo = format.Untouched.CanDiffer ? FitTo : null };
+        return transaction.Do(new SpaceOperation(map.Record.Id, put));
+
+        StoredItem FitTo(StoredItem stored)
+        {
+            var fitted = format.Untouched.Restore(stored, written);
+            transaction.Warning ??= format.Counters.WarningFor(stored, fitted);
+            return fitted;
+        }
+    }
 
     /// <summary>
     /// Writes one property of an existing item: <c>Set(products, "pen", p => p.Stock, 4)</c>. To ensure that the item exists, also require <c>Has(key)</c>.
@@ -84,13 +96,18 @@ public static class SpaceCollections
     {
         ArgumentNullException.ThrowIfNull(key);
         var (names, write) = map.Format.Property(property);
+        if (map.Format.Counters.Contains(names[0]))
+        {
+            transaction.Warning ??= ItemWarnings.CounterIsSet(typeof(T), names[0]);
+            return transaction.Do(SpaceOperation.Of(map.Record.Id, RuledPayloads.Update(key, Literal.Map.Of((names[0], write(value)))), names[0], 0));
+        }
         return map.Format.IsCaseSensitive ? transaction.Set(map.Record, StoredItem.Field(key, names[0]), write(value))
             : transaction.Do(new SpaceOperation(map.Record.Id, new SetProperty(key, names[0], write(value))));
     }
 
     /// <summary>
     /// Adds to a whole number of an existing item in a space with rules: <c>Increment(accounts, me, a => a.Minutes, -60)</c>.
-    /// Concurrent increments add up.
+    /// Concurrent increments add up. A missing number starts from the property's default.
     /// </summary>
     /// <exception cref="ArgumentException">The map is not in a space with rules, or the amount has more than 15 digits.</exception>
     public static Transaction Increment<T>(
@@ -108,7 +125,9 @@ public static class SpaceCollections
         var selected = ArgumentChecks.NotNull(property).Body;
         while (selected is UnaryExpression { NodeType: ExpressionType.Convert } conversion) selected = conversion.Operand;
         string name = map.Format.StoredProperty(selected).Name;
-        return transaction.Do(map.Record, RuledPayloads.Increment(key, Literal.Map.Of((name, amount))));
+        var increment = RuledPayloads.Increment(key, Literal.Map.Of((name, amount)));
+        if (map.Defaults[name] is not Literal.Number { Value: not 0 } start) return transaction.Do(map.Record, increment);
+        return transaction.Do(SpaceOperation.Of(map.Record.Id, increment, name, start));
     }
 
     /// <summary>Removes an item.</summary>
@@ -127,13 +146,16 @@ public static class SpaceCollections
     public static Transaction Append<T>(this Transaction transaction, LogMember<T> log, T item) where T : notnull =>
         transaction.Append(log.Log, log.Format.Write(item));
 
-    /// <summary>Returns the items of a map. Items that cannot be deserialized are omitted.</summary>
+    /// <summary>Returns the items of a map. Items that cannot be deserialized are omitted, and the app is warned.</summary>
     public static IReadOnlyDictionary<string, T> ItemsOf<T>(this SpaceSnapshot snapshot, MapMember<T> map) where T : notnull
     {
         var items = new Dictionary<string, T>(StringComparer.Ordinal);
         var stored = snapshot.RuledItemsOf(map.Record)?.Items.Select(item => new StoredItem(item.Key, true, item.Value));
         foreach (var item in stored ?? ItemsAmong(snapshot.FieldsOf(map.Record), map))
+        {
             if (map.Format.TryRead(item, out var value, out _)) items.Add(item.Key, value);
+            else ItemWarnings.WarnOfUnreadable(snapshot.Host, typeof(T));
+        }
         return items;
     }
 
@@ -161,16 +183,23 @@ public static class SpaceCollections
     /// <summary>
     /// Builds the operations that turn the stored item into the given item. Each property gets its own field, so that conditions can refer to it.
     /// </summary>
-    private sealed record PutItem(StoredItem Item, bool IsWhole) : SpaceOperation.Edit
+    internal sealed record PutItem(StoredItem Item, bool IsWhole) : SpaceOperation.Edit
     {
+        /// <summary>Returns the item with the untouched values of a stored one. It needs the app's class, so it cannot travel in a cluster.</summary>
+        [field: NonSerialized]
+        internal Func<StoredItem, StoredItem>? FitTo { get; init; }
+
+        public override Literal.Map Counters() => Item.StartValues();
+
         public override IEnumerable<Literal.Map> Make(MemberState state)
         {
             if (state is not RecordState record) throw new ArgumentException("the member is of another type");
             ItemFields.RequireNoAttachment(Item);
             var now = new ItemFields(record.Candidates, Item.Key, [.. record.PropertiesOf(Item.Key)]);
+            var item = FitTo is not null && now.Read() is { } stored ? FitTo(stored) : Item;
             // A dictionary or a new item must not inherit stored properties, so remove those that it lacks.
             // An update from a class instance removes none: it writes all properties of its class, and leaves any others alone.
-            foreach (var part in ItemBatches.Of([IsWhole || now.Itself is null ? Item.WithoutOthers(now.Names) : Item]))
+            foreach (var part in ItemBatches.Of([IsWhole || now.Itself is null ? item.WithoutOthers(now.Names) : item]))
             {
                 var fields = new List<(string, Literal)>();
                 now.Write(part[0], fields, inlineCapacity: 0);
@@ -183,13 +212,10 @@ public static class SpaceCollections
             ItemFields.RequireNoAttachment(Item);
             if (!Literal.Boolean.True.Equals(Item.Itself)) throw new ArgumentException("an item of a space with rules is an object with properties");
             var stored = items[Item.Key];
-            bool isReplaced = IsWhole || stored is null;
+            var item = FitTo is not null && stored is not null ? FitTo(new(Item.Key, true, stored)) : Item;
+            if (IsWhole || stored is null) return RuledPayloads.Put(Item.Key, RuledDraft.Differences(Literal.Map.Empty, item.Properties));
             // An update has only the differences, so that it neither reverts a concurrent edit nor drops a property that the class lacks.
-            var old = isReplaced ? Literal.Map.Empty : stored!;
-            var written = Literal.Map.FromPairs([.. Item.Properties.Entries.ToArray().Where(property => !Equals(OrNull(property.Value), old[property.Key]))]);
-            return isReplaced ? RuledPayloads.Put(Item.Key, written) : RuledPayloads.Update(Item.Key, written);
-
-            static Literal? OrNull(Literal value) => value.Equals(ItemJson.Null) || value.Equals(ItemJson.Absent) ? null : value;
+            return RuledPayloads.Update(Item.Key, RuledDraft.Differences(stored, item.Properties));
         }
     }
 
@@ -210,5 +236,5 @@ public static class SpaceCollections
     }
 
     private static IEnumerable<StoredItem> ItemsAmong<T>(IReadOnlyList<RecordField> fields, MapMember<T> map) where T : notnull =>
-        map.Format.VersionName is null ? StoredItem.From(fields) : ItemVersions.Fill(StoredItem.From(fields), fields);
+        map.Format.VersionName is null || map.Format.IsExact ? StoredItem.From(fields) : ItemVersions.Fill(StoredItem.From(fields), fields);
 }

@@ -18,6 +18,8 @@ public sealed class MapMember<T> where T : notnull
 
     internal ItemSerializer<T> Format { get; }
 
+    internal Literal.Map Defaults => field ??= Format.Defaults();
+
     /// <summary>Returns the condition that the map has an item with the key.</summary>
     public Requirement Has(string key) => Record.IsPresent(StoredItem.Field(ArgumentChecks.NotNull(key), ""));
 

@@ -20,7 +20,12 @@ internal abstract class TypedSpace<T> : IReplicatedSpace<T> where T : class
         ArgumentNullException.ThrowIfNull(build);
         _space?.Object.Host.Scope.AnnounceWrite();
         var (space, members) = await EnsureMembersAsync(cancel).ConfigureAwait(false);
-        return await space.TransactAsync(transaction => build(Make(members), transaction), onConflict, cancel).ConfigureAwait(false);
+        var transaction = new Transaction();
+        build(Make(members), transaction);
+        var prepared = await PrepareAsync(space, transaction, cancel).ConfigureAwait(false);
+        var outcome = await space.TransactAsync(prepared, onConflict, cancel).ConfigureAwait(false);
+        ItemWarnings.WarnOnce(space.Object.Host, transaction.Warning);
+        return outcome;
     }
 
     public async Task<T> MembersAsync(CancellationToken cancel = default) => Make((await EnsureMembersAsync(cancel).ConfigureAwait(false)).Members);
@@ -114,6 +119,9 @@ internal abstract class TypedSpace<T> : IReplicatedSpace<T> where T : class
 
     /// <summary>Returns the members of the space, after adding any declared members that are missing.</summary>
     protected abstract Task<NamedMembers> MembersOfAsync(SpaceHandle space, CancellationToken cancel);
+
+    /// <summary>Returns the transaction to send in place of the one that the app has built.</summary>
+    protected virtual ValueTask<Transaction> PrepareAsync(SpaceHandle space, Transaction transaction, CancellationToken cancel) => new(transaction);
 
     /// <summary>Returns an instance of the app's class for the members.</summary>
     protected abstract T Make(NamedMembers members);

@@ -1,0 +1,94 @@
+using System.Runtime.CompilerServices;
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Actors.Spaces;
+
+/// <summary>Remembers the items of a space with rules that this device's person has added or claimed by a write that is not final.</summary>
+/// <remarks>
+/// If that write is rolled back, the key may have somebody else's item. Items have no identity in the format, so a later write recognizes
+/// its item by values. A claim is an update that stores the person's id. Each entry is read once. Only the code that owns the space uses this class.
+/// Source: docs/protocol/ruled-spaces.md#writing-transactions.
+/// </remarks>
+internal sealed class OwnUnsealedWrites(RuledSpace space)
+{
+    private static readonly ConditionalWeakTable<RuledSpace, OwnUnsealedWrites> All = [];
+    private readonly Dictionary<(string Map, string Key, bool IsAddition), Write> _latest = [];
+    private DagVersion? _read, _final;
+    private string? _person;
+
+    public static OwnUnsealedWrites Of(RuledSpace space) => All.GetValue(space, ruled => new(ruled));
+
+    /// <summary>Returns the properties by which an operation recognizes its item, or null if it builds on no such write.</summary>
+    public KeyValuePair<string, Literal>[]? IdentityFor(string map, Literal.Map operation, Literal.Map item, Settlement now)
+    {
+        CatchUp(now);
+        string key = RuledPayloads.KeyOf(operation);
+        bool isRemoval = operation.Text("action") == "delete";
+        var (addition, claim) = (Find(isAddition: true), Find(isAddition: false));
+        if (addition is null && claim is null) return null;
+        if (key.Contains(_person!, StringComparison.Ordinal)) return [];
+
+        var properties = item.Entries.ToArray();
+        var ids = Array.FindAll(properties, IsOwnId);
+        // An update that stores the id again is a claim of its own.
+        if (addition is null) return Array.FindAll(ids, id => !id.Value.Equals((operation["value"] as Literal.Map)?[id.Key]));
+        if (ids.Length > 0) return ids;
+        // Others often change numbers and flags, such as likes, and that must not roll this write back.
+        var texts = Array.FindAll(properties, property => property.Value is Literal.String && (isRemoval || addition.Names.Contains(property.Key)));
+        return texts.Length == 0 && isRemoval ? properties : texts;
+
+        Write? Find(bool isAddition)
+        {
+            if (!_latest.TryGetValue((map, key, isAddition), out var write) || !IsLive(write.Entry, now)) return null;
+            // If anybody may edit an item, an unconditional write does not lose against another's, so later edits can merge as usual.
+            bool isFreelyEdited = ((RuledState)now.State).Rules.Maps.GetValueOrDefault(map)?.Edit is [];
+            return isRemoval || write.IsConditional || !isFreelyEdited ? write : null;
+        }
+    }
+
+    private void CatchUp(Settlement now)
+    {
+        if (now.Version == _read) return;
+        var (log, final, person) = (space.Space.Scope.Log, now.FinalVersion, space.OwnAuthor?.Person);
+        // A new sealer can make final entries not final again.
+        if (_final is null || person != _person || !log.Includes(final, _final))
+        {
+            _latest.Clear();
+            (_read, _final, _person) = (final, final, person);
+        }
+        if (!log.Includes(_final, final))
+        {
+            foreach (var (item, _) in _latest.Where(each => now.IsFinal(each.Value.Entry))) _latest.Remove(item);
+        }
+        foreach (int entry in log.EntriesBetween(_read!, now.Version).Where(entry => entry > 0 && !now.IsFinal(entry)).Order())
+        {
+            if (space.AuthorOf(entry) == person) Read(entry);
+        }
+        (_read, _final) = (now.Version, final);
+    }
+
+    private void Read(int entry)
+    {
+        var written = space.EntryAt(entry);
+        if (written is SpaceEntry.Resolve { IsRetried: true } retry) written = space.EntryAt(retry.Transaction);
+        if (written is not SpaceEntry.Transact transaction) return;
+        bool isConditional = transaction.Require.Length > 0 || transaction.Ops.DistinctBy(operation => operation.Target.Name).Count() > 1;
+        foreach (var (map, operation) in transaction.Ops)
+        {
+            var values = (operation["value"] as Literal.Map)?.Entries.ToArray() ?? [];
+            bool isAddition = operation.Text("action") == "put";
+            if (!isAddition && !values.Any(IsOwnId)) continue;
+            _latest[(map.Name, RuledPayloads.KeyOf(operation), isAddition)] = new(entry, Array.ConvertAll(values, value => value.Key), isConditional);
+        }
+    }
+
+    private bool IsOwnId(KeyValuePair<string, Literal> property) => property.Value is Literal.String text && text.Value == _person;
+
+    private bool IsLive(int entry, Settlement now) => space.Space.Scope.Log.Includes(now.Version, entry)
+        && !now.State.Open.ContainsKey(entry) && !now.State.Closed.Contains(entry) && !now.State.Others.Contains(entry);
+
+    private sealed record Write(int Entry, string[] Names, bool IsConditional);
+}

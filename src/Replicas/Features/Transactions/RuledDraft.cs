@@ -1,0 +1,145 @@
+using Hhs.Actors.Private;
+using Hhs.Model;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Actors.Spaces;
+
+/// <summary>Builds a transaction of a space with rules that changes only what its user has changed, wherever it ends up in the order.</summary>
+/// <remarks>
+/// The writes of apps, pages and commands all pass through it. It reduces a put to the differences, starts missing numbers,
+/// and adds preconditions. Source: docs/protocol/ruled-spaces.md#writing-transactions.
+/// </remarks>
+/// <param name="now">The version on which the transaction is written.</param>
+/// <param name="require">The user's own conditions.</param>
+/// <param name="isReviewed">True to keep the transaction in the review if it is rolled back.</param>
+internal sealed class RuledDraft(Settlement now, IReadOnlyList<Literal> require, bool isReviewed)
+{
+    private readonly List<(string Map, Literal.Map Payload)> _operations = [];
+    private readonly Dictionary<string, ItemMap> _written = new(StringComparer.Ordinal);
+    private readonly List<Literal> _counterConditions = [], _itemConditions = [];
+
+    /// <summary>The payloads of the <see cref="CounterStarts"/> that would let this transaction's increments add up with concurrent ones.</summary>
+    public List<Literal.Map> Starts { get; } = [];
+
+    /// <summary>Returns the items of a map after the operations so far.</summary>
+    public ItemMap ItemsOf(string map) => _written.GetValueOrDefault(map) ?? ItemsBefore(map);
+
+    /// <summary>Adds an operation. A malformed one is added as it is, so that the transaction is refused.</summary>
+    /// <param name="map">The map's name.</param>
+    /// <param name="operation">The operation.</param>
+    /// <param name="counters">The properties that the app counts with, each with the number that it reads for a missing one.</param>
+    public void Add(string map, Literal.Map operation, Literal.Map counters)
+    {
+        if (RuledFormats.CheckOperation(operation) is not null)
+        {
+            _operations.Add((map, operation));
+            return;
+        }
+        string key = RuledPayloads.KeyOf(operation);
+        if (ItemsOf(map)[key] is { } item)
+        {
+            if (operation.Text("action") == "put") operation = AsUpdate(operation, item);
+            RequireSameItem(map, key, operation);
+            if (operation.Text("action") == "update") RequireSameCounters(map, key, ValueOf(operation), counters);
+            if (operation.Text("action") == "increment") StartMissing(map, key, item, ValueOf(operation), counters);
+        }
+        Append(map, operation);
+    }
+
+    public Literal.Map ToPayload()
+    {
+        var plain = SpacePayloads.Transact(require, _operations, isReviewed);
+        if (_counterConditions.Count + _itemConditions.Count == 0) return plain;
+        return plain.With("require", new Literal.Array([.. require, .. ConditionsThatFit(plain)]));
+    }
+
+    /// <summary>Returns the properties whose values differ from those of an item. A null property and a missing one are the same.</summary>
+    public static Literal.Map Differences(Literal.Map item, Literal.Map written) =>
+        Literal.Map.FromPairs([.. written.Entries.ToArray().Where(property => !Equals(item[property.Key], ValueOrNull(property.Value)))]);
+
+    private void Append(string map, Literal.Map operation)
+    {
+        _operations.Add((map, operation));
+        if (ItemsOf(map).Apply(operation, out _) is { } items) _written[map] = items;
+    }
+
+    // A put would revert concurrent edits of other properties, and its retry would bring a removed item back.
+    private static Literal.Map AsUpdate(Literal.Map put, Literal.Map item)
+    {
+        var removals = item.Entries.ToArray().Select(property => KeyValuePair.Create(property.Key, ItemMap.Null));
+        var changed = Differences(item, Literal.Map.FromPairs([.. removals, .. ValueOf(put).Entries]));
+        return changed.Count <= RecordPayloads.FieldsMax ? RuledPayloads.Update(RuledPayloads.KeyOf(put), changed) : put;
+    }
+
+    private void RequireSameItem(string map, string key, Literal.Map operation)
+    {
+        if (ItemsBefore(map)[key] is not { } item) return;
+        if (OwnUnsealedWrites.Of(RuledSpace.Of(now.Space)!).IdentityFor(map, operation, item, now) is not { } identity) return;
+        // The removal of a missing item would count, and leave only the addition in the review. Other operations fail by themselves.
+        if (operation.Text("action") == "delete") _itemConditions.Add(SpacePayloads.Condition(map, "present", ItemLayout.Field(key, "")));
+        if (Equal(map, key, identity) is { } same) _itemConditions.Add(same);
+    }
+
+    // Without this condition, setting a counter would erase concurrent additions.
+    private void RequireSameCounters(string map, string key, Literal.Map written, Literal.Map counters)
+    {
+        if (counters.Count == 0 || ItemsBefore(map)[key] is not { } item) return;
+        var seen = counters.Entries.ToArray().Where(each => written.Has(each.Key))
+            .Select(each => KeyValuePair.Create(each.Key, item[each.Key] ?? ItemMap.Null));
+        if (Equal(map, key, seen) is { } same) _counterConditions.Add(same);
+    }
+
+    private void StartMissing(string map, string key, Literal.Map item, Literal.Map amounts, Literal.Map counters)
+    {
+        foreach (var (name, _) in amounts.Entries)
+        {
+            if (item.Has(name) || Equal(map, key, [new(name, ItemMap.Null)]) is not { } isMissing) continue;
+            var start = RuledPayloads.Update(key, Literal.Map.Of((name, counters[name] ?? 0)));
+            Append(map, start);
+            if (ItemsBefore(map)[key]?.Has(name) != false) continue;
+            _counterConditions.Add(isMissing);
+            Starts.Add(CounterStarts.PayloadOf(map, isMissing, start));
+        }
+    }
+
+    // The added conditions never make a transaction too large. Those that do not fit are left out.
+    private IEnumerable<Literal> ConditionsThatFit(Literal.Map plain)
+    {
+        int bytesLeft = Math.Min(Limits.ConditionBytesMax - SizeOf(plain["require"]!), MemberView.OperationBytesMax - SizeOf(plain));
+        List<Literal> fitting = [];
+        foreach (var condition in _counterConditions.Concat(_itemConditions).Distinct())
+        {
+            int size = SizeOf(condition) + GroupingBytes;
+            if (size > bytesLeft) continue;
+            bytesLeft -= size;
+            fitting.Add(condition);
+        }
+        int places = Limits.TransactionConditionsMax - require.Count;
+        if (fitting.Count <= places) return fitting;
+        return fitting.Chunk(Limits.ConditionPartsMax - 1).Select(parts => Literal.Map.Of(("allOf", new Literal.Array(parts)))).Take(places);
+    }
+
+    // Returns null if a condition can name none of the properties.
+    private static Literal.Map? Equal(string map, string key, IEnumerable<KeyValuePair<string, Literal>> properties)
+    {
+        KeyValuePair<string, Literal>[] fields = [.. properties
+            .Where(each => each.Key.Length > 0 && !each.Key.Contains('/', StringComparison.Ordinal))
+            .Select(each => KeyValuePair.Create(ItemLayout.Field(key, each.Key), each.Value))
+            .Where(each => RecordPayloads.IsName(each.Key))
+            .Take(RecordPayloads.FieldsMax)];
+        return fields.Length == 0 ? null : SpacePayloads.Condition(map, "equals", Literal.Map.FromPairs(fields));
+    }
+
+    private ItemMap ItemsBefore(string map) => now.Member(RuledPayloads.MapId(map)) as ItemMap ?? ItemMap.Empty;
+
+    private static Literal.Map ValueOf(Literal.Map operation) => (Literal.Map)operation["value"]!;
+
+    private static Literal? ValueOrNull(Literal value) => value.Equals(ItemMap.Null) || value.Equals(ItemLayout.Absent) ? null : value;
+
+    private static int SizeOf(Literal value) => Math.Max(JsonText.Write(value).Length, CanonicalJson.Write(value).Length);
+
+    private const int GroupingBytes = 32;
+}
