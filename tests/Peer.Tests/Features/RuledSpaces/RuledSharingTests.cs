@@ -50,7 +50,8 @@ public sealed class RuledSharingTests : SharingUsers
         Assert.True(await payment.WhenFinalAsync(Cancel));
         var final = await eve.Town.ReadFinalAsync(t => t.Accounts);
         Assert.Equal((180, 60), (final[ann.Id].Minutes, final[eve.Id].Minutes));
-        Assert.True(await eve.Town.IsFinalAsync(t => t.Accounts, eve.Id));
+        // Eve's last write of her account was rolled back, so only her own device withholds the mark.
+        Assert.Equal((true, false), (await ann.Town.IsFinalAsync(t => t.Accounts, eve.Id), await eve.Town.IsFinalAsync(t => t.Accounts, eve.Id)));
     }
 
     [Fact(Timeout = Hang.Test)]
