@@ -150,7 +150,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         if (HasSubscribers && TryDeferRead?.Invoke(TellSubscribers) != true) TellSubscribers();
         bool isMember = Upkeep.ScheduleAfterCommit();
         _references.OnStored(isMember);
-        Rollbacks.AfterCommit();
+        Rollbacks.AfterCommit(isMember, HasSubscribers);
         Snapshots.Schedule();
         local.Deliveries.Advance();
         _barrier?.Release(HandleNow);
@@ -241,6 +241,10 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
             case ObjectProtocol.Ask { Query: DeliveryTracker.Query(var entry) }:
                 Answer(request.Caller, new ObjectProtocol.Answered(local.Deliveries.IsDelivered(entry)));
                 break;
+            case ObjectProtocol.Ask { At: null } ask when RollbackWarnings.ReadsSpace(ask.Query):
+                base.Handle(request);
+                Rollbacks.AfterRead();
+                break;
             case ObjectProtocol.CreateWith create: Create(create, request.Caller); break;
             case ObjectProtocol.GetLog get: Answer(request.Caller, local.ReadLog(get)); break;
             case ObjectProtocol.Open open: OnOpen(open, request); break;
@@ -276,7 +280,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
 
     private PartialTransactions PartialTransactions => field ??= new(Setup.Now, Do);
 
-    private RollbackWarnings Rollbacks => field ??= new(local, Do);
+    private RollbackWarnings Rollbacks => field ??= new(local, Setup, Do);
 
     private void RunUpkeep(ObjectTimer timer)
     {

@@ -43,7 +43,10 @@ internal static class ReviewCommand
                     string.Join(", ", item.Winners.First.Select(winner => winner.Short)),
                 ])]);
                 Console.Out.WriteLine("decide with 'hhs resolve SPACE ENTRY retry' or '... dismiss'; 'hhs explain SPACE ENTRY' tells more");
+                if (space.HasFinality && items.Any(item => !item.IsFinal))
+                    Console.Out.WriteLine("dismiss or repeat a transaction only when its rollback is final, because it can count again until then");
             }
+            await WarnAsync(space, new RollbackMessages.GetNotices(), context.Report);
             // With --json, scripts expect only transactions on standard output, so the warning goes to standard error.
             // Each transaction's JSON has the warning too, but that is no help if the list is empty.
             if (contradiction is not null && context.Report.Json) Failure.Warn(Console.Error, json: true, contradiction.Text);
@@ -69,13 +72,16 @@ internal static class ReviewCommand
     }
 
     /// <summary>Warns if a new entry dismisses or repeats a transaction whose rollback is not final. The object's own warning goes to a node's log.</summary>
-    public static async Task WarnOfRollbacksAsync(SpaceHandle space, ContentHash written, Report report)
+    public static Task WarnOfRollbacksAsync(SpaceHandle space, ContentHash written, Report report) =>
+        WarnAsync(space, new RollbackMessages.GetWarnings(written), report);
+
+    private static async Task WarnAsync(SpaceHandle space, IObjectQuery warnings, Report report)
     {
         try
         {
-            foreach (string warning in await space.Object.AskAsync<string[]>(new RollbackMessages.GetWarnings(written))) report.Warn(warning);
+            foreach (string warning in await space.Object.AskAsync<string[]>(warnings)) report.Warn(warning);
         }
-        catch (HhsException failure)   // The entry is written, so the command must not fail.
+        catch (HhsException failure)   // The command has done its work, and must not look failed.
         {
             report.Warn($"rolled-back transactions could not be checked: {failure.Message}");
         }

@@ -1,7 +1,5 @@
 using Hhs.Actors.Spaces;
 using Hhs.Model.Dag;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Objects;
@@ -9,16 +7,11 @@ namespace Hhs.Actors.Objects;
 /// <summary>Queries about the further course of a rolled-back transaction.</summary>
 internal static class RollbackMessages
 {
-    /// <summary>Returns true if this person's transaction is in the review of a space with rules, and another device has yet to seal it.</summary>
-    public sealed record AwaitsSealer(ContentHash Transaction) : ObjectQuery<ReplicatedSpace>
+    /// <summary>Returns a notice for each of the <see cref="RevivedDismissals"/>, as an array of strings.</summary>
+    public sealed record GetNotices : ObjectQuery<ReplicatedSpace>
     {
-        internal override object AnswerFor(ReplicatedSpace target, DagVersion at)
-        {
-            if (RuledSpace.Of(target) is not { } ruled || !target.Scope.Log.TryIndex(Transaction, out int entry)) return false;
-            var now = target.Settle(at);
-            if (!now.State.Open.ContainsKey(entry) || now.IsFinal(entry) || ruled.AuthorOf(entry) != ruled.OwnAuthor?.Person) return false;
-            return ruled.SealerAt(at) != ((DecryptedContents)target.Scope.ExternalPermissions!).WritingDevice?.Invoke();
-        }
+        internal override object AnswerFor(ReplicatedSpace target, DagVersion at) =>
+            RevivedDismissals.In(target.Settle(at)).Select(RevivedDismissals.NoticeOf).ToArray();
     }
 
     /// <summary>Returns true if a retry of a transaction counts.</summary>
@@ -42,7 +35,7 @@ internal static class RollbackMessages
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at)
         {
             List<string> warnings = [];
-            new RollbackWatch(warnings.Add).OnWritten(target.Settle(at), Written);
+            new RollbackWatch((_, warning) => warnings.Add(warning)).OnWritten(target.Settle(at), Written);
             return warnings.ToArray();
         }
     }

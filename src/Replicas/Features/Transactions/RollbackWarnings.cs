@@ -4,29 +4,70 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>Runs a <see cref="RollbackWatch"/> for a loaded object, if that is a space between peers. It opens no contents that are still encrypted.</summary>
-/// <param name="local">The object.</param>
+/// <summary>Warns if the user gives up a transaction whose rollback is not final, and once more if that transaction comes back.</summary>
+/// <remarks>Ordering a space is costly. So it looks only when the app uses the space anyway, or while a given-up transaction is not final.</remarks>
+/// <param name="local">The object. Only a space between peers gets warnings.</param>
+/// <param name="setup">The driver's settings.</param>
 /// <param name="carryOut">Carries out each effect.</param>
-internal sealed class RollbackWarnings(LocalObject local, Action<ObjectEffect> carryOut)
+internal sealed class RollbackWarnings(LocalObject local, ObjectMachineSetup setup, Action<ObjectEffect> carryOut)
 {
-    private RollbackWatch? _watch;
+    private bool _wasRead;
+    private int _checkedCount;
+    private object? _checkedOthers;
 
     public void AfterWrite(IObjectCommand command, ContentHash written)
     {
-        if (!IsWriteToSpace(command) || Settle() is not { } now) return;
-        _watch ??= new(warning => carryOut(new ObjectEffect.Warn(warning)));
-        _watch.OnWritten(now, written);
+        if (command is IMemberCommand or ObjectMessages.At || !IsSpace(mayDecrypt: true) || Settle() is not { } now) return;
+        Watch.OnWritten(now, written);
     }
 
-    public void AfterCommit()
+    public static bool ReadsSpace(IObjectQuery query) => query is ObjectQuery<ReplicatedSpace> and not SpaceMessages.GetCreate;
+
+    /// <summary>Call it after a query for which <see cref="ReadsSpace"/> is true.</summary>
+    public void AfterRead()
     {
-        if (_watch is { IsWatching: true } && Settle() is { } now) _watch.OnChanged(now);
+        _wasRead = IsSpace(mayDecrypt: true);
+        if (_wasRead) ReportReturns();
     }
 
-    private bool IsWriteToSpace(IObjectCommand command)
+    public void AfterCommit(bool isMember, bool hasSubscribers)
+    {
+        if (!IsSpace(mayDecrypt: isMember)) return;
+        if ((_wasRead && hasSubscribers) || GivenUp.Watched.Count > 0) ReportReturns();
+    }
+
+    private GivenUpTransactions GivenUp => field ??= new(local.Journal, local.Replica.Id);
+
+    private RollbackWatch Watch => field ??= new(OnGivenUp);
+
+    private void OnGivenUp(ContentHash transaction, string warning)
+    {
+        carryOut(new ObjectEffect.Warn(warning));
+        GivenUp.Watch(transaction);
+    }
+
+    private void ReportReturns()
+    {
+        // An offline command shows no warnings of objects, so it must not mark one as reported.
+        if (setup.IsOffline || _checkedCount == local.Replica.Log.Count || Settle() is not { } now) return;
+        _checkedCount = local.Replica.Log.Count;
+        if (!ReferenceEquals(_checkedOthers, now.State.Others))
+        {
+            _checkedOthers = now.State.Others;
+            foreach (var transaction in RevivedDismissals.In(now)) GivenUp.Watch(transaction);
+        }
+        foreach (var transaction in GivenUp.Watched.ToArray())
+        {
+            bool isBack = now.VerdictOf(transaction) is { IsLive: true };
+            if (isBack) carryOut(new ObjectEffect.Warn(RevivedDismissals.NoticeOf(transaction)));
+            if (isBack || now.IsFinal(transaction)) GivenUp.EndWatch(transaction, isBack);
+        }
+    }
+
+    private bool IsSpace(bool mayDecrypt)
     {
         if (local.Replica.Object is ReplicatedSpace space) return !ServedSpace.IsServed(space.Create);
-        return command is not (IMemberCommand or ObjectMessages.At) && local.Members?.TypeId == RuledSpaceType.Id;
+        return mayDecrypt && local.Members?.TypeId == RuledSpaceType.Id;
     }
 
     private Settlement? Settle() => local.ContentsAt(local.Replica.Log.FrontierVersion) is (ReplicatedSpace space, var at) ? space.Settle(at) : null;

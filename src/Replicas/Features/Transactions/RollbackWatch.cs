@@ -4,16 +4,12 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>Warns if the user dismisses or repeats a transaction whose rollback is not final, and again if that transaction comes back.</summary>
-/// <remarks>The first warning depends only on the log. The second needs the space to stay loaded. Not thread-safe.</remarks>
-/// <param name="warn">Passes a warning to the app.</param>
-internal sealed class RollbackWatch(Action<string> warn)
+/// <summary>Detects that the user dismisses or repeats a transaction whose rollback is not final. Not thread-safe.</summary>
+/// <param name="onGivenUp">Gets each such transaction once, with a warning for the app.</param>
+internal sealed class RollbackWatch(Action<ContentHash, string> onGivenUp)
 {
     private readonly HashSet<ContentHash> _givenUp = [];
     private (object? Open, string Author, int[] Entries) _own;   // Most writes leave the review unchanged.
-
-    /// <summary>True if <see cref="OnChanged"/> has anything to check.</summary>
-    public bool IsWatching => _givenUp.Count > 0;
 
     /// <summary>Checks an entry that this device has just written.</summary>
     public void OnWritten(Settlement now, ContentHash written)
@@ -33,22 +29,11 @@ internal sealed class RollbackWatch(Action<string> warn)
         }
     }
 
-    /// <summary>Checks whether a transaction that the user has given up counts again.</summary>
-    public void OnChanged(Settlement now)
-    {
-        foreach (var transaction in _givenUp)
-        {
-            bool isBack = now.VerdictOf(transaction) is { IsLive: true };
-            if (isBack) warn($"transaction {transaction} was rolled back, but counts again. If you have repeated it, check whether it counts twice");
-            if (isBack || now.IsFinal(transaction)) _givenUp.Remove(transaction);
-        }
-    }
-
     private void GiveUp(ContentHash transaction, string consequence)
     {
         if (_givenUp.Contains(transaction)) return;
         if (_givenUp.Count < Capacity) _givenUp.Add(transaction);
-        warn($"the rollback of transaction {transaction} is not final, {consequence}");
+        onGivenUp(transaction, $"the rollback of transaction {transaction} is not final, {consequence}");
     }
 
     private int[] OwnRollbacks(Settlement now, string author)

@@ -263,15 +263,10 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         WriteAsync(SpacePayloads.Resolve(transaction, isRetried: true), cancel);
 
     /// <summary>Gives up a rolled-back transaction, so that it no longer waits for a retry. This works with either <c>OnConflict</c> setting.</summary>
-    /// <remarks>
-    /// Until the rollback is final, the transaction can count again, so the app gets a warning.
-    /// In a space with rules, the dismissal of an increment, such as a payment, waits up to 10 seconds for the sealer instead.
-    /// </remarks>
-    /// <exception cref="TransactionRefusedException">
-    /// The transaction is in effect, is already resolved, or belongs to another author. Or the sealer has not made the rollback of an increment final.
-    /// </exception>
+    /// <remarks>Dismiss only a final rollback. Before that, the transaction can count again: the app gets a warning now, and another if it does.</remarks>
+    /// <exception cref="TransactionRefusedException">The transaction is in effect, is already resolved, or belongs to another author.</exception>
     public Task<ContentHash> DismissAsync(ContentHash transaction, CancellationToken cancel = default) =>
-        Dismissals.WriteAsync(this, transaction, cancel);
+        WriteAsync(SpacePayloads.Resolve(transaction, isRetried: false), cancel);
 
     /// <summary>
     /// Explains why an entry is in effect or rolled back.

@@ -1,4 +1,5 @@
 using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Hashing;
@@ -44,7 +45,6 @@ public sealed class EveryOutcomeTests : IAsyncLifetime
         await AnnWritesAsync(Club.Pay(50), bob);
         Assert.Equal("rolled back, not final", await bob.StateAsync(payment));
         await RefusedAsync("Not enough time.", bob.RetryAsync(payment));
-        await RefusedAsync("The rollback is not final", bob.DismissAsync(payment));
 
         // His own deposit follows the payment, and so allows a retry. Hers precedes it, and so brings the first attempt back.
         Assert.DoesNotContain("both can count", bob.Warnings, StringComparison.Ordinal);
@@ -114,21 +114,34 @@ public sealed class EveryOutcomeTests : IAsyncLifetime
         static Task<bool> IsFinalAsync(IRuledSpace<Club> space) => space.IsFinalAsync(club => club.Loans, "drill");
     }
 
-    [Fact(Timeout = Hang.Test)]
-    public async Task The_app_is_warned_when_a_dismissed_transaction_comes_back()
+    [Theory(Timeout = Hang.Test), MemberData(nameof(Apis))]
+    public async Task The_user_is_told_once_when_a_dismissed_payment_comes_back_after_a_restart(string api)
     {
-        var bob = await JoinAsync("typed");
-        string loan = await bob.BorrowAsync();
-        await AnnWritesAsync(Club.Borrow("ann"), bob);
-        await AnnWritesAsync((club, tx) => tx.Remove(club.Loans, "drill"));
+        var bob = await JoinAsync(api);
+        string payment = await bob.PayAsync(60);
+        await AnnWritesAsync(Club.Pay(50), bob);
+        await bob.DismissAsync(payment);
 
-        await bob.WithObjectAsync(_space.Id, async copy =>
-        {
-            await new SpaceHandle(copy, null).DismissAsync(ContentHash.Parse(loan));
-            await SpaceCaller.CarryAsync(_space.Object, copy);
-        });
+        await AnnWritesAsync(Club.Pay(-50), bob);
 
-        Assert.Contains($"{loan} was rolled back, but counts again", bob.Warnings, StringComparison.Ordinal);
+        Assert.Empty(await bob.ReviewAsync());
+        // The tool repeats the notice in each review, and its caller asks for both the JSON and the table.
+        Assert.Equal(api == "tool" ? 2 : 1, bob.Warnings.AsSpan().Count("was rolled back, but counts again"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_device_that_has_only_the_log_also_tells_of_a_dismissed_payment_that_has_come_back()
+    {
+        var bob = (TypedCaller)await JoinAsync("typed");
+        string payment = await bob.PayAsync(60);
+        await AnnWritesAsync(Club.Pay(50), bob);
+        await bob.DismissAsync(payment);
+        await bob.DeleteSettingAsync(StoreKeys.GivenUp + _space.Id);
+        await AnnWritesAsync(Club.Pay(-50), bob);
+
+        await bob.ReviewAsync();
+
+        Assert.Contains($"{payment} was rolled back, but counts again", bob.Warnings, StringComparison.Ordinal);
     }
 
     [Theory(Timeout = Hang.Test), InlineData(false), InlineData(true)]

@@ -45,6 +45,12 @@ internal class HandleCaller : SpaceCaller
     public override Task<bool> HasSucceededAsync(string entry) =>
         WithSpaceAsync(async space => await (await space.OutcomeOfAsync(ContentHash.Parse(entry))).WhenFinalAsync());
 
+    public Task DeleteSettingAsync(string name) => WithPeerAsync(peer => peer.Opened.RunAndCommitAsync(() =>
+    {
+        peer.Opened.Journal.PutSetting(name, null);
+        return Task.FromResult(name);
+    }));
+
     protected async Task<T> WithPeerAsync<T>(Func<HhsPeer, Task<T>> call)
     {
         await using var peer = new HhsPeer { Folder = Data.Path, Warn = _ => { } };

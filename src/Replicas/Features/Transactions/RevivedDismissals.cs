@@ -1,0 +1,29 @@
+using Hhs.Model.Settling;
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Actors.Spaces;
+
+/// <summary>Finds the transactions that count although the user has dismissed them. The log tells that on each of her devices.</summary>
+internal static class RevivedDismissals
+{
+    /// <summary>Returns the latest such transactions.</summary>
+    public static IEnumerable<ContentHash> In(Settlement now)
+    {
+        if (now.State.Others.IsEmpty) return [];
+        var space = now.Space;
+        string? own = RuledSpace.Of(space) is { } ruled ? ruled.OwnAuthor?.Person : space.Scope.Reader?.ToString();
+        return now.State.Others.OrderDescending()
+            .Where(entry => space.Format.AuthorOf(entry) == own && now.Find(entry)!.Verdict.Reason is SettledReason.Revived)
+            .Select(entry => (SpaceEntry.Resolve)space.Format.EntryAt(entry))
+            .Where(resolve => !resolve.IsRetried)
+            .Select(dismissal => space.Scope.Log.HashOf(dismissal.Transaction))
+            .Distinct()
+            .Take(ListedCount);
+    }
+
+    public static string NoticeOf(ContentHash transaction) =>
+        $"transaction {transaction} was rolled back, but counts again. If you have repeated it, check whether it counts twice";
+
+    private const int ListedCount = 100;
+}
