@@ -55,7 +55,7 @@ public sealed class RulesSample
         foreach (var lost in await town.ReviewAsync())               // WatchReviewAsync follows the list
         {
             Console.WriteLine(lost.Reason);
-            if (lost.IsOwn) await lost.DismissAsync();               // or RetryAsync
+            if (lost.IsOwn && lost.Account.IsFinal) await lost.DismissAsync();   // or RetryAsync, at any time
         }
     }
 

@@ -57,6 +57,7 @@ public interface IRuledSpace<T> : IReplicatedSpace<T> where T : class
     Task<IReadOnlyDictionary<string, TItem>> ReadFinalAsync<TItem>(Func<T, MapMember<TItem>> map, CancellationToken cancel = default) where TItem : notnull;
 
     /// <summary>Returns true if an item, or its absence, is the same with only the final transactions.</summary>
+    /// <remarks>It is false if your last write of the item was rolled back, unless you have dismissed that write and the item exists.</remarks>
     Task<bool> IsFinalAsync<TItem>(Func<T, MapMember<TItem>> map, string key, CancellationToken cancel = default) where TItem : notnull;
 
     /// <summary>Returns the device that makes transactions final, and how many are waiting for it. At first, it is the creating device.</summary>
