@@ -286,7 +286,11 @@ namespace Hhs.Actors.Objects;
         Receive<ObjectEffect.Await>(finished => finished.Then());
         Receive<SyncEffect.HeadersFetched>(fetched => _machine.OnHeaders(fetched));
         Receive<SyncProgress>(progress => _machine.OnProgress(progress));
-        Receive<GossipActor.Announced>(announced => _machine.Local.Deliveries.OnAnnounced(announced.Heads));
+        Receive<GossipActor.Announced>(announced =>
+        {
+            _machine.Local.Deliveries.OnAnnounced(announced.Heads);
+            _machine.Local.Deliveries.SaveIfDue();
+        });
         Receive<CheckUpkeep>(_ => _machine.CheckUpkeep());
         Receive<string>(_ => Sender.Tell(_sentChanges.CountOf(Sender)), text => text == SentChanges.Question);
         Receive<object>(message =>
@@ -423,6 +427,7 @@ namespace Hhs.Actors.Objects;
         var entries = _storing!;
         _storing = null;
         _machine.Stored(entries);
+        _machine.Local.Deliveries.SaveIfDue();
         // Only now is it known whether the entries have made a space with rules readable.
         if (_machine.Upkeep.SpaceWithRules is not null) ReportContradictingSeals();
         StopIfReleased();

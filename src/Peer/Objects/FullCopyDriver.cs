@@ -138,6 +138,7 @@ internal sealed class FullCopyDriver : ObjectDriver
         _isInCommit = true;
         Machine.Stored(entries);
         _isInCommit = false;
+        ReportHeads();
     }
 
     /// <summary>Tells the sync about new or judged entries of the log that it reads.</summary>
@@ -226,6 +227,13 @@ internal sealed class FullCopyDriver : ObjectDriver
     private void ReportHeads()
     {
         if (Local.Deliveries.IsStarted && Sync is not null) Local.Deliveries.OnAnnounced(Sync.AnnouncedByAll());
+        // The save gets a work item of its own, so that it neither interrupts a commit nor fails a connection.
+        if (Local.Deliveries.IsSaveDue) Loop.Post(SaveDeliveries);
+    }
+
+    private void SaveDeliveries()
+    {
+        if (Objects.FindOpen(Id) == this) Local.Deliveries.SaveIfDue();
     }
 
     private void ReportProgressIfOwed()

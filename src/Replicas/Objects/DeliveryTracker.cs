@@ -21,6 +21,9 @@ internal sealed class DeliveryTracker(LocalObject local)
     /// <summary>True if the driver must report the heads of its peers. Any thread may read it.</summary>
     public bool IsStarted => _isStarted;
 
+    /// <summary>True if the driver must call <see cref="SaveIfDue"/>. That can change with each announcement and commit.</summary>
+    public bool IsSaveDue => _needsSave && _prefixLength <= local.Durable.Count;
+
     public void Start()
     {
         if (_isStarted) return;
@@ -67,7 +70,20 @@ internal sealed class DeliveryTracker(LocalObject local)
             if (!Log.Includes(confirmed, _prefixLength)) break;
             _needsSave = true;
         }
-        if (_needsSave && _prefixLength <= local.Durable.Count) Save();
+    }
+
+    public void SaveIfDue()
+    {
+        if (!IsSaveDue) return;
+        _needsSave = false;
+        try
+        {
+            local.Journal.PutSetting(Setting, Encode(_prefixLength));
+        }
+        catch (JournalException)
+        {
+            // The next commit reports a failing store, and peers repeat their heads after a restart.
+        }
     }
 
     private DagLog Log => local.Replica.Log;
@@ -88,19 +104,6 @@ internal sealed class DeliveryTracker(LocalObject local)
     {
         if (!local.Journal.TryGetSetting(Setting, out var saved) || !BinaryPrimitives.TryReadInt32BigEndian(saved.Span, out int length)) return 0;
         return length > 0 && length <= Log.Count && saved.Span.SequenceEqual(Encode(length)) ? length : 0;
-    }
-
-    private void Save()
-    {
-        _needsSave = false;
-        try
-        {
-            local.Journal.PutSetting(Setting, Encode(_prefixLength));
-        }
-        catch (JournalException)
-        {
-            // The next commit reports a failing store, and peers repeat their heads after a restart.
-        }
     }
 
     // The hash of the prefix's last entry reveals a log that was repaired since.
