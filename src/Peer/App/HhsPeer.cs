@@ -555,6 +555,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     }
 
     /// <summary>Returns the current state of a collection's sync with the <see cref="Server"/>, and then each new state.</summary>
+    /// <remarks>Without a server, it reports the sync with relays and other peers. Source: docs/peer-to-peer/rules.md#delivery.</remarks>
     /// <exception cref="HhsException">The collection does not belong to the server, or cannot be opened.</exception>
     public IAsyncEnumerable<SyncState> SyncStatesAsync(string name, CancellationToken cancel = default) => SyncStates.OfCollectionAsync(name, cancel);
 
@@ -568,7 +569,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
         SyncStates.UnsavedKeysAsync(name, null, cancel);
 
     /// <summary>Returns the current state of the sync of all collections with the <see cref="Server"/>, and then each new state.</summary>
-    /// <exception cref="HhsException">The peer has no server.</exception>
+    /// <remarks>Without a server, it reports the sync of all objects with relays and other peers.</remarks>
     public IAsyncEnumerable<StoreSyncState> StoreSyncStatesAsync(CancellationToken cancel = default) => SyncStates.OfStoreAsync(cancel);
 
     /// <summary>Deletes this device's copy of a collection of the <see cref="Server"/>, and frees its place among the open collections.</summary>

@@ -220,9 +220,8 @@ class Hhs {
   onCleared(told) { return this.#link.onCleared(told); }
 
   onSync(told) {
-    this.#requireServer('onSync');
     const ending = new AbortController();
-    followStoreSync(this.#link, told, ending.signal);
+    followStoreSync(this.#link, told, ending.signal, Boolean(this.#login));
     return () => ending.abort();
   }
 

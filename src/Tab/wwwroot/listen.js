@@ -36,11 +36,13 @@ export async function* listen(link, args, signal) {
  * @param {Link} link
  * @param {(state: StoreSyncState) => void} report
  * @param {AbortSignal} signal
+ * @param {boolean} [hasServer] Without one, the state is that of the sync with peers.
  */
-export async function followStoreSync(link, report, signal) {
+export async function followStoreSync(link, report, signal, hasServer = true) {
+  const args = hasServer ? { as: 'storeSync' } : { as: 'storeSync', withPeers: true };
   let rejected, lastUnsaved = UnknownUnsaved;
   try {
-    for await (const { message, isLatest } of listen(link, { as: 'storeSync' }, signal)) {
+    for await (const { message, isLatest } of listen(link, args, signal)) {
       if (!isLatest || signal.aborted) continue;
       const { status, trouble, unsaved, loading, progress } = message;
       const downloads = Object.fromEntries(message.downloads.map((/** @type {{ name: string }} */ { name, ...its }) => [name, its]));

@@ -79,6 +79,7 @@ export class ReplicatedObject {
   dropIfSynced() { return this.ask('object.drop', { ifSynced: true }); }
   original(version) { return this.ask('object.original', { version }); }
   whenSynced() { return this.ask('object.whenSynced'); }
+  isDelivered(entry) { return this.ask('object.isDelivered', { entry }); }
 
   members() { return this.ask('members.all'); }
   lateGuests() { return this.ask('members.late'); }
@@ -102,7 +103,7 @@ export class ReplicatedObject {
     return () => { isOver = true; stop?.(); };
   }
 
-  /** Tells the state of the sync with the app's server, now and after each change of it. Answers a function that ends it. */
+  /** Tells the state of the sync with the app's server or with peers, now and after each change of it. Answers a function that ends it. */
   onSync(told) {
     const ending = new AbortController();
     let lastUnsaved = UnknownUnsaved;

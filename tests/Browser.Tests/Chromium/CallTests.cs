@@ -221,11 +221,14 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             return [...shown, await there.all(), await places.all()];
             """, """["one two",["a","b"],"zero 1 and two",["first","a"]]"""),
         ("ReplicatedObject, without a server", """
-            const it = await h.map('of no server', { local: true }), reported = new Promise(told => addEventListener('error', told, { once: true }));
+            const it = await h.map('of no server', { local: true });
             h.onSignedOut(() => {})();
-            it.onSync(() => {});
-            return [(await reported).error.code, ...await Promise.all([it.dismissRejected(), h.signOut()].map(call => call.catch(refused => refused.code)))];
-            """, """["InvalidOperation","InvalidOperation","InvalidOperation"]"""),
+            await it.put('only copy', {});
+            const first = of => new Promise(done => { const end = of.onSync(state => { end(); done(state); }); });
+            const [own, all] = [await first(it), await first(h)];
+            return [own.status, own.unsaved > 0, all.unsaved > 0, await it.isDelivered(it.id),
+              ...await Promise.all([it.dismissRejected(), h.signOut()].map(call => call.catch(refused => refused.code)))];
+            """, """["offline",true,true,false,"InvalidOperation","Declined"]"""),
         ("ReplicatedLog", "const it = await h.log('log'); await it.append('one'); await it.append('two'); return (await it.all({ skip: 1 })).map(r => r.value);", """["two"]"""),
         ("Capabilities", """
             const it = await h.capabilities('team', { capabilities: ['write'] });

@@ -23,6 +23,7 @@ internal static class ExplainCommand
             {
                 var json = JsonOf(explanation, text, contradiction);
                 json["canBeFinal"] = space.HasFinality;
+                if (space.Create.HasRules) json["delivered"] = await space.Object.IsDeliveredAsync(hash);
                 context.Report.Write(() => json, () => "");
                 return ExitCode.Ok;
             }
@@ -48,6 +49,7 @@ internal static class ExplainCommand
         foreach (string done in ExplanationText.Operations(explanation)) Line(explanation.Verdict.IsLive ? "did" : "would do", done);
         await AddRelatedAsync("lost to", explanation.Winners);
         await AddRelatedAsync("relied on", explanation.Lost);
+        if (space.Create.HasRules) Line("delivered", await space.Object.IsDeliveredAsync(explanation.Entry) ? "yes" : "no: only on this device");
         Line("final", (explanation.IsFinal, space.HasFinality) switch
         {
             (true, _) => "yes: only a contradiction between two seals can change it",

@@ -41,6 +41,9 @@ public sealed class TransactionOutcome
     /// <summary>The full explanation of the verdict.</summary>
     public Explanation Account { get; private init; }
 
+    /// <summary>Returns true if a relay or another peer has stored the transaction, and false while it is only on this device.</summary>
+    public Task<bool> IsDeliveredAsync(CancellationToken cancel = default) => Space.Object.IsDeliveredAsync(Entry, cancel);
+
     /// <summary>Streams what happens to the transaction after this outcome was created, such as a rollback, until cancelled.</summary>
     /// <remarks>If <see cref="CanBeFinal"/> is true, you can stop reading at <see cref="TransactionFate.Final"/>.</remarks>
     public IAsyncEnumerable<TransactionFate> FatesAsync(CancellationToken cancel = default) => Space.FatesAsync(Account, cancel);

@@ -23,6 +23,7 @@ public sealed class AppointCommandTests
         await Fails(ann, ExitCode.BadInput, "--device needs --appoint", "seal", "town", "--device", ofBob);
         var removed = await ann.HhsAsync("members", "town", "remove", ofBob);
         Assert.Contains("'hhs seal SPACE --appoint'", removed.Errors, StringComparison.Ordinal);
+        Assert.Contains("Nothing becomes final", (await ann.HhsAsync("tx", "town", "--do", "Notes put a {}")).Errors, StringComparison.Ordinal);
         Assert.Equal(ExitCode.Refused, (await TypeAsync(ann, words, "seal", "town", "--appoint", "--device", ofBob)).Code);
 
         Assert.Contains("this device is the sealer", (await TypeAsync(ann, words, "seal", "town", "--appoint")).Output, StringComparison.Ordinal);

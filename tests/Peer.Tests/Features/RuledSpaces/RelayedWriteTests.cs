@@ -102,7 +102,7 @@ public sealed class RelayedWriteTests : Apps
         var state = await WaitForAsync(ann, state => state.Trouble is not null);
         Assert.Contains("no room", state.Trouble, StringComparison.Ordinal);
         Assert.InRange(state.Unsaved, 1, 2);
-        Assert.False(await (await ObjectOfAsync(shed)).IsDeliveredAsync(claim.Entry, Cancel));
+        Assert.False(await claim.IsDeliveredAsync(Cancel));
     }
 
     private Task<HhsNode> StoringRelayAsync(int objectBytesMax = 1 << 24) => HhsNode.StartAsync(new()

@@ -1,0 +1,26 @@
+using System.Text.Json;
+using Hhs.Actors.Tests;
+using static Hhs.Node.Tests.Commands.TypeCommandsTests;
+
+namespace Hhs.Node.Tests.Commands.Spaces;
+
+[Trait("Category", "Long")]
+public sealed class RelayedSpaceCommandTests
+{
+    [Fact(Timeout = Hang.Test)]
+    public async Task Explain_shows_the_delivery_to_a_relay_and_serve_warns_if_the_sealer_lacks_that_relay()
+    {
+        using DataFolder ann = new(), relay = new();
+        await using var relaying = relay.Start("relay", "--listen", "ws://127.0.0.1:0", "--json");
+        string address = JsonDocument.Parse(await relaying.LineWithAsync("listening")).RootElement.GetProperty("addresses")[0].GetString()!;
+        await Do(ann, "create", "space", "town", "--rules", ann.Write("rules.json", """{ "maps": { "Notes": { "fields": {}, "add": {} } } }"""));
+        string entry = (await ann.HhsAsync("tx", "town", "--do", "Notes put a {}", "--json")).Json[0].GetProperty("entry").GetString()!;
+        Assert.Contains("only on this device", (await ann.HhsAsync("explain", "town", entry)).Output, StringComparison.Ordinal);
+
+        await ann.HhsAsync("sync", "--peer", address);
+        Assert.True((await ann.HhsAsync("explain", "town", entry, "--json")).Json[0].GetProperty("delivered").GetBoolean());
+
+        await using var serving = ann.Start("serve", "--listen", "ws://127.0.0.1:0");
+        await Eventually.Holds(() => serving.Errors.Contains($"add --peer {address}", StringComparison.Ordinal), "the sealer warns");
+    }
+}
