@@ -2,6 +2,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
+using Hhs.Actors.Tests;
 using Hhs.Model.Hashing;
 using Hhs.Peer;
 
@@ -40,7 +41,9 @@ public sealed class EveryOutcomeTests : IAsyncLifetime
         var bob = await JoinAsync(api);
         await RefusedAsync("Not enough time.", bob.PayAsync(101));
         string payment = await bob.PayAsync(60);
-        Assert.Equal("not final", await bob.StateAsync(payment));
+        Assert.False(await bob.IsDeliveredAsync(payment));
+        await DeliverAsync(bob, payment);
+        Assert.Equal((true, "not final"), (await bob.IsDeliveredAsync(payment), await bob.StateAsync(payment)));
 
         await AnnWritesAsync(Club.Pay(50), bob);
         Assert.Equal("rolled back, not final", await bob.StateAsync(payment));
@@ -215,6 +218,18 @@ public sealed class EveryOutcomeTests : IAsyncLifetime
         await _space.SealAsync();
         if (receiver is not null) await SendToAsync(receiver);
         return $"{outcome.Entry}";
+    }
+
+    // The receiver is another member, because Ann would seal.
+    private async Task DeliverAsync(SpaceCaller caller, string entry)
+    {
+        await using var cy = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Introduce = false });
+        await _space.Object.AddMemberAsync(await cy.Devices.CardAsync(), MemberRight.Write);
+        await SpaceCaller.CarryAsync(_space.Object, await SpaceCaller.HandleOfAsync(cy, _space.Id));
+        await SendToAsync(caller);
+        caller.Peers = [cy.Address()];
+        await caller.WithObjectAsync(_space.Id, copy => Eventually.Holds(() => copy.IsDeliveredAsync(ContentHash.Parse(entry)), "Cy has the entry"));
+        caller.Peers = [];
     }
 
     private Task SendToAsync(SpaceCaller caller) => caller.WithObjectAsync(_space.Id, copy => SpaceCaller.CarryAsync(_space.Object, copy));

@@ -1,14 +1,18 @@
+using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Tests.Commands.Spaces;
 
-/// <summary>A member's offline device, which uses the space 'club' through one API. Each call is the first after a start.</summary>
+/// <summary>A member's device, which uses the space 'club' through one API. Each call is the first after a start.</summary>
 internal abstract class SpaceCaller : IDisposable
 {
     /// <summary>The warnings so far, as one text.</summary>
     public string Warnings { get; set; } = "";
+
+    /// <summary>The addresses that the next starts dial.</summary>
+    public PeerAddress[] Peers { get; set; } = [];
 
     protected DataFolder Data { get; } = new();
 
@@ -37,6 +41,8 @@ internal abstract class SpaceCaller : IDisposable
 
     public abstract Task<Lost[]> ReviewAsync();
 
+    public abstract Task<bool> IsDeliveredAsync(string entry);
+
     /// <summary>Returns the state of an entry in the manual's words.</summary>
     public abstract Task<string> StateAsync(string entry);
 
@@ -51,6 +57,9 @@ internal abstract class SpaceCaller : IDisposable
         var log = await from.SendAsync<ObjectProtocol.Log>(new ObjectProtocol.GetLog(0, 1000));
         await to.SendAsync<ObjectProtocol.Applied>(new ObjectProtocol.Take(log.Entries));
     }
+
+    /// <summary>Returns a handle of an object that a node may lack. Opening it would wait for a peer, so the host comes from another object.</summary>
+    public static async Task<ObjectHandle> HandleOfAsync(HhsNode node, ContentHash id) => new((await node.CounterAsync("other")).Object.Host, id);
 
     protected static string State(bool isLive, bool isFinal) => (isLive ? "" : "rolled back, ") + (isFinal ? "final" : "not final");
 

@@ -42,6 +42,9 @@ internal class HandleCaller : SpaceCaller
         return State(account.Verdict.IsLive, account.IsFinal);
     }
 
+    public override Task<bool> IsDeliveredAsync(string entry) =>
+        WithSpaceAsync(async space => await (await space.OutcomeOfAsync(ContentHash.Parse(entry))).IsDeliveredAsync());
+
     public override Task<bool> HasSucceededAsync(string entry) =>
         WithSpaceAsync(async space => await (await space.OutcomeOfAsync(ContentHash.Parse(entry))).WhenFinalAsync());
 
@@ -53,7 +56,7 @@ internal class HandleCaller : SpaceCaller
 
     protected async Task<T> WithPeerAsync<T>(Func<HhsPeer, Task<T>> call)
     {
-        await using var peer = new HhsPeer { Folder = Data.Path, Warn = _ => { } };
+        await using var peer = new HhsPeer { Folder = Data.Path, Peers = [.. Peers.Select(address => $"{address}")], Warn = _ => { } };
         // The app's own callback runs later, on another thread.
         peer.Opened.Logged += warning => Warnings += warning;
         return await call(peer);
@@ -117,6 +120,8 @@ internal sealed class PageCaller : HandleCaller
 
     public override async Task<bool> HasSucceededAsync(string entry) => (await CallAsync("space.whenFinal", "entry", entry)).GetBoolean();
 
+    public override async Task<bool> IsDeliveredAsync(string entry) => (await CallAsync("object.isDelivered", "entry", entry)).GetBoolean();
+
     private async Task<string> WriteAsync(string operations)
     {
         Assert.True(LiteralReader.TryRead(Encoding.UTF8.GetBytes(operations), out var parsed, out _));
@@ -144,9 +149,8 @@ internal sealed class ToolCaller : SpaceCaller
     public override async Task WithObjectAsync(ContentHash id, Func<ObjectHandle, Task> use)
     {
         _id = id;
-        await using var node = await HhsNode.StartAsync(new() { DataDirectory = Data.Path });
-        // Opening would wait for a peer, so the handle takes its host from another object.
-        await use(new((await node.CounterAsync("other")).Object.Host, id));
+        await using var node = await HhsNode.StartAsync(new() { DataDirectory = Data.Path, Peers = Peers, Introduce = false });
+        await use(await HandleOfAsync(node, id));
     }
 
     public override Task<string> PayAsync(int minutes) => WriteAsync($$"""Accounts increment shared {"minutes":{{-minutes}}}""");
@@ -172,6 +176,9 @@ internal sealed class ToolCaller : SpaceCaller
     }
 
     public override async Task<bool> HasSucceededAsync(string entry) => (await RunAsync("explain", entry)).Output.Contains(" counts", StringComparison.Ordinal);
+
+    public override async Task<bool> IsDeliveredAsync(string entry) =>
+        !(await RunAsync("explain", entry)).Output.Contains("only on this device", StringComparison.Ordinal);
 
     private async Task<string> WriteAsync(string operation)
     {
