@@ -80,7 +80,11 @@ public interface IReplicatedLog<T> where T : notnull
     Task<LogHandle> LogAsync(CancellationToken cancel = default);
 
     /// <summary>Returns the object that stores the log. It has the id, the status and the history, and the people who share a private log.</summary>
-    async Task<ObjectHandle> ObjectAsync(CancellationToken cancel = default) => (await LogAsync(cancel).ConfigureAwait(false)).Object;
+    async Task<ObjectHandle> ObjectAsync(CancellationToken cancel = default)
+    {
+        cancel.ThrowIfCancellationRequested();
+        return (await LogAsync(cancel).ConfigureAwait(false)).Object;
+    }
 
     /// <inheritdoc cref="ObjectHandle.WhenSyncedAsync"/>
     async Task WhenSyncedAsync(CancellationToken cancel = default) =>

@@ -186,7 +186,11 @@ public interface IReplicatedMap<T> where T : notnull
     Task<RecordHandle> RecordAsync(CancellationToken cancel = default);
 
     /// <summary>Returns the object that stores the map. It has the id, the status and the history, and the people who share a private map.</summary>
-    async Task<ObjectHandle> ObjectAsync(CancellationToken cancel = default) => (await RecordAsync(cancel).ConfigureAwait(false)).Object;
+    async Task<ObjectHandle> ObjectAsync(CancellationToken cancel = default)
+    {
+        cancel.ThrowIfCancellationRequested();
+        return (await RecordAsync(cancel).ConfigureAwait(false)).Object;
+    }
 
     /// <inheritdoc cref="ObjectHandle.WhenSyncedAsync"/>
     async Task WhenSyncedAsync(CancellationToken cancel = default) =>
