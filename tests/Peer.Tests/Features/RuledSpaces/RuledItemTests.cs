@@ -59,7 +59,7 @@ public sealed class RuledItemTests : Apps
     {
         var node = await RelayAsync();
         await Peer.Map<string>("private", isPrivate: true).PutAsync("a", "b");
-        await Peer.SpaceAsync("plain");
+        await (await Peer.SpaceAsync("plain")).AddCounterAsync("stock");
         await Peer.RuledSpaceAsync<Town>("town", Town.Rules);
 
         Assert.Contains("take another name", await RefusalAsync(Peer.RuledSpaceAsync<Town>("private", Town.Rules)));
