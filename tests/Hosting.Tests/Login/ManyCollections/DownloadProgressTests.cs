@@ -26,7 +26,7 @@ public sealed class DownloadProgressTests
         var opening = vic.OpenAsync();
 
         var state = await WhenAsync(vic, state => state.Progress is not null);
-        string forPage = CallText.FormatResult(await LoginCalls.StoreStatesAsync(vic.Peer, Cancel).FirstAsync(Cancel));
+        string forPage = CallText.FormatResult(await LoginCalls.StoreStatesAsync(vic.Peer, hasServer: true, Cancel).FirstAsync(Cancel));
         resume.SetResult();
 
         var progress = new DownloadProgress(0, sendsSize ? entries : null);
