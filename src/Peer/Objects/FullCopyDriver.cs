@@ -98,7 +98,8 @@ internal sealed class FullCopyDriver : ObjectDriver
     {
         Local.Deliveries.Start();
         ReportHeads();
-        return Local.Deliveries.Undelivered().Count(entry => !Machine.Upkeep.IsKnownSeal(entry));
+        var entries = Local.Deliveries.Undelivered();
+        return entries.Count - Machine.Upkeep.CountKnownSeals(entries);
     }
 
     public override void RemoveCaller(object caller)

@@ -13,9 +13,10 @@ namespace Hhs.Actors.Objects;
 /// </remarks>
 internal sealed class DeliveryTracker(LocalObject local)
 {
+    private readonly List<int> _undelivered = [];   // Covers the entries below _scanned.
     private volatile bool _isStarted;
     private IReadOnlyList<Position> _announced = [];
-    private int _prefixLength;
+    private int _prefixLength, _scanned;
     private bool _needsSave;
 
     /// <summary>True if the driver must report the heads of its peers. Any thread may read it.</summary>
@@ -35,11 +36,16 @@ internal sealed class DeliveryTracker(LocalObject local)
     public bool IsDelivered(ContentHash entry) => !Undelivered().Select(Log.HashOf).Contains(entry) && Log.Contains(entry);
 
     /// <summary>Returns the numbers of the entries that are only on this device.</summary>
-    public IEnumerable<int> Undelivered()
+    public IReadOnlyList<int> Undelivered()
     {
         Start();
         var confirmed = ConfirmedVersion();
-        return Enumerable.Range(_prefixLength, Log.Count - _prefixLength).Where(entry => local.MayBeOwn(entry) && !Log.Includes(confirmed, entry));
+        for (_scanned = Math.Max(_scanned, _prefixLength); _scanned < Log.Count; _scanned++)
+        {
+            if (local.MayBeOwn(_scanned)) _undelivered.Add(_scanned);
+        }
+        _undelivered.RemoveAll(entry => entry < _prefixLength || Log.Includes(confirmed, entry));
+        return _undelivered;
     }
 
     /// <summary>Takes the latest heads of all connected peers.</summary>

@@ -25,8 +25,8 @@ internal sealed class ObjectUpkeep(LocalObject local, ObjectMachineSetup setup, 
     /// <inheritdoc cref="SealUpkeep.Space"/>
     public RuledSpace? SpaceWithRules => _seals.Space;
 
-    /// <inheritdoc cref="SealUpkeep.IsKnownSeal"/>
-    public bool IsKnownSeal(int entry) => _seals.IsKnownSeal(entry);
+    /// <inheritdoc cref="SealUpkeep.CountKnownSeals"/>
+    public int CountKnownSeals(IReadOnlyList<int> entries) => _seals.CountKnownSeals(entries);
 
     /// <summary>Schedules the work that was left when the object was last unloaded.</summary>
     public void ScheduleAfterLoad()

@@ -71,6 +71,22 @@ public sealed class RelayedWriteTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task Counting_a_long_backlog_again_and_again_decrypts_only_a_few_entries()
+    {
+        ContentHash id;
+        await using (var writer = Start("ann"))
+        {
+            var shed = await OpenAsync(writer);
+            id = (await ObjectOfAsync(shed)).Id;
+            for (int i = 0; i < 40; i++) await ClaimAsync(shed, $"tool {i}");
+            await (await shed.SpaceAsync(Cancel)).SealAsync(Cancel);
+        }
+        var ann = Start("ann");
+        for (int i = 0; i < 3; i++) Assert.InRange((await ann.StoreSyncStatesAsync(Cancel).FirstAsync(Cancel)).Unsaved, 40, 45);
+        Assert.InRange(await ann.Opened.Loop.GetAsync(() => ann.Opened.Replicas.GetOrOpen(id).Local!.Members!.Sealed.Decryptions), 1, 30);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_node_remembers_a_delivery_after_a_restart()
     {
         var relay = await RelayAsync();

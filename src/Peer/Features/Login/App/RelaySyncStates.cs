@@ -14,12 +14,14 @@ internal sealed class RelaySyncStates(LoopPeer peer)
     private readonly HashSet<ContentHash> _delivered = [];   // These objects need not be loaded again to count their writes.
 
     /// <summary>Returns the state of one object, and then each new state. The stream ends when the object is deleted.</summary>
-    public IAsyncEnumerable<SyncState> OfObjectAsync(ContentHash id, CancellationToken cancel) => WatchAsync(() => StateOf(id), id.Equals, cancel);
+    public IAsyncEnumerable<SyncState> OfObjectAsync(ContentHash id, CancellationToken cancel) =>
+        WatchAsync(() => peer.Loop.GetAsync(() => StateOf(id)), id.Equals, cancel);
 
     /// <summary>Returns the state of all of the app's objects together, and then each new state.</summary>
-    public IAsyncEnumerable<StoreSyncState> OfStoreAsync(CancellationToken cancel) => WatchAsync(StateOfStore, id => !peer.Replicas.IsQuiet(id), cancel);
+    public IAsyncEnumerable<StoreSyncState> OfStoreAsync(CancellationToken cancel) => WatchAsync(ReadStoreAsync, id => !peer.Replicas.IsQuiet(id), cancel);
 
-    private async IAsyncEnumerable<T> WatchAsync<T>(Func<T?> read, Predicate<ContentHash> dependsOn, [EnumeratorCancellation] CancellationToken cancel)
+    private async IAsyncEnumerable<T> WatchAsync<T>(
+        Func<Task<T?>> read, Predicate<ContentHash> dependsOn, [EnumeratorCancellation] CancellationToken cancel)
         where T : class
     {
         var changes = Channel.CreateBounded<bool>(1);
@@ -29,7 +31,7 @@ internal sealed class RelaySyncStates(LoopPeer peer)
         try
         {
             T? shown = null;
-            while (await peer.Loop.GetAsync(read).ConfigureAwait(false) is { } state)
+            while (await read().ConfigureAwait(false) is { } state)
             {
                 if (!state.Equals(shown)) yield return shown = state;
                 await Task.Delay(Pause, peer.Time, cancel).ConfigureAwait(false);
@@ -59,17 +61,30 @@ internal sealed class RelaySyncStates(LoopPeer peer)
         return new(AccessOf(driver), status, TroubleOf(status, unsaved), unsaved, []);
     }
 
-    private StoreSyncState StateOfStore()
+    // Each object gets a work item of its own, because it may have to be loaded.
+    private async Task<StoreSyncState?> ReadStoreAsync()
+    {
+        int unsaved = 0;
+        foreach (var id in await peer.Loop.GetAsync(ObjectsToCount).ConfigureAwait(false))
+            unsaved += await peer.Loop.GetAsync(() => CountUndelivered(id)).ConfigureAwait(false);
+        return await peer.Loop.GetAsync(() => StateOfStore(unsaved)).ConfigureAwait(false);
+    }
+
+    private ContentHash[] ObjectsToCount()
+    {
+        var listed = peer.Objects.Select(stored => stored.ObjectId).Except(UnlistedObjects.In(peer.Journal));
+        return [.. listed.Where(id => peer.Replicas.FindOpen(id) is not null || !_delivered.Contains(id))];
+    }
+
+    private StoreSyncState StateOfStore(int unsaved)
     {
         var status = peer.Sessions.Any(session => session.IsOpen) ? SyncStatus.Online : SyncStatus.Offline;
-        int unsaved = peer.Objects.Select(stored => stored.ObjectId).Except(UnlistedObjects.In(peer.Journal)).Sum(CountUndelivered);
         return new(status, TroubleOf(status, unsaved), unsaved, Loading: 0, NoRejections);
     }
 
     private int CountUndelivered(ContentHash id)
     {
-        if (peer.Replicas.FindOpen(id) is null && _delivered.Contains(id)) return 0;
-        int count = (peer.Replicas.FindOpen(id) ?? peer.Replicas.GetOrOpen(id)).CountUndelivered();
+        int count = (peer.Replicas.FindOpen(id) ?? peer.Replicas.Find(id))?.CountUndelivered() ?? 0;
         if (count == 0) _delivered.Add(id);
         else _delivered.Remove(id);
         return count;
@@ -82,12 +97,18 @@ internal sealed class RelaySyncStates(LoopPeer peer)
         return candidates.Select(other => other.Trouble).FirstOrDefault(trouble => trouble is not null);
     }
 
-    private static Access AccessOf(ObjectDriver driver) => driver.Machine.Status switch
+    // The object's status would finish a stepped decryption at once.
+    private static Access AccessOf(ObjectDriver driver)
     {
-        ObjectProtocol.Status { IsPrivate: false } or ObjectProtocol.Status { Access: >= MemberAccess.Write } => Access.Write,
-        ObjectProtocol.Status { Access: MemberAccess.Read } => Access.Read,
-        _ => Access.None,
-    };
+        if (driver.Object is null) return Access.None;
+        if (driver.Local!.Members is not { } members) return Access.Write;
+        return members.AccessAt(driver.Local.Replica.Log.FrontierVersion).Access switch
+        {
+            >= MemberAccess.Write => Access.Write,
+            MemberAccess.Read => Access.Read,
+            _ => Access.None,
+        };
+    }
 
     private static readonly Dictionary<string, IReadOnlyList<RejectedWrite>> NoRejections = [];
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);

@@ -43,14 +43,18 @@ internal sealed class SealUpkeep(LocalObject local, ObjectMachineSetup setup, Ac
     /// <summary>True if a seal may be due, so that the object must stay loaded.</summary>
     public bool IsPending => _isArmed || _isHeldBack;
 
-    /// <summary>Returns true if an entry of the encrypted log is a seal. It opens no contents, and returns false while they are being opened.</summary>
-    public bool IsKnownSeal(int entry)
+    /// <summary>Counts the seals among entries of the encrypted log. It decrypts only a few entries, so it can miss seals until the space is open.</summary>
+    public int CountKnownSeals(IReadOnlyList<int> entries)
     {
-        if (local.Members is not { TypeId: RuledSpaceType.Id } members) return false;
-        if (members.Outline is { } outline) return SpacePayloads.Seal.Equals(outline.ContentOf(entry)?["do"]);
-        if (members.BacklogFor(readsContents: true) > ContentsOutline.EntriesMax) return false;
+        if (entries.Count == 0 || local.Members is not { TypeId: RuledSpaceType.Id } members) return 0;
+        if (members.Outline is { } outline) return entries.Take(ContentsOutline.EntriesMax).Count(IsSealByOutline);
+        if (members.BacklogFor(readsContents: true) > ContentsOutline.EntriesMax) return 0;
         var inner = members.Contents!.Scope.Log;
-        return inner.TryIndex(local.Replica.Log.HashOf(entry), out int number) && inner.TagsOf(number).Contains(ReplicatedSpace.SealTag);
+        return entries.Count(IsSeal);
+
+        bool IsSealByOutline(int entry) => SpacePayloads.Seal.Equals(outline.ContentOf(entry)?["do"]);
+
+        bool IsSeal(int entry) => inner.TryIndex(local.Replica.Log.HashOf(entry), out int number) && inner.TagsOf(number).Contains(ReplicatedSpace.SealTag);
     }
 
     /// <summary>Arms the timer, if the object is a space with rules. Call it on a member's device, after loading and after each commit.</summary>
