@@ -8,6 +8,12 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
 {
     private const string Question = "Who mends <b>bicycles</b>?";
     private const string Advert = "Cheap watches";
+    private const string ReplaceRules = """
+        rules => {
+          const real = fetch;
+          window.fetch = async (url, options) => url === 'rules.json' ? new Response(rules) : real(url, options);
+        }
+        """;
     private const string RecordProgress = """
         window.shownProgress = '';
         new MutationObserver(() => shownProgress ||= document.querySelector('.welcome [role=status]')?.textContent ?? '')
@@ -37,18 +43,51 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
 
         await PostAsync(ann, bob, cy);
         Assert.Matches(@"Changes so far: \d", await bob.Page.EvaluateExpressionAsync<string>("shownProgress"));
-        await VoteAsync(ann, bob, cy);
         await PayAsync(ann, bob, cy);
+        await VoteAsync(ann, bob, cy);
         await WorkOfflineAsync(app, ann, bob, cy);
         await ReviewAsync(bob, cy);
         await RemoveAsync(ann, bob, cy);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_coop_with_earlier_rules_keeps_working_and_can_remove_a_poll_after_adopting_the_present_ones()
+    {
+        await using var app = new CoopApp();
+        app.Start();
+        var ann = await Neighbour.VisitAsync(await chromium.StartAsync(), app.Address);
+        string earlier = File.ReadAllText(Checkout.At("tests/Model.Tests/Features/RuledSpaces/Examples/Unsafe/coop.json"));
+        await ann.SeesAsync("Found a co-op");
+        await ann.Page.EvaluateFunctionAsync(ReplaceRules, earlier);
+        await ann.SubmitAsync("Found a co-op", new { name = "Ann" });
+        await ann.OpenAsync("Tools");
+        await ann.SubmitAsync("Lend", new { name = "Drill" });
+        await ann.ClickAsync("Borrow");
+        await ann.ClickAsync("Return");
+        await ann.SeesAsync("available");
+        await ann.OpenAsync("Polls");
+        await ann.ClickAsync("New poll");
+        await ann.SubmitAsync("Ask", new { question = "When?", answers = "Monday\nFriday" });
+        await ann.ClickAsync("Vote", within: "Friday");
+        await ann.SeesAsync("Friday your vote");
+
+        await ann.OpenAsync("Members");
+        await ann.ClickAsync("Make moderator");
+        await ann.ClickAsync("This site has other rules");
+        await ann.ClickAsync("Adopt these rules");
+        await ann.NoLongerSeesAsync("This site has other rules");
+        await ann.OpenAsync("Polls");
+        await ann.SeesAsync("Friday your vote");
+        await ann.SeesAsync("Ask a manager to open your account first.");
+        await ann.ClickAsync("Remove");
+        await ann.SeesAsync("No polls yet.");
     }
 
     private static async Task PostAsync(Neighbour ann, Neighbour bob, Neighbour cy)
     {
         await (await bob.Page.WaitForSelectorAsync("[type=file]")).UploadFileAsync(Checkout.At("docs/images/desktop.png"));
         await bob.SubmitAsync("Post", new { text = Question });
-        await cy.SeesAsync("final", within: Question);
+        await cy.SeesFinalAsync(Question);
         await cy.SeesPhotoAsync();
         await cy.SubmitAsync("Post", new { text = Advert });
         await bob.SeesButtonsAsync(Question, "Edit", "Remove");
@@ -83,9 +122,11 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await bob.SubmitAsync("Pay", new { to = "Cy", minutes = "121", note = "a new wheel" });
         await bob.SeesAsync("Not enough time.");
         await bob.SubmitAsync("Pay", new { to = "Cy", minutes = "45", note = "a flat tyre" });
-        await cy.SeesAsync("final 45 min to Cy: a flat tyre");
+        await cy.SeesFinalAsync("45 min to Cy: a flat tyre");
         await cy.SeesAsync("Cy 165 min");
         await cy.SeesAsync("Bob 75 min");
+        await ann.ClickAsync("Remove the receipt");
+        await cy.NoLongerSeesAsync("a flat tyre");
     }
 
     // Bob's work reaches the others only after Ann has sealed theirs. So no hash decides the winner.
@@ -94,18 +135,23 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await OpenAsync("Tools", ann, bob, cy);
         await ann.SubmitAsync("Lend", new { name = "Drill" });
         await bob.SeesAsync("available final", within: "Drill");
+        await bob.SubmitAsync("Lend", new { name = "Saw" });
+        await cy.ClickAsync("Borrow", within: "Saw");
+        await bob.SeesAsync("borrowed by Cy final", within: "Saw");
         await bob.WhenAppIsKeptAsync();
         app.Disconnect();
         foreach (var member in (Neighbour[])[ann, bob, cy]) await member.SeesAsync("Offline");
 
-        await bob.ClickAsync("Borrow");
-        await bob.SeesAsync("borrowed by Bob pending");
+        await bob.ClickAsync("Return", within: "Saw");
+        await bob.SeesAsync("available", within: "Saw");
+        await bob.ClickAsync("Borrow", within: "Drill");
+        await bob.SeesAsync("borrowed by Bob not final");
         await bob.Page.ReloadAsync();
-        await bob.SeesAsync("borrowed by Bob pending");
+        await bob.SeesAsync("borrowed by Bob not final");
         await bob.OpenAsync("Forum");
         await bob.SeesPhotoAsync();
         await bob.SubmitAsync("Reply", new { text = "Is this spam?" }, within: "Cheap watches Reply");
-        await bob.SeesAsync("pending", within: "Is this spam?");
+        await bob.SeesAsync("not final", within: "Is this spam?");
         await bob.Page.GoToAsync("about:blank");
 
         app.Connect();
@@ -114,8 +160,11 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await ann.OpenAsync("Forum");
         await ann.ClickAsync("Remove", within: Advert);
         await ann.NoLongerSeesAsync(Advert);
-        await cy.ClickAsync("Borrow");
-        await cy.SeesAsync("borrowed by Cy final");   // Ann's seal of the loan also covers her earlier removal
+        await cy.ClickAsync("Return", within: "Saw");
+        await cy.ClickAsync("Borrow", within: "Saw");
+        await cy.SeesAsync("borrowed by Cy", within: "Saw");
+        await cy.ClickAsync("Borrow", within: "Drill");
+        await cy.SeesAsync("borrowed by Cy final", within: "Drill");   // Ann's seal of the loan also covers the earlier changes
         await bob.Page.GoToAsync($"{app.Address}/#tools");
     }
 
@@ -124,13 +173,17 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await bob.SeesAsync("Your loan: Drill rolled back Somebody else has borrowed this tool.");
         await bob.SeesAsync("Your post: Is this spam? rolled back That post is gone.");
         await bob.SeesButtonsAsync("Your loan", "Dismiss");
-        await bob.SeesButtonsAsync("borrowed by Cy");
+        await bob.SeesButtonsAsync("From Ann · borrowed by Cy");
+        await bob.SeesAsync("From Bob · borrowed by Cy");   // Bob's late return has not ended Cy's second loan
+        await bob.SeesButtonsAsync("Your return: Saw", "Dismiss");
+        await bob.ClickAsync("Dismiss", within: "Your return");
+        await bob.NoLongerSeesAsync("Your return");
         await bob.ClickAsync("Dismiss", within: "Your post");
         await bob.NoLongerSeesAsync("Your post");
 
         // Once all is sealed, Cy's return cannot sort before Bob's loan and revive it.
         await bob.SeesAsync("all final");
-        await cy.ClickAsync("Return");
+        await cy.ClickAsync("Return", within: "Drill");
         await bob.ClickAsync("Retry");
         await bob.NoLongerSeesAsync("rolled back");
         await cy.SeesAsync("borrowed by Bob final");
@@ -143,6 +196,8 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await ann.ClickAsync("Remove", within: "Cy member");
         await cy.SeesAsync("You were removed");
         await cy.SeesButtonsAsync("");
+        await ann.ClickAsync("Clear the name", within: "Cy former member");
+        await ann.NoLongerSeesAsync("former member");
     }
 
     private static Task OpenAsync(string tab, params Neighbour[] members) => Task.WhenAll(members.Select(member => member.OpenAsync(tab)));

@@ -29,6 +29,8 @@ internal sealed class Neighbour(IPage page)
 
     public Task SeesAsync(string text, string within = "") => UntilAsync("(text, within) => textOf(part(within)).includes(text)", text, within);
 
+    public Task SeesFinalAsync(string within) => UntilAsync("within => textOf(part(within)?.querySelector('.badge')) === 'final'", within);
+
     public Task NoLongerSeesAsync(string text) => UntilAsync("text => !textOf(document.body).includes(text)", text);
 
     public Task SeesButtonsAsync(string within, params string[] labels) => UntilAsync(

@@ -11,7 +11,7 @@ export async function bank(coop) {
   const payments = await coop.map('Payments').find({ orderBy: { at: 'desc' }, take: 20 });
   const canPay = payees.length > 0 && await coop.allows(payment(coop, payees[0], 1, ''));
 
-  // Trust only the final balance: a payer can still spend pending time elsewhere.
+  // Trust only the final balance: a payer can still spend the rest elsewhere.
   const final = /** @type {Record<string, { minutes: number }>} */ (await coop.space.items('Accounts', { final: true }));
 
   /** @param {string} person */
@@ -34,7 +34,8 @@ export async function bank(coop) {
       field('input', 'note', 'For which help?'))),
     [...payments].map(([key, paid]) => h('article', { 'data-key': key },
       coop.byline('Payments', key, paid),
-      h('p', {}, `${paid.minutes} min to ${coop.nameOf(paid.to)}: ${paid.note}`))));
+      h('p', {}, `${paid.minutes} min to ${coop.nameOf(paid.to)}: ${paid.note}`),
+      h('div.actions', {}, coop.action('Remove the receipt', [['Payments', 'delete', key]])))));
 }
 
 /**
@@ -46,7 +47,7 @@ export async function bank(coop) {
  * @returns {import('./coop.js').Operation[]}
  */
 function payment({ me }, to, minutes, note) {
-  const key = crypto.randomUUID();
+  const key = `${crypto.randomUUID()}:${me}`;
   return [
     ['Payments', 'put', key, { by: me, at: Date.now(), to, minutes, note }],
     ['Accounts', 'increment', me, { minutes: -minutes }],

@@ -12,6 +12,8 @@ export class Coop {
   access = 'none';
   /** @type {Map<string, { name: string }>} */
   people = new Map();
+  /** The text of the co-op's own rules, which can be older than this page. */
+  rules = '';
 
   /**
    * @param {Hhs} hhs
@@ -29,6 +31,17 @@ export class Coop {
     this.me = await this.space.author();
     this.access = (await this.space.status()).access;
     this.people = await this.map('People').all();
+    this.rules = await this.space.rules();
+  }
+
+  /**
+   * Leaves out the properties that an older co-op's rules would refuse as unknown.
+   * @param {string} map
+   * @param {object} item
+   */
+  declared(map, item) {
+    const { fields } = JSON.parse(this.rules).maps[map];
+    return Object.fromEntries(Object.entries(item).filter(([name]) => name in fields));
   }
 
   /**
@@ -48,9 +61,10 @@ export class Coop {
    * @param {Child} label
    * @param {Operation[]} operations
    * @param {string} [tag]
+   * @param {import('../hhs.js').SpaceTransaction['require']} [require] Conditions without which the transaction is rolled back.
    */
-  async action(label, operations, tag) {
-    return await this.allows(operations) && button(label, () => this.space.transact({ do: operations }), tag);
+  async action(label, operations, tag, require = []) {
+    return await this.allows(operations) && button(label, () => this.space.transact({ require, do: operations }), tag);
   }
 
   /**
@@ -59,8 +73,7 @@ export class Coop {
    * @param {string} key
    */
   async finality(map, key) {
-    const state = await this.map(map).isFinal(key) ? 'final' : 'pending';
-    return h(`span.badge.${state}`, {}, state);
+    return await this.map(map).isFinal(key) ? h('span.badge.final', {}, 'final') : h('span.badge.pending', {}, 'not final');
   }
 
   /**

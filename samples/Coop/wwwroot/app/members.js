@@ -1,5 +1,5 @@
 // Rules do not govern membership. The library's own roles do: managers invite and remove, and the owner appoints managers.
-import { button, field, folded, form } from './controls.js';
+import { button, field, folded, form, redraw } from './controls.js';
 import { h } from './dom.js';
 
 /** @import { Coop } from './coop.js' */
@@ -8,14 +8,30 @@ const Week = 7 * 24 * 3600;
 const roles = { own: 'founder', manage: 'manager', write: 'member', read: 'reader' };
 let link = '';
 
+// The rules with which this site founds a co-op. They stay unknown while the page is offline.
+let siteRules = '';
+fetch('rules.json').then(async response => {
+  if (response.ok) siteRules = await response.text();
+  redraw();
+}).catch(() => {});
+
 /** @param {Coop} coop */
 export async function members(coop) {
   const all = await coop.space.members();
+  const former = [...coop.people.keys()].filter(person => !all.some(member => member.person === person));
   return h('section', {},
     ['own', 'manage'].includes(coop.access) && invitations(coop),
     all.map(member => card(coop, member)),
+    former.map(person => h('article', { 'data-key': person },
+      h('div.row', {}, h('div.grow', {}, h('b', {}, coop.nameOf(person)), h('small', {}, 'former member')), clearName(coop, person)))),
     settings(coop));
 }
+
+/**
+ * @param {Coop} coop
+ * @param {string} person
+ */
+const clearName = (coop, person) => person !== coop.me && coop.people.has(person) && coop.action('Clear the name', [['People', 'delete', person]]);
 
 /** @param {Coop} coop */
 async function invitations({ space }) {
@@ -57,6 +73,7 @@ async function card(coop, { person, right }) {
       isModerator
         ? coop.action('Dismiss as moderator', [['Moderators', 'delete', person]])
         : coop.action('Make moderator', [['Moderators', 'put', person, {}]]),
+      clearName(coop, person),
       outranks && access === 'own' && button(`Make ${roles[otherRight]}`, () => space.setMemberRight(person, otherRight)),
       outranks && button('Remove', () => confirm(`Remove ${name}? Their changes that have not arrived here are lost.`) && space.removeMember(person))));
 }
@@ -66,6 +83,7 @@ async function settings(coop) {
   const { hhs, space } = coop;
   const words = await hhs.words();
   const canTakeOver = coop.access === 'own' && !(await space.sealing()).isThisDevice;
+  const canAdopt = coop.access === 'own' && siteRules !== '' && siteRules !== coop.rules;
   return h('article', {},
     coop.canWrite && folded('Change your name', form('Rename', ({ name }) => coop.map('People').put(coop.me, { name }), field('input', 'name', 'Your name'))),
     words && folded('Your recovery phrase',
@@ -74,5 +92,6 @@ async function settings(coop) {
       button('I have written it down', () => hhs.forgetWords())),
     canTakeOver && folded('Make changes final on this device',
       form('Take over', values => space.appointSealer(values.words), field('textarea', 'words', 'Your recovery phrase'))),
-    folded('The rules', h('pre', {}, space.rules())));
+    folded('The rules', h('pre', {}, coop.rules)),
+    canAdopt && folded('This site has other rules', h('pre', {}, siteRules), button('Adopt these rules', () => space.setRules(siteRules))));
 }

@@ -37,7 +37,7 @@ export async function page(coop) {
 async function sealing(coop) {
   const { person, isThisDevice, unsealed } = await coop.space.sealing();
   const sealer = isThisDevice ? 'This device' : `${coop.nameOf(person ?? '')}’s device`;
-  return h('small', {}, `${sealer} makes changes final · ${unsealed === 0 ? 'all final' : `${unsealed} pending`}`);
+  return h('small', {}, `${sealer} makes changes final · ${unsealed === 0 ? 'all final' : `${unsealed} not final`}`);
 }
 
 /**
@@ -46,12 +46,16 @@ async function sealing(coop) {
  */
 async function notice(coop, work) {
   const operations = /** @type {Operation[]} */ (work.do);
+  const [[map, action]] = operations;
+  const isReturn = map === 'Loans' && action === 'delete';   // its loan has ended, so a retry would fail
+  const mayComeBack = map === 'Payments' && action === 'put' && !work.isFinal;   // if it were dismissed and made again, both could count
   return h('article.notice', { 'data-key': work.entry },
     h('div.row', {}, h('b.grow', {}, describe(coop, operations[0])), h('span.badge.void', {}, 'rolled back')),
     h('p', {}, work.reason),
+    mayComeBack && h('p.hint', {}, 'This is not final, so the payment can still go through. Do not make it again yet.'),
     h('div.actions', {},
-      await coop.allows(operations) && button('Retry', () => coop.space.retry(work.entry), 'button'),
-      coop.canWrite && button('Dismiss', () => coop.space.dismiss(work.entry))));
+      !isReturn && await coop.allows(operations) && button('Retry', () => coop.space.retry(work.entry), 'button'),
+      coop.canWrite && !mayComeBack && button('Dismiss', () => coop.space.dismiss(work.entry))));
 }
 
 /**
@@ -61,8 +65,8 @@ async function notice(coop, work) {
 async function describe(coop, [map, action, key, value]) {
   const item = /** @type {any} */ (value);
   if (map === 'Loans') return `Your ${action === 'put' ? 'loan' : 'return'}: ${(await coop.map('Tools').get(key))?.name ?? 'a tool'}`;
-  if (map === 'Votes') return `Your vote: ${(await coop.map('Polls').get(item.poll))?.question ?? 'a poll'}`;
-  if (map === 'Payments') return `Your payment of ${item.minutes} min to ${coop.nameOf(item.to)}`;
+  if (map === 'Votes' && item) return `Your vote: ${(await coop.map('Polls').get(item.poll))?.question ?? 'a poll'}`;
+  if (map === 'Payments' && item) return `Your payment of ${item.minutes} min to ${coop.nameOf(item.to)}`;
   if (map === 'Posts' && item) return `Your post: ${item.text}`;
   return `Your change of ${map}`;
 }

@@ -27,19 +27,22 @@ export async function polls(coop) {
  * @param {Poll} poll
  */
 async function card(coop, key, poll) {
-  const votes = await coop.map('Votes').find({ where: { poll: key } });
+  const cast = await coop.map('Votes').find({ where: { poll: key } });
+  const votes = new Map([...cast].filter(([, vote]) => isFor(poll, vote)));
   const myKey = `${key}:${coop.me}`;   // the rules allow no other key, so a second vote replaces the first
+  const trial = coop.canWrite && poll.isOpen && await coop.space.check({ do: [['Votes', 'put', myKey, { poll: key, option: 0 }]] });
 
   /**
    * @param {string} text
    * @param {number} option
    */
   function answer(text, option) {
-    const count = [...votes.values()].filter(vote => vote.option === option).length;
+    const count = [...votes.values()].filter(one => one.option === option).length;
     const isMine = votes.get(myKey)?.option === option;
+    const vote = coop.declared('Votes', { poll: key, option, question: poll.question, answer: text });
     return h('div.row.answer', { style: `--share: ${100 * count / (votes.size || 1)}%` },
       h('span.grow', {}, text),
-      isMine ? [h('small', {}, 'your vote'), coop.finality('Votes', myKey)] : coop.action('Vote', [['Votes', 'put', myKey, { poll: key, option }]]),
+      isMine ? [h('small', {}, 'your vote'), coop.finality('Votes', myKey)] : coop.action('Vote', [['Votes', 'put', myKey, vote]]),
       h('b', {}, count));
   }
 
@@ -47,5 +50,17 @@ async function card(coop, key, poll) {
     coop.byline('Polls', key, poll),
     h('h2', {}, poll.question),
     poll.options.map(answer),
-    h('div.actions', {}, poll.isOpen ? coop.action('Close the poll', [['Polls', 'update', key, { isOpen: false }]]) : h('small', {}, 'This poll is closed.')));
+    trial && !trial.isAllowed && h('p.hint', {}, trial.reason),
+    h('div.actions', {},
+      poll.isOpen ? coop.action('Close the poll', [['Polls', 'update', key, { isOpen: false }]]) : h('small', {}, 'This poll is closed.'),
+      coop.action('Remove', [['Polls', 'delete', key]])));
+}
+
+/**
+ * Votes outlast a removed poll, whose author can ask something else under its key. An older co-op's votes name no question.
+ * @param {Poll} poll
+ * @param {{ option: number, question?: string, answer?: string }} vote
+ */
+function isFor(poll, { option, question, answer }) {
+  return question === undefined || (question === poll.question && answer === poll.options[option]);
 }

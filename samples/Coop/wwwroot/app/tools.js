@@ -28,6 +28,19 @@ async function card(coop, key, tool) {
       h('div.grow', {}, h('h2', {}, tool.name), h('small', {}, `From ${coop.nameOf(tool.by)} · ${state}`)),
       coop.finality(isListed ? 'Loans' : 'Tools', key)),
     h('div.actions', {},
-      loan ? coop.action('Return', [['Loans', 'delete', key]], 'button') : coop.action('Borrow', [['Loans', 'put', key, { by: coop.me }]], 'button'),
+      loan
+        ? coop.action('Return', [['Loans', 'delete', key]], 'button', [unchanged('Loans', key, loan)])
+        : coop.action('Borrow', [['Loans', 'put', key, coop.declared('Loans', { by: coop.me, at: Date.now() })]], 'button'),
       coop.action('Withdraw', [['Tools', 'delete', key]])));
+}
+
+/**
+ * The condition that an item is still the one on the screen. Without it, an offline return could end the next loan.
+ * @param {string} map
+ * @param {string} key
+ * @param {object} item
+ * @returns {[string, string, object]}
+ */
+function unchanged(map, key, item) {
+  return [map, 'equals', Object.fromEntries(Object.entries(item).map(([name, value]) => [`${key}/${name}`, value]))];
 }
