@@ -1,0 +1,33 @@
+using System.Text.RegularExpressions;
+
+namespace Hhs.Model.Tests.Types.Ruled;
+
+/// <summary>Finds the texts of rules that users copy: in READMEs, the manual, the demo and the co-op.</summary>
+internal static partial class ExampleTexts
+{
+    private static readonly string Root = FindRoot();
+
+    /// <summary>Returns the paths of the files that have rules, from the repository's root.</summary>
+    public static IEnumerable<string> Files()
+    {
+        var manual = Directory.EnumerateFiles(Path.Combine(Root, "docs"), "*.md", SearchOption.AllDirectories);
+        var projects = ((string[])["src", "src/Tab", "samples"]).SelectMany(folder => Directory.EnumerateDirectories(Path.Combine(Root, folder)));
+        var pages = manual.Concat(projects.SelectMany(project => Directory.EnumerateFiles(project, "*.md")))
+            .Select(path => Path.GetRelativePath(Root, path).Replace('\\', '/'));
+        string[] known = ["README.md", "docs/peer-to-peer/rules.md", "samples/Coop/wwwroot/rules.json", "src/Node/Demo/RulesDemo.cs"];
+        return known.Union(pages.Where(page => In(page).Length > 0));
+    }
+
+    public static string[] In(string file) => [.. RulesObject().Matches(File.ReadAllText(Path.Combine(Root, file))).Select(match => match.Value)];
+
+    private static string FindRoot()
+    {
+        var folder = new DirectoryInfo(AppContext.BaseDirectory);
+        while (!File.Exists(Path.Combine(folder!.FullName, "Hhs.Actors.sln"))) folder = folder.Parent;
+        return folder.FullName;
+    }
+
+    // A JSON object that begins with "amend" or "maps", up to its matching brace.
+    [GeneratedRegex("""\{\s*"(amend|maps)":(?>[^{}]+|(?<open>\{)|(?<-open>\}))*\}""")]
+    private static partial Regex RulesObject();
+}
