@@ -22,7 +22,7 @@ internal sealed class Neighbour(IPage page)
     public Task OpenAsync(string tab) => UntilAsync("""
         tab => {
           const link = [...document.querySelectorAll('nav a')].find(link => link.innerText === tab);
-          link?.click();
+          if (link && link.hash !== location.hash) link.click();   // a navigation at each poll starves a busy browser
           return link?.ariaCurrent === 'true';
         }
         """, tab);
