@@ -51,7 +51,7 @@ async function notice(coop, work) {
   const mayComeBack = map === 'Payments' && action === 'put' && !work.isFinal;   // if it were dismissed and made again, both could count
   return h('article.notice', { 'data-key': work.entry },
     h('div.row', {}, h('b.grow', {}, describe(coop, operations[0])), h('span.badge.void', {}, 'rolled back')),
-    h('p', {}, work.reason),
+    h('p', {}, isReturn ? 'Your return came too late, and has changed nothing.' : work.reason),
     mayComeBack && h('p.hint', {}, 'This is not final, so the payment can still go through. Do not make it again yet.'),
     h('div.actions', {},
       !isReturn && await coop.allows(operations) && button('Retry', () => coop.space.retry(work.entry), 'button'),

@@ -39,7 +39,7 @@ async function card(coop, key, poll) {
   function answer(text, option) {
     const count = [...votes.values()].filter(one => one.option === option).length;
     const isMine = votes.get(myKey)?.option === option;
-    const vote = coop.declared('Votes', { poll: key, option, question: poll.question, answer: text });
+    const vote = coop.declared('Votes', { poll: key, option, question: poll.question, options: poll.options });
     return h('div.row.answer', { style: `--share: ${100 * count / (votes.size || 1)}%` },
       h('span.grow', {}, text),
       isMine ? [h('small', {}, 'your vote'), coop.finality('Votes', myKey)] : coop.action('Vote', [['Votes', 'put', myKey, vote]]),
@@ -59,8 +59,8 @@ async function card(coop, key, poll) {
 /**
  * Votes outlast a removed poll, whose author can ask something else under its key. An older co-op's votes name no question.
  * @param {Poll} poll
- * @param {{ option: number, question?: string, answer?: string }} vote
+ * @param {{ question?: string, options?: string[] }} vote
  */
-function isFor(poll, { option, question, answer }) {
-  return question === undefined || (question === poll.question && answer === poll.options[option]);
+function isFor(poll, { question, options }) {
+  return question === undefined || (question === poll.question && JSON.stringify(options) === JSON.stringify(poll.options));
 }

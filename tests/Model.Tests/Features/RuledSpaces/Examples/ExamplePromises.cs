@@ -32,12 +32,13 @@ internal sealed class ExamplePromises(Action<string> broken)
         Require(now["Loans"].Items.All(loan => now["Tools"][loan.Key] is not null), "a lent tool stays listed");
     }
 
-    /// <summary>Lets the owner, as a moderator, remove everything except the accounts.</summary>
+    /// <summary>Lets the owner, as a moderator, remove everything except accounts and votes in polls, which have no text of their own.</summary>
     public void CheckRemoval(ExampleSpace space)
     {
         var cleaner = space.IsCopy ? ExampleWriters.Copier : ExampleWriters.Owner;
         space = space.After(new(cleaner, RuledTown.Put("Moderators", cleaner.Person))) ?? space;
-        var removals = space.Maps.Remove("Accounts").SelectMany(map => map.Value.Items.Select(item => RuledTown.Delete(map.Key, item.Key)));
+        string[] kept = space.Declares("Polls") ? ["Accounts", "Votes"] : ["Accounts"];
+        var removals = space.Maps.RemoveRange(kept).SelectMany(map => map.Value.Items.Select(item => RuledTown.Delete(map.Key, item.Key)));
         Require(space.After(new(cleaner, [.. removals])) is not null, Removable);
     }
 
@@ -94,7 +95,7 @@ internal sealed class ExamplePromises(Action<string> broken)
         string? poll = (change.After ?? change.Before)!.Text("poll");
         if (change.After is null)
         {
-            Require(change.IsByModerator && (poll is null || change.Now["Polls"][poll] is null), "votes are not suppressed");
+            Require(change.IsByModerator && poll is null, "votes are not suppressed");
             _unusedVotes.Remove(change.Key);
             return;
         }

@@ -67,12 +67,12 @@ internal sealed class ExampleWriters(Random random, RuleBook[] texts)
     {
         string key = KeyIn(seen, "Polls");
         int option = random.Next(2);
-        if (SubjectIn(seen) is not var (question, answer)) return new(author);
-        var vote = Item("Votes", $"{key}:{author.Person}", ("poll", key), ("option", option), ("question", question), ("answer", answer));
+        if (SubjectIn(seen) is not var (question, options)) return new(author);
+        var vote = Item("Votes", $"{key}:{author.Person}", ("poll", key), ("option", option), ("question", question), ("options", options));
         return new(author, vote) { HasSameSubject = now => Equals(SubjectIn(now), SubjectIn(seen)) };
 
         (Literal, Literal)? SubjectIn(ExampleSpace space) =>
-            space["Polls"][key] is { } poll ? (poll["question"]!, ((Literal.Array)poll["options"]!).Items[option]) : null;
+            space["Polls"][key] is { } poll ? (poll["question"]!, poll["options"]!) : null;
     }
 
     private ExampleWrite MotionVote(ExampleSpace seen, RuleAuthor author)
