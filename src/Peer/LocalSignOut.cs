@@ -1,5 +1,10 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Private;
+using Hhs.Model;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Sealed;
 using Hhs.Peer.Login;
 
 namespace Hhs.Peer;
@@ -17,8 +22,23 @@ internal sealed class LocalSignOut(LoopPeer peer)
             await RequireRecoverableAsync().ConfigureAwait(false);
         }
         var login = await peer.Loop.GetAsync(() => peer.Login).ConfigureAwait(false);
-        await login.BeginSignOutAsync(lose).ConfigureAwait(false);
+        for (int attempt = 1; ; attempt++)
+        {
+            long before = await CountEntriesAsync().ConfigureAwait(false);
+            try
+            {
+                await login.BeginSignOutAsync(lose).ConfigureAwait(false);
+                return;
+            }
+            catch (HhsException refused) when (refused.Why.Code == RejectCode.Declined && attempt < Attempts)
+            {
+                // The check also refuses if an entry arrives meanwhile, such as another member's seal.
+                if (await CountEntriesAsync().ConfigureAwait(false) == before) throw;
+            }
+        }
     }
+
+    private Task<long> CountEntriesAsync() => peer.Loop.GetAsync(() => peer.Objects.Sum(stored => stored.EntryCount));
 
     // Right after a start, no peer has had the chance to confirm its copies.
     private async Task WaitForDialsAsync()
@@ -34,14 +54,38 @@ internal sealed class LocalSignOut(LoopPeer peer)
     {
         var home = peer.PrivateIndex.Home;
         await peer.CommitAsync().ConfigureAwait(false);
-        if (!await new UnusedObjects(peer, home).IsAnyInUseAsync(await home.ReadAsync().ConfigureAwait(false)).ConfigureAwait(false)) return;
+        // Even without an object here, the user may have given out a card.
         if (new DeviceUser(peer.Journal, peer.Identity).Secret is not null)
             throw DataLossCheck.Refusal("your recovery phrase may be on this device only: write it down and have the app forget it first");
+        if (home.Objects.Count == 0) return;
+        foreach (var one in home.Objects) await RequireDispensableAsync(one).ConfigureAwait(false);
         await peer.PrivateIndex.UpdateAsync().ConfigureAwait(false);
         await peer.CommitAsync().ConfigureAwait(false);
         if (home.Id is { } id && await peer.Device.LossByDropAsync(id, default).ConfigureAwait(false) is not null)
             throw DataLossCheck.Refusal("your private objects may be on this device only: sync with a peer first");
     }
 
+    private async Task RequireDispensableAsync(ContentHash id)
+    {
+        var handle = await ((IPersonHost)peer).FollowAsync(id).ConfigureAwait(false);
+        var keys = new MemberKeys(peer.Journal, peer.Identity);
+        var people = (await handle.AllPeopleAsync(default).ConfigureAwait(false)).Persons;
+        if (people.FirstOrDefault(person => person.Devices.Any(IsThisDevice)) is not { } own) return;
+        string name = peer.PrivateIndex.Home.Fetch.WithLocalName(id).Name ?? id.ToString();
+        // The phrase of a member who is no owner decrypts only through its paper device.
+        if (own.Right < Right.Own && own.Devices.All(IsThisDevice) && !await HasPaperDeviceAsync(handle, own.Person).ConfigureAwait(false))
+            throw DataLossCheck.Refusal($"only this device has your keys for '{name}': type your recovery phrase here once more");
+        if (handle.TypeId != RuledSpaceType.Id) return;
+        bool isShared = people.Length > 1 || (await handle.LinksAsync().ConfigureAwait(false)).Count > 0;
+        if (isShared && (await handle.SealerAsync().ConfigureAwait(false)).IsThisDevice)
+            throw DataLossCheck.Refusal($"this device makes the changes of '{name}' final: have an owner appoint another sealer first");
+
+        bool IsThisDevice(string device) => keys.Has(KeyId.Parse(device));
+    }
+
+    private static async Task<bool> HasPaperDeviceAsync(ObjectHandle handle, string person) =>
+        (await PrivateLog.ReadAsync(handle).ConfigureAwait(false)).PaperCards.Any(card => card.Person.KeyId.ToString() == person);
+
+    private const int Attempts = 10;
     private static readonly TimeSpan DialTimeout = TimeSpan.FromSeconds(10), PollInterval = TimeSpan.FromMilliseconds(100);
 }

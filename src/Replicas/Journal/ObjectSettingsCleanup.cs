@@ -25,7 +25,8 @@ internal static class ObjectSettingsCleanup
     /// Otherwise the entries would exist for a moment without an allow list, and any peer could fetch them.
     /// </summary>
     public static void DeleteAfterEntries(IJournal journal, ContentHash id) => Delete(journal, id,
-        StoreKeys.JoinedBy, StoreKeys.Link, StoreKeys.LinkRefused, StoreKeys.Invited, StoreKeys.MetPeers, StoreKeys.AppliedAtOnce,
+        StoreKeys.JoinedBy, StoreKeys.Link, StoreKeys.LinkRefused, StoreKeys.LinkRefusalReported,
+        StoreKeys.Invited, StoreKeys.MetPeers, StoreKeys.AppliedAtOnce,
         StoreKeys.Original, StoreKeys.AttachmentPieces, StoreKeys.AppliedDevices, StoreKeys.UpkeepDone, StoreKeys.Audience);
 
     private static void Delete(IJournal journal, ContentHash id, params ReadOnlySpan<string> prefixes)

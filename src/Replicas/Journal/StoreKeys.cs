@@ -149,6 +149,9 @@ internal static class StoreKeys
     /// </summary>
     public const string LinkRefused = "link-refused/";
 
+    /// <summary>Followed by an object's id. It marks that the app's joining call has thrown the reason in <see cref="LinkRefused"/>.</summary>
+    public const string LinkRefusalReported = "link-refusal-reported/";
+
     /// <summary>
     /// Key prefix of the settings for logging in to a server.
     /// <see cref="ServerKeys"/> and <see cref="LoginDeviceKeys"/> list the keys below it, and those below <see cref="Recovery"/>.

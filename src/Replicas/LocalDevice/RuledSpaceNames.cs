@@ -41,9 +41,10 @@ internal sealed class RuledSpaceNames(IDeviceHost host, PersonHome home, Invitat
         return await host.CreateAsync(name, _ => create, null, isPrivate: true, cancel).ConfigureAwait(false);
     }
 
+    // After a refusal in the background, the user would take a new space for the joined one. So that name stays, and its calls throw the reason.
     private async Task<bool> IsRefusedJoinAsync(string name, ContentHash id)
     {
-        if (entrance.RefusalFor(id) is not { } refusal) return false;
+        if (entrance.ReportedRefusalFor(id) is not { } refusal) return false;
         var handle = await host.FollowAsync(id).ConfigureAwait(false);
         if (!await new UnusedObjects(host, home).IsStrangerInAsync(id).ConfigureAwait(false)) return false;
         handle.Host.Runtime.Warn($"'{name}' is now a space of your own, because joining has failed: {refusal.Message}");

@@ -19,7 +19,7 @@ public sealed class FirstStepsTests : SharingUsers
     public static MatrixTheoryData<string, bool> Orders => new(
     [
         "open found", "open restart join", "open phrase", "open owners", "found restart join", "found restart phrase", "found restart owners",
-        "dead-link restart found", "dead-link found phrase", "phrase open found join",
+        "dead-link restart found", "found dead-link phrase", "owners join", "phrase open found join",
     ], [false, true]);
 
     [Theory(Timeout = Hang.Test), MemberData(nameof(Orders))]
@@ -162,6 +162,46 @@ public sealed class FirstStepsTests : SharingUsers
         Assert.Null(await next.IdOfAsync("town"));
         await next.Devices.AddAsync(words);
         Assert.Single(await (await next.RuledSpaceAsync<Town>("town")).ReadAsync(t => t.Proposals));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_only_holder_of_a_phrase_or_of_keys_and_the_sealer_do_not_sign_out()
+    {
+        await FoundAsync();
+        var bob = await AppAsync("Bob");
+        await bob.Devices.OwnerCardAsync();
+        Assert.Contains("write it down", await RefusalAsync(bob.SignOutAsync()));
+
+        await bob.Devices.ForgetWordsAsync();
+        await StepAsync(bob, "join");
+        Assert.Contains("type your recovery phrase", await RefusalAsync(bob.SignOutAsync()));
+
+        await _ann.Devices.ForgetWordsAsync();
+        Assert.True(await _ann.SyncAsync(Hang.Wait, Cancel));
+        Assert.Contains("another sealer", await RefusalAsync(_ann.SignOutAsync()));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_refusal_of_a_join_in_the_background_founds_no_space()
+    {
+        await FoundAsync();
+        var bob = await AppAsync("Bob");
+        await bob.Opened.Device.JoinAsync(ObjectInvitations.Read(await DeadLinkAsync()), "town", null, Cancel);
+        await Eventually.Holds(() => bob.Opened.Device.Entrance.Pending.Count == 0, "the join has ended");
+
+        var town = await bob.RuledSpaceAsync<Town>("town", Town.Rules);
+
+        Assert.Contains("revoked", await RefusalAsync(town.AuthorAsync()));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_phrase_of_a_space_without_a_name_is_not_replaced()
+    {
+        var (page, other) = (Offline("page"), Offline("other"));
+        await other.Devices.OwnerCardAsync();
+        await CallTable.InvokeAsync(page.Opened, "peer.create", Literal.Map.Of(("type", "space"), ("private", true), ("rules", Town.Rules)));
+
+        Assert.Contains("would be lost", await RefusalAsync(page.Devices.AddAsync((await other.Devices.WordsAsync())!)));
     }
 
     [Fact(Timeout = Hang.Test)]

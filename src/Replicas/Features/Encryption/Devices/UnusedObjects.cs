@@ -47,17 +47,10 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
     /// <param name="record">The current user's list of objects.</param>
     public async Task<bool> IsAnyInUseAsync(HomeRecord record)
     {
-        var elsewhere = Elsewhere(record).ToHashSet();
-        foreach (var id in home.Objects.Union(record.Objects.Select(one => one.Id)))
+        var unused = (await FindAsync(record).ConfigureAwait(false)).Select(one => one.Handle.Id);
+        foreach (var id in home.Objects.Concat(record.Objects.Select(one => one.Id)).Except(unused))
         {
-            if (elsewhere.Contains(id) || !home.Fetch.IsStored(id)) return true;
-            if (await IsStrangerInAsync(id).ConfigureAwait(false)) continue;
-            var unused = await ReadAsync("", await host.FollowAsync(id).ConfigureAwait(false)).ConfigureAwait(false);
-            if (unused is null) return true;
-            // An app may know an unnamed object by its id. But it opens a space with rules by name, so that one has lost its name.
-            int names = new LocalNames(host.Journal).All.Count(name => name.Id == id);
-            bool hasGivenWay = names == 0 && unused.Create.Text("type") == RuledSpaceType.Id;
-            if (names != 1 && !hasGivenWay) return true;
+            if (Elsewhere(record).Contains(id) || !await IsStrangerInAsync(id).ConfigureAwait(false)) return true;
         }
         return false;
     }

@@ -47,6 +47,7 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
         byte[] seed = new byte[SecretKey.SeedBytes];
         link.CopySeedTo(seed);
         host.Journal.PutSetting(StoreKeys.Link + handle.Root, Mask(seed, handle.Root));
+        if (ReportedRefusalFor(handle.Root) is not null) host.Journal.PutSetting(StoreKeys.LinkRefusalReported + handle.Root, null);
         if (RefusalFor(handle.Root) is not null) host.Journal.PutSetting(StoreKeys.LinkRefused + handle.Root, null);
         Resume(handle);
     }
@@ -114,7 +115,10 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
             return;
         }
         if (AttemptFor(handle.Root) is { IsFaulted: true } failed) await failed.ConfigureAwait(false);
-        if (RefusalFor(handle.Root) is { } refusal) throw refusal;
+        if (RefusalFor(handle.Root) is not { } refusal) return;
+        await host.WithStoreAsync(() => host.Journal.PutSetting(StoreKeys.LinkRefusalReported + handle.Root, ReadOnlyMemory<byte>.Empty), cancel)
+            .ConfigureAwait(false);
+        throw refusal;
     }
 
     /// <summary>Waits for the background attempt to join an object that is in sync, unless its invitation has not arrived.</summary>
@@ -127,11 +131,8 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
     /// <summary>Returns the reason why an invitation has not made this device a member of an object, or null if it has used none.</summary>
     public HhsException? Explain(ContentHash id) => RefusalFor(id) ?? (StoredLink(id) is null ? null : new(AccessErrors.NotAMember, StillJoining + Trouble));
 
-    /// <summary>Returns the reason why the last invitation to an object was refused, or null.</summary>
-    public HhsException? RefusalFor(ContentHash id) =>
-        host.Journal.TryGetSetting(StoreKeys.LinkRefused + id, out var reason)
-            ? new(AccessErrors.NotAMember, DescribeRefusal(Encoding.UTF8.GetString(reason.Span)))
-            : null;
+    /// <summary>Returns the refusal of the last invitation to an object, if the joining call has thrown it. Otherwise it returns null.</summary>
+    public HhsException? ReportedRefusalFor(ContentHash id) => host.Journal.TryGetSetting(StoreKeys.LinkRefusalReported + id, out _) ? RefusalFor(id) : null;
 
     /// <inheritdoc cref="InvitationJoin.DescribeTrouble"/>
     public string Trouble => InvitationJoin.DescribeTrouble(host);
@@ -177,6 +178,11 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
             return false;
         }
     }
+
+    private HhsException? RefusalFor(ContentHash id) =>
+        host.Journal.TryGetSetting(StoreKeys.LinkRefused + id, out var reason)
+            ? new(AccessErrors.NotAMember, DescribeRefusal(Encoding.UTF8.GetString(reason.Span)))
+            : null;
 
     private static string DescribeRefusal(string refusal) => refusal.Contains("is not open any more", StringComparison.Ordinal)
         ? "the invitation is used up or revoked, so this device is no member: ask for a new one"
