@@ -33,6 +33,9 @@ public sealed class RuledSpaceTests
         }
         foreach (var node in cluster.Nodes)
         {
+            var plain = await node.SpaceAsync<Diary>("diary");
+            await plain.TransactAsync((diary, tx) => tx.Put(diary.Days, "a", new(DateTime.UnixEpoch)));
+
             // The rules would refuse the property that this class adds.
             var newer = await node.RuledSpaceAsync<NewBank>("bank");
             await newer.TransactAsync((bank, tx) => tx.Put(bank.Accounts, me, new(7)).Set(bank.Accounts, me, account => account.Minutes, 8));
@@ -63,6 +66,10 @@ public sealed class RuledSpaceTests
     private sealed record Account(long Minutes);
 
     private sealed record Bank(MapMember<Account> Accounts);
+
+    private sealed record Day(DateTime At);
+
+    private sealed record Diary(MapMember<Day> Days);
 
     private sealed record NewAccount([Counter] long Minutes, bool IsClosed = false);
 

@@ -61,20 +61,17 @@ internal sealed class ItemCounters<T> where T : notnull
         return UnderStoredNames(seen, written);
     }
 
-    /// <summary>Returns the edits of a form in a space with rules, with each counter shifted by the additions since the form was opened.</summary>
+    /// <summary>Refuses a form in a space with rules that edits a counter which has changed. That change may be the form's own first save.</summary>
     /// <param name="opened">The item as the form first showed it.</param>
     /// <param name="now">The item as the app would read it now.</param>
     /// <param name="edits">The properties that the user has edited.</param>
-    public StoredItem WithAdditionsSince(Literal.Map opened, Literal.Map now, StoredItem edits)
+    public void RequireUnchangedSince(Literal.Map opened, Literal.Map now, StoredItem edits)
     {
-        foreach (string name in _names)
+        foreach (string name in _names.Where(edits.Properties.Has))
         {
-            if (!ItemNumber.TryRead(opened[name], out decimal old) || !ItemNumber.TryRead(now[name], out decimal present)) continue;
-            // A form that is submitted twice must not count twice.
-            if (!ItemNumber.TryRead(edits.Properties[name], out decimal wanted) || wanted == present) continue;
-            edits = edits.With(edits.Properties.With(name, (double)(wanted + present - old)));
+            if (Equals(opened[name] ?? ItemJson.Null, now[name] ?? ItemJson.Null)) continue;
+            throw new HhsException(new(RejectCode.Declined, $"the counter {typeof(T).Name}.{name} has changed since the form was opened: read the item again"));
         }
-        return edits;
     }
 
     /// <summary>Returns an item that names its counters to a space with rules, by adding 0 to each. A cluster's earlier nodes ignore that.</summary>

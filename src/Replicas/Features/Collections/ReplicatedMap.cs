@@ -306,7 +306,13 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
             if (!isNew) one = await FitToStoredAsync(one, cancel).ConfigureAwait(false);
             var changed = await FindChangedAsync(one, cancel).ConfigureAwait(false);
             var target = await record.OpenAsync(cancel).ConfigureAwait(false);
-            if (changed.Count > 0) return WriteItemAsync(target, AsComplete(changed[0]), cancel);
+            if (changed is [var item])
+            {
+                var write = WriteItemAsync(target, AsComplete(item), cancel);
+                // No later put may get ahead of a second attempt.
+                if (format.Untouched.WithDefaults(item) is not null) await write.ConfigureAwait(false);
+                return write;
+            }
 
             // The item equals the one on disk, but a pending write may be about to change it.
             // Queries do not see pending writes, but commands do. So send a command that compares again.
@@ -326,6 +332,11 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
         {
             // A map of a ruled space refuses a write that changes nothing, which a pending write of the same item can cause.
             await CollectionObject.TryApplyAsync(target, new MapMessages.Put([item]), MapMessages.NothingToDo, cancel).ConfigureAwait(false);
+        }
+        catch (TransactionRefusedException first) when (format.Untouched.WithDefaults(item) is { } complete)
+        {
+            var second = CollectionObject.TryApplyAsync(target, new MapMessages.Put([complete]), MapMessages.NothingToDo, cancel);
+            await RefusedWrites.TryOtherAsync(first, second).ConfigureAwait(false);
         }
         catch (HhsException refused) when (refused.Why.Code == RejectCode.OverLimit)
         {
@@ -400,7 +411,8 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
         {
             var seen = await FindAsync(form.Key, cancel).ConfigureAwait(false) ?? throw RuledForms.Removed(form.Key);
             var now = format.ViewOf(seen.Properties) ?? Literal.Map.Empty;
-            var edits = format.Counters.WithAdditionsSince(opened, now, RuledForms.Edits(opened, form, pattern, now));
+            var edits = RuledForms.Edits(opened, form, pattern, now);
+            format.Counters.RequireUnchangedSince(opened, now, edits);
             var written = format.Counters.Marked(format.Untouched.Restore(seen, format.Counters.RequireWithinLimits(edits)));
             if (RuledDraft.Differences(seen.Properties, written.Properties).Count == 0) return seen;
             if (await TryChangeAsync(seen, written, cancel).ConfigureAwait(false)) return await FindAsync(form.Key, cancel).ConfigureAwait(false);

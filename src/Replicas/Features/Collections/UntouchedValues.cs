@@ -40,6 +40,17 @@ internal sealed class UntouchedValues<T>(ItemSerializer<T> format) where T : not
         return written.With(restored);
     }
 
+    /// <summary>Returns a whole item with the defaults that <see cref="Restore"/> has left out, which a rule may need. Null if there are none.</summary>
+    public StoredItem? WithDefaults(StoredItem restored)
+    {
+        if (!format.IsExact) return null;
+        var properties = restored.Properties.Entries.ToArray();
+        if (properties.All(StoredItem.IsPresent) || format.ViewOf(WithoutAbsent(properties)) is not { } view) return null;
+        var defaults = view.Entries.ToArray()
+            .Where(each => ItemJson.Absent.Equals(restored.Properties[each.Key]) && !each.Value.Equals(ItemJson.Null)).ToList();
+        return defaults.Count == 0 ? null : restored.With(Literal.Map.FromPairs([.. properties, .. defaults]));
+    }
+
     private Literal RestoreProperty(string name, Literal.Map stored, Literal.Map view, Literal value)
     {
         bool isUntouched = value.Equals(view[name] ?? ItemJson.Absent);

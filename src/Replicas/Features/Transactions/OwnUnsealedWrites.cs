@@ -21,8 +21,8 @@ internal sealed class OwnUnsealedWrites(RuledSpace space)
 
     public static OwnUnsealedWrites Of(RuledSpace space) => All.GetValue(space, ruled => new(ruled));
 
-    /// <summary>Returns the properties by which an operation recognizes its item, or null if it builds on no such write.</summary>
-    public KeyValuePair<string, Literal>[]? IdentityFor(string map, Literal.Map operation, Literal.Map item, Settlement now)
+    /// <summary>Returns the groups of properties by any of which an operation recognizes its item, or null if it builds on no such write.</summary>
+    public KeyValuePair<string, Literal>[][]? IdentityFor(string map, Literal.Map operation, Literal.Map item, Settlement now)
     {
         CatchUp(now);
         string key = RuledPayloads.KeyOf(operation);
@@ -30,15 +30,18 @@ internal sealed class OwnUnsealedWrites(RuledSpace space)
         var (addition, claim) = (Find(isAddition: true), Find(isAddition: false));
         if (addition is null && claim is null) return null;
         if (key.Contains(_person!, StringComparison.Ordinal)) return [];
+        if (addition is not null && IsGenerated(map, key, now)) return [];
 
         var properties = item.Entries.ToArray();
+        var written = operation.Text("action") == "update" ? operation["value"] as Literal.Map : null;
         var ids = Array.FindAll(properties, IsOwnId);
         // An update that stores the id again is a claim of its own.
-        if (addition is null) return Array.FindAll(ids, id => !id.Value.Equals((operation["value"] as Literal.Map)?[id.Key]));
-        if (ids.Length > 0) return ids;
+        if (addition is null) return [Array.FindAll(ids, id => !id.Value.Equals(written?[id.Key]))];
+        if (ids.Length > 0) return [.. ids.Chunk(1)];
         // Others often change numbers and flags, such as likes, and that must not roll this write back.
         var texts = Array.FindAll(properties, property => property.Value is Literal.String && (isRemoval || addition.Names.Contains(property.Key)));
-        return texts.Length == 0 && isRemoval ? properties : texts;
+        if (texts.Length > 0) return [texts];
+        return [Array.FindAll(properties, property => isRemoval || written?.Has(property.Key) == true)];
 
         Write? Find(bool isAddition)
         {
@@ -48,6 +51,10 @@ internal sealed class OwnUnsealedWrites(RuledSpace space)
             return isRemoval || write.IsConditional || !isFreelyEdited ? write : null;
         }
     }
+
+    // Nobody else adds an item under a random key, unless it is the key of an item in another map, as a loan has that of its tool.
+    private static bool IsGenerated(string map, string key, Settlement now) => key.Length == GeneratedKeyLength && key.All(char.IsAsciiHexDigitLower)
+        && now.Members.All(other => other.Name == map || (now.Member(other.Id) as ItemMap)?.Find(key) is null);
 
     private void CatchUp(Settlement now)
     {
@@ -89,6 +96,8 @@ internal sealed class OwnUnsealedWrites(RuledSpace space)
 
     private bool IsLive(int entry, Settlement now) => space.Space.Scope.Log.Includes(now.Version, entry)
         && !now.State.Open.ContainsKey(entry) && !now.State.Closed.Contains(entry) && !now.State.Others.Contains(entry);
+
+    private const int GeneratedKeyLength = 16;
 
     private sealed record Write(int Entry, string[] Names, bool IsConditional);
 }

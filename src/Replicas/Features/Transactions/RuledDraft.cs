@@ -19,6 +19,7 @@ internal sealed class RuledDraft(Settlement now, IReadOnlyList<Literal> require,
 {
     private readonly List<(string Map, Literal.Map Payload)> _operations = [];
     private readonly Dictionary<string, ItemMap> _written = new(StringComparer.Ordinal);
+    private readonly HashSet<(string Map, string Key)> _unsealed = [];   // The items that build on an own write which is not final.
     private readonly List<Literal> _counterConditions = [], _itemConditions = [];
 
     /// <summary>The payloads of the <see cref="CounterStarts"/> that would let this transaction's increments add up with concurrent ones.</summary>
@@ -80,7 +81,10 @@ internal sealed class RuledDraft(Settlement now, IReadOnlyList<Literal> require,
         if (OwnUnsealedWrites.Of(RuledSpace.Of(now.Space)!).IdentityFor(map, operation, item, now) is not { } identity) return;
         // The removal of a missing item would count, and leave only the addition in the review. Other operations fail by themselves.
         if (operation.Text("action") == "delete") _itemConditions.Add(SpacePayloads.Condition(map, "present", ItemLayout.Field(key, "")));
-        if (Equal(map, key, identity) is { } same) _itemConditions.Add(same);
+        Literal[] alternatives = [.. identity.Select(group => Equal(map, key, group)).OfType<Literal>().Take(Alternatives)];
+        if (alternatives.Length == 1) _itemConditions.Add(alternatives[0]);
+        if (alternatives.Length > 1) _itemConditions.Add(Literal.Map.Of(("anyOf", new Literal.Array(alternatives))));
+        _unsealed.Add((map, key));
     }
 
     // Without this condition, setting a counter would erase concurrent additions.
@@ -101,7 +105,8 @@ internal sealed class RuledDraft(Settlement now, IReadOnlyList<Literal> require,
             Append(map, start);
             if (ItemsBefore(map)[key]?.Has(name) != false) continue;
             _counterConditions.Add(isMissing);
-            Starts.Add(CounterStarts.PayloadOf(map, isMissing, start));
+            // A separate start could not be retried with the addition, and could hit another's item.
+            if (!_unsealed.Contains((map, key))) Starts.Add(CounterStarts.PayloadOf(map, isMissing, start));
         }
     }
 
@@ -119,7 +124,9 @@ internal sealed class RuledDraft(Settlement now, IReadOnlyList<Literal> require,
         }
         int places = Limits.TransactionConditionsMax - require.Count;
         if (fitting.Count <= places) return fitting;
-        return fitting.Chunk(Limits.ConditionPartsMax - 1).Select(parts => Literal.Map.Of(("allOf", new Literal.Array(parts)))).Take(places);
+        int partsEach = fitting.Any(condition => ((Literal.Map)condition).Has("anyOf")) ? 1 + Alternatives : 1;
+        int perGroup = (Limits.ConditionPartsMax - 1) / partsEach;
+        return fitting.Chunk(perGroup).Select(parts => Literal.Map.Of(("allOf", new Literal.Array(parts)))).Take(places);
     }
 
     // Returns null if a condition can name none of the properties.
@@ -141,5 +148,5 @@ internal sealed class RuledDraft(Settlement now, IReadOnlyList<Literal> require,
 
     private static int SizeOf(Literal value) => Math.Max(JsonText.Write(value).Length, CanonicalJson.Write(value).Length);
 
-    private const int GroupingBytes = 32;
+    private const int GroupingBytes = 32, Alternatives = 4;
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Ruled;
@@ -7,6 +8,8 @@ namespace Hhs.Actors.Spaces;
 /// <summary>An immutable operation on a member of a space. Its payloads are built when the transaction is written.</summary>
 public sealed class SpaceOperation
 {
+    // These stay in this process, because a cluster's earlier nodes cannot read a new field.
+    private static readonly ConditionalWeakTable<Edit, Literal.Map> LocalCounters = [];
     // The edit is data rather than a delegate, because it must be serializable: in a cluster it is sent to the node that runs the space.
     private readonly Edit _edit;
 
@@ -28,8 +31,12 @@ public sealed class SpaceOperation
     internal static SpaceOperation Of(ContentHash member, Literal.Map payload) => new(member, new FixedPayload(payload));
 
     /// <summary>Creates an operation on a counter of an item in a space with rules. A missing counter has the value <paramref name="start"/>.</summary>
-    internal static SpaceOperation Of(ContentHash member, Literal.Map payload, string counter, Literal start) =>
-        new(member, new OnCounter(payload, counter, start));
+    internal static SpaceOperation Of(ContentHash member, Literal.Map payload, string counter, Literal start)
+    {
+        var edit = new FixedPayload(payload);
+        LocalCounters.Add(edit, Literal.Map.Of((counter, start)));
+        return new(member, edit);
+    }
 
     /// <summary>Creates an operation that takes indices. The indices refer to the state before the transaction.</summary>
     internal static SpaceOperation WithIndices(ContentHash member, string word, params Literal[] arguments) => new(member, new InWords(word, arguments));
@@ -49,13 +56,10 @@ public sealed class SpaceOperation
         public virtual Literal.Map MakeRuled(ItemMap items) => throw new ArgumentException("a space with rules has only maps");
     }
 
-    private sealed record OnCounter(Literal.Map Payload, string Name, Literal Start) : FixedPayload(Payload)
+    private sealed record FixedPayload(Literal.Map Payload) : Edit
     {
-        public override Literal.Map Counters() => Literal.Map.Of((Name, Start));
-    }
+        public override Literal.Map Counters() => LocalCounters.TryGetValue(this, out var counters) ? counters : Literal.Map.Empty;
 
-    private record FixedPayload(Literal.Map Payload) : Edit
-    {
         public override bool IsIncrement() => Payload.Text("action") == "increment";
 
         public override IEnumerable<Literal.Map> Make(MemberState state) => [Payload];

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -26,6 +27,8 @@ namespace Hhs.Actors.Spaces;
 [JsonConverter(typeof(SpaceSnapshotConverter))]
 public sealed class SpaceSnapshot
 {
+    // A field would travel with the snapshot in a cluster.
+    private static readonly ConditionalWeakTable<SpaceSnapshot, IObjectHost?> Hosts = [];
     private readonly Dictionary<ContentHash, object?> _values;
 
     internal SpaceSnapshot(IReadOnlyList<SpaceMember> members, Dictionary<ContentHash, object?> values, Position version, int openCount) =>
@@ -41,8 +44,11 @@ public sealed class SpaceSnapshot
     public int OpenCount { get; }
 
     /// <summary>The host that warns if a typed read leaves an item out.</summary>
-    [field: NonSerialized]
-    internal IObjectHost? Host { get; set; }
+    internal IObjectHost? Host
+    {
+        get => Hosts.TryGetValue(this, out var host) ? host : null;
+        set => Hosts.AddOrUpdate(this, value);
+    }
 
     /// <summary>Returns the exact total of a counter.</summary>
     public BigInteger ValueOf(CounterMember counter) => Get<BigInteger>(counter);

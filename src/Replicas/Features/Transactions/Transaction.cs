@@ -31,10 +31,6 @@ public sealed class Transaction
     /// <summary>The operations, in order.</summary>
     public IReadOnlyList<SpaceOperation> Operations => _operations;
 
-    /// <summary>A warning for the developer about an operation. It may be set as late as the transaction is written.</summary>
-    [field: NonSerialized]
-    internal string? Warning { get; set; }
-
     /// <summary>Adds conditions that must hold for the transaction to take effect.</summary>
     public Transaction Require(params IReadOnlyList<Requirement> conditions)
     {

@@ -136,6 +136,26 @@ public sealed class ConcurrentWriteTests : IAsyncLifetime
         Assert.Equal(Literal.Map.Of(("count", 9), ("text", "plum")), await GetAsync("jam"));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task Writes_on_a_rolled_back_addition_without_texts_or_with_a_missing_number_leave_the_item_of_another()
+    {
+        await _bob.DoAsync("space.transact", "{'require':[['Items','lacks','a']],'do':[['Items','put','a',{'count':2}],['Items','put','b',{'by':'bob'}]]}");
+        await WriteAsync(_bob, "'update','a',{'count':3}");
+        await WriteAsync(_bob, "'increment','b',{'count':1}");
+        await WriteAsync(_ann, "'put','a',{'count':6}", "'put','b',{'by':'ann'}");
+        await MeetAsync();
+        Assert.Equal((Literal.Map.Of(("count", 6)), Literal.Map.Of(("by", "ann"))), (await GetAsync("a"), await GetAsync("b")));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_edit_of_an_own_new_item_needs_no_values_under_a_generated_key_and_only_one_of_several_ids()
+    {
+        string bob = await IdAsync(_bob), key = StoredItem.NewKey();
+        await WriteAsync(_bob, $"'put','{key}',{{'text':'a'}}", $"'put','a',{{'by':'{bob}','text':'{bob}'}}");
+        var outcome = await (await TypedAsync(_bob)).TransactAsync((s, tx) => tx.Set(s.Items.Record, $"{key}/count", 1).Set(s.Items.Record, "a/count", 1));
+        Assert.True(Assert.IsType<Literal.Map>(Assert.Single(outcome.Account.Require)).Has("anyOf"));
+    }
+
     private async Task MeetAsync()
     {
         await _ann.DoAsync("space.seal");

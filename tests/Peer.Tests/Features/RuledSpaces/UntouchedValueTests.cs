@@ -60,10 +60,12 @@ public sealed class UntouchedValueTests : Apps
         var form = (await jobs.Where(job => job.Likes > 0).ToListAsync())[0].Value;
         await jobs.UpdateAsync("a", job => job with { Text = "paint", Place = new("Graz", 2), Likes = 8 });
 
-        var saved = await jobs.SaveAsync("a", form with { IsDone = true, Place = new("Linz", 1), Likes = 50 });
+        var saved = await jobs.SaveAsync("a", form with { IsDone = true, Place = new("Linz", 1) });
+        var declined = await Assert.ThrowsAsync<HhsException>(() => jobs.SaveAsync("a", form with { Likes = 50 }));
 
-        Assert.Equal(new("paint", IsDone: true, Place: new("Linz", 2), Likes: 48), saved with { Version = null });
+        Assert.Equal(new("paint", IsDone: true, Place: new("Linz", 2), Likes: 8), saved with { Version = null });
         Assert.Equal(saved, await jobs.GetAsync("a"));
+        Assert.Contains("Job.likes has changed", declined.Message);
         Assert.InRange(form.Version!.Length, 1, 500);
     }
 
@@ -115,6 +117,21 @@ public sealed class UntouchedValueTests : Apps
         var box = await OpenAsync<Odd>();
         Assert.Contains("15 digits", await box.WhyRefusedAsync((b, tx) => tx.Put(b.Items, "a", new(FileAccess.Read, DateTime.UnixEpoch.Ticks))));
         Assert.Contains("enum", await box.WhyRefusedAsync((b, tx) => tx.Put(b.Items, "a", new(0, 1))));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_put_writes_untouched_defaults_if_a_rule_needs_them()
+    {
+        var box = await Peer.RuledSpaceAsync<Box<Job>>("box", Rules.Replace("\"edit\": {}", "\"edit\": { \"No likes.\": \"after.likes >= 0\" }"));
+        var (raw, jobs) = (await MapAsync<JsonObject>(), box.Map(b => b.Items));
+        await raw.PutAsync([new("a", Json(Stored)), new("b", Json(Stored))]);
+        var job = (await jobs.GetAsync("a"))! with { Text = "paint" };
+
+        await jobs.PutAsync("a", job);
+        Assert.Null(await box.WhyRefusedAsync((b, tx) => tx.Put(b.Items, "b", job)));
+        await box.TransactAsync((b, tx) => tx.Put(b.Items, "b", job));
+
+        Assert.All((await raw.ToDictionaryAsync()).Values, item => Assert.Equal("paint 0 3", $"{item["text"]} {item["likes"]} {item["place"]!["floor"]}"));
     }
 
     private HhsPeer Peer => field ??= Start("app");

@@ -115,8 +115,12 @@ internal class TypedRuledSpace<T> : TypedSpace<T>, IRuledSpace<T> where T : clas
         var transaction = new Transaction();
         ArgumentChecks.NotNull(build)(_shape.Maps, transaction);
         var space = await HandleAsync(cancel).ConfigureAwait(false);
-        transaction = await PrepareAsync(space, transaction, cancel).ConfigureAwait(false);
-        return (await space.RefusalOfAsync(transaction, cancel).ConfigureAwait(false))?.Text;
+        var refusal = await TypedPuts.Of(transaction).ForeseeAsync(async () =>
+        {
+            var prepared = await PrepareAsync(space, transaction, cancel).ConfigureAwait(false);
+            return await space.RefusalOfAsync(prepared, cancel).ConfigureAwait(false);
+        }).ConfigureAwait(false);
+        return refusal?.Text;
     }
 
     public async Task<TResult> ReadFinalAsync<TResult>(Func<T, SpaceSnapshot, TResult> read, CancellationToken cancel = default)

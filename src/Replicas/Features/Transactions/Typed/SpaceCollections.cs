@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -76,12 +77,7 @@ public static class SpaceCollections
         var put = new PutItem(written, format.ReplacesAllProperties) { FitTo = format.Untouched.CanDiffer ? FitTo : null };
         return transaction.Do(new SpaceOperation(map.Record.Id, put));
 
-        StoredItem FitTo(StoredItem stored)
-        {
-            var fitted = format.Untouched.Restore(stored, written);
-            transaction.Warning ??= format.Counters.WarningFor(stored, fitted);
-            return fitted;
-        }
+        StoredItem FitTo(StoredItem stored) => TypedPuts.Of(transaction).Fit(format, stored, written);
     }
 
     /// <summary>
@@ -98,7 +94,7 @@ public static class SpaceCollections
         var (names, write) = map.Format.Property(property);
         if (map.Format.Counters.Contains(names[0]))
         {
-            transaction.Warning ??= ItemWarnings.CounterIsSet(typeof(T), names[0]);
+            TypedPuts.Of(transaction).Warning ??= ItemWarnings.CounterIsSet(typeof(T), names[0]);
             return transaction.Do(SpaceOperation.Of(map.Record.Id, RuledPayloads.Update(key, Literal.Map.Of((names[0], write(value)))), names[0], 0));
         }
         return map.Format.IsCaseSensitive ? transaction.Set(map.Record, StoredItem.Field(key, names[0]), write(value))
@@ -185,9 +181,17 @@ public static class SpaceCollections
     /// </summary>
     internal sealed record PutItem(StoredItem Item, bool IsWhole) : SpaceOperation.Edit
     {
-        /// <summary>Returns the item with the untouched values of a stored one. It needs the app's class, so it cannot travel in a cluster.</summary>
-        [field: NonSerialized]
-        internal Func<StoredItem, StoredItem>? FitTo { get; init; }
+        private static readonly ConditionalWeakTable<PutItem, Func<StoredItem, StoredItem>> Fitters = [];
+
+        /// <summary>Returns the item with the untouched values of a stored one. It needs the app's class, so it is no field of the message.</summary>
+        internal Func<StoredItem, StoredItem>? FitTo
+        {
+            get => Fitters.TryGetValue(this, out var fit) ? fit : null;
+            init
+            {
+                if (value is not null) Fitters.Add(this, value);
+            }
+        }
 
         public override Literal.Map Counters() => Item.StartValues();
 

@@ -22,9 +22,13 @@ internal abstract class TypedSpace<T> : IReplicatedSpace<T> where T : class
         var (space, members) = await EnsureMembersAsync(cancel).ConfigureAwait(false);
         var transaction = new Transaction();
         build(Make(members), transaction);
-        var prepared = await PrepareAsync(space, transaction, cancel).ConfigureAwait(false);
-        var outcome = await space.TransactAsync(prepared, onConflict, cancel).ConfigureAwait(false);
-        ItemWarnings.WarnOnce(space.Object.Host, transaction.Warning);
+        var puts = TypedPuts.Of(transaction);
+        var outcome = await puts.SubmitAsync(async () =>
+        {
+            var prepared = await PrepareAsync(space, transaction, cancel).ConfigureAwait(false);
+            return await space.TransactAsync(prepared, onConflict, cancel).ConfigureAwait(false);
+        }).ConfigureAwait(false);
+        ItemWarnings.WarnOnce(space.Object.Host, puts.Warning);
         return outcome;
     }
 
