@@ -25,7 +25,7 @@ internal static class ObjectSettingsCleanup
     /// Otherwise the entries would exist for a moment without an allow list, and any peer could fetch them.
     /// </summary>
     public static void DeleteAfterEntries(IJournal journal, ContentHash id) => Delete(journal, id,
-        StoreKeys.JoinedBy, StoreKeys.Link, StoreKeys.LinkRefused, StoreKeys.LinkRefusalReported,
+        StoreKeys.JoinedBy, StoreKeys.Link, StoreKeys.LinkRefused, StoreKeys.LinkRefusalReported, StoreKeys.MissedRole,
         StoreKeys.Invited, StoreKeys.MetPeers, StoreKeys.AppliedAtOnce,
         StoreKeys.Original, StoreKeys.AttachmentPieces, StoreKeys.AppliedDevices, StoreKeys.UpkeepDone, StoreKeys.Audience);
 

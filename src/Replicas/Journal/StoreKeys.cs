@@ -152,6 +152,9 @@ internal static class StoreKeys
     /// <summary>Followed by an object's id. It marks that the app's joining call has thrown the reason in <see cref="LinkRefused"/>.</summary>
     public const string LinkRefusalReported = "link-refusal-reported/";
 
+    /// <summary>Followed by a space's id. The value is the last invitation for which a join has thrown that it gives no role to a member.</summary>
+    public const string MissedRole = "missed-role/";
+
     /// <summary>
     /// Key prefix of the settings for logging in to a server.
     /// <see cref="ServerKeys"/> and <see cref="LoginDeviceKeys"/> list the keys below it, and those below <see cref="Recovery"/>.

@@ -118,11 +118,14 @@ public sealed class FirstStepsTests : SharingUsers
         string own = await _town.InviteAsync(MemberRight.Write), other = await _town.InviteAsync(MemberRight.Write);
         foreach (var link in await (await _town.ObjectAsync()).LinksAsync()) await _town.Map(t => t.Moderators).PutAsync($"{link.Link}", new());
         string plain = await _town.InviteAsync(MemberRight.Write);
-        var bob = await AppAsync("Bob");
+        var (bob, cy) = (await AppAsync("Bob"), await AppAsync("Cy"));
 
-        foreach (string invitation in (string[])[own, own, plain]) await bob.JoinSpaceAsync<Town>("town", invitation);
+        foreach (string invitation in (string[])[own, own, plain, other]) await cy.JoinSpaceAsync<Town>("town", invitation);
+        await WarnsAsync("only to a newcomer");
 
+        await bob.JoinSpaceAsync<Town>("town", plain);
         Assert.Contains("only to a newcomer", await RefusalAsync(bob.JoinSpaceAsync<Town>("town", other)));
+        await bob.JoinSpaceAsync<Town>("town", other);
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -95,7 +95,7 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
         // A guest whose role was lowered since may still open the same invitation, as a page does at each visit.
         if (opened.Guests.Contains(_user.GetOrCreate().Card.Person.KeyId.ToString())) return status.Access >= MemberAccess.Read;
         if (status.Access < (MemberAccess)opened.Right) return false;
-        if (await MissedRole.DescribeAsync(_root, link.KeyId, cancel).ConfigureAwait(false) is { } missed) handle.Host.Runtime.Warn(missed);
+        await MissedRole.WarnAsync(_root, link.KeyId, cancel).ConfigureAwait(false);
         return true;
     }
 
