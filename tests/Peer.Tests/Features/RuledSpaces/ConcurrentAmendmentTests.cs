@@ -1,5 +1,5 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Tests;
 using Hhs.Peer.Tests.App;
 
@@ -9,20 +9,19 @@ namespace Hhs.Peer.Tests.RuledSpaces;
 public sealed class ConcurrentAmendmentTests : Apps
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task An_offline_amendment_that_undoes_a_final_one_causes_a_warning()
+    public async Task A_concurrent_amendment_that_undoes_a_final_one_causes_a_warning()
     {
-        var relay = await RelayAsync();
-        var ann = Start("ann", relay);
-        var town = await ann.RuledSpaceAsync<Club>("club", RulesWith("a"));
-        await using (var guest = Start("bob", relay)) await guest.JoinSpaceAsync<Club>("club", await town.InviteAsync(MemberRight.Write));
-        await using (var offline = Start("bob")) await (await offline.RuledSpaceAsync<Club>("club")).SetRulesAsync(RulesWith("b"));
+        var town = await Start("ann", await RelayAsync()).RuledSpaceAsync<Club>("club", RulesWith("a"));
+        var space = await town.ObjectAsync();
+        var first = (await space.StatusAsync()).Frontier;
         await town.SetRulesAsync(RulesWith("c"));
         Assert.True(await (await town.SetRulesAsync(RulesWith("d"))).WhenFinalAsync(Cancel));
         Assert.DoesNotContain(Warnings, IsAboutAmendment);
 
-        await Start("bob", relay).RuledSpaceAsync<Club>("club");
+        await space.At(first).ApplyAsync(new RuledMessages.SetRules(RulesWith("b"), null));
 
-        await Eventually.Holds(() => Warnings.Count(IsAboutAmendment) == 2, "both are warned");
+        Assert.Equal(RulesWith("b"), await town.RulesAsync());
+        await Eventually.Holds(() => Warnings.Any(IsAboutAmendment), "the app is warned");
     }
 
     private static bool IsAboutAmendment(string warning) => warning.Contains("has undone the amendment", StringComparison.Ordinal);
