@@ -2,7 +2,7 @@ namespace Hhs.Fuzz.Tests.Generator;
 
 /// <summary>Draws a history: admissions, any steps on any versions, the removal of the hostile users, and their back-dated entries.</summary>
 /// <remarks>Each step is played at once, so that the next one can prefer authors who have rights.</remarks>
-internal sealed class Planner(IStepSource source, Dice dice)
+internal sealed class Planner(IStepSource source, Dice dice, bool hasLongBursts = false)
 {
     private readonly int _latestPercent = dice.Pick(0, 10, 30, 70);
     private readonly int _earlyPercent = dice.Pick(0, 50, 90);
@@ -32,9 +32,10 @@ internal sealed class Planner(IStepSource source, Dice dice)
     {
         List<int> old = [.. History.EffectiveSteps];
         Add(new("Ann removes the hostile users", (history, _, _) => history.RemoveHostileUsers()) { IsRequired = true });
+        int burst = hasLongBursts ? 200 : 40;
         for (int left = 10; left > 0; left--)
         {
-            AddHostile(old, copies: dice.OneIn(10) ? 40 : 1);
+            AddHostile(old, copies: dice.OneIn(10) ? burst : 1);
             if (History.EffectiveSteps[^1] == Steps.Count && !Steps[^1].IsRequired) old.Add(Steps.Count);
         }
         Add(new("the honest users go on", (history, _, _) => history.CheckAfterRemoval()) { IsRequired = true });

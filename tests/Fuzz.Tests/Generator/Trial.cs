@@ -29,7 +29,8 @@ internal sealed class Trial
     /// <summary>Returns the first violation, or null if all laws hold.</summary>
     public Violation? Run() => Violation.Of(() =>
     {
-        var planner = new Planner(_source, _dice);
+        // Quadratic work with cheap steps shows only in long bursts. Those are slow, so most seeds have short ones.
+        var planner = new Planner(_source, _dice, hasLongBursts: _seed % 8 == 0);
         _steps = planner.Steps;
         planner.Draw();
         OrderLaw.Check(planner.History, _seed);
