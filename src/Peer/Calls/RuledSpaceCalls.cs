@@ -41,8 +41,12 @@ internal static class RuledSpaceCalls
         CallResults.List(new[] { map, operation["action"], operation["key"], operation["value"] }.OfType<Literal>());
 
     /// <summary>Describes a failed rule: its reason for the user, and its error for the developer.</summary>
-    public static Literal.Map FailureToJson(SettledReason.RuleFails rule) =>
-        Literal.Map.Of(("map", rule.Map), ("key", rule.Key), ("reason", RuledReasons.Of(rule)), ("error", CallResults.OrNull(rule.Error)));
+    public static Literal.Map FailureToJson(SettledReason.RuleFails rule)
+    {
+        var json = Literal.Map.Of(("map", rule.Map), ("key", rule.Key), ("reason", rule.Reason), ("error", CallResults.OrNull(rule.Error)));
+        string message = RuledReasons.Of(rule);
+        return message == rule.Reason ? json : json.With("message", message);
+    }
 
     /// <summary>Warns the developer if a space that the call has opened has other rules than its argument <c>rules</c>.</summary>
     public static Task WarnIfRulesDifferAsync(CallArguments call, ObjectHandle found, string name) => call.Has("rules") && found.TypeId == RuledSpaceType.Id
@@ -63,7 +67,7 @@ internal static class RuledSpaceCalls
         var refusal = await space.RefusalOfAsync(transaction, default).ConfigureAwait(false);
         var rule = refusal?.Reason as SettledReason.RuleFails;
         return Literal.Map.Of(
-            ("isAllowed", refusal is null), ("reason", CallResults.OrNull(refusal?.Text)), ("error", CallResults.OrNull(rule?.Error)));
+            ("isAllowed", refusal is null), ("reason", CallResults.OrNull(rule?.Reason ?? refusal?.Text)), ("error", CallResults.OrNull(rule?.Error)));
     }
 
     // A misspelled map would otherwise look empty. It is no error, because an amendment that declares the map may be on its way.

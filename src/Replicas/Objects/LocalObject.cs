@@ -188,6 +188,9 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         return new(why) { More = command.Explain(replica.Object!, on, author) };
     }
 
+    /// <summary>Returns true if a command changes the members of a private object, and so leaves its contents alone.</summary>
+    public static bool ChangesMembers(IObjectCommand command) => command is IMemberCommand;
+
     /// <summary>Returns true if an exception affects only one call, so that the object can continue.</summary>
     /// <remarks>Store errors and broken invariants give false, because the object must be reloaded after them.</remarks>
     public bool IsCallFailure(Exception failure)

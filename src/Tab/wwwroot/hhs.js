@@ -219,6 +219,9 @@ class Hhs {
   onPeers(told) { return this.#link.onPeers(told); }
   onCleared(told) { return this.#link.onCleared(told); }
 
+  /** @param {(message: string) => void} told */
+  onWarning(told) { return this.#link.onWarning(told); }
+
   onSync(told) {
     const ending = new AbortController();
     followStoreSync(this.#link, told, ending.signal, Boolean(this.#login));

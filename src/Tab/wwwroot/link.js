@@ -133,6 +133,17 @@ export class Link {
     return () => this.#onCleared.delete(told);
   }
 
+  /** @param {(message: string) => void} told */
+  onWarning(told) {
+    const listen = () => this.listen({ as: 'warnings' }, (/** @type {{ message: string }} */ { message }) => told(message), () => {});
+    let stop = listen();
+    const stopRenewing = this.onCleared(() => { stop = listen(); });
+    return () => {
+      stopRenewing();
+      stop();
+    };
+  }
+
   take({ n, answer, change, heard, blob, dials }) {
     const call = this.#calls.get(n), listener = this.#listeners.get(n);
     if (dials) this.onDial?.(dials);
@@ -454,8 +465,8 @@ export const copyOf = args => read(write(args));
 function errorOf(answer) {
   const [code] = answer.slice(1).split(' ', 1);
   if (code === 'RuleFails') {
-    const rule = read(answer.slice(code.length + 2));
-    return Object.assign(new HhsError(code, rule.reason), { rule });
+    const { message: detailed, ...rule } = read(answer.slice(code.length + 2));
+    return Object.assign(new HhsError(code, detailed ?? rule.reason), { rule });
   }
   // .NET's own texts are left out of the runtime: in their place are the names of the texts, and what they would tell.
   const message = answer.slice(code.length + 2).replace(/^ArgumentOutOfRange_\w+, (\w+), ([^\s,]+).*/s, "'$1' is out of range: $2").replace(/ Arg_ParamName_Name, .*/s, '');

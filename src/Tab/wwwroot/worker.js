@@ -5,6 +5,9 @@ import * as opfs from './store.js';
 
 const ports = new Map(), listeners = new Map();
 const pendingCalls = new Set();
+/** @type {string[]} */
+const unsentWarnings = [];   // the latest ones, until a page listens
+const UnsentWarningsMax = 32;
 let storage = opfs;   // or an IndexedDbStore
 let results, resultsPrefix, identity;   // the ResultsFile, if a page has asked for one; only a store in OPFS has a prefix for it
 let idempotent;   // the names of the calls that may be repeated; set when the peer has started
@@ -47,6 +50,10 @@ onmessage = async ({ data }) => {
       const { name, isState } = JSON.parse(data.listen);
       if (results) listeners.set(++last, { tab, n, stop: results.issueTickets(name, send, isState) });
       else send(null);
+    }
+    else if (data.listen && JSON.parse(data.listen).as === 'warnings') {
+      listeners.set(++last, { tab, n, takesWarnings: true, stop: () => {} });
+      sendWarnings();
     }
     else if (data.listen) {
       listeners.set(++last, { tab, n, blob: data.blob });
@@ -102,6 +109,21 @@ function renewToken() {
 async function whyDialFailed(address) {
   if (address !== serverAddress) return navigator.onLine === false ? 'you are offline' : NoAnswer;
   return LoginTroubles[await renewToken() ? lastCheck : 'unanswered'];
+}
+
+/** @param {string} message */
+function warn(message) {
+  console.warn(`hhs: ${message}`);
+  if (unsentWarnings.push(message) > UnsentWarningsMax) unsentWarnings.shift();
+  sendWarnings();
+}
+
+function sendWarnings() {
+  const receivers = [...listeners.values()].filter(its => its.takesWarnings);
+  if (receivers.length === 0) return;
+  for (const message of unsentWarnings.splice(0)) {
+    for (const { tab, n } of receivers) postMessage({ tab, n, change: `+${JSON.stringify({ message })}` });
+  }
 }
 
 function ignore(isMeant) {
@@ -247,7 +269,7 @@ async function start({ store, notKept, isWatched, ...how }) {
   // What runs often is compiled. That costs more than it gains as early as the runtime begins with it: a first sync took a third more of the processor.
   const made = dotnet.withRuntimeOptions(['--jiterpreter-minimum-trace-hit-count=20000']).create();
   const [runtime, why] = await Promise.race([Promise.all([made, notKept ?? openStoreWithResults(store, how)]), broken]);
-  runtime.setModuleImports('worker', { tell, eraseResults, note: what => console.warn(`hhs: ${what}`) });
+  runtime.setModuleImports('worker', { tell, eraseResults, note: warn });
   runtime.setModuleImports('file', storage.calls);
   runtime.setModuleImports('crypto', cryptoCalls(runtime));
   runtime.setModuleImports('blobs', blobCalls);

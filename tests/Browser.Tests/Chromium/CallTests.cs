@@ -18,6 +18,7 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             await h.goOnline();
             h.onPeers(() => {})();
             h.onCleared(() => {})();
+            h.onWarning(() => {})();
             h.undo(made).close();
             const set = await a.set('met');
             await set.add('here');
@@ -308,6 +309,19 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             return [refused, (await it.check(spend)).reason, final, Object.keys(JSON.parse(await again.rules())), await it.author() === await a.personId(),
               (await it.sealing()).isThisDevice, it.map('Accounts') === it.map('Accounts')];
             """, """[["RuleFails","Not enough time.","__proto__"],"Not enough time.",[["__proto__",{"minutes":5}]],["maps"],true,true,true]"""),
+        ("Space, warnings", """
+            const h = await hhs.open({ store: 'warned' });
+            const warningOf = name => new Promise(done => h.onWarning(text => text.includes(name) && done(text.includes('rules differ'))));
+            const openTwice = async name => {
+              for (const map of ['A', 'B']) await h.space(name, { rules: { maps: { [map]: { fields: {} } } } });
+            };
+            await openTwice('early');
+            const early = await warningOf('early'), late = warningOf('late one');
+            await openTwice('late one');
+            const told = [early, await late];
+            await h.close();
+            return told;
+            """, "[true,true]"),
         ("RuledMap", """
             const a = await hhs.open({ keep: false });
             const space = await a.space('notes with rules', { rules: { maps: { Notes: { fields: { text: 'string' }, add: {}, edit: {}, remove: {} } } } });

@@ -52,9 +52,11 @@ internal static class TxCommand
     public static void Write(Report report, TransactionOutcome outcome)
     {
         string fate = ExplanationText.Fate(outcome.Verdict.Fate);
+        // One word, because scripts take the hash from the second column.
+        string state = outcome.IsLive ? ExplanationText.State(outcome.Account).Replace(' ', '-') : "rolled-back";
         report.Write(
             () => new JsonObject { ["entry"] = outcome.Entry.ToString(), ["fate"] = fate, ["final"] = outcome.IsFinal, ["canBeFinal"] = outcome.CanBeFinal },
-            () => $"{ExplanationText.State(outcome.Account)}  {outcome.Entry}{(outcome.Verdict.IsLive ? "" : ": 'hhs explain' says why")}");
+            () => $"{state}  {outcome.Entry}{(outcome.Verdict.IsLive ? "" : ": 'hhs explain' says why")}");
     }
 
     private static OnConflict OnConflictOf(string text) => text switch

@@ -79,22 +79,27 @@ internal static class RuledMessages
             if (!Equals(item, ruled.MapAt(Map, ruled.FinalVersionAt(at))?[Key])) return false;
             var now = space.Settle(at);
             // After a dismissal, the mark describes the winner's item. Without an item, it could only be taken for the success of the lost write.
-            return !IsLastOwnWriteIn(item is null ? now.State.NotLive : now.State.Open.Keys, ruled, now);
+            var rolledBack = item is null ? now.State.Open.Keys.Concat(now.State.Closed) : now.State.Open.Keys;
+            return !IsLastOwnWriteIn([.. rolledBack.Except(CounterStarts.RolledBackIn(now))], ruled, now);
         }
 
-        private bool IsLastOwnWriteIn(IEnumerable<int> rolledBack, RuledSpace ruled, Settlement now)
+        private bool IsLastOwnWriteIn(int[] rolledBack, RuledSpace ruled, Settlement now)
         {
-            if (!rolledBack.Any()) return false;
+            if (rolledBack.Length == 0) return false;
             var (log, onMap) = (ruled.Space.Scope.Log, RuledSpace.TagOfMap(Map));
             string person = (string)new GetAuthor().AnswerFor(ruled.Space, now.Version);
             int lost = rolledBack.Where(entry => log.TagsOf(entry).Contains(onMap) && IsOwnWrite(entry)).DefaultIfEmpty(-1).Max();
-            if (lost < 0) return false;
+            if (lost < 0 || IsFulfilledRemoval(lost, ruled, now)) return false;
             if (HasWinnersValue(log.HashOf(lost), ruled, now)) return true;
             var later = log.EntriesBetween(log.VersionOf(lost), now.Version, TagFilter.Of(onMap));
             return !later.Any(entry => log.Precedes(lost, entry) && IsOwnWrite(entry) && now.Find(entry)!.Verdict.IsLive);
 
             bool IsOwnWrite(int entry) => ruled.AuthorOf(entry) == person && ruled.Writes(entry, Map, Key);
         }
+
+        private bool IsFulfilledRemoval(int lost, RuledSpace ruled, Settlement now) =>
+            ruled.MapAt(Map, now.Version)?[Key] is null
+            && ruled.OperationsOf(lost).Last(one => one.Target.Name == Map && RuledPayloads.KeyOf(one.Payload) == Key).Payload.Text("action") == "delete";
 
         // After a double booking, this spares decrypting the loser's later writes.
         private bool HasWinnersValue(ContentHash lost, RuledSpace ruled, Settlement now) =>

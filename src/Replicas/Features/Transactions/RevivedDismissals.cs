@@ -14,12 +14,14 @@ internal static class RevivedDismissals
         var space = now.Space;
         string? own = RuledSpace.Of(space) is { } ruled ? ruled.OwnAuthor?.Person : space.Scope.Reader?.ToString();
         return now.State.Others.OrderDescending()
-            .Where(entry => space.Format.AuthorOf(entry) == own && now.Find(entry)!.Verdict.Reason is SettledReason.Revived)
+            .Where(entry => space.Format.AuthorOf(entry) == own && now.Find(entry)!.Verdict.Reason is SettledReason.Revived or SettledReason.Resolved)
             .Select(entry => (SpaceEntry.Resolve)space.Format.EntryAt(entry))
             .Where(resolve => !resolve.IsRetried)
-            .Select(dismissal => space.Scope.Log.HashOf(dismissal.Transaction))
+            .Select(dismissal => dismissal.Transaction)
             .Distinct()
-            .Take(ListedCount);
+            .Take(ListedCount)
+            .Where(new Attempts(now).AnyCounts)
+            .Select(space.Scope.Log.HashOf);
     }
 
     public static string NoticeOf(ContentHash transaction) =>

@@ -14,19 +14,11 @@ internal static class RollbackMessages
             RevivedDismissals.In(target.Settle(at)).Select(RevivedDismissals.NoticeOf).ToArray();
     }
 
-    /// <summary>Returns true if a retry of a transaction counts.</summary>
+    /// <summary>Returns true if a rolled-back transaction counts through a retry.</summary>
     public sealed record IsRetried(ContentHash Transaction) : ObjectQuery<ReplicatedSpace>
     {
-        internal override object AnswerFor(ReplicatedSpace target, DagVersion at)
-        {
-            if (!target.Scope.Log.TryIndex(Transaction, out int entry)) return false;
-            for (var node = target.Settle(at).Last; node is not null && node.Entry != entry; node = node.Before)
-            {
-                if (node.Verdict.IsLive && target.Format.EntryAt(node.Entry) is SpaceEntry.Resolve resolve && resolve.Transaction == entry)
-                    return resolve.IsRetried;
-            }
-            return false;
-        }
+        internal override object AnswerFor(ReplicatedSpace target, DagVersion at) =>
+            target.Scope.Log.TryIndex(Transaction, out int entry) && new Attempts(target.Settle(at)).AnyCounts(entry);
     }
 
     /// <summary>Returns the warnings of <see cref="RollbackWatch"/> about an entry that this device has just written, as an array of strings.</summary>

@@ -17,7 +17,7 @@ internal sealed class RollbackWarnings(LocalObject local, ObjectMachineSetup set
 
     public void AfterWrite(IObjectCommand command, ContentHash written)
     {
-        if (command is IMemberCommand or ObjectMessages.At || !IsSpace(mayDecrypt: true) || Settle() is not { } now) return;
+        if (command is ObjectMessages.At || LocalObject.ChangesMembers(command) || !IsSpace(mayDecrypt: true) || Settle() is not { } now) return;
         Watch.OnWritten(now, written);
     }
 
@@ -56,11 +56,13 @@ internal sealed class RollbackWarnings(LocalObject local, ObjectMachineSetup set
             _checkedOthers = now.State.Others;
             foreach (var transaction in RevivedDismissals.In(now)) GivenUp.Watch(transaction);
         }
+        var attempts = new Attempts(now);
         foreach (var transaction in GivenUp.Watched.ToArray())
         {
-            bool isBack = now.VerdictOf(transaction) is { IsLive: true };
+            if (!now.Space.Scope.Log.TryIndex(transaction, out int entry)) continue;
+            bool isBack = attempts.AnyCounts(entry);
             if (isBack) carryOut(new ObjectEffect.Warn(RevivedDismissals.NoticeOf(transaction)));
-            if (isBack || now.IsFinal(transaction)) GivenUp.EndWatch(transaction, isBack);
+            if (isBack || attempts.AreFinal(entry)) GivenUp.EndWatch(transaction, isBack);
         }
     }
 

@@ -9,7 +9,7 @@ namespace Hhs.Actors.Spaces;
 internal sealed class RollbackWatch(Action<ContentHash, string> onGivenUp)
 {
     private readonly HashSet<ContentHash> _givenUp = [];
-    private (object? Open, string Author, int[] Entries) _own;   // Most writes leave the review unchanged.
+    private (object? Open, object? Others, string Author, int[] Entries) _own;   // Most writes leave the review unchanged.
 
     /// <summary>Checks an entry that this device has just written.</summary>
     public void OnWritten(Settlement now, ContentHash written)
@@ -17,16 +17,19 @@ internal sealed class RollbackWatch(Action<ContentHash, string> onGivenUp)
         var (space, log) = (now.Space, now.Space.Scope.Log);
         if (now.State is { Open.IsEmpty: true, Closed.IsEmpty: true } || !log.TryIndex(written, out int number)) return;
         string author = space.Format.AuthorOf(number);
+        var attempts = new Attempts(now);
         switch (space.Format.EntryAt(number))
         {
-            case SpaceEntry.Resolve { IsRetried: false, Transaction: var dismissed } when !now.IsFinal(dismissed) && !DismissalHolds(space, author):
+            case SpaceEntry.Resolve { IsRetried: false, Transaction: var dismissed } when MayComeBack(dismissed):
                 GiveUp(log.HashOf(dismissed), "so it can still count despite its dismissal. Do not repeat it before the rollback is final");
                 break;
             case SpaceEntry.Transact repeat:
-                foreach (int lost in OwnRollbacks(now, author).Where(lost => !now.IsFinal(lost) && Repeats(space, repeat, lost)))
+                foreach (int lost in OwnRollbacks(now, attempts, author).Where(lost => !attempts.AreFinal(lost) && Repeats(space, repeat, lost)))
                     GiveUp(log.HashOf(lost), "and a new transaction resembles it, so both can count. A retry counts only once");
                 break;
         }
+
+        bool MayComeBack(int dismissed) => !attempts.AreFinal(dismissed) && !DismissalHolds(space, author);
     }
 
     private void GiveUp(ContentHash transaction, string consequence)
@@ -36,13 +39,13 @@ internal sealed class RollbackWatch(Action<ContentHash, string> onGivenUp)
         onGivenUp(transaction, $"the rollback of transaction {transaction} is not final, {consequence}");
     }
 
-    private int[] OwnRollbacks(Settlement now, string author)
+    private int[] OwnRollbacks(Settlement now, Attempts attempts, string author)
     {
         var state = now.State;
-        if (ReferenceEquals(_own.Open, state.Open) && _own.Author == author) return _own.Entries;
-        var notFinal = state.Open.Keys.Where(entry => !now.IsFinal(entry)).Except(CounterStarts.RolledBackIn(now));
+        if (ReferenceEquals(_own.Open, state.Open) && ReferenceEquals(_own.Others, state.Others) && _own.Author == author) return _own.Entries;
+        var notFinal = state.Open.Keys.Where(entry => !attempts.AreFinal(entry)).Except(CounterStarts.RolledBackIn(now));
         var own = notFinal.OrderDescending().Where(entry => now.Space.Format.AuthorOf(entry) == author);
-        _own = (state.Open, author, [.. own.Take(ComparedRollbacks)]);
+        _own = (state.Open, state.Others, author, [.. own.Take(ComparedRollbacks)]);
         return _own.Entries;
     }
 

@@ -85,7 +85,7 @@ public static class SpaceMessages
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at)
         {
             var now = target.Settle(at);
-            return new SpaceReview(now).Page(Skip, Most, includesVoid: true).Select(entry => now.Explain(target.Scope.Log.HashOf(entry))!).ToArray();
+            return new SpaceReview(now).Page(Skip, Most, includesVoid: true).Select(new Attempts(now).Explain).ToArray();
         }
     }
 

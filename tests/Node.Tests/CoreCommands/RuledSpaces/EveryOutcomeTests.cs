@@ -171,6 +171,38 @@ public sealed class EveryOutcomeTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_rollback_is_not_final_while_its_retry_can_come_back()
+    {
+        var bob = (TypedCaller)await JoinAsync("typed");
+        string payment = await bob.PayAsync(60);
+        await AnnWritesAsync(Club.Pay(50));
+        await SealAsync(bob);
+        await AnnWritesAsync(Club.Pay(-50), bob);
+        await bob.RetryAsync(payment);
+        await AnnWritesAsync(Club.Pay(50), bob);
+
+        Assert.False(Assert.Single(await bob.WithClubAsync(club => club.ReviewAsync())).Account.IsFinal);
+        await bob.DismissAsync(payment);
+        Assert.Contains("despite its dismissal", bob.Warnings, StringComparison.Ordinal);
+        await bob.DeleteSettingAsync(StoreKeys.GivenUp + _space.Id);
+        await AnnWritesAsync(Club.Pay(-50), bob);
+        await bob.ReviewAsync();
+        Assert.Contains($"{payment} was rolled back, but counts again", bob.Warnings, StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_removal_is_final_although_the_own_concurrent_one_was_rolled_back()
+    {
+        var bob = (TypedCaller)await JoinAsync("typed");
+        await bob.WriteAsync((club, tx) => tx.Require(club.Tools.Has("drill")).Remove(club.Tools, "drill"));
+        await AnnWritesAsync((club, tx) => tx.Remove(club.Tools, "drill"));
+        await SealAsync(bob);
+
+        Assert.Single(await bob.ReviewAsync());
+        Assert.True(await bob.WithClubAsync(space => space.IsFinalAsync(club => club.Tools, "drill")));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task The_watched_review_reports_that_a_rollback_has_become_final()
     {
         var bob = await JoinAsync("typed");

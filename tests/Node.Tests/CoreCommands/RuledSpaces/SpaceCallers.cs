@@ -183,7 +183,7 @@ internal sealed class ToolCaller : SpaceCaller
     private async Task<string> WriteAsync(string operation)
     {
         string[] columns = (await RunAsync("tx", "--do", operation)).Output.Trim().Split("  ");
-        Assert.Equal("not final", columns[0]);
+        Assert.Equal("not-final", columns[0]);
         return columns[1];
     }
 

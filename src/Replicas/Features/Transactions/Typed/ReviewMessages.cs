@@ -21,16 +21,15 @@ internal static class ReviewMessages
         {
             var now = target.Settle(at);
             var page = new SpaceReview(now).Page(Skip, Most, includesVoid: false);
-            if (RuledSpace.Of(target) is not { } ruled) return page.Select(entry => LostOf(target, now, entry)).ToArray();
-            return page.Select(entry => LostOf(ruled, now, entry)).ToArray();
+            var attempts = new Attempts(now);
+            if (RuledSpace.Of(target) is not { } ruled) return page.Select(entry => LostOf(target, attempts.Explain(entry), entry)).ToArray();
+            return page.Select(entry => LostOf(ruled, attempts.Explain(entry), entry)).ToArray();
         }
 
         // A modified client's transaction may never have been in effect. So its operations are applied to the items that its author saw,
         // without the rules, and without those that are impossible.
-        private static Lost LostOf(RuledSpace ruled, Settlement now, int entry)
+        private static Lost LostOf(RuledSpace ruled, Explanation account, int entry)
         {
-            var log = ruled.Space.Scope.Log;
-            var account = now.Explain(log.HashOf(entry))!;
             var written = new List<Written>();
             foreach (var map in account.Operations.GroupBy(done => done.Member.Name, done => done.Payload))
             {
@@ -45,9 +44,8 @@ internal static class ReviewMessages
 
         // Describes a rolled-back transaction with the complete map items that it wrote. Its operations hold only the changed properties.
         // So the items are read from the space as it was right after the transaction, before the rollback.
-        private static Lost LostOf(ReplicatedSpace space, Settlement now, int entry)
+        private static Lost LostOf(ReplicatedSpace space, Explanation account, int entry)
         {
-            var account = now.Explain(space.Scope.Log.HashOf(entry))!;
             var written = new List<Written>();
             foreach (var map in account.Operations.Where(done => done.Member.Type.TypeId == RecordType.Id).GroupBy(done => done.Member.Id))
             {
@@ -74,7 +72,8 @@ internal static class ReviewMessages
             var (then, now) = (space.Settle(before), space.Settle(after));
             if (!ReferenceEquals(then.State.Open, now.State.Open) || !ReferenceEquals(then.State.Places, now.State.Places)) return true;
             // With rules, an app waits for a rollback to be final before it dismisses the transaction.
-            return space.Create.HasRules && now.State.Open.Keys.Any(entry => then.IsFinal(entry) != now.IsFinal(entry)) ? true : null;
+            var (earlier, later) = (new Attempts(then), new Attempts(now));
+            return space.Create.HasRules && now.State.Open.Keys.Any(entry => earlier.AreFinal(entry) != later.AreFinal(entry)) ? true : null;
         }
     }
 
