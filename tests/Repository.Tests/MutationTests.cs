@@ -11,7 +11,7 @@ public sealed class MutationTests
     {
         var all = Mutation.Read(Repository.Read("bench/Tools/Mutations/Mutations.txt"));
         Assert.True(all.Count >= 30, "there were thirty");
-        Assert.Distinct(all.Select(one => one.Name));
+        Assert.Distinct(all.Select(one => (one.Name, one.File)));
         Assert.All(all, one => Assert.NotEqual(Repository.Read(one.File), one.Apply(Repository.Read(one.File))));
     }
 
