@@ -29,7 +29,7 @@ internal static class MutantsScenario
     /// <returns>How many were missed.</returns>
     public static int RunHere(TextWriter to, string names, int tried)
     {
-        var faults = Mutation.Read(File.ReadAllText(Table))
+        var faults = Mutation.Read(File.ReadAllText(Table)).DistinctBy(one => one.Name)
             .Where(one => names.Split(',').Any(name => one.Name.StartsWith(name, StringComparison.Ordinal))).ToArray();
         var fault = Type.GetType("Hhs.Model.Fault, Hhs.Model", throwOnError: true)!;
         var (isOn, isReached) = (fault.GetField("On")!, fault.GetField("IsReached")!);
