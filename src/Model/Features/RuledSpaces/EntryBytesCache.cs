@@ -2,12 +2,14 @@ using Hhs.Model.Packing;
 
 namespace Hhs.Model.Types.Ruled;
 
-/// <summary>A bounded cache of bytes by entry number, which is saved with a local snapshot. The bytes of an entry never change.</summary>
+/// <summary>A bounded cache of bytes by entry number, which is saved with a local snapshot.</summary>
 internal sealed class EntryBytesCache
 {
     private Dictionary<int, byte[]> _byEntry = [];
 
     public byte[]? Find(int entry) => _byEntry.GetValueOrDefault(entry);
+
+    public void Remove(int entry) => _byEntry.Remove(entry);
 
     /// <summary>Keeps only the given entries, from the first one until the cache is full.</summary>
     /// <param name="entries">The entries, which may repeat.</param>

@@ -23,17 +23,23 @@ internal sealed class RuleWinners(RuledSpace space, RuledOrder order)
     {
         if (!Explains(lost)) return [];
         int[] rivals = [.. RivalsOf(lost)];
-        if (Cache.Find(lost.Entry) is not { } bytes) return Search(lost, rivals);
-        var reader = new SnapshotReader(bytes);
-        // Later entries can change the order, and with it the winners.
-        return reader.ReadString() == Fingerprint(lost, rivals) ? reader.ReadInts().ToArray() : Search(lost, rivals);
+        return Cached(lost, rivals) ?? Search(lost, rivals);
     }
 
     /// <summary>Caches the winners against these entries.</summary>
     public void Prepare(IEnumerable<Settled<SpaceState>> lost)
     {
         var byEntry = lost.Where(Explains).Take(PreparedCount).ToDictionary(node => node.Entry);
+        foreach (var node in byEntry.Values.Where(each => Cached(each, RivalsOf(each)) is null)) Cache.Remove(node.Entry);
         Cache.Keep(byEntry.Keys, entry => Encode(byEntry[entry]));
+    }
+
+    private int[]? Cached(Settled<SpaceState> lost, IEnumerable<int> rivals)
+    {
+        if (Cache.Find(lost.Entry) is not { } bytes) return null;
+        var reader = new SnapshotReader(bytes);
+        // Later entries can change the order, and with it the winners.
+        return reader.ReadString() == Fingerprint(lost, [.. rivals]) ? reader.ReadInts().ToArray() : null;
     }
 
     private byte[] Encode(Settled<SpaceState> lost)

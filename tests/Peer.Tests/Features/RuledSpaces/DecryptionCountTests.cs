@@ -56,6 +56,38 @@ public sealed class DecryptionCountTests : Apps
         }
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_review_decrypts_almost_nothing_although_seals_have_reordered_the_entries_of_a_snapshot()
+    {
+        _relay = await RelayAsync();
+        await using (Running sealer = await StartAsync("sealer"), bob = await StartAsync("bob"), eve = await StartAsync("eve"))
+        {
+            var town = await sealer.OpenAsync();
+            _id = (await ObjectOfAsync(town)).Id;
+            string link = await town.InviteAsync(MemberRight.Write, uses: 5, cancel: Cancel);
+            var (ofBob, ofEve) = (await bob.JoinAsync(link), await eve.JoinAsync(link));
+            await ConvergeAsync(town, ofBob, ofEve);
+            await sealer.DisposeAsync();
+            for (int round = 0; round < Rounds; round++) await PostConcurrentlyAsync($"round {round}", 70, ofBob, ofEve);
+        }
+        await using (Running sealer = await StartAsync("sealer"), bob = await StartAsync("bob"))
+        {
+            var (town, ofBob) = (await sealer.OpenAsync(), await bob.OpenAsync());
+            await ConvergeAsync(town, ofBob);
+            await (await town.SpaceAsync(Cancel)).SealAsync(Cancel);
+            await ConvergeAsync(town, ofBob);
+            // These posts cause another snapshot, which no longer has the texts of the sealed entries.
+            await PostConcurrentlyAsync("later", 70, ofBob);
+        }
+
+        await using var app = await StartAsync("bob");
+        var space = await (await app.OpenAsync()).SpaceAsync(Cancel);
+        await space.MembersAsync(Cancel);
+        long before = await DecryptionsAsync(app);
+        Assert.Equal(Rounds, (await space.ReviewAsync(cancel: Cancel)).Count);
+        Assert.InRange(await DecryptionsAsync(app) - before, 0, Few);
+    }
+
     // Leaves the space at the relay, and returns an invitation.
     private async Task<string> FillAsync(bool isNode, int unsealed)
     {
