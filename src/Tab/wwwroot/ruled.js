@@ -1,7 +1,7 @@
 // Spaces with rules, and their maps. The peer's side is RuledSpaceCalls.cs. Types: hhs.d.ts.
 
 import { checkedOptions } from './create-options.js';
-import { HhsError } from './link.js';
+import { copyOf, HhsError } from './link.js';
 import { ReplicatedMap, versionProperty } from './map.js';
 import { Space, transactionArguments } from './objects.js';
 
@@ -78,15 +78,16 @@ class RuledMap extends ReplicatedMap {
    * @param {unknown} item
    */
   async add(item) {
+    const copy = copyOf({ item }).item;   // The caller may change its object before the second attempt.
     try {
-      return await super.add(item);
+      return await super.add(copy);
     } catch (failure) {
       const isRefused = failure instanceof HhsError && failure.code === 'RuleFails';
       if (!isRefused || !(await super.ask('ruled.rules')).includes(OwnKeyRule)) throw failure;
     }
     const [random] = crypto.getRandomValues(new BigUint64Array(1));
     const key = `${random.toString(16).padStart(16, '0')}:${await super.ask('ruled.author')}`;
-    await this.put(key, item);
+    await this.put(key, copy);
     return key;
   }
 

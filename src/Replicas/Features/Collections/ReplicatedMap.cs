@@ -293,11 +293,11 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
         return key;
     }
 
-    private async Task PutInOrderAsync(string key, T item, bool isNew, CancellationToken cancel)
-    {
-        var written = format.Write(RequireOwn(key), item);
-        await Calls.PutAsync(key, () => PutOneAsync([written], isNew, cancel), cancel).ConfigureAwait(false);
-    }
+    private async Task PutInOrderAsync(string key, T item, bool isNew, CancellationToken cancel) =>
+        await PutInOrderAsync(format.Write(RequireOwn(key), item), isNew, cancel).ConfigureAwait(false);
+
+    private protected Task PutInOrderAsync(StoredItem written, bool isNew, CancellationToken cancel) =>
+        Calls.PutAsync(written.Key, () => PutOneAsync([written], isNew, cancel), cancel);
 
     private async Task PutOneAsync(IReadOnlyList<StoredItem> one, bool isNew, CancellationToken cancel)
     {

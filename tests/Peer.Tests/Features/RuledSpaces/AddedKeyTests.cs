@@ -26,6 +26,23 @@ public sealed class AddedKeyTests : Apps
         Assert.Equal("Write something.", refusal.Message);
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_item_under_a_key_with_its_author_has_the_values_from_the_time_of_the_call()
+    {
+        var box = await Start("app").RuledSpaceAsync<Drafts>("box", """
+            { "maps": { "Notes": { "fields": { "text": "string" }, "add": { "Bad key.": "key.endsWith(author)" } } } }
+            """);
+        var notes = box.Map(b => b.Notes);
+        var draft = new Dictionary<string, string> { ["text"] = "Hello" };
+
+        var adding = notes.AddAsync(draft);
+        draft["text"] = "";
+
+        Assert.Equal("Hello", (await notes.GetAsync(await adding))!["text"]);
+    }
+
+    private sealed record Drafts(MapMember<Dictionary<string, string>> Notes);
+
     private sealed record Note(string Text);
 
     private sealed record Box(MapMember<Note> Notes);

@@ -17,9 +17,12 @@ internal sealed class RuledMap<T>(CollectionObject space, string map, ItemSerial
     // The plain key comes first, because rules that accept it may refuse a longer one. Pages do the same in ruled.js.
     async Task<string> IReplicatedMap<T>.AddAsync(T item, CancellationToken cancel)
     {
+        // The caller may change its object before the second attempt.
+        var written = Format.Write(StoredItem.NewKey(), item);
         try
         {
-            return await AddAsync(item, cancel).ConfigureAwait(false);
+            await PutInOrderAsync(written, isNew: true, cancel).ConfigureAwait(false);
+            return written.Key;
         }
         catch (TransactionRefusedException)
         {
@@ -27,8 +30,8 @@ internal sealed class RuledMap<T>(CollectionObject space, string map, ItemSerial
             if (!rules.Contains(OwnKeyRule, StringComparison.Ordinal)) throw;
         }
         string author = await space.AskAsync<string>(new RuledMessages.GetAuthor(), cancel).ConfigureAwait(false);
-        string key = $"{StoredItem.NewKey()}:{author}";
-        await PutAsync(key, item, cancel).ConfigureAwait(false);
+        string key = $"{written.Key}:{author}";
+        await PutInOrderAsync(new(key, written.Itself, written.Properties), isNew: true, cancel).ConfigureAwait(false);
         return key;
     }
 
