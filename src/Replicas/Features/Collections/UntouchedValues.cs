@@ -45,11 +45,36 @@ internal sealed class UntouchedValues<T>(ItemSerializer<T> format) where T : not
     {
         if (!format.IsExact) return null;
         var properties = restored.Properties.Entries.ToArray();
-        if (properties.All(StoredItem.IsPresent) || format.ViewOf(WithoutAbsent(properties)) is not { } view) return null;
-        var defaults = view.Entries.ToArray()
-            .Where(each => ItemJson.Absent.Equals(restored.Properties[each.Key]) && !each.Value.Equals(ItemJson.Null)).ToList();
-        return defaults.Count == 0 ? null : restored.With(Literal.Map.FromPairs([.. properties, .. defaults]));
+        bool mayLackDefaults = properties.Any(each => !StoredItem.IsPresent(each) || HasParts(each.Value));
+        if (!mayLackDefaults || format.ViewOf(WithoutAbsent(properties)) is not { } view) return null;
+        var (complete, type) = (restored.Properties, ActualType(format.TypeInfo, view));
+        foreach (var (name, value) in properties)
+        {
+            if (view[name] is not { } seen || seen.Equals(ItemJson.Null) || seen.Equals(value)) continue;
+            complete = complete.With(name, value.Equals(ItemJson.Absent) ? seen : WithNestedDefaults(value, seen, PartOf(type, name)));
+        }
+        return complete.Equals(restored.Properties) ? null : restored.With(complete);
     }
+
+    private static Literal WithNestedDefaults(Literal value, Literal view, JsonTypeInfo? declared)
+    {
+        if (declared is null or { Kind: JsonTypeInfoKind.None } || !HasParts(value) || !HasParts(view)) return value;
+        if (value is Literal.Array list && view is Literal.Array seenList && list.Items.Length == seenList.Items.Length)
+            return new Literal.Array([.. list.Items.ToArray().Select((element, i) => WithNestedDefaults(element, seenList.Items[i], PartOf(declared, "")))]);
+        if (value is not Literal.Map map || view is not Literal.Map seen) return value;
+
+        var type = ActualType(declared, seen);
+        List<KeyValuePair<string, Literal>> complete = [.. map.Entries];
+        foreach (var (name, part) in seen.Entries)
+        {
+            // A dictionary has no defaults: a key that only the view has is another spelling of a stored one.
+            if (map[name] is { } stored) complete.Add(new(name, WithNestedDefaults(stored, part, PartOf(type, name))));
+            else if (type.Kind == JsonTypeInfoKind.Object && !part.Equals(ItemJson.Null)) complete.Add(new(name, part));
+        }
+        return Literal.Map.FromPairs([.. complete]);
+    }
+
+    private static bool HasParts(Literal value) => value is Literal.Map or Literal.Array && !value.Equals(ItemJson.Null);
 
     private Literal RestoreProperty(string name, Literal.Map stored, Literal.Map view, Literal value)
     {

@@ -119,10 +119,10 @@ public sealed class UntouchedValueTests : Apps
         Assert.Contains("enum", await box.WhyRefusedAsync((b, tx) => tx.Put(b.Items, "a", new(0, 1))));
     }
 
-    [Fact(Timeout = Hang.Test)]
-    public async Task A_put_writes_untouched_defaults_if_a_rule_needs_them()
+    [Theory(Timeout = Hang.Test), InlineData("after.likes"), InlineData("after.place.zip"), InlineData("after.stops[1].zip")]
+    public async Task A_put_writes_untouched_defaults_if_a_rule_needs_them(string number)
     {
-        var box = await Peer.RuledSpaceAsync<Box<Job>>("box", Rules.Replace("\"edit\": {}", "\"edit\": { \"No likes.\": \"after.likes >= 0\" }"));
+        var box = await Peer.RuledSpaceAsync<Box<Job>>("box", Rules.Replace("\"edit\": {}", $"\"edit\": {{ \"No number.\": \"{number} >= 0\" }}"));
         var (raw, jobs) = (await MapAsync<JsonObject>(), box.Map(b => b.Items));
         await raw.PutAsync([new("a", Json(Stored)), new("b", Json(Stored))]);
         var job = (await jobs.GetAsync("a"))! with { Text = "paint" };
