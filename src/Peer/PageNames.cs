@@ -108,7 +108,10 @@ internal sealed class PageNames(LoopPeer peer)
         if (joined.TypeId != RuledSpaceType.Id || !_names.TryFind(name, out var id)) return false;
         if (All.Any(named => named.Id == joined.Id) || new StoredInviters(peer.Journal).Of(id) is not null) return false;
         var own = await peer.FollowAsync(id).ConfigureAwait(false);
-        return own.TypeId == RuledSpaceType.Id && await own.AskAsync<int>(new NamedMemberMessages.CountWrites()).ConfigureAwait(false) == 0;
+        if (own.TypeId != RuledSpaceType.Id || await own.AskAsync<int>(new NamedMemberMessages.CountWrites()).ConfigureAwait(false) > 0) return false;
+        // A space that its owners have shared is in use, even while it is empty.
+        if ((await own.LinksAsync().ConfigureAwait(false)).Count > 0) return false;
+        return (await own.MembersAsync().ConfigureAwait(false)).All(member => member.Right == MemberRight.Own);
     }
 
     private static void ValidateName(string name)

@@ -78,6 +78,20 @@ public sealed class FirstStepsTests : SharingUsers
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task An_empty_space_with_an_invitation_keeps_its_name_when_a_page_joins_another()
+    {
+        await FoundAsync();
+        var bob = await AppAsync("Bob");
+        await (await bob.RuledSpaceAsync<Town>("town", Town.Rules)).InviteAsync(MemberRight.Write);
+        var own = await bob.IdOfAsync("town");
+
+        string invitation = await _town.InviteAsync(MemberRight.Write);
+        await CallTable.InvokeAsync(bob.Opened, "peer.named", Literal.Map.Of(("name", "town"), ("type", "space"), ("invitation", invitation)));
+
+        Assert.Equal(own, await bob.IdOfAsync("town"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_second_owner_appoints_a_sealer_after_the_founder_has_left()
     {
         var (ann, bob) = ((HhsNode)(await UserAsync("Ann", isNode: true)).App, await AppAsync("Bob"));
