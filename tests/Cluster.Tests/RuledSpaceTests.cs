@@ -63,6 +63,29 @@ public sealed class RuledSpaceTests
         await Eventually.Holds(async () => (await founders.ReadFinalAsync(bank => bank.Accounts)).GetValueOrDefault(me)?.Minutes == 2, "both writes count");
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task On_both_nodes_a_counter_starts_from_its_default_and_setting_it_has_a_precondition()
+    {
+        await using var cluster = await TestCluster.OfAsync(2);
+        List<(long Likes, int Conditions)> results = [];
+        foreach (var node in cluster.Nodes)
+        {
+            var wall = await node.RuledSpaceAsync<Wall>("wall", """{ "maps": { "Posts": { "fields": { "likes": "int?" }, "add": {}, "edit": {} } } }""");
+            string key = await wall.Map(w => w.Posts).AddAsync(new());
+            await wall.TransactAsync((w, tx) => tx.Remove(w.Posts.Record, $"{key}/likes"));
+
+            await wall.TransactAsync((w, tx) => tx.Increment(w.Posts, key, post => post.Likes).Increment(w.Posts, key, post => post.Likes));
+            long likes = (await wall.ReadAsync(w => w.Posts))[key].Likes;
+            var set = await wall.TransactAsync((w, tx) => tx.Set(w.Posts, key, post => post.Likes, 1));
+            results.Add((likes, set.Account.Require.Count));
+        }
+        Assert.Equal([(7, 1), (7, 1)], results);
+    }
+
+    private sealed record Post([Counter] long Likes = 5);
+
+    private sealed record Wall(MapMember<Post> Posts);
+
     private sealed record Account(long Minutes);
 
     private sealed record Bank(MapMember<Account> Accounts);

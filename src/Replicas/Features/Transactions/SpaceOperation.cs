@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Members;
+using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Actors.Spaces;
@@ -38,6 +39,11 @@ public sealed class SpaceOperation
         return new(member, edit);
     }
 
+    /// <summary>Creates an operation that sets a counter of an item in a space with rules.</summary>
+    /// <remarks>A record's payload is translated before it is written, so it can carry the counter's name to any node. Earlier ones ignore that.</remarks>
+    internal static SpaceOperation SetCounter(ContentHash member, string key, string counter, Literal value) =>
+        Of(member, RecordPayloads.Set((ItemLayout.Field(key, counter), value)).With(CountersKey, Literal.Map.Of((counter, 0))));
+
     /// <summary>Creates an operation that takes indices. The indices refer to the state before the transaction.</summary>
     internal static SpaceOperation WithIndices(ContentHash member, string word, params Literal[] arguments) => new(member, new InWords(word, arguments));
 
@@ -58,7 +64,8 @@ public sealed class SpaceOperation
 
     private sealed record FixedPayload(Literal.Map Payload) : Edit
     {
-        public override Literal.Map Counters() => LocalCounters.TryGetValue(this, out var counters) ? counters : Literal.Map.Empty;
+        public override Literal.Map Counters() =>
+            LocalCounters.TryGetValue(this, out var counters) ? counters : Payload[CountersKey] as Literal.Map ?? Literal.Map.Empty;
 
         public override bool IsIncrement() => Payload.Text("action") == "increment";
 
@@ -73,4 +80,6 @@ public sealed class SpaceOperation
             state is ReplayedState { Object: var member } replayed && member.Description?.Operation(Word) is { } operation
                 ? operation.Make(Arguments, member, replayed.Version) : throw new ArgumentException("the member is of another type");
     }
+
+    private const string CountersKey = "counters";
 }

@@ -95,7 +95,7 @@ public static class SpaceCollections
         if (map.Format.Counters.Contains(names[0]))
         {
             TypedPuts.Of(transaction).Warning ??= ItemWarnings.CounterIsSet(typeof(T), names[0]);
-            return transaction.Do(SpaceOperation.Of(map.Record.Id, RuledPayloads.Update(key, Literal.Map.Of((names[0], write(value)))), names[0], 0));
+            return transaction.Do(SpaceOperation.SetCounter(map.Record.Id, key, names[0], write(value)));
         }
         return map.Format.IsCaseSensitive ? transaction.Set(map.Record, StoredItem.Field(key, names[0]), write(value))
             : transaction.Do(new SpaceOperation(map.Record.Id, new SetProperty(key, names[0], write(value))));
