@@ -23,7 +23,7 @@ internal static class ExplainCommand
             {
                 var json = JsonOf(explanation, text, contradiction);
                 json["canBeFinal"] = space.HasFinality;
-                if (space.Create.HasRules) json["delivered"] = await space.Object.IsDeliveredAsync(hash);
+                if (await IsDeliveredAsync(space, hash) is { } isDelivered) json["delivered"] = isDelivered;
                 context.Report.Write(() => json, () => "");
                 return ExitCode.Ok;
             }
@@ -49,7 +49,7 @@ internal static class ExplainCommand
         foreach (string done in ExplanationText.Operations(explanation)) Line(explanation.Verdict.IsLive ? "did" : "would do", done);
         await AddRelatedAsync("lost to", explanation.Winners);
         await AddRelatedAsync("relied on", explanation.Lost);
-        if (space.Create.HasRules) Line("delivered", await space.Object.IsDeliveredAsync(explanation.Entry) ? "yes" : "no: only on this device");
+        if (await IsDeliveredAsync(space, explanation.Entry) is { } isDelivered) Line("delivered", isDelivered ? "yes" : "no: only on this device");
         Line("final", (explanation.IsFinal, space.HasFinality) switch
         {
             (true, _) => "yes: only a contradiction between two seals can change it",
@@ -69,6 +69,18 @@ internal static class ExplainCommand
                 Line(label, $"{entry}  {other.Action} by {other.Author}: {string.Join("; ", ExplanationText.Operations(other))}");
             }
             if (entries.Count > entries.First.Count) Line(label, $"and {entries.Count - entries.First.Count} more");
+        }
+    }
+
+    private static async Task<bool?> IsDeliveredAsync(SpaceHandle space, ContentHash entry)
+    {
+        try
+        {
+            return space.Create.HasRules ? await space.Object.IsDeliveredAsync(entry) : null;
+        }
+        catch (HhsException unknown) when (unknown.Why.Code == RejectCode.Unsupported)
+        {
+            return null;   // The space runs on a node of an earlier release.
         }
     }
 

@@ -1,5 +1,6 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Ruled;
@@ -47,7 +48,14 @@ internal sealed record MissedRole(string Link, bool MustBeSure) : ObjectQuery<Re
     private async Task<bool> AskAsync(ObjectHandle space, CancellationToken cancel)
     {
         if (await space.StatusAsync(cancel).ConfigureAwait(false) is not { TypeId: RuledSpaceType.Id, Access: MemberAccess.Write }) return false;
-        return await space.AskAsync<bool>(this, null, cancel).ConfigureAwait(false);
+        try
+        {
+            return await space.AskAsync<bool>(this, null, cancel).ConfigureAwait(false);
+        }
+        catch (HhsException unknown) when (unknown.Why.Code == RejectCode.Unsupported)
+        {
+            return false;   // The space runs on a cluster node of an earlier release.
+        }
     }
 
     private const string Message = "you are a member already, and an invitation gives its role only to a newcomer: if you lack that role, ask a manager";
