@@ -29,14 +29,17 @@ internal sealed class OwnUnsealedWrites(RuledSpace space)
         bool isRemoval = operation.Text("action") == "delete";
         var (addition, claim) = (Find(isAddition: true), Find(isAddition: false));
         if (addition is null && claim is null) return null;
-        if (key.Contains(_person!, StringComparison.Ordinal)) return [];
-        if (addition is not null && IsGenerated(map, key, now)) return [];
 
         var properties = item.Entries.ToArray();
         var written = operation.Text("action") == "update" ? operation["value"] as Literal.Map : null;
         var ids = Array.FindAll(properties, IsOwnId);
         // An update that stores the id again is a claim of its own.
-        if (addition is null) return [Array.FindAll(ids, id => !id.Value.Equals(written?[id.Key]))];
+        var held = Array.FindAll(ids, id => !id.Value.Equals(written?[id.Key]));
+        if (claim is not null && held.Length > 0) return [held];
+        if (addition is null || key.Contains(_person!, StringComparison.Ordinal)) return [];
+        // An app's own key can look generated, so a removal relies on that only if the item has no id.
+        bool needsId = isRemoval && ids.Length > 0;
+        if (!needsId && IsGenerated(map, key, now)) return [];
         if (ids.Length > 0) return [.. ids.Chunk(1)];
         // Others often change numbers and flags, such as likes, and that must not roll this write back.
         var texts = Array.FindAll(properties, property => property.Value is Literal.String && (isRemoval || addition.Names.Contains(property.Key)));
@@ -53,7 +56,9 @@ internal sealed class OwnUnsealedWrites(RuledSpace space)
     }
 
     // Nobody else adds an item under a random key, unless it is the key of an item in another map, as a loan has that of its tool.
+    // A key of digits alone is far more likely a time or a number.
     private static bool IsGenerated(string map, string key, Settlement now) => key.Length == GeneratedKeyLength && key.All(char.IsAsciiHexDigitLower)
+        && !key.All(char.IsAsciiDigit)
         && now.Members.All(other => other.Name == map || (now.Member(other.Id) as ItemMap)?.Find(key) is null);
 
     private void CatchUp(Settlement now)

@@ -1,7 +1,10 @@
+using System.Reflection;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Tests;
+using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Peer.Tests.Calls;
 
@@ -150,10 +153,68 @@ public sealed class ConcurrentWriteTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task An_edit_of_an_own_new_item_needs_no_values_under_a_generated_key_and_only_one_of_several_ids()
     {
-        string bob = await IdAsync(_bob), key = StoredItem.NewKey();
+        string bob = await IdAsync(_bob), key = GeneratedKey;
         await WriteAsync(_bob, $"'put','{key}',{{'text':'a'}}", $"'put','a',{{'by':'{bob}','text':'{bob}'}}");
         var outcome = await (await TypedAsync(_bob)).TransactAsync((s, tx) => tx.Set(s.Items.Record, $"{key}/count", 1).Set(s.Items.Record, "a/count", 1));
         Assert.True(Assert.IsType<Literal.Map>(Assert.Single(outcome.Account.Require)).Has("anyOf"));
+    }
+
+    [Theory(Timeout = Hang.Test), InlineData(GeneratedKey), InlineData("job")]
+    public async Task Giving_back_a_rolled_back_claim_of_an_own_new_item_leaves_the_claim_of_another(string key)
+    {
+        string bob = await IdAsync(_bob);
+        await using var cy = await _ann.GuestAsync();
+        await WriteAsync(_bob, $"'put','{key}',{{'text':'{bob}'}}");
+        await _bob.MeetAsync(cy);
+        await WriteAsync(_bob, $"'update','{key}',{{'by':'{bob}'}}");
+        await WriteAsync(_bob, $"'update','{key}',{{'by':null}}");
+        await _ann.MeetAsync(cy);
+        await WriteAsync(_ann, $"'update','{key}',{{'by':'ann'}}");
+        await MeetAsync();
+        Assert.Equal("ann", (await GetAsync(key)).Text("by"));
+    }
+
+    [Theory(Timeout = Hang.Test), InlineData("2027010210001100", false), InlineData("20270102100011a1", true)]
+    public async Task Cancelling_a_lost_booking_whose_key_resembles_a_generated_one_leaves_the_winner(string key, bool storesId)
+    {
+        await WriteAsync(_bob, $"'put','{key}',{{'by':'{(storesId ? await IdAsync(_bob) : "bob")}'}}");
+        await WriteAsync(_bob, $"'delete','{key}'");
+        await WriteAsync(_ann, $"'put','{key}',{{'by':'ann'}}");
+        await MeetAsync();
+        Assert.Equal("ann", (await GetAsync(key)).Text("by"));
+    }
+
+    [Theory(Timeout = Hang.Test), InlineData(true), InlineData(false)]
+    public async Task An_earlier_cluster_node_tells_whether_a_retry_gave_way_to_a_retry_or_a_dismissal(bool isRetried)
+    {
+        await WriteAsync(_bob, "'increment','jam',{'count':-5}");
+        await WriteAsync(_ann, "'increment','jam',{'count':-5}");
+        await MeetAsync();
+        await WriteAsync(_bob, "'increment','jam',{'count':5}");
+        var space = await HandleAsync(_bob);
+        var lost = Assert.Single(await space.ReviewAsync()).Entry;
+        var before = (await space.Object.StatusAsync()).Frontier;
+        await WriteAsync(_bob, "'delete','old'");
+        await (isRetried ? space.RetryAsync(lost) : space.DismissAsync(lost));
+        await _ann.MeetAsync(_bob);
+        await MeetAsync();
+        var late = await space.At(before).RetryAsync(lost);
+        await _ann.MeetAsync(_bob);
+        await MeetAsync();
+
+        var outcome = await new SpaceHandle(await OnEarlierNodeAsync(), null).OutcomeOfAsync(late);
+        Assert.Equal((false, isRetried), (outcome.IsLive, await outcome.WhenFinalAsync()));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_earlier_cluster_node_reports_no_missed_role() =>
+        Assert.Null(await MissedRole.DescribeAsync(await OnEarlierNodeAsync(), _ann.Tab.Identity.KeyId, CancellationToken.None));
+
+    private async Task<ObjectHandle> OnEarlierNodeAsync()
+    {
+        var (host, real) = (DispatchProxy.Create<IObjectHost, EarlierHost>(), await _bob.ObjectAsync());
+        ((EarlierHost)host).Real = real.Host;
+        return new(host, real.Id);
     }
 
     private async Task MeetAsync()
@@ -177,11 +238,23 @@ public sealed class ConcurrentWriteTests : IAsyncLifetime
         return new TypedRuledSpace<Shop>("shop", null, device.Tab.Device, new(typeof(Shop), null));
     }
 
+    private const string GeneratedKey = "9f3c07be51d2a864";
     private const string Rules = """
         { "maps": { "Items": { "fields": { "by": "string?", "text": "string?", "count": "int?" }, "add": {}, "remove": {},
             "edit": { "It is taken.": "before.by == null || after.by == null || after.by == before.by" },
             "check": { "Sold out.": "after.count == null || after.count >= 0" } } } }
         """;
+
+    /// <summary>A cluster node that lacks the latest queries.</summary>
+    public class EarlierHost : DispatchProxy
+    {
+        internal IObjectHost Real { get; set; } = null!;
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
+            args is [_, ObjectProtocol.Ask { Query: MissedRole or RollbackMessages.IsRetried }, _]
+                ? throw new HhsException(new(RejectCode.Unsupported, "unknown"))
+                : targetMethod?.Invoke(Real, args);
+    }
 
     private sealed record Shop(MapMember<Article> Items);
 
