@@ -91,7 +91,8 @@ public sealed class RuledSpaceCommandsTests
 
         var review = Assert.Single((await bob.HhsAsync("review", "town", "--json")).Json);
         Assert.Equal((lost, "Edit only your own text."), (review.GetProperty("entry").GetString(), review.GetProperty("rule").GetProperty("reason").GetString()));
-        Assert.Contains("rolled back: Edit only your own text. (Posts 'p')", (await bob.HhsAsync("explain", "town", lost[..8])).Output, StringComparison.Ordinal);
+        Assert.Contains("rolled back: Edit only your own text. (Posts 'p')",
+            (await bob.HhsAsync("explain", "town", lost[..8])).Output, StringComparison.Ordinal);
         var log = (await bob.HhsAsync("log", "town", "--json")).Json;
         Assert.Equal(lost, Assert.Single(log, entry => !entry.GetProperty("counts").GetBoolean()).GetProperty("entry").GetString());
         Assert.Contains(annId, (await bob.HhsAsync("history", "town", "--json")).Output, StringComparison.Ordinal);

@@ -119,7 +119,8 @@ public sealed class PrivateTurnTests : Apps
     private HhsPeer NewTab()
     {
         var app = Start("tab");
-        TabLifetime.Attach(app, _browser.NewTab(), new() { Linger = TimeSpan.Zero, ReadDelay = TimeSpan.Zero, RecallLimit = Hang.Wait, StealAfter = Hang.Wait });
+        TabLifetime.Attach(app, _browser.NewTab(),
+            new() { Linger = TimeSpan.Zero, ReadDelay = TimeSpan.Zero, RecallLimit = Hang.Wait, StealAfter = Hang.Wait });
         return app;
     }
 
