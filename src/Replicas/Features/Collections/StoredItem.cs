@@ -104,16 +104,27 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     public static (string? Key, string Property) Of(string field) => ItemLayout.ParseField(field);
 
     /// <summary>Returns a new random key.</summary>
-    public static string NewKey() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(KeyBytes));
+    public static string NewKey() => KeyFrom(RandomNumberGenerator.GetBytes(KeyBytes));
 
     /// <summary>Returns new random keys in ordinal order.</summary>
     public static string[] NewSortedKeys(int count)
     {
         byte[] random = RandomNumberGenerator.GetBytes(count * KeyBytes);
         string[] keys = new string[count];
-        for (int i = 0; i < count; i++) keys[i] = Convert.ToHexStringLower(random.AsSpan(i * KeyBytes, KeyBytes));
+        for (int i = 0; i < count; i++) keys[i] = KeyFrom(random.AsSpan(i * KeyBytes, KeyBytes));
         Array.Sort(keys, string.CompareOrdinal);
         return keys;
+    }
+
+    // A space with rules takes a key of digits alone for one that the app has chosen, such as a time.
+    private static string KeyFrom(Span<byte> random)
+    {
+        while (true)
+        {
+            string key = Convert.ToHexStringLower(random);
+            if (key.AsSpan().ContainsAnyExceptInRange('0', '9')) return key;
+            RandomNumberGenerator.Fill(random);
+        }
     }
 
     /// <summary>Returns the reason why a string cannot be a key, or null if it is a valid key.</summary>

@@ -7,6 +7,14 @@ namespace Hhs.Peer.Tests.RuledSpaces;
 /// <summary>The key that <c>AddAsync</c> chooses in a space with rules.</summary>
 public sealed class AddedKeyTests : Apps
 {
+    [Fact]
+    public void A_generated_key_never_looks_like_a_number()
+    {
+        var keys = Enumerable.Range(0, 30_000).Select(_ => StoredItem.NewKey()).Concat(StoredItem.NewSortedKeys(30_000));
+
+        Assert.DoesNotContain(keys, key => key.All(char.IsAsciiDigit));
+    }
+
     [Theory(Timeout = Hang.Test)]
     [InlineData("key.endsWith(author)", true)]
     [InlineData("key.endsWith(author) || right == 'own'", false)]
