@@ -74,6 +74,10 @@ internal sealed partial class PeerWorkload(HhsPeer app, PeerWorkload.Friend frie
             async (next, key) => await Notes(await next.RuledSpaceAsync<Town>("town")).GetAsync(key) is not null),
         Write(async key => await Notes(await app.RuledSpaceAsync<Town>("town", TownRules, WorkloadJson.Default)).PutAsync(key, new(key)),
             async (next, key) => await Notes(await next.RuledSpaceAsync<Town>("town")).GetAsync(key) is not null),
+        Write(async key => await Notes(await app.RuledSpaceAsync<Town>("town", TownRules, ownerCards: [])).PutAsync(key, new(key)),
+            async (next, key) => await Notes(await next.RuledSpaceAsync<Town>("town")).GetAsync(key) is not null),
+        Write(async key => await Notes(await app.RuledSpaceAsync<Town>("town", TownRules, ownerCards: [], WorkloadJson.Default)).PutAsync(key, new(key)),
+            async (next, key) => await Notes(await next.RuledSpaceAsync<Town>("town")).GetAsync(key) is not null),
         Of(() => app.JoinSpaceAsync<Town>("other town", friend.Invitation)) with { Refusal = "not to a space with rules" },
         Of(() => app.JoinSpaceAsync<Town>("other town", friend.Invitation, WorkloadJson.Default)) with { Refusal = "not to a space with rules" },
         Write(AttachAsync, async (next, key) => (await next.Attachments.StatusAsync((await Gifts(next).GetAsync(key))!.File!)).Here == FileBytes),
@@ -126,7 +130,7 @@ internal sealed partial class PeerWorkload(HhsPeer app, PeerWorkload.Friend frie
         EventHandler handler = (_, _) => { };
         app.PausedChanged += handler;
         app.PausedChanged -= handler;
-        return app.IsPaused;
+        return app.IsPaused || app.WasCleared;
     }
 
     private async Task UpdateAsync(string key)
