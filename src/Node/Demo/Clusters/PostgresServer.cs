@@ -128,7 +128,8 @@ internal sealed class PostgresServer : IDisposable
     {
         using var connection = new NpgsqlConnection(ConnectionString + ";Pooling=false");
         connection.Open();
-        using var command = new NpgsqlCommand(sql, connection);
+        // Dropping a database waits for a checkpoint of all databases. On a busy machine, that exceeds the default of 30 seconds.
+        using var command = new NpgsqlCommand(sql, connection) { CommandTimeout = 300 };
         return command.ExecuteScalar();
     }
 
