@@ -8,7 +8,7 @@ using Hhs.Peer;
 
 namespace Hhs.Node.Tests.Commands.Spaces;
 
-/// <summary>Follows Bob's transactions through each API and each outcome. Ann seals her own writes, so they come before those of his that she lacks.</summary>
+/// <summary>Follows Bob's transactions through each API and each outcome. Ann is the sealer, so her writes beat his undelivered ones.</summary>
 [Trait("Category", "Long")]
 public sealed class EveryOutcomeTests : IAsyncLifetime
 {

@@ -29,7 +29,8 @@ public sealed class SpaceCommandsTests
         Assert.Contains("stock add -1; seats set 12=bob", table, StringComparison.Ordinal);
 
         string account = (await bob.HhsAsync("explain", id, lost[..8])).Output;
-        foreach (string says in (string[])[$"by {bobId}", "verdict    rolled back: seats absent 12 does not hold", "required   stock atLeast 1", "would do   seats set 12=bob", $"lost to    {won}", "seats set 12=ann", $"until {await KeyId(alice)} runs 'hhs seal'"])
+        foreach (string says in (string[])[$"by {bobId}", "verdict    rolled back: seats absent 12 does not hold", "required   stock atLeast 1",
+            "would do   seats set 12=bob", $"lost to    {won}", "seats set 12=ann", $"until {await KeyId(alice)} runs 'hhs seal'"])
             Assert.Contains(says, account, StringComparison.Ordinal);
         var json = (await bob.HhsAsync("explain", id, lost, "--json")).Json[0];
         Assert.Equal((0, false, true), (json.GetProperty("failed").GetInt32(), json.GetProperty("final").GetBoolean(), json.GetProperty("canBeFinal").GetBoolean()));
