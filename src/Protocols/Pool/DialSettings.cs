@@ -10,14 +10,14 @@ internal sealed record DialSettings(TimeSpan RedialMin, TimeSpan RedialMax, int 
     public int? OneTimeDialsMax { get; init; }
 
     /// <summary>
-    /// Whether to skip redialling a failed address while a peer with the same key is connected by another route.
-    /// If false, the redial can find a second device that shares the key.
+    /// The least time before an unreachable address is dialled again while a peer with the same key is connected by another route.
+    /// The redial can find a second device that shares the key.
     /// </summary>
-    public bool SkipsFailedAddresses { get; init; }
+    public TimeSpan SpareAddressDelay { get; init; }
 
     /// <summary>
     /// Returns these settings adjusted for running in a web page.
     /// They allow more concurrent dials and avoid needless ones, because in a browser a dead address takes 15 seconds to fail and delays other connections.
     /// </summary>
-    public DialSettings ForPage() => this with { DialsMax = 64, OneTimeDialsMax = 16, SkipsFailedAddresses = true };
+    public DialSettings ForPage() => this with { DialsMax = 64, OneTimeDialsMax = 16, SpareAddressDelay = TimeSpan.FromMinutes(1) };
 }

@@ -42,6 +42,9 @@ internal sealed class DialTarget(Destination where)
     /// <summary>The number of consecutive failures.</summary>
     public int Failures { get; set; }
 
+    /// <summary>The time of the last dial that reached nobody, or null if none has failed.</summary>
+    public TimeSpan? FailedAt { get; set; }
+
     /// <summary>The reason why the last dial or session ended.</summary>
     public string? LastError { get; set; }
 

@@ -120,6 +120,7 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         var target = EndDial(where);
         // Clear the flag that makes a newly opened object trigger a redial. The peer is unreachable, so that would not help.
         target.IsDeclined = false;
+        target.FailedAt = now;
         Report(target, null, why, isRefusedLocally: false);
         ScheduleRedial(target, target.Failures + 1, now);
         StartDueDials(now);
@@ -254,7 +255,8 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     {
         foreach (var target in targets.Where(target => IsOnline && !target.IsActive))
         {
-            bool isSkipped = settings.SkipsFailedAddresses && target.Failures > 0 && target.Topics.Count == 0;
+            bool hasJustFailed = target.Failures > 0 && now - target.FailedAt < settings.SpareAddressDelay;
+            bool isSkipped = hasJustFailed && target.Topics.Count == 0;
             if (now < target.NotBefore)
             {
                 // The address leads to this node itself. Repeat that report, because the user does not see it while the node has no objects to sync.

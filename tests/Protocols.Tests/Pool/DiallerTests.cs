@@ -174,7 +174,7 @@ public class DiallerTests
     [Theory]
     [InlineData(false, 1)]
     [InlineData(true, 0)]
-    public void A_node_redials_a_failed_address_of_a_connected_peer_but_a_web_page_does_not(bool isPage, int dials)
+    public void A_node_redials_a_failed_address_of_a_connected_peer_sooner_than_a_web_page(bool isPage, int dials)
     {
         var bench = new DiallerBench(isPage ? Usual.ForPage() : Usual).Keeping(Ann);
         bench.Accept(1);
@@ -183,6 +183,25 @@ public class DiallerTests
         Assert.Empty(bench.Take());   // nobody is missed
         bench.Fire();
         Assert.Equal(dials, bench.Take().Count);
+    }
+
+    [Fact]
+    public void A_web_page_redials_a_dead_address_of_a_connected_key_after_a_minute()
+    {
+        var bench = new DiallerBench(Usual.ForPage()).Keeping(Ann);
+        bench.Accept(1);
+        bench.Dialler.Failed(Ann, "nobody is there", bench.Now);
+        Assert.InRange(bench.UntilDial(), 60, 70);
+    }
+
+    [Fact]
+    public void A_web_page_soon_reconnects_to_the_second_of_two_devices_with_one_key()
+    {
+        var bench = new DiallerBench(Usual.ForPage()).Keeping(Ann);
+        bench.Accept(1);
+        var second = bench.Connect(Ann, node: 2);
+        bench.Dialler.Ended(second, new(null, null, IsFault: false, FirstTopic: null), bench.Now);
+        Assert.InRange(bench.UntilDial(), 0, 1);
     }
 
     [Fact]
