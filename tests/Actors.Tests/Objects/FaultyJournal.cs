@@ -14,6 +14,7 @@ internal sealed class FaultyJournal : IJournal
     public ContentHash? DamagedPayload;   // reported once, as a store would that then puts it aside
     public ContentHash? BrokenIndex;
     public volatile bool LosesSettingResponses;   // a setting is stored, but the call fails
+    public Action<string>? BeforeSetting { get; set; }   // receives the name of each setting that is about to be written
 
     public JournalOpening Opening => _inner.Opening;
     public IReadOnlyList<ObjectSummary> Objects => _inner.Objects;
@@ -49,6 +50,7 @@ internal sealed class FaultyJournal : IJournal
     public bool TryGetSetting(string name, out ReadOnlyMemory<byte> value) => _inner.TryGetSetting(name, out value);
     public void PutSetting(string name, ReadOnlyMemory<byte>? value)
     {
+        BeforeSetting?.Invoke(name);
         _inner.PutSetting(name, value);
         if (LosesSettingResponses) throw new JournalException(JournalFault.InputOutput, "the connection broke");
     }

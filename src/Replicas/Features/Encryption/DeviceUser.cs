@@ -62,8 +62,7 @@ internal sealed class DeviceUser(IJournal journal, SecretKey identity)
             if (Known is not var (card, _)) return null;
             if (HomeFirstEntries.In(journal) is var stored && HomeFirstEntries.AreFor(card, stored)) return stored;
             if (Former() is not null) Change(own => own);
-            if (Secret is { } phrase) return SaveHome(new(phrase), card);
-            return HomeFirstEntries.In(journal) is var restored && HomeFirstEntries.AreFor(card, restored) ? restored : null;
+            return CreateHome();
         }
     }
 
@@ -169,6 +168,17 @@ internal sealed class DeviceUser(IJournal journal, SecretKey identity)
             ? stored : null;
 
     private static string FormerKey(PublicKey device) => StoreKeys.FormerPerson + device.KeyId;
+
+    // Without the lock, this could overwrite the entries of a phrase that another thread enters meanwhile. Only that phrase can sign them again.
+    private IReadOnlyList<Entry>? CreateHome()
+    {
+        lock (UserSetting.WriteLock)
+        {
+            if (Known is not var (card, _)) return null;
+            if (Secret is { } phrase) return SaveHome(new(phrase), card);
+            return HomeFirstEntries.In(journal) is var stored && HomeFirstEntries.AreFor(card, stored) ? stored : null;
+        }
+    }
 
     private IReadOnlyList<Entry> SaveHome(MemberSecret person, Card card)
     {

@@ -246,8 +246,8 @@ internal sealed class UserSetting(IJournal journal)
         return text is not null && Convert.TryFromBase64String(text, bytes, out int length) && length == KeyBytes ? bytes : null;
     }
 
-    // Without this lock, two concurrent callers could each create the first user, and one recovery phrase would be lost.
-    private static readonly Lock WriteLock = new();
+    /// <summary>Held while the user changes. Without it, two callers could each create the first user, and one recovery phrase would be lost.</summary>
+    public static readonly Lock WriteLock = new();
 
     private const string Half = "half", IsClean = "clean", Key = "key", Secret = "secret";
     private const int KeyBytes = 32, AttemptsMax = 16;

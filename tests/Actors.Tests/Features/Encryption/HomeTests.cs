@@ -87,7 +87,7 @@ public sealed class HomeTests
         // Once more does no harm. A device that is gone had something that nobody else has.
         var home = await phone.OpenAsync<RecordHandle>(phone.PrivateIndex.Home.Id!.Value, Cancel);
         await home.SetAsync($"{relay.KeyId} {relay.KeyId}", Literal.Map.Of(("name", "draft")), Cancel);
-        var impatient = new Impatient(phone.Runtime.Host);
+        var impatient = new HostWithTimeout(phone.Runtime.Host, TimeSpan.FromMilliseconds(100));
         var again = await new OwnDevices(impatient, new(impatient)).AddAsync(OwnDevices.ParsePhrase(words)).ToListAsync(Cancel);
         Assert.Equal(["draft"], again.Where(one => one.WhyNot == HomeFetch.NoPeerHasIt).Select(one => one.Object.Name));
         Assert.Equal(3, again.Count(one => one.WhyNot is null));
@@ -138,17 +138,43 @@ public sealed class HomeTests
         Assert.Equal(3, (await node.Objects.ListAsync(Cancel)).Count);
     }
 
-    private sealed class Impatient(IPersonHost node) : IPersonHost
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
+    public async Task Recovery_waits_for_a_slow_connection_although_the_app_creates_a_private_object_meanwhile()
     {
+        await using var laptop = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
+        await using var phone = await HhsNode.StartAsync(new());
+        var diary = await MakeAsync(laptop, "diary", "zebras");
+        await laptop.PrivateIndex.UpdateAsync();
+        var words = OwnDevices.ParsePhrase((await laptop.Devices.WordsAsync(Cancel))!);
+        var host = new HostWithTimeout(phone.Runtime.Host, Hang.Wait);
+
+        var recovery = new OwnDevices(host, new(host)).SwitchUserAsync(words, Hang.Wait);
+        await host.AskedForPeers.Task;
+        await MakeAsync(phone, "notes", "lions");
+        await phone.PrivateIndex.UpdateAsync();
+        await Task.Delay(PersonHome.PeerJoinTimeout * 2, Cancel);   // the time that the connection takes
+        phone.Peers.Add(laptop.Address());
+
+        Assert.Contains((await recovery).Objects, one => one.Id == diary);
+    }
+
+    private sealed class HostWithTimeout(IPersonHost node, TimeSpan timeout) : IPersonHost
+    {
+        public TaskCompletionSource AskedForPeers { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
         public IJournal Journal => node.Journal;
 
         public SecretKey Identity => node.Identity;
 
         public string DeviceName => node.DeviceName;
 
-        public TimeSpan PeerTimeout => TimeSpan.FromMilliseconds(100);
+        public TimeSpan PeerTimeout => timeout;
 
-        public Task<bool> HasPeersAsync() => node.HasPeersAsync();
+        public Task<bool> HasPeersAsync()
+        {
+            AskedForPeers.TrySetResult();
+            return Task.FromResult(true);
+        }
 
         public Task<bool> IsConnectedAsync() => node.IsConnectedAsync();
 

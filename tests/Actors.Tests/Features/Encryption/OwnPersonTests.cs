@@ -2,6 +2,7 @@ using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
+using Hhs.Actors.Tests.Objects;
 using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Tests.Private;
@@ -29,6 +30,27 @@ public sealed class OwnPersonTests
         Assert.NotEqual("", Why([]));
 
         static string Why(string[] typed) => RecoveryPhraseWords.TryRead(string.Join(' ', typed), out _, out var why) ? "" : why.Detail;
+    }
+
+    [Fact]
+    public void A_phrase_that_is_entered_while_another_thread_creates_the_first_user_keeps_its_list_of_objects()
+    {
+        var journal = new FaultyJournal();
+        var user = new DeviceUser(journal, SecretKey.Generate(SystemRandom.Instance));
+        var recovery = new Thread(() => user.SwitchTo(Person));
+        journal.BeforeSetting = name =>
+        {
+            if (name != StoreKeys.Home) return;
+            journal.BeforeSetting = null;
+            recovery.Start();
+            // The other thread goes as far as it can: to its end, or to a lock.
+            SpinWait.SpinUntil(() => !recovery.IsAlive || recovery.ThreadState.HasFlag(ThreadState.WaitSleepJoin));
+        };
+
+        user.GetOrCreate();
+        recovery.Join();
+
+        Assert.Equal(HomeFirstEntries.Create(new(Person)).Hash, user.Home?[0].Hash);
     }
 
     [Fact]

@@ -141,7 +141,10 @@ internal sealed class PersonHome(IPersonHost host)
         bool isStored = host.Journal.Contains(id, id), canAsk = await host.HasPeersAsync().ConfigureAwait(false);
         if (!isStored && !canAsk) return null;
         var home = await host.FollowAsync(id).ConfigureAwait(false);
-        return !canAsk || await WaitForObjectAsync(home, timeout ?? host.PeerTimeout).ConfigureAwait(false) ? home : null;
+        if (!canAsk) return home;
+        var limit = timeout ?? host.PeerTimeout;
+        // This device can create the home object during the wait. That copy lacks the other devices' objects, so it must not shorten the wait.
+        return await WaitForObjectAsync(home, limit, joinTimeout: isStored ? null : limit).ConfigureAwait(false) ? home : null;
     }
 
     /// <summary>
@@ -173,7 +176,8 @@ internal sealed class PersonHome(IPersonHost host)
     /// <param name="handle">The object.</param>
     /// <param name="timeout">How long to wait for the first entry. After that, the host's timeout applies to each gap between entries.</param>
     /// <param name="onProgress">Repeatedly receives the number of stored entries.</param>
-    public async Task<bool> WaitForObjectAsync(ObjectHandle handle, TimeSpan timeout, Action<int>? onProgress = null)
+    /// <param name="joinTimeout">How long the stored object waits for a first peer, or null for <see cref="PeerJoinTimeout"/>.</param>
+    public async Task<bool> WaitForObjectAsync(ObjectHandle handle, TimeSpan timeout, Action<int>? onProgress = null, TimeSpan? joinTimeout = null)
     {
         using var limit = new CancellationTokenSource(timeout > TimeSpan.Zero ? timeout : TimeSpan.Zero);
         try
@@ -195,7 +199,7 @@ internal sealed class PersonHome(IPersonHost host)
         {
             // Stop waiting if no peer syncs the object. But keep waiting if the object was joined by invitation and any peer is connected.
             // That peer may be a slow inviter.
-            if (progress.Peers + progress.Unheard == 0 && sinceProgress.Elapsed > PeerJoinTimeout
+            if (progress.Peers + progress.Unheard == 0 && sinceProgress.Elapsed > (joinTimeout ?? PeerJoinTimeout)
                 && !(hasInviter && await host.IsConnectedAsync().ConfigureAwait(false))) return true;
             int now = (await handle.StatusAsync().ConfigureAwait(false)).Entries;
             if (now > entries) sinceProgress.Restart();
@@ -328,6 +332,8 @@ internal sealed class PersonHome(IPersonHost host)
     private static readonly Reject NoHome = new(RejectCode.InvalidOperation,
         $"your recovery phrase was written down with an early version: {MessageHints.TypePhrase}");
 
-    private static readonly TimeSpan PeerJoinTimeout = TimeSpan.FromSeconds(3);
+    /// <summary>How long a stored object waits for a first peer. It is short, because the device may be offline.</summary>
+    public static readonly TimeSpan PeerJoinTimeout = TimeSpan.FromSeconds(3);
+
     private const int PollsPerFullScan = 120;
 }
