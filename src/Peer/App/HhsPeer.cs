@@ -224,7 +224,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
 
     /// <summary>
     /// Opens or creates the space with the given name. A space is a group of objects that a transaction can change together.
-    /// The class <typeparamref name="T"/> declares those objects. Source: docs/peer-to-peer/shop.md.
+    /// The class <typeparamref name="T"/> declares those objects. Source: docs/reference/spaces.md.
     /// </summary>
     [RequiresUnreferencedCode(SpaceShape.NeedsReflection), RequiresDynamicCode(SpaceShape.NeedsReflection)]
     public async Task<IReplicatedSpace<T>> SpaceAsync<T>(string name, JsonSerializerContext? types = null, CancellationToken cancel = default) where T : class
@@ -555,7 +555,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     }
 
     /// <summary>Returns the current state of a collection's sync with the <see cref="Server"/>, and then each new state.</summary>
-    /// <remarks>Without a server, it reports the sync with relays and other peers. Source: docs/peer-to-peer/rules.md#delivery.</remarks>
+    /// <remarks>Without a server, it reports the sync with relays and other peers. Source: docs/peer-to-peer/transactions.md#delivery.</remarks>
     /// <exception cref="HhsException">The collection does not belong to the server, or cannot be opened.</exception>
     public IAsyncEnumerable<SyncState> SyncStatesAsync(string name, CancellationToken cancel = default) => SyncStates.OfCollectionAsync(name, cancel);
 

@@ -3,7 +3,7 @@ using Hhs.Actors.Settings;
 
 namespace Hhs.Actors.Tests.Samples;
 
-/// <summary>The sample of the package's README: a set that is written on one node and seen on another.</summary>
+/// <summary>A set that is written on one node and seen on another.</summary>
 public sealed class FacadeSample
 {
     [Fact(Timeout = Hang.Test)]

@@ -3,7 +3,7 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Tests.Samples;
 
-/// <summary>The sample of docs/peer-to-peer/transactions.md: one transaction changes two objects.</summary>
+/// <summary>The sample of docs/reference/spaces.md: one transaction changes two objects.</summary>
 public sealed class SpaceSample
 {
     record Ticket(string Buyer);

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting.Tests.Spaces;
 
-/// <summary>The web app of docs/peer-to-peer/shop.md.</summary>
+/// <summary>The web app of docs/reference/spaces.md.</summary>
 internal static class ShopApp
 {
     public static async Task RunAsync(string[] args, Action<WebApplicationBuilder> forTest, Action<WebApplication> started)

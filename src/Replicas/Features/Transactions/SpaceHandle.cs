@@ -25,7 +25,7 @@ namespace Hhs.Actors.Node;
 /// </summary>
 /// <remarks>
 /// The node's identity signs every write. A <see cref="TransactionRefusedException"/> names the failed condition or the missing permission.
-/// Other refusals throw <see cref="HhsException"/>. Source: docs/peer-to-peer/transactions.md.
+/// Other refusals throw <see cref="HhsException"/>. Source: docs/reference/spaces.md.
 /// </remarks>
 public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
 {

@@ -6,7 +6,7 @@ namespace Hhs.Actors.Collections;
 /// <summary>A typed space: a class of yours declares the members, and transactions change them together.</summary>
 /// <remarks>
 /// The node that created the space adds any missing members, and other nodes receive them by sync. Until then, a call that needs those members throws
-/// an <see cref="HhsException"/> that names them. Source: docs/peer-to-peer/shop.md.
+/// an <see cref="HhsException"/> that names them. Source: docs/reference/spaces.md.
 /// </remarks>
 /// <typeparam name="T">
 /// A class whose constructor takes the members: <c>record Shop(MapMember&lt;Article&gt; Articles, CountersMember Stock)</c>.

@@ -8,7 +8,7 @@ using Hhs.Model.Types.Space;
 namespace Hhs.Actors.Collections;
 
 /// <summary>A transaction that was rolled back, and is waiting to be retried or dismissed.</summary>
-/// <remarks>The methods omit items that cannot be deserialized. Source: docs/peer-to-peer/shop.md#review-rolled-back-sales.</remarks>
+/// <remarks>The methods omit items that cannot be deserialized. Source: docs/peer-to-peer/transactions.md#rolled-back-transactions.</remarks>
 /// <typeparam name="T">The class that declares the space's members.</typeparam>
 public sealed class LostTransaction<T> where T : class
 {

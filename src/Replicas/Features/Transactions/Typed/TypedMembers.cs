@@ -7,7 +7,7 @@ namespace Hhs.Actors.Collections;
 
 /// <summary>A map that is a member of a space, and whose items have your own type.</summary>
 /// <remarks>
-/// A condition refers to a property by its name in your class, with the same upper and lower case. Source: docs/peer-to-peer/transactions.md.
+/// A condition refers to a property by its name in your class, with the same upper and lower case. Source: docs/reference/spaces.md.
 /// </remarks>
 public sealed class MapMember<T> where T : notnull
 {
