@@ -125,7 +125,7 @@ public sealed class HhsBuilder
     public HhsBuilder AddRuledSpace<T>(string name, string? rules, JsonSerializerContext? types = null) where T : class
     {
         var shape = new RuledShape<T>(typeof(T), types);
-        shape.RequireFit(rules);
+        rules = shape.RequireFit(rules);
         return Add<IRuledSpace<T>>(name, objects => new NodeRuledSpace<T>(name, rules, objects, shape), OpenAsync, isPrivate: true);
 
         // Does nothing if a test has registered its own implementation of the interface.

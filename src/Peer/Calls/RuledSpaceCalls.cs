@@ -17,6 +17,7 @@ internal static class RuledSpaceCalls
     [
         Idempotent("ruled.author", async call => await call.AskAsync<string>(new RuledMessages.GetAuthor()).ConfigureAwait(false)),
         Idempotent("ruled.rules", async call => await call.AskAsync<string>(new RuledMessages.GetRules()).ConfigureAwait(false)),
+        Idempotent("ruled.hasRules", HasRulesAsync),
         Once("ruled.setRules", SetRulesAsync),
         Idempotent("ruled.check", CheckAsync),
         Idempotent("ruled.checkMap", CheckMapAsync),
@@ -52,6 +53,13 @@ internal static class RuledSpaceCalls
     public static Task WarnIfRulesDifferAsync(CallArguments call, ObjectHandle found, string name) => call.Has("rules") && found.TypeId == RuledSpaceType.Id
         ? new SpaceHandle(found, null).WarnIfRulesDifferAsync(name, call.Text("rules"), default)
         : Task.CompletedTask;
+
+    private static async Task<Literal> HasRulesAsync(CallArguments call)
+    {
+        string stored = await call.AskAsync<string>(new RuledMessages.GetRules()).ConfigureAwait(false);
+        string given = call.Text("rules");
+        return given == stored || RuledCalls.AreSameJson(RuledCalls.ReadRules(given).Text, stored);
+    }
 
     private static async Task<Literal> SetRulesAsync(CallArguments call)
     {

@@ -174,10 +174,12 @@ class MapTable extends ReplicatedMap {
     const warning = !this.#hasWarned && await this.ask('map.checkTable').catch(() => '');
     if (!warning || this.#hasWarned) return;
     this.#hasWarned = true;
-    console.warn(`hhs: '${this.name}': ${warning}`);
+    console.warn(`hhs: '${this.name ?? this.id}': ${warning}`);
   }
 
-  #needsMap() { return new HhsError('InvalidOperation', `this call concerns all tables: make it on the map '${this.name}', not on its table ${this.#table}`); }
+  #needsMap() {
+    return new HhsError('InvalidOperation', `this call concerns all tables: make it on the map '${this.name ?? this.id}', not on its table ${this.#table}`);
+  }
 }
 
 /** Collects the writes of `transact`. The peer applies them (PageTransaction.cs). */

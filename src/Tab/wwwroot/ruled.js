@@ -19,6 +19,9 @@ export class RuledSpace extends Space {
   /** @param {SpaceTransaction} transaction */
   check(transaction) { return this.ask('ruled.check', transactionArguments(transaction)); }
 
+  /** @param {unknown} rules */
+  async hasRules(rules) { return this.ask('ruled.hasRules', { rules: textOf(rules) }); }
+
   /**
    * @param {unknown} rules
    * @param {{ key?: string }} [options]

@@ -20,7 +20,7 @@ internal sealed class GroupLog
     public GroupLog(GroupShape shape)
     {
         Shape = shape;
-        string rules = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "coop-rules.json"));
+        string rules = RuleSource.TryRead(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "coop-rules.json")), out _)!.Text;
         // The previous release is the baseline, and its additions cannot choose such keys.
         rules = rules.Replace("key.endsWith(author)", "true", StringComparison.Ordinal);
         Log = new(shape.IsMap ? RecordPayloads.Create("posts") : RuledPayloads.Create("coop", rules), shape.Guests + 1);

@@ -17,6 +17,9 @@ internal sealed class RuleBookReader
         return reader._refusal is null ? book : null;
     }
 
+    public static string Describe(JsonException error) =>
+        $"the rules are not valid JSON at line {error.LineNumber + 1}, column {error.BytePositionInLine + 1}";
+
     private RuleBook? ReadText(string text)
     {
         if (Encoding.UTF8.GetByteCount(text) > RuleBook.TextBytesMax) Refuse($"the rules have more than {RuleBook.TextBytesMax} bytes", RejectCode.OverLimit);
@@ -30,7 +33,7 @@ internal sealed class RuleBookReader
         }
         catch (JsonException error)
         {
-            Refuse($"the rules are not valid JSON at line {error.LineNumber + 1}, column {error.BytePositionInLine + 1}");
+            Refuse(Describe(error));
         }
         catch (InvalidOperationException)   // The library finds an escaped lone surrogate only when the string is read.
         {

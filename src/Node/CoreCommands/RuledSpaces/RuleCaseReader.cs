@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Hhs.Actors.Collections;
 using Hhs.Model;
 using Hhs.Model.Json;
@@ -11,7 +12,8 @@ internal sealed class RuleCaseReader(RuleBook rules)
 {
     public IReadOnlyList<RuleCase> Read(string text, string path)
     {
-        var file = Fields(ItemOperations.Properties(ItemOperations.Json(text, path), path), path, "items", "cases");
+        var json = ItemOperations.Json(text, path, new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true });
+        var file = Fields(ItemOperations.Properties(json, path), path, "items", "cases");
         var maps = WithItems(new Dictionary<string, ItemMap>(), file["items"], path);
         if (file["cases"] is not Literal.Array { Items.Length: > 0 } cases) throw Mistake(path, "\"cases\" must be a list of at least one case");
         return [.. cases.Items.ToArray().SelectMany((each, i) => ReadCaseOrSequence(each, maps, $"case {i + 1}", $"{path}, case {i + 1}"))];
@@ -57,9 +59,12 @@ internal sealed class RuleCaseReader(RuleBook rules)
             ReadAuthor(fields, place),
             WithItems(maps, fields["items"], place),
             fields["do"] is { } operations ? ReadOperations(operations, place) : [],
-            Text(fields, "amend", place) is { } text ? (text, Text(fields, "key", place)) : null,
+            Text(fields, "amend", place) is { } text ? (AsStored(text), Text(fields, "key", place)) : null,
             refused);
     }
+
+    // A case may also have any short string in place of whole rules.
+    private static string AsStored(string amendment) => RuleSource.TryRead(amendment, out _)?.Text ?? amendment;
 
     private static RuleAuthor ReadAuthor(Literal.Map fields, string place)
     {

@@ -26,7 +26,7 @@ internal static class RulesTestCommand
             var rules = RulesFile.Read(parsed.GetValue(rulesFile)!);
             WarnOfMissingActions(report, rules);
             if (parsed.GetValue(casesFile) is { } path) return Run(report, new RuleCaseReader(rules).Read(RulesFile.ReadText(path), path));
-            report.Write(() => new JsonObject { ["maps"] = JsonLine.Array(rules.Maps.Keys, name => name) }, () => "no mistake found");
+            report.Write(() => new JsonObject { ["maps"] = JsonLine.Array(rules.Maps.Keys, name => name), ["rules"] = rules.Text }, () => "no mistake found");
             return ExitCode.Ok;
         });
         return command;

@@ -42,11 +42,11 @@ internal static class ItemOperations
     };
 
     /// <summary>Parses JSON in which no object has a key twice.</summary>
-    public static JsonElement Json(string text, string source)
+    public static JsonElement Json(string text, string source, JsonDocumentOptions options = default)
     {
         try
         {
-            return JsonElement.Parse(text, new JsonDocumentOptions { AllowDuplicateProperties = false });
+            return JsonElement.Parse(text, options with { AllowDuplicateProperties = false });
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {

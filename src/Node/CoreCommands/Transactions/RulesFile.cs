@@ -23,7 +23,7 @@ internal static class RulesFile
     /// <summary>Checks a text as <see cref="Read"/> does. The report of a mistake begins with <paramref name="source"/>.</summary>
     public static RuleBook Parse(string text, string source)
     {
-        var rules = RuleBook.TryRead(text, out var why);
+        var rules = RuleSource.TryRead(text, out var why);
         string? mistake = rules is null ? why.Detail : rules.FindMistake();
         return mistake is null ? rules! : throw CommandException.BadInput($"{source}: {Report.Visible(mistake)}");
     }

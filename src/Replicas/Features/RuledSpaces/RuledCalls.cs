@@ -20,15 +20,14 @@ internal static class RuledCalls
     /// <exception cref="HhsException">The text is malformed, or has a mistake such as an unknown property.</exception>
     public static RuleBook ReadRules(string text)
     {
-        var rules = RuleBook.TryRead(text, out var why) ?? throw new HhsException(why);
+        var rules = RuleSource.TryRead(text, out var why) ?? throw new HhsException(why);
         return rules.FindMistake() is { } mistake ? throw HhsException.Invalid(mistake) : rules;
     }
 
     /// <summary>Replaces the rules, after checking the new text for mistakes.</summary>
     public static async Task<TransactionOutcome> SetRulesAsync(this SpaceHandle space, string text, string? key, CancellationToken cancel)
     {
-        ReadRules(text);
-        var entry = await space.Object.ApplyAsync(new RuledMessages.SetRules(text, key), cancel).ConfigureAwait(false);
+        var entry = await space.Object.ApplyAsync(new RuledMessages.SetRules(ReadRules(text).Text, key), cancel).ConfigureAwait(false);
         return await space.OutcomeOfAsync(entry).ConfigureAwait(false);
     }
 
@@ -39,7 +38,7 @@ internal static class RuledCalls
         return await space.Object.AskAsync<object>(query, null, cancel).ConfigureAwait(false) as SpaceRefusal;
     }
 
-    /// <summary>Warns the app if its text differs from the rules of the space. The layout of the JSON does not count.</summary>
+    /// <summary>Warns the app if its text differs from the rules of the space. Layout and comments do not count.</summary>
     /// <param name="space">The space.</param>
     /// <param name="name">The local name of the space.</param>
     /// <param name="text">The app's text.</param>
@@ -49,12 +48,14 @@ internal static class RuledCalls
     {
         string stored = await space.Object.AskAsync<string>(new RuledMessages.GetRules(), null, cancel).ConfigureAwait(false);
         if (text is null || AreSameJson(text, stored)) return stored;
+        if (RuleSource.TryRead(text, out _) is { } rules && AreSameJson(rules.Text, stored)) return stored;
         space.Object.Host.Runtime.Warn($"the app's rules differ from those of the space '{name}', and the space's rules count. "
             + "A text is used only to create a space: to change the rules later, set them in the space");
         return stored;
     }
 
-    private static bool AreSameJson(string one, string other) => one == other || (JsonOf(one) is { } json && json.Equals(JsonOf(other)));
+    /// <summary>Compares two strict JSON texts, ignoring their layout and the order of keys.</summary>
+    public static bool AreSameJson(string one, string other) => one == other || (JsonOf(one) is { } json && json.Equals(JsonOf(other)));
 
     private static Literal? JsonOf(string text) => LiteralReader.TryRead(Encoding.UTF8.GetBytes(text), out var json, out _) ? json : null;
 }

@@ -28,11 +28,13 @@ internal sealed class RuledShape<T> where T : class
 
     public T Maps { get; }
 
-    /// <summary>Checks the app's text of the rules, if it has one.</summary>
+    /// <summary>Checks the app's text of the rules, if it has one, and returns the text to store.</summary>
     /// <exception cref="HhsException">The rules have a mistake, or the class does not fit them.</exception>
-    public void RequireFit(string? rules)
+    public string? RequireFit(string? rules)
     {
-        if (rules is not null && FindMisfit(RuledCalls.ReadRules(rules)) is { } misfit) throw HhsException.Invalid(misfit);
+        if (rules is null) return null;
+        var book = RuledCalls.ReadRules(rules);
+        return FindMisfit(book) is { } misfit ? throw HhsException.Invalid(misfit) : book.Text;
     }
 
     /// <summary>Describes the first map or property of the class that does not fit the rules. Returns null if all fit.</summary>

@@ -30,8 +30,8 @@ internal class TypedRuledSpace<T> : TypedSpace<T>, IRuledSpace<T> where T : clas
     /// <exception cref="HhsException">The rules have a mistake, or the class does not fit them.</exception>
     public TypedRuledSpace(string name, string? rules, INamedObjects objects, RuledShape<T> shape)
     {
-        shape.RequireFit(rules);
-        (_name, _rules, _shape) = (ArgumentChecks.NotNull(name), rules, shape);
+        _rules = shape.RequireFit(rules);
+        (_name, _shape) = (ArgumentChecks.NotNull(name), shape);
         _named = new(name, RuledSpaceType.Id, Create, new Resolver(this, objects), isPrivate: true)
         {
             DescribeHiddenData = count => DescribeHiddenData(name, count),

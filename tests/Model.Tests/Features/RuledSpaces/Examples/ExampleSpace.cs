@@ -12,7 +12,7 @@ internal sealed record ExampleSpace(RuleBook Rules, ImmutableDictionary<string, 
     /// <summary>True for the first rules of a copy, under which the copier writes everybody's items.</summary>
     public bool IsCopy => Declares("Parts");
 
-    public static RuleBook Read(string text) => RuleBook.TryRead(text, out var why) ?? throw new FormatException($"{why.Detail}: {text}");
+    public static RuleBook Read(string text) => RuleSource.TryRead(text, out var why) ?? throw new FormatException($"{why.Detail}: {text}");
 
     public bool Declares(string map) => Rules.Maps.ContainsKey(map);
 

@@ -18,7 +18,11 @@ internal static partial class ExampleTexts
         return known.Union(pages.Where(page => In(page).Length > 0));
     }
 
-    public static string[] In(string file) => [.. RulesObject().Matches(File.ReadAllText(Path.Combine(Root, file))).Select(match => match.Value)];
+    public static string[] In(string file)
+    {
+        string text = File.ReadAllText(Path.Combine(Root, file));
+        return Path.GetExtension(file) == ".json" ? [ExampleSpace.Read(text).Text] : [.. RulesObject().Matches(text).Select(match => match.Value)];
+    }
 
     private static string FindRoot()
     {
@@ -27,7 +31,7 @@ internal static partial class ExampleTexts
         return folder.FullName;
     }
 
-    // A JSON object that begins with "amend" or "maps", up to its matching brace.
-    [GeneratedRegex("""\{\s*"(amend|maps)":(?>[^{}]+|(?<open>\{)|(?<-open>\}))*\}""")]
+    // A JSON object that begins with "amend" or "maps" after an optional "$schema", up to its matching brace.
+    [GeneratedRegex("""\{\s*("\$schema":\s*"[^"]*",\s*)?"(amend|maps)":(?>[^{}]+|(?<open>\{)|(?<-open>\}))*\}""")]
     private static partial Regex RulesObject();
 }
