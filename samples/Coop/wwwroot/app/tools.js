@@ -1,37 +1,34 @@
-import { field, form } from './controls.js';
-import { h } from './dom.js';
+import { field, form, h } from '../group/index.js';
 
-/** @import { Coop } from './coop.js' */
+/** @import { Group } from '../group/index.js' */
 
-/** @param {Coop} coop */
-export async function tools(coop) {
-  const all = await coop.map('Tools').find({ orderBy: 'name' });
-  const lend = form('Lend', ({ name }) => coop.map('Tools').add({ by: coop.me, name }), field('input', 'name', 'A tool of yours'));
+/** @param {Group} group */
+export async function tools(group) {
+  const lend = form('Lend', ({ name }) => group.map('Tools').add({ by: group.me, name }), field('input', 'name', 'A tool of yours'));
   return h('section', {},
-    coop.canWrite && h('article', {}, lend),
-    all.size === 0 && h('p.empty', {}, 'No tools yet.'),
-    [...all].map(([key, tool]) => card(coop, key, tool)));
+    group.canWrite && h('article', {}, lend),
+    group.list('Tools', { orderBy: 'name', take: 50 }, (tool, key) => card(group, key, tool), 'No tools yet.'));
 }
 
 /**
  * A loan has its tool's key, so a tool has one borrower at a time.
- * @param {Coop} coop
+ * @param {Group} group
  * @param {string} key
  * @param {{ by: string, name: string }} tool
  */
-async function card(coop, key, tool) {
-  const loan = await coop.map('Loans').get(key);
-  const state = loan ? `borrowed by ${coop.nameOf(loan.by)}` : 'available';
-  const isListed = await coop.map('Tools').isFinal(key);
-  return h('article', { 'data-key': key },
+async function card(group, key, tool) {
+  const loan = await group.map('Loans').get(key);
+  const state = loan ? `borrowed by ${group.nameOf(loan.by)}` : 'available';
+  const isListed = await group.map('Tools').isFinal(key);
+  return h('article', {},
     h('div.row', {},
-      h('div.grow', {}, h('h2', {}, tool.name), h('small', {}, `From ${coop.nameOf(tool.by)} · ${state}`)),
-      coop.finality(isListed ? 'Loans' : 'Tools', key)),
+      h('div.grow', {}, h('h2', {}, tool.name), h('small', {}, `From ${group.nameOf(tool.by)} · ${state}`)),
+      group.finality(isListed ? 'Loans' : 'Tools', key)),
     h('div.actions', {},
       loan
-        ? coop.action('Return', [['Loans', 'delete', key]], 'button', [unchanged('Loans', key, loan)])
-        : coop.action('Borrow', [['Loans', 'put', key, coop.declared('Loans', { by: coop.me, at: Date.now() })]], 'button'),
-      coop.action('Withdraw', [['Tools', 'delete', key]])));
+        ? group.action('Return', [['Loans', 'delete', key]], 'button', [unchanged('Loans', key, loan)])
+        : group.action('Borrow', [['Loans', 'put', key, group.declared('Loans', { by: group.me, at: Date.now() })]], 'button'),
+      group.action('Withdraw', [['Tools', 'delete', key]])));
 }
 
 /**

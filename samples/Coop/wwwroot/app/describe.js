@@ -1,0 +1,19 @@
+/** @import { Group, Operation } from '../group/index.js' */
+
+/**
+ * Describes a rolled-back transaction by its first operation.
+ * @param {Group} group
+ * @param {Operation} operation
+ */
+export async function describe(group, [map, action, key, value]) {
+  const item = /** @type {any} */ (value);
+  if (map === 'Loans') {
+    const tool = (await group.map('Tools').get(key))?.name ?? 'a tool';
+    if (action === 'put') return { title: `Your loan: ${tool}` };
+    return { title: `Your return: ${tool}`, reason: 'Your return came too late, and has changed nothing.', canRetry: false };
+  }
+  if (map === 'Votes' && item) return { title: `Your vote: ${(await group.map('Polls').get(item.poll))?.question ?? 'a poll'}` };
+  if (map === 'Payments' && item) return { title: `Your payment of ${item.minutes} min to ${group.nameOf(item.to)}` };
+  if (map === 'Posts' && item) return { title: `Your post: ${item.text}` };
+  return {};
+}

@@ -1,0 +1,130 @@
+// Buttons and forms that show their failures, such as a rule's reason for a refusal.
+import { h } from './dom.js';
+import { redraw } from './drawing.js';
+import { hideError, showError } from './errors.js';
+
+/** @import { Child } from './dom.js' */
+
+/**
+ * @param {string} label
+ * @param {() => unknown} work
+ * @param {string} [tag]
+ */
+export function button(label, work, tag = 'button.quiet') {
+  const onclick = (/** @type {Event} */ event) => run(/** @type {HTMLElement} */ (event.currentTarget), work);
+  return h(tag, { type: 'button', 'data-key': label, onclick }, label);
+}
+
+/**
+ * A form that is emptied once its work has succeeded.
+ * @param {string} label The text of its button.
+ * @param {(values: Record<string, any>) => unknown} work Gets the values of the fields by their names.
+ *   Texts are trimmed. A field of the type `number` gives a number, and checkboxes give the array of their checked values.
+ * @param {...Child} fields
+ */
+export function form(label, work, ...fields) {
+  /** @param {Event} event */
+  function onsubmit(event) {
+    event.preventDefault();
+    const element = /** @type {HTMLFormElement} */ (event.currentTarget);
+    return run(element, async () => {
+      await work(valuesOf(element));
+      element.reset();
+      fold(element.closest('details'));
+    });
+  }
+  return h('form', { onsubmit, 'data-key': label }, ...fields, h('button', {}, label));
+}
+
+/**
+ * A field. It is required, unless its attributes have `required: false`.
+ * @param {'input' | 'textarea'} tag
+ * @param {string} name
+ * @param {string} label
+ * @param {Record<string, unknown>} [attributes]
+ */
+export const field = (tag, name, label, attributes) =>
+  h(tag, { name, placeholder: label, 'aria-label': label, required: '', autocomplete: 'off', ...attributes });
+
+/**
+ * Contents that a click unfolds.
+ * @param {string} label
+ * @param {...Child} children
+ */
+export const folded = (label, ...children) => h('details', { 'data-key': label }, h('summary', {}, label), ...children);
+
+/**
+ * A card that asks for the member's attention.
+ * @param {string} title
+ * @param {...Child} children
+ */
+export const notice = (title, ...children) => h('article.notice', { 'data-key': title }, h('b', { role: 'status' }, title), ...children);
+
+/**
+ * A text to pass on, with a button that copies it.
+ * @param {string} label
+ * @param {string} value
+ */
+export function copyable(label, value) {
+  const onfocus = (/** @type {Event} */ event) => /** @type {HTMLInputElement} */ (event.target).select();
+  return h('div.row', {},
+    h('input', { readonly: '', value, 'aria-label': label, onfocus }),
+    navigator.clipboard && button('Copy', () => navigator.clipboard.writeText(value), 'button'));
+}
+
+/**
+ * Saves a file in the browser's downloads.
+ * @param {File} file
+ */
+export function download(file) {
+  const href = URL.createObjectURL(file);
+  Object.assign(document.createElement('a'), { href, download: file.name }).click();
+  setTimeout(() => URL.revokeObjectURL(href), 60_000);   // no event reports the end of a download
+}
+
+/** @param {HTMLFormElement} form */
+function valuesOf(form) {
+  const data = new FormData(form);
+  const inputs = /** @type {NodeListOf<HTMLInputElement>} */ (form.querySelectorAll('[name]'));
+  return Object.fromEntries([...inputs].map(input => [input.name, valueOf(input, data)]));
+}
+
+/**
+ * @param {HTMLInputElement} input
+ * @param {FormData} data
+ */
+function valueOf(input, data) {
+  if (input.type === 'checkbox' || input.multiple) return data.getAll(input.name);
+  if (input.type === 'file' || input.type === 'radio') return data.get(input.name);
+  if (input.type === 'number') return input.value === '' ? null : input.valueAsNumber;
+  const value = input.value.trim();
+  if (input.required && value === '') {
+    input.focus();
+    throw new Error(`Fill in “${input.getAttribute('aria-label') ?? input.name}”.`);
+  }
+  return value;
+}
+
+/** @param {HTMLDetailsElement | null} details */
+function fold(details) {
+  if (!details) return;
+  if (details.contains(document.activeElement)) details.querySelector('summary')?.focus();
+  details.open = false;
+}
+
+/**
+ * @param {HTMLElement} control It is ignored while it works, so a double click does not pay twice.
+ * @param {() => unknown} work
+ */
+async function run(control, work) {
+  if (control.hasAttribute('aria-busy')) return;
+  control.setAttribute('aria-busy', 'true');
+  hideError();
+  try {
+    await work();
+  } catch (failure) {
+    showError(failure);
+  }
+  control.removeAttribute('aria-busy');
+  redraw();
+}

@@ -1,0 +1,124 @@
+// Builds elements, and updates the page with them. A string always becomes text, never HTML.
+
+/** @typedef {Node | string | number | false | null | undefined} Content */
+/** @typedef {Content | Promise<Content> | (Content | Promise<Content>)[]} Contents */
+/** @typedef {Contents | Contents[] | Promise<Contents>} Child */
+
+/** The user or a running action sets these attributes, so a redraw keeps them. */
+const StateAttributes = ['open', 'aria-busy', 'tabindex'];
+
+/** @type {WeakMap<Node, Record<string, unknown>>} */
+const handlersOf = new WeakMap();
+
+/**
+ * An element. Its children may be promises, so a screen can ask the store while it draws.
+ * Children and attributes that are `false`, `null` or `undefined` are left out.
+ * @param {string} tag A name with classes, such as `p.hint`.
+ * @param {Record<string, unknown>} attributes Also handlers, such as `onclick`. `data-key` identifies the element among its siblings.
+ * @param {...Child} children
+ * @returns {Promise<HTMLElement>}
+ */
+export async function h(tag, attributes, ...children) {
+  const [name, ...classes] = tag.split('.');
+  const element = document.createElement(name);
+  /** @type {Record<string, unknown>} */
+  const handlers = {};
+  for (const [attribute, value] of Object.entries(attributes)) {
+    if (typeof value === 'function') handlers[attribute] = value;
+    else if (isPresent(value)) element.setAttribute(attribute, String(value));
+  }
+  element.classList.add(...classes);
+  setHandlers(element, handlers);
+  element.append(...await resolve(children));
+  return element;
+}
+
+/**
+ * A paragraph of a member's text, in which web addresses are links.
+ * @param {string} written
+ */
+export function text(written) {
+  const parts = written.replace(/\n\s*\n/g, '\n\n').split(/(https?:\/\/[^\s<>"]*[^\s<>"'.,;:!?)])/);
+  const link = (/** @type {string} */ href) => h('a', { href, target: '_blank', rel: 'noreferrer' }, href);
+  return h('p.text', { dir: 'auto' }, parts.map((part, index) => index % 2 === 0 ? part : link(part)));
+}
+
+/**
+ * Makes the children of `shown` equal to those of `wanted`. Elements are reused, so a form keeps its text when others write.
+ * If the focused control is removed, the nearest remaining ancestor gets the focus, so the keyboard keeps its place.
+ * @param {HTMLElement} shown
+ * @param {HTMLElement} wanted
+ */
+export function patch(shown, wanted) {
+  const focusPath = [];
+  for (let at = document.activeElement; at instanceof HTMLElement && shown.contains(at); at = at.parentElement) focusPath.push(at);
+  patchChildren(shown, wanted);
+  for (const element of focusPath) {
+    if (element.tabIndex < 0) element.tabIndex = -1;   // a container takes the focus only with this attribute
+    if (element !== document.activeElement) element.focus({ preventScroll: true });
+    if (element === document.activeElement) return;
+  }
+}
+
+/** @param {unknown} value */
+const isPresent = value => value !== false && value !== null && value !== undefined;
+
+/** @param {Node} node */
+const identityOf = node => node instanceof HTMLElement ? `${node.tagName} ${node.className} ${node.dataset.key}` : '';
+
+/**
+ * @param {unknown} child
+ * @returns {Promise<(Node | string)[]>}
+ */
+async function resolve(child) {
+  const value = await child;
+  if (Array.isArray(value)) return (await Promise.all(value.map(resolve))).flat();
+  if (value instanceof Node) return [value];
+  return isPresent(value) ? [String(value)] : [];
+}
+
+/**
+ * @param {HTMLElement} element
+ * @param {Record<string, unknown>} handlers
+ */
+function setHandlers(element, handlers) {
+  for (const name of Object.keys(handlersOf.get(element) ?? {})) Object.assign(element, { [name]: null });
+  Object.assign(element, handlers);
+  handlersOf.set(element, handlers);
+}
+
+/**
+ * @param {Node} shown
+ * @param {Node} wanted
+ */
+function patchChildren(shown, wanted) {
+  const unused = [...shown.childNodes];
+  const children = [...wanted.childNodes].map(child => {
+    const index = unused.findIndex(old => identityOf(old) === identityOf(child));
+    return index < 0 ? child : update(unused.splice(index, 1)[0], child);
+  });
+  for (const old of unused) old.remove();
+  for (const [index, child] of children.entries()) {
+    if (shown.childNodes[index] !== child) shown.insertBefore(child, shown.childNodes[index] ?? null);
+  }
+}
+
+/**
+ * @param {ChildNode} old
+ * @param {ChildNode} node
+ */
+function update(old, node) {
+  if (old instanceof HTMLElement && node instanceof HTMLElement) {
+    for (const name of old.getAttributeNames()) {
+      if (!node.hasAttribute(name) && !StateAttributes.includes(name)) old.removeAttribute(name);
+    }
+    for (const { name, value } of node.attributes) {
+      if (old.getAttribute(name) !== value) old.setAttribute(name, value);
+    }
+    setHandlers(old, handlersOf.get(node) ?? {});
+    patchChildren(old, node);
+  } else if (old.nodeValue !== node.nodeValue) {
+    old.nodeValue = node.nodeValue;
+  }
+  return old;
+}

@@ -1,0 +1,37 @@
+// Draws the current view, one drawing at a time. All requests that arrive meanwhile cause one more drawing.
+import { patch } from './dom.js';
+import { showError } from './errors.js';
+
+/** An outdated drawing can mix two states, so it is skipped. This limit keeps a stream of changes from freezing the page. */
+const SkippedMax = 3;
+
+const root = /** @type {HTMLElement} */ (document.getElementById('page'));
+/** @type {(() => Promise<HTMLElement>) | undefined} */
+let view;
+let drawing = Promise.resolve();
+let isRequested = false;
+let skipped = 0;
+
+/** @param {() => Promise<HTMLElement>} next Returns an element whose children are the whole page. */
+export function show(next) {
+  view = next;
+  redraw();
+}
+
+export function redraw() {
+  if (isRequested) return;
+  isRequested = true;
+  drawing = drawing.then(draw).catch(showError);
+}
+
+async function draw() {
+  isRequested = false;
+  if (!view) return;
+  const wanted = await view();
+  if (isRequested && skipped < SkippedMax) {
+    skipped++;
+    return;
+  }
+  skipped = 0;
+  patch(root, wanted);
+}

@@ -1,0 +1,43 @@
+// A map's items in pages. Other members wrote them, so one item's failure must not hide the rest.
+import { button } from './controls.js';
+import { h } from './dom.js';
+import { messageOf } from './errors.js';
+
+/** @import { Group } from './group.js' */
+
+const PageSize = 10;
+
+/** @type {Map<string, number>} The number of items to show, for each list that the user has extended. */
+const lengths = new Map();
+
+/**
+ * @param {Group} group
+ * @param {string} map
+ * @param {import('../hhs.js').Query<any>} query
+ * @param {(item: any, key: string) => Promise<HTMLElement>} draw
+ * @param {string} [emptyText]
+ */
+export async function list(group, map, query, draw, emptyText) {
+  const id = JSON.stringify([map, query]);
+  const pageSize = query.take ?? PageSize;
+  const length = lengths.get(id) ?? pageSize;
+  const items = [...await group.map(map).find({ ...query, take: length + 1 })];
+  if (items.length === 0) return emptyText ? [await h('p.empty', {}, emptyText)] : [];
+
+  /** @param {[string, unknown]} entry */
+  async function drawItem([key, item]) {
+    try {
+      const element = await draw(item, key);
+      element.dataset.key = key;
+      return element;
+    } catch (failure) {
+      console.error(failure);
+      const removal = group.action('Remove', [[map, 'delete', key]]).catch(() => null);   // the key itself may be the fault
+      return h('article', { 'data-key': key }, h('small', {}, `This item cannot be shown: ${messageOf(failure)}`), removal);
+    }
+  }
+
+  const elements = await Promise.all(items.slice(0, length).map(drawItem));
+  if (items.length > length) elements.push(await button('Show more', () => lengths.set(id, length + pageSize)));
+  return elements;
+}

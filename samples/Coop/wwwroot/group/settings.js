@@ -1,0 +1,46 @@
+// The tab for the member's own name, devices and data.
+import { button, folded } from './controls.js';
+import { devicesCard } from './devices.js';
+import { h } from './dom.js';
+import { messageOf } from './errors.js';
+import { exportGroup } from './export.js';
+import { nameForm } from './names.js';
+import { takeOverSetting } from './sealing.js';
+import { storageHint } from './storage.js';
+
+/** @import { Group } from './group.js' */
+
+/**
+ * @param {Group} group
+ * @param {import('./start.js').App} app
+ */
+export function settings(group, app) {
+  return h('section', {},
+    h('article', { 'data-key': 'group' },
+      group.personRow(group.me, group.me.slice(0, 6)),
+      group.canWrite && folded('Change your name', nameForm(group)),
+      takeOverSetting(group),
+      folded('The rules', h('pre', {}, group.rules)),
+      h('a.quiet', { href: '#welcome' }, 'Open, join or found another group')),
+    group.access !== 'ended' && devicesCard(group),
+    h('article', { 'data-key': 'data' },
+      h('h2', {}, 'Your data'),
+      storageHint(),
+      h('p.hint', {}, 'An export has all of the group’s items, and is not encrypted.'),
+      h('div.actions', {},
+        button('Export', () => exportGroup(group, app.name, { withFiles: false })),
+        group.isOnline && button('Export with files', () => exportGroup(group, app.name, { withFiles: true })),
+        button('Sign out', () => signOut(group)))));
+}
+
+/** @param {Group} group */
+async function signOut({ hhs, access }) {
+  if (access !== 'ended' && await hhs.words()) throw new Error('Write down your recovery phrase first. You need it to come back.');
+  if (!confirm('Delete all your groups from this browser? You come back with your recovery phrase.')) return;
+  try {
+    await hhs.signOut();
+  } catch (failure) {
+    if (/** @type {import('../hhs.js').HhsError} */ (failure).code !== 'Declined') throw failure;
+    if (confirm(`You may lose data: ${messageOf(failure)}.\n\nSign out anyway?`)) await hhs.signOut({ lose: true });
+  }
+}

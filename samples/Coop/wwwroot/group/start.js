@@ -1,0 +1,75 @@
+// Opens the store and the group, and draws the page again after each change.
+import { keepOffline, open } from '../hhs.js';
+import relay from '../relay.js';
+import { nameThisDevice } from './devices.js';
+import { redraw, show } from './drawing.js';
+import { messageOf, showError, showStartStatus } from './errors.js';
+import { Group } from './group.js';
+import { page } from './page.js';
+import { askForPersistence } from './storage.js';
+import { addWarning } from './troubles.js';
+import { enter, isWelcomeAddress } from './welcome.js';
+
+/** @import { Child } from './dom.js' */
+/** @import { Operation } from './group.js' */
+/** @import { Description } from './review.js' */
+
+/**
+ * @typedef {object} App
+ * @property {string} name The name of the browser's store. Do not change it later, because a new name starts empty.
+ * @property {string} title
+ * @property {string} [about] A text for the first screen.
+ * @property {Record<string, (group: Group) => Child>} screens The tabs, by their titles. Each is called again after each change.
+ * @property {(group: Group, person: string) => Child} [memberActions] More contents for a member's card.
+ * @property {(group: Group, first: Operation) => Promise<Description>} [describe] Describes a rolled-back transaction.
+ */
+
+/** Some states have no event, such as the expiry of a link. */
+const RefreshMs = 30_000;
+
+/**
+ * Runs the app. It needs `rules.json` beside the page, with the map `People`.
+ * @param {App} app
+ */
+export function start(app) {
+  document.title = app.title;
+  run(app).catch(failure => {
+    showStartStatus('The app cannot start.');
+    showError(failure);
+  });
+}
+
+/** @param {App} app */
+async function run(app) {
+  const hhs = await open({
+    store: app.name,
+    peers: [relay],
+    fetchMax: 0,   // a file is downloaded only when a screen shows it
+    onLoading: part => showStartStatus(`Starting… ${Math.round(100 * part)}%`),
+  });
+  keepOffline().catch(failure => addWarning(`This page may not open offline: ${messageOf(failure)}`));
+  hhs.onCleared(() => location.reload());
+  hhs.onSignedOut(() => location.replace(location.pathname));
+  hhs.onWarning(addWarning);
+  hhs.onPeers(redraw);
+  addEventListener('hashchange', redraw);
+  setInterval(() => document.hidden || redraw(), RefreshMs);
+
+  const group = new Group(hhs, await enter(hhs, app));
+  addEventListener('hashchange', () => isWelcomeAddress() && location.reload());
+  show(() => group.refresh().then(() => page(group, app)));
+  askForPersistence();
+  nameThisDevice(hhs).catch(console.warn);   // the list of devices also works without names
+  await followChanges(group);
+}
+
+/** @param {Group} group */
+async function followChanges(group) {
+  group.space.onAccess(redraw);
+  group.space.onSync(({ unsaved }) => {
+    group.unsent = unsaved;
+    redraw();
+  });
+  const changes = group.space.changes({ all: true })[Symbol.asyncIterator]();   // writes, seals and rollbacks
+  while (!(await changes.next()).done) redraw();
+}
