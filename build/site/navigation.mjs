@@ -8,13 +8,13 @@ import { pagePath } from './pages.mjs';
 
 /**
  * @param {string} folder
- * @returns {MenuItem[]} A group for each heading of the folder's README.md, with the link that begins each row of its table.
+ * @returns {MenuItem[]} A group for each heading of the folder's README.md, with the link that begins each row of its table or list.
  */
 function tableMenu(folder) {
   const sections = readFileSync(`${folder}/README.md`, 'utf8').split(/^## /m).slice(1);
   return sections.map(section => ({
     name: section.split(/\r?\n/)[0],
-    items: [...section.matchAll(/^\| \[(.+?)\]\((.+?)\)/gm)].map(([, name, link]) => ({
+    items: [...section.matchAll(/^[|-] \[(.+?)\]\((.+?)\)/gm)].map(([, name, link]) => ({
       name,
       href: path.relative(folder, pagePath(path.join(folder, link))),
     })),
