@@ -18,7 +18,8 @@ internal static class ServeCommand
     public static Command Make(StoreCommands commands)
     {
         var listen = Options.Repeated("--listen", "ws://HOST:PORT", "Address to accept connections on, such as ws://127.0.0.1:4000; port 0 takes a free one");
-        var peer = Options.Repeated("--peer", "KEYID@ws://HOST:PORT", "A peer to stay connected to; repeat for more");
+        var peer = Options.Repeated("--peer", "KEYID@ws://HOST:PORT",
+            "A peer to stay connected to; repeat for more. Default: for each private object, the peers that it was joined through or synced with");
         var via = Options.Repeated("--via", "KEYID@wss://HOST", "Relay by which peers reach this node behind a router (NAT); repeat for more");
         var lan = new Option<bool>("--lan")
         {
@@ -49,7 +50,7 @@ internal static class ServeCommand
             bool hasAddress = settings.Listen.Count + settings.Peers.Count + settings.Trackers.Count + settings.Via.Count > 0;
             bool mayUseLan = !parsed.GetValue(noLan) && !LanSwitch.IsOff && !context.IsInCluster;
             settings = settings with { Lan = mayUseLan && (settings.Lan || parsed.GetValue(lan) || !hasAddress), IsLanForbidden = !mayUseLan };
-            if (!hasAddress && !settings.Lan)
+            if (!hasAddress && !settings.Lan && !RemembersPeers(context))
             {
                 throw CommandException.BadInput(
                     "this node has no way to reach peers: give --listen ws://127.0.0.1:4000, a --peer, a --tracker, or --via a relay");
@@ -79,6 +80,8 @@ internal static class ServeCommand
         await using var health = healthAddress is null ? null : await HealthEndpoint.StartAsync(healthAddress, node, metrics!);
         if (context.IsInCluster && Bootstrap.IsNeeded(node.System.Settings.Config)) await Bootstrap.StartAsync(node.System, health?.Address);
         PeerErrors.Watch(node, context.Report.Json);
+        bool isDevice = !context.IsInCluster && !settings.Relay.Enabled;
+        if (isDevice && settings.Peers.Count + settings.Trackers.Count == 0) RememberedPeersActor.Start(node);
         if (RecoveryPhraseNotes.Warning(node.Journal) is { } phrase) context.Report.Warn(phrase);
         int? lanPort = settings.Lan ? (await node.Peers.LanPeersAsync(CancellationToken.None)).Port : null;
         context.Report.TryWrite(() => new JsonObject
@@ -87,7 +90,6 @@ internal static class ServeCommand
             ["lan"] = settings.Lan, ["lanPort"] = lanPort, ["health"] = health?.Address,
         }, () => string.Join('\n', StartupLines(node, settings, health?.Address, lanPort)));
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        if (!context.IsInCluster) await SealerPeers.WarnIfMissingAsync(node, settings, context.Report.Warn, cancel);
         var watching = WatchAsync(context.Report, node, cancellation.Token, context.IsInCluster);
         if (await Task.WhenAny(watching, Membership.RemovedAsync(node)) != watching) await cancellation.CancelAsync();
         await watching;
@@ -96,6 +98,8 @@ internal static class ServeCommand
             context.Report.TryWrite(() => new JsonObject { ["event"] = "leaving" }, () => "leaving    the cluster, handing over its objects");
         return ExitCode.Ok;
     }
+
+    private static bool RemembersPeers(CommandContext context) => !context.IsInCluster && context.HasStore && context.Read(RememberedPeersActor.Read).Count > 0;
 
     private static async Task<HhsNode> StartAsync(CommandContext context, HhsSettings settings)
     {

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Hhs.Actors.Tests;
+using Hhs.Node.Output;
 using static Hhs.Node.Tests.Commands.TypeCommandsTests;
 
 namespace Hhs.Node.Tests.Commands.Spaces;
@@ -8,7 +9,7 @@ namespace Hhs.Node.Tests.Commands.Spaces;
 public sealed class RelayedSpaceCommandTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Explain_shows_the_delivery_to_a_relay_and_serve_warns_if_the_sealer_lacks_that_relay()
+    public async Task Explain_shows_the_delivery_to_a_relay_and_serve_dials_that_relay_only_for_that_space()
     {
         using DataFolder ann = new(), relay = new();
         await using var relaying = relay.Start("relay", "--listen", "ws://127.0.0.1:0", "--json");
@@ -20,7 +21,13 @@ public sealed class RelayedSpaceCommandTests
         await ann.HhsAsync("sync", "--peer", address);
         Assert.True((await ann.HhsAsync("explain", "town", entry, "--json")).Json[0].GetProperty("delivered").GetBoolean());
 
-        await using var serving = ann.Start("serve", "--listen", "ws://127.0.0.1:0");
-        await Eventually.Holds(() => serving.Errors.Contains($"add --peer {address}", StringComparison.Ordinal), "the sealer warns");
+        string diary = await ann.CreateSetAsync("diary");
+        entry = (await ann.HhsAsync("tx", "town", "--do", "Notes put b {}", "--json")).Json[0].GetProperty("entry").GetString()!;
+        await using var serving = ann.Start("serve", "--no-lan");
+        await serving.LineWithAsync("1 peers");
+        await Eventually.Holds(IsFinalAsync, "the sealer has synced and sealed");
+        Assert.Equal(ExitCode.NotFound, (await relay.HhsAsync("show", diary)).Code);
+
+        async Task<bool> IsFinalAsync() => (await ann.HhsAsync("explain", "town", entry, "--json")).Json[0].GetProperty("final").GetBoolean();
     }
 }
