@@ -23,7 +23,7 @@ internal static class AccessInvitationJoin
         Report report, SyncNode syncNode, ObjectHandle handle, SecretKey accessKey, SearchTimeout timeout, CancellationToken cancel)
     {
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var joining = syncNode.Node.Device.Entrance.JoinAsync(handle, accessKey, cancellation.Token);
+        var joining = syncNode.Node.Device.Entrance.JoinUnlessMemberAsync(handle, accessKey, cancellation.Token);
         while (await Task.WhenAny(joining, Task.Delay(PollInterval, cancel)) != joining)
         {
             cancel.ThrowIfCancellationRequested();

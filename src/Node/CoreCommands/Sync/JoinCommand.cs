@@ -21,7 +21,7 @@ internal static class JoinCommand
     {
         var source = new Argument<string[]>("ID or INVITATION")
         {
-            Description = "An invitation of 'hhs share', as a link (hhs:...) or as words; or the object's id; or its name, if you joined it before",
+            Description = "An invitation of 'hhs share', as hhs:..., in an app's link or as words; or the object's id; or its name, if you joined it before",
             Arity = ArgumentArity.OneOrMore,
         };
         var name = new Option<string?>("--name") { Description = "Name for the object on this device" };
@@ -162,7 +162,7 @@ internal static class JoinCommand
         }
     }
 
-    private static async Task<ObjectHandle> OpenAsync(HhsNode node, ContentHash id, PartialCopyDownload? part, SearchTimeout timeout, CancellationToken cancel)
+    internal static async Task<ObjectHandle> OpenAsync(HhsNode node, ContentHash id, PartialCopyDownload? part, SearchTimeout timeout, CancellationToken cancel)
     {
         while (true)
         {

@@ -13,6 +13,7 @@ internal static class Invitations
     /// <summary>Parses an invitation given as a link or as words. Throws a usage error that explains the mistake.</summary>
     public static ObjectInvitation Parse(string text)
     {
+        if (!InvitationUri.LooksLike(text)) text = FindInLink(text) ?? text;
         if (ObjectInvitations.TryRead(text, out var invitation, out string error)) return invitation;
         // Try the first line alone, because 'hhs share' prints the link on its own line, with more text below it.
         return ObjectInvitations.TryRead(text.Split('\n')[0], out invitation, out _) ? invitation : throw CommandException.BadInput(error);
@@ -20,7 +21,7 @@ internal static class Invitations
 
     /// <summary>Returns true if a text looks like an invitation rather than an object's id.</summary>
     public static bool LooksLikeInvitation(string text) =>
-        InvitationUri.LooksLike(text) || InvitationWords.LooksLike(text) || text.Contains($"#{InvitationUri.Prefix}", StringComparison.OrdinalIgnoreCase)
+        InvitationUri.LooksLike(text) || InvitationWords.LooksLike(text) || FindInLink(text) is not null
         || text.Split(' ') is [{ Length: < ContentHash.TextLength }, _, ..];
 
     /// <summary>
@@ -59,4 +60,9 @@ internal static class Invitations
         string address = key is null ? text : text[(at + 1)..];
         return ObjectInvitations.TryEndpoint(address, out var endpoint, out string error) ? new(key, endpoint) : throw CommandException.BadInput(error);
     }
+
+    // Returns the invitation in an app's link, such as https://example.org/#join=hhs%3A...&tab=1, or null if there is none.
+    private static string? FindInLink(string text) => Uri.UnescapeDataString(text).Split('#', '?', '&', '/').Skip(1)
+        .Select(part => InvitationUri.LooksLike(part) ? part : part.Split('=', 2)[^1])
+        .LastOrDefault(InvitationUri.LooksLike);
 }
