@@ -17,8 +17,7 @@ internal static class CommandTable
     public static readonly OrderedDictionary<string, CommandKind> All = new(StringComparer.Ordinal)
     {
         ["create"] = new(CreateCommand.Make, StoreUse.Served, HelpGroup.Basics),
-        ["add"] = new(AddRemoveCommands.Add, StoreUse.Served, HelpGroup.Basics),
-        ["remove"] = new(AddRemoveCommands.Remove, StoreUse.Served, HelpGroup.Basics),
+        ["tx"] = new(TxCommand.Make, StoreUse.Served, HelpGroup.Basics),
         ["show"] = new(ShowCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics),
         ["serve"] = new(() => ServeCommand.Make(Program.ResolveForwarded), StoreUse.Own, HelpGroup.Basics),
         ["share"] = new(ShareCommand.Make, StoreUse.Served, HelpGroup.Basics),
@@ -28,9 +27,10 @@ internal static class CommandTable
         ["history"] = new(HistoryCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics),
         ["log"] = new(LogCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics),
         ["peers"] = new(PeersCommand.Make, StoreUse.Served, HelpGroup.Basics),
-        ["query"] = new(QueryCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics),
         ["export"] = new(ExportCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics) { HandlesCancellation = true },
 
+        ["add"] = new(AddRemoveCommands.Add, StoreUse.Served, HelpGroup.Edit),
+        ["remove"] = new(AddRemoveCommands.Remove, StoreUse.Served, HelpGroup.Edit),
         ["set"] = new(SetCommand.Make, StoreUse.Served, HelpGroup.Edit),
         ["clear"] = new(ClearCommand.Make, StoreUse.Served, HelpGroup.Edit),
         ["inc"] = new(IncCommand.Make, StoreUse.Served, HelpGroup.Edit),
@@ -41,13 +41,14 @@ internal static class CommandTable
         ["undo"] = new(UndoCommand.Make, StoreUse.Served, HelpGroup.Edit),
         ["conflicts"] = new(ConflictCommands.Conflicts, StoreUse.ServedOrCopy, HelpGroup.Edit),
         ["resolve"] = new(ConflictCommands.Resolve, StoreUse.Served, HelpGroup.Edit),
-        ["rename"] = new(RenameCommand.Make, StoreUse.Served, HelpGroup.Edit),
-        ["drop"] = new(DropCommand.Make, StoreUse.Served, HelpGroup.Edit),
 
         ["import"] = new(ImportCommand.Make, StoreUse.Served, HelpGroup.Files) { HandlesCancellation = true },
         ["attachments"] = new(AttachmentsCommand.Make, StoreUse.Served, HelpGroup.Files),
         ["fetch"] = new(() => FetchCommand.Make(Program.ResolveForwarded), StoreUse.Served, HelpGroup.Files) { HandlesCancellation = true },
+        ["query"] = new(QueryCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Files),
         ["tables"] = new(TablesCommand.Make, StoreUse.Served, HelpGroup.Files),
+        ["rename"] = new(RenameCommand.Make, StoreUse.Served, HelpGroup.Files),
+        ["drop"] = new(DropCommand.Make, StoreUse.Served, HelpGroup.Files),
         ["backup"] = new(BackupCommands.Backup, StoreUse.Own, HelpGroup.Files),
         ["restore"] = new(BackupCommands.Restore, StoreUse.Own, HelpGroup.Files),
         ["verify"] = new(VerifyCommand.Make, StoreUse.Own, HelpGroup.Files),
@@ -65,10 +66,10 @@ internal static class CommandTable
 
         ["member"] = new(MemberCommand.Make, StoreUse.Served, HelpGroup.Spaces),
         ["rules"] = new(RulesCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Spaces) { CanForward = RulesCommand.NeedsStore, Writes = RulesCommand.Writes },
-        ["tx"] = new(TxCommand.Make, StoreUse.Served, HelpGroup.Spaces),
         ["review"] = new(ReviewCommand.Make, StoreUse.Served, HelpGroup.Spaces),
         ["explain"] = new(ExplainCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Spaces),
         ["seal"] = new(SealCommand.Make, StoreUse.Served, HelpGroup.Spaces),
+        ["sealer"] = new(() => SealerCommand.Make(Program.ResolveForwarded), StoreUse.Served, HelpGroup.Spaces) { CanForward = SealerCommand.AsksForStatus },
 
         ["offer"] = new(OfferCommand.Make, StoreUse.Served, HelpGroup.Network),
         ["block"] = new(BlockCommands.Block, StoreUse.Served, HelpGroup.Network),

@@ -94,8 +94,8 @@ internal static class HelpScreens
 
     private static string TitleOf(HelpGroup group) => group switch
     {
-        HelpGroup.Edit => "Edit counters, registers, records, texts and ordered lists, and resolve conflicts",
-        HelpGroup.Files => "Import files, get attachments ('hhs set ... --file'), mirror objects as SQL tables, and back up",
+        HelpGroup.Edit => "Edit sets, maps, counters, registers, records, texts and ordered lists, and resolve conflicts",
+        HelpGroup.Files => "Import files, get attachments ('hhs set ... --file'), use SQL, and manage and back up the store",
         HelpGroup.Private => "Keys, users and devices of end-to-end encrypted objects ('hhs create ... --private')",
         HelpGroup.Permissions => "Choose who may write, with a permissions object ('hhs create caps')",
         HelpGroup.Spaces => "Change several objects together in transactions, also offline ('hhs create space')",
@@ -133,29 +133,29 @@ internal static class HelpScreens
         Local-first data: edit offline, sync peer to peer.
         Your data is in the folder ~/.hhs. For another folder, add --data DIR or set $HHS_DATA.
 
-        Create a list and share it:
-          hhs create set shopping                  Create a list named shopping. For a table: create map
-          hhs add shopping milk bread              Add items, online or offline
-          hhs remove shopping milk                 Remove an item
-          hhs show shopping                        Show the items
-          hhs serve --listen ws://127.0.0.1:4000   Let others connect and sync. Leave it running, and go on
-                                                   in a second terminal. For other machines on your network,
-                                                   write 0.0.0.0 in place of 127.0.0.1
-          hhs share shopping                       Print an invitation (hhs:...). Anybody who has it can
-                                                   read and edit the list
+        Create an end-to-end encrypted space, whose rules each member's device enforces. Save as rules.json:
+          { "amend": { "Only an owner changes the rules.": "right == 'own'" },
+            "maps": { "Posts": { "fields": { "text": "string" }, "add": {},
+                                 "remove": { "Ask a manager.": "right != 'write'" } } } }
+
+          hhs create space town --rules rules.json          Members can post, and nobody can edit a post
+          hhs tx town --do 'Posts put p1 {"text":"Hello"}'  Write, online or offline
+          hhs show town                                     Show the items
+          hhs serve --listen ws://127.0.0.1:4000            Let others sync, and go on in a second terminal.
+                                                            For other machines, listen on 0.0.0.0
+          hhs share town --write                            Print a secret invitation for one person
 
         Join it on another machine, or on this one in a second folder (--data bob):
-          hhs join INVITATION --name shopping --data bob --until-synced
-                                                   Get a copy. Leave out --until-synced to stay in sync
-          hhs sync --data bob                      Send and get the changes of all your objects
-          hhs list --data bob                      List what is there. Use show and add with --data bob, too
+          hhs join INVITATION --name town --data bob --until-synced
+                                        Get a copy. Leave out --until-synced to stay in sync
+          hhs sync --data bob           Send and get the changes of all your objects
+          hhs list --data bob           List what is there. Use show and tx with --data bob, too
 
         Look at your data:
-          hhs history shopping                     Show who changed it, and when
-          hhs log shopping                         Show each entry
-          hhs peers                                Show who is connected to 'hhs serve'
-          hhs query "select * from shopping"       Run an SQL query
-          hhs export shopping                      Print the items as CSV
+          hhs history town              Show who changed it
+          hhs log town                  Show each entry
+          hhs peers                     Show who is connected to 'hhs serve'
+          hhs export town --map Posts   Print the items as CSV
         """;
 
     private const int NameColumns = 13;

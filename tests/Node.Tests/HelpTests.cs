@@ -59,10 +59,12 @@ public sealed partial class HelpTests
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
-    public async Task The_examples_in_the_help_create_share_and_join_a_list_in_the_order_shown()
+    public async Task The_examples_in_the_help_create_share_and_join_a_space_with_rules_in_the_order_shown()
     {
         using DataFolder ann = new(), bob = new();
-        var examples = ExamplesIn(await HelpAsync("--help"));
+        string help = await HelpAsync("--help");
+        var examples = ExamplesIn(help);
+        string rules = ann.Write("rules.json", help.Split("rules.json:\n")[1].Split("\n\n")[0]);
         var said = new Dictionary<string, string>();
         int serve = examples.FindIndex(words => words[0] == "serve");
 
@@ -71,14 +73,15 @@ public sealed partial class HelpTests
         await serving.LineWithAsync("listening");
         foreach (string[] words in examples[(serve + 1)..]) await RunAsync(words);
 
-        Assert.All((string[])["show", "query", "export"], command => Assert.Contains("bread", said[command], StringComparison.Ordinal));
-        Assert.Contains("shopping", said["list"], StringComparison.Ordinal);
-        Assert.Equal(said["show"], (await bob.HhsAsync("show", "shopping")).Output);
+        Assert.All((string[])["show", "export"], command => Assert.Contains("Hello", said[command], StringComparison.Ordinal));
+        Assert.Contains("town", said["list"], StringComparison.Ordinal);
+        Assert.Equal(said["export"], (await bob.HhsAsync("export", "town", "--map", "Posts")).Output);
+        Assert.Contains("Ask a manager.", (await bob.HhsAsync("tx", "town", "--do", "Posts delete p1")).Errors, StringComparison.Ordinal);
 
         // The help says that syncing sends changes.
-        await RunAsync(["add", "shopping", "eggs", "--data", "bob"]);
+        await RunAsync(["tx", "town", "--do", """Posts put p2 {"text":"eggs"}""", "--data", "bob"]);
         await RunAsync(examples.Single(words => words[0] == "sync"));
-        Assert.Contains("eggs", (await ann.HhsAsync("show", "shopping")).Output, StringComparison.Ordinal);
+        Assert.Contains("eggs", (await ann.HhsAsync("show", "town")).Output, StringComparison.Ordinal);
 
         async Task RunAsync(string[] words)
         {
@@ -93,6 +96,7 @@ public sealed partial class HelpTests
             .. words.Select(word => word switch
             {
                 "bob" => bob.Path,
+                "rules.json" => rules,
                 "INVITATION" => said["share"].Trim(),
                 "ws://127.0.0.1:4000" => "ws://127.0.0.1:0",
                 _ => word,
@@ -114,7 +118,7 @@ public sealed partial class HelpTests
     private static List<string[]> ExamplesIn(string help) =>
         [.. Example().Matches(help).Select(example => example.Groups["word"].Captures.Select(word => word.Value).ToArray())];
 
-    [GeneratedRegex("""^  hhs(?: (?:"(?<word>[^"]+)"|(?<word>\S+)))+""", RegexOptions.Multiline)]
+    [GeneratedRegex("""^  hhs(?: (?:'(?<word>[^']+)'|(?<word>\S+)))+""", RegexOptions.Multiline)]
     private static partial Regex Example();
 
     [GeneratedRegex("^  (?<group>[a-z]+)  +(?<commands>[a-z, ]+)$", RegexOptions.Multiline)]

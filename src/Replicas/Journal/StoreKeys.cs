@@ -243,6 +243,9 @@ internal static class StoreKeys
     /// <summary>Key prefix, followed by a tracker's address. The setting holds the key that the tracker has authenticated with.</summary>
     public const string TrackerKey = "tracker-key:";
 
+    /// <summary>Key prefix, followed by a space's id. The setting marks that <c>hhs sealer</c> has seen its own appointment.</summary>
+    public const string WasSealer = "was-sealer/";
+
     /// <summary>Returns the settings whose keys are the prefix followed by a hash, such as an object's id. Other keys with that prefix are skipped.</summary>
     public static IEnumerable<(ContentHash Id, ReadOnlyMemory<byte> Text)> SettingsById(this IJournal journal, string prefix)
     {

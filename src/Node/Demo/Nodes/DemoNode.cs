@@ -33,7 +33,7 @@ internal sealed class DemoNode(string name, string folder, string start, Cancell
     public DemoScreen? Screen { get; init; }
 
     /// <summary>The executable and the leading arguments that start <c>hhs</c>.</summary>
-    public IReadOnlyList<string> Launcher { get; init; } = NodeProcess.OwnProgram;
+    public IReadOnlyList<string> Launcher { get; init; } = OwnProgram.Words;
 
     public string? ConfigFile { get; set; }
 

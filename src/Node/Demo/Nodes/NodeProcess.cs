@@ -30,11 +30,6 @@ internal sealed class NodeProcess : IAsyncDisposable
         _reading = ReadOutputAsync(ReadErrorsAsync(logFile));
     }
 
-    /// <summary>The executable and the leading arguments that start another instance of this program.</summary>
-    public static IReadOnlyList<string> OwnProgram => Path.GetFileNameWithoutExtension(Environment.ProcessPath!) == "dotnet"
-        ? [Environment.ProcessPath!, typeof(NodeProcess).Assembly.Location]
-        : [Environment.ProcessPath!];
-
     public int Id => _process.Id;
 
     /// <summary>The first line of the process's standard output, or null if the process ends without output.</summary>
