@@ -30,7 +30,7 @@ export function forum(group) {
   async function message(post, key) {
     const otherText = post.text === 'a' ? 'b' : 'a';   // rules judge only real changes
     const canEdit = await group.allows([['Posts', 'update', key, { text: otherText }]]);
-    const editor = h('textarea', { name: 'text', required: true, 'aria-label': 'Your text' }, post.text);
+    const editor = field('textarea', 'text', 'Your text', { value: post.text });
     return h('div.message', {},
       group.byline('Posts', key, post),
       text(post.text),

@@ -5,6 +5,8 @@ import { hideError, showError } from './errors.js';
 
 /** @import { Child } from './dom.js' */
 
+let copied = '';
+
 /**
  * @param {string} label
  * @param {() => unknown} work
@@ -19,7 +21,7 @@ export function button(label, work, tag = 'button.quiet') {
  * A form that is emptied once its work has succeeded.
  * @param {string} label The text of its button.
  * @param {(values: Record<string, any>) => unknown} work Gets the values of the fields by their names.
- *   Texts are trimmed. A field of the type `number` gives a number, and checkboxes give the array of their checked values.
+ *   Texts are trimmed, and the type `number` gives a number. A checkbox gives a boolean, but those with values give an array.
  * @param {...Child} fields
  */
 export function form(label, work, ...fields) {
@@ -37,14 +39,17 @@ export function form(label, work, ...fields) {
 }
 
 /**
- * A field. It is required, unless its attributes have `required: false`.
+ * A field. It is required, unless it is a checkbox or has `required: false`.
  * @param {'input' | 'textarea'} tag
  * @param {string} name
  * @param {string} label
  * @param {Record<string, unknown>} [attributes]
  */
-export const field = (tag, name, label, attributes) =>
-  h(tag, { name, placeholder: label, 'aria-label': label, required: '', autocomplete: 'off', ...attributes });
+export function field(tag, name, label, attributes = {}) {
+  if (attributes.type === 'checkbox') return h('label', {}, h(tag, { name, ...attributes }), ' ', label);
+  const all = { name, placeholder: label, 'aria-label': label, required: '', autocomplete: 'off', ...attributes };
+  return h(tag, all, tag === 'textarea' && String(attributes.value ?? ''));
+}
 
 /**
  * Contents that a click unfolds.
@@ -67,9 +72,15 @@ export const notice = (title, ...children) => h('article.notice', { 'data-key': 
  */
 export function copyable(label, value) {
   const onfocus = (/** @type {Event} */ event) => /** @type {HTMLInputElement} */ (event.target).select();
+
+  async function copy() {
+    await navigator.clipboard.writeText(value);
+    copied = value;
+  }
+
   return h('div.row', {},
     h('input', { readonly: '', value, 'aria-label': label, onfocus }),
-    navigator.clipboard && button('Copy', () => navigator.clipboard.writeText(value), 'button'));
+    navigator.clipboard && button(copied === value ? 'Copied' : 'Copy', copy, 'button'));
 }
 
 /**
@@ -94,6 +105,7 @@ function valuesOf(form) {
  * @param {FormData} data
  */
 function valueOf(input, data) {
+  if (input.type === 'checkbox' && !input.hasAttribute('value')) return input.checked;
   if (input.type === 'checkbox' || input.multiple) return data.getAll(input.name);
   if (input.type === 'file' || input.type === 'radio') return data.get(input.name);
   if (input.type === 'number') return input.value === '' ? null : input.valueAsNumber;

@@ -28,7 +28,7 @@ export async function addThisDevice(hhs, words) {
  */
 export async function nameThisDevice(hhs) {
   const [{ key, name }] = await hhs.devices();
-  if (name) return;
+  if (name && !name.startsWith('browser')) return;   // the library's default
   const system = ['iPhone', 'iPad', 'Android', 'Windows', 'Mac', 'Linux'].find(one => navigator.userAgent.includes(one));
   const day = new Date().toISOString().slice(0, 10);
   await hhs.nameDevice(key, `${system ?? 'Browser'} since ${day} (${key.replace(/\W/g, '').slice(0, 4)})`);

@@ -19,6 +19,7 @@ const handlersOf = new WeakMap();
  * @returns {Promise<HTMLElement>}
  */
 export async function h(tag, attributes, ...children) {
+  if (attributes?.constructor !== Object) throw new TypeError(`The attributes come before the children: write h('${tag}', {}, …).`);
   const [name, ...classes] = tag.split('.');
   const element = document.createElement(name);
   /** @type {Record<string, unknown>} */

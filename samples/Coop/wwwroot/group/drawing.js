@@ -15,6 +15,7 @@ let skipped = 0;
 /** @param {() => Promise<HTMLElement>} next Returns an element whose children are the whole page. */
 export function show(next) {
   view = next;
+  skipped = SkippedMax;   // the user is waiting for this drawing
   redraw();
 }
 

@@ -1,5 +1,5 @@
 // A map's items in pages. Other members wrote them, so one item's failure must not hide the rest.
-import { button } from './controls.js';
+import { button, folded } from './controls.js';
 import { h } from './dom.js';
 import { messageOf } from './errors.js';
 
@@ -33,7 +33,9 @@ export async function list(group, map, query, draw, emptyText) {
     } catch (failure) {
       console.error(failure);
       const removal = group.action('Remove', [[map, 'delete', key]]).catch(() => null);   // the key itself may be the fault
-      return h('article', { 'data-key': key }, h('small', {}, `This item cannot be shown: ${messageOf(failure)}`), removal);
+      return h('article', { 'data-key': key },
+        h('small', {}, `This item cannot be shown: ${messageOf(failure)}`),
+        folded('Its contents', h('pre', {}, JSON.stringify(item)), removal));
     }
   }
 

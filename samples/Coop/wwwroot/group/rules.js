@@ -47,7 +47,7 @@ async function compareIfOutdated(group) {
   const result = comparison;
   try {
     const text = await fetchRules();
-    if (text === null || differences(group.rules, text).length === 0) return;
+    if (text === null || await group.space.hasRules(text)) return;
     result.newRules = text;
   } catch (failure) {
     result.mistake = messageOf(failure);

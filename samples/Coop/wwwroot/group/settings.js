@@ -34,13 +34,13 @@ export function settings(group, app) {
 }
 
 /** @param {Group} group */
-async function signOut({ hhs, access }) {
-  if (access !== 'ended' && await hhs.words()) throw new Error('Write down your recovery phrase first. You need it to come back.');
+async function signOut({ hhs }) {
   if (!confirm('Delete all your groups from this browser? You come back with your recovery phrase.')) return;
   try {
     await hhs.signOut();
   } catch (failure) {
     if (/** @type {import('../hhs.js').HhsError} */ (failure).code !== 'Declined') throw failure;
-    if (confirm(`You may lose data: ${messageOf(failure)}.\n\nSign out anyway?`)) await hhs.signOut({ lose: true });
+    const reason = await hhs.words() ? 'you have not written down your recovery phrase' : messageOf(failure);
+    if (confirm(`You may lose your data and your membership: ${reason}.\n\nSign out anyway?`)) await hhs.signOut({ lose: true });
   }
 }

@@ -56,8 +56,13 @@ async function run(app) {
   setInterval(() => document.hidden || redraw(), RefreshMs);
 
   const group = new Group(hhs, await enter(hhs, app));
-  addEventListener('hashchange', () => isWelcomeAddress() && location.reload());
-  show(() => group.refresh().then(() => page(group, app)));
+  const view = () => group.refresh().then(() => page(group, app));
+  show(view);
+  addEventListener('hashchange', () => {
+    if (isWelcomeAddress()) return location.reload();
+    scrollTo(0, 0);
+    show(view);
+  });
   askForPersistence();
   nameThisDevice(hhs).catch(console.warn);   // the list of devices also works without names
   await followChanges(group);

@@ -20,10 +20,11 @@ export class StoredGroups {
   }
 
   /**
-   * Returns null if this device cannot read the group.
+   * Returns null if this browser lacks the group, or cannot read it.
    * @param {string} id
    */
   async open(id) {
+    if (!(await this.ids()).includes(id)) return null;
     const object = await this.hhs.open(id);
     return object.type === 'space' ? /** @type {Space} */ (object) : null;
   }

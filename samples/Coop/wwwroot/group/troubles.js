@@ -9,12 +9,15 @@ import { redraw } from './drawing.js';
 
 const WarningsMax = 20;
 
+/** These warnings have their own notices, which stay for as long as they are true. */
+const ShownElsewhere = /appoint another sealer|this device was removed/;
+
 /** @type {string[]} */
 let warnings = [];
 
 /** @param {string} message */
 export function addWarning(message) {
-  if (message.includes('appoint another sealer')) return;   // sealing.js shows that for as long as it is true
+  if (ShownElsewhere.test(message)) return;
   warnings = [...new Set([...warnings, message])].slice(-WarningsMax);
   redraw();
 }
@@ -40,6 +43,7 @@ export async function deviceTroubles(hhs) {
 export function groupTroubles(group) {
   return [
     group.access === 'ended' && removalNotice(group),
+    group.access === 'none' && notice('A manager must admit you', h('p', {}, `Tell a manager that your id begins with ${group.me.slice(0, 6)}.`)),
     group.access === 'read' && notice('You can only read in this group'),
     group.missing > 0 && notice('This browser’s copy is damaged', h('p', {}, `It lacks ${group.missing} changes until the relay sends them again.`)),
   ];

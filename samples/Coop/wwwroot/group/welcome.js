@@ -26,10 +26,9 @@ export const isWelcomeAddress = () => location.hash === '#welcome' || location.h
  */
 export async function enter(hhs, app) {
   const groups = new StoredGroups(hhs, app.name);
-  const ids = await groups.ids();
   const invitation = invitationIn(location.hash);
-  const id = isWelcomeAddress() ? invitation && groupIdOf(invitation) : ids[0];
-  const stored = id && ids.includes(id) ? await groups.open(id) : null;
+  const id = isWelcomeAddress() ? invitation && groupIdOf(invitation) : (await groups.ids())[0];
+  const stored = id ? await groups.open(id) : null;
   const space = stored ?? await new Promise(resolve => {
     const welcome = new Welcome(groups, app, resolve);
     show(() => welcome.draw());
@@ -38,6 +37,9 @@ export async function enter(hhs, app) {
   if (isWelcomeAddress()) history.replaceState(null, '', location.pathname);   // an invitation is a secret
   return space;
 }
+
+/** @param {string} words */
+const lettersOf = words => words.toLowerCase().replace(/[^a-z]/g, '');
 
 /** The first screen. */
 class Welcome {
@@ -87,16 +89,9 @@ class Welcome {
   }
 
   #existingGroupCard() {
-    /** @param {Record<string, string>} values */
-    function openLink({ link }) {
-      const invitation = invitationIn(link);
-      if (!invitation) throw new Error('That is no invitation link. Paste all of it.');
-      history.replaceState(null, '', `#join=${invitation}`);
-    }
-
     return h('article', { 'data-key': 'existing' },
       h('h2', {}, 'Join your group'),
-      form('Open the link', openLink, field('input', 'link', 'Invitation link')),
+      form('Open the link', ({ link }) => this.#openLink(link), field('input', 'link', 'Invitation link')),
       this.#deviceChoice());
   }
 
@@ -139,6 +134,15 @@ class Welcome {
       button('Cancel', () => location.replace(location.pathname)));
   }
 
+  /** @param {string} link */
+  async #openLink(link) {
+    const invitation = invitationIn(link);
+    if (!invitation) throw new Error('That is no invitation link. Paste all of it.');
+    const stored = await this.groups.open(groupIdOf(invitation));
+    if (stored) this.onEntered(stored);
+    else history.replaceState(null, '', `#join=${invitation}`);
+  }
+
   /** @param {Record<string, string>} values */
   async #found({ name, owners }) {
     const rules = await fetchRules();
@@ -163,8 +167,9 @@ class Welcome {
 
   /** @param {string} words */
   async #addDevice(words) {
-    if ((await this.groups.ids()).length > 0 && await this.hhs.words()) {
-      throw new Error('This browser has a group with its own recovery phrase. Open that group, and write its phrase down first.');
+    const stored = await this.hhs.words();
+    if (stored && lettersOf(stored) !== lettersOf(words) && (await this.groups.ids()).length > 0) {
+      throw new Error('This browser has a group under another recovery phrase. First open that group, and write its phrase down or sign out.');
     }
     await this.#load(async () => {
       const ids = await addThisDevice(this.hhs, words);
