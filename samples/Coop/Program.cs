@@ -1,5 +1,5 @@
 // A relay, and the files of the page. Start it in this folder with: dotnet run
-// The relay stores only ciphertext and enforces none of the co-op's rules. The members' browsers do that.
+// The relay stores only ciphertext and enforces none of the group's rules. The members' browsers do that.
 using Hhs.Actors.Node;
 using Microsoft.Extensions.FileProviders;
 
@@ -7,13 +7,14 @@ var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddHhs(builder.Configuration.GetSection("Hhs"));
 var app = builder.Build();
 
-// hhs.js and its runtime are served beside the page, because its service worker controls only its own folder.
 using var runtime = new PhysicalFileProvider(app.Configuration["WebFolder"] ?? Path.Combine(AppContext.BaseDirectory, "hhs-web"));
-var files = new CompositeFileProvider(app.Environment.WebRootFileProvider, runtime);
-app.UseDefaultFiles(new DefaultFilesOptions { FileProvider = files });
-app.UseStaticFiles(new StaticFileOptions { FileProvider = files, OnPrepareResponse = file => file.Context.Response.Headers.CacheControl = "no-cache" });
+app.UseSiteFiles(runtime);
 
 // The relay's address is a script, so that the browser keeps it with the page for offline use.
 string? url = app.Configuration["Hhs:announce:0"] ?? app.Configuration["Hhs:listen:0"];
-app.MapGet("/relay.js", (HhsNode relay) => Results.Text($"export default '{relay.KeyId}@{url}';", "text/javascript"));
+app.MapGet("/relay.js", (HhsNode relay, HttpResponse response) =>
+{
+    response.Headers.CacheControl = "no-cache";
+    return Results.Text($"export default '{relay.KeyId}@{url}';", "text/javascript");
+});
 app.Run();
