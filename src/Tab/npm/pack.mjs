@@ -22,7 +22,7 @@ const isPacked = file => file.endsWith('.wasm.br') || !/\.(br|gz)$/.test(file);
 // An app serves these; its bundler takes the other modules.
 const runtime = ['worker.js', 'store.js', 'noble.js', 'results-file.js', 'offline.js', '.nojekyll', 'THIRD-PARTY-NOTICES.txt', '_framework'];
 runtime.push(...readdirSync(site).filter(file => /^indexeddb.*\.js$/.test(file)));
-const isModule = file => /\.(js|d\.ts)$/.test(file) && file !== 'blank.js' && !runtime.includes(file);
+const isModule = file => /\.(js|d\.ts|schema\.json)$/.test(file) && file !== 'blank.js' && !runtime.includes(file);
 for (const file of readdirSync(site).filter(isModule)) cpSync(`${site}/${file}`, `${staged}/${file}`);
 for (const part of runtime) cpSync(`${site}/${part}`, `${staged}/runtime/${part}`, { recursive: true, filter: isPacked });
 for (const [from, to] of [['src/Tab/npm/README.md', 'README.md'], ['LICENSE', 'LICENSE']]) cpSync(from, `${staged}/${to}`);
