@@ -29,7 +29,7 @@ internal sealed class ExamplePromises(Action<string> broken)
         Require(write.HasSameSubject?.Invoke(now) ?? true, SameSubject);
         foreach (var change in changes) CheckItem(change);
         if (changes.Any(change => change.Map is "Accounts" or "Payments")) CheckBank(changes, now);
-        Require(now["Loans"].Items.All(loan => now["Tools"][loan.Key] is not null), "a lent tool stays listed");
+        if (now.Declares("Tools")) Require(now["Loans"].Items.All(loan => now["Tools"][loan.Key] is not null), "a lent tool stays listed");
     }
 
     /// <summary>Lets the owner, as a moderator, remove everything except accounts and votes in polls, which have no text of their own.</summary>
