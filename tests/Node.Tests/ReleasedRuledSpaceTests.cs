@@ -123,5 +123,8 @@ public sealed class ReleasedRuledSpaceTests
 
     private sealed record Forum(MapMember<Post> Posts);
 
-    private const string Rules = """{ "maps": { "Posts": { "fields": { "by": "string" }, "add": { "Post in your own name.": "after.by == author" } } } }""";
+    private const string Rules = """
+        { "$schema": "rules.schema.json",   // A released member reads only strict JSON.
+          "maps": { "Posts": { "fields": { "by": "string" }, "add": { "Post in your own name.": "after.by == author" } } }, }
+        """;
 }

@@ -141,7 +141,8 @@ public sealed partial class PackageTests(Packed packed)
         Assert.SkipUnless(Directory.Exists(Packed.WebFolder), "the tab's files are not built: dotnet publish src/Tab -c Release -o artifacts/tab");
         var files = packed.Packages["Hhs.Hosting"].Files;
         var runtime = Directory.GetFiles(Path.Combine(Packed.WebFolder, "_framework")).Select(file => $"_framework/{Path.GetFileName(file)}");
-        Assert.All([.. runtime, "hhs.js", "hhs.d.ts", "react.js", "worker.js", "offline.js"], file => Assert.Contains($"hhs-web/{file}", files));
+        Assert.All([.. runtime, "hhs.js", "hhs.d.ts", "react.js", "rules.schema.json", "worker.js", "offline.js"],
+            file => Assert.Contains($"hhs-web/{file}", files));
         Assert.DoesNotContain(files, file => file.Contains(".html", StringComparison.Ordinal) || file.Contains("playground", StringComparison.Ordinal));
     }
 
@@ -175,7 +176,8 @@ public sealed partial class PackageTests(Packed packed)
         using var archive = new TarReader(new GZipStream(file, CompressionMode.Decompress));
         var names = new List<string>();
         while (archive.GetNextEntry() is { } entry) names.Add(entry.Name);
-        Assert.All(["hhs.js", "hhs.d.ts", "react.js", "runtime/worker.js", "runtime/_framework/dotnet.js"], name => Assert.Contains($"package/{name}", names));
+        Assert.All(["hhs.js", "hhs.d.ts", "react.js", "rules.schema.json", "runtime/worker.js", "runtime/_framework/dotnet.js"],
+            name => Assert.Contains($"package/{name}", names));
         Assert.All(["runtime", "runtime/_framework"], folder => Assert.Contains($"package/{folder}/{Notices}", names));
     }
 

@@ -309,6 +309,32 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             return [refused, (await it.check(spend)).reason, final, Object.keys(JSON.parse(await again.rules())), await it.author() === await a.personId(),
               (await it.sealing()).isThisDevice, it.map('Accounts') === it.map('Accounts')];
             """, """[["RuleFails","Not enough time.","__proto__"],"Not enough time.",[["__proto__",{"minutes":5}]],["maps"],true,true,true]"""),
+        ("Space, with comments in its rules", """
+            const h = await hhs.open({ keep: false });
+            const text = '\ufeff{"$schema":"a",/* b */"amend":{},"maps":{},}', next = { $schema: 'a', maps: { A: { fields: {} } } };
+            const firstWarning = new Promise(done => h.onWarning(warning => warning.includes('rules differ') && done(warning)));
+            await h.space('commented', { rules: text });
+            const it = await h.space('commented', { rules: text });
+            const before = [await it.rules(), await it.hasRules(text), await it.hasRules({ maps: {}, amend: {} }), await it.hasRules(next)];
+            await it.setRules(next);
+            const after = [await it.rules() === JSON.stringify({ maps: next.maps }, null, 2), await it.hasRules(next)];
+            const mistake = await it.hasRules('// a\n{]').catch(failure => failure.message.includes('line 2, column 2'));
+            for (const rules of [next, text]) await h.space('other', { rules });
+            const warning = await firstWarning;
+            await h.close();
+            return [before, after, mistake, warning.includes("'other'")];
+            """, """[["{\"amend\":{},\"maps\":{}}",true,true,false],[true,true],true,true]"""),
+        ("Space, opened by its id", """
+            const h = await hhs.open({ keep: false }), { warn } = console;
+            const { id } = await h.create('space', { rules: { maps: {} } }), it = await h.open(id);
+            const warning = await new Promise(done => {
+              console.warn = text => text.includes('Bokings') && done(text);
+              it.map('Bokings');
+            });
+            console.warn = warn;
+            await h.close();
+            return warning.startsWith(`hhs: '${id}':`);
+            """, "true"),
         ("Space, warnings", """
             const h = await hhs.open({ store: 'warned' });
             const warningOf = name => new Promise(done => h.onWarning(text => text.includes(name) && done(text.includes('rules differ'))));

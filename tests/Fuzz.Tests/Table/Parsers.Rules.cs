@@ -19,6 +19,9 @@ internal static partial class Parsers
         new("rule-book", ["RuleBook.TryRead"], () => Texts(RulesWith("after.by == author && net.Things.count == 2"), """{"maps":{}}"""), bytes =>
             RuleBook.TryRead(Text(bytes), out var why) is { } book ? Judged(book) : Reading.Refused(why))
         { BytesPerByte = 1_000, BytesFree = RuleStepBytes, Pace = 5_000 },
+        new("rule-source", ["RuleSource.TryRead"], () => Texts("// a\n" + RulesWith("true"), """{"$schema":"a", /* b */ "maps":{},}"""), bytes =>
+            RuleSource.TryRead(Text(bytes), out var why) is { } book ? Judged(book) : Reading.Refused(why))
+        { BytesPerByte = 2_000, BytesFree = RuleStepBytes, Pace = 5_000 },
         new("ruled-entry", ["RuledFormats.CheckEntry", "RuledFormats.CheckOperation"], () => RuledEntries().Select(JsonText.Write), Json(literal =>
         {
             if (literal is not Literal.Map payload) return Reading.No;

@@ -53,6 +53,19 @@ public sealed class RuledSpaceCommandsTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_file_with_comments_creates_and_amends_a_space_and_rules_test_prints_its_stored_text()
+    {
+        using var ann = new DataFolder();
+        string file = ann.Write("rules.json", """{"$schema":"a",/* b */"amend":{"Same text.":"after == before"},"maps":{},}""");
+        await Do(ann, "create", "space", "town", "--rules", file);
+        await Do(ann, "rules", "town", "--set", file);
+
+        const string stored = """{"amend":{"Same text.":"after == before"},"maps":{}}""";
+        Assert.Equal(stored, (await ann.HhsAsync("rules", "town")).Output.TrimEnd());
+        Assert.Equal(stored, (await ann.HhsAsync("rules", "test", file, "--json")).Json[0].GetProperty("rules").GetString());
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_command_that_does_not_apply_to_a_space_with_rules_says_so()
     {
         using var ann = new DataFolder();

@@ -34,6 +34,16 @@ public sealed partial class RulesTestCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task Cases_may_have_comments_and_an_amendment_is_judged_by_its_stored_text()
+    {
+        var outcome = await TestAsync("""{ "amend": { "No comments.": "!after.contains('/')" }, "maps": {}, }""", """
+            { "cases": [   // One is enough.
+              { "author": "ann", "amend": "{ \"maps\": {} } // new" }, ] }
+            """);
+        Assert.Equal((ExitCode.Ok, ""), (outcome.Code, outcome.Errors));
+    }
+
+    [Fact]
     public async Task Each_case_starts_from_the_items_of_the_file_and_its_own()
     {
         var outcome = await TestAsync(Rules, """
