@@ -15,6 +15,15 @@ export function live(object, query) {
   return lives.get(object);
 }
 
+/**
+ * Keeps the result of `read` up to date, by calling it after each change of the object.
+ * @param {object} object
+ * @param {() => Promise<unknown>} read
+ */
+export function liveResult(object, read) {
+  return new Live({ place: object.place, watch: (_, { signal }) => readings(object, signal, read) });
+}
+
 class Live {
   #object;
   #query;
@@ -78,8 +87,8 @@ export function tell(subscribers) {
 }
 
 // Read through the app's own object: positions in its later writes are then those of the value that is shown.
-async function* readings(object, signal) {
-  for await (const [, feed] of object.told({ all: true }, signal, 'any')) if (feed.length === 0) yield await object.all();
+async function* readings(object, signal, read = () => object.all()) {
+  for await (const [, feed] of object.told({ all: true }, signal, 'any')) if (feed.length === 0) yield await read();
 }
 
 // The first current value is a new object even if it equals the stored one, so that frameworks notice it.

@@ -1,7 +1,7 @@
 // Hooks for React 18 and later. Each takes null for an object that the app has yet to open. Types: react.d.ts.
 
 import { useCallback, useEffect, useMemo, useState, useSyncExternalStore } from 'react';
-import { live } from './live.js';
+import { live, liveResult } from './live.js';
 import { markOutdated, UnknownUnsaved } from './stored-results.js';
 import { undoOfExactly } from './undo.js';
 
@@ -12,10 +12,7 @@ export function useAll(object, query) {
   // The same goes for a query.
   const terms = JSON.stringify([query, object?.versionIn, object?.compareAs]);
   const store = useMemo(() => object ? live(object, query) : null, [link, id, String(path), table, object?.constructor, terms]);
-  const read = () => store?.error ?? store?.value;
-  const value = useSyncExternalStore(store?.subscribe ?? never, read, () => undefined);   // a server has no store, and hydration must show the same
-  if (value instanceof Error) throw value;
-  return value;
+  return useLive(store);
 }
 
 /** Undo and redo of what this page writes in the objects. Components that name the same objects share the steps, which outlast them. */
@@ -50,7 +47,7 @@ export function useMap(hhs, name, options) {
   return opened.map;
 }
 
-/** The state of the sync of an object, or of the whole store, with the app's server. */
+/** The state of the sync of an object, or of the whole store, with the app's server or with peers. */
 export function useSync(object) {
   const store = useMemo(() => syncStoreOf(object), [object]);
   const state = useSyncExternalStore(store.subscribe, store.read, () => undefined);
@@ -63,10 +60,35 @@ export function useSync(object) {
  */
 export function useUnsavedKeys(map) {
   const { link, id, table } = map?.place ?? {};
-  const store = useMemo(() => map?.unsavedKeys(), [link, id, table]);
-  const keys = useSyncExternalStore(store?.subscribe ?? never, () => store?.error ?? store?.value, () => undefined);
-  if (keys instanceof Error) throw keys;
-  return keys;
+  return useLive(useMemo(() => map?.unsavedKeys(), [link, id, table]));
+}
+
+/** @param {import('./hhs.js').ReplicatedObject | null | undefined} object */
+export function useMembers(object) {
+  return useLive(useMemo(() => object && liveResult(object, () => object.members()), [object]));
+}
+
+/** @param {import('./hhs.js').Space | null | undefined} space */
+export function useReview(space) {
+  return useLive(useMemo(() => space && liveResult(space, () => space.review()), [space]));
+}
+
+/**
+ * Follows the whole space, because a seal does not change the map.
+ * @param {import('./hhs.js').RuledMap<unknown> | null | undefined} map
+ * @param {string} key
+ */
+export function useIsFinal(map, key) {
+  if (map && !map.place?.space) throw new TypeError("useIsFinal takes a map of a space with rules, such as space.map('Posts')");
+  return useLive(useMemo(() => map && liveResult(map.place.space, () => map.isFinal(key)), [map, key]));
+}
+
+/** @param {import('./hhs.js').Live<unknown> | null | undefined} store */
+function useLive(store) {
+  const read = () => store?.error ?? store?.value;
+  const value = useSyncExternalStore(store?.subscribe ?? never, read, () => undefined);   // a server has no store, and hydration must show the same
+  if (value instanceof Error) throw value;
+  return value;
 }
 
 /**

@@ -43,7 +43,7 @@ export class RuledSpace extends Space {
     if (typeof name !== 'string' || name === '') throw new HhsError('InvalidOperation', "map takes the name of a map in the rules, such as 'Posts'");
     const versionIn = versionProperty(options?.version), id = JSON.stringify([name, versionIn]);
     if (!this.#maps.has(id)) {
-      this.#maps.set(id, this.viewAs(RuledMap, { ruledMap: name, versionIn }));
+      this.#maps.set(id, this.viewAs(RuledMap, { space: this, ruledMap: name, versionIn }));
       this.#warnIfUnknown(name);
     }
     return this.#maps.get(id);
@@ -62,19 +62,21 @@ export class RuledSpace extends Space {
 /** One map of a space with rules. The peer applies the argument `ruledMap` to the calls of an ordinary map. */
 class RuledMap extends ReplicatedMap {
   #map;
+  #space;
 
   /**
    * @param {import('./link.js').Link} link
-   * @param {{ ruledMap: string }} told
+   * @param {{ space: RuledSpace, ruledMap: string }} told
    * @param {string[]} [path]
    */
   constructor(link, told, path) {
     super(link, told, path);
     this.#map = told.ruledMap;
+    this.#space = told.space;
   }
 
   // The hooks tell the maps of one space apart as they do the tables of a map.
-  get place() { return { ...super.place, table: this.#map }; }
+  get place() { return { ...super.place, table: this.#map, space: this.#space }; }
 
   /**
    * The plain key comes first, because rules that accept it may refuse a longer one. Apps do the same in RuledMap.cs.

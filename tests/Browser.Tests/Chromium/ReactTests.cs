@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using Hhs.Actors.Node;
+using Hhs.Actors.Tests;
 using PuppeteerSharp;
 
 namespace Hhs.Browser.Tests.Chromium;
@@ -174,22 +176,72 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         """);
 
     [Fact(Timeout = Hang.Test)]
+    public async Task The_sample_with_rules_follows_members_a_rollback_and_a_seal()
+    {
+        var page = await PageAsync();
+        await using var relay = await HhsNode.StartAsync(new()
+        {
+            Listen = [new("ws://127.0.0.1:0")], Transport = new() { Origins = [chromium.Origin] }, Relay = new() { Enabled = true },
+        });
+        // Two members share this page, so each gets a peer in memory.
+        string sample = Checkout.Samples("docs/platforms/react.md", "tsx").Single().Replace("store: 'shed'", "keep: false", StringComparison.Ordinal);
+        string module = await CompileAsync($"const relay = '{relay.Address()}';\n{sample}\nexport {{ hhs, shed, me }};");
+        await page.EvaluateFunctionAsync("module => { window.sample = module; }", module);
+        await AssertAsync("""
+            const visit = async invitation => {
+              location.hash = invitation;
+              const app = await import(URL.createObjectURL(new Blob([sample], { type: 'text/javascript' }))), { box, root, render } = mount();
+              render(e(app.Shed));
+              const shows = text => until(() => box.textContent === text);
+              const click = async () => {
+                await until(() => box.querySelector('button:enabled'));
+                box.querySelector('button').click();
+              };
+              return { ...app, root, shows, click };
+            };
+            const ann = await visit('');
+            await ann.shows('Members: 1Borrow');
+            await ann.shed.whenSynced();
+            const bob = await visit(await ann.shed.invite({ right: 'write' }));
+            for (const member of [ann, bob]) await member.shows('Members: 2Borrow');
+
+            await ann.hhs.goOnline(false);
+            await bob.click();
+            await bob.shows('Members: 2Yours, not final');
+            await ann.hhs.goOnline();
+            await bob.shows('Members: 2Yours, final');
+            await ann.shed.map('Loans').delete('drill');
+            for (const member of [ann, bob]) await member.shows('Members: 2Borrow');
+
+            await bob.hhs.goOnline(false);
+            await bob.click();
+            await bob.shows('Members: 2Yours, not final');
+            await ann.click();
+            await until(() => ann.shed.map('Loans').get('drill'));
+            await ann.shed.seal();
+            await bob.hhs.goOnline();
+            await bob.shows('Members: 2Taken, not finalThat tool is on loan. Dismiss');
+            await bob.click();
+            await bob.shows('Members: 2Taken, final');
+
+            await ann.shed.removeMember(bob.me);
+            await ann.shows('Members: 1Yours, final');
+            for (const member of [ann, bob]) member.root.unmount();
+            await until(() => listening === 0);
+            await Promise.all([ann.hhs.close(), bob.hhs.close()]);
+            """);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task The_React_samples_of_the_manual_run_in_a_browser()
     {
         var page = await PageAsync();
-        // The page has a peer already, and a second one would take a second to start.
         var withoutServer = Checkout.Samples("docs/platforms/react.md", "jsx").Where(sample => !sample.Contains("'/sync'", StringComparison.Ordinal));
-        string samples = string.Concat(withoutServer).Replace("await open(", "(() => h)(", StringComparison.Ordinal);
+        string samples = "const todos = await h.map('todos');\n" + string.Concat(withoutServer);
         await page.EvaluateFunctionAsync("module => { window.samples = module; }", await CompileAsync($"{samples}\nexport {{ Notes, Search, store, stop }};"));
         await AssertAsync("""
-            const app = Object.assign(document.body.appendChild(document.createElement('div')), { id: 'root' });
             const { Notes, Search, store, stop } = await import(URL.createObjectURL(new Blob([samples], { type: 'text/javascript' })));
-            for (const [clicked, shown] of [['button', 'bread'], ['button:last-child:enabled', ''], ['button', 'bread'], ['li', '']]) {
-              await until(() => app.querySelector(clicked));
-              app.querySelector(clicked).click();
-              await until(() => app.querySelector('ul').textContent === shown);
-            }
-            same(store.value.size, 0);
+            await until(() => store.value?.size === 0);
             stop();
 
             const notes = await h.text('notes'), { box, root, render } = mount();
@@ -235,7 +287,7 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
     {
         string[] command =
         [
-            Checkout.At("artifacts/libraries/node_modules/esbuild/bin/esbuild"), "--loader=jsx", "--banner=import * as React from 'react';",
+            Checkout.At("artifacts/libraries/node_modules/esbuild/bin/esbuild"), "--loader=tsx", "--banner=import * as React from 'react';",
         ];
         using var run = Process.Start(new ProcessStartInfo("node", command) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
         await run.StandardInput.WriteAsync(jsx);
