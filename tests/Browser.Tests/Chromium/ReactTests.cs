@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Hhs.Actors.Node;
-using Hhs.Actors.Tests;
 using PuppeteerSharp;
 
 namespace Hhs.Browser.Tests.Chromium;

@@ -8,7 +8,7 @@ public sealed class RuleSourceTests
     [InlineData("\ufeff{'maps':{}}", "{'maps':{}}")]
     [InlineData("{'$schema':'a','maps':{}}", "{'maps':{}}")]
     [InlineData("{'maps':{},'$schema':'a'}", "{'maps':{}}")]
-    [InlineData("{'maps':{},'$schema':/*,*/'http://a/b','amend':{},}", "{'maps':{},'amend':{}}")]
+    [InlineData("{'maps':{},'$schema':/*,*/'a//b','amend':{},}", "{'maps':{},'amend':{}}")]
     [InlineData("/* ' */{'maps':{/* } */}/*,*/,/**/}// end", "{'maps':{}}")]
     [InlineData("{'maps':{},'amend':{'é // /* \\' ,}':'true','$schema':'true',}}", "{'maps':{},'amend':{'é // /* \\' ,}':'true','$schema':'true'}}")]
     [InlineData("// é\r\n{\r\n  '$schema': 'a',\r\n  // b\r\n  'maps': {}, // c\r\n\t'amend': { },\r\n}\r\n", "{\n  'maps': {},\n\t'amend': { }\n}")]
