@@ -8,15 +8,9 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
 {
     private const string Question = "Who mends <b>bicycles</b>?";
     private const string Advert = "Cheap watches";
-    private const string ReplaceRules = """
-        rules => {
-          const real = fetch;
-          window.fetch = async (url, options) => url === 'rules.json' ? new Response(rules) : real(url, options);
-        }
-        """;
     private const string RecordProgress = """
         window.shownProgress = '';
-        new MutationObserver(() => shownProgress ||= document.querySelector('.welcome [role=status]')?.textContent ?? '')
+        new MutationObserver(() => shownProgress ||= document.querySelector('.welcome p[role=status]')?.textContent ?? '')
           .observe(document.body, { subtree: true, childList: true });
         """;
 
@@ -28,7 +22,7 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         app.Start();
 
         var ann = await Neighbour.VisitAsync(anns, app.Address);
-        await ann.SubmitAsync("Found a co-op", new { name = "Ann" });
+        await ann.FoundAsync("Ann");
         await ann.SeesAsync("This device makes changes final");
         await ann.SeesAsync("Online");
         await ann.OpenAsync("Members");
@@ -36,9 +30,9 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
 
         var bob = await Neighbour.VisitAsync(bobs, link);
         await bob.Page.EvaluateExpressionAsync(RecordProgress);
-        await bob.SubmitAsync("Join the co-op", new { name = "Bob" });
+        await bob.JoinAsync("Bob");
         var cy = await Neighbour.VisitAsync(cys, link);
-        await cy.SubmitAsync("Join the co-op", new { name = "Cy" });
+        await cy.JoinAsync("Cy");
         await cy.SeesAsync("Ann’s device makes changes final");
 
         await PostAsync(ann, bob, cy);
@@ -55,11 +49,9 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
     {
         await using var app = new CoopApp();
         app.Start();
+        app.Edits["/rules.json"] = File.ReadAllText(Checkout.At("tests/Model.Tests/Features/RuledSpaces/Examples/Unsafe/coop.json"));
         var ann = await Neighbour.VisitAsync(await chromium.StartAsync(), app.Address);
-        string earlier = File.ReadAllText(Checkout.At("tests/Model.Tests/Features/RuledSpaces/Examples/Unsafe/coop.json"));
-        await ann.SeesAsync("Found a co-op");
-        await ann.Page.EvaluateFunctionAsync(ReplaceRules, earlier);
-        await ann.SubmitAsync("Found a co-op", new { name = "Ann" });
+        await ann.FoundAsync("Ann");
         await ann.OpenAsync("Tools");
         await ann.SubmitAsync("Lend", new { name = "Drill" });
         await ann.ClickAsync("Borrow");
@@ -68,14 +60,17 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await ann.OpenAsync("Polls");
         await ann.ClickAsync("New poll");
         await ann.SubmitAsync("Ask", new { question = "When?", answers = "Monday\nFriday" });
-        await ann.ClickAsync("Vote", within: "Friday");
+        await ann.PressAsync("Vote", within: "Friday");
         await ann.SeesAsync("Friday your vote");
+        Assert.StartsWith("Friday your vote", await ann.Page.EvaluateExpressionAsync<string>("textOf(document.activeElement)"));
 
         await ann.OpenAsync("Members");
         await ann.ClickAsync("Make moderator");
-        await ann.ClickAsync("This site has other rules");
+        await ann.SeesAsync("Dismiss as moderator");
+        app.Edits.Clear();
+        await ann.Page.ReloadAsync();
         await ann.ClickAsync("Adopt these rules");
-        await ann.NoLongerSeesAsync("This site has other rules");
+        await ann.NoLongerSeesAsync("This site has new rules");
         await ann.OpenAsync("Polls");
         await ann.SeesAsync("Friday your vote");
         await ann.SeesAsync("Ask a manager to open your account first.");
@@ -93,7 +88,7 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await bob.SeesButtonsAsync(Question, "Edit", "Remove");
         await bob.SeesButtonsAsync(Advert);
 
-        await ann.ClickAsync("Make moderator", within: "Ann founder");
+        await ann.ClickAsync("Make moderator", within: "Ann owner");
         await ann.OpenAsync("Forum");
         await ann.SeesButtonsAsync(Advert, "Remove");
     }
@@ -196,6 +191,8 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await ann.ClickAsync("Remove", within: "Cy member");
         await cy.SeesAsync("You were removed");
         await cy.SeesButtonsAsync("");
+        await ann.SeesAsync("Your last link no longer works");
+        await ann.SeesButtonsAsync("A link admits", "Invite");
         await ann.ClickAsync("Clear the name", within: "Cy former member");
         await ann.NoLongerSeesAsync("former member");
     }

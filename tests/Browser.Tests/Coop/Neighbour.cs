@@ -4,7 +4,7 @@ using PuppeteerSharp;
 
 namespace Hhs.Browser.Tests.Coop;
 
-/// <summary>A member of samples/Coop, with her own browser. She uses only the page's controls.</summary>
+/// <summary>A member of samples/Coop, with her own browser.</summary>
 /// <remarks>A <c>within</c> is a text of the card or message that holds the control. Each call waits until the page is ready for it.</remarks>
 internal sealed class Neighbour(IPage page)
 {
@@ -15,15 +15,62 @@ internal sealed class Neighbour(IPage page)
         var page = await ChromiumFixture.NewPageAsync(browser);
         await page.SetViewportAsync(new() { Width = 390, Height = 760 });
         await page.EvaluateExpressionOnNewDocumentAsync(Helpers);
+        await page.EvaluateExpressionOnNewDocumentAsync(OldestBrowsers);
         await page.GoToAsync(address);
         return new(page);
+    }
+
+    public Task FoundAsync(string name) => SubmitAsync("Found a group", new { name });
+
+    public async Task JoinAsync(string name)
+    {
+        await ClickAsync("I am new here");
+        await SubmitAsync("Join the group", new { name });
+    }
+
+    /// <summary>Loads the page anew, even if only the part behind the # differs.</summary>
+    public async Task GoToAsync(string address)
+    {
+        await page.GoToAsync("about:blank");
+        await page.GoToAsync(address);
+    }
+
+    public async Task<string> WriteDownPhraseAsync()
+    {
+        await ClickAsync("Show the phrase");
+        string words = await page.EvaluateExpressionAsync<string>("textOf(document.querySelector('.phrase'))");
+        await ClickAsync("I have written it down");
+        await NoLongerSeesAsync("Write down your recovery phrase");
+        return words;
+    }
+
+    /// <summary>Runs statements with <c>hhs</c>, <c>space</c> and <c>me</c>, as a modified app could.</summary>
+    public Task<T> RunAsync<T>(string statements) => page.EvaluateFunctionAsync<T>($$"""
+        async () => {
+          const hhs = window.store ??= await (await import('/hhs.js')).open({ store: 'coop' });
+          const space = await hhs.open(localStorage.getItem('coop')), me = await space.author();
+          {{statements}}
+        }
+        """);
+
+    /// <summary>Activates a control with the keyboard.</summary>
+    public async Task PressAsync(string label, string within = "")
+    {
+        await UntilAsync("""
+            (label, within) => {
+              const control = idleControl(label, within);
+              control?.focus();
+              return control === document.activeElement;
+            }
+            """, label, within);
+        await page.Keyboard.PressAsync("Enter");
     }
 
     public Task OpenAsync(string tab) => UntilAsync("""
         tab => {
           const link = [...document.querySelectorAll('nav a')].find(link => link.innerText === tab);
           if (link && link.hash !== location.hash) link.click();   // a navigation at each poll starves a busy browser
-          return link?.ariaCurrent === 'true';
+          return link?.ariaCurrent === 'page';
         }
         """, tab);
 
@@ -64,7 +111,7 @@ internal sealed class Neighbour(IPage page)
     public async Task<string> InviteAsync()
     {
         await ClickAsync("Invite");
-        await SeesAsync("Copy the link");
+        await SeesAsync("Copy", within: "A link admits");
         return await page.EvaluateExpressionAsync<string>("document.querySelector('[readonly]').value");
     }
 
@@ -79,7 +126,7 @@ internal sealed class Neighbour(IPage page)
     }
 
     // By a timer, because a tab in the background draws no frames.
-    private async Task UntilAsync(string condition, params object[] arguments)
+    public async Task UntilAsync(string condition, params object[] arguments)
     {
         try
         {
@@ -92,11 +139,21 @@ internal sealed class Neighbour(IPage page)
         }
     }
 
+    // Chrome 108, Firefox 114 or Safari 16.4 lacks each of these.
+    private const string OldestBrowsers = """
+        for (const [owner, names] of [
+          [Promise, 'withResolvers try'], [Object, 'groupBy'], [Map, 'groupBy'], [Array, 'fromAsync'], [AbortSignal, 'any'], [URL, 'canParse parse'],
+          [Array.prototype, 'toSorted toReversed toSpliced with'], [Set.prototype, 'union intersection difference'],
+          [Iterator.prototype, 'map filter find some every reduce forEach toArray'], [Element.prototype, 'ariaBusy ariaLabel'],
+        ]) for (const name of names.split(' ')) delete owner[name];
+        """;
+
     // A part is the last element with the text, which is the innermost one. A control ignores clicks while it is busy.
     private const string Helpers = """
         window.confirm = () => true;
+        if (navigator.storage) navigator.storage.persist = async () => true;
         window.textOf = element => (element?.innerText ?? '').replace(/\s+/g, ' ').trim();
-        window.part = text => text ? [...document.querySelectorAll('article, .message, .answer')].findLast(one => textOf(one).includes(text)) : document.body;
+        window.part = text => text ? [...document.querySelectorAll('article, .message, .bar')].findLast(one => textOf(one).includes(text)) : document.body;
         window.controls = within => [...part(within)?.querySelectorAll('button, summary') ?? []].filter(control => control.checkVisibility());
         window.idleControl = (label, within) => controls(within).find(control => textOf(control) === label && !control.closest('[aria-busy]'));
         """;

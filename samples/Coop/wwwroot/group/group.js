@@ -26,6 +26,8 @@ export class Group {
   /** The text of the group's own rules, which can be older than this page. */
   rules = '';
   isOnline = false;
+  /** Whether the relay takes changes now. A full relay does not. */
+  canSend = false;
   /** The number of changes that are only on this device. */
   unsent = 0;
   /** The number of changes that a damaged store has lost. */
@@ -54,6 +56,7 @@ export class Group {
     ]);
     Object.assign(this, { me, people, allMembers, sealing, rules, access: status.access, missing: status.missingEntries });
     this.isOnline = peers.some(peer => peer.isConnected);
+    this.canSend = peers.some(peer => peer.isConnected && !peer.trouble) || (this.isOnline && this.unsent === 0);
     this.#usesOfName.clear();
     for (const { name } of people.values()) this.#usesOfName.set(plain(name), (this.#usesOfName.get(plain(name)) ?? 0) + 1);
     this.members = allMembers.filter(member => !isAlwaysOnSealer(this, member));

@@ -32,7 +32,7 @@ export function groupIdOf(invitation) {
 }
 
 /** @param {Group} group */
-export async function invitationsCard({ space, isOnline }) {
+export async function invitationsCard({ space, canSend }) {
   const link = made;
   const open = await openLinks();
   const isUsable = link?.id !== undefined && open.includes(link.id) && Date.now() < link.expiresAt;
@@ -50,15 +50,14 @@ export async function invitationsCard({ space, isOnline }) {
 
   async function revoke() {
     for (const id of await openLinks()) await space.closeLink(id);
-    made = null;
   }
 
   return h('article', { 'data-key': 'invitations' },
     h('p', {}, `A link admits up to ${Uses} people within a week. Send it like a password.`),
     isUsable && copyable('Invitation link', link.url),
     link && !isUsable && h('p.hint', {}, 'Your last link no longer works. Removing a member also revokes the link that they used.'),
-    !isOnline && h('p.hint', {}, 'A new link needs a connection.'),
+    !canSend && h('p.hint', {}, 'A new link needs a working connection to the relay.'),
     h('div.actions', {},
-      isOnline && !isUsable && button('Invite', invite, 'button'),
+      canSend && !isUsable && button('Invite', invite, 'button'),
       open.length > 0 && button('Revoke all links', revoke)));
 }

@@ -1,0 +1,236 @@
+using System.Text.Json;
+using Hhs.Browser.Tests.Chromium;
+
+namespace Hhs.Browser.Tests.Coop;
+
+/// <summary>The part of samples/Coop that every group's app has: wwwroot/group.</summary>
+[Trait("Category", "Long")]
+public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
+{
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_link_on_a_second_device_adds_no_member_and_the_phrase_replaces_a_lost_sealer()
+    {
+        var phones = await chromium.StartAsync();
+        var tablets = await chromium.StartAsync();
+        await using var app = new CoopApp();
+        app.Start();
+        var phone = await Neighbour.VisitAsync(phones, app.Address);
+        await phone.FoundAsync("Ann");
+        await phone.OpenAsync("Settings");
+        await phone.SeesAsync("This browser has agreed to keep your data");
+        string words = await phone.WriteDownPhraseAsync();
+        await phone.OpenAsync("Members");
+        string link = await phone.InviteAsync();
+        await phone.RunAsync<object>("await new Promise(done => hhs.onSync(state => state.unsaved === 0 && done()));");
+
+        var tablet = await Neighbour.VisitAsync(tablets, link);
+        await tablet.SeesButtonsAsync("You are invited", "I am a member on another device", "I am new here");
+        await tablet.PressAsync("I am a member on another device");
+        await tablet.SubmitAsync("Add this device", new { words });
+        await tablet.SeesAsync("Your other device makes changes final");
+        Assert.Equal("", await tablet.Page.EvaluateExpressionAsync<string>("location.hash"));
+        Assert.Equal(1, await tablet.RunAsync<int>("return (await space.members()).length;"));
+
+        await tablet.ClickAsync("Take over and revoke");
+        await phone.SeesAsync("This device was revoked");
+        await tablet.NoLongerSeesAsync("Have you lost a device?");
+        await tablet.SubmitAsync("Post", new { text = "I have a tablet" });
+        await tablet.SeesFinalAsync("I have a tablet");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_visitor_with_an_own_group_joins_by_a_link_and_neither_bad_items_nor_a_removed_sealer_go_unnoticed()
+    {
+        var anns = await chromium.StartAsync();
+        var bobs = await chromium.StartAsync();
+        await using var app = new CoopApp();
+        app.Start();
+        var (ann, bob) = (await Neighbour.VisitAsync(anns, app.Address), await Neighbour.VisitAsync(bobs, app.Address));
+        await ann.ClickAsync("With a second owner");
+        await ann.ClickAsync("Show my owner card");
+        await ann.SeesAsync("Copy");
+        string owners = await ann.Page.EvaluateExpressionAsync<string>("document.querySelector('[readonly]').value");
+        await bob.SubmitAsync("Found a group", new { name = "Bob", owners });
+        await bob.OpenAsync("Members");
+        await bob.SeesAsync("A newcomer owner");
+
+        await ann.FoundAsync("Ann");
+        await JoinAfterADeadLinkAsync(ann, bob);
+        await PostPhotosAsync(ann, bob);
+        await ExportAsync(ann);
+        await WriteBadItemsAsync(ann, bob);
+        await RemoveTheSealerAsync(ann);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_developer_sees_her_mistakes_while_she_turns_the_app_into_another_and_a_full_or_lost_relay_is_shown()
+    {
+        var browser = await chromium.StartAsync();
+        await using var app = new CoopApp { RelayQuota = "128 KiB" };
+        app.Start();
+        app.Edits["/app/main.js"] = "\nstart(;";
+        var ann = await Neighbour.VisitAsync(browser, app.Address);
+        await ann.SeesAsync("app/main.js, line 2");
+
+        app.Edits["/app/main.js"] = ExpensesApp;
+        app.Edits["/rules.json"] = ExpensesRules.Replace("People", "Persons", StringComparison.Ordinal);
+        await ann.Page.ReloadAsync();
+        await ann.FoundAsync("Ann");
+        await ann.SeesAsync("rules.json needs this map");
+        app.Edits.TryRemove("/rules.json", out _);
+        await ann.FoundAsync("Ann");
+        await ann.SeesAsync("Total: 0");
+
+        app.Edits["/rules.json"] = ExpensesRules.Replace("after.cents", "after.cent", StringComparison.Ordinal);
+        await ann.Page.ReloadAsync();
+        await ann.SeesAsync("Shares", within: "rules.json has a mistake");
+        app.Edits["/rules.json"] = ExpensesRules;
+        await ann.Page.ReloadAsync();
+        await ann.ClickAsync("Adopt these rules");
+        await ann.NoLongerSeesAsync("This site has new rules");
+        await ann.SubmitAsync("Split", new { cents = "250" });
+        await ann.SeesAsync("Total: 250 Ann owes Ann 250");
+
+        await ann.RunAsync<object>("""
+            for (let count = 0; count < 4; count++) await space.map('Shares').add({ payer: me, debtor: me, cents: 1, note: 'x'.repeat(40_000) });
+            """);
+        await ann.SeesAsync("no room", within: "Changes are not getting through");
+        await ann.SeesAsync("not sent");
+        await ann.OpenAsync("Members");
+        await ann.SeesButtonsAsync("A link admits");
+        app.Disconnect();
+        await ann.SeesButtonsAsync("The relay cannot be reached", "Reload", "Details");
+    }
+
+    private static async Task JoinAfterADeadLinkAsync(Neighbour ann, Neighbour bob)
+    {
+        await ann.OpenAsync("Members");
+        string dead = await ann.InviteAsync();
+        await ann.ClickAsync("Revoke all links");
+        string link = await ann.InviteAsync();   // The relay then has the revocation too.
+
+        await bob.GoToAsync(dead);
+        await bob.SeesAsync("Bob", within: "Your groups in this browser");
+        await bob.JoinAsync("Bob");
+        await bob.SeesAsync("This link does not work");
+        await bob.SubmitAsync("Open the link", new { link });
+        await bob.JoinAsync("ANN");
+        await ann.SeesAsync("This name appears twice");
+        await bob.OpenAsync("Settings");
+        await bob.ClickAsync("Change your name");
+        await bob.SubmitAsync("Save the name", new { name = "Bob" });
+        await ann.SeesAsync("Bob member");
+    }
+
+    private static async Task PostPhotosAsync(Neighbour ann, Neighbour bob)
+    {
+        await ann.OpenAsync("Forum");
+        await bob.OpenAsync("Forum");
+        await ann.SubmitAsync("Post", new { text = "  " });
+        await ann.SeesAsync("Fill in");
+        await ann.Page.EvaluateFunctionAsync(ChoosePhoto, false);
+        await ann.SubmitAsync("Post", new { text = "Broken" });
+        await ann.SeesAsync("cannot read that picture");
+        await ann.Page.EvaluateFunctionAsync(ChoosePhoto, true);
+        await ann.SubmitAsync("Post", new { text = "Our garden (https://example.org/garden)." });
+
+        await bob.SeesPhotoAsync();
+        Assert.Equal("https://example.org/garden", await bob.Page.EvaluateExpressionAsync<string>("document.querySelector('.text a').href"));
+        Assert.Equal(0, await bob.RunAsync<int>("""
+            const [post] = (await space.map('Posts').all()).values();
+            return (await hhs.attachment(post.photo)).here;
+            """));
+    }
+
+    private static async Task ExportAsync(Neighbour ann)
+    {
+        await ann.OpenAsync("Settings");
+        await ann.Page.EvaluateExpressionAsync("""
+            HTMLAnchorElement.prototype.click = async function () {
+              delete HTMLAnchorElement.prototype.click;
+              window.saved = await (await fetch(this.href)).text();
+            };
+            """);
+        await ann.ClickAsync("Export with files");
+        await ann.UntilAsync("() => Boolean(window.saved)");
+
+        using var export = JsonDocument.Parse(await ann.Page.EvaluateExpressionAsync<string>("saved"));
+        var post = Assert.Single(export.RootElement.GetProperty("maps").GetProperty("Posts").EnumerateObject()).Value;
+        string photo = post.GetProperty("photo").GetProperty("attachment").GetString()!;
+        Assert.StartsWith("data:image/png;base64,", export.RootElement.GetProperty("files").GetProperty(photo).GetString());
+    }
+
+    // A vote's key contains its poll's key, so no vote for the first poll can even be checked.
+    private static async Task WriteBadItemsAsync(Neighbour ann, Neighbour bob)
+    {
+        await bob.RunAsync<object>("""
+            const poll = { by: me, at: 1, question: 'When?', options: ['Monday', 'Friday'], isOpen: true };
+            await space.transact({ do: [
+              ['Polls', 'put', 'x'.repeat(70) + me, poll],
+              ['Polls', 'put', me, poll],
+              ['Posts', 'put', `1${me}`, { by: me, at: 1, text: 'No reference', photo: { size: 1, attachment: { toString: 1 } } }],
+              ['Posts', 'put', `2${me}`, { by: me, at: 1, text: 'No picture', photo: await hhs.attach(new Blob(['x'], { type: 'image/png' })) }],
+            ] });
+            """);
+        await ann.OpenAsync("Forum");
+        await ann.SeesAsync("No reference This photo cannot be shown");
+        await ann.SeesAsync("No picture This photo cannot be shown");
+        await ann.OpenAsync("Polls");
+        await ann.SeesAsync("This item cannot be shown");
+        await ann.SeesAsync("When? Monday");
+    }
+
+    private static async Task RemoveTheSealerAsync(Neighbour ann)
+    {
+        await ann.RunAsync<object>("""
+            const bob = (await space.members()).find(member => member.person !== me);
+            await space.appointSealer(await hhs.words(), bob.devices[0]);
+            """);
+        await ann.SeesAsync("Bob’s device makes changes final");
+        await ann.OpenAsync("Members");
+        await ann.ClickAsync("Remove", within: "Bob member");
+        await ann.ClickAsync("Take over", within: "Nothing becomes final");
+        await ann.SeesAsync("This device makes changes final · all final");
+    }
+
+    // Noise does not compress, so this picture is large enough to get a preview.
+    private const string ChoosePhoto = """
+        async isReadable => {
+          const canvas = new OffscreenCanvas(340, 340), image = new ImageData(340, 340);
+          image.data.set(image.data.map((_, at) => at % 4 === 3 ? 255 : 256 * Math.random()));
+          canvas.getContext('2d').putImageData(image, 0, 0);
+          const chosen = new DataTransfer();
+          chosen.items.add(new File([isReadable ? await canvas.convertToBlob() : 'x'], 'photo.png', { type: 'image/png' }));
+          document.querySelector('[type=file]').files = chosen.files;
+        }
+        """;
+
+    private const string ExpensesRules = """
+        { // Shared expenses
+          "amend": { "Only an owner changes the rules.": "right == 'own'" },
+          "maps": {
+            "People": { "fields": { "name": "string" }, "add": { "Choose only your own name.": "key == author" } },
+            "Shares": { "fields": { "payer": "string", "debtor": "string", "cents": "int", "note": "string?" },
+              "add": { "End the key with your id.": "key.endsWith(author)", "A share is positive.": "after.cents > 0" } },
+          } }
+        """;
+
+    private const string ExpensesApp = """
+        import { field, form, h, start } from '../group/index.js';
+
+        start({ name: 'coop', title: 'Our expenses', screens: { Expenses: expenses } });
+
+        async function expenses(group) {
+          const shares = [...(await group.map('Shares').all()).values()];
+          const split = ({ payer, debtors, cents }) =>
+            group.transact(debtors.map(debtor => ['Shares', 'put', group.newKey(), { payer, debtor, cents }]));
+          return h('section', {},
+            form('Split', split,
+              field('input', 'cents', 'Cents for each', { type: 'number' }),
+              group.chooseMember('payer', 'Paid by'),
+              group.chooseMembers('debtors', 'For')),
+            h('h2', {}, 'Total: ', shares.reduce((sum, share) => sum + share.cents, 0)),
+            group.list('Shares', {}, share => h('article', {}, `${group.nameOf(share.debtor)} owes ${group.nameOf(share.payer)} ${share.cents}`)));
+        }
+        """;
+}
