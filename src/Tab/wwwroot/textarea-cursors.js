@@ -75,7 +75,7 @@ function caret({ name, color }, isInFirstParagraph) {
 }
 
 function selected(text, color) {
-  const span = element('span', 'hhs-selection', { backgroundColor: `color-mix(in srgb, ${color} 25%, transparent)` });
+  const span = element('span', 'hhs-selection', { backgroundColor: color, opacity: 0.25 });   // Chrome 108 has no color-mix()
   span.textContent = text;
   return span;
 }
