@@ -21,12 +21,18 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         string words = await phone.WriteDownPhraseAsync();
         await phone.OpenAsync("Members");
         string link = await phone.InviteAsync();
-        await phone.RunAsync<object>("await new Promise(done => hhs.onSync(state => state.unsaved === 0 && done()));");
 
         var tablet = await Neighbour.VisitAsync(tablets, link);
         await tablet.SeesButtonsAsync("You are invited", "I am a member on another device", "I am new here");
         await tablet.PressAsync("I am a member on another device");
         await tablet.SubmitAsync("Add this device", new { words });
+        // No call tells when the relay has the phone's list of groups. Until then, the page asks to try again.
+        await tablet.UntilAsync("""
+            () => {
+              if (textOf(document.body).includes('The group was not found')) idleControl('Add this device')?.click();
+              return document.querySelector('nav') !== null;
+            }
+            """);
         await tablet.SeesAsync("Your other device makes changes final");
         Assert.Equal("", await tablet.Page.EvaluateExpressionAsync<string>("location.hash"));
         Assert.Equal(1, await tablet.RunAsync<int>("return (await space.members()).length;"));
@@ -92,9 +98,10 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         await ann.SeesAsync("Total: 250 Ann owes Ann 250");
 
         await ann.RunAsync<object>("""
-            for (let count = 0; count < 4; count++) await space.map('Shares').add({ payer: me, debtor: me, cents: 1, note: 'x'.repeat(40_000) });
+            for (let count = 0; count < 5; count++) await space.map('Shares').add({ payer: me, debtor: me, cents: 1, note: 'x'.repeat(40_000) });
             """);
         await ann.SeesAsync("no room", within: "Changes are not getting through");
+        await ann.SubmitAsync("Split", new { cents = "1" });
         await ann.SeesAsync("not sent");
         await ann.OpenAsync("Members");
         await ann.SeesButtonsAsync("A link admits");

@@ -29,6 +29,7 @@ export async function enter(hhs, app) {
   const invitation = invitationIn(location.hash);
   const id = isWelcomeAddress() ? invitation && groupIdOf(invitation) : (await groups.ids())[0];
   const stored = id ? await groups.open(id) : null;
+  /** @type {Space} */
   const space = stored ?? await new Promise(resolve => {
     const welcome = new Welcome(groups, app, resolve);
     show(() => welcome.draw());
