@@ -1,4 +1,4 @@
-// Lints JavaScript and TypeScript files with ESLint, and checks the JSDoc types of those in src. `.ci/check-scripts` installs and runs it.
+// Lints JavaScript and TypeScript files with ESLint, and checks the JSDoc types of those that ship. `.ci/check-scripts` installs and runs it.
 // The files in exempt.txt were written before these checks existed. Do not add to that list.
 import { readdirSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -11,6 +11,7 @@ import typescriptEslint from 'typescript-eslint';
 
 const generatedFolders = new Set(['.git', 'artifacts', 'bin', 'dist', 'node_modules', 'obj', 'TestResults']);
 const bundles = new Set(['samples/Team/wwwroot/app.js']);
+const groupFolders = ['samples/Coop/wwwroot', 'samples/Templates/Group/wwwroot', 'samples/Templates/Group/types'];
 
 /**
  * @param {string} folder A path from the repository's root that ends with a slash, or the empty string.
@@ -53,7 +54,7 @@ function checkTypes(files) {
     allowJs: true, checkJs: true, strict: true, noEmit: true,
     target: ts.ScriptTarget.ESNext, module: ts.ModuleKind.ESNext, moduleResolution: ts.ModuleResolutionKind.Bundler,
     typeRoots: [types], types: [], paths: { react: [`${types}/react`] },
-    rootDirs: ['src/Blazor/wwwroot', 'src/Tab/wwwroot'].map(folder => resolve(folder)),   // the package serves scripts of both from one folder
+    rootDirs: ['src/Blazor/wwwroot', 'src/Tab/wwwroot', ...groupFolders].map(folder => resolve(folder)),   // sites serve these as one folder
   };
   const program = ts.createProgram(files, options);
   const problems = files.flatMap(file => ts.getPreEmitDiagnostics(program, program.getSourceFile(file)));
@@ -63,7 +64,7 @@ function checkTypes(files) {
 
 const exempt = new Set(readFileSync(new URL('exempt.txt', import.meta.url), 'utf8').split(/\r?\n/));
 const scripts = findScripts('').filter(file => !exempt.has(file));
-const sources = scripts.filter(file => file.startsWith('src/') || /^extensions\/\w+\//.test(file));
+const sources = scripts.filter(file => ['src/', ...groupFolders].some(folder => file.startsWith(folder)) || /^extensions\/\w+\//.test(file));
 const problems = await lint(scripts) + checkTypes(sources);
 console.log(`${scripts.length} scripts linted, ${sources.length} type-checked, ${problems} problems`);
 process.exitCode = problems === 0 ? 0 : 1;

@@ -4,7 +4,7 @@ using static Hhs.Repository.Tests.Repository;
 
 namespace Hhs.Packages.Tests;
 
-/// <summary>The package Hhs.Templates. <see cref="DesktopSampleTests"/> runs what hhs-desktop makes.</summary>
+/// <summary>The package Hhs.Templates. <see cref="DesktopSampleTests"/> and <see cref="GroupTemplateTests"/> run the other templates.</summary>
 [Collection(Packed.Collection)]
 public sealed class TemplateTests(Packed packed, SharedChromium chromium)
 {

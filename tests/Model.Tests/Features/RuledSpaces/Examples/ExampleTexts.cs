@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Hhs.Model.Tests.Types.Ruled;
 
-/// <summary>Finds the texts of rules that users copy: in READMEs, the manual, the demo and the co-op.</summary>
+/// <summary>Finds the texts of rules that users copy: in READMEs, the manual, the demo, the co-op and the template.</summary>
 internal static partial class ExampleTexts
 {
     private static readonly string Root = FindRoot();
@@ -14,7 +14,11 @@ internal static partial class ExampleTexts
         var projects = ((string[])["src", "src/Tab", "samples"]).SelectMany(folder => Directory.EnumerateDirectories(Path.Combine(Root, folder)));
         var pages = manual.Concat(projects.SelectMany(project => Directory.EnumerateFiles(project, "*.md")))
             .Select(path => Path.GetRelativePath(Root, path).Replace('\\', '/'));
-        string[] known = ["README.md", "docs/peer-to-peer/rules.md", "samples/Coop/wwwroot/rules.json", "src/Node/Demo/RulesDemo.cs"];
+        string[] known =
+        [
+            "README.md", "docs/peer-to-peer/rules.md", "src/Node/Demo/RulesDemo.cs",
+            "samples/Coop/wwwroot/rules.json", "samples/Templates/Group/wwwroot/rules.json",
+        ];
         return known.Union(pages.Where(page => In(page).Length > 0));
     }
 

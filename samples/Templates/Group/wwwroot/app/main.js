@@ -1,0 +1,48 @@
+// Your screens. Each is drawn again after every change. README.md lists the calls.
+import { field, folded, form, h, start, text } from '../group/index.js';
+
+/** @import { Group } from '../group/index.js' */
+/** @typedef {{ by: string, at: number, text: string }} Post */
+
+start({
+  name: 'group',   // the browser's store: with a new name, every device starts empty
+  title: 'Our forum',
+  about: 'Only members can read it, and it works offline.',
+  screens: { Forum: forum },
+});
+
+/** @param {Group} group */
+function forum(group) {
+  return h('section', {},
+    group.canWrite && postForm(group, 'Post', null),
+    group.list('Posts', { where: { replyTo: null }, orderBy: { at: 'desc' } },
+      (post, key) => thread(group, post, key), 'No posts yet.'));
+}
+
+/** @param {Group} group @param {Post} post @param {string} key */
+function thread(group, post, key) {
+  const replies = { where: { replyTo: key }, orderBy: 'at' };
+  return h('article', {},
+    message(group, post, key),
+    h('div.replies', {}, group.list('Posts', replies, (reply, replyKey) => message(group, reply, replyKey))),
+    group.canWrite && folded('Reply', postForm(group, 'Send', key)));
+}
+
+/** @param {Group} group @param {Post} post @param {string} key */
+function message(group, post, key) {
+  const canEdit = group.canWrite && post.by === group.me;
+  const editor = h('textarea', { name: 'text', 'aria-label': 'Your text' }, post.text);
+  return h('div.message', {},
+    group.byline('Posts', key, post),
+    text(post.text),
+    h('div.actions', {},
+      canEdit && folded('Edit', form('Save', values => group.map('Posts').update(key, values), editor)),
+      group.action('Remove', [['Posts', 'delete', key]])));   // shown only if the rules allow it
+}
+
+/** @param {Group} group @param {string} label @param {string | null} replyTo */
+function postForm(group, label, replyTo) {
+  return form(label,
+    values => group.map('Posts').add({ by: group.me, at: Date.now(), text: values.text, replyTo }),
+    field('textarea', 'text', 'Your text'));
+}
