@@ -3,7 +3,6 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Node.Control;
-using Hhs.Protocols.Invitation;
 
 namespace Hhs.Node.Commands.Nodes;
 
@@ -30,6 +29,7 @@ internal static class SealerCommand
         {
             link, install, Status,
         };
+        var tls = new TlsOptions(command, listens: false);
         command.SetAction(async (parsed, cancel) =>
         {
             var context = new CommandContext(parsed);
@@ -37,17 +37,19 @@ internal static class SealerCommand
             if (AsksForStatus(parsed) && (invitation is not null || parsed.GetValue(install)))
                 throw CommandException.BadInput("--status takes neither a link nor --install");
 
-            if (AsksForStatus(parsed)) await ShowStatusAsync(context, cancel);
-            else if (parsed.GetValue(install)) await InstallAsync(context, commands, invitation, parsed.GetValue(GlobalOptions.Config), cancel);
-            else await SealerNode.RunAsync(context, commands, invitation, (node, space) => WatchAsync(context, node, space, cancel), cancel);
+            var settings = tls.ApplyTo(context.Settings, parsed);
+            var sealer = new SealerNode(context, settings, commands, invitation);
+            if (AsksForStatus(parsed)) await ShowStatusAsync(context, sealer, cancel);
+            else if (parsed.GetValue(install)) await InstallAsync(context, sealer, new(settings, parsed.GetValue(GlobalOptions.Config)), cancel);
+            else await sealer.RunAsync((node, space) => WatchAsync(context, node, space, cancel), cancel);
             return ExitCode.Ok;
         });
         return command;
     }
 
-    private static async Task ShowStatusAsync(CommandContext context, CancellationToken cancel)
+    private static async Task ShowStatusAsync(CommandContext context, SealerNode sealer, CancellationToken cancel)
     {
-        var id = SealerNode.FindSpace(context, invitation: null);
+        var id = sealer.FindSpace();
         await using var node = await context.OpenOfflineAsync();
         var state = await SealerState.ReadAsync(node, await node.OpenAsync(id, cancel), cancel);
         state.Write(context);
@@ -55,11 +57,9 @@ internal static class SealerCommand
     }
 
     // The join happens in this process, so that its errors reach the terminal, and the service never needs the link.
-    private static async Task InstallAsync(
-        CommandContext context, StoreCommands commands, ObjectInvitation? invitation, string? configFile, CancellationToken cancel)
+    private static async Task InstallAsync(CommandContext context, SealerNode sealer, SealerService service, CancellationToken cancel)
     {
-        var service = new SealerService(context, configFile);
-        await service.WhileStoppedAsync(() => SealerNode.RunAsync(context, commands, invitation, ShowStateAsync, cancel));
+        await service.WhileStoppedAsync(() => sealer.RunAsync(ShowStateAsync, cancel));
         await service.InstallAsync();
         context.Report.Write(
             () => new JsonObject { ["event"] = "installed", ["unit"] = service.UnitFile },

@@ -11,7 +11,11 @@ using Hhs.Protocols.Invitation;
 namespace Hhs.Node.Commands.Nodes;
 
 /// <summary>Starts the node of <c>hhs sealer</c>, which only dials out. Only the first start needs a valid link and a network.</summary>
-internal static class SealerNode
+/// <param name="context">The command's context.</param>
+/// <param name="configured">The settings, with those of the command line.</param>
+/// <param name="commands">Runs the commands that other processes forward.</param>
+/// <param name="invitation">The invitation in the app's link, or null.</param>
+internal sealed class SealerNode(CommandContext context, HhsSettings configured, StoreCommands commands, ObjectInvitation? invitation)
 {
     public static ObjectInvitation ParseLink(string text)
     {
@@ -21,7 +25,7 @@ internal static class SealerNode
     }
 
     /// <summary>Returns the space to seal. Throws if the folder has other objects, because the group's relay would get those too.</summary>
-    public static ContentHash FindSpace(CommandContext context, ObjectInvitation? invitation)
+    public ContentHash FindSpace()
     {
         var ids = context.HasStore ? context.Read(ListedObjects) : [];
         if (invitation is not null) ids.Add(invitation.Object);
@@ -34,11 +38,10 @@ internal static class SealerNode
     }
 
     /// <summary>Joins the space unless this device has done so, and runs <paramref name="work"/> on the node.</summary>
-    public static Task RunAsync(
-        CommandContext context, StoreCommands commands, ObjectInvitation? invitation, Func<HhsNode, ObjectHandle, Task> work, CancellationToken cancel)
+    public Task RunAsync(Func<HhsNode, ObjectHandle, Task> work, CancellationToken cancel)
     {
-        var id = FindSpace(context, invitation);
-        var settings = WithPeersOf(invitation ?? context.Read(journal => new StoredInviters(journal).Of(id)), context.Settings);
+        var id = FindSpace();
+        var settings = WithPeersOf(invitation ?? context.Read(journal => new StoredInviters(journal).Of(id)), configured);
         return SyncNode.RunAsync(context, settings, commands, id, [], async syncNode =>
         {
             var (node, timeout) = (syncNode.Node, syncNode.NewTimeout(joined: id));

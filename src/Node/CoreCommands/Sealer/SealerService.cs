@@ -13,18 +13,17 @@ internal sealed class SealerService
     private readonly string _unit;
 
     /// <exception cref="CommandException">This system or this folder cannot have the service.</exception>
-    public SealerService(CommandContext context, string? configFile)
+    public SealerService(HhsSettings settings, string? configFile)
     {
         string configHome = Environment.GetFolderPath(Environment.SpecialFolder.ApplicationData, Environment.SpecialFolderOption.DoNotVerify);
         if (!OperatingSystem.IsLinux()) throw CommandException.BadInput($"--install needs Linux with systemd. {WithoutSystemd}");
-        if (IdentityFile.PathOf(context.Settings) is { } identity && IdentityFile.HasPassphrase(identity))
+        if (IdentityFile.PathOf(settings) is { } identity && IdentityFile.HasPassphrase(identity))
             throw CommandException.BadInput($"a service cannot ask for the passphrase of {identity}: give the sealer a new folder, with --data DIR");
 
-        string folder = Path.TrimEndingDirectorySeparator(context.DataDirectory);
+        string folder = Path.TrimEndingDirectorySeparator(settings.DataDirectory!);
         Name = NameFor(folder);
         UnitFile = Path.Combine(configHome, "systemd", "user", $"{Name}.service");
-        string[] config = configFile is null ? [] : ["--config", Path.GetFullPath(configFile)];
-        _unit = UnitFor([.. OwnProgram.Words, "sealer", "--data", folder, .. config]);
+        _unit = UnitFor([.. OwnProgram.Words, "sealer", "--data", folder, .. FileArguments("--config", configFile), .. FileArguments("--tls-ca", settings.Tls.Ca)]);
     }
 
     public string Name { get; }
@@ -59,6 +58,8 @@ internal sealed class SealerService
         throw new CommandException(ExitCode.Failed,
             $"the sealer runs, but only while you are logged in ({lingerError}). To finish, run: sudo loginctl enable-linger {Environment.UserName}");
     }
+
+    private static string[] FileArguments(string option, string? file) => file is null ? [] : [option, Path.GetFullPath(file)];
 
     // Each folder has its own service, so that one machine can seal for several groups.
     private static string NameFor(string folder) => folder == HomeFolder.Resolve(CommandContext.SealerFolder)

@@ -61,7 +61,7 @@ internal static class Invitations
         return ObjectInvitations.TryEndpoint(address, out var endpoint, out string error) ? new(key, endpoint) : throw CommandException.BadInput(error);
     }
 
-    // Returns the invitation in an app's link, such as https://example.org/#join=hhs%3A...&tab=1, or null if there is none.
+    // Returns the invitation in an app's link, such as one that ends with #join=hhs%3A...&tab=1, or null if there is none.
     private static string? FindInLink(string text) => Uri.UnescapeDataString(text).Split('#', '?', '&', '/').Skip(1)
         .Select(part => InvitationUri.LooksLike(part) ? part : part.Split('=', 2)[^1])
         .LastOrDefault(InvitationUri.LooksLike);
