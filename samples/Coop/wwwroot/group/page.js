@@ -8,7 +8,6 @@ import { nameNotice } from './names.js';
 import { phraseNotice } from './phrase.js';
 import { review } from './review.js';
 import { rulesNotice } from './rules.js';
-import { sealerNotice } from './sealer.js';
 import { noSealerNotice, sealingStatus } from './sealing.js';
 import { settings } from './settings.js';
 import { deviceTroubles, groupTroubles } from './troubles.js';
@@ -17,7 +16,7 @@ import { deviceTroubles, groupTroubles } from './troubles.js';
 /** @import { Group } from './group.js' */
 /** @import { App } from './start.js' */
 
-const notices = [groupTroubles, noSealerNotice, lostDeviceNotice, sealerNotice, rulesNotice, nameNotice, phraseNotice, review];
+const notices = [groupTroubles, noSealerNotice, lostDeviceNotice, rulesNotice, nameNotice, phraseNotice, review];
 
 /**
  * @param {Group} group
