@@ -2,7 +2,7 @@
 import { button, folded, notice } from './controls.js';
 import { h } from './dom.js';
 import { phraseForm } from './phrase.js';
-import { takeOver } from './sealing.js';
+import { appoint } from './sealer.js';
 
 /** @import { Hhs } from '../hhs.js' */
 /** @import { Group } from './group.js' */
@@ -91,7 +91,7 @@ function row(group, device, control) {
  */
 async function revoke(group, device, words) {
   if (!confirm(`Revoke ${nameOf(device)}? Its unsent changes are lost, and its invitations stop working.`)) return;
-  if (mustTakeOver(group, device)) await takeOver(group, words);
+  if (mustTakeOver(group, device)) await appoint(group, words);
   else await group.catchUp();
   await group.hhs.removeDevice(words, device.key);
 }

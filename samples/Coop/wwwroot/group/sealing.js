@@ -2,7 +2,7 @@
 import { folded, notice } from './controls.js';
 import { h } from './dom.js';
 import { phraseForm } from './phrase.js';
-import { isAlwaysOnSealer } from './sealer.js';
+import { appoint, isAlwaysOnSealer } from './sealer.js';
 
 /** @import { Group } from './group.js' */
 
@@ -27,16 +27,6 @@ export function takeOverSetting(group) {
     takeOverForm(group));
 }
 
-/**
- * It syncs first, because seals that have not arrived here would stop counting.
- * @param {Group} group
- * @param {string} words
- */
-export async function takeOver(group, words) {
-  if (!await group.catchUp()) throw new Error('The latest changes have not arrived yet. Try again when you are online.');
-  await group.space.appointSealer(words);
-}
-
 /** @param {Group} group */
 function canTakeOver({ isOwner, isOnline, sealing }) {
   const isSealing = sealing.isThisDevice && sealing.isMember;
@@ -44,7 +34,7 @@ function canTakeOver({ isOwner, isOnline, sealing }) {
 }
 
 /** @param {Group} group */
-const takeOverForm = group => phraseForm(group, 'Take over', words => takeOver(group, words));
+const takeOverForm = group => phraseForm(group, 'Take over', words => appoint(group, words));
 
 /** @param {Group} group */
 function sealerName(group) {
