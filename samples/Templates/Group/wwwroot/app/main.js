@@ -31,7 +31,7 @@ function thread(group, post, key) {
 /** @param {Group} group @param {Post} post @param {string} key */
 function message(group, post, key) {
   const canEdit = group.canWrite && post.by === group.me;
-  const editor = h('textarea', { name: 'text', 'aria-label': 'Your text' }, post.text);
+  const editor = field('textarea', 'text', 'Your text', { value: post.text });
   return h('div.message', {},
     group.byline('Posts', key, post),
     text(post.text),
