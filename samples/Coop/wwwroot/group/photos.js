@@ -5,12 +5,14 @@ import { redraw } from './drawing.js';
 
 /** @import { Attachment, HhsError } from '../hhs.js' */
 /** @import { Group } from './group.js' */
+/** @typedef {'loading' | 'unsent' | 'ready' | 'unreadable'} State */
 
 /** A larger picture is downloaded only on request. Previews are smaller. */
 const ShownBytesMax = 1 << 20;
 const RetryMs = 10_000;
+const PollMs = 2000;
 
-/** @type {Map<string, 'loading' | 'ready' | 'unreadable'>} */
+/** @type {Map<string, State>} */
 const states = new Map();
 
 /** A form's optional field. Pass its value to `attach`. */
@@ -48,6 +50,7 @@ export function picture(group, photo) {
     h('div.actions', {}, canSave && button(`Save the original (${(photo.size / 1e6).toFixed(1)} MB)`, save)));
 }
 
+const delay = (/** @type {number} */ ms) => new Promise(resolve => setTimeout(resolve, ms));
 const unreadable = () => h('small', {}, 'This photo cannot be shown.');
 
 /**
@@ -56,27 +59,42 @@ const unreadable = () => h('small', {}, 'This photo cannot be shown.');
  */
 async function image({ hhs }, file) {
   const id = JSON.stringify(file);
+  const onerror = () => setState('unreadable');
 
-  function onerror() {
-    states.set(id, 'unreadable');
+  /** @param {State} state */
+  function setState(state) {
+    if (states.get(id) === state || states.get(id) === 'unreadable') return;
+    states.set(id, state);
     redraw();
+  }
+
+  // The count of unsent changes leaves files out, and no event reports an upload.
+  async function followUpload() {
+    while (!(await hhs.attachment(file)).isElsewhere) {
+      setState('unsent');
+      await delay(PollMs);
+    }
+    setState('ready');
   }
 
   async function load() {
     states.set(id, 'loading');
     try {
       await hhs.url(file);
-      states.set(id, 'ready');
+      await followUpload();
     } catch (failure) {
       if (['InvalidOperation', 'Malformed'].includes(/** @type {HhsError} */ (failure).code)) return onerror();
-      await new Promise(resolve => setTimeout(resolve, RetryMs));
+      await delay(RetryMs);
       states.delete(id);
+      redraw();
     }
-    redraw();
   }
 
   if (!states.has(id)) load();
   if (states.get(id) === 'loading') return h('p.empty', {}, 'The photo has not arrived yet.');
   if (states.get(id) === 'unreadable') return unreadable();
-  return h('img', { src: await hhs.url(file), alt: 'Photo', onerror });   // asked each time, because old URLs are revoked
+  const src = await hhs.url(file);   // asked each time, because old URLs are revoked
+  return h('div', {},
+    h('img', { src, alt: 'Photo', onerror }),
+    states.get(id) === 'unsent' && h('small', {}, 'The relay has not confirmed this photo yet.'));
 }
