@@ -139,10 +139,10 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         await ann.SubmitAsync("Post", new { text = "Broken" });
         await ann.SeesAsync("cannot read that picture");
         await ann.Page.EvaluateFunctionAsync(ChoosePhoto, true);
-        await ann.SubmitAsync("Post", new { text = "Our garden (https://example.org/garden)." });
+        await ann.SubmitAsync("Post", new { text = "Our garden (https://forum.example/garden)." });
 
         await bob.SeesPhotoAsync();
-        Assert.Equal("https://example.org/garden", await bob.Page.EvaluateExpressionAsync<string>("document.querySelector('.text a').href"));
+        Assert.Equal("https://forum.example/garden", await bob.Page.EvaluateExpressionAsync<string>("document.querySelector('.text a').href"));
         Assert.Equal(0, await bob.RunAsync<int>("""
             const [post] = (await space.map('Posts').all()).values();
             return (await hhs.attachment(post.photo)).here;
