@@ -46,6 +46,15 @@ wait_for_app() {
   fi
 }
 
+has_backup() { compgen -G "$backups/*.tar.gz" >/dev/null; }
+
+# On an empty server, the relay would make a new key.
+refuse_new_key() {
+  if has_backup && ! as_root test -e /var/lib/hhs-group/identity.json; then
+    fail "The server has lost the relay's key. Use 'restore' with a file of $backups. To start anew instead, move that folder away."
+  fi
+}
+
 back_up() {
   local file
   file=$backups/$(date -u +%Y-%m-%d-%H%M%S).tar.gz
@@ -67,10 +76,11 @@ trap 'rm -rf "$work"' EXIT
 case $1 in
   deploy)
     upload
+    refuse_new_key
     on_server install "$domain"
     wait_for_app
     # Invitations and the sealer depend on the relay's key, so it must not exist only on the server.
-    compgen -G "$backups/*.tar.gz" >/dev/null || back_up
+    has_backup || back_up
     echo "The app runs at https://$domain"
     ;;
   backup) back_up ;;

@@ -184,7 +184,7 @@ internal sealed class Deployment : IDisposable
         }
     }
 
-    private static X509Certificate2 SelfSigned()
+    internal static X509Certificate2 SelfSigned()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var (request, names) = (new CertificateRequest("CN=team", key, HashAlgorithmName.SHA256), new SubjectAlternativeNameBuilder());

@@ -1,0 +1,142 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.IO.Compression;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.RegularExpressions;
+using Hhs.Browser.Tests.Chromium;
+using PuppeteerSharp;
+
+namespace Hhs.Browser.Tests.Deployed;
+
+/// <summary>An empty server in a temporary folder, and a developer's project with the files of deploy/.</summary>
+/// <remarks>Only the paths and ports in those files are changed. stubs.sh replaces the commands that a test cannot run.</remarks>
+internal sealed class GroupServer : IAsyncDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("hhs-server-").FullName;
+    private readonly X509Certificate2 _certificate = Deployment.SelfSigned();
+    private readonly Dictionary<string, int> _ports = [];
+
+    private GroupServer()
+    {
+        int port = Random.Shared.Next(19_100, 19_900);
+        foreach (string shown in new[] { "80", "443", "4100", "4101" }) _ports[shown] = port = Deployment.FreePort(above: port);
+        var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false, PooledConnectionLifetime = TimeSpan.Zero };
+        handler.SslOptions.CertificateChainPolicy = new()
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust, CustomTrustStore = { _certificate }, RevocationMode = X509RevocationMode.NoCheck,
+        };
+        Http = new(handler) { Timeout = Hang.Wait, BaseAddress = new(Address) };
+    }
+
+    public HttpClient Http { get; }
+
+    public string Address => $"https://127.0.0.1:{_ports["443"]}";
+
+    public string PlainAddress => $"http://127.0.0.1:{_ports["80"]}";
+
+    /// <summary>The bytes that nginx has sent in answers, without WebSockets.</summary>
+    public long SentBytes => File.ReadLines(At("sent")).Select(line => line.Split(' '))
+        .Where(words => words is [not "101", _]).Sum(words => long.Parse(words[1], CultureInfo.InvariantCulture));
+
+    public static async Task<GroupServer> CreateAsync()
+    {
+        Assert.SkipWhen(Deployment.Nginx is null, "no nginx is installed (Debian: apt-get install nginx-light)");
+        Assert.SkipWhen(SharedChromium.Executable is null, "no Chromium is installed");
+        Assert.SkipWhen(Site.Folder is null, "the tab's files are not built: dotnet publish src/Tab -c Release -o artifacts/tab");
+        var server = new GroupServer();
+        server.WriteFiles();
+        await server.RunAsync($"""cp -R "$CLONE"/samples/Coop/wwwroot "$CLONE"/samples/Coop/appsettings.json .; cp -R "{Site.Folder}" ../runtime""");
+        server.CompressRuntime();
+        await server.LoseDiskAsync();
+        return server;
+    }
+
+    public string At(string path) => Path.Combine(_folder, path);
+
+    /// <summary>Starts a browser that trusts the certificate.</summary>
+    public Task<IBrowser> LaunchBrowserAsync()
+    {
+        string hash = Convert.ToBase64String(SHA256.HashData(_certificate.PublicKey.ExportSubjectPublicKeyInfo()));
+        return SharedChromium.LaunchAsync(null, $"--ignore-certificate-errors-spki-list={hash}");
+    }
+
+    public Task LoseDiskAsync() =>
+        RunAsync("""systemctl stop hhs-group; systemctl stop nginx; rm -rf "$DISK"; mkdir -p "$DISK"/{etc/systemd/system,opt,var/lib}""");
+
+    /// <summary>Runs commands in the project's folder, and returns their output.</summary>
+    public async Task<string> RunAsync(string commands, int exitCode = 0)
+    {
+        var built = new DirectoryInfo(AppContext.BaseDirectory);
+        string bin = $"bin/{built.Parent!.Name}/{built.Name}";
+        using var shell = Process.Start(new ProcessStartInfo("bash", ["--norc", "-euc", $"exec 2>&1 </dev/null; declare -F ssh >/dev/null; {commands}"])
+        {
+            WorkingDirectory = At("project"),
+            RedirectStandardOutput = true,
+            Environment =
+            {
+                ["BASH_ENV"] = Checkout.At("tests/Browser.Tests/Deployed/stubs.sh"), ["CLONE"] = Checkout.At(""),
+                ["TEST"] = _folder, ["HOME"] = _folder, ["DISK"] = At("disk"), ["NGINX_PROGRAM"] = Deployment.Nginx,
+                ["BUILT"] = Checkout.At($"samples/Coop/{bin}"), ["HHS_PROGRAM"] = Checkout.At($"src/Node/{bin}/hhs"),
+                ["CURL_CA_BUNDLE"] = At("fullchain.pem"), ["SSL_CERT_FILE"] = At("fullchain.pem"), ["no_proxy"] = "127.0.0.1", ["HHS_LAN"] = "off",
+            },
+        })!;
+        try
+        {
+            string output = await shell.StandardOutput.ReadToEndAsync().WaitAsync(Hang.Wait);
+            await shell.WaitForExitAsync();
+            Assert.True(shell.ExitCode == exitCode, $"'{commands}' has ended with {shell.ExitCode}: {output}");
+            return output;
+        }
+        finally
+        {
+            shell.Kill(entireProcessTree: true);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await RunAsync("stop_service sealer; stop_service hhs-group; stop_service nginx");
+        foreach (string log in Directory.GetFiles(_folder, "*.log")) TestContext.Current.TestOutputHelper?.WriteLine(await File.ReadAllTextAsync(log));
+        Http.Dispose();
+        _certificate.Dispose();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    private void WriteFiles()
+    {
+        Directory.CreateDirectory(At("project/deploy"));
+        foreach (string file in Directory.GetFiles(Checkout.At("deploy/group")).Append(Checkout.At("deploy/nginx-static.conf")))
+            File.WriteAllText(At($"project/deploy/{Path.GetFileName(file)}"), Relocate(File.ReadAllText(file)));
+
+        using var key = _certificate.GetECDsaPrivateKey()!;
+        File.WriteAllText(At("fullchain.pem"), _certificate.ExportCertificatePem());
+        File.WriteAllText(At("privkey.pem"), key.ExportPkcs8PrivateKeyPem());
+        string folders = string.Concat("client_body proxy fastcgi uwsgi scgi".Split(' ').Select(kind => $"{kind}_temp_path {At(kind)};"));
+        File.WriteAllText(At("nginx.conf"), $$"""
+            daemon off; master_process off; pid {{At("pid")}}; error_log stderr; events {}
+            http {
+                log_format sent '$status $bytes_sent'; access_log {{At("sent")}} sent; {{folders}}
+                include /etc/nginx/mime.types; include {{At("disk/etc/nginx/conf.d/*.conf")}};
+            }
+            """);
+    }
+
+    private string Relocate(string text)
+    {
+        text = Regex.Replace(text, @"listen \[::\].*", "");
+        text = Regex.Replace(text, @"listen (?=\d)", "listen 127.0.0.1:");
+        text = Regex.Replace(text, @"(?<=:)(80|443|4100|4101)\b", port => $"{_ports[port.Value]}");
+        return Regex.Replace(text, "/(etc|opt|var)/", path => At("disk") + path.Value);
+    }
+
+    // CI publishes without the SDK's compressed copies, which take half a minute. These take a second, and are a little larger.
+    private void CompressRuntime()
+    {
+        foreach (string file in Directory.GetFiles(At("runtime/_framework"), "*.wasm").Where(file => !File.Exists($"{file}.br")))
+        {
+            using var copy = new BrotliStream(File.Create($"{file}.br"), new BrotliCompressionOptions { Quality = 5 });
+            copy.Write(File.ReadAllBytes(file));
+        }
+    }
+}
