@@ -42,6 +42,6 @@ public sealed class ExecutableTests
     [Fact]
     public async Task A_data_folder_named_like_a_command_is_not_parsed_as_that_command()
     {
-        Assert.Contains("  hhs add ", (await HhsProcess.RunAsync("--data", "list", "--help")).Output, StringComparison.Ordinal);
+        Assert.Contains("  hhs tx ", (await HhsProcess.RunAsync("--data", "list", "--help")).Output, StringComparison.Ordinal);
     }
 }

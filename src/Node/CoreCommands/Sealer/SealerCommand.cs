@@ -51,7 +51,9 @@ internal static class SealerCommand
     {
         var id = sealer.FindSpace();
         await using var node = await context.OpenOfflineAsync();
-        var state = await SealerState.ReadAsync(node, await node.OpenAsync(id, cancel), cancel);
+        var space = await node.OpenAsync(id, cancel);
+        SealerNode.RequireJoined(await space.StatusAsync(cancel));
+        var state = await SealerState.ReadAsync(node, space, cancel);
         state.Write(context);
         if (CommandIo.Current is null) throw CommandException.NotFound("the sealer is not running, so that was its last state: run 'hhs sealer --install'");
     }

@@ -53,7 +53,7 @@ internal sealed class SealerNode(CommandContext context, HhsSettings configured,
             syncNode.EndProgressLine();
 
             var status = await space.StatusAsync(cancel);
-            if (status.End is null) RequireMember(status);
+            RequireJoined(status);
             if (status.Access >= MemberAccess.Write) await SealerName.WriteIfMissingAsync(node, space, context.Report, cancel);
             await work(node, space);
         });
@@ -72,8 +72,10 @@ internal sealed class SealerNode(CommandContext context, HhsSettings configured,
     private static bool NeedsInvitation(ObjectProtocol.Status status) =>
         status.Access < MemberAccess.Write && status.End?.Cause != AccessEnd.Causes.PersonRemoved;
 
-    private static void RequireMember(ObjectProtocol.Status status)
+    /// <summary>Throws unless this device is, or has been, a member of a space with rules.</summary>
+    public static void RequireJoined(ObjectProtocol.Status status)
     {
+        if (status.End is not null) return;
         if (status.Access == MemberAccess.None)
             throw new CommandException(ExitCode.Refused, "this device has not joined a space: run 'hhs sealer LINK' with a new invitation link");
         if (status.TypeId != RuledSpaceType.Id)

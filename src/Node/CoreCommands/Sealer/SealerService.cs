@@ -23,7 +23,8 @@ internal sealed class SealerService
         string folder = Path.TrimEndingDirectorySeparator(settings.DataDirectory!);
         Name = NameFor(folder);
         UnitFile = Path.Combine(configHome, "systemd", "user", $"{Name}.service");
-        _unit = UnitFor([.. OwnProgram.Words, "sealer", "--data", folder, .. FileArguments("--config", configFile), .. FileArguments("--tls-ca", settings.Tls.Ca)]);
+        string[] files = [.. FileArguments("--config", configFile), .. FileArguments("--tls-ca", settings.Tls.Ca)];
+        _unit = UnitFor([.. OwnProgram.Words, "sealer", "--data", folder, .. files]);
     }
 
     public string Name { get; }

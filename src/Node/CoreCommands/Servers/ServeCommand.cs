@@ -81,7 +81,7 @@ internal static class ServeCommand
         if (context.IsInCluster && Bootstrap.IsNeeded(node.System.Settings.Config)) await Bootstrap.StartAsync(node.System, health?.Address);
         PeerErrors.Watch(node, context.Report.Json);
         bool isDevice = !context.IsInCluster && !settings.Relay.Enabled;
-        if (isDevice && settings.Peers.Count + settings.Trackers.Count == 0) RememberedPeersActor.Start(node);
+        if (isDevice && settings.Peers.Count + settings.Trackers.Count == 0) RememberedPeers.Start(node);
         if (RecoveryPhraseNotes.Warning(node.Journal) is { } phrase) context.Report.Warn(phrase);
         int? lanPort = settings.Lan ? (await node.Peers.LanPeersAsync(CancellationToken.None)).Port : null;
         context.Report.TryWrite(() => new JsonObject
@@ -99,7 +99,7 @@ internal static class ServeCommand
         return ExitCode.Ok;
     }
 
-    private static bool RemembersPeers(CommandContext context) => !context.IsInCluster && context.HasStore && context.Read(RememberedPeersActor.Read).Count > 0;
+    private static bool RemembersPeers(CommandContext context) => !context.IsInCluster && context.HasStore && context.Read(RememberedPeers.Read).Count > 0;
 
     private static async Task<HhsNode> StartAsync(CommandContext context, HhsSettings settings)
     {

@@ -95,6 +95,7 @@ public sealed class SealerCommandTests
         await Fails(machine, ExitCode.BadInput, "contains no invitation", "sealer", "http://127.0.0.1/town/");
         await Fails(machine, ExitCode.BadInput, "that is no invitation", "sealer", town.Link[..^5]);
         await machine.CreateSetAsync("diary");
+        await Fails(machine, ExitCode.Refused, "has not joined a space", "sealer", "--status");
         await Fails(machine, ExitCode.BadInput, "needs its own folder", "sealer", town.Link);
     }
 

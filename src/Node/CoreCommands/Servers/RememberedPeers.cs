@@ -10,21 +10,12 @@ namespace Hhs.Node.Commands.Nodes;
 
 /// <summary>A discovery source for <c>hhs serve</c>: the peers that each private object was joined through or synced with, before the node's start.</summary>
 /// <remarks>They are not added as ordinary peers, because those are offered all objects, and one group's relay would store the others too.</remarks>
-internal sealed class RememberedPeersActor : ReceiveActor
+internal static class RememberedPeers
 {
-    public RememberedPeersActor(ILookup<ContentHash, SwarmCandidate> peers)
-    {
-        Receive<DiscoveryProtocol.Carried>(_ => { });
-        Receive<DiscoveryProtocol.Find>(find =>
-        {
-            if (peers.Contains(find.Topic)) Sender.Tell(new DiscoveryProtocol.Found(find.Topic, [.. peers[find.Topic]]));
-        });
-    }
-
     public static void Start(HhsNode node)
     {
         var peers = Read(node.Journal);
-        if (peers.Count > 0) node.Peers.AddDiscovery(node.System.ActorOf(Props.Create(() => new RememberedPeersActor(peers))), Priority);
+        if (peers.Count > 0) node.Peers.AddDiscovery(node.System.ActorOf(Props.Create(() => new Source(peers))), Priority);
     }
 
     /// <summary>Returns the remembered peers by the id of their object.</summary>
@@ -36,6 +27,18 @@ internal sealed class RememberedPeersActor : ReceiveActor
                   from peer in ObjectInvitations.PeersOf(invitation)
                   select (Id: id, Candidate: new SwarmCandidate(new(peer.KeyId), peer.Endpoint.OriginalString));
         return all.ToLookup(one => one.Id, one => one.Candidate);
+    }
+
+    private sealed class Source : ReceiveActor
+    {
+        public Source(ILookup<ContentHash, SwarmCandidate> peers)
+        {
+            Receive<DiscoveryProtocol.Carried>(_ => { });
+            Receive<DiscoveryProtocol.Find>(find =>
+            {
+                if (peers.Contains(find.Topic)) Sender.Tell(new DiscoveryProtocol.Found(find.Topic, [.. peers[find.Topic]]));
+            });
+        }
     }
 
     private const int Priority = 10;   // The same as local discovery, so that neither delays the other.
