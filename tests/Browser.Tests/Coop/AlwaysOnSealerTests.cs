@@ -1,0 +1,75 @@
+using System.Diagnostics;
+using Hhs.Browser.Tests.Chromium;
+
+namespace Hhs.Browser.Tests.Coop;
+
+/// <summary>An owner's page and the real <c>hhs sealer</c>.</summary>
+[Trait("Category", "Long")]
+public sealed class AlwaysOnSealerTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>, IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("hhs-sealer-");
+    private Process? _machine;
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_owner_confirms_the_machine_that_shows_the_same_code_and_takes_over_when_it_has_died()
+    {
+        var browser = await chromium.StartAsync();
+        await using var app = new CoopApp();
+        app.Start();
+        var ann = await Neighbour.VisitAsync(browser, app.Address);
+        await ann.SubmitAsync("Found a group", new { name = "Ann" });
+        await ann.OpenAsync("Members");
+        await ann.ClickAsync("Set up an always-on sealer");
+        await ann.SeesAsync("Run this on the machine");
+        string command = await ann.Page.EvaluateExpressionAsync<string>("part('Run this on the machine').querySelector('input').value");
+        Assert.Matches("^hhs sealer '[^']+' --install$", command);
+
+        _machine = StartSealer(link: command.Split('\'')[1]);
+        string code = (await ReadLineAsync("waiting")).Split("the code ")[1];
+        await ann.SeesAsync("Always-on sealer", within: code);
+        await ann.SeesButtonsAsync(within: code, "Confirm the sealer", "Remove");
+        await ann.NoLongerSeesAsync("Run this on the machine");
+        await ann.NoLongerSeesAsync("Make manager");
+        await ann.ClickAsync("Confirm the sealer", within: code);
+        await ReadLineAsync("sealing");
+        await ann.SeesAsync("The always-on sealer makes changes final");
+        await ann.OpenAsync("Forum");
+        await ann.SubmitAsync("Post", new { text = "Sealed at home" });
+        await ann.SeesFinalAsync("Sealed at home");
+
+        _machine.Kill();
+        await ann.OpenAsync("Settings");
+        await ann.ClickAsync("Make changes final on this device");
+        await ann.ClickAsync("Take over");
+        await ann.SeesAsync("This device makes changes final");
+        await ann.OpenAsync("Members");
+        await ann.ClickAsync("Remove", within: code);
+        await ann.NoLongerSeesAsync(code);
+        await ann.OpenAsync("Forum");
+        await ann.SeesFinalAsync("Sealed at home");
+    }
+
+    public void Dispose()
+    {
+        _machine?.Kill();
+        _machine?.WaitForExit();
+        _machine?.Dispose();
+        _folder.Delete(recursive: true);
+    }
+
+    private Process StartSealer(string link)
+    {
+        var built = new DirectoryInfo(AppContext.BaseDirectory);
+        string program = Checkout.At($"src/Node/bin/{built.Parent!.Name}/{built.Name}/hhs");
+        return Process.Start(new ProcessStartInfo(program, ["sealer", link, "--data", _folder.FullName]) { RedirectStandardOutput = true })!;
+    }
+
+    private async Task<string> ReadLineAsync(string state)
+    {
+        while (await _machine!.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken) is { } line)
+        {
+            if (line.StartsWith(state, StringComparison.Ordinal)) return line;
+        }
+        throw new InvalidOperationException($"the sealer has ended before '{state}'");
+    }
+}
