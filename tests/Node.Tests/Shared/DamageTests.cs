@@ -144,6 +144,22 @@ public sealed class DamageTests : IDisposable
         Assert.Contains("2 entries are missing", node.Errors);
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_node_starts_although_the_first_entry_of_a_joined_object_is_damaged()
+    {
+        await DamageAsync("UPDATE payload SET body = x'00' WHERE place = (SELECT MIN(place) FROM payload)", before: SyncAsync);
+        await using var node = _data.StartHere("serve", "--listen", "ws://127.0.0.1:0");
+        await node.LineWithAsync("listening");
+        Assert.Equal(0, await node.StopAsync());
+
+        async Task SyncAsync()
+        {
+            await using var relay = _copies.StartHere("relay", "--listen", "ws://127.0.0.1:0", "--json");
+            string address = System.Text.Json.JsonElement.Parse(await relay.LineWithAsync("listening")).GetProperty("addresses")[0].GetString()!;
+            Assert.Equal(0, (await _data.HhsAsync("join", "whole", "--peer", address, "--until-synced")).Code);
+        }
+    }
+
     [Fact]
     public async Task A_backup_fails_on_damage_that_no_read_has_discovered_yet()
     {

@@ -21,12 +21,25 @@ internal static class RememberedPeers
     /// <summary>Returns the remembered peers by the id of their object.</summary>
     public static ILookup<ContentHash, SwarmCandidate> Read(IJournal journal)
     {
-        var all = from id in PrivateObjects.In(journal)
+        var all = from id in journal.SettingsById(StoreKeys.Invited).Select(setting => setting.Id)
+                  where IsPrivate(journal, id)
                   let invitation = new StoredInviters(journal).Of(id)
                   where invitation is not null
                   from peer in ObjectInvitations.PeersOf(invitation)
                   select (Id: id, Candidate: new SwarmCandidate(new(peer.KeyId), peer.Endpoint.OriginalString));
         return all.ToLookup(one => one.Id, one => one.Candidate);
+    }
+
+    private static bool IsPrivate(IJournal journal, ContentHash id)
+    {
+        try
+        {
+            return PrivateObjects.IsPrivate(journal, id);
+        }
+        catch (JournalException error) when (error.Fault == JournalFault.DamagedRecord)
+        {
+            return false;   // The node logs the damage, and must still serve its other objects.
+        }
     }
 
     private sealed class Source : ReceiveActor

@@ -81,7 +81,8 @@ internal static class ServeCommand
         if (context.IsInCluster && Bootstrap.IsNeeded(node.System.Settings.Config)) await Bootstrap.StartAsync(node.System, health?.Address);
         PeerErrors.Watch(node, context.Report.Json);
         bool isDevice = !context.IsInCluster && !settings.Relay.Enabled;
-        if (isDevice && settings.Peers.Count + settings.Trackers.Count == 0) RememberedPeers.Start(node);
+        bool hasGivenPeers = settings.Peers.Count + settings.Trackers.Count > 0;
+        if (isDevice && !hasGivenPeers) RememberedPeers.Start(node);
         if (RecoveryPhraseNotes.Warning(node.Journal) is { } phrase) context.Report.Warn(phrase);
         int? lanPort = settings.Lan ? (await node.Peers.LanPeersAsync(CancellationToken.None)).Port : null;
         context.Report.TryWrite(() => new JsonObject
@@ -90,6 +91,7 @@ internal static class ServeCommand
             ["lan"] = settings.Lan, ["lanPort"] = lanPort, ["health"] = health?.Address,
         }, () => string.Join('\n', StartupLines(node, settings, health?.Address, lanPort)));
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        if (isDevice && hasGivenPeers) await SealerPeers.WarnIfMissingAsync(node, settings, context.Report.Warn, cancel);
         var watching = WatchAsync(context.Report, node, cancellation.Token, context.IsInCluster);
         if (await Task.WhenAny(watching, Membership.RemovedAsync(node)) != watching) await cancellation.CancelAsync();
         await watching;

@@ -30,4 +30,21 @@ public sealed class RelayedSpaceCommandTests
 
         async Task<bool> IsFinalAsync() => (await ann.HhsAsync("explain", "town", entry, "--json")).Json[0].GetProperty("final").GetBoolean();
     }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Serve_warns_if_the_given_peers_leave_out_the_relay_of_a_space_that_it_seals()
+    {
+        using DataFolder ann = new(), relay = new(), other = new();
+        await using var relaying = relay.StartHere("relay", "--listen", "ws://127.0.0.1:0", "--json");
+        await using var unrelated = other.StartHere("serve", "--listen", "ws://127.0.0.1:0", "--json");
+        string address = await AddressOfAsync(relaying);
+        await Do(ann, "create", "space", "town", "--rules", ann.Write("rules.json", """{ "maps": { "Notes": { "fields": {}, "add": {} } } }"""));
+        await Do(ann, "sync", "--peer", address);
+
+        await using var serving = ann.Start("serve", "--peer", await AddressOfAsync(unrelated));
+        await serving.ErrorWithAsync($"add --peer {address}");
+
+        static async Task<string> AddressOfAsync(InProcess.Ongoing node) =>
+            JsonElement.Parse(await node.LineWithAsync("listening")).GetProperty("addresses")[0].GetString()!;
+    }
 }
