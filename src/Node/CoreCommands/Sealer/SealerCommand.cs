@@ -25,9 +25,11 @@ internal static class SealerCommand
             Arity = ArgumentArity.ZeroOrOne,
         };
         var install = new Option<bool>("--install") { Description = "Run it as a systemd service of this user, now and after each reboot" };
+        var timeout = Options.Number("--timeout", "S",
+            "Seconds that joining may take without progress. Default: hhs.objects.fetch-timeout", "30", 1, JoinCommand.TimeoutSecondsMax);
         var command = new Command("sealer", "Run an always-on sealer for a space with rules. It can read the whole space. Its data is in ~/.hhs-sealer")
         {
-            link, install, Status,
+            link, install, Status, timeout,
         };
         var tls = new TlsOptions(command, listens: false);
         command.SetAction(async (parsed, cancel) =>
@@ -38,6 +40,8 @@ internal static class SealerCommand
                 throw CommandException.BadInput("--status takes neither a link nor --install");
 
             var settings = tls.ApplyTo(context.Settings, parsed);
+            if (parsed.GetValue(timeout) is { } seconds)
+                settings = settings with { Objects = settings.Objects with { FetchTimeout = TimeSpan.FromSeconds(seconds) } };
             var sealer = new SealerNode(context, settings, commands, invitation);
             if (AsksForStatus(parsed)) await ShowStatusAsync(context, sealer, cancel);
             else if (parsed.GetValue(install)) await InstallAsync(context, sealer, new(settings, parsed.GetValue(GlobalOptions.Config)), cancel);
@@ -68,6 +72,7 @@ internal static class SealerCommand
             () => $"""
                 installed  {service.UnitFile}, which also starts after a reboot
                            its state: hhs sealer --status --data "{context.DataDirectory}"
+                           after an update of hhs: systemctl --user restart {service.Name}
                            to end it: systemctl --user disable --now {service.Name}
                 """);
 

@@ -24,7 +24,7 @@ internal sealed class SealerService
         Name = NameFor(folder);
         UnitFile = Path.Combine(configHome, "systemd", "user", $"{Name}.service");
         string[] files = [.. FileArguments("--config", configFile), .. FileArguments("--tls-ca", settings.Tls.Ca)];
-        _unit = UnitFor([.. OwnProgram.Words, "sealer", "--data", folder, .. files]);
+        _unit = UnitFor([.. LastingProgram(), "sealer", "--data", folder, .. files]);
     }
 
     public string Name { get; }
@@ -58,6 +58,14 @@ internal sealed class SealerService
         if (lingerError is null) return;
         throw new CommandException(ExitCode.Failed,
             $"the sealer runs, but only while you are logged in ({lingerError}). To finish, run: sudo loginctl enable-linger {Environment.UserName}");
+    }
+
+    // The command of a .NET tool can be a link into .store/hhs/VERSION. An update keeps the link, and deletes that folder.
+    private static IReadOnlyList<string> LastingProgram()
+    {
+        if (OwnProgram.Words[^1].Split("/.store/hhs/") is not [var tools, _]) return OwnProgram.Words;
+        string command = Path.Combine(tools, "hhs");
+        return File.Exists(command) ? [command] : OwnProgram.Words;
     }
 
     private static string[] FileArguments(string option, string? file) => file is null ? [] : [option, Path.GetFullPath(file)];

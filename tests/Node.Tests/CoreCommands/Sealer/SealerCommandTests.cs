@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json;
 using Hhs.Actors.Tests;
 using Hhs.Node.Commands;
@@ -18,7 +19,7 @@ public sealed class SealerCommandTests
         string first = await town.WriteAsync("first");
         await town.WhenFinalAsync(first);
 
-        await using var killed = machine.Start("sealer", town.Link, "--json");
+        await using var killed = machine.Start("sealer", town.Link, "--json", Patience);
         string device = JsonElement.Parse(await killed.LineWithAsync("waiting")).GetProperty("device").GetString()!;
         await Eventually.Holds(async () => (await town.RunAsync("show", "town")).Contains("Always-on sealer", StringComparison.Ordinal), "it has a name");
         await town.AppointAsync("--device", device);
@@ -56,6 +57,7 @@ public sealed class SealerCommandTests
         await town.StartAsync(map: "Names");
         using var folder = new DataFolder();
         string home = Directory.CreateDirectory(Path.Combine(folder.Path, "100% $ann")).FullName;
+        string tool = InstallTool(folder);
         const string Record = "echo \"${0##*/} $*\" >> \"$HOME/calls\"";
         Mock(folder, "systemctl", Record);
         Mock(folder, "loginctl", "exit 1");
@@ -77,12 +79,12 @@ public sealed class SealerCommandTests
         ];
         Assert.Equal(calls, File.ReadAllLines(Path.Combine(home, "calls")));
         string unit = File.ReadAllText(Path.Combine(home, ".config/systemd/user/hhs-sealer.service"));
-        Assert.Contains($"ExecStart=:\"{Executable}\" \"sealer\" \"--data\" \"{folder.Path}/100%% $ann/.hhs-sealer\"\n", unit, StringComparison.Ordinal);
+        Assert.Contains($"ExecStart=:\"{tool}\" \"sealer\" \"--data\" \"{folder.Path}/100%% $ann/.hhs-sealer\"\n", unit, StringComparison.Ordinal);
         Assert.DoesNotContain(town.Secret, unit, StringComparison.Ordinal);
 
         // The path has only the mocks, so the real systemd is out of reach.
-        HhsProcess Install() =>
-            HhsProcess.StartOther("env", "-u", "XDG_CONFIG_HOME", $"HOME={home}", $"PATH={folder.Path}", Executable, "sealer", town.Link, "--install");
+        HhsProcess Install() => HhsProcess.StartOther(
+            "env", "-u", "XDG_CONFIG_HOME", $"HOME={home}", $"PATH={folder.Path}", tool, "sealer", town.Link, "--install", Patience);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -94,6 +96,8 @@ public sealed class SealerCommandTests
         await Fails(machine, ExitCode.NotFound, "there is no sealer in", "sealer");
         await Fails(machine, ExitCode.BadInput, "contains no invitation", "sealer", "http://127.0.0.1/town/");
         await Fails(machine, ExitCode.BadInput, "that is no invitation", "sealer", town.Link[..^5]);
+        town.Disconnect();
+        await Fails(machine, ExitCode.Network, "within 1 s", "sealer", town.Link, "--timeout", "1");
         await machine.CreateSetAsync("diary");
         await Fails(machine, ExitCode.Refused, "has not joined a space", "sealer", "--status");
         await Fails(machine, ExitCode.BadInput, "needs its own folder", "sealer", town.Link);
@@ -114,7 +118,18 @@ public sealed class SealerCommandTests
         await offline.LineWithAsync("you have access");
     }
 
-    private static string Executable => Path.Combine(AppContext.BaseDirectory, "hhs");
+    private static string Patience => $"--timeout={Hang.Wait.TotalSeconds}";
+
+    // Lays out the files as 'dotnet tool install' does with a package for one platform, and returns the command.
+    private static string InstallTool(DataFolder folder)
+    {
+        string version = Directory.CreateDirectory(Path.Combine(folder.Path, ".store/hhs/0.1.1")).FullName;
+        File.CreateSymbolicLink(Path.Combine(version, "hhs.dll"), Path.Combine(AppContext.BaseDirectory, "hhs.dll"));
+        // Another process copies it. A file that this process writes can still be open in a forked child, and then cannot be run (ETXTBSY).
+        using var copying = Process.Start("cp", [Path.Combine(AppContext.BaseDirectory, "hhs"), version]);
+        copying.WaitForExit();
+        return File.CreateSymbolicLink(Path.Combine(folder.Path, "hhs"), Path.Combine(version, "hhs")).FullName;
+    }
 
     private static void Mock(DataFolder folder, string program, string script)
     {
