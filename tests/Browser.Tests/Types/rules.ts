@@ -1,5 +1,5 @@
 // The types that follow from the rules of a space.
-import { live, open, type Attachment, type ItemOf, type OperationOf, type RuledSpace } from '../../../src/Tab/wwwroot/hhs.js';
+import { live, open, type Attachment, type ItemOf, type OperationOf, type RuledSpace, type Space } from '../../../src/Tab/wwwroot/hhs.js';
 import { useAll, useIsFinal, useMembers, useReview } from '../../../src/Tab/wwwroot/react.js';
 import file from './bookings.json';
 
@@ -18,14 +18,14 @@ const rules = {
 type Booking = { by: string; hours: number; note?: string };
 
 const hhs = await open();
-const club = await hhs.space('club', { rules }), bookings = club.map('Bookings');
+const club = await hhs.space<typeof rules>('club', { rules }), bookings = club.map('Bookings');
 const booking: ItemOf<typeof rules, 'Bookings'> = { by: 'ann', hours: 1 };
 
 typeOf(club).is<RuledSpace<typeof rules>>();
 typeOf(await hhs.space<typeof rules>('club', { invitation: '' })).is<typeof club>();
 typeOf(await hhs.space<typeof rules>('club', { create: false })).is<typeof club>();
 typeOf(await hhs.space<typeof rules>('club')).is<typeof club>();
-typeOf(await hhs.create('space', { rules })).is<typeof club>();
+typeOf(await hhs.create('space', { rules }) as RuledSpace<typeof rules>).is<typeof club>();
 typeOf(await club.whenHere()).is<typeof club>();
 
 typeOf(await bookings.get('a')).is<Booking | null>();
@@ -53,9 +53,11 @@ club.map('Rooms').find({ where: { 'photo.name': 'a' } });
 const operations: OperationOf<typeof rules>[] = [['Bookings', 'put', 'a', booking], ['Bookings', 'increment', 'a', { hours: 1 }]];
 club.transact({ require: [['Rooms', 'has', 'a']], do: [...operations, ['Votes', 'put', 'a', {}], ['Rooms', 'delete', 'a']] });
 
-const inline = await hhs.space('club', { rules: { amend: {}, maps: { Bookings: { fields: { by: 'string', hours: 'int', note: 'string?' }, add: {} } } } });
-typeOf(await inline.map('Bookings').get('a')).is<Booking | null>();
-const imported = await hhs.space('club', { rules: file });
+typeOf(await club.map<Booking & { by: 'ann' }>('Bookings').get('a')).is<Booking & { by: 'ann' } | null>();
+const unchecked: Space = club;
+unchecked.map('AddedLater').add({ anything: 1 });
+
+const imported = await hhs.space<typeof file>('club', { rules: file });
 imported.map('Bookings').add(booking);
 imported.map('Bookings').find({ where: { hours: { $gt: 1 }, by: { $startsWith: 'a' } } });
 imported.transact({ do: [['Bookings', 'increment', 'a', { hours: 1 }]] });
@@ -70,6 +72,12 @@ club.items('Bokings');
 club.transact({ do: [['Bokings', 'delete', 'a']] });
 // @ts-expect-error No such map.
 club.transact({ require: [['Bokings', 'has', 'a']], do: operations });
+// @ts-expect-error No such map.
+club.map<Booking>('Bokings');
+// @ts-expect-error No such map.
+typeOf((await club.values()).Bokings);
+// @ts-expect-error One name in a variable does not turn the checks off.
+club.transact({ do: [[String(photo), 'delete', 'a'], ['Bokings', 'delete', 'a']] });
 // @ts-expect-error No such condition.
 club.check({ require: [['Bookings', 'hass', 'a']], do: operations });
 // @ts-expect-error No such operation.
