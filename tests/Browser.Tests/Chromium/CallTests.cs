@@ -170,7 +170,7 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
         ("GrowSet", "const it = await h.growset('growset'); await it.add('a', 'b'); await it.add('a'); return await it.all();", """["a","b"]"""),
         ("Register", "const it = await h.register('register'); await it.set({ x: 1.5 }); const was = await it.all(); await it.clear(); return [was, await it.all()];", """[{"x":1.5},null]"""),
         ("Counter", "const it = await h.counter('counter', { initial: 10 }); await it.add(); await it.add(-5); return String(await it.all());", "\"6\""),
-        ("ReplicatedRecord", "const it = await h.record('record'); await it.set({ name: 'Ann', age: 7 }); await it.remove('age'); return (await it.all()).map(f => [f.name, f.value]);", """[["name","Ann"]]"""),
+        ("ReplicatedRecord", "const it = await h.record('record', { initial: { name: 'Ann' } }); await it.set({ age: 7, town: 'Genk' }); await it.remove('age'); return (await it.all()).map(f => [f.name, f.value]);", """[["name","Ann"],["town","Genk"]]"""),
         ("ReplicatedText", "const it = await h.text('text'); await it.insert(0, 'hello'); await it.insert(5, '!'); await it.delete(0, 4); return [await it.all(), await it.insert(9, 'x').catch(e => e.message)];",
             """["o!","'index' is out of range: 9"]"""),
         ("ReplicatedText, in an editor", """

@@ -232,6 +232,18 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
     }
 
     [Fact(Timeout = Hang.Test)]
+    public Task UseMembers_follows_a_private_map_without_items() => AssertAsync("""
+        const ann = await hhs.open({ keep: false }), diary = await ann.map('diary', { private: true }), { box, root, render } = mount();
+        render(e(() => hooks.useMembers(diary)?.map(member => member.right).sort().join() ?? ''));
+        await until(() => box.textContent === 'own');
+        await diary.addMember(await h.card(), 'read');
+        await until(() => box.textContent === 'own,read');
+        root.unmount();
+        await until(() => listening === 0);
+        await ann.close();
+        """);
+
+    [Fact(Timeout = Hang.Test)]
     public async Task The_React_samples_of_the_manual_run_in_a_browser()
     {
         var page = await PageAsync();

@@ -18,6 +18,18 @@ public sealed class RuleSourceTests
         Assert.Null(RuleBook.TryRead(Json(source), out _));
     }
 
+    [Theory]
+    [InlineData("/*,}*/")]
+    [InlineData(" // é,\n")]
+    [InlineData("/* a\n b */ // c\r\n  ")]
+    public void Comments_are_removed_around_each_value_and_comma(string comment)
+    {
+        string source = Json("_{_'maps':_{_'M':_{_'fields':_{_'a':_'int'_,_'b':_'int'_,_}_}_,_}_,_'amend':_{_}_,_'$schema':_'a'_,_}_");
+        string? stored = RuleSource.TryRead(source.Replace("_", comment, StringComparison.Ordinal), out _)?.Text;
+        Assert.NotNull(stored);
+        Assert.Equal(Json("{'maps':{'M':{'fields':{'a':'int','b':'int'}}},'amend':{}}"), string.Concat(stored.Split()));
+    }
+
     [Fact]
     public void A_strict_text_is_stored_unchanged()
     {
