@@ -15,7 +15,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Hhs.Sql.Tests.Samples;
 
-/// <summary>The samples and claims about a server with a login in docs/data/tables.md, docs/data/sql-copies.md and docs/data/files.md.</summary>
+/// <summary>The claims about a server with a login in docs/data/tables.md, docs/data/sql-copies.md and docs/data/files.md.</summary>
 public sealed partial class LoginServerSample(Databases databases) : IClassFixture<Databases>
 {
     private readonly Database _database = databases.New("sqlite");

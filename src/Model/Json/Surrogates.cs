@@ -3,6 +3,7 @@ namespace Hhs.Model.Json;
 /// <summary>Finds and replaces lone surrogates, which make a UTF-16 string invalid.</summary>
 /// <remarks>
 /// In JSON string values, a lone surrogate is replaced by U+FFFD.
+/// Refusing it would let a single entry make the two implementations diverge.
 /// The TypeScript implementation hashes it as U+FFFD, and values with equal hashes must be stored identically.
 /// In map keys, lone surrogates are preserved, because replacing them could merge two keys and change the map's hash (decision 003).
 /// </remarks>

@@ -119,6 +119,10 @@ internal sealed class BlockFile(IStoreFile file, PackingOptions options) : IDisp
     public void Free(IEnumerable<StoredBlock> blocks) => _blocks.ExceptWith(blocks);
 
     /// <summary>Stores a new state atomically, and starts an empty log. After an exception, the old state still holds.</summary>
+    /// <remarks>
+    /// New blocks go into gaps, or after the end of the file. If the gaps are large, the file's last blocks move into them too.
+    /// The catalog follows the last block. At the end of the file, writing it is the commit. In a gap, the commit is cutting the file off after it.
+    /// </remarks>
     /// <param name="blocks">All blocks of the new state.</param>
     /// <param name="encodeCatalog">Encodes the catalog, given the place of each block.</param>
     public void Checkpoint(IReadOnlyList<StoredBlock> blocks, Func<Func<StoredBlock, Extent[]>, byte[]> encodeCatalog)

@@ -4,7 +4,7 @@ using Hhs.Actors.Spaces;
 
 namespace Hhs.Actors.Tests.Samples;
 
-/// <summary>The examples of docs/peer-to-peer/rules.md, with the rules of that page.</summary>
+/// <summary>The examples of docs/peer-to-peer/rules.md and docs/peer-to-peer/transactions.md, with the rules of the first page.</summary>
 [Trait("Category", "Long")]
 public sealed class RulesSample
 {

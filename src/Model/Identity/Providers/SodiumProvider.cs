@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 namespace Hhs.Model.Identity.Providers;
 
 /// <summary>Ed25519 and X25519 from the native library in the libsodium NuGet package, which supports most platforms.</summary>
+/// <remarks>It calls the library directly, because signing through NSec took five times as long.</remarks>
 internal sealed unsafe class SodiumProvider : ICurveProvider
 {
     private readonly delegate* unmanaged<byte*, byte*, ulong, byte*, int> _verify;
