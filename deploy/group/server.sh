@@ -6,20 +6,34 @@ cd /opt/hhs-group
 
 domain=${2:-}
 data=/var/lib/hhs-group
+copy=$data.copy
 unit=/etc/systemd/system/hhs-group.service
 site=/etc/nginx/conf.d/hhs-group.conf
+
+fail() {
+  echo "$1" >&2
+  exit 1
+}
+
+# A second command, such as a backup by cron, could start the app while the first copies or replaces its store.
+take_lock() {
+  exec 9<.
+  flock --nonblock 9 || fail "Another deployment, backup or restore is still running on the server. Try again later."
+}
 
 # Browsers store their data by domain, so replacing the domain would cut all members off from theirs.
 require_same_domain() {
   if [ -e $site ] && ! grep -qF "server_name $domain;" $site; then
-    echo "This server has an app at another domain than $domain. To replace that app, delete $site." >&2
-    exit 1
+    fail "This server has an app at another domain than $domain. To replace that app, delete $site."
   fi
 }
 
 get_certificate() {
-  apt-get update -q
-  # A new server often installs its own updates first, and holds the lock meanwhile.
+  # A new server often installs its own updates first, and holds apt's locks meanwhile. Only 'install' can wait for its lock.
+  for _ in {1..12}; do
+    if apt-get update -q; then break; fi
+    sleep 10
+  done
   DEBIAN_FRONTEND=noninteractive apt-get install -qy -o DPkg::Lock::Timeout=600 nginx certbot
   # nginx's default site serves this folder now, and nginx.conf does so when certbot's timer renews the certificate.
   certbot certonly --webroot --webroot-path /var/www/html --domain "$domain" --cert-name "$domain" --keep-until-expiring \
@@ -46,43 +60,66 @@ install_app() {
   systemctl enable --now hhs-group
 }
 
+# A file with a mistake must not stay, because nginx would then neither start after a reboot nor load a renewed certificate.
 install_site() {
+  local previous=
+  if [ -e $site ]; then previous=$(cat $site); else get_certificate; fi
   sed "s/group\.example/$domain/g" deploy/nginx.conf >$site
-  nginx -t -q
+  if ! nginx -t -q; then
+    if [ -n "$previous" ]; then echo "$previous" >$site; else rm $site; fi
+    fail "nginx refuses its configuration. The app and its data are unchanged."
+  fi
   systemctl reload-or-restart nginx
+}
+
+# A crash of the server may have left an earlier copy.
+make_empty_copy() {
+  rm -rf $copy
+  mkdir -m 700 $copy
 }
 
 # A copy of a running store can be corrupt. The app stops for the local copy only, and runs again during the download.
 back_up() {
-  copy=$(mktemp -d $data.backup-XXXXXX)
-  trap 'rm -rf "$copy"; systemctl start hhs-group' EXIT
+  make_empty_copy
+  trap 'rm -rf $copy; systemctl start hhs-group' EXIT
   stop_app
-  cp -a $data/. "$copy"
+  cp -a $data/. $copy
   systemctl start hhs-group
-  tar -czf - -C "$copy" .
+  tar -czf - -C $copy .
 }
 
+receive_backup() {
+  make_empty_copy
+  trap 'rm -rf $copy' EXIT
+  tar -xzf - --no-same-owner -C $copy
+}
+
+# This prints nothing, because output to a lost connection would end the script between the two moves.
 # At the next start, systemd gives the folder to the app's user.
-restore() {
-  copy=$(mktemp -d $data.restore-XXXXXX)
-  trap 'rm -rf "$copy"' EXIT
-  tar -xzf - --no-same-owner -C "$copy"
+replace_data() {
   stop_app
-  if [ -e $data ]; then mv -vT $data "$(mktemp -d $data.replaced-XXXXXX)"; fi
-  mv "$copy" $data
+  if [ -e $data ]; then mv -T $data "$(mktemp -d $data.replaced-XXXXXX)"; fi
+  mv -T $copy $data
 }
 
 case $1 in
   install)
+    take_lock
     require_same_domain
-    [ -e $site ] || get_certificate
-    install_app
     install_site
+    install_app
     ;;
-  backup) back_up ;;
+  backup)
+    take_lock
+    back_up
+    ;;
   log) journalctl --unit hhs-group --lines 100 --no-pager ;;
   restore)
+    take_lock
     require_same_domain
-    restore
+    receive_backup
+    install_site
+    replace_data
+    install_app
     ;;
 esac

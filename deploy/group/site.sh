@@ -3,6 +3,7 @@
 # See docs/peer-to-peer/deploy.md in the manual of Hhs.Actors.
 set -euo pipefail
 umask 077   # a backup has the relay's private key
+exec </dev/null   # ssh would consume the caller's input, such as further pasted commands
 
 usage="usage: bash $0 deploy|backup|log USER@DOMAIN
        bash $0 restore USER@DOMAIN BACKUP"
@@ -31,26 +32,34 @@ upload() {
     aarch64) runtime=linux-arm64 ;;
     *) fail "The server's processor is not supported: $processor" ;;
   esac
-  dotnet publish --self-contained --runtime $runtime --output "$work/next"
+  # The project is named, because an editor may have put a solution beside it.
+  dotnet publish ./*.csproj --self-contained --runtime $runtime --output "$work/next"
   cp -R "$(dirname "$0")" "$work/deploy"
-  as_root rm -rf /opt/hhs-group/next
-  as_root mkdir -p /opt/hhs-group
-  # --touch gives each file a new time, and so a new ETag.
-  tar -czf - -C "$work" next deploy | as_root tar -xzf - --touch --no-same-owner -C /opt/hhs-group
+  # This is one connection, because 'ufw limit' blocks the sixth in 30 seconds. --touch gives each file a new time, and so a new ETag.
+  local unpack="mkdir -p /opt/hhs-group && cd /opt/hhs-group && rm -rf next && tar -xzf - --touch --no-same-owner"
+  # By default, a Mac's tar adds metadata, which becomes warnings and further files on Linux.
+  COPYFILE_DISABLE=1 tar -czf - --no-xattrs -C "$work" next deploy | as_root "sh -c '$unpack'"
 }
 
 wait_for_app() {
-  if ! curl --fail --silent --max-time 5 --retry 120 --retry-delay 1 --retry-connrefused "https://$domain:443/relay.js" >/dev/null; then
-    on_server log
-    fail "https://$domain does not answer. Read the app's log above, and check that port 443 is open."
-  fi
+  local error deadline=$((SECONDS + 120))
+  echo "Waiting for https://$domain"
+  while [ $SECONDS -lt $deadline ]; do
+    if error=$(curl --fail --silent --show-error --max-time 10 "https://$domain:443/relay.js" 2>&1); then return; fi
+    sleep 1
+  done
+  on_server log
+  fail "https://$domain does not answer ($error). Read the app's log above, and check that port 443 is open."
 }
 
 has_backup() { compgen -G "$backups/*.tar.gz" >/dev/null; }
 
-# On an empty server, the relay would make a new key.
+# On an empty server, the relay would make a new key. The answer is a text, so that a failure of ssh or sudo does not look like a lost key.
 refuse_new_key() {
-  if has_backup && ! as_root test -e /var/lib/hhs-group/identity.json; then
+  local answer
+  has_backup || return 0
+  answer=$(as_root "sh -c 'test -e /var/lib/hhs-group/identity.json || echo lost'")
+  if [[ $answer == *lost ]]; then
     fail "The server has lost the relay's key. Use 'restore' with a file of $backups. To start anew instead, move that folder away."
   fi
 }
@@ -59,9 +68,9 @@ back_up() {
   local file
   file=$backups/$(date -u +%Y-%m-%d-%H%M%S).tar.gz
   mkdir -p "$backups"
-  on_server backup >"$backups/unfinished"
-  tar -tzf "$backups/unfinished" ./identity.json ./store.db >/dev/null
-  mv "$backups/unfinished" "$file"
+  on_server backup >"$unfinished"
+  tar -tzf "$unfinished" ./identity.json ./store.db >/dev/null
+  mv "$unfinished" "$file"
   echo "The relay's key and data are saved in $file"
   wait_for_app
 }
@@ -70,13 +79,14 @@ back_up() {
 user=${BASH_REMATCH[1]}
 domain=${BASH_REMATCH[2]}
 backups=$HOME/hhs-backups/$domain
+unfinished=$backups/unfinished-$$
 work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+trap 'rm -rf "$work" "$unfinished"' EXIT
 
 case $1 in
   deploy)
-    upload
     refuse_new_key
+    upload
     on_server install "$domain"
     wait_for_app
     # Invitations and the sealer depend on the relay's key, so it must not exist only on the server.
@@ -90,7 +100,6 @@ case $1 in
     tar -tzf "$3" ./identity.json ./store.db >/dev/null || fail "$3 is not a complete backup. The server is unchanged."
     upload
     on_server restore "$domain" <"$3"
-    on_server install "$domain"
     wait_for_app
     echo "The restored app runs at https://$domain"
     ;;

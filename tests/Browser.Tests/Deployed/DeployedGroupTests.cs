@@ -70,6 +70,7 @@ public sealed class DeployedGroupTests
         Assert.Equal(HttpStatusCode.NotFound, removed.StatusCode);
         await AssertClientsAreLimitedAsync(server);
         await AssertPort80ServesOnlyChallengesAsync(server);
+        await AssertFailedUpdatesChangeNothingAsync(server);
         await AssertMistakesAreRefusedAsync(server);
         Assert.Equal(relay, await server.Http.GetStringAsync("relay.js", Cancel));
     }
@@ -171,6 +172,19 @@ public sealed class DeployedGroupTests
         Assert.Equal("proof", await server.Http.GetStringAsync($"{server.PlainAddress}/.well-known/acme-challenge/token", Cancel));
         using var page = await server.Http.GetAsync(server.PlainAddress, Cancel);
         Assert.Equal("https", page.Headers.Location?.Scheme);
+    }
+
+    private static async Task AssertFailedUpdatesChangeNothingAsync(GroupServer server)
+    {
+        string deploy = Command("site.sh deploy");
+        await server.RunAsync($"rm wwwroot/new.js; echo 'mistake;' >>deploy/nginx.conf; {deploy}", exitCode: 1);
+        await server.RunAsync("nginx -t");
+        Assert.Equal("old\n", await server.Http.GetStringAsync("new.js", Cancel));
+
+        Assert.DoesNotContain("restore", await server.RunAsync($"SSH_FAILS_AT=identity.json {deploy}", exitCode: 255), StringComparison.Ordinal);
+        string busy = await server.RunAsync($"flock \"$DISK/opt/hhs-group\" {Command("site.sh backup")}", exitCode: 1);
+        Assert.Contains("is still running", busy, StringComparison.Ordinal);
+        Assert.Equal("next\n", await server.RunAsync("echo next | { bash deploy/site.sh log root@127.0.0.1 >/dev/null; cat; }"));
     }
 
     private static async Task AssertMistakesAreRefusedAsync(GroupServer server)

@@ -1,7 +1,12 @@
 # Replaces the commands of deploy/group that would change this machine or contact another. GroupServer passes this file to each bash as BASH_ENV.
 # $DISK is the server's disk, and $TEST has the test's own files.
 
-ssh() { bash -c "${*:2}"; }
+# Like the real ssh, this one consumes its input even if the command does not.
+ssh() {
+  [ -z "${SSH_FAILS_AT:-}" ] || [[ $* != *"$SSH_FAILS_AT"* ]] || return 255
+  bash -c "${*:2}" && cat >/dev/null
+}
+
 useradd() { :; }
 journalctl() { cat "$TEST/hhs-group.log"; }
 nginx() { "$NGINX_PROGRAM" -c "$TEST/nginx.conf" "$@"; }
@@ -73,5 +78,5 @@ stop_service() {
 
 hhs() {
   [[ " $* " != *" --install "* ]] || return 1
-  start_service sealer "$HHS_PROGRAM" "$@" --data "$TEST/sealer"
+  start_service sealer "$HHS_PROGRAM" "$@" --data "$TEST/sealer" --timeout 300
 }
