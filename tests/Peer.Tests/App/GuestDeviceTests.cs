@@ -110,6 +110,25 @@ public sealed class GuestDeviceTests : SharingUsers
         Assert.Equal("hello", await phone.Forum.GetAsync("welcome"));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_revoked_device_stops_listing_its_objects_and_the_revoking_one_explains_why_to_check_a_joined_object()
+    {
+        var phone = await GuestAsync(await FounderAsync(), "phone");
+        string words = (await phone.Devices.WordsAsync())!;
+        var forum = (await phone.GroupAsync()).Id;
+        await phone.SyncAsync();
+        var next = await RecoveredAsync("next", words, forum);
+        var lost = (await phone.Devices.ListAsync()).Single(device => device.IsThis).Key;
+        var index = phone.Device.PrivateIndex;
+
+        await next.Devices.RemoveAsync(words, lost);
+        await Eventually.Holds(async () => (await index.Home.ReadAsync()).Devices.IsRemoved(lost), "the phone has its revocation");
+
+        Assert.Null(await Record.ExceptionAsync(() => index.Home.UpdateAsync()));
+        Assert.Null(await Record.ExceptionAsync(() => index.Home.RemoveObjectAsync(forum)));
+        await Eventually.Holds(() => Warnings.Any(text => text.Contains("'forum' was created or joined on", StringComparison.Ordinal)), "it warns");
+    }
+
     // The phone has the recovery phrase.
     private async Task<(User Phone, User Laptop)> TwoDevicesAsync()
     {

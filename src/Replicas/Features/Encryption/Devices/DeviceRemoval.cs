@@ -182,7 +182,8 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         {
             var obj = await host.FollowAsync(id).ConfigureAwait(false);
             if (await IsUnsharedAsync(obj).ConfigureAwait(false)) continue;
-            WarnAbout(obj, "came from the removed device, and other people can read it: check its members before you write to it");
+            WarnAbout(obj, "was created or joined on the removed device, which is normal if you did that yourself. "
+                + "A thief could also have shared it from there, so check its members before you write to it");
         }
     }
 

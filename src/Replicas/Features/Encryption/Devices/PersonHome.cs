@@ -119,7 +119,8 @@ internal sealed class PersonHome(IPersonHost host)
             var before = record.Fields.Where(record.IsTrusted).ToDictionary(field => field.Name, field => field.Value);
             var changed = localFields.Entries.ToArray().Where(field => !field.Value.Equals(before.GetValueOrDefault(field.Key)))
                 .Select(field => (field.Key, (Literal.Map?)field.Value));
-            await WriteAsync(home, [.. changed, .. DeviceFields(record)]).ConfigureAwait(false);
+            // A revoked device can never write there again, so a retry would be useless.
+            if (!record.Devices.IsRemoved(Device)) await WriteAsync(home, [.. changed, .. DeviceFields(record)]).ConfigureAwait(false);
             // Remember the size from before the write. The size after it could include another device's concurrent change, which the next
             // call would then not notice.
             (_writtenFields, _bytesAtLastRead) = (localFields, bytes);
@@ -225,6 +226,7 @@ internal sealed class PersonHome(IPersonHost host)
             var home = await host.FollowAsync(own).ConfigureAwait(false);
             var record = await HomeRecord.ReadAsync(home).ConfigureAwait(false);
             host.Journal.PutSetting(StoreKeys.DroppedPrivate + id, ReadOnlyMemory<byte>.Empty);
+            if (record.Devices.IsRemoved(Device)) return;
             string[] others = [.. record.Devices.All.Where(device => device != Device && !record.Devices.IsRemoved(device)).Select(device => $"{device}")];
             var gone = record.Fields.Where(field => field.Object == id && !others.Contains(field.Key));
             await WriteAsync(home, [.. gone.Select(field => (field.Name, (Literal.Map?)null))]).ConfigureAwait(false);
