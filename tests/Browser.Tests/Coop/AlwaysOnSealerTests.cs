@@ -27,12 +27,14 @@ public sealed class AlwaysOnSealerTests(ChromiumFixture chromium) : IClassFixtur
         _machine = StartSealer(link: command.Split('\'')[1]);
         string code = (await ReadLineAsync("waiting")).Split("the code ")[1];
         await ann.SeesAsync("Always-on sealer", within: code);
-        await ann.SeesButtonsAsync(within: code, "Confirm the sealer", "Remove");
+        await ann.SeesButtonsAsync(within: code, "Confirm the sealer", "This is a person", "Remove");
         await ann.NoLongerSeesAsync("Run this on the machine");
         await ann.NoLongerSeesAsync("Make manager");
         await ann.ClickAsync("Confirm the sealer", within: code);
         await ReadLineAsync("sealing");
         await ann.SeesAsync("The always-on sealer makes changes final");
+        await ann.OpenAsync("Time");
+        await ann.SeesButtonsAsync("Time bank", "Open account");
         await ann.OpenAsync("Forum");
         await ann.SubmitAsync("Post", new { text = "Sealed at home" });
         await ann.SeesFinalAsync("Sealed at home");

@@ -68,7 +68,7 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await ann.ClickAsync("Make moderator");
         await ann.SeesAsync("Dismiss as moderator");
         app.Edits.Clear();
-        await ann.Page.ReloadAsync();
+        await ann.ReloadFromSiteAsync();
         await ann.ClickAsync("Adopt these rules");
         await ann.NoLongerSeesAsync("This site has new rules");
         await ann.OpenAsync("Polls");

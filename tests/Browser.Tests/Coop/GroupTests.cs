@@ -25,7 +25,9 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         var tablet = await Neighbour.VisitAsync(tablets, link);
         await tablet.SeesButtonsAsync("You are invited", "I am a member on another device", "I am new here");
         await tablet.PressAsync("I am a member on another device");
-        await tablet.SubmitAsync("Add this device", new { words });
+        await tablet.TypeAsync("Your recovery phrase", words);
+        Assert.DoesNotContain(words, await tablet.Page.EvaluateExpressionAsync<string>("JSON.stringify(sessionStorage)"), StringComparison.Ordinal);
+        await tablet.ClickAsync("Add this device");
         // No call tells when the relay has the phone's list of groups. Until then, the page asks to try again.
         await tablet.UntilAsync("""
             () => {
@@ -65,6 +67,7 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         await PostPhotosAsync(ann, bob);
         await ExportAsync(ann);
         await WriteBadItemsAsync(ann, bob);
+        await PretendToBeTheSealerAsync(ann, bob);
         await RemoveTheSealerAsync(ann);
     }
 
@@ -80,7 +83,7 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
 
         app.Edits["/app/main.js"] = ExpensesApp;
         app.Edits["/rules.json"] = ExpensesRules.Replace("People", "Persons", StringComparison.Ordinal);
-        await ann.Page.ReloadAsync();
+        await ann.ReloadFromSiteAsync();
         await ann.FoundAsync("Ann");
         await ann.SeesAsync("rules.json needs this map");
         app.Edits.TryRemove("/rules.json", out _);
@@ -88,10 +91,10 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         await ann.SeesAsync("Total: 0");
 
         app.Edits["/rules.json"] = ExpensesRules.Replace("after.cents", "after.cent", StringComparison.Ordinal);
-        await ann.Page.ReloadAsync();
+        await ann.ReloadFromSiteAsync();
         await ann.SeesAsync("Shares", within: "rules.json has a mistake");
         app.Edits["/rules.json"] = ExpensesRules;
-        await ann.Page.ReloadAsync();
+        await ann.ReloadFromSiteAsync();
         await ann.ClickAsync("Adopt these rules");
         await ann.NoLongerSeesAsync("This site has new rules");
         await ann.SubmitAsync("Split", new { cents = "250" });
@@ -121,7 +124,9 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         await bob.JoinAsync("Bob");
         await bob.SeesAsync("This link does not work");
         await bob.SubmitAsync("Open the link", new { link });
-        await bob.JoinAsync("ANN");
+        await bob.SeesAsync("You are invited");
+        Assert.NotEqual(link, await bob.Page.EvaluateExpressionAsync<string>("location.href"));
+        await bob.JoinAsync("ANN\u3164");
         await ann.SeesAsync("This name appears twice");
         await bob.OpenAsync("Settings");
         await bob.ClickAsync("Change your name");
@@ -175,6 +180,7 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
             await space.transact({ do: [
               ['Polls', 'put', 'x'.repeat(70) + me, poll],
               ['Polls', 'put', me, poll],
+              ['Posts', 'put', me, { by: me, at: 9e14, text: 'Always on top' }],
               ['Posts', 'put', `1${me}`, { by: me, at: 1, text: 'No reference', photo: { size: 1, attachment: { toString: 1 } } }],
               ['Posts', 'put', `2${me}`, { by: me, at: 1, text: 'No picture', photo: await hhs.attach(new Blob(['x'], { type: 'image/png' })) }],
             ] });
@@ -182,9 +188,25 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         await ann.OpenAsync("Forum");
         await ann.SeesAsync("No reference This photo cannot be shown");
         await ann.SeesAsync("No picture This photo cannot be shown");
+        await ann.NoLongerSeesAsync("Always on top");
+        await ann.ClickAsync("Dated in the future");
+        await ann.SeesAsync("Always on top");
         await ann.OpenAsync("Polls");
         await ann.SeesAsync("This item cannot be shown");
         await ann.SeesAsync("When? Monday");
+    }
+
+    private static async Task PretendToBeTheSealerAsync(Neighbour ann, Neighbour bob)
+    {
+        await bob.RunAsync<object>("await space.map('People').put(me, { name: 'Always-on sealer' });");
+        await ann.SeesAsync("Always-on sealer (not confirmed", within: "When? Monday");
+        await ann.OpenAsync("Time");
+        await ann.SeesButtonsAsync("Time bank", "Open account", "Open account");
+        await ann.OpenAsync("Members");
+        await ann.ClickAsync("Make moderator", within: "Ann owner");
+        await ann.ClickAsync("This is a person");
+        await ann.ClickAsync("Clear the name");
+        await bob.SubmitAsync("Save the name", new { name = "Bob" }, within: "Tell the others your name");
     }
 
     private static async Task RemoveTheSealerAsync(Neighbour ann)

@@ -35,6 +35,23 @@ internal sealed class Neighbour(IPage page)
         await page.GoToAsync(address);
     }
 
+    /// <summary>Reloads after an edit of the site. The service worker would answer with its old copy if the site is slow.</summary>
+    public async Task ReloadFromSiteAsync()
+    {
+        await page.SetBypassServiceWorkerAsync(true);
+        await page.ReloadAsync();
+    }
+
+    /// <summary>Types into a field without sending its form.</summary>
+    public Task TypeAsync(string label, string text) => UntilAsync("(label, text) => Boolean(fieldOf(label)) && typeInto(label, text)", label, text);
+
+    /// <summary>Waits until a field's form is idle, and returns the field's text.</summary>
+    public async Task<string> TextInAsync(string label)
+    {
+        await UntilAsync("label => fieldOf(label)?.closest('[aria-busy]') === null", label);
+        return await page.EvaluateFunctionAsync<string>("label => fieldOf(label).value", label);
+    }
+
     public async Task<string> WriteDownPhraseAsync()
     {
         await ClickAsync("Show the phrase");
@@ -153,6 +170,8 @@ internal sealed class Neighbour(IPage page)
         window.confirm = () => true;
         if (navigator.storage) navigator.storage.persist = async () => true;
         window.textOf = element => (element?.innerText ?? '').replace(/\s+/g, ' ').trim();
+        window.fieldOf = label => document.querySelector(`[aria-label="${label}"]`);
+        window.typeInto = (label, value) => Object.assign(fieldOf(label), { value }).dispatchEvent(new Event('input', { bubbles: true }));
         window.part = text => text ? [...document.querySelectorAll('article, .message, .bar')].findLast(one => textOf(one).includes(text)) : document.body;
         window.controls = within => [...part(within)?.querySelectorAll('button, summary') ?? []].filter(control => control.checkVisibility());
         window.idleControl = (label, within) => controls(within).find(control => textOf(control) === label && !control.closest('[aria-busy]'));

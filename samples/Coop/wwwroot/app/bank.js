@@ -27,7 +27,7 @@ export async function bank(group) {
       group.chooseMember('to', 'To', payees),
       field('input', 'minutes', 'Minutes', { type: 'number', min: 1 }),
       field('input', 'note', 'For which help?'))),
-    group.list('Payments', { orderBy: { at: 'desc' } }, (paid, key) => h('article', {},
+    group.latest('Payments', {}, (paid, key) => h('article', {},
       group.byline('Payments', key, paid),
       h('p', {}, `${paid.minutes} min to ${group.nameOf(paid.to)}: ${paid.note}`),
       h('div.actions', {}, group.action('Remove the receipt', [['Payments', 'delete', key]])))));

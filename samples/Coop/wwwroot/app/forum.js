@@ -42,5 +42,5 @@ export function forum(group) {
 
   return h('section', {},
     group.canWrite && h('article', {}, form('Post', write, field('textarea', 'text', 'Write to your neighbours'), photoField())),
-    group.list('Posts', { where: { replyTo: null }, orderBy: { at: 'desc' } }, thread, 'No posts yet.'));
+    group.latest('Posts', { where: { replyTo: null } }, thread, 'No posts yet.'));
 }

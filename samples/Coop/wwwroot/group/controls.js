@@ -1,5 +1,6 @@
 // Buttons and forms that show their failures, such as a rule's reason for a refusal.
 import { h } from './dom.js';
+import { saveDraft, sendDraft } from './drafts.js';
 import { redraw } from './drawing.js';
 import { hideError, showError } from './errors.js';
 
@@ -13,7 +14,10 @@ let copied = '';
  * @param {string} [tag]
  */
 export function button(label, work, tag = 'button.quiet') {
-  const onclick = (/** @type {Event} */ event) => run(/** @type {HTMLElement} */ (event.currentTarget), work);
+  /** @param {MouseEvent} event */
+  function onclick(event) {
+    if (isFirstClick(event)) run(/** @type {HTMLElement} */ (event.currentTarget), work);
+  }
   return h(tag, { type: 'button', 'data-key': label, onclick }, label);
 }
 
@@ -30,12 +34,12 @@ export function form(label, work, ...fields) {
     event.preventDefault();
     const element = /** @type {HTMLFormElement} */ (event.currentTarget);
     return run(element, async () => {
-      await work(valuesOf(element));
-      element.reset();
-      fold(element.closest('details'));
+      if (await sendDraft(element, () => work(valuesOf(element)))) fold(element.closest('details'));
     });
   }
-  return h('form', { onsubmit, 'data-key': label }, ...fields, h('button', {}, label));
+  const oninput = (/** @type {Event} */ event) => saveDraft(/** @type {HTMLFormElement} */ (event.currentTarget));
+  const submit = h('button', { onclick: isFirstClick }, label);   // a handler that returns false cancels the click
+  return h('form', { onsubmit, oninput, 'data-key': label }, ...fields, submit);
 }
 
 /**
@@ -95,6 +99,12 @@ export function download(file) {
   setTimeout(() => URL.revokeObjectURL(href), 60_000);   // no event reports the end of a download
 }
 
+/**
+ * A write can be faster than a double click. The second click would repeat it, or hit the button that has moved there.
+ * @param {MouseEvent} event
+ */
+const isFirstClick = event => event.detail <= 1;
+
 /** @param {HTMLFormElement} form */
 function valuesOf(form) {
   const data = new FormData(form);
@@ -127,7 +137,7 @@ function fold(details) {
 }
 
 /**
- * @param {HTMLElement} control It is ignored while it works, so a double click does not pay twice.
+ * @param {HTMLElement} control It is ignored while it works, so an impatient user does not pay twice.
  * @param {() => unknown} work
  */
 async function run(control, work) {

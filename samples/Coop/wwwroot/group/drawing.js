@@ -1,5 +1,6 @@
 // Draws the current view, one drawing at a time. All requests that arrive meanwhile cause one more drawing.
 import { patch } from './dom.js';
+import { restoreDrafts } from './drafts.js';
 import { showError } from './errors.js';
 
 /** An outdated drawing can mix two states, so it is skipped. This limit keeps a stream of changes from freezing the page. */
@@ -10,12 +11,13 @@ const root = /** @type {HTMLElement} */ (document.getElementById('page'));
 let view;
 let drawing = Promise.resolve();
 let isRequested = false;
+let isUserWaiting = false;
 let skipped = 0;
 
 /** @param {() => Promise<HTMLElement>} next Returns an element whose children are the whole page. */
 export function show(next) {
   view = next;
-  skipped = SkippedMax;   // the user is waiting for this drawing
+  isUserWaiting = true;
   redraw();
 }
 
@@ -28,11 +30,14 @@ export function redraw() {
 async function draw() {
   isRequested = false;
   if (!view) return;
+  const canSkip = !isUserWaiting && skipped < SkippedMax;
+  isUserWaiting = false;
   const wanted = await view();
-  if (isRequested && skipped < SkippedMax) {
+  if (isRequested && canSkip) {
     skipped++;
     return;
   }
   skipped = 0;
   patch(root, wanted);
+  restoreDrafts();
 }

@@ -1,6 +1,7 @@
 import { button } from './controls.js';
 import { h } from './dom.js';
-import { list } from './list.js';
+import { latest, list } from './list.js';
+import { displayNames, Nameless } from './names.js';
 import { isAlwaysOnSealer } from './sealer.js';
 
 /** @import { Access, Hhs, Member, Query, RuledMap, Sealing, Space, SpaceTransaction } from '../hhs.js' */
@@ -15,10 +16,12 @@ export class Group {
   me = '';
   /** @type {Access} */
   access = 'none';
-  /** @type {Member[]} The present members, ordered by name, without an always-on sealer. */
+  /** @type {Member[]} The present members, ordered by name, without the confirmed always-on sealer. */
   members = [];
   /** @type {Member[]} */
   allMembers = [];
+  /** @type {Member[]} For a manager: the guests whose link was revoked while they joined. */
+  lateGuests = [];
   /** @type {Map<string, { name: string }>} The names of present and former members. */
   people = new Map();
   /** @type {Sealing} */
@@ -32,8 +35,8 @@ export class Group {
   unsent = 0;
   /** The number of changes that a damaged store has lost. */
   missing = 0;
-  /** @type {Map<string, number>} */
-  #usesOfName = new Map();
+  /** @type {ReturnType<typeof displayNames>} */
+  #names = new Map();
 
   /**
    * @param {Hhs} hhs
@@ -57,10 +60,10 @@ export class Group {
     Object.assign(this, { me, people, allMembers, sealing, rules, access: status.access, missing: status.missingEntries });
     this.isOnline = peers.some(peer => peer.isConnected);
     this.canSend = peers.some(peer => peer.isConnected && !peer.trouble) || (this.isOnline && this.unsent === 0);
-    this.#usesOfName.clear();
-    for (const { name } of people.values()) this.#usesOfName.set(plain(name), (this.#usesOfName.get(plain(name)) ?? 0) + 1);
+    this.#names = displayNames(this);
     this.members = allMembers.filter(member => !isAlwaysOnSealer(this, member));
     this.members.sort((one, other) => this.nameOf(one.person).localeCompare(this.nameOf(other.person)));
+    this.lateGuests = this.canManage ? await space.lateGuests() : [];
   }
 
   /**
@@ -115,6 +118,15 @@ export class Group {
   list(map, query, draw, emptyText) { return list(this, map, query, draw, emptyText); }
 
   /**
+   * A `list` with the newest items first. Each item needs the field `at`, with the time of its writing.
+   * @param {string} map
+   * @param {Query<any>} query
+   * @param {(item: any, key: string) => Promise<HTMLElement>} draw
+   * @param {string} [emptyText]
+   */
+  latest(map, query, draw, emptyText) { return latest(this, map, query, draw, emptyText); }
+
+  /**
    * Leaves out the properties that an older group's rules would refuse as unknown.
    * @param {string} map
    * @param {object} item
@@ -124,20 +136,11 @@ export class Group {
     return Object.fromEntries(Object.entries(item).filter(([name]) => name in fields));
   }
 
-  /**
-   * Anybody can choose any name, so the start of the id tells namesakes apart.
-   * @param {string} person
-   */
-  nameOf(person) {
-    const name = String(this.people.get(person)?.name ?? '').trim() || 'A newcomer';
-    return this.hasNamesake(person) ? `${name} (${person.slice(0, 6)})` : name;
-  }
+  /** @param {string} person */
+  nameOf(person) { return this.#names.get(person)?.shown ?? Nameless; }
 
   /** @param {string} person */
-  hasNamesake(person) {
-    const item = this.people.get(person);
-    return item !== undefined && this.#usesOfName.get(plain(item.name)) !== 1;
-  }
+  hasNamesake(person) { return this.#names.get(person)?.hasNamesake ?? false; }
 
   /**
    * A form's field whose value is one member's id. It starts with the user.
@@ -147,7 +150,7 @@ export class Group {
   chooseMember(name, label, members = this.members) {
     const options = members.map(({ person }) =>
       h('option', { value: person, 'data-key': person, selected: person === this.me }, this.nameOf(person)));
-    return h('label.row', {}, label, h('select', { name }, options));
+    return h('label.row', {}, label, h('select', { name, required: '' }, options));
   }
 
   /**
@@ -200,9 +203,3 @@ export class Group {
     return h('span.avatar', { style: `--hue: ${hue}`, 'aria-hidden': true }, [...this.nameOf(person)][0]);
   }
 }
-
-/**
- * A name without case, spaces and invisible characters.
- * @param {unknown} name
- */
-const plain = name => String(name).normalize('NFKC').toLowerCase().replace(/[\s\p{C}]/gu, '');

@@ -2,16 +2,41 @@
 import { button, copyable } from './controls.js';
 import { h } from './dom.js';
 
+/** @import { Space } from '../hhs.js' */
 /** @import { Group } from './group.js' */
 
 const Uses = 20;
 const WeekSeconds = 7 * 24 * 3600;
 
-/** @type {{ id?: string, url: string, expiresAt: number } | null} The link that this page has made. */
-let made = null;
+/** The last link that this page has made for one purpose. The store does not keep its secret. */
+export class LastLink {
+  url = '';
+  #id = '';
+  #expiresAt = 0;
 
-/** @param {string} invitation */
-export const linkTo = invitation => `${location.origin}${location.pathname}#join=${invitation}`;
+  /**
+   * @param {Space} space
+   * @param {{ uses: number, expires: number }} options
+   */
+  async renew(space, options) {
+    const before = await usableLinks(space);
+    const invitation = await space.invite({ right: 'write', ...options });
+    this.#id = (await usableLinks(space)).find(id => !before.includes(id)) ?? '';
+    this.#expiresAt = Date.now() + 1000 * options.expires;
+    this.url = `${location.origin}${location.pathname}#join=${invitation}`;
+  }
+
+  /** @param {Space} space */
+  async state(space) {
+    if (!this.url) return 'none';
+    return Date.now() < this.#expiresAt && (await usableLinks(space)).includes(this.#id) ? 'usable' : 'ended';
+  }
+}
+
+const link = new LastLink();
+
+/** @param {Space} space */
+const usableLinks = async space => (await space.links()).filter(one => one.used < one.uses).map(one => one.link);
 
 /**
  * Mail programs break long links into lines, and some escape the colon.
@@ -33,29 +58,19 @@ export function groupIdOf(invitation) {
 
 /** @param {Group} group */
 export async function invitationsCard({ space, canSend }) {
-  const link = made;
-  const open = await openLinks();
-  const isUsable = link?.id !== undefined && open.includes(link.id) && Date.now() < link.expiresAt;
-
-  async function openLinks() {
-    return (await space.links()).map(one => one.link);
-  }
-
-  async function invite() {
-    const before = await openLinks();
-    const invitation = await space.invite({ right: 'write', uses: Uses, expires: WeekSeconds });
-    const id = (await openLinks()).find(one => !before.includes(one));
-    made = { id, url: linkTo(invitation), expiresAt: Date.now() + 1000 * WeekSeconds };
-  }
+  const state = await link.state(space);
+  const isUsable = state === 'usable';
+  const open = await space.links();
+  const invite = () => link.renew(space, { uses: Uses, expires: WeekSeconds });
 
   async function revoke() {
-    for (const id of await openLinks()) await space.closeLink(id);
+    for (const one of await space.links()) await space.closeLink(one.link);
   }
 
   return h('article', { 'data-key': 'invitations' },
     h('p', {}, `A link admits up to ${Uses} people within a week. Send it like a password.`),
     isUsable && copyable('Invitation link', link.url),
-    link && !isUsable && h('p.hint', {}, 'Your last link no longer works. Removing a member also revokes the link that they used.'),
+    state === 'ended' && h('p.hint', {}, 'Your last link no longer works. Removing a member also revokes the link that they used.'),
     !canSend && h('p.hint', {}, 'A new link needs a working connection to the relay.'),
     h('div.actions', {},
       canSend && !isUsable && button('Invite', invite, 'button'),

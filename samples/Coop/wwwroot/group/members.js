@@ -1,8 +1,8 @@
 // Rules do not govern membership. The library's own rights do: managers invite and remove, and owners appoint managers.
-import { button } from './controls.js';
+import { button, notice } from './controls.js';
 import { h } from './dom.js';
 import { invitationsCard } from './invitations.js';
-import { sealerCard } from './sealer.js';
+import { claimsToBeSealer, sealerCards } from './sealer.js';
 
 /** @import { Member } from '../hhs.js' */
 /** @import { Group } from './group.js' */
@@ -10,20 +10,48 @@ import { sealerCard } from './sealer.js';
 
 const roles = { own: 'owner', manage: 'manager', write: 'member', read: 'reader' };
 
+/** Each card asks the rules for its buttons at each drawing, so a large group is shown in pages. */
+const PageSize = 50;
+let shownCount = PageSize;
+
 /**
  * @param {Group} group
  * @param {App} app
  */
-export async function members(group, app) {
-  const late = group.canManage ? await group.space.lateGuests() : [];
+export function members(group, app) {
+  const late = group.lateGuests;
   const listed = new Set([...group.allMembers, ...late].map(member => member.person));
   const former = [...group.people.keys()].filter(person => !listed.has(person));
+  const present = group.members.filter(member => !claimsToBeSealer(group, member));
+  const ordered = [...present.filter(needsDecision), ...present.filter(member => !needsDecision(member))];
+  const shown = ordered.slice(0, shownCount);
   return h('section', {},
     group.canManage && invitationsCard(group),
     late.map(({ person }) => lateCard(group, person)),
-    group.members.map(member => memberCard(group, app, member)),
-    sealerCard(group),
-    former.map(person => formerCard(group, person)));
+    shown.map(member => memberCard(group, app, member)),
+    former.slice(0, shownCount - shown.length).map(person => formerCard(group, person)),
+    present.length + former.length > shownCount && button('Show more', () => { shownCount += PageSize; }),
+    sealerCards(group, person => personActions(group, app, person)));
+}
+
+/** @param {Group} group */
+export function decisionNotice(group) {
+  if (!group.canManage) return null;
+  if (group.lateGuests.length === 0 && !group.members.some(needsDecision)) return null;
+  return notice('Somebody waits for your decision',
+    h('p', {}, 'Under ', h('a', { href: '#members' }, 'Members'), ', admit the people that you know, and remove the others.'));
+}
+
+/** @param {Member} member */
+const needsDecision = member => member.isExtra || member.isShutOut;
+
+/**
+ * @param {Group} group
+ * @param {App} app
+ * @param {string} person
+ */
+function personActions(group, app, person) {
+  return [app.memberActions?.(group, person), clearName(group, person)];
 }
 
 /**
@@ -38,11 +66,10 @@ function memberCard(group, app, { person, right, isExtra, isShutOut }) {
   return h('article', { 'data-key': person },
     group.personRow(person, details),
     group.hasNamesake(person) && h('p.hint', {}, 'This name appears twice. One person may have joined again on a second device.'),
-    isExtra && h('p.hint', {}, 'This person’s link has admitted more people than it was made for.'),
-    isShutOut && h('p.hint', {}, 'This person cannot read new changes until a manager admits them.'),
+    isExtra && h('p.hint', {}, 'This person’s link has admitted more people than it was made for. They can already read everything.'),
+    isShutOut && h('p.hint', {}, 'This person cannot read new changes until a manager admits them. It may be a removed member under a new name.'),
     h('div.actions', {},
-      app.memberActions?.(group, person),
-      clearName(group, person),
+      ...personActions(group, app, person),
       outranks && (isExtra || isShutOut) && button('Admit', () => group.space.addMember(person)),
       outranks && group.isOwner && button(`Make ${roles[otherRight]}`, () => group.space.setMemberRight(person, otherRight)),
       outranks && button('Remove', () => remove(group, person))));

@@ -3,7 +3,7 @@ import { notice } from './controls.js';
 import { lostDeviceNotice } from './devices.js';
 import { h } from './dom.js';
 import { messageOf } from './errors.js';
-import { members } from './members.js';
+import { decisionNotice, members } from './members.js';
 import { nameNotice } from './names.js';
 import { phraseNotice } from './phrase.js';
 import { review } from './review.js';
@@ -16,7 +16,7 @@ import { deviceTroubles, groupTroubles } from './troubles.js';
 /** @import { Group } from './group.js' */
 /** @import { App } from './start.js' */
 
-const notices = [groupTroubles, noSealerNotice, lostDeviceNotice, rulesNotice, nameNotice, phraseNotice, review];
+const notices = [groupTroubles, noSealerNotice, lostDeviceNotice, decisionNotice, rulesNotice, nameNotice, phraseNotice, review];
 
 /**
  * @param {Group} group
@@ -40,10 +40,14 @@ export function page(group, app) {
     }
   }
 
+  const isAppScreen = shown.screen !== members && shown.screen !== settings;
   return h('div', {},
     header(group, app),
     h('nav', {}, tabs.map(tab => h('a', { href: tab.hash, 'aria-current': tab === shown && 'page' }, tab.title))),
-    h('main', { 'data-key': shown.hash }, deviceTroubles(group.hhs), ...notices.map(draw), draw(shown.screen)));
+    h('main', { 'data-key': shown.hash },
+      deviceTroubles(group.hhs),
+      ...notices.map(draw),
+      h('div.screen', { 'data-drafts': isAppScreen && group.space.id }, draw(shown.screen))));
 }
 
 /**

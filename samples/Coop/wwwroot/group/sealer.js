@@ -1,47 +1,62 @@
 // The always-on sealer: a member's machine that runs `hhs sealer`, and makes changes final while all pages are closed.
 // It joins like a person, under a fixed name. Any member can take that name, so an owner compares the code of its key.
-import { button, copyable } from './controls.js';
+import { button, copyable, folded } from './controls.js';
 import { h } from './dom.js';
-import { linkTo } from './invitations.js';
+import { LastLink } from './invitations.js';
 import { phraseForm } from './phrase.js';
 
 /** @import { Member } from '../hhs.js' */
+/** @import { Child } from './dom.js' */
 /** @import { Group } from './group.js' */
 
 export const SealerName = 'Always-on sealer';
 const DaySeconds = 24 * 3600;
 
-/** @type {{ id?: string, command: string, expiresAt: number } | null} The command that this page has made. */
-let made = null;
+const link = new LastLink();
 
 /**
  * A member who needs a manager's decision stays in the ordinary list, which offers that.
  * @param {Group} group
  * @param {Member} member
  */
-export function isAlwaysOnSealer(group, { person, right, devices, isExtra, isShutOut }) {
+export function claimsToBeSealer(group, { person, right, devices, isExtra, isShutOut }) {
   if (right !== 'write' || devices.length !== 1 || isExtra || isShutOut) return false;
   return group.people.get(person)?.name === SealerName;
 }
 
-/** @param {Group} group */
-export function sealerCard(group) {
-  const machines = group.allMembers.filter(member => isAlwaysOnSealer(group, member));
-  const hasSealer = machines.some(({ devices }) => devices[0] === group.sealing.device);
-  return [...machines.map(machine => machineCard(group, machine)), group.isOwner && !hasSealer && setupCard(group)];
+/**
+ * The name alone must not count, or a member could leave the lists of payers and voters by taking it.
+ * @param {Group} group
+ * @param {Member} member
+ */
+export function isAlwaysOnSealer(group, member) {
+  return claimsToBeSealer(group, member) && member.devices[0] === group.sealing.device;
+}
+
+/**
+ * @param {Group} group
+ * @param {(person: string) => Child[]} personActions The controls that an ordinary member's card has.
+ */
+export function sealerCards(group, personActions) {
+  const machines = group.allMembers.filter(member => claimsToBeSealer(group, member));
+  const hasSealer = machines.some(machine => isAlwaysOnSealer(group, machine));
+  return [...machines.map(machine => machineCard(group, machine, personActions)), group.isOwner && !hasSealer && setupCard(group)];
 }
 
 /**
  * @param {Group} group
  * @param {Member} machine
+ * @param {(person: string) => Child[]} personActions
  */
-function machineCard(group, { person, devices: [device] }) {
+async function machineCard(group, { person, devices: [device] }, personActions) {
   const isSealing = device === group.sealing.device;
+  const actions = await h('div.actions', {}, ...personActions(person));
   return h('article', { 'data-key': device },
-    group.personRow(person, `${isSealing ? 'makes changes final' : 'not confirmed'} · reads everything`),
+    group.personRow(person, `${isSealing ? 'makes changes final' : 'counts as a member'} · reads everything`),
     h('pre', { translate: 'no' }, `Code: ${codeOf(device)}`),
     group.isOwner && isSealing && h('p.hint', {}, 'If this machine fails, take over in Settings, and then remove it.'),
     group.isOwner && !isSealing && confirmation(group, device),
+    !isSealing && actions.hasChildNodes() && folded('This is a person', actions),
     group.canManage && h('div.actions', {}, button('Remove', () => remove(group, person))));
 }
 
@@ -71,28 +86,14 @@ export async function appoint(group, words, device) {
 }
 
 /** @param {Group} group */
-async function setupCard({ space, isOnline }) {
-  const last = made;
-  const unused = await unusedLinks();
-  const isUsable = last?.id !== undefined && unused.includes(last.id) && Date.now() < last.expiresAt;
-
-  async function unusedLinks() {
-    return (await space.links()).filter(one => one.used === 0).map(one => one.link);
-  }
-
-  // The link stays in the shell's history, so it works only once.
-  async function makeCommand() {
-    const before = await unusedLinks();
-    const invitation = await space.invite({ right: 'write', expires: DaySeconds });
-    const id = (await unusedLinks()).find(one => !before.includes(one));
-    made = { id, command: `hhs sealer ${quote(linkTo(invitation))} --install`, expiresAt: Date.now() + 1000 * DaySeconds };
-  }
-
+async function setupCard({ space, canSend }) {
+  const isUsable = await link.state(space) === 'usable';
+  const makeCommand = () => link.renew(space, { uses: 1, expires: DaySeconds });   // the link stays in the shell's history
   return h('article', { 'data-key': 'sealer' },
     h('p', {}, 'A Linux machine that stays on can make changes final while all pages are closed. It reads everything, so keep it in a member’s home.'),
-    isUsable && copyable('The sealer’s command', last.command),
+    isUsable && copyable('The sealer’s command', `hhs sealer ${quote(link.url)} --install`),
     isUsable && h('p.hint', {}, 'Run this on the machine within a day. It then appears here, for you to confirm.'),
-    !isUsable && isOnline && h('div.actions', {}, button('Set up an always-on sealer', makeCommand)));
+    !isUsable && canSend && h('div.actions', {}, button('Set up an always-on sealer', makeCommand)));
 }
 
 /**
@@ -117,6 +118,6 @@ function codeOf(device) {
 
 /**
  * A page's path can contain characters that a shell would execute.
- * @param {string} link
+ * @param {string} url
  */
-const quote = link => `'${link.replaceAll("'", '%27')}'`;
+const quote = url => `'${url.replaceAll("'", '%27')}'`;

@@ -2,6 +2,7 @@
 import { keepOffline, open } from '../hhs.js';
 import relay from '../relay.js';
 import { nameThisDevice } from './devices.js';
+import { deleteDrafts } from './drafts.js';
 import { redraw, show } from './drawing.js';
 import { messageOf, showError, showStartStatus } from './errors.js';
 import { Group } from './group.js';
@@ -49,10 +50,14 @@ async function run(app) {
   });
   keepOffline().catch(failure => addWarning(`This page may not open offline: ${messageOf(failure)}`));
   hhs.onCleared(() => location.reload());
-  hhs.onSignedOut(() => location.replace(location.pathname));
+  hhs.onSignedOut(() => {
+    deleteDrafts();
+    location.replace(location.pathname);
+  });
   hhs.onWarning(addWarning);
   hhs.onPeers(redraw);
   addEventListener('hashchange', redraw);
+  addEventListener('focus', redraw);   // another tab may have joined, or deleted the phrase
   setInterval(() => document.hidden || redraw(), RefreshMs);
 
   const group = new Group(hhs, await enter(hhs, app));

@@ -11,12 +11,15 @@ export class StoredGroups {
     this.name = name;
   }
 
-  /** The last group comes first. A refused invitation leaves an object without a name, which is no group. */
+  /** The group of this tab comes first, or else the last one of any tab. */
   async ids() {
-    const last = this.#storage?.getItem(this.name);
-    const objects = await this.hhs.objects();
-    const others = objects.filter(({ id, name }) => id !== last && name !== null);
-    return [...objects.filter(({ id }) => id === last), ...others].map(({ id }) => id);
+    const last = this.#storages.map(storage => storage.getItem(this.name)).find(Boolean);
+    const ids = [];
+    for (const { id, name } of await this.hhs.objects()) {
+      if (id === last) ids.unshift(id);
+      else if (name !== null || await this.#isJoined(id)) ids.push(id);
+    }
+    return ids;
   }
 
   /**
@@ -31,7 +34,7 @@ export class StoredGroups {
 
   /** @param {Space} space */
   remember(space) {
-    this.#storage?.setItem(this.name, space.id);
+    for (const storage of this.#storages) storage.setItem(this.name, space.id);
   }
 
   /** A name for a new group. */
@@ -42,6 +45,15 @@ export class StoredGroups {
     return name;
   }
 
-  // A browser that blocks site data throws at any use of localStorage.
-  get #storage() { return this.hhs.notKept ? null : localStorage; }
+  /**
+   * An object has no name after a refused join, and after an interrupted one, which the library finishes by itself.
+   * @param {string} id
+   */
+  async #isJoined(id) {
+    const object = await this.hhs.open(id);
+    return object.type === 'space' && (await object.status()).access !== 'none';
+  }
+
+  // A browser that blocks site data throws at any use of these.
+  get #storages() { return this.hhs.notKept ? [] : [sessionStorage, localStorage]; }
 }

@@ -9,8 +9,8 @@ import { redraw } from './drawing.js';
 
 const WarningsMax = 20;
 
-/** These warnings have their own notices, which stay for as long as they are true. */
-const ShownElsewhere = /appoint another sealer|this device was removed/;
+/** A removed sealer and waiting guests have their own notices, which stay for as long as they are true. */
+const ShownElsewhere = /was the sealer of the space|Add or remove each of/;
 
 /** @type {string[]} */
 let warnings = [];
@@ -43,9 +43,9 @@ export async function deviceTroubles(hhs) {
 export function groupTroubles(group) {
   return [
     group.access === 'ended' && removalNotice(group),
-    group.access === 'none' && notice('A manager must admit you', h('p', {}, `Tell a manager that your id begins with ${group.me.slice(0, 6)}.`)),
+    group.access === 'none' && notice('A manager must admit you', admissionHint(group)),
     group.access === 'read' && notice('You can only read in this group'),
-    group.missing > 0 && notice('This browser’s copy is damaged', h('p', {}, `It lacks ${group.missing} changes until the relay sends them again.`)),
+    group.missing > 0 && notice('This browser’s copy is damaged', h('p', {}, 'Some changes are missing until the relay sends them again.')),
   ];
 }
 
@@ -53,9 +53,16 @@ export function groupTroubles(group) {
 function removalNotice(group) {
   const isStillMember = group.allMembers.some(member => member.person === group.me);
   return notice(isStillMember ? 'This device was revoked' : 'You were removed from this group',
-    h('p', {}, 'You still see the group as it was then.'),
-    isStillMember ? h('a', { href: '#welcome' }, 'Add it again with your phrase') : h('small', {}, 'Only a manager can admit you again.'));
+    !isStillMember && h('p', {}, 'A manager has removed you, or has revoked your link before you joined.'),
+    h('p', {}, 'You still see the group as it was then. The others may not see your last changes.'),
+    isStillMember ? h('a', { href: '#welcome' }, 'Add it again with your phrase') : admissionHint(group));
 }
+
+/**
+ * A manager sees no name of a guest who came by a revoked link.
+ * @param {Group} group
+ */
+const admissionHint = group => h('small', {}, `Only a manager can admit you. Tell them that your id begins with ${group.me.slice(0, 6)}.`);
 
 /**
  * The store also remembers the relay's earlier addresses, whose failures do not matter.

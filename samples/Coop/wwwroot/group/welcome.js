@@ -14,7 +14,8 @@ import { clearWaitWarnings, deviceTroubles } from './troubles.js';
 /** @import { Hhs, HhsError, Space } from '../hhs.js' */
 /** @import { App } from './start.js' */
 
-const ProgressMs = 500;
+/** No event reports the progress of a join, which may also run in the background or in another tab. */
+const PollMs = 1000;
 
 export const isWelcomeAddress = () => location.hash === '#welcome' || location.hash.startsWith('#join=');
 
@@ -29,13 +30,21 @@ export async function enter(hhs, app) {
   const invitation = invitationIn(location.hash);
   const id = isWelcomeAddress() ? invitation && groupIdOf(invitation) : (await groups.ids())[0];
   const stored = id ? await groups.open(id) : null;
-  /** @type {Space} */
-  const space = stored ?? await new Promise(resolve => {
-    const welcome = new Welcome(groups, app, resolve);
-    show(() => welcome.draw());
-  });
+  const space = stored ?? await showWelcome(groups, app);
   groups.remember(space);
   if (isWelcomeAddress()) history.replaceState(null, '', location.pathname);   // an invitation is a secret
+  return space;
+}
+
+/**
+ * @param {StoredGroups} groups
+ * @param {App} app
+ * @returns {Promise<Space>}
+ */
+async function showWelcome(groups, app) {
+  const timer = setInterval(redraw, PollMs);
+  const space = await new Promise(resolve => new Welcome(groups, app, resolve).show());
+  clearInterval(timer);
   return space;
 }
 
@@ -46,6 +55,8 @@ const lettersOf = words => words.toLowerCase().replace(/[^a-z]/g, '');
 class Welcome {
   #isLoading = false;
   #ownerCard = '';
+  /** @type {{ invitation: string, hash: string } | null} A pasted link stays out of the browser's history. It counts until the address changes. */
+  #pasted = null;
   #refused = { invitation: '', reason: '' };
 
   /**
@@ -60,18 +71,22 @@ class Welcome {
     this.onEntered = onEntered;
   }
 
-  draw() {
+  show() { show(() => this.#draw()); }
+
+  get #invitation() { return this.#pasted?.hash === location.hash ? this.#pasted.invitation : invitationIn(location.hash); }
+
+  #draw() {
     return h('div', {}, h('main.welcome', {},
       h('h1', {}, this.app.title),
       h('p', {}, this.app.about),
       deviceTroubles(this.hhs),
       this.#isLoading && this.#progress(),
-      h('div', { hidden: this.#isLoading }, h('section', {}, this.#choices(), !this.#isLoading && this.#storedGroups()))));
+      h('div', { hidden: this.#isLoading }, h('section', {}, !this.#isLoading && this.#storedGroups(), this.#choices()))));
   }
 
   #choices() {
-    if (!location.hash.startsWith('#join=')) return [this.#existingGroupCard(), this.#newGroupCard()];
-    const invitation = invitationIn(location.hash);
+    const invitation = this.#invitation;
+    if (!invitation && !location.hash.startsWith('#join=')) return [this.#existingGroupCard(), this.#newGroupCard()];
     if (invitation && invitation !== this.#refused.invitation) return [this.#invitedCard(invitation)];
     const reason = invitation ? this.#refused.reason : 'It is incomplete.';
     return [notice('This link does not work', h('p', {}, 'Ask a manager for a new one.'), h('small', {}, reason)), this.#existingGroupCard()];
@@ -132,7 +147,7 @@ class Welcome {
     const entries = (await this.hhs.objects()).reduce((sum, object) => sum + object.entries, 0);
     return h('article', { 'data-key': 'progress' },
       h('p', { role: 'status' }, `Loading the group. Changes so far: ${entries.toLocaleString('en')}`),
-      button('Cancel', () => location.replace(location.pathname)));
+      button('Stop waiting', () => location.replace(location.pathname)));
   }
 
   /** @param {string} link */
@@ -141,7 +156,7 @@ class Welcome {
     if (!invitation) throw new Error('That is no invitation link. Paste all of it.');
     const stored = await this.groups.open(groupIdOf(invitation));
     if (stored) this.onEntered(stored);
-    else history.replaceState(null, '', `#join=${invitation}`);
+    else this.#pasted = { invitation, hash: location.hash };
   }
 
   /** @param {Record<string, string>} values */
@@ -174,7 +189,7 @@ class Welcome {
     }
     await this.#load(async () => {
       const ids = await addThisDevice(this.hhs, words);
-      const invitation = invitationIn(location.hash);
+      const invitation = this.#invitation;
       const id = ids.find(one => !invitation || one === groupIdOf(invitation));
       if (!id) throw new Error('The group was not found with this phrase. Check the connection, open the app on your other device, and try again.');
       const object = await this.hhs.open(id);
@@ -194,14 +209,12 @@ class Welcome {
 
   /** @param {() => Promise<void>} work */
   async #load(work) {
-    const timer = setInterval(redraw, ProgressMs);
     this.#isLoading = true;
-    redraw();
+    this.show();
     try {
       await work();
     } finally {
       this.#isLoading = false;
-      clearInterval(timer);
       clearWaitWarnings();
     }
   }

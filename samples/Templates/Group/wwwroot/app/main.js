@@ -15,8 +15,7 @@ start({
 function forum(group) {
   return h('section', {},
     group.canWrite && postForm(group, 'Post', null),
-    group.list('Posts', { where: { replyTo: null }, orderBy: { at: 'desc' } },
-      (post, key) => thread(group, post, key), 'No posts yet.'));
+    group.latest('Posts', { where: { replyTo: null } }, (post, key) => thread(group, post, key), 'No posts yet.'));
 }
 
 /** @param {Group} group @param {Post} post @param {string} key */
