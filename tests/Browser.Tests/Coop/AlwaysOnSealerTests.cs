@@ -63,7 +63,8 @@ public sealed class AlwaysOnSealerTests(ChromiumFixture chromium) : IClassFixtur
     {
         var built = new DirectoryInfo(AppContext.BaseDirectory);
         string program = Checkout.At($"src/Node/bin/{built.Parent!.Name}/{built.Name}/hhs");
-        return Process.Start(new ProcessStartInfo(program, ["sealer", link, "--data", _folder.FullName]) { RedirectStandardOutput = true })!;
+        string[] arguments = ["sealer", link, "--data", _folder.FullName, "--timeout", $"{Hang.Wait.TotalSeconds}"];
+        return Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })!;
     }
 
     private async Task<string> ReadLineAsync(string state)

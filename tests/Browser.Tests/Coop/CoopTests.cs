@@ -145,8 +145,11 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await bob.SeesAsync("borrowed by Bob not final");
         await bob.OpenAsync("Forum");
         await bob.SeesPhotoAsync();
-        await bob.SubmitAsync("Reply", new { text = "Is this spam?" }, within: "Cheap watches Reply");
+        await bob.SubmitAsync("Reply", new { text = "Is this spam?" }, within: "Cheap watches Your reply");
         await bob.SeesAsync("not final", within: "Is this spam?");
+        await bob.ClickAsync("Edit", within: Question);
+        await bob.SubmitAsync("Save", new { text = "Who mends boats?" });
+        await bob.SeesAsync("not final", within: "Who mends boats?");
         await bob.Page.GoToAsync("about:blank");
 
         app.Connect();
@@ -155,6 +158,8 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await ann.OpenAsync("Forum");
         await ann.ClickAsync("Remove", within: Advert);
         await ann.NoLongerSeesAsync(Advert);
+        await ann.ClickAsync("Remove", within: Question);
+        await ann.NoLongerSeesAsync(Question);
         await cy.ClickAsync("Return", within: "Saw");
         await cy.ClickAsync("Borrow", within: "Saw");
         await cy.SeesAsync("borrowed by Cy", within: "Saw");
@@ -167,6 +172,8 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
     {
         await bob.SeesAsync("Your loan: Drill rolled back Somebody else has borrowed this tool.");
         await bob.SeesAsync("Your post: Is this spam? rolled back That post is gone.");
+        await bob.SeesAsync("Your change of Posts: by Bob, Who mends boats? rolled back Ann removed this first.");
+        await bob.ClickAsync("Dismiss", within: "Who mends boats?");
         await bob.SeesButtonsAsync("Your loan", "Dismiss");
         await bob.SeesButtonsAsync("From Ann · borrowed by Cy");
         await bob.SeesAsync("From Bob · borrowed by Cy");   // Bob's late return has not ended Cy's second loan

@@ -99,6 +99,10 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         await ann.NoLongerSeesAsync("This site has new rules");
         await ann.SubmitAsync("Split", new { cents = "250" });
         await ann.SeesAsync("Total: 250 Ann owes Ann 250");
+        await ann.SeesButtonsAsync("Ann owes", "Double");
+        await ann.ClickAsync("Correct");
+        await ann.UntilAsync("() => Boolean(window.corrected)");
+        Assert.Equal("""{"payer":"gone","debtors":["gone"]}""", await ann.Page.EvaluateExpressionAsync<string>("JSON.stringify(corrected)"));
 
         await ann.RunAsync<object>("""
             for (let count = 0; count < 5; count++) await space.map('Shares').add({ payer: me, debtor: me, cents: 1, note: 'x'.repeat(40_000) });
@@ -140,6 +144,9 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         await bob.OpenAsync("Forum");
         await ann.SubmitAsync("Post", new { text = "  " });
         await ann.SeesAsync("Fill in");
+        await ann.OpenAsync("Polls");
+        await ann.NoLongerSeesAsync("Fill in");
+        await ann.OpenAsync("Forum");
         await ann.Page.EvaluateFunctionAsync(ChoosePhoto, false);
         await ann.SubmitAsync("Post", new { text = "Broken" });
         await ann.SeesAsync("cannot read that picture");
@@ -239,7 +246,7 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
           "amend": { "Only an owner changes the rules.": "right == 'own'" },
           "maps": {
             "People": { "fields": { "name": "string" }, "add": { "Choose only your own name.": "key == author" } },
-            "Shares": { "fields": { "payer": "string", "debtor": "string", "cents": "int", "note": "string?" },
+            "Shares": { "fields": { "payer": "string", "debtor": "string", "cents": "int", "note": "string?" }, "edit": {},
               "add": { "End the key with your id.": "key.endsWith(author)", "A share is positive.": "after.cents > 0" } },
           } }
         """;
@@ -259,7 +266,13 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
               group.chooseMember('payer', 'Paid by'),
               group.chooseMembers('debtors', 'For')),
             h('h2', {}, 'Total: ', shares.reduce((sum, share) => sum + share.cents, 0)),
-            group.list('Shares', {}, share => h('article', {}, `${group.nameOf(share.debtor)} owes ${group.nameOf(share.payer)} ${share.cents}`)));
+            group.list('Shares', {}, (share, key) => h('article', {},
+              `${group.nameOf(share.debtor)} owes ${group.nameOf(share.payer)} ${share.cents}`,
+              group.action('Keep', [['Shares', 'update', key, { cents: share.cents }]]),
+              group.action('Double', [['Shares', 'update', key, { cents: 2 * share.cents }]]))),
+            form('Correct', values => { window.corrected = values; },
+              group.chooseMember('payer', 'Paid by', { value: 'gone' }),
+              group.chooseMembers('debtors', 'For', { value: ['gone'] })));
         }
         """;
 }

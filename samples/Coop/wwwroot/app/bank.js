@@ -24,7 +24,7 @@ export async function bank(group) {
   return h('section', {},
     h('article', {}, h('h2', {}, 'Time bank'), group.members.map(({ person }) => account(person))),
     canPay && h('article', {}, form('Pay', ({ to, minutes, note }) => group.transact(payment(group, to, minutes, note)),
-      group.chooseMember('to', 'To', payees),
+      group.chooseMember('to', 'To', { members: payees }),
       field('input', 'minutes', 'Minutes', { type: 'number', min: 1 }),
       field('input', 'note', 'For which help?'))),
     group.latest('Payments', {}, (paid, key) => h('article', {},

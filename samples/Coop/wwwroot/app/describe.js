@@ -14,6 +14,6 @@ export async function describe(group, [map, action, key, value]) {
   }
   if (map === 'Votes' && item) return { title: `Your vote: ${(await group.map('Polls').get(item.poll))?.question ?? 'a poll'}` };
   if (map === 'Payments' && item) return { title: `Your payment of ${item.minutes} min to ${group.nameOf(item.to)}` };
-  if (map === 'Posts' && item) return { title: `Your post: ${item.text}` };
+  if (map === 'Posts' && action === 'put') return { title: `Your post: ${item.text}` };
   return {};
 }

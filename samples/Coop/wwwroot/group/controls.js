@@ -51,10 +51,9 @@ export function form(label, work, ...fields) {
  */
 export function field(tag, name, label, attributes = {}) {
   if (attributes.type === 'checkbox') return h('label', {}, h(tag, { name, ...attributes }), ' ', label);
-  const all = { name, placeholder: label, 'aria-label': label, required: '', autocomplete: 'off', ...attributes };
+  const all = { name, 'aria-label': label, required: '', autocomplete: 'off', ...attributes };
   const element = h(tag, all, tag === 'textarea' && String(attributes.value ?? ''));
-  const showsPlaceholder = !/date|time|month|week|color|range|file|radio/.test(String(attributes.type));
-  return showsPlaceholder ? element : h('label.row', {}, label, element);
+  return h(tag === 'textarea' ? 'label.field.wide' : 'label.field', { 'data-key': name }, h('small', {}, label), element);
 }
 
 /**

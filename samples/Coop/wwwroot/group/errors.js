@@ -4,6 +4,7 @@ const box = /** @type {HTMLElement} */ (document.getElementById('error'));
 const [message, close] = box.children;
 
 close.addEventListener('click', hideError);
+addEventListener('hashchange', hideError);
 addEventListener('keydown', event => {
   if (event.key === 'Escape') hideError();
 });

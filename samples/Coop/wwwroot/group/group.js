@@ -2,6 +2,7 @@ import { button } from './controls.js';
 import { h } from './dom.js';
 import { latest, list } from './list.js';
 import { displayNames, Nameless } from './names.js';
+import { changesAnything } from './operations.js';
 import { isAlwaysOnSealer } from './sealer.js';
 
 /** @import { Access, Hhs, Member, Query, RuledMap, Sealing, Space, SpaceTransaction } from '../hhs.js' */
@@ -98,14 +99,15 @@ export class Group {
   async allows(operations) { return this.canWrite && (await this.space.check({ do: operations })).isAllowed; }
 
   /**
-   * A button that makes one transaction, or nothing if the rules would refuse it.
+   * A button that makes one transaction, or nothing if the rules would refuse it or it would change nothing.
    * @param {string} label
    * @param {Operation[]} operations
    * @param {string} [tag]
    * @param {SpaceTransaction['require']} [require] Conditions without which the transaction is rolled back.
    */
   async action(label, operations, tag, require = []) {
-    return await this.allows(operations) && button(label, () => this.space.transact({ require, do: operations }), tag);
+    const isUseful = await this.allows(operations) && await changesAnything(this, operations);
+    return isUseful && button(label, () => this.space.transact({ require, do: operations }), tag);
   }
 
   /**
@@ -143,24 +145,28 @@ export class Group {
   hasNamesake(person) { return this.#names.get(person)?.hasNamesake ?? false; }
 
   /**
-   * A form's field whose value is one member's id. It starts with the user.
+   * A form's field whose value is one member's id. By default, it starts with the user.
    * @param {string} name
    * @param {string} label
+   * @param {{ value?: string, members?: Member[] }} [options] The initial choice, and the members to offer.
    */
-  chooseMember(name, label, members = this.members) {
-    const options = members.map(({ person }) =>
-      h('option', { value: person, 'data-key': person, selected: person === this.me }, this.nameOf(person)));
-    return h('label.row', {}, label, h('select', { name, required: '' }, options));
+  chooseMember(name, label, { value, members = this.members } = {}) {
+    const options = choicesOf(members, value ? [value] : []).map(person =>
+      h('option', { value: person, 'data-key': person, selected: person === (value ?? this.me) }, this.nameOf(person)));
+    return h('label.field', { 'data-key': name }, h('small', {}, label), h('select', { name, required: '' }, options));
   }
 
   /**
-   * A form's field whose value is an array of members' ids. It starts with all.
+   * A form's field whose value is an array of members' ids. By default, it starts with all.
    * @param {string} name
    * @param {string} label
+   * @param {{ value?: string[], members?: Member[] }} [options] The initial choice, and the members to offer.
    */
-  chooseMembers(name, label, members = this.members) {
-    const boxes = members.map(({ person }) =>
-      h('label', { 'data-key': person }, h('input', { type: 'checkbox', name, value: person, checked: true }), ' ', this.nameOf(person)));
+  chooseMembers(name, label, { value, members = this.members } = {}) {
+    const boxes = choicesOf(members, value ?? []).map(person => {
+      const box = h('input', { type: 'checkbox', name, value: person, checked: value?.includes(person) ?? true });
+      return h('label', { 'data-key': person }, box, ' ', this.nameOf(person));
+    });
     return h('fieldset', {}, h('legend', {}, label), boxes);
   }
 
@@ -203,3 +209,10 @@ export class Group {
     return h('span.avatar', { style: `--hue: ${hue}`, 'aria-hidden': true }, [...this.nameOf(person)][0]);
   }
 }
+
+/**
+ * A chosen person stays a choice after leaving the group, or an edit would silently drop her.
+ * @param {Member[]} members
+ * @param {string[]} chosen
+ */
+const choicesOf = (members, chosen) => [...new Set([...members.map(member => member.person), ...chosen])];

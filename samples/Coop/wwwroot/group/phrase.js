@@ -13,8 +13,8 @@ export async function phraseNotice({ hhs, access }) {
   if (!words || access === 'ended') return null;
   const forget = () => confirm('Are all 24 words on paper? They cannot be shown again.') && hhs.forgetWords();
   return notice('Write down your recovery phrase',
-    h('small', {}, 'Only the phrase adds a second device, or replaces a lost one.'),
     folded('Show the phrase',
+      h('p', {}, 'Only the phrase adds a second device, or replaces a lost one.'),
       h('ol.phrase', { translate: 'no' }, words.split(/\s+/).map(word => h('li', {}, word))),
       h('p.hint', {}, 'Keep it secret. Anybody who has it can act as you.'),
       button('I have written it down', forget, 'button')));

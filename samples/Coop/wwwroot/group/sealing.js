@@ -8,7 +8,7 @@ import { appoint, isAlwaysOnSealer } from './sealer.js';
 
 /** @param {Group} group */
 export function sealingStatus(group) {
-  return `${sealerName(group)} makes changes final · ${backlog(group)}`;
+  return [h('span', {}, `${sealerName(group)} makes changes final `), h('span', {}, `· ${backlog(group)}`)];
 }
 
 /** @param {Group} group */
