@@ -74,7 +74,7 @@ public sealed record ObjectServices(
     internal Action<ContentHash>? MayName { get; init; }
 
     /// <inheritdoc cref="ObjectMachineSetup.Checks"/>
-    internal FindCheck? Checks { get; init; }
+    internal FindChecks? Checks { get; init; }
 
     /// <summary>The memory budget for received entries that have to wait before they can be validated. All objects share this budget.</summary>
     internal WaitingEntriesBudget WaitingRoom { get; } = new(Sync.WaitingBytesOfAllMax);

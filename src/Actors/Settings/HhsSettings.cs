@@ -38,7 +38,7 @@ public sealed record HhsSettings
     internal ISingletonHost Singletons { get; init; } = LocalSingletons.Instance;
 
     /// <summary>Finds the app's rules for entries from peers. Null if no app hosts this node.</summary>
-    internal FindCheck? Checks { get; init; }
+    internal FindChecks? Checks { get; init; }
 
     /// <summary>Implements <c>NodeLogin.TryOpenInFamilyAsync</c>. Null if no app hosts this node.</summary>
     internal Func<string, Task<bool>>? TryOpenInFamily { get; init; }

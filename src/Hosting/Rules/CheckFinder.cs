@@ -2,8 +2,6 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Capabilities;
 using Microsoft.Extensions.DependencyInjection;
@@ -30,20 +28,21 @@ internal sealed class CheckFinder
 
     /// <summary>Returns the finder for the node's settings.</summary>
     /// <exception cref="InvalidOperationException">A check takes a service that is not registered.</exception>
-    public static FindCheck Create(IServiceProvider services, bool isCluster)
+    public static FindChecks Create(IServiceProvider services, bool isCluster)
     {
         ServedName[] names = [.. services.GetServices<ServedName>().Where(served => served.IsChecked)];
         foreach (var served in names) served.Rule!.RequireServices(services);
         return new CheckFinder(services, names, isCluster).Find;
     }
 
-    private ObjectRules Find(ReplicatedObject target, IJournal journal, SecretKey identity)
+    private ServerChecks Find(CheckContext context)
     {
+        var target = context.Local.Replica.Object!;
         bool mayBeChecked = _checked.Length > 0 && target is not (ReplicatedCapabilities or AttachmentObject);
-        var check = mayBeChecked ? CheckOf(target.Id, journal) : null;
+        var check = mayBeChecked ? CheckOf(target.Id, context.Local.Journal) : null;
         // Another instance may already run a version of the app that checks this object.
-        if (check is null && _isCluster) CheckedObjects.RequireUnchecked(target, journal, identity);
-        return new(check, _quota) { Repair = Repair, WasRestored = () => Users.Recovery?.Policy.MayHaveRecords == true };
+        if (check is null && _isCluster) CheckedObjects.RequireUnchecked(context);
+        return new(context, new(check, _quota) { Repair = Repair, WasRestored = () => Users.Recovery?.Policy.MayHaveRecords == true });
     }
 
     private void Repair(MergedEntries merged) =>

@@ -69,7 +69,7 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
     public CopyRank Rank { get; init; }
 
     /// <summary>Finds an app's rules for entries from peers. Simulations set it for the peer that acts as the app's server.</summary>
-    public FindCheck? Checks { get; init; }
+    public FindChecks? Checks { get; init; }
 
     /// <inheritdoc cref="AttachmentManagerSetup.IsShared"/>
     public bool IsStoreShared { get; init; }

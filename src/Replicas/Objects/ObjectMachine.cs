@@ -46,7 +46,6 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     private readonly List<(object To, ObjectProtocol.Applied Applied, ContentHash Awaited)> _pendingAcks = [];
     private readonly AttachmentReferenceWatcher _references = new(local, setup);
     private PartialCopyServer? _partHolders;
-    private ReadBarrier<Request>? _barrier;   // Null unless the object has a check.
     private int _entriesToStore;   // The length of the log when the driver was last asked to store it.
     private bool _hasWarnedOfDependencies;
 
@@ -70,7 +69,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     public bool IsBatchRefused { get; set; }
 
     /// <summary>True if entries from peers pass the app's check.</summary>
-    public bool IsChecked => Admission.Gate is not null;
+    public bool IsChecked => Admission.Checks is { NeedsApproval: true };
 
     /// <summary>The number of peers that hold a partial copy and receive each new signed snapshot.</summary>
     public int PartFollowers => _partHolders?.Followers ?? 0;
@@ -84,7 +83,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         {
             bool hasListeners = HasSubscribers || HasWaiting || PartFollowers > 0;
             bool isAllStored = Durable.Count > 0 && Durable.Count == Replica.Log.Count;
-            return hasListeners || !isAllStored || Upkeep.IsPending || ReadOnlyReason is not null || Admission.Gate is { IsEmpty: false };
+            return hasListeners || !isAllStored || Upkeep.IsPending || ReadOnlyReason is not null || Admission.Checks is { HasPendingEntries: true };
         }
     }
 
@@ -130,7 +129,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     public void OnProgress(SyncProgress progress) => Upkeep.OnProgress(progress);
 
     /// <summary>Handles the result of a request for <see cref="ObjectProtocol.Judged.WantedHeaders"/>.</summary>
-    public void OnHeaders(SyncEffect.HeadersFetched fetched) => Admission.Gate?.OnHeaders(fetched);
+    public void OnHeaders(SyncEffect.HeadersFetched fetched) => Admission.Checks?.OnHeaders(fetched);
 
     /// <summary>Handles a finished commit of a batch from <see cref="LocalObject.TakeUnstored"/>: notifies peers, writers and subscribers.</summary>
     public void Stored(IReadOnlyList<JournalEntry> entries)
@@ -139,7 +138,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         // Notify the peers first, because they have the highest latency.
         Do(new ObjectEffect.Gossip(new(stored, [], [])));
         _partHolders?.OnLogGrew();
-        // A gate collects approved entries, and asks for their commit itself.
+        // A server's checks collect approved entries, and ask for their commit themselves.
         if (!IsChecked || Durable.Count < _entriesToStore) StoreNext(ObjectEffect.Store.Later);
         // Notify dependent objects before acknowledging the write.
         // If the write granted a permission, the caller may use that permission on a dependent object right after the acknowledgement.
@@ -153,7 +152,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         Rollbacks.AfterCommit(isMember, HasSubscribers);
         Snapshots.Schedule();
         local.Deliveries.Advance();
-        _barrier?.Release(HandleNow);
+        Admission.Checks?.OnStored(HandleNow);
         Admission.OnStored();
         WarnOfExcessDependencies();
     }
@@ -181,8 +180,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     public void TimerFired(ObjectTimer timer)
     {
         if (timer == ObjectTimer.Claim) _partHolders!.OnTimer();
-        else if (timer == ObjectTimer.Commit) Admission.Gate?.OnCommitTimer();
-        else if (timer == ObjectTimer.Hold) Admission.Gate?.OnHoldTimer();
+        else if (timer is ObjectTimer.Commit or ObjectTimer.Hold) Admission.Checks?.OnTimer(timer);
         else if (timer == ObjectTimer.Parts) PartialTransactions.OnTimer();
         else if (timer == ObjectTimer.SyncPoll) Do(ObjectEffect.ReportProgress.Instance);
         else if (timer == ObjectTimer.Snapshot) Snapshots.OnTimer();
@@ -220,15 +218,13 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         _pendingAcks.Clear();
         Admission.RefusePendingFreezes(why);
         if (IsFrozen) why = forSubscribers = FrozenObjects.Refusal;
-        foreach (var held in _barrier?.TakeAll() ?? []) Refuse(held.Caller, why);
+        foreach (var held in Admission.Checks?.TakeHeld() ?? []) Refuse(held.Caller, why);
         base.End(why, forSubscribers);
     }
 
     protected override bool Handle(Request request)
     {
-        if (Admission.Gate is not { } gate) return HandleNow(request);
-        _barrier ??= new(local);
-        if (!_barrier.TryHold(request, request.Unwrapped, gate.IsChecking)) return HandleNow(request);
+        if (Admission.Checks?.TryHold(request) != true) return HandleNow(request);
         StoreNext(ObjectEffect.Store.Later);
         return true;
     }

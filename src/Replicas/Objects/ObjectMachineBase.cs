@@ -119,7 +119,7 @@ internal abstract class ObjectMachineBase
     }
 
     /// <summary>A request as it was received, possibly wrapped with a deadline, and its caller.</summary>
-    protected readonly record struct Request(object Message, object Caller)
+    internal readonly record struct Request(object Message, object Caller)
     {
         public object Unwrapped => Message is ObjectProtocol.Awaited awaited ? awaited.Question : Message;
     }

@@ -37,7 +37,7 @@ internal sealed record ObjectMachineSetup(IForeignObjects Foreign, SecretKey Ide
     public Func<LocalObject, ObjectProtocol.ApplyAll, Reject?>? BeforeUndo { get; init; }
 
     /// <summary>On an app's server, finds the app's rules for entries from peers. If this is null, all valid entries are admitted.</summary>
-    public FindCheck? Checks { get; init; }
+    public FindChecks? Checks { get; init; }
 
     /// <summary>Returns true for a peer that the settings, the app or an invitation names, and false for a discovered or unknown one.</summary>
     public Predicate<KeyId> IsChosenPeer { get; init; } = _ => false;

@@ -73,7 +73,7 @@ public sealed class CollectionCopyTests : IDisposable
     public void A_copy_of_a_log_keeps_equal_records_and_reports_the_last_accepted_entries_of_each_writer()
     {
         using var log = new GatedLog();
-        log.Restart(checks: (_, _, _) => null);
+        log.Restart(checks: _ => null);
         Entry[] ofAnn = log.Chain(Ann, "same", "same"), branch = log.Chain(Ann, "branch"), ofBob = log.Chain(Bob, "in time", "erased");
         log.Offer(Ann, [.. ofAnn, .. branch, ofBob[0]]);
         log.ChangeRights(new CapabilityMessages.Revoke(Bob.KeyId, WriterMessages.Permission));

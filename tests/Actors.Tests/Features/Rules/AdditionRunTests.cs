@@ -105,7 +105,7 @@ public sealed class AdditionRunTests : IDisposable
     public void An_applied_addition_counts_once_for_the_quota_and_is_admitted_even_if_that_is_used_up()
     {
         var quota = new Quota();
-        _log.Restart((_, _, _) => new(_log, quota));
+        _log.Restart(context => new ServerChecks(context, new(_log, quota)));
         _log.OfferVerified(Ann, _log.Chain(Ann, "+1", "+2", "+3"));
         _log.Apply(2);
 
@@ -119,7 +119,7 @@ public sealed class AdditionRunTests : IDisposable
     public void An_applied_addition_counts_for_the_quota_even_if_its_entry_is_never_admitted()
     {
         var quota = new Quota();
-        _log.Restart((_, _, _) => new(_log, quota));
+        _log.Restart(context => new ServerChecks(context, new(_log, quota)));
         _log.OfferVerified(Ann, _log.Chain(Ann, "+1", new string('+', 5000)));
         _log.ChangeRights(new CapabilityMessages.Revoke(Ann.KeyId, WriterMessages.Permission));
         _log.Apply(2);

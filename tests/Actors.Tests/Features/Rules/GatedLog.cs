@@ -96,10 +96,11 @@ internal sealed class GatedLog : IObjectCheck, IAdditionsCheck, IWritePreview, I
 
     /// <summary>Loads the object from the store again.</summary>
     [MemberNotNull(nameof(Machine))]
-    public void Restart(FindCheck? checks = null, Action? requireOwnership = null)
+    public void Restart(FindChecks? checks = null, Action? requireOwnership = null)
     {
         var setup = new ObjectMachineSetup(this, Server, SystemRandom.Instance, () => Now);
-        Machine = new(Load(_id), setup with { Checks = checks ?? ((_, _, _) => new(this)), RequireOwnership = requireOwnership }, effect =>
+        checks ??= context => new ServerChecks(context, new(this));
+        Machine = new(Load(_id), setup with { Checks = checks, RequireOwnership = requireOwnership }, effect =>
         {
             Effects.Add(effect);
             if (effect is ObjectEffect.Await awaited) _awaited.Add(awaited);

@@ -145,11 +145,13 @@ internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(worl
     protected override PeerEnvironment Configure(PeerEnvironment environment) => environment with
     {
         Rank = CopyRank.Listening,
-        Checks = (target, journal, _) => new(World.IsChecked && IsMain(target.Id, journal) ? World.Rules : null)
-        {
-            Repair = merged => { if (IsMain(target.Id, journal) || target.Id == CollectionId) World.Rules.Repair(merged); },
-            WasRestored = () => Host.Recovery.Policy.MayHaveRecords,
-        },
+        Checks = context => new ServerChecks(context, RulesOf(context.Local.Replica.Id, context.Local.Journal)),
+    };
+
+    private ObjectRules RulesOf(ContentHash id, IJournal journal) => new(World.IsChecked && IsMain(id, journal) ? World.Rules : null)
+    {
+        Repair = merged => { if (IsMain(id, journal) || id == CollectionId) World.Rules.Repair(merged); },
+        WasRestored = () => Host.Recovery.Policy.MayHaveRecords,
     };
 
     private static bool IsMain(ContentHash id, IJournal journal) => new LoginRecords(journal).NameOf(id) == ServerWorld.CollectionName;

@@ -1,19 +1,7 @@
-using Hhs.Actors.Journal;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
-using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
-
-/// <summary>Returns the rules for an object's entries from peers, or null if the object takes all valid entries.</summary>
-/// <remarks>
-/// It is called on the object's thread, before the first entry from a peer is validated. The result holds until the object is unloaded.
-/// If it throws, the object takes no entries, and asks again when they are next offered.
-/// </remarks>
-/// <param name="target">The object.</param>
-/// <param name="journal">The server's store.</param>
-/// <param name="identity">The server's key.</param>
-internal delegate ObjectRules? FindCheck(ReplicatedObject target, IJournal journal, SecretKey identity);
 
 /// <summary>The app's check of an object, and the quota of its writers. Either can be missing.</summary>
 internal sealed record ObjectRules(IObjectCheck? Check, IWriteQuota? Quota = null)

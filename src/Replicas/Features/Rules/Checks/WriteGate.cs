@@ -402,14 +402,11 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     // Gives back all queued entries of a device. Otherwise each of them could make the other devices wait for a timeout.
     private void Postpone(KeyId device, string? failure = null)
     {
-        if (failure is not null) carryOut(CannotCheck(failure));
+        if (failure is not null) carryOut(ReceivedEntries.CannotCheck(failure));
         _held.Remove(device);
         _backlogs.Remove(device);
         if (_queue.RemoveAll(device) is { Count: > 0 } entries) Report(new([], [], []) { Postponed = entries });
     }
-
-    /// <summary>Returns the warning for entries that are postponed after a failure.</summary>
-    public static ObjectEffect.Warn CannotCheck(string failure) => new($"a device's write cannot be checked now, and stays unsaved: {failure}");
 
     private void Report(ObjectProtocol.Judged judged) => carryOut(new ObjectEffect.Gossip(judged, _sync));
 

@@ -1,7 +1,6 @@
 using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 
@@ -16,15 +15,12 @@ internal sealed class RepeatedReplays(LocalObject local, SecretKey server, Actio
 {
     private DagVersion? _merged;   // The version after the last repair of a repeated write.
 
-    /// <summary>Returns true if an entry repeats a write. It reads nothing from the log.</summary>
-    public static bool IsReplay(Entry entry) => entry.Payload is Literal.Map payload && WriteIds.InReplay(payload) is not null;
-
     /// <summary>Repairs the admitted ones among the entries, before they are stored. Returns true if one of them repeats a write of the log.</summary>
     public bool Repair(IReadOnlyList<Entry> offered)
     {
-        if (_merged is null && !offered.Any(IsReplay)) return false;
+        if (_merged is null && !offered.Any(WriteIds.IsReplay)) return false;
         if (local.Replica.Object is not GuardedObject target) return false;
-        bool isRepeated = IndicesOf(offered.Where(IsReplay)).Any(entry => HasOtherReplay(target, entry));
+        bool isRepeated = IndicesOf(offered.Where(WriteIds.IsReplay)).Any(entry => HasOtherReplay(target, entry));
         // A device's later write, such as a removal, follows only its own replay, and would conflict with the server's.
         int[] entries = [.. IndicesOf(offered).Where(entry => isRepeated || IsConcurrentWithMerge(entry))];
         if (entries.Length > 0) repair(new(local, server, Verdicts, entries, IsHistory: false));

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
@@ -33,6 +34,9 @@ internal static class WriteIds
 
     /// <summary>Returns the id that a replay carries, or null for the first entry of a write.</summary>
     public static string? InReplay(Literal.Map payload) => Stamp.In(payload)?.Prefix is [Marker, ..] id ? id : null;
+
+    /// <summary>Returns true if an entry repeats a write. It reads nothing from the log.</summary>
+    public static bool IsReplay(Entry entry) => entry.Payload is Literal.Map payload && InReplay(payload) is not null;
 
     /// <summary>Returns true if a replay replaces a value that its author has not seen. The mark is a blank before the stamp's name.</summary>
     public static bool HasUnseenMark(Literal.Map payload) =>

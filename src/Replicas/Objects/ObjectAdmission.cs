@@ -1,11 +1,9 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Private;
+using Hhs.Actors.Replay;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;
 
@@ -13,8 +11,7 @@ namespace Hhs.Actors.Objects;
 /// <remarks>
 /// <para>
 /// Inputs: entries from peers, and the requests of an app's server: receipts, rechecks and freezing.
-/// Outputs: admitted entries, and <see cref="ObjectEffect"/>s. If the server has a check for the object, the entries pass a <see cref="WriteGate"/>.
-/// The entries of a private object pass its <see cref="UploadPolicy"/>.
+/// Outputs: admitted entries, and <see cref="ObjectEffect"/>s. On an app's server, the entries pass its <see cref="IServerChecks"/>.
 /// </para>
 /// <para>
 /// Invariants: no entry from a peer passes while it is unknown whether the object has a check.
@@ -31,12 +28,8 @@ internal sealed class ObjectAdmission(
     LocalObject local, ObjectMachineSetup setup, Action<ObjectEffect> carryOut, Action<ObjectEffect.Store> store, Action<Reject> giveUp)
 {
     private readonly List<object> _pendingFreezes = [];
-    private bool _isCheckKnown;
-    private IWriteQuota? _quota;
-    private MergeLimit? _merges;   // Null without a quota.
-    private RepeatedReplays? _repeats;
-    private LostRevocations? _revocations;
-    private UploadPolicy? _uploads;
+    private readonly ReceivedEntries _received = new(local, setup, carryOut, store);
+    private bool _areChecksKnown;
 
     /// <inheritdoc cref="ObjectMachine.ReadOnlyReason"/>
     public string? ReadOnlyReason { get; set; }
@@ -47,8 +40,8 @@ internal sealed class ObjectAdmission(
     /// <summary>True if the object is shutting down. It then takes no entries from peers, but still takes local writes.</summary>
     public bool IsClosed { get; private set; }
 
-    /// <summary>The gate; null unless the object is known to have a check.</summary>
-    public WriteGate? Gate { get; private set; }
+    /// <summary>A server's checks; null unless the object is known to have some.</summary>
+    public IServerChecks? Checks { get; private set; }
 
     /// <summary>True if the object takes entries from peers.</summary>
     public bool TakesEntries => ReadOnlyReason is null && !IsClosed && !IsFrozen;
@@ -69,17 +62,15 @@ internal sealed class ObjectAdmission(
         // Send no result if the object is read-only or closed.
         // The sync state machine then keeps the entries pending, and stops requesting more once it has too many pending entries.
         if (!TakesEntries) return;
-        if (!TryFindCheck()) Postpone(offered, from);
-        else if (Gate is null && _quota is not { IsEnabled: true }) JudgeUnchecked(offered, from, admit, sender);
-        else if (sender is not { } device) Postpone(offered, from);
-        else if (Gate is not null) Gate.Offer(offered, from, device, admit, _quota?.Find(device, local.Journal));
-        else JudgeWithinQuota(offered, from, admit, device);
+        if (!TryFindChecks()) _received.Postpone(offered, from);
+        else if (Checks is not null) Checks.Judge(offered, from, admit, sender);
+        else _received.Commit(_received.Admit(offered, admit, sender), from);
     }
 
     /// <summary>Handles a request of an app's server, or any request to a dropped object. Returns false for all other requests.</summary>
     public bool TryHandle(object request, object caller)
     {
-        if (request is not ObjectProtocol.Recheck) Gate?.OnRequest();
+        if (request is not ObjectProtocol.Recheck) Checks?.OnRequest();
         switch (request)
         {
             case var any when IsFrozen && Replica.Log.Count == 0 && ObjectProtocol.IsRequest(any): RefuseAsDropped(caller); break;
@@ -94,22 +85,21 @@ internal sealed class ObjectAdmission(
     /// <summary>Handles the entries of an import, before they are stored.</summary>
     public void OnImported(IReadOnlyList<Entry> entries)
     {
-        if (setup.Checks is null || !entries.Any(RepeatedReplays.IsReplay) || !TryFindCheck()) return;
-        if (_repeats?.Repair(entries) == true) Gate?.OnMerged();
+        if (setup.Checks is null || !entries.Any(WriteIds.IsReplay) || !TryFindChecks()) return;
+        Checks?.OnImported(entries);
     }
 
     /// <summary>Handles a finished commit.</summary>
     public void OnStored()
     {
         ConfirmFreezes();
-        Gate?.OnStored();
-        if (_uploads?.TakeRetry() == true) carryOut(new ObjectEffect.Gossip(new([], [], []) { RetriesSkipped = true }));
+        _received.OnStored();
     }
 
     public void Close()
     {
         IsClosed = true;
-        Gate?.Close();
+        Checks?.Close();
     }
 
     public void RefusePendingFreezes(Reject why)
@@ -120,90 +110,33 @@ internal sealed class ObjectAdmission(
 
     private Replica Replica => local.Replica;
 
-    private void JudgeUnchecked(IReadOnlyList<Entry> offered, object from, Func<Entry, Judgement>? admit, KeyId? sender)
+    // Returns false if it cannot be found out now whether the object has checks, so that no entry may pass.
+    private bool TryFindChecks()
     {
-        int firstNew = Replica.Log.Count;
-        if (Replica.Object is SealedObject encrypted) _uploads ??= new(local, encrypted, setup.IsChosenPeer);
-        var judged = _uploads?.Judge(offered, admit, sender) ?? local.Judge(offered, admit);
-        _repeats?.Repair(offered);
-        _revocations?.Repair(firstNew);
-        PermissionHeads.MergeIfMany(local, setup.Identity);
-        if (!judged.IsEmpty) carryOut(new ObjectEffect.Gossip(judged, from));
-        store(ObjectEffect.Store.AtOnce);
-    }
-
-    private void JudgeWithinQuota(IReadOnlyList<Entry> offered, object from, Func<Entry, Judgement>? admit, KeyId device)
-    {
-        if (_quota!.Find(device, local.Journal) is not { } quota)
-        {
-            JudgeUnchecked(offered, from, admit, device);
-            return;
-        }
-        var (taken, firstNew) = (0, Replica.Log.Count);
-        while (taken < offered.Count && TryJudge(offered[taken], from, admit, device, quota, ContinuesTransaction(offered, taken))) taken++;
-        if (taken < offered.Count) Postpone(offered.Skip(taken), from);
-        _revocations?.Repair(firstNew);
-        JudgeUnchecked([], from, admit, device);
-    }
-
-    private static bool ContinuesTransaction(IReadOnlyList<Entry> offered, int index) =>
-        index > 0 && TransactionPart.Follows(offered[index], offered[index - 1]);
-
-    // Returns false if the entry must wait. Its stored size is known only after its admission, so the last entry before the limit may exceed it.
-    private bool TryJudge(Entry entry, object from, Func<Entry, Judgement>? admit, KeyId device, IQuotaAccount quota, bool isLaterPart)
-    {
-        // Without a check there are no receipts, so any entry or piece of a file may be one that a restore has lost.
-        bool mayBeLost = quota.MayReturnData;
-        if (!mayBeLost && !isLaterPart && !quota.RequestRoom(device, Replica.Id)) return false;
-        if (!_merges!.RequestRoom(entry, device, out var payer)) return false;
-
-        int unstored = local.Unstored.Count;
-        var judged = local.Judge([entry], admit);
-        if (mayBeLost) quota.AddReturned(local.Unstored.Skip(unstored));
-        else quota.Add(local.Unstored.Skip(unstored));
-        _merges.Charge(payer, entry);
-        _repeats?.Repair([entry]);
-        if (!judged.IsEmpty) carryOut(new ObjectEffect.Gossip(judged, from));
-        return true;
-    }
-
-    private void Postpone(IEnumerable<Entry> offered, object from) =>
-        carryOut(new ObjectEffect.Gossip(new([], [], []) { Postponed = [.. offered.Select(entry => entry.Hash)] }, from));
-
-    // Creates the gate if the object has a check. Returns false if that cannot be found out now, so that no entry may pass.
-    private bool TryFindCheck()
-    {
-        // Only a server has checks. Saying so lets the trimmer leave their code out of a browser's download.
-        if (OperatingSystem.IsBrowser()) return true;
-        if (_isCheckKnown || setup.Checks is null) return true;
+        if (_areChecksKnown || setup.Checks is null) return true;
         if (Replica.Object is null) return false;
         try
         {
-            var rules = setup.Checks(Replica.Object, local.Journal, setup.Identity);
-            if (rules?.Quota is { } quota) _merges = new(local, quota, setup.Identity.KeyId);
-            if (rules?.Repair is { } repair) _repeats = new(local, setup.Identity, repair);
-            if (rules is { WasRestored: not null, Repair: not null }) _revocations = new(local, setup.Identity, rules.WasRestored, rules.Repair);
-            if (rules?.Check is { } check)
-                Gate = new(local, check, setup, carryOut, commit: () => store(ObjectEffect.Store.AtOnce)) { Merges = _merges, Revocations = _revocations };
-            (_quota, _isCheckKnown) = (rules?.Quota, true);
+            Checks = setup.Checks(new(local, setup, _received, carryOut, Commit: () => store(ObjectEffect.Store.AtOnce)));
+            _areChecksKnown = true;
         }
         catch (Exception failure)
         {
-            carryOut(WriteGate.CannotCheck(failure.Message));
+            carryOut(ReceivedEntries.CannotCheck(failure.Message));
         }
-        return _isCheckKnown;
+        return _areChecksKnown;
     }
 
     private void OnReceipt(ObjectProtocol.ShowReceipt receipt, object caller)
     {
-        if (!TakesEntries || !TryFindCheck())
+        if (!TakesEntries || !TryFindChecks())
         {
             Refuse(caller, new(RejectCode.Declined, "the object takes no entries now"));
             return;
         }
         try
         {
-            Gate?.OnReceipt(receipt);
+            Checks?.OnReceipt(receipt);
         }
         catch (JournalException failure)
         {
@@ -216,14 +149,14 @@ internal sealed class ObjectAdmission(
     private void OnRecheck(ObjectProtocol.Recheck recheck, object caller)
     {
         Answer(caller, new ObjectProtocol.Applied(Replica.Id));
-        Gate?.OnRecheck(recheck);
+        Checks?.OnRecheck(recheck);
     }
 
     private void OnFreeze(object caller)
     {
         // Writes stop even if storing the mark fails, because it may have been stored all the same.
         IsFrozen = true;
-        Gate?.Close();
+        Checks?.Close();
         try
         {
             FrozenObjects.Add(local.Journal, Replica.Id);
