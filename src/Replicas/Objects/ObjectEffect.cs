@@ -125,7 +125,7 @@ internal enum ObjectTimer
     /// <summary>Fires when the entries that an app's check has approved must be stored, although further checks are running.</summary>
     Commit,
 
-    /// <summary>Fires regularly while an app's server holds entries, to end the holds that have expired. See <see cref="HeldEntries"/>.</summary>
+    /// <summary>Fires regularly while an app's server holds entries, to end the holds that have expired. See <see cref="IServerChecks"/>.</summary>
     Hold,
 
     /// <summary>Fires regularly while the object waits for the rest of a transaction. See <see cref="PartialTransactions"/>.</summary>

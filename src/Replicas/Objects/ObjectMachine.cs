@@ -259,7 +259,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         var result = writer is not null
             ? local.Write(commands, writer, Admit, StampOf(by, request.Caller))
             : new([], default, new(new(RejectCode.InvalidOperation, "the server gives you no right to write here")));
-        if (result.Admitted.Count > 0) ServerSeals.AfterOwnWrite(local, Setup.Identity);
+        if (result.Admitted.Count > 0) Upkeep.AfterWrite();
         if (result.Admitted.Count > 0) Do(new ObjectEffect.Wrote(result.Admitted, request.Caller));
         if (result is { Admitted.Count: > 0, Refused: null }) Rollbacks.AfterWrite(commands[^1], result.Last);
         object answer = result.ToResponse(by);

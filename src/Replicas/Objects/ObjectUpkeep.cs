@@ -1,3 +1,4 @@
+using Hhs.Actors.Spaces;
 using Hhs.Model.Dag;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Ruled;
@@ -5,8 +6,8 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Schedules the entries that a private object writes by itself: first those for keys and invitations, and then seals.</summary>
-/// <remarks><see cref="ObjectMachine"/> owns this class, and stores the entries. For other objects, nothing is ever scheduled.</remarks>
+/// <summary>Schedules the entries that an object writes by itself: first those for keys and invitations, and then seals.</summary>
+/// <remarks><see cref="ObjectMachine"/> owns this class, and stores the entries. Only private objects need timers.</remarks>
 /// <param name="local">The object.</param>
 /// <param name="setup">The driver's settings.</param>
 /// <param name="carryOut">Carries out each effect.</param>
@@ -63,6 +64,9 @@ internal sealed class ObjectUpkeep(LocalObject local, ObjectMachineSetup setup, 
 
     /// <inheritdoc cref="SealUpkeep.BeforeWrite"/>
     public void BeforeWrite(IReadOnlyList<IObjectCommand> commands, Func<Entry, Judgement>? admit) => _seals.BeforeWrite(commands, admit);
+
+    /// <inheritdoc cref="ServerSeals.AfterOwnWrite"/>
+    public void AfterWrite() => ServerSeals.AfterOwnWrite(local, setup.Identity);
 
     /// <inheritdoc cref="SealUpkeep.OnReceived"/>
     public void OnReceived(int first) => _seals.OnReceived(first);

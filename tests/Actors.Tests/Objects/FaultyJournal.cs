@@ -8,12 +8,12 @@ internal sealed class FaultyJournal : IJournal
 {
     private readonly MemoryJournal _inner = new();
 
-    public volatile bool DiskFull;
-    public volatile bool FullForNow;   // a full disk that may have room later
+    public bool DiskFull { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    public bool FullForNow { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }   // a full disk that may have room later
     public ManualResetEventSlim Writable { get; } = new(initialState: true);   // while it is not set, a write waits
     public ContentHash? DamagedPayload;   // reported once, as a store would that then puts it aside
-    public ContentHash? BrokenIndex;
-    public volatile bool LosesSettingResponses;   // a setting is stored, but the call fails
+    public ContentHash? BrokenIndex { get; set; }
+    public bool LosesSettingResponses { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }   // a setting is stored, but the call fails
     public Action<string>? BeforeSetting { get; set; }   // receives the name of each setting that is about to be written
 
     public JournalOpening Opening => _inner.Opening;

@@ -1,0 +1,7 @@
+namespace Hhs.Actors.Objects;
+
+/// <summary>The refusal of one item of an entry. An empty key refuses the whole entry.</summary>
+internal readonly record struct ItemRefusal(string Key, string Reason)
+{
+    public RefusalDetail? Detail { get; init; }
+}
