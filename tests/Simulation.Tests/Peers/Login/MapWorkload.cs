@@ -112,6 +112,8 @@ internal class MapWorkload : Workload
         string token = NewToken(device, random);
         var previous = _lastOfOwnItem.GetValueOrDefault(device);
         bool isNew = previous is null || previous.IsRemoval || !Read(device.Copy!).ContainsKey(previous.Key) || random.Next(3) == 0;
+        // A restored device overwrites its own later write only once it has that back. Before, the two conflict, and either may win.
+        isNew = isNew || (previous!.IsMissingFromBackup && previous.CountIn(Read(device.Copy!)) == 0);
         bool isRemoval = !isNew && random.Next(3) == 0;
         string key = isNew ? $"own{++_ownItems}" : previous!.Key;
         var write = _lastOfOwnItem[device] = new(device, token, key, item => (isRemoval ? item is null : LastOf(item) == token) ? 1 : 0);

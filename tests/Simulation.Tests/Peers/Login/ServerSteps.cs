@@ -113,7 +113,11 @@ internal sealed class ServerSteps(ServerWorld world, Step step)
             {
                 Device.Restore(backup);
                 forgetLaterNotes();
-                foreach (var write in world.Writes.Skip(writesBefore).Where(write => write.Device == Device)) write.IsAcknowledged = false;
+                foreach (var write in world.Writes.Skip(writesBefore).Where(write => write.Device == Device))
+                {
+                    write.IsAcknowledged = false;
+                    write.IsMissingFromBackup = true;
+                }
             });
         });
     }

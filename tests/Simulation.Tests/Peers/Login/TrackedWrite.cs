@@ -40,6 +40,9 @@ internal sealed class TrackedWrite(SimulatedDevice device, string token, string 
     /// <summary>True if the device has told its user that the write is stored locally.</summary>
     public bool IsAcknowledged { get; set; }
 
+    /// <summary>True if the device was restored from a backup that is older than the write.</summary>
+    public bool IsMissingFromBackup { get; set; }
+
     /// <summary>The user's next write, if it overwrites this one.</summary>
     public TrackedWrite? OverwrittenBy { get; set; }
 
