@@ -95,8 +95,8 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         // A private object permanently ties each device key to the first user who added it.
         // So a device that has private objects needs a new key when it switches to another user.
         bool belongsToOtherUser = _own.Known is var (card, _) && !card.Person.Equals(words.PublicKey) && PrivateObjects.In(host.Journal).Count > 0;
-        await home.SwitchUserAsync(words, belongsToOtherUser, name).ConfigureAwait(false);
-        if (await home.FindAsync(timeout).ConfigureAwait(false) is { } found)
+        bool isNew = await home.SwitchUserAsync(words, belongsToOtherUser, name).ConfigureAwait(false);
+        if (await home.FindAsync(timeout, isNew).ConfigureAwait(false) is { } found)
         {
             HasFoundHome = true;
             var devices = new HomeDevices(await PrivateLog.ReadAsync(found).ConfigureAwait(false));

@@ -58,7 +58,8 @@ internal sealed class PersonHome(IPersonHost host)
     /// <param name="words">The key of the recovery phrase.</param>
     /// <param name="withNewKey">Whether the device gets a new member key.</param>
     /// <param name="name">The device's current name, or null if it has none.</param>
-    public async Task SwitchUserAsync(SecretKey words, bool withNewKey, string? name)
+    /// <returns>True if that home object is not stored yet.</returns>
+    public async Task<bool> SwitchUserAsync(SecretKey words, bool withNewKey, string? name)
     {
         await _gate.WaitAsync().ConfigureAwait(false);
         try
@@ -70,6 +71,7 @@ internal sealed class PersonHome(IPersonHost host)
             if (withNewKey) new MemberKeys(host.Journal, host.Identity).Add();
             _own.SwitchTo(words);
             (_bytesAtLastRead, _name) = (-1, name);
+            return Id is { } id && !host.Journal.Contains(id, id);
         }
         finally
         {
@@ -136,7 +138,8 @@ internal sealed class PersonHome(IPersonHost host)
     /// Returns null if it is not found.
     /// </summary>
     /// <param name="timeout">How long to wait for peers to deliver it, or null for the host's usual timeout.</param>
-    public async Task<ObjectHandle?> FindAsync(TimeSpan? timeout = null)
+    /// <param name="isNew">The result of <see cref="SwitchUserAsync"/>.</param>
+    public async Task<ObjectHandle?> FindAsync(TimeSpan? timeout = null, bool isNew = false)
     {
         if (Id is not { } id) return null;
         bool isStored = host.Journal.Contains(id, id), canAsk = await host.HasPeersAsync().ConfigureAwait(false);
@@ -144,8 +147,8 @@ internal sealed class PersonHome(IPersonHost host)
         var home = await host.FollowAsync(id).ConfigureAwait(false);
         if (!canAsk) return home;
         var limit = timeout ?? host.PeerTimeout;
-        // This device can create the home object during the wait. That copy lacks the other devices' objects, so it must not shorten the wait.
-        return await WaitForObjectAsync(home, limit, joinTimeout: isStored ? null : limit).ConfigureAwait(false) ? home : null;
+        // This device can create a new home object meanwhile. That copy lacks the other devices' objects, so it must not shorten the wait.
+        return await WaitForObjectAsync(home, limit, joinTimeout: isNew ? limit : null).ConfigureAwait(false) ? home : null;
     }
 
     /// <summary>
