@@ -43,10 +43,11 @@ internal sealed class GroupMember(Visitor visitor) : IAsyncDisposable
         await visitor.ShowsAsync(reason);
     }
 
-    /// <summary>Reloads once the service worker has a copy of the app, which it could wrongly prefer to an edited file.</summary>
+    /// <summary>Reloads from the site, once the app is kept for offline use. The service worker would answer with that copy if the site is slow.</summary>
     public async Task ReloadAsync()
     {
         await visitor.UntilAsync("caches.match('/_framework/dotnet.js').then(Boolean)");
+        await visitor.Page.SetBypassServiceWorkerAsync(true);
         await visitor.Page.ReloadAsync();
     }
 
