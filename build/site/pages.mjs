@@ -3,8 +3,8 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { posix as path } from 'node:path';
 
-// Code is matched too, so that text in it is never taken for a link.
-const codeOrLink = /^(`{3,})[^]*?^\1|`[^`\n]*`|\]\(([^)#:\s]+)(#[^)\s]*)?\)/gm;
+// Finds the path in "[text](path)" and in "[text]: path". Code is matched too, so that text in it is never taken for a link.
+const codeOrLink = /^(`{3,})[^]*?^\1|`[^`\n]*`|(\]\(|^\[[^\]\n]+\]: )([^)#:\s]+)(?=[#)]|$)/gm;
 const image = /\.(png|svg)$/;
 const generatedFolders = new Set(['bin', 'obj', 'node_modules', 'dist']);
 // A sample that was started leaves its store and keys in its folder. Only source files may reach the site.
@@ -61,12 +61,12 @@ export function copyPages(destination) {
       cpSync(file, copy);
       continue;
     }
-    writeFileSync(copy, toMarkdown(file).replace(codeOrLink, (match, _fence, link, anchor = '') => {
+    writeFileSync(copy, toMarkdown(file).replace(codeOrLink, (match, _fence, prefix, link) => {
       if (!link) return match;
       const target = path.join(folder, link);
       if (!existsSync(target)) throw new Error(`${file} links to ${link}, which does not exist.`);
       files.add(target);
-      return `](${path.relative(folder, pagePath(target))}${anchor})`;
+      return prefix + path.relative(folder, pagePath(target));
     }));
   }
 }
