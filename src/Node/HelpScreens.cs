@@ -135,11 +135,11 @@ internal static class HelpScreens
 
         Create an end-to-end encrypted space, whose rules each member's device enforces. Save as rules.json:
           { "amend": { "Only an owner changes the rules.": "right == 'own'" },
-            "maps": { "Posts": { "fields": { "text": "string" }, "add": {},
+            "maps": { "Tasks": { "fields": { "text": "string" }, "add": {},
                                  "remove": { "Ask a manager.": "right != 'write'" } } } }
 
-          hhs create space town --rules rules.json          Members can post, and nobody can edit a post
-          hhs tx town --do 'Posts put p1 {"text":"Hello"}'  Write, online or offline
+          hhs create space town --rules rules.json          Members add tasks, and managers remove them
+          hhs tx town --do 'Tasks put roof {"text":"Fix"}'  Write, online or offline
           hhs show town                                     Show the items
           hhs serve --listen ws://127.0.0.1:4000            Let others sync, and go on in a second terminal.
                                                             For other machines, listen on 0.0.0.0
@@ -155,7 +155,7 @@ internal static class HelpScreens
           hhs history town              Show who changed it
           hhs log town                  Show each entry
           hhs peers                     Show who is connected to 'hhs serve'
-          hhs export town --map Posts   Print the items as CSV
+          hhs export town --map Tasks   Print the items as CSV
         """;
 
     private const int NameColumns = 13;

@@ -73,13 +73,13 @@ public sealed partial class HelpTests
         await serving.LineWithAsync("listening");
         foreach (string[] words in examples[(serve + 1)..]) await RunAsync(words);
 
-        Assert.All((string[])["show", "export"], command => Assert.Contains("Hello", said[command], StringComparison.Ordinal));
+        Assert.All((string[])["show", "export"], command => Assert.Contains("Fix", said[command], StringComparison.Ordinal));
         Assert.Contains("town", said["list"], StringComparison.Ordinal);
-        Assert.Equal(said["export"], (await bob.HhsAsync("export", "town", "--map", "Posts")).Output);
-        Assert.Contains("Ask a manager.", (await bob.HhsAsync("tx", "town", "--do", "Posts delete p1")).Errors, StringComparison.Ordinal);
+        Assert.Equal(said["export"], (await bob.HhsAsync("export", "town", "--map", "Tasks")).Output);
+        Assert.Contains("Ask a manager.", (await bob.HhsAsync("tx", "town", "--do", "Tasks delete roof")).Errors, StringComparison.Ordinal);
 
         // The help says that syncing sends changes.
-        await RunAsync(["tx", "town", "--do", """Posts put p2 {"text":"eggs"}""", "--data", "bob"]);
+        await RunAsync(["tx", "town", "--do", """Tasks put shop {"text":"eggs"}""", "--data", "bob"]);
         await RunAsync(examples.Single(words => words[0] == "sync"));
         Assert.Contains("eggs", (await ann.HhsAsync("show", "town")).Output, StringComparison.Ordinal);
 

@@ -59,6 +59,7 @@ internal sealed class ExamplePromises(Action<string> broken)
             case "Invites" or "Moderators" or "Voters": Require(change.IsByManager, "writers give and take no roles"); break;
             case "Loans": CheckLoan(change); break;
             case "Motions": Require(!change.IsEdit || change.KeepsAllBut("votes"), "a motion keeps its text"); break;
+            case "Tasks": CheckTask(change); break;
             case "Votes": CheckVote(change); break;
             default: CheckOwnItem(change); break;
         }
@@ -80,6 +81,13 @@ internal sealed class ExamplePromises(Action<string> broken)
         if (change.Map is "Posts") Require(!IsInCircle(change), NoCircle);
         if (change.Map is "Notices")
             Require(change.Write.Author.Links.Any(link => change.Old["Invites"][link]?.Text("role") == "editor"), "only editors publish");
+    }
+
+    // A task has no author. Its key names its subject, so any member can add it again.
+    private void CheckTask(Change change)
+    {
+        Require(!change.IsEdit, "tasks are not rewritten");
+        Require(change.After is not null || change.IsByManager, "only managers remove tasks");
     }
 
     private void CheckLoan(Change change)

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Hhs.Model.Tests.Types.Ruled;
 
-/// <summary>Finds the texts of rules that users copy: in READMEs, the manual, the demo, the co-op and the template.</summary>
+/// <summary>Finds the texts of rules that users copy: in READMEs, the manual, the demo, the help, the co-op and the template.</summary>
 internal static partial class ExampleTexts
 {
     private static readonly string Root = FindRoot();
@@ -16,7 +16,7 @@ internal static partial class ExampleTexts
             .Select(path => Path.GetRelativePath(Root, path).Replace('\\', '/'));
         string[] known =
         [
-            "README.md", "docs/peer-to-peer/rules.md", "src/Node/Demo/RulesDemo.cs",
+            "README.md", "docs/peer-to-peer/rules.md", "src/Node/Demo/RulesDemo.cs", "src/Node/HelpScreens.cs",
             "samples/Coop/wwwroot/rules.json", "samples/Templates/Group/wwwroot/rules.json",
         ];
         return known.Union(pages.Where(page => In(page).Length > 0));
