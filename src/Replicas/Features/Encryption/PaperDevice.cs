@@ -14,30 +14,39 @@ internal static class PaperDevice
     /// <summary>Returns the secret of a person's paper device.</summary>
     public static MemberSecret Of(MemberSecret person) => new(SecretKey.FromSeed(person.Derive("paper")));
 
-    /// <summary>Builds the payload in which a person's own key adds the paper device. Its salt marks it, for <see cref="Without"/>.</summary>
-    public static Literal.Map Entry(SealedObject obj, MemberSecret person, Card card, DagVersion at)
+    /// <summary>Builds the payload that adds a paper device. Its salt marks it, for <see cref="Without"/>.</summary>
+    /// <remarks>The author is the person's own key, or an owner's device that adds the person to the copy of a moved object.</remarks>
+    public static Literal.Map Entry(SealedObject obj, MemberSecret author, Card card, DagVersion at)
     {
         // A fixed salt is harmless, because the entry has neither keys nor content.
         var payload = Literal.Map.Of(
             ("action", "seal"), ("salt", SaltOf(card.Device.KeyId.ToString()).ToString()),
             ("change", new Literal.Array(new Change.AddDevice(card).ToLiteral())));
-        return BoundSignature.Sign(payload, person.Signing, obj.Scope, obj.TypeId, obj.Scope.Log.PositionOf(at));
+        return BoundSignature.Sign(payload, author.Signing, obj.Scope, obj.TypeId, obj.Scope.Log.PositionOf(at));
     }
 
-    /// <summary>Returns a person's devices without the paper device that the person has added.</summary>
+    /// <summary>Returns a person's devices without the marked paper device.</summary>
     /// <remarks>A person has one phrase. If several devices are marked, all are returned, so that the mark cannot hide devices.</remarks>
     public static string[] Without(SealedObject obj, DagVersion at, string person, string[] devices)
     {
         string[] marked = [.. devices.Where(IsMarked)];
         return marked.Length == 1 ? [.. devices.Except(marked)] : devices;
 
-        bool IsMarked(string device) => obj.EntriesTagged(at, SealedTags.Device, device)
-            .Any(entry => obj.AuthorOf(entry) == person && obj.EntryAt(entry).Salt == SaltOf(device));
+        bool IsMarked(string device)
+        {
+            var additions = obj.EntriesTagged(at, SealedTags.Device, device);
+            string[] authors = [.. additions.Where(entry => obj.EntryAt(entry).Salt == SaltOf(device)).Select(obj.AuthorOf)];
+            if (authors.Contains(person)) return true;
+            // An owner's device can be stolen. It must hide neither an owner's device, nor one that was also added without the mark.
+            if (obj.Owners.ContainsKey(person) || authors.Length < additions.Count) return false;
+            return authors.Any(IsOwnersDevice);
+        }
+
+        bool IsOwnersDevice(string device) => obj.CardsOf(device, at).Any(card => obj.Owners.ContainsKey(card.Person.KeyId.ToString()));
     }
 
-    /// <summary>Returns true if the payload that adds a card comes from <see cref="Entry"/>.</summary>
-    public static bool IsMarkedIn(Literal.Map payload, Card card) =>
-        payload.Text(SignedPayload.Author) == card.Person.KeyId.ToString() && payload.Text("salt") == SaltOf(card.Device.KeyId.ToString()).ToString();
+    /// <summary>Returns true if the payload that adds a card has the salt of <see cref="Entry"/>. The caller checks its author.</summary>
+    public static bool IsMarkedIn(Literal.Map payload, Card card) => payload.Text("salt") == SaltOf(card.Device.KeyId.ToString()).ToString();
 
     private static ContentHash SaltOf(string device) => ContentHash.Of(Encoding.ASCII.GetBytes($"hhs-actors/paper/v1 {device}"));
 }

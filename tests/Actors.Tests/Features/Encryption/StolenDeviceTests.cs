@@ -376,6 +376,41 @@ public sealed class StolenDeviceTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task Two_moves_keep_a_members_phrase_without_listing_it_as_a_device()
+    {
+        var (bob, club) = await ClubAsync();
+        await CarryAsync(bob, _laptop, club.Id);
+        await _laptop.Devices.AddAsync(_words, Cancel);
+        await CarryAsync(_laptop, bob, club.Id);
+
+        for (int move = 0; move < 2; move++)
+        {
+            var outcomes = await bob.Devices.UseNewWordsAsync(RecoveryPhraseWords.New(), move: true, [PersonOf(_laptop)], Cancel);
+            club = await bob.OpenAsync(outcomes.Single(outcome => outcome.Id == club.Id).MovedTo!.Value, Cancel);
+            var ann = (await club.MembersAsync(Cancel)).Single(member => member.Person == PersonOf(_laptop));
+            Assert.Equal(new HashSet<KeyId> { _laptop.KeyId, _tablet.KeyId }, ann.Devices.ToHashSet());
+        }
+
+        var phone = await _devices.NewAsync();
+        await CarryAsync(bob, phone, club.Id);
+        await phone.Devices.AddAsync(_words, Cancel);
+        Assert.Equal("rules", await ReadAsync(phone, club.Id));
+    }
+
+    [Theory(Timeout = Hang.Test), InlineData(false), InlineData(true)]
+    public async Task A_stolen_device_cannot_hide_another_of_its_users_devices_as_a_paper_device(bool isOwner)
+    {
+        var (bob, club) = await ClubAsync();
+        await CarryAsync(bob, _tablet, club.Id);
+        var obj = await _tablet.OpenAsync(isOwner ? _notes : club.Id, Cancel);
+        var card = Card.Create(Phrase, new MemberSecret(SecretKey.Generate(SystemRandom.Instance)));
+
+        await obj.ApplyAsync(new MoveMessages.AddWithPaper(new(), card), Cancel);
+
+        Assert.Contains(card.Device.KeyId, (await obj.MembersAsync(Cancel)).SelectMany(member => member.Devices));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_move_reports_a_member_whom_the_thief_has_listed_as_an_earlier_phrase()
     {
         var bob = await _devices.MemberAsync(_laptop, _notes);

@@ -135,12 +135,14 @@ internal sealed class ObjectMover(
         var candidates = members.Where(one => !decided.Contains(one.Person) && present.Contains(one.Person));
         foreach (var member in candidates.Where(one => shouldAddMember(one, _fetch.WithLocalName(copy.Id))))
         {
-            // A member's list of devices omits her paper device, which her recovery needs.
-            var paper = log.PaperCards.Where(card => card.Person.KeyId == member.Person).Select(card => card.Device.KeyId).Take(1);
-            var devices = cards.Where(card => card.Person.KeyId == member.Person).IntersectBy(member.Devices.Concat(paper), card => card.Device.KeyId);
+            Card[] own = [.. cards.Where(card => card.Person.KeyId == member.Person)];
+            var devices = own.IntersectBy(member.Devices, card => card.Device.KeyId);
             var gives = new Change.GrantRight(member.Person.ToString(), member.Right == MemberRight.Own ? Right.Manage : (Right)member.Right);
-            await OwnDevices.TryApplyAsync(copy, new MemberMessages.Decide([gives, .. devices.Select(card => new Change.AddDevice(card))]))
-                .ConfigureAwait(false);
+            var add = new MemberMessages.Decide([gives, .. devices.Select(card => new Change.AddDevice(card))]);
+            // A member's list of devices omits her paper device, which her recovery needs.
+            var marked = log.PaperCards.Where(card => card.Person.KeyId == member.Person).Select(card => card.Device.KeyId);
+            var paper = own.IntersectBy(marked.Except(member.Devices), card => card.Device.KeyId).FirstOrDefault();
+            await OwnDevices.TryApplyAsync(copy, paper is null ? add : new MoveMessages.AddWithPaper(add.All, paper)).ConfigureAwait(false);
         }
         var added = (await copy.MembersAsync().ConfigureAwait(false)).Select(one => one.Person);
         return members.Select(one => one.Person).Except(added).Except(decided).ToArray();

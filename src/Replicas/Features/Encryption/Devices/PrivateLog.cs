@@ -25,7 +25,7 @@ internal sealed class PrivateLog
     /// <summary>The certificates (cards) of all devices that were ever added, including guests' devices and revoked devices.</summary>
     public IReadOnlyList<Card> Cards => _cards;
 
-    /// <summary>The cards that their persons have marked as a <see cref="PaperDevice"/>.</summary>
+    /// <summary>The cards that their persons or an owner's devices have marked as a <see cref="PaperDevice"/>.</summary>
     public IReadOnlyList<Card> PaperCards => _paperCards;
 
     /// <summary>All device revocations.</summary>
@@ -57,6 +57,9 @@ internal sealed class PrivateLog
         return found;
     }
 
+    private bool MayMark(KeyId author, Card paper) =>
+        author == paper.Person.KeyId || _cards.Exists(card => card.Device.KeyId == author && Owners.Contains(card.Person.KeyId));
+
     private void Add(ContentHash entry, Literal.Map payload)
     {
         _authors[entry] = KeyId.Parse(payload.Text(SignedPayload.Author));
@@ -68,7 +71,7 @@ internal sealed class PrivateLog
             {
                 case Change.AddDevice(var card):
                     _cards.Add(card);
-                    if (PaperDevice.IsMarkedIn(payload, card)) _paperCards.Add(card);
+                    if (PaperDevice.IsMarkedIn(payload, card) && MayMark(_authors[entry], card)) _paperCards.Add(card);
                     break;
                 case Change.Joins join: _cards.Add(join.Card); break;
                 case Change.Strikes(var revocation): _revocations.Add(revocation); break;

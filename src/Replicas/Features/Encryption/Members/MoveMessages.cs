@@ -2,10 +2,11 @@ using Hhs.Actors.Private;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
+using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Commands for the move notice, which says that a private object was replaced by another object.</summary>
+/// <summary>Commands for a move, which replaces a private object with a copy.</summary>
 /// <remarks>Source: docs/protocol/private.md#reading.</remarks>
 internal static class MoveMessages
 {
@@ -24,4 +25,20 @@ internal static class MoveMessages
     /// <summary>Returns the error for a write to an object that was replaced by the object <paramref name="to"/>.</summary>
     public static Reject Refusal(ContentHash to) =>
         new(RejectCode.InvalidOperation, $"the object is read-only: its owner has a new recovery phrase, and the object has moved to {to}");
+
+    /// <summary>Command that adds a member to the copy, together with her <see cref="PaperDevice"/>.</summary>
+    /// <param name="Changes">The changes that add the member and her real devices, in their payload form.</param>
+    /// <param name="Paper">The paper device's card. It needs an entry of its own, or lists would show it as a device that nobody knows.</param>
+    public sealed record AddWithPaper(Literal.Array Changes, Card Paper) : IMemberCommand
+    {
+        /// <inheritdoc/>
+        public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why) =>
+            new MemberMessages.Decide(Changes).Entries(members, on, out why)?.Concat(PaperEntries(members, on));
+
+        private IEnumerable<Literal.Map> PaperEntries(MemberView members, Func<DagVersion> on)
+        {
+            yield return PaperDevice.Entry(members.Sealed, members.WritingKey, Paper, on());
+            foreach (var keys in members.Entries(null, [], on)) yield return keys;
+        }
+    }
 }
