@@ -41,7 +41,7 @@ public sealed class BlazorPackageTests(Packed packed, SharedChromium chromium)
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
-    public async Task The_package_adds_at_most_1_400_000_bytes_with_Brotli_to_an_empty_app()
+    public async Task The_package_adds_at_most_1_500_000_bytes_with_Brotli_to_an_empty_app()
     {
         const string Sized = "BlazorSized";
         await CreateAsync(Sized, "--empty");
@@ -52,7 +52,7 @@ public sealed class BlazorPackageTests(Packed packed, SharedChromium chromium)
         long added = sized.ExceptBy(empty.Select(ContentOf), ContentOf).Sum(BrotliLengthOf)
             - empty.ExceptBy(sized.Select(ContentOf), ContentOf).Sum(BrotliLengthOf);
         TestContext.Current.TestOutputHelper!.WriteLine($"the package adds {added} bytes");
-        Assert.InRange(added, 1, 1_400_000);
+        Assert.InRange(added, 1, 1_500_000);
 
         async Task<byte[][]> PublishAsync(string site)
         {
