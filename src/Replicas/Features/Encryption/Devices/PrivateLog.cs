@@ -14,6 +14,7 @@ internal sealed class PrivateLog
     private readonly Dictionary<ContentHash, KeyId> _authors = [];
     private readonly List<(ContentHash Entry, ContentHash[] Predecessors)> _graph = [];
     private readonly List<Card> _cards = [], _paperCards = [];
+    private readonly HashSet<KeyId> _ownersDevices = [];
     private readonly List<DeviceRevocation> _revocations = [];
 
     /// <summary>The hashes of all entries.</summary>
@@ -57,8 +58,7 @@ internal sealed class PrivateLog
         return found;
     }
 
-    private bool MayMark(KeyId author, Card paper) =>
-        author == paper.Person.KeyId || _cards.Exists(card => card.Device.KeyId == author && Owners.Contains(card.Person.KeyId));
+    private bool MayMark(KeyId author, Card paper) => author == paper.Person.KeyId || _ownersDevices.Contains(author);
 
     private void Add(ContentHash entry, Literal.Map payload)
     {
@@ -71,6 +71,7 @@ internal sealed class PrivateLog
             {
                 case Change.AddDevice(var card):
                     _cards.Add(card);
+                    if (Owners.Contains(card.Person.KeyId)) _ownersDevices.Add(card.Device.KeyId);
                     if (PaperDevice.IsMarkedIn(payload, card) && MayMark(_authors[entry], card)) _paperCards.Add(card);
                     break;
                 case Change.Joins join: _cards.Add(join.Card); break;
