@@ -24,9 +24,15 @@ internal sealed class ChangeSearch(DagLog log, Postings tagged, Func<int, bool> 
     public int? FindBeside(DagVersion at, DagVersion from, Func<int, bool>? matches = null) =>
         CoverQuery.FindAny(log, from, at, Candidates(), entry => Counts(entry) && matches?.Invoke(entry) != false);
 
-    /// <summary>Returns true if one of the latest entries that take effect in the history of a version matches.</summary>
-    public bool HasLatest(DagVersion at, Func<int, bool> matches) =>
-        CoverQuery.Run(log, at, DagVersion.Empty, [Candidates()], Counts, suffices: matches).Any(matches);
+    /// <summary>Visits the latest entries that take effect in the history of a version, and returns the first match, or null.</summary>
+    public int? FindLatest(DagVersion at, Func<int, bool> matches)
+    {
+        foreach (int entry in CoverQuery.Run(log, at, DagVersion.Empty, [Candidates()], Counts, suffices: matches))
+        {
+            if (matches(entry)) return entry;
+        }
+        return null;
+    }
 
     private bool Counts(int entry)
     {

@@ -195,10 +195,9 @@ internal sealed class RightsJudge
         if (takings?.FindBeside(at, From) is not null) return false;
         // If the right is taken only after an entry, each grant in the entry's history holds. So the latest need not be found.
         if (at.Tips.Length == 1 && takings?.FindIn(at) is null) return changes.FindIn(at) is not null;
-        // One grant suffices. Judging the concurrent ones too would search their authors' appointments once for each.
-        return changes.HasLatest(at, Grants);
-
-        bool Grants(int entry) => !IsTaking(entry) && !IsTakenBeside(entry, person, right);
+        // The latest changes are concurrent, so one taking among them overrules all grants. A grant without a concurrent taking decides too.
+        int? deciding = changes.FindLatest(at, entry => IsTaking(entry) || !IsTakenBeside(entry, person, right));
+        return deciding is { } change && !IsTaking(change);
 
         bool IsTaking(int entry) => _obj.Scope.TagsOf(entry, SealedTags.TakenOf(right)).Any(tag => tag.Value == person);
     }

@@ -23,6 +23,15 @@ public sealed class JudgingCostTests
     public void With_four_times_the_undone_openings_of_a_link_an_entry_takes_at_most_five_times_the_work() =>
         Assert.InRange(WorkWithUndoneOpenings(count: 60), 0, 5 * WorkWithUndoneOpenings(count: 15));
 
+    // The generator found this at seed 700377.
+    [Fact]
+    public void Concurrent_demotions_of_one_member_take_at_most_four_times_the_work_of_concurrent_grants()
+    {
+        long afterGrants = WorkOfRightAfter(new Change.GrantRight(_bob.Person.Id, Right.Write));
+        long afterDemotions = WorkOfRightAfter(new Change.Takes(_bob.Person.Id, Right.Write));
+        Assert.InRange(afterDemotions, 0, 4 * afterGrants);
+    }
+
     [Fact]
     public void An_appointment_counts_between_undone_ones()
     {
@@ -71,6 +80,19 @@ public sealed class JudgingCostTests
         else if (cause == "overruled grants") log.Decide(log.Ann.Device, start, new Change.Takes(_bob.Person.Id, Right.Write));
         else Branch(log, log.Ann.Device, start, new Change.Takes(_eve.Person.Id, Right.Manage), count);
         return WorkOfBobsEntry(log);
+    }
+
+    private long WorkOfRightAfter(Change change)
+    {
+        var log = new SignedLog();
+        Branch(log, log.Ann.Device, log.Add(_bob, Right.Write), change, count: 200);
+        var heads = log.Log.FrontierVersion;
+        var judge = log.Sealed.JudgeFrom(heads);
+        // The first question fills the judge's cache.
+        judge.OfPerson(_bob.Person.Id, heads);
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        judge.OfPerson(_bob.Person.Id, heads);
+        return GC.GetAllocatedBytesForCurrentThread() - before;
     }
 
     // Each of Bob's joins depends on all openings.
