@@ -116,6 +116,23 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         await ann.SeesButtonsAsync("The relay cannot be reached", "Reload", "Details");
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task After_Invite_the_Tab_key_leads_to_the_new_link()
+    {
+        var browser = await chromium.StartAsync();
+        await using var app = new CoopApp();
+        app.Start();
+        var ann = await Neighbour.VisitAsync(browser, app.Address);
+        await ann.FoundAsync("Ann");
+        await ann.OpenAsync("Members");
+
+        await ann.PressAsync("Invite");
+        await ann.SeesButtonsAsync("A link admits", "Copy", "Revoke all links");
+        await ann.Page.Keyboard.PressAsync("Tab");
+
+        Assert.Equal("Invitation link", await ann.Page.EvaluateExpressionAsync<string>("document.activeElement.getAttribute('aria-label')"));
+    }
+
     private static async Task JoinAfterADeadLinkAsync(Neighbour ann, Neighbour bob)
     {
         await ann.OpenAsync("Members");

@@ -72,7 +72,7 @@ export async function invitationsCard({ space, canSend }) {
     isUsable && copyable('Invitation link', link.url),
     state === 'ended' && h('p.hint', {}, 'Your last link no longer works. Removing a member also revokes the link that they used.'),
     !canSend && h('p.hint', {}, 'A new link needs a working connection to the relay.'),
-    h('div.actions', {},
-      canSend && !isUsable && button('Invite', invite, 'button'),
-      open.length > 0 && button('Revoke all links', revoke)));
+    // This row disappears with its button, so the card gets the focus. The Tab key then leads to the link, and not to its revocation.
+    canSend && !isUsable && h('div.actions', { 'data-key': 'invite' }, button('Invite', invite, 'button')),
+    open.length > 0 && h('div.actions', {}, button('Revoke all links', revoke)));
 }
