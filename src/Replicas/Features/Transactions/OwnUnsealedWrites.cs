@@ -36,10 +36,10 @@ internal sealed class OwnUnsealedWrites(RuledSpace space)
         // An update that stores the id again is a claim of its own.
         var held = Array.FindAll(ids, id => !id.Value.Equals(written?[id.Key]));
         if (claim is not null && held.Length > 0) return [held];
-        if (addition is null || key.Contains(_person!, StringComparison.Ordinal)) return [];
-        // An app's own key can look generated, so a removal relies on that only if the item has no id.
+        if (addition is null) return [];
+        // An app's own key can look reserved, so a removal relies on that only if the item has no id.
         bool needsId = isRemoval && ids.Length > 0;
-        if (!needsId && IsGenerated(map, key, now)) return [];
+        if (!needsId && IsReserved(map, key, now)) return [];
         if (ids.Length > 0) return [.. ids.Chunk(1)];
         // Others often change numbers and flags, such as likes, and that must not roll this write back.
         var texts = Array.FindAll(properties, property => property.Value is Literal.String && (isRemoval || addition.Names.Contains(property.Key)));
@@ -55,11 +55,16 @@ internal sealed class OwnUnsealedWrites(RuledSpace space)
         }
     }
 
-    // Nobody else adds an item under a random key, unless it is the key of an item in another map, as a loan has that of its tool.
+    // Nobody else adds an item under a random key or one with the person's id, unless another map has that key, as a loan has that of its tool.
+    private bool IsReserved(string map, string key, Settlement now)
+    {
+        if (key == _person) return true;
+        if (!IsGenerated(key) && !key.Contains(_person!, StringComparison.Ordinal)) return false;
+        return now.Members.All(other => other.Name == map || (now.Member(other.Id) as ItemMap)?.Find(key) is null);
+    }
+
     // A key of digits alone is far more likely a time or a number.
-    private static bool IsGenerated(string map, string key, Settlement now) => key.Length == GeneratedKeyLength && key.All(char.IsAsciiHexDigitLower)
-        && !key.All(char.IsAsciiDigit)
-        && now.Members.All(other => other.Name == map || (now.Member(other.Id) as ItemMap)?.Find(key) is null);
+    private static bool IsGenerated(string key) => key.Length == GeneratedKeyLength && key.All(char.IsAsciiHexDigitLower) && !key.All(char.IsAsciiDigit);
 
     private void CatchUp(Settlement now)
     {

@@ -174,6 +174,18 @@ public sealed class ConcurrentWriteTests : IAsyncLifetime
         Assert.Equal("ann", (await GetAsync(key)).Text("by"));
     }
 
+    [Theory(Timeout = Hang.Test), InlineData(true), InlineData(false)]
+    public async Task Ending_a_lost_loan_of_an_own_tool_leaves_the_winner_although_the_key_has_the_own_id(bool storesId)
+    {
+        string bob = await IdAsync(_bob), key = $"drill:{bob}";
+        await _bob.DoAsync("space.transact", $"{{'do':[['Tools','put','{key}',{{}}]]}}");
+        await WriteAsync(_bob, $"'put','{key}',{{'by':'{(storesId ? bob : "bob")}'}}");
+        await WriteAsync(_bob, $"'delete','{key}'");
+        await WriteAsync(_ann, $"'put','{key}',{{'by':'ann'}}");
+        await MeetAsync();
+        Assert.Equal("ann", (await GetAsync(key)).Text("by"));
+    }
+
     [Theory(Timeout = Hang.Test), InlineData("2027010210001100", false), InlineData("20270102100011a1", true)]
     public async Task Cancelling_a_lost_booking_whose_key_resembles_a_generated_one_leaves_the_winner(string key, bool storesId)
     {
@@ -242,7 +254,8 @@ public sealed class ConcurrentWriteTests : IAsyncLifetime
     private const string Rules = """
         { "maps": { "Items": { "fields": { "by": "string?", "text": "string?", "count": "int?" }, "add": {}, "remove": {},
             "edit": { "It is taken.": "before.by == null || after.by == null || after.by == before.by" },
-            "check": { "Sold out.": "after.count == null || after.count >= 0" } } } }
+            "check": { "Sold out.": "after.count == null || after.count >= 0" } },
+          "Tools": { "fields": {}, "add": {} } } }
         """;
 
     /// <summary>A cluster node that lacks the latest queries.</summary>
