@@ -3,12 +3,13 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
+using Hhs.Model.Types.Space;
 
 namespace Hhs.Node.Commands.Nodes;
 
 /// <summary>
 /// Joins a private object with the secret key from an invitation.
-/// It also does the maintenance that follows a sync: sharing encryption keys, and revoking invitations that have run out.
+/// It also does the maintenance that follows a sync: sharing encryption keys, revoking invitations that have run out, and sealing.
 /// </summary>
 internal static class AccessInvitationJoin
 {
@@ -60,7 +61,7 @@ internal static class AccessInvitationJoin
 
     /// <summary>
     /// Does the maintenance of a private object: shares encryption keys with members who lack them, and revokes invitations that are used
-    /// up or expired. Returns true if the object has gained entries.
+    /// up or expired. The sealer of a space with rules also seals. Returns true if the object has gained entries.
     /// </summary>
     /// <exception cref="HhsException">This device joined with an invitation that was revoked before any member learned of the join.</exception>
     public static async Task<bool> RunUpkeepAsync(HhsNode node, ObjectHandle handle, SecretKey? accessKey)
@@ -69,7 +70,22 @@ internal static class AccessInvitationJoin
         if (accessKey is not null) await node.Device.Entrance.JoinAsync(handle, accessKey, CancellationToken.None);
         await handle.ApplyAsync(new LinkMessages.Tend());
         await node.RunUpkeepAsync();
+        await SealIfDueAsync(handle);
         return (await handle.StatusAsync()).Entries > before;
+    }
+
+    // A store may have lost earlier seals, so it seals only if it has all entries of its peers.
+    private static async Task SealIfDueAsync(ObjectHandle handle)
+    {
+        try
+        {
+            if (await handle.HasSealBacklogAsync(CancellationToken.None) && (await handle.ProgressAsync()).IsSynced)
+                await handle.ApplyAsync(new SpaceMessages.Write(SpacePayloads.Seal));
+        }
+        catch (HhsException refused)   // The sync itself has succeeded.
+        {
+            handle.Host.Runtime.Warn($"the space {handle.Id} was not sealed: {refused.Message}");
+        }
     }
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);

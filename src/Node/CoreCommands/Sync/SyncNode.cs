@@ -99,6 +99,7 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         if (!isConfirmed) Warn("no connected peer has confirmed your changes: repeat the command, or leave 'hhs serve' running");
         if (status is { IsPrivate: true, Access: MemberAccess.None })
             Warn("this device stores the object, but cannot read it: it is end-to-end encrypted, and you have no access");
+        if (status.Access >= MemberAccess.Read) await Sealing.WarnIfSealerIsGoneAsync(handle, Warn);
         if (status.MissingEntries > 0) DamageCheck.Warn(context.Report, node.Journal, id);
         await MovedObject.WarnAsync(context.Report, node.PrivateIndex.Home, status);
 

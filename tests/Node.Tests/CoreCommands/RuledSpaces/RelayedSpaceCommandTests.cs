@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Hhs.Actors.Tests;
 using Hhs.Node.Output;
+using static Hhs.Node.Tests.Commands.LostDeviceCommandTests;
 using static Hhs.Node.Tests.Commands.TypeCommandsTests;
 
 namespace Hhs.Node.Tests.Commands.Spaces;
@@ -29,6 +30,30 @@ public sealed class RelayedSpaceCommandTests
         Assert.Equal(ExitCode.NotFound, (await relay.HhsAsync("show", diary)).Code);
 
         async Task<bool> IsFinalAsync() => (await ann.HhsAsync("explain", "town", entry, "--json")).Json[0].GetProperty("final").GetBoolean();
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Sync_on_the_sealer_delivers_a_seal_and_warns_if_the_sealer_is_removed()
+    {
+        using DataFolder ann = new(), bob = new(), relay = new();
+        await using var relaying = relay.StartHere("relay", "--listen", "ws://127.0.0.1:0", "--json");
+        string address = JsonElement.Parse(await relaying.LineWithAsync("listening")).GetProperty("addresses")[0].GetString()!;
+        await Do(ann, "create", "space", "town", "--rules", ann.Write("rules.json", """{ "maps": { "Notes": { "fields": {}, "add": {} } } }"""));
+        string entry = (await ann.HhsAsync("tx", "town", "--do", "Notes put a {}", "--json")).Json[0].GetProperty("entry").GetString()!;
+
+        var synced = await ann.HhsAsync("sync", "town", "--peer", address, "--json");
+
+        Assert.True((await ann.HhsAsync("explain", "town", entry, "--json")).Json[0].GetProperty("final").GetBoolean());
+        string seal = synced.Json[^1].GetProperty("frontier")[0].GetString()!;
+        var explained = (await ann.HhsAsync("explain", "town", seal, "--json")).Json[0];
+        Assert.Equal(("seal", true), (explained.GetProperty("action").GetString(), explained.GetProperty("delivered").GetBoolean()));
+
+        string words = (await ann.HhsAsync("id", "--words", "--json")).Json[0].GetProperty("words").GetString()!;
+        string card = (await bob.HhsAsync("id", "--card", "--json")).Json[0].GetProperty("card").GetString()!, ofBob = await KeyId(bob);
+        await Do(ann, "members", "town", "add", card);
+        await TypeAsync(ann, words, "seal", "town", "--appoint", "--device", ofBob);
+        await Do(ann, "members", "town", "remove", ofBob);
+        Assert.Contains("Nothing becomes final", (await ann.HhsAsync("sync", "town")).Errors, StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test)]
