@@ -128,7 +128,10 @@ internal sealed class MembershipEditor(ObjectHandle handle)
     public static void CheckGrantable(MemberRight right)
     {
         if (right == MemberRight.Own)
-            throw new ArgumentOutOfRangeException(nameof(right), right, "owners are fixed when an object is created: name them in Members.CreateAsync");
+        {
+            throw new ArgumentOutOfRangeException(
+                nameof(right), right, "owners are fixed when an object is created: pass their owner cards to RuledSpaceAsync or Members.CreateAsync");
+        }
         if (right is < MemberRight.Read or > MemberRight.Manage)
             throw new ArgumentOutOfRangeException(nameof(right), right, "a user can be added as a reader, a writer or a manager");
     }

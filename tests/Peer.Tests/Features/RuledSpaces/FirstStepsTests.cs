@@ -101,6 +101,9 @@ public sealed class FirstStepsTests : SharingUsers
         Assert.Equal(id, (await (await ann.RuledSpaceAsync<Town>("town", Town.Rules, cards)).ObjectAsync()).Id);
         var town = await bob.JoinSpaceAsync<Town>("town", await founded.InviteAsync(MemberRight.Write));
         await town.WhenSyncedAsync(Cancel);
+        var group = await founded.ObjectAsync();
+        var tooLate = await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => group.SetMemberRightAsync(ann.KeyId, MemberRight.Own));
+        Assert.Contains("RuledSpaceAsync", tooLate.Message, StringComparison.Ordinal);
         await ann.DisposeAsync();
 
         await town.AppointSealerAsync();
