@@ -482,8 +482,9 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
 
     TimeSpan IPersonHost.PeerTimeout => ObjectSearchTimeout;
 
+    // The peers of a starting app may still be queued on the event loop, so an empty list is read there again.
     async Task<bool> IPersonHost.HasPeersAsync() =>
-        Peers.Count > 0 || await ((IPersonHost)this).IsConnectedAsync().ConfigureAwait(false);
+        Peers.Count > 0 || await Loop.GetAsync(() => Peers.Count > 0 || Sessions.Count > 0).ConfigureAwait(false);
 
     Task<bool> IPersonHost.IsConnectedAsync() => Loop.GetAsync(() => Sessions.Count > 0);
 

@@ -124,6 +124,21 @@ public sealed class NewPhoneTests : Apps
         Assert.Equal("todos", Assert.Single(phone.Opened.Names.All).Name);
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_recovery_counts_a_peer_that_the_event_loop_has_not_added_yet()
+    {
+        var relay = await RelayAsync();
+        var phone = Start("new").Opened;
+        var release = new TaskCompletionSource();
+        phone.Loop.Post(release.Task.Wait);
+        phone.AddPeer(relay.Address());
+
+        var hasPeers = ((IPersonHost)phone).HasPeersAsync();
+        release.SetResult();
+
+        Assert.True(await hasPeers);
+    }
+
     [Fact]
     public void An_object_is_found_by_the_name_that_it_has_on_any_device()
     {
