@@ -83,6 +83,7 @@ public static class SpaceCollections
     /// <summary>
     /// Writes one property of an existing item: <c>Set(products, "pen", p => p.Stock, 4)</c>. To ensure that the item exists, also require <c>Has(key)</c>.
     /// </summary>
+    /// <remarks>It replaces the whole value, including nested properties that your class lacks. To keep those, use <c>Put</c>.</remarks>
     public static Transaction Set<T, TValue>(
         this Transaction transaction,
         MapMember<T> map,
