@@ -1,6 +1,11 @@
-using System.Reflection;
 using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
 using Hhs.Hosting.Tests.Login;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Protocols.Login;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -19,8 +24,8 @@ public sealed class InterruptedStepTests
             await StopFinishingAsync(first);
             await first.Boards["a"].AddAsync(new("x"));
             var (steps, host) = Stalling(first, atCall: 2);
-            _ = deletes ? steps.DeleteAsync("boards/a") : steps.ForgetAsync("boards/a");
-            await host.Stalled.Task;
+            var running = deletes ? steps.DeleteAsync("boards/a") : steps.ForgetAsync("boards/a");
+            await await Task.WhenAny(running, host.Stalled.Task);
             Assert.Equal(["boards/a"], new GenerationStore(first.Node.Journal).PendingNames);
         }
 
@@ -81,34 +86,57 @@ public sealed class InterruptedStepTests
 
     private static (GenerationSteps Steps, StallingHost Host) Stalling(TeamServer server, int atCall)
     {
-        var proxy = DispatchProxy.Create<IGenerationHost, StallingHost>();
-        var host = (StallingHost)proxy;
-        host.Inner = new NodeGenerationHost(server.Node, server.Services.GetServices<ServedName>(), _ => { });
-        host.CallsLeft = atCall;
-        return (new(proxy), host);
+        var host = new StallingHost(new NodeGenerationHost(server.Node, server.Services.GetServices<ServedName>(), _ => { }), atCall);
+        return (new(host), host);
     }
 
     /// <summary>Passes calls on to a real host, and waits before one of the asynchronous ones that follow the stored intent.</summary>
-    public class StallingHost : DispatchProxy
+    private sealed class StallingHost(IGenerationHost inner, int atCall) : IGenerationHost
     {
-        public object? Inner { get; set; }
-
-        public int CallsLeft { get; set; }
+        private int _calls;
 
         public TaskCompletionSource Stalled { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public TaskCompletionSource Resume { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
-            targetMethod!.ReturnType == typeof(Task) && IsPending && --CallsLeft == 0 ? StallAsync(targetMethod, args) : targetMethod.Invoke(Inner, args);
+        public IJournal Journal => inner.Journal;
 
-        private bool IsPending => new GenerationStore(((IGenerationHost)Inner!).Journal).PendingNames.Count > 0;
+        public SecretKey Identity => inner.Identity;
 
-        private async Task StallAsync(MethodInfo method, object?[]? args)
+        public TimeProvider Time => inner.Time;
+
+        public IObjectHost Objects => inner.Objects;
+
+        private bool IsPending => new GenerationStore(Journal).PendingNames.Count > 0;
+
+        public Task WithStoreAsync(Action work) => CallAsync(() => inner.WithStoreAsync(work));
+
+        public IReadOnlyList<Literal.Map> PayloadsOf(string name, long origin, long generation) => inner.PayloadsOf(name, origin, generation);
+
+        public Task CreateAsync(string name, IReadOnlyList<Literal.Map> payloads) => CallAsync(() => inner.CreateAsync(name, payloads));
+
+        public Task PrepareFilesAsync(ContentHash frozen, ContentHash? copy) => CallAsync(() => inner.PrepareFilesAsync(frozen, copy));
+
+        public Task MoveRightsAsync(string name, IReadOnlyList<ContentHash> obsolete, ContentHash? copy) =>
+            CallAsync(() => inner.MoveRightsAsync(name, obsolete, copy));
+
+        public Task DropAsync(ContentHash id) => CallAsync(() => inner.DropAsync(id));
+
+        public void ReportLateWrites(string name, IReadOnlyList<ListedWrite> writes) => inner.ReportLateWrites(name, writes);
+
+        public void ReportRefusedWrites(string name, ContentHash former, KeyId author, IReadOnlyList<ContentHash> entries) =>
+            inner.ReportRefusedWrites(name, former, author, entries);
+
+        public void OnChanged(string name, IReadOnlyList<ContentHash> obsolete) => inner.OnChanged(name, obsolete);
+
+        private async Task CallAsync(Func<Task> call)
         {
-            Stalled.SetResult();
-            await Resume.Task;
-            await (Task)method.Invoke(Inner, args)!;
+            if (IsPending && ++_calls == atCall)
+            {
+                Stalled.SetResult();
+                await Resume.Task;
+            }
+            await call();
         }
     }
 }
