@@ -30,7 +30,7 @@ internal sealed class PresenceKeyTracker(ObjectHandle handle)
     public async Task TrackKeysAsync(bool isPublisher, Action<Exception> onError, CancellationToken cancel)
     {
         var (anyChange, root) = (new ObjectMessages.Something(), handle.RootHandle);
-        var handOut = isPublisher ? new KeyHandOut(root, cancel) : null;
+        var handOut = isPublisher ? new PresenceKeyHandOut(root, cancel) : null;
         try
         {
             while (!cancel.IsCancellationRequested)

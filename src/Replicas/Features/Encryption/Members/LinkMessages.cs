@@ -126,17 +126,6 @@ internal static class LinkMessages
         /// <summary>Returns whether the automatic maintenance, such as distributing missing keys, has entries to write. It does not write them.</summary>
         public static bool IsPending(LocalObject local) => local.HasJoined && Payloads(local.Members!, () => local.Replica.Log.FrontierVersion).Any();
 
-        /// <summary>
-        /// Returns a random delay to wait between receiving new entries and running the automatic maintenance, such as distributing keys.
-        /// Without it, all members' nodes would write the same entries at once.
-        /// </summary>
-        public static TimeSpan RandomDelay(IRandomSource random)
-        {
-            Span<byte> part = stackalloc byte[2];
-            random.Fill(part);
-            return DelayMax * ((part[0] << 8) | part[1]) / ushort.MaxValue;
-        }
-
         // A member can make a request that the rules do not allow. That ends only its own task.
         private static IEnumerable<Literal.Map> Payloads(MemberView members, Func<DagVersion> on)
         {
@@ -150,8 +139,6 @@ internal static class LinkMessages
             foreach (var grant in WriteRequests.Grants(members, on)) yield return grant;
             yield return members.UpkeepEntries(on);
         }
-
-        private static readonly TimeSpan DelayMax = TimeSpan.FromSeconds(10);
     }
 
     /// <summary>Query for all invitations that were ever created. The response is <see cref="LinkList"/>.</summary>

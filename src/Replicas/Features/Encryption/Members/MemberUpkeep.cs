@@ -27,7 +27,7 @@ internal sealed class MemberUpkeep(LocalObject local, ObjectMachineSetup setup, 
     {
         if (setup.IsOffline || IsScheduled || !local.HasJoined) return;
         IsScheduled = true;
-        carryOut(new ObjectEffect.ArmTimer(ObjectTimer.Upkeep, LinkMessages.Tend.RandomDelay(setup.Random)));
+        carryOut(new ObjectEffect.ArmTimer(ObjectTimer.Upkeep, RandomDelay()));
     }
 
     /// <summary>Schedules the maintenance of keys and invitations if it has something to write now.</summary>
@@ -55,4 +55,13 @@ internal sealed class MemberUpkeep(LocalObject local, ObjectMachineSetup setup, 
         if (admitted.Count > 0) carryOut(new ObjectEffect.Wrote(admitted, By: null));
         (_warnings ??= new(local, carryOut)).Check();
     }
+
+    private TimeSpan RandomDelay()
+    {
+        Span<byte> part = stackalloc byte[2];
+        setup.Random.Fill(part);
+        return DelayMax * ((part[0] << 8) | part[1]) / ushort.MaxValue;
+    }
+
+    private static readonly TimeSpan DelayMax = TimeSpan.FromSeconds(10);
 }

@@ -14,7 +14,7 @@ namespace Hhs.Actors.Node;
 /// All online members notice the missing key at the same time.
 /// So each waits a random time, with back-off, and usually finds that another member has already distributed the key.
 /// </remarks>
-internal sealed class KeyHandOut(ObjectHandle root, CancellationToken cancel)
+internal sealed class PresenceKeyHandOut(ObjectHandle root, CancellationToken cancel)
 {
     private int _pendingRequests;   // The number of calls of Request that the background loop has not handled yet.
     private int _delayMsMax = WindowMsMin;
