@@ -1,3 +1,4 @@
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 
 namespace Hhs.Protocols.Sync;
@@ -5,7 +6,12 @@ namespace Hhs.Protocols.Sync;
 /// <summary>A request that this node has sent to a peer, and whose response is not complete yet.</summary>
 internal abstract class Fetch(SyncPeer peer, string requestId, TimeSpan now)
 {
+    private readonly Position? _headsWhenSent = peer.Announced;
+
     public SyncPeer Peer { get; } = peer;
+
+    /// <summary>Whether the peer has announced other heads since the request was sent.</summary>
+    public bool HaveHeadsChanged => Peer.Announced is { } heads && !heads.Equals(_headsWhenSent);
 
     public string RequestId { get; } = requestId;
 

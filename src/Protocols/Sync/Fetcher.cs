@@ -512,9 +512,9 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         _payloads.IsDue = true;
         if (!_headers.Finish(walk))
         {
-            walk.Peer.Announced = null;
+            if (!walk.HaveHeadsChanged) walk.Peer.Announced = null;
             walk.Peer.EndedRequests.Add(walk.RequestId);
-            Fail(walk.Peer, new(RejectCode.UnexpectedMessage, "the peer did not send the entries that it announced"), Penalties.FalseAnnouncement);
+            FailUndelivered(walk, "the peer did not send the entries that it announced");
             return;
         }
         if (walk.PayloadsAnnounced > 0)
@@ -541,8 +541,13 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         // Penalize the peer only if some payload is available from no other peer.
         ulong bit = pending.BitOf(peer.Id);
         foreach (var entry in missing) entry.Holders &= ~bit;
-        if (missing.Exists(e => e.Holders == 0))
-            Fail(peer, new(RejectCode.UnexpectedMessage, "the peer did not send the payloads for its headers"), Penalties.FalseAnnouncement);
+        if (missing.Exists(e => e.Holders == 0)) FailUndelivered(fetch, "the peer did not send the payloads for its headers");
+    }
+
+    private void FailUndelivered(Fetch fetch, string detail)
+    {
+        int points = fetch.HaveHeadsChanged ? Penalties.WithdrawnAnnouncement : Penalties.FalseAnnouncement;
+        Fail(fetch.Peer, new(RejectCode.UnexpectedMessage, detail), points);
     }
 
     // Cancels a payload request without a penalty, and queues the missing payloads to be requested again.

@@ -35,4 +35,10 @@ internal static class Penalties
 
     /// <summary>The peer announced entries that it could not deliver.</summary>
     public const int FalseAnnouncement = 10;
+
+    /// <summary>
+    /// The peer could not deliver entries, but has announced other heads meanwhile.
+    /// An honest peer does that when it finds damage in its store, so the penalty is as small as that for a timeout.
+    /// </summary>
+    public const int WithdrawnAnnouncement = Timeout;
 }

@@ -165,6 +165,43 @@ public class FetcherTests
         }
     }
 
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public void A_peer_that_loses_entries_during_a_request_gets_a_small_penalty_and_supplies_the_rest(bool hasSentHeaders)
+    {
+        var (host, peer, copy) = PeerCopy.Told(6);
+        string id = host.Sent<SyncMessage.HeaderRequest>(peer).RequestId;
+        if (hasSentHeaders) host.ServeHeaders(peer, copy, id, auto: false);
+
+        var damaged = PeerCopy.Linear(4);
+        host.Hear(peer, damaged.Frontier());
+        if (!hasSentHeaders) host.Hear(peer, new SyncMessage.HeaderResponseMeta(id, HeaderCount: 0, Complete: true, PayloadCount: 0));
+        host.Answer(peer, damaged);
+        host.Pass(SyncSettings.Default.BackOffMin);
+        host.Answer(peer, damaged);
+
+        Assert.Equal(Penalties.Timeout, host.ChargeOf(peer));
+        Assert.Equal(damaged.Entries, host.Replica.Entries);
+    }
+
+    [Fact]
+    public void A_peer_that_keeps_replacing_false_heads_is_asked_ever_more_rarely()
+    {
+        var (host, liar, _) = PeerCopy.Told(1);
+        int requests = 0;
+        for (int tenth = 0; tenth < 600; tenth++)
+        {
+            foreach (var request in host.Sent(liar).OfType<SyncMessage.HeaderRequest>())
+            {
+                requests++;
+                host.Hear(liar, PeerCopy.Linear(1 + requests).Frontier());
+                host.Hear(liar, new SyncMessage.HeaderResponseMeta(request.RequestId, HeaderCount: 0, Complete: true, PayloadCount: 0));
+            }
+            host.Pass(TimeSpan.FromSeconds(0.1));
+        }
+        Assert.InRange(requests, 2, 10);
+    }
+
     [Fact]
     public void A_failing_peer_is_asked_again_with_exponential_backoff()
     {
