@@ -8,7 +8,13 @@ internal sealed class Pipe(Channel<byte[]> from, Channel<byte[]> to) : IFrameTra
 {
     public static Channel<byte[]> New() => Channel.CreateUnbounded<byte[]>(new() { AllowSynchronousContinuations = true });
 
-    public Task SendAsync(ReadOnlyMemory<byte> frame) => to.Writer.WriteAsync(frame.ToArray()).AsTask();
+    public int SentFrames { get; private set; }
+
+    public Task SendAsync(ReadOnlyMemory<byte> frame)
+    {
+        SentFrames++;
+        return to.Writer.WriteAsync(frame.ToArray()).AsTask();
+    }
 
     public async Task<byte[]?> ReceiveAsync() => await from.Reader.ReadAsync().ConfigureAwait(false);
 

@@ -72,15 +72,19 @@ internal sealed class UnloadedObject(ContentHash id, Position heads, long entryC
     }
 
     /// <summary>Takes over the peers of the object's driver. All of them must have announced the stored heads.</summary>
-    public void TakeOver(IReadOnlyList<ISyncConnection> connections)
+    public void TakeOver(FullCopyDriver driver)
     {
+        ISyncConnection[] connections = [.. driver.Peers];
         foreach (var connection in connections)
         {
             _peers.Add(new(connection, objects.Loop.Now) { HasAgreed = true });
             connection.Redirect(this);
         }
         // The driver delays its confirmation of received entries, so a peer may still be waiting for it.
-        foreach (var connection in connections) Announce(connection, heads);
+        foreach (var connection in connections)
+        {
+            if (driver.Sync!.OwesFrontier(connection.Peer)) Announce(connection, heads);
+        }
     }
 
     /// <summary>Passes the peers and their buffered messages to the loaded object.</summary>

@@ -24,7 +24,7 @@ internal sealed class UnloadedObjects(OpenObjects objects)
     {
         if (driver.Machine.Translator is { } translator) _translators[driver.Id] = translator;
         var unloaded = _unloaded[driver.Id] = new(driver.Id, driver.Local.Durable.Frontier, driver.Local.Durable.Count, objects);
-        unloaded.TakeOver([.. driver.Peers]);
+        unloaded.TakeOver(driver);
     }
 
     public void OnLoaded(ObjectDriver driver)

@@ -191,6 +191,14 @@ namespace Hhs.Protocols.Sync;
     internal bool HasGreeted(PeerId id) =>
         _context.Peers.GetValueOrDefault(id) is { LastSent: { } sent } peer && (!peer.IsDevice || sent.Equals(_context.Replica.Frontier));
 
+    /// <summary>Returns true unless the peer was sent the current frontier, and waits for no further receipt.</summary>
+    internal bool OwesFrontier(PeerId id)
+    {
+        if (!_context.Peers.TryGetValue(id, out var peer)) return true;
+        if (peer.NeedsReceipt || peer.IsHashUnanswered || peer.MayHaveMissedFrontier) return true;
+        return !_context.Replica.Frontier.Equals(peer.LastSent);
+    }
+
     /// <summary>Returns the last frontier announced by the peer with this key, or null if there is no such peer or frontier.</summary>
     internal Position? AnnouncedBy(KeyId key) =>
         _context.Peers.Values.LastOrDefault(peer => peer.KeyId == key)?.Announced;

@@ -84,6 +84,21 @@ public sealed class LoadSchedulerTests
         Assert.Equal(ids[0], Assert.Single(_ann.Replicas.Open).Id);
     });
 
+    [Fact]
+    public void Unloading_an_object_does_not_repeat_the_heads_that_the_peer_was_sent() => Run(objects: 1, entries: 1, ids =>
+    {
+        _ann.Replicas.GetOrOpen(ids[0]);
+        var ofAnn = Connect();
+        Pass(1);
+        Assert.Single(_ann.Replicas.Open);
+        int sent = ofAnn.SentFrames;
+
+        Pass(5);
+
+        Assert.Empty(_ann.Replicas.Open);
+        Assert.Equal(sent, ofAnn.SentFrames);
+    });
+
     // Gives both peers the same objects, and restarts them.
     private void Run(int objects, int entries, Action<ContentHash[]> test) => Assert.Null(HostileRun.OnOwnThread(() =>
     {
@@ -115,11 +130,14 @@ public sealed class LoadSchedulerTests
         return new(store.Journal, _ => throw new IOException("no network"), environment: environment);
     }
 
-    private void Connect()
+    // Returns Ann's end.
+    private Pipe Connect()
     {
         var (there, back) = (Pipe.New(), Pipe.New());
         _bob.Accept(new Pipe(there, back), null);
-        _ann.Accept(new Pipe(back, there), _bob.Identity.KeyId);
+        var ofAnn = new Pipe(back, there);
+        _ann.Accept(ofAnn, _bob.Identity.KeyId);
+        return ofAnn;
     }
 
     private static void Write(LoopPeer peer, ContentHash id, string text = "x")
