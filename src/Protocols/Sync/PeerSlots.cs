@@ -13,7 +13,7 @@ internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.
     private readonly OrderedDictionary<PeerId, SyncInput.PeerJoined> _waiting = [];
     // The unsent messages of peers that are no longer active.
     // If such a peer becomes active again on the same connection, these messages count against its send limit.
-    private readonly OrderedDictionary<PeerId, UnsentMessages> _unsent = [];
+    private readonly UnsentByPeer _unsent = new(context.Settings.PeersMax);
     private readonly SavedWorkBudgets _savedBudgets = new(context.Settings.PeersMax);
 
     /// <summary>Makes a newly joined peer active, or queues the peer if the maximum number of peers is already active.</summary>
@@ -72,10 +72,7 @@ internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.
     }
 
     /// <summary>Records that queued bytes were written to the socket of a peer that is no longer active.</summary>
-    public void OnDrained(PeerId id, int bytes)
-    {
-        if (_unsent.TryGetValue(id, out var unsent)) SaveUnsent(id, unsent.Without(bytes));
-    }
+    public void OnDrained(PeerId id, int bytes) => _unsent.OnDrained(id, bytes);
 
     private bool HasFreeSlot => context.MeshPeers.Count < context.Settings.PeersMax;
 
@@ -105,7 +102,7 @@ internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.
         context.Peers.Add(peer.Id, peer);
         if (peer.Role == PeerRole.Mesh) context.MeshPeers.Add(peer.Id, peer);
         if (!peer.IsDevice) context.Sources.Add(peer.Id, peer);
-        if (_unsent.Remove(joined.Peer, out var unsent)) peer.Unsent = unsent;
+        peer.Unsent = _unsent.Take(joined.Peer);
         context.InFlight += peer.InFlight;
         onActivated(peer, joined);
     }
@@ -116,16 +113,8 @@ internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.
         context.MeshPeers.Remove(peer.Id);
         context.Sources.Remove(peer.Id);
         context.InFlight -= peer.InFlight;
-        SaveUnsent(peer.Id, peer.Unsent);
+        _unsent.Save(peer.Id, peer.Unsent);
         onDeactivated(peer);
-    }
-
-    private void SaveUnsent(PeerId peer, UnsentMessages unsent)
-    {
-        _unsent.Remove(peer);
-        if (unsent.Size == 0) return;
-        _unsent.Add(peer, unsent);
-        if (_unsent.Count > context.Settings.PeersMax) _unsent.RemoveAt(0);
     }
 
     // The minimum time that a peer stays active. It is long enough for both sides to exchange frontiers.

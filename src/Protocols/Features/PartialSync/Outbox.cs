@@ -50,7 +50,7 @@ internal sealed class Outbox(PartContext context)
 
     private void Send(PartPeer peer, IReadOnlyList<Entry> candidates)
     {
-        if (peer.InFlight > 0 || context.IsBanned(peer)) return;
+        if (peer.InFlight > 0 || context.IsFull(peer) || context.IsBanned(peer)) return;
         var entries = new List<EntryText>();
         int bytes = 0;
         foreach (var entry in candidates)

@@ -12,6 +12,9 @@ internal sealed class PartContext(IPartReplica replica, IRandomSource random, Sy
     // The peers by id. They are sorted, so that the same inputs always lead to the same choice of peer.
     public SortedDictionary<PeerId, PartPeer> Peers { get; } = [];
 
+    /// <summary>The unsent messages of the active peers, and of as many that have left.</summary>
+    public UnsentByPeer Unsent { get; } = new(2L * settings.PeersMax);
+
     /// <summary>
     /// Whether the partial copy takes the next trusted snapshot, because some known entries cannot be applied on top of its current snapshot.
     /// </summary>
@@ -41,6 +44,7 @@ internal sealed class PartContext(IPartReplica replica, IRandomSource random, Sy
     {
         byte[] bytes = Written;
         to.InFlight += bytes.Length;
+        Unsent.OnSent(to.Id, bytes.Length);
         Emit(new SyncEffect.Send(to.Id, bytes));
     }
 
@@ -58,8 +62,11 @@ internal sealed class PartContext(IPartReplica replica, IRandomSource random, Sy
         ScheduleTimer(Fetch, peer.NotBefore);
     }
 
-    /// <summary>Returns true if the peer may be sent a request: it is below the penalty limit and not in back-off.</summary>
-    public bool CanRequestFrom(PartPeer peer) => !IsBanned(peer) && peer.NotBefore <= Now;
+    /// <summary>Returns true if the peer may be sent a request: it is below the penalty limit, not in back-off, and reads its messages.</summary>
+    public bool CanRequestFrom(PartPeer peer) => !IsBanned(peer) && peer.NotBefore <= Now && !IsFull(peer);
+
+    /// <summary>Returns true if the peer has reached its limit of unsent bytes. It then gets no messages, until a later retry.</summary>
+    public bool IsFull(PartPeer peer) => Unsent.Of(peer.Id).Size >= Settings.InFlightBytesPerPeerMax;
 
     public bool IsBanned(PartPeer peer) => peer.PenaltyPoints >= Settings.ChargeMax;
 

@@ -48,7 +48,7 @@ internal sealed class PartPeer(PeerId id, KeyId? keyId)
     /// <summary>The end of the back-off. The peer receives no request before this time.</summary>
     public TimeSpan NotBefore { get; set; }
 
-    /// <summary>The number of bytes queued for the peer that the connection has not sent yet.</summary>
+    /// <summary>The number of bytes that were queued since the peer became active, and that the connection has not sent yet.</summary>
     public int InFlight { get; set; }
 
     /// <summary>The frontier that was last sent to the peer, or null if none was sent.</summary>

@@ -78,6 +78,7 @@ internal sealed class PartSync
         {
             case SyncInput.Awaited: _download.Hurry(); break;
             case SyncInput.Drained i:
+                _context.Unsent.OnDrained(i.Peer, i.Bytes);
                 // The count of unsent bytes restarts at zero when a peer becomes active again.
                 // These bytes may have been queued before that restart, so do not let the count go negative.
                 if (_context.Peers.TryGetValue(i.Peer, out var drained)) drained.InFlight -= Math.Min(i.Bytes, drained.InFlight);
@@ -214,6 +215,7 @@ internal sealed class PartSync
     // A retry repeats both messages, because the peer ignores them until this node is one of its active peers.
     private void Subscribe(PartPeer peer)
     {
+        if (_context.IsFull(peer)) return;
         peer.SubscribedAt = _context.Now;
         SendHeads(peer);
         _context.Send(peer, new PartMessage.Follow());
@@ -229,7 +231,7 @@ internal sealed class PartSync
 
     private void SendHeads(PartPeer peer)
     {
-        if (_replica.Frontier.Count is 0 or > PartMessage.TipsMax) return;
+        if (_replica.Frontier.Count is 0 or > PartMessage.TipsMax || _context.IsFull(peer)) return;
         peer.SentFrontier = _replica.Frontier;
         _context.Send(peer, new PartMessage.Stands(_replica.Frontier));
     }

@@ -29,6 +29,7 @@ public sealed class PartSyncTests
     private int _refused;
     private bool _isHistoryLong;   // A full copy then answers each request for entries with "too many".
     private bool _isStoreFull;
+    private bool _isDraining = true;
 
     public PartSyncTests()
     {
@@ -58,6 +59,33 @@ public sealed class PartSyncTests
         Assert.Equal(_entries.Frontier, _part.Frontier);
         Assert.True(_sync.Progress.IsSynced);
         Assert.Empty(_charges);
+    }
+
+    [Fact]
+    public void A_peer_that_rejoins_and_reads_nothing_is_sent_a_bounded_amount_until_it_reads()
+    {
+        Join(Ann, Key);
+        Answer(Ann);
+        Do(new SyncInput.EntriesAdmitted([_part.Write("015 own")], _now));
+        _entries.Write("016 theirs");
+        _isDraining = false;
+        for (int i = 0; i < 10_000; i++)
+        {
+            Do(new SyncInput.PeerLeft(Bob, _now));
+            Join(Bob, Other);
+            Do(new SyncInput.MessageArrived(Bob, BytesOf(_entries.Frontier()), _now));
+        }
+        int[] lengths = [.. _sent.Where(sent => sent.To == Bob).Select(sent => sent.Message.Length)];
+        var unsent = new UnsentMessages(lengths.Sum(), lengths.Length);
+        Assert.InRange(unsent.Size, 1, SyncSettings.Default.InFlightBytesPerPeerMax + 4_096);
+
+        _sent.Clear();
+        _isDraining = true;
+        Do(new SyncInput.Drained(Bob, unsent.Bytes, _now));
+        Pass(TimeSpan.FromSeconds(5));
+
+        Assert.Contains(_part.UnconfirmedWrites[0].Hash, EntriesFor(Bob));
+        Assert.Contains(_sent, sent => sent.To == Bob && sent.Message.Span.SequenceEqual(BytesOf(new PartMessage.Follow())));
     }
 
     [Fact]
@@ -441,7 +469,7 @@ public sealed class PartSyncTests
                     break;
                 case SyncEffect.Send(var to, var message):
                     _sent.Add((to, message));
-                    Do(new SyncInput.Drained(to, message.Length, _now));
+                    if (_isDraining) Do(new SyncInput.Drained(to, message.Length, _now));
                     break;
             }
         }
