@@ -32,6 +32,14 @@ internal sealed class DialCheck(PeerWorld world)
             where state.Address == called.Address.ToString()
             select (caller, called, state)];
 
+    /// <summary>Waits for the dials that pages have put off. A page tries a failed address once more after a minute, although its peer has dialled it.</summary>
+    public void AwaitPostponed()
+    {
+        if (!AreAllConnected()) world.Until(PostponedSecondsMax, AreAllConnected);
+
+        bool AreAllConnected() => Kept().TrueForAll(kept => kept.State.IsConnected);
+    }
+
     /// <summary>Checks a minute in which nothing went wrong.</summary>
     public Violation? AtRest(TimeSpan since)
     {
@@ -49,5 +57,6 @@ internal sealed class DialCheck(PeerWorld world)
     private const string Name = "dials";
     private const int AtRestMax = 2;   // one that has waited for a hostile peer's connection to end, and one that crosses
     private const int InVainMax = 7;   // the shortest pauses that are allowed leave room for five
+    private const double PostponedSecondsMax = 60;
     private static readonly TimeSpan InVainWithin = TimeSpan.FromSeconds(10);
 }

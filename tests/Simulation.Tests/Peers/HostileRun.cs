@@ -87,6 +87,7 @@ internal sealed class HostileRun
         team.Diary?.Tend();   // until they left they could shut out others
         _world.Pass(LastSeconds);
         if (team.Diary?.LastWords(random) is { } unheard) return unheard;
+        _world.Dials.AwaitPostponed();
         _world.Pass(LastSeconds);
         long[] before = [.. _world.Honest.Select(peer => peer.Traffic)];
         var quietSince = _world.World.Now;
