@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -38,7 +39,18 @@ internal sealed class SyncedLog(ISyncReplica stored) : ISyncReplica
 
     public bool TryGetHeader(ContentHash entry, [NotNullWhen(true)] out Header? header) => Entries.TryGetHeader(entry, out header);
 
-    public bool TryReadPayload(ContentHash entry, out ReadOnlyMemory<byte> json) => Entries.TryReadPayload(entry, out json);
+    public bool TryReadPayload(ContentHash entry, out ReadOnlyMemory<byte> json)
+    {
+        try
+        {
+            return Entries.TryReadPayload(entry, out json);
+        }
+        catch (JournalException failure) when (IsDamage(failure))
+        {
+            json = default;
+            return false;
+        }
+    }
 
     Spelling? ISyncReplica.Spelling => Entries.Spelling;
 
@@ -50,7 +62,21 @@ internal sealed class SyncedLog(ISyncReplica stored) : ISyncReplica
 
     ReadOnlySpan<int> ISyncReplica.PrevAt(int index) => Entries.PrevAt(index);
 
-    bool ISyncReplica.TryReadPayloadAt(int index, out ReadOnlyMemory<byte> json) => Entries.TryReadPayloadAt(index, out json);
+    bool ISyncReplica.TryReadPayloadAt(int index, out ReadOnlyMemory<byte> json)
+    {
+        try
+        {
+            return Entries.TryReadPayloadAt(index, out json);
+        }
+        catch (JournalException failure) when (IsDamage(failure))
+        {
+            json = default;
+            return false;
+        }
+    }
 
     private ISyncReplica Entries => Substitute?.Entries ?? stored;
+
+    // The store reports damage by itself, and the object is then reloaded. An exception would lose the other effects of the sync's current input.
+    private static bool IsDamage(JournalException failure) => failure.Fault == JournalFault.DamagedRecord;
 }
