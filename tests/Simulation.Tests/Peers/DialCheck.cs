@@ -32,7 +32,8 @@ internal sealed class DialCheck(PeerWorld world)
             where state.Address == called.Address.ToString()
             select (caller, called, state)];
 
-    /// <summary>Waits for the dials that pages have put off. A page tries a failed address once more after a minute, although its peer has dialled it.</summary>
+    /// <summary>Waits for the dials that pages have put off.</summary>
+    /// <remarks>A page tries a failed address once more after a minute, although its peer has dialled it.</remarks>
     public void AwaitPostponed()
     {
         if (!AreAllConnected()) world.Until(PostponedSecondsMax, AreAllConnected);
