@@ -23,4 +23,26 @@ public sealed class SavedVersionTests
 
         Assert.Equal(log.Frontier.Count, collection.Saved.Count);
     }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false), InlineData(true)]
+    public async Task After_a_key_was_retired_a_write_is_unsaved_until_the_other_heads_of_the_server_have_arrived(bool mayReplay)
+    {
+        await using var peer = new LoopPeer(new MemoryJournal(), _ => throw new IOException("no network"));
+        var (collection, log) = (new ServerCollection("boards/a", peer.Replicas), new DagLog());
+        var create = new Header(ContentHash.Of("create"u8), Position.Empty);
+        var write = new Header(ContentHash.Of("write"u8), [create.Hash]);
+        var revocation = new Header(ContentHash.Of("revocation"u8), [create.Hash]);
+        log.Append(create, []);
+        log.Append(write, []);
+        collection.Keys.Retire(mayReplay);
+        var announced = Position.Of([write.Hash, revocation.Hash]);
+
+        collection.UpdateSaved(announced, log);
+        Assert.DoesNotContain(write.Hash, collection.Saved);
+
+        log.Append(revocation, []);
+        collection.UpdateSaved(announced, log);
+        Assert.Contains(write.Hash, collection.Saved);
+    }
 }

@@ -278,8 +278,11 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
         // Usually the server's heads are the device's own, or are all still on their way. Both cases need no search for ancestors.
         if (announced.Equals(log.Frontier)) return announced;
         if (!announced.Any(log.Contains) && Saved.All(log.Contains) && received.All(Saved.Contains)) return Saved;
-        bool isComplete = announced.Count < WireLimits.HashesMax && announced.All(log.Contains);   // Very many heads come in parts.
-        ContentHash[] tips = isComplete ? [.. announced] : [.. announced.Concat(Saved).Concat(received).Where(log.Contains).Distinct()];
+        bool hasArrived = announced.All(log.Contains);
+        bool isComplete = hasArrived && announced.Count < WireLimits.HashesMax;   // Very many heads come in parts.
+        // A missing head may revoke an earlier key of this device. The server then has that key's last writes, but they do not count.
+        var confirmed = hasArrived || Keys.Ids.Count == 1 ? announced : Position.Empty;
+        ContentHash[] tips = isComplete ? [.. announced] : [.. confirmed.Concat(Saved).Concat(received).Where(log.Contains).Distinct()];
         return log.TryVersion(Position.Of(tips), out var version) ? log.PositionOf(log.MinimalCover(version)) : Saved;
     }
 
