@@ -128,7 +128,7 @@ internal sealed class CopyDeeds(PeerWorld world, Team team, Random random)
         {
             var other = asker ?? AnyBut(peer);
             peer.Restart(team);
-            if (other.IsUp) other.Tab.DialNow();
+            if (other.IsUp) world.Dials.DialNow(other);
             Within(1, () => Do(Any([Asked, UntilSynced, "drop", "no-room"]), other));
         });
     }

@@ -24,6 +24,13 @@ internal sealed class DialCheck(PeerWorld world)
         if (inVain > InVainMax) Haste ??= new(Name, $"{from} has dialled {to} {inVain} times in vain within {InVainWithin.TotalSeconds} s");
     }
 
+    /// <summary>Tells a peer to dial at once. That resets its back-off, so its earlier dials no longer count as too fast.</summary>
+    public void DialNow(HonestPeer caller)
+    {
+        foreach (var (_, pair) in _pairs.Where(each => each.Key.From == caller.Name)) pair.Dials.Clear();
+        caller.Tab.DialNow();
+    }
+
     /// <summary>Honest peers, each with those of the others that it stays connected to.</summary>
     public List<(HonestPeer Caller, HonestPeer Called, PeerState State)> Kept() =>
         [.. from caller in world.Honest

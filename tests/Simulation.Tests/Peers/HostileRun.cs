@@ -82,7 +82,7 @@ internal sealed class HostileRun
         var album = team.Album is null ? null : new AlbumCheck(_world, team, _plan);
         if (album?.NewOneArrives() is { } heldUp) return heldUp;
         foreach (var hostile in _hostile) hostile.Leave();
-        _world.Honest[0].Tab.DialNow();   // somebody's device wakes up: who only seems to be connected has to show it
+        _world.Dials.DialNow(_world.Honest[0]);   // somebody's device wakes up: who only seems to be connected has to show it
         _world.Pass(AfterSeconds - QuietSeconds - (2 * LastSeconds));
         team.Diary?.Tend();   // until they left they could shut out others
         _world.Pass(LastSeconds);
