@@ -11,6 +11,7 @@ namespace Hhs.Simulation.Tests.Peers.Login;
 internal sealed class AdmissionCheck(ServerWorld world)
 {
     private readonly HashSet<ContentHash> _checked = [];
+    private readonly HashSet<ContentHash> _admittedBeforeCrash = [];
     private (DagLog? Log, int Count) _seen;
 
     public void CheckNewEntries()
@@ -24,6 +25,13 @@ internal sealed class AdmissionCheck(ServerWorld world)
         _seen = (log, log.Count);
     }
 
+    /// <summary>Notes the entries of a step that a crash has ended outside a recovery. The store may have them, and bring them back during one.</summary>
+    public void OnCrashed()
+    {
+        if (_seen.Log is not { } log || world.Recovery.IsRunning) return;
+        for (int entry = _seen.Count; entry < log.Count; entry++) _admittedBeforeCrash.Add(log.HashOf(entry));
+    }
+
     private void Check(ReplicatedObject target, int entry)
     {
         var log = target.Scope.Log;
@@ -34,7 +42,7 @@ internal sealed class AdmissionCheck(ServerWorld world)
         {
             var change = new ItemChange(key, before.GetValueOrDefault(key), after.GetValueOrDefault(key));
             if (Equals(change.Before, change.After)) continue;
-            world.Recovery.RequireNoHold($"admits the new write {log.HashOf(entry).Short}");
+            if (!_admittedBeforeCrash.Contains(log.HashOf(entry))) world.Recovery.RequireNoHold($"admits the new write {log.HashOf(entry).Short}");
             if (!world.Rules.Approved.Contains(change)) world.Fail("approved", $"the app has not approved the effect of {log.HashOf(entry).Short}: {change}");
         }
     }

@@ -156,6 +156,8 @@ internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(worl
 
     private static bool IsMain(ContentHash id, IJournal journal) => new LoginRecords(journal).NameOf(id) == ServerWorld.CollectionName;
 
+    protected override void OnCrashed() => Admissions.OnCrashed();
+
     protected override void OnStarted()
     {
         _sockets.Clear();
