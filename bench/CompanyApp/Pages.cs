@@ -63,7 +63,9 @@ internal static class Pages
 
         function changeFirst(map, list) {
           const [key] = list.keys(), status = `visited at ${Date.now()}`;
-          return key ? map.update(key, { status }) : map.add({ title: 'first', status });
+          if (key) return map.update(key, { status });
+          // The server rejects an item that lacks a property.
+          return map.add({ title: 'first', sku: '', customer: '', address: '', notes: '', status, quantity: 0, price: 0, due: '', done: false });
         }
 
         function follow(view) {
