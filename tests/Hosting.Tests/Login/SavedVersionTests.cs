@@ -1,8 +1,10 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Peer;
 using Hhs.Peer.Login;
+using Hhs.Protocols.Sync;
 using Hhs.Protocols.Wire;
 
 namespace Hhs.Hosting.Tests.Login;
@@ -44,5 +46,41 @@ public sealed class SavedVersionTests
         log.Append(revocation, []);
         collection.UpdateSaved(announced, log);
         Assert.Contains(write.Hash, collection.Saved);
+    }
+
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
+    [InlineData(false), InlineData(true)]
+    public async Task A_revoked_keys_write_is_settled_only_at_the_end_of_a_history_that_arrives_in_stages(bool isBeforeRevocation)
+    {
+        const int Stage = 32;
+        await using var server = await new TeamServer().StartAsync((builder, _) => builder.Configuration["Hhs:sync:native-stage-entries"] = $"{Stage}");
+        await using var eve = await UserDevice.LogInAsync(server, "eve", sync: SyncSettings.Default with { NativeStageEntries = Stage });
+        await eve.SaveAsync("first");
+        var board = await eve.OpenAsync();
+        await (isBeforeRevocation ? WriteWithoutConfirmationAsync() : WriteOfflineAsync());
+        for (int card = 0; card < 30 * Stage; card++) await server.Boards["a"].AddAsync(new($"card {card}"));
+        await server.GiveAsync("eve", Access.Read);
+
+        await eve.ComeBackAsync(server);
+
+        var state = await eve.WhenAsync(state => state is { Access: Access.Read, Unsaved: 0 });
+        Assert.Equal(isBeforeRevocation ? 0 : 1, state.RejectedWrites.Count);
+
+        async Task WriteOfflineAsync()
+        {
+            await eve.LeaveAsync();
+            await board.AddAsync(new("last"));
+        }
+
+        async Task WriteWithoutConfirmationAsync()
+        {
+            var reading = new TaskCompletionSource();
+            eve.MayRead = reading.Task;
+            await board.AddAsync(new("last"));
+            await Eventually.Holds(async () => (await server.TitlesAsync()).Contains("last"), "the server has the write");
+            eve.Server = null;
+            reading.SetResult();
+            await eve.LeaveAsync();
+        }
     }
 }

@@ -14,6 +14,7 @@ using Hhs.Peer.App;
 using Hhs.Peer.Sessions;
 using Hhs.Peer.Tests;
 using Hhs.Protocols.Login;
+using Hhs.Protocols.Sync;
 
 namespace Hhs.Hosting.Tests.Login;
 
@@ -24,10 +25,10 @@ internal sealed class UserDevice : IAsyncDisposable
     private IFrameTransport? _socket;
     private string? _cookie;   // sent in addition to the token
 
-    private UserDevice(TeamServer server, string token, IJournal journal, SecretKey? identity, TimeProvider? time, VerifySignatures? verify)
+    private UserDevice(TeamServer server, string token, IJournal journal, PeerEnvironment environment, VerifySignatures? verify)
     {
         (_address, Server, Token) = (new UriBuilder(server.Address) { Scheme = "ws" }.Uri, server, token);
-        Peer = new(journal, ConnectAsync, verify, environment: PeerEnvironment.Default with { Identity = identity, Time = time ?? TimeProvider.System });
+        Peer = new(journal, ConnectAsync, verify, environment: environment);
     }
 
     /// <summary>The server that answers at its address from now on; null for none. So no test needs a port twice.</summary>
@@ -70,9 +71,10 @@ internal sealed class UserDevice : IAsyncDisposable
 
     public static async Task<UserDevice> LogInAsync(
         TeamServer server, string user, IJournal? journal = null, string? token = null, SecretKey? identity = null, string? cookie = null,
-        Action<UserDevice>? configure = null, TimeProvider? time = null, VerifySignatures? verify = null)
+        Action<UserDevice>? configure = null, TimeProvider? time = null, VerifySignatures? verify = null, SyncSettings? sync = null)
     {
-        var device = new UserDevice(server, token ?? TeamServer.TokenOf(user), journal ?? new MemoryJournal(), identity, time, verify) { _cookie = cookie };
+        var environment = PeerEnvironment.Default with { Identity = identity, Time = time ?? TimeProvider.System, Sync = sync ?? SyncSettings.Default };
+        var device = new UserDevice(server, token ?? TeamServer.TokenOf(user), journal ?? new MemoryJournal(), environment, verify) { _cookie = cookie };
         configure?.Invoke(device);
         await device.GreetAsync();
         return device;

@@ -321,6 +321,12 @@ internal sealed class SyncStateTracker(
         if (collection.Answer.HasFinalReport) return false;   // The last announcement is older than the report.
         var before = collection.Saved;
         if (replica.Sync?.AnnouncedBy(link.Server) is not { } announced || announced.Equals(before)) return false;
+        // A long history arrives in stages. An early stage can confirm a write that a revocation in a later stage voids.
+        if (collection.Keys.Ids.Count > 1 && !HasCaughtUp(collection) && collection.HasUnsavedWriteOfEarlierKey(replica))
+        {
+            ScheduleRecheck(collection);
+            return false;
+        }
         collection.UpdateSaved(announced, replica.Local.Replica.Log, replica.ReceivedHeads);
         return !collection.Saved.Equals(before);
     }
@@ -353,13 +359,19 @@ internal sealed class SyncStateTracker(
     // Stores the collection's name once its entries and the user's permission have arrived. Returns false while it has no state to report.
     private bool TryFinishDownload(ServerCollection collection)
     {
-        var (id, progress) = (collection.Id!.Value, ProgressOf(collection));
+        var progress = ProgressOf(collection);
         var state = HasCaughtUp(collection) ? ComputeState(collection) : null;
         if (state?.Access == collection.Access) StoreNames(collection);
-        // Each entry that arrives causes a refresh. But a large download also waits for a pause, and no event reports that.
-        else if (progress is not null && collection is { Answer.IsReceived: true, Access: not Access.None } && _recheckPending.Add(collection))
-            Loop.Schedule(RecheckDelay * _recheckPending.Count, () => { if (_recheckPending.Remove(collection)) ScheduleRefresh(id); });
+        else if (progress is not null && collection is { Answer.IsReceived: true, Access: not Access.None }) ScheduleRecheck(collection);
         return state is not null || collection.Published.Latest is not null;
+    }
+
+    // Each entry that arrives causes a refresh. But a large download ends only after a pause, and no event reports that.
+    private void ScheduleRecheck(ServerCollection collection)
+    {
+        if (!_recheckPending.Add(collection)) return;
+        var id = collection.Id!.Value;
+        Loop.Schedule(RecheckDelay * _recheckPending.Count, () => { if (_recheckPending.Remove(collection)) ScheduleRefresh(id); });
     }
 
     // A collection that others keep changing may never be in sync.

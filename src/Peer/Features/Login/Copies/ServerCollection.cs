@@ -167,11 +167,17 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
     /// <summary>Returns this device's entries that the server is not known to have saved, oldest first.</summary>
     public IEnumerable<int> UnsavedEntriesIn(ReplicatedObject target)
     {
-        var log = target.Scope.Log;
-        var saved = log.TryVersion(Saved, out var version) && Saved.Count > 0 ? version : log.VersionOf(0);
-        var unsaved = log.EntriesBetween(saved, log.FrontierVersion);
+        var unsaved = EntriesAfterSaved(target.Scope.Log);
         bool hasAuthors = target is not GuardedObject { Authority: null };
         return hasAuthors ? unsaved.Where(entry => RoleOf(target, entry) is KeyRole.Current or KeyRole.Replaced) : unsaved;
+    }
+
+    /// <summary>Returns whether an unsaved write of an earlier key still counts. The key's revocation can void it when it arrives.</summary>
+    public bool HasUnsavedWriteOfEarlierKey(ObjectDriver driver)
+    {
+        if (ReadableObjectOf(driver) is not { } target || target is GuardedObject { Authority: null }) return false;
+        var isIgnored = Rules.FindIgnored(target);
+        return EntriesAfterSaved(target.Scope.Log).Any(entry => RoleOf(target, entry) is KeyRole.Former or KeyRole.Replaced && !isIgnored(entry));
     }
 
     /// <summary>Returns the state to store if the copy is the given object.</summary>
@@ -335,6 +341,12 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
         Keys.Load(stored.KeyCount, stored.ReplacedKeys);
         (_receipts, _grants) = (null, null);
         Published.Outdate();
+    }
+
+    private IReadOnlyList<int> EntriesAfterSaved(DagLog log)
+    {
+        var saved = log.TryVersion(Saved, out var version) && Saved.Count > 0 ? version : log.VersionOf(0);
+        return log.EntriesBetween(saved, log.FrontierVersion);
     }
 
     private bool HasPermissions() => objects.Find(Id!.Value) is not { Object: GuardedObject { Authority: null } };
