@@ -27,7 +27,30 @@ public sealed class LostWriteTests
         await ann.ComeBackAsync(server.App);
         await server.HasAsync("by ann", "new", "old");
         Assert.Equal(["lost"], await ListedKeysAsync(server));
-        Assert.Equal("ann", Assert.Single((await server.Storage.RecoveryReportAsync()).Findings, finding => finding.Contents is not null).ListedBy);
+        var findings = (await server.Storage.RecoveryReportAsync()).Findings;
+        Assert.Equal("ann", Assert.Single(findings, finding => finding.Kind == RecoveryFindingKind.WriteNotApplied).ListedBy);
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false), InlineData(true)]
+    [Trait("Category", "Long")]
+    public async Task The_report_names_an_item_that_is_back_because_its_removal_was_lost_with_a_generation(bool isLastItem)
+    {
+        await using var server = await new RestorableServer().StartAsync();
+        if (!isLastItem) await server.Board().PutAsync("kept", new("kept"));
+        var backup = await server.BackUpOldCardAsync();
+        var ann = await server.LogInAsync("ann");
+        await ann.SeesAsync("old");
+        await server.Board().RemoveAsync("old");
+        await server.ForgetAsync(ann);
+
+        await server.RestoreAsync(backup);
+        await server.App.Boards.ForgetHistoryAsync("a");
+        await ann.ComeBackAsync(server.App);
+
+        await ann.SeesAsync("old");
+        var finding = Assert.Single((await server.Storage.RecoveryReportAsync()).Findings, finding => finding.NeedsReview);
+        Assert.Equal(("old", "ann"), (finding.Contents, finding.ListedBy));
     }
 
     [Theory(Timeout = Hang.Test)]

@@ -29,10 +29,11 @@ internal sealed partial class LostWriteCollector(DeviceLink link, SocketRecovery
     {
         string name = request.Name;
         if (!recovery.IsComparing || request.Copy is not { Generation: var generation } || link.Host.RegistrationOf(name) is null) return;
-        if (_collected.Contains((name, generation)) || generation < _former.SettledOf(name)) return;
+        if (_collected.Contains((name, generation))) return;
         var found = await link.Host.FindAsync(name).On(link.Loop);
         var fate = found.Generation.FateOf(generation);
         if (fate == CopyFate.Current && allowed != Access.None) return;
+        if (generation < _former.SettledOf(name) && !IsLostBranch(name, generation, fate)) return;
         if (await QuestionForAsync(name, generation, fate).On(link.Loop) is not { } question) return;
 
         // A check can refuse the replay of a saved write, so only a collection without one may rely on the replay.
@@ -47,6 +48,8 @@ internal sealed partial class LostWriteCollector(DeviceLink link, SocketRecovery
             string description = $"Saved writes may be lost without being listed, because {ReasonFor(fate)}.";
             link.Host.Recovery.Report(RecoveryFindingKind.WriteNotApplied, name, description, listedBy: UserId);
         }
+        bool isWholeCopy = fate == CopyFate.Moved && question.Heads.Count == 0 && reply is [.., { Kind: LostWritesKind.Complete }];
+        if (isWholeCopy && found.Id is { } present) ReportAbsentItems(name, listed, present);
         if (!isStored && !isErasing) throw HhsException.Invalid("the server was restored, and its report has no room for this copy: tell its operator");
         _collected.Add((name, generation));
     }
@@ -59,6 +62,10 @@ internal sealed partial class LostWriteCollector(DeviceLink link, SocketRecovery
     }
 
     private string? UserId => link.UserId;
+
+    // The generation that has come back descends from another one, so it never had this generation's writes.
+    private bool IsLostBranch(string name, long generation, CopyFate fate) =>
+        fate == CopyFate.Moved && _former.LandmarksOf(name, generation) is null && generation >= (_former.GapOf(name)?.Generation ?? 0);
 
     // After a deletion, the device must be sure that the server lacked a write. Otherwise the report could keep data that the operator has erased.
     private async Task<LoginMessage.ListWrites?> QuestionForAsync(string name, long generation, CopyFate fate)
@@ -88,6 +95,14 @@ internal sealed partial class LostWriteCollector(DeviceLink link, SocketRecovery
         return writes.FindAll(write => !TryTake((write.Key, write.Json)));
 
         bool TryTake((string, string) item) => counts.GetValueOrDefault(item) > 0 && counts[item]-- > 0;
+    }
+
+    // A forgetting leaves no trace of an earlier removal, so the device cannot list that write.
+    private void ReportAbsentItems(string name, List<ListedWrite> listed, ContentHash id)
+    {
+        if (!new StoredObjects(link.Host.Journal).TryGet(id, out var present)) return;
+        var keys = WriteListing.ItemsOf(present).Select(item => item.Key).Where(key => key.Length > 0);
+        LostWriteFindings.ReportAbsent(link.Host.Recovery, name, [.. keys.Except(listed.Select(write => write.Key))], UserId);
     }
 
     private bool Report(string name, IReadOnlyList<ListedWrite> writes, string reason)

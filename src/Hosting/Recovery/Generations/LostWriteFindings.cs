@@ -24,6 +24,15 @@ internal static class LostWriteFindings
     public static void ReportLate(ServerRecovery recovery, string name, IReadOnlyList<ListedWrite> writes) =>
         Report(recovery, name, writes, "the restored server did not yet know that the data had been erased");
 
+    /// <summary>Reports the keys of the items that a lost generation lacks. They get one finding, so that they cannot fill the report.</summary>
+    public static void ReportAbsent(ServerRecovery recovery, string name, IReadOnlyList<string> keys, string? listedBy)
+    {
+        if (ListedWrite.InGroups(keys.Select(key => new ListedWrite(default, key, ""))).FirstOrDefault() is not { } shown) return;
+        string description = $"Removed items may be back: a device's copy from before the restore lacks {keys.Count} of the present items. "
+            + "Each of them was either removed after the backup, or added after the restore. The contents name their keys.";
+        recovery.Report(RecoveryFindingKind.Other, name, description, string.Join('\n', shown.Select(item => item.Key)), listedBy);
+    }
+
     /// <summary>Reports refused writes that may count. It names only their entries, because a refused value must not reach the store.</summary>
     public static void ReportRefused(ServerRecovery recovery, string name, string? userId, IReadOnlyList<ContentHash> entries)
     {

@@ -156,6 +156,8 @@ internal sealed class GenerationMover(
         // An unknown head was written by a copy of this store. It may follow unconfirmed writes, so a replay could count them twice.
         // But no copy has saved a write that is newer than all saved writes of this device.
         var missing = old.MissingFrom(source.Scope.Log.TryVersion(move.Heads, out var copied) ? copied : old.Confirmed);
+        // A restore can have lost such a write even after its confirmation.
+        if (copied is null && !GenerationStore.IsGap(collection.Name, move.Heads)) missing = [.. missing.Union(old.OwnEntries.Where(IsNewer)).Order()];
         missing.RemoveAll(entry => old.IsCopied(entry, move.Heads));
         int uncertainCount = copied is not null ? 0 : missing.FindLastIndex(entry => !IsNewer(entry)) + 1;
         var uncertain = missing[..uncertainCount];

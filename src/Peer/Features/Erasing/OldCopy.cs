@@ -19,6 +19,9 @@ internal sealed class OldCopy(ServerCollection collection, ReplicatedObject sour
     /// <summary>The version that the server is known to have stored. It includes the entries of other authors, which come only from the server.</summary>
     public DagVersion Confirmed => field ??= ReplayPlan.FindAccepted(Log, Acknowledged, RoleOf);
 
+    /// <summary>The device's entries that a copy without any of them would lack.</summary>
+    public List<int> OwnEntries => MissingFrom(Log.VersionOf(0));
+
     /// <summary>Returns the device's entries that do not count in a version of the server, except those that were replayed or dismissed.</summary>
     public List<int> MissingFrom(DagVersion saved) => [.. Enumerable.Range(0, Log.Count).Where(entry => RoleOf(entry) switch
     {

@@ -58,6 +58,9 @@ internal sealed class GenerationStore(IJournal journal)
         return Position.Of([.. entries[generation].Concat(later.Take(1)).Select(hash => ContentHash.Parse(hash))]);
     }
 
+    /// <summary>Returns true if the last entries say that a restore has lost the real ones. Their time is then from the server's clock.</summary>
+    public static bool IsGap(string name, Position lastEntries) => lastEntries.Contains(HashOf(name));
+
     /// <summary>Returns the latest time of the entries of a device's keys, in a forgotten generation and all later ones.</summary>
     /// <returns>Null if there is no such entry, or if an earlier release has forgotten one without storing its time.</returns>
     public long? LastTimeOf(string name, long generation, IReadOnlyCollection<KeyId> keys)

@@ -109,7 +109,11 @@ internal sealed class RecoveryCheck(ServerWorld world)
     private bool Mentions(RecoveryFinding finding, TrackedWrite write) =>
         finding.Contents?.Contains(write.Token, StringComparison.Ordinal) == true
         || EntriesOf(write).Any(entry => $"{finding.Description} {finding.Contents}".Contains(entry, StringComparison.Ordinal))
-        || (write.IsAddition && CopiedItemsIn(finding, write.Key).Any(item => write.CountIn(item) > 0));
+        || (write.IsAddition && CopiedItemsIn(finding, write.Key).Any(item => write.CountIn(item) > 0))
+        || (write.IsRemoval && ListsAsAbsent(finding, write.Key));
+
+    private static bool ListsAsAbsent(RecoveryFinding finding, string key) =>
+        finding.Description.StartsWith("Removed items may be back", StringComparison.Ordinal) && finding.Contents!.Split('\n').Contains(key);
 
     // A lost generation is reported by its copied items. Their counters include the earlier additions, whose tokens are overwritten.
     private static IEnumerable<Literal> CopiedItemsIn(RecoveryFinding finding, string key) =>
