@@ -133,7 +133,43 @@ public sealed class MovedCopyTests
             Assert.Equal(new("pen", Stock: 2), await server.Parts().GetAsync("pen"));
             Assert.False(HasSecret(copy.Bytes));
         }
-
-        static bool HasSecret(byte[] bytes) => PageStoreFile.Unpack(bytes).AsSpan().IndexOf("secret"u8) >= 0;
     }
+
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
+    [InlineData(false), InlineData(true)]
+    public async Task An_edit_that_a_replay_has_turned_into_an_addition_brings_no_erased_value_back(bool isRefused)
+    {
+        var (isChecked, isForgotten) = (new TaskCompletionSource(), new TaskCompletionSource());
+        var app = new TeamServer { Collections = hhs => hhs.AddMaps<Part>("parts").Check(Check), Callback = () => Access.Write };
+        await using var server = await app.StartAsync(options => options.DevicesMax = 1);
+        await server.Parts().PutAsync("pen", new("secret"));
+        var file = new MemoryFile();
+        await using var ann = await UserDevice.LogInAsync(server, "ann", new FileJournal(file));
+        var parts = await ann.MapAsync<Part>(Map);
+        await ann.LeaveAsync();
+        await parts.UpdateAsync("pen", part => part with { Note = "mine" });
+        await server.Parts().RemoveAsync("pen");
+        await NewKeyReplayTests.EvictAsync(server);
+        await ann.ComeBackAsync(server);
+        await (isRefused ? ann.WhenAsync(state => state.Refused.Count == 1, Map) : isChecked.Task);
+
+        var old = ann.IdOf(Map);
+        await server.PartMaps().ForgetHistoryAsync("a");
+        isForgotten.SetResult();
+
+        await Eventually.Holds(() => ann.IdOf(Map) != old, "the device has moved");
+        Assert.Equal("""{"note":"mine"}""", $"{Assert.Single((await ann.SavedAsync(Map)).Refused).Item}");
+        Assert.Empty(await server.Parts().ToDictionaryAsync());
+        Assert.False(HasSecret(await ann.Peer.Loop.GetAsync(() => file.Bytes)));
+
+        // A check that throws leaves the write unsaved.
+        string? Check(Change<Part> change)
+        {
+            if (isForgotten.Task.IsCompleted) return null;
+            isChecked.TrySetResult();
+            return isRefused ? "No." : throw new IOException("no database");
+        }
+    }
+
+    private static bool HasSecret(byte[] bytes) => PageStoreFile.Unpack(bytes).AsSpan().IndexOf("secret"u8) >= 0;
 }

@@ -47,7 +47,12 @@ internal static class ItemIntentReader
             }
             if (ItemHistory.FieldsOf(record, after, key).Read() is not { } item) return null;
             var edit = old is null ? null : ReadEdit(old, item, properties, fields);
-            intents.Add(new ItemPut(item, edit, old) { ChoosesHiddenValue = edit is not null && ChoosesHiddenValue(old!, edit, before) });
+            bool mayBeRevived = old is null && !ItemTransaction.IsTransaction(operation) && WriteIds.HasUnseenMark(record.Scope.PayloadOf(entry));
+            intents.Add(new ItemPut(item, edit, old)
+            {
+                ChoosesHiddenValue = edit is not null && ChoosesHiddenValue(old!, edit, before),
+                OwnPartOfRevived = mayBeRevived ? RevivedItems.FindOwnValues(record, entry, item) : null,
+            });
         }
         return ItemTransaction.IsTransaction(operation) ? intents.ConvertAll(intent => intent with { IsInTransaction = true }) : intents;
     }

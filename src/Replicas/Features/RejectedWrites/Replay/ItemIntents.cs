@@ -24,11 +24,14 @@ internal sealed record ItemPut(StoredItem Item, StoredItem? Edit, StoredItem? Be
     /// <summary>True if the replay replaces a value that the user has never seen. See <see cref="UnseenValues"/>.</summary>
     public bool ReplacesUnseen { get; init; }
 
+    /// <summary>For an addition that repeats values of a removed item, the user's own part. Otherwise null. See <see cref="RevivedItems"/>.</summary>
+    public Literal? OwnPartOfRevived { get; init; }
+
     public override RejectedWrite ToRejected(string reason)
     {
         var write = new RejectedWrite(Key, LiteralReader.ReadTrusted(Item.ToText()), reason);
         if (ChoosesHiddenValue) return write.WithoutOwnValues();
-        return Before is null ? write : write with { OwnValues = ChangesSince(Before) };
+        return write with { OwnValues = Before is null ? OwnPartOfRevived : ChangesSince(Before) };
     }
 
     private Literal ChangesSince(StoredItem old)
