@@ -19,7 +19,7 @@ internal class SimulatedDevice : SimulatedProcess
     private readonly List<RejectedWrite> _dismissed = [];
     private readonly List<(string? Payload, string Reason)> _serverRefusals = [];
     private OpenViewCheck? _view;
-    private bool _isSignedOut;
+    private bool _isSignedOut, _isOpenScheduled;
 
     public SimulatedDevice(ServerWorld world, string name, AppUser user) : base(world, name)
     {
@@ -171,6 +171,7 @@ internal class SimulatedDevice : SimulatedProcess
     {
         if (World.Workload is MapWorkload && !UnloadsObjects && IsOpen) _view ??= new(World, this);
         _view?.Run();
+        RepeatDeclinedOpen();
     }
 
     protected override void OnStarted()
@@ -192,6 +193,18 @@ internal class SimulatedDevice : SimulatedProcess
             if (other == $"{hash}" || WriteIds.WithoutRevision(other) == id) return entry;
         }
         return null;
+    }
+
+    // The library repeats the request only for a collection that it has. A first open fails with Declined, and the app tries again later.
+    private void RepeatDeclinedOpen()
+    {
+        if (_isOpenScheduled || !IsUp || Peer.Login.Find(ServerWorld.CollectionName) is not { Id: null, Answer.Error: not null }) return;
+        _isOpenScheduled = true;
+        World.Clock.After(TimeSpan.FromSeconds(5), () =>
+        {
+            _isOpenScheduled = false;
+            if (IsUp && Collection is null) Open();
+        });
     }
 
     // A new store cannot record its owner on a full disk. An app's call then fails, and the app tries again later.
