@@ -321,7 +321,6 @@ internal sealed class LoginClient
                 break;
             case LoginMessage.StoreMark { HasNewAddress: true } mark:
                 _mark.Set(new(mark.Text));
-                _mark.Save();
                 _link.OnAddressAccepted();
                 break;
             case LoginMessage.StoreMark mark:

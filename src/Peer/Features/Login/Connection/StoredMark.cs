@@ -5,7 +5,7 @@ using Hhs.Protocols.Login;
 namespace Hhs.Peer.Login;
 
 /// <summary>The newest mark of the server, with which this device proves that a restored server has lost data.</summary>
-/// <remarks>To save commits, a mark is stored only after a delay, or when the connection ends. Use the class on the event loop.</remarks>
+/// <remarks>A mark is stored at once, so that a crash cannot leave the entries that follow it without their proof. Use the class on the event loop.</remarks>
 internal sealed class StoredMark(OpenObjects objects)
 {
     private LoginMessage.StoreMark? _unstored;
@@ -14,8 +14,8 @@ internal sealed class StoredMark(OpenObjects objects)
 
     public void Set(LoginMessage.StoreMark mark)
     {
-        if (_unstored is null) objects.Loop.Schedule(SaveDelay, Save);
         _unstored = mark;
+        Save();
     }
 
     /// <summary>Stores the newest mark. If the store is full, the mark stays in memory.</summary>
@@ -28,5 +28,4 @@ internal sealed class StoredMark(OpenObjects objects)
         objects.Journal.TryGetSetting(Key, out var stored) && LoginMessage.TryRead(stored.Span, out var message) ? message as LoginMessage.StoreMark : null;
 
     private const string Key = LoginDeviceKeys.Mark;
-    private static readonly TimeSpan SaveDelay = TimeSpan.FromSeconds(2);
 }
