@@ -159,6 +159,7 @@ internal sealed class GenerationMover(
         // A restore can have lost such a write even after its confirmation.
         if (copied is null && !GenerationStore.IsGap(collection.Name, move.Heads)) missing = [.. missing.Union(old.OwnEntries.Where(IsNewer)).Order()];
         missing.RemoveAll(entry => old.IsCopied(entry, move.Heads));
+        missing = [.. missing.Except(old.FindRepeated(missing, move.Heads))];
         int uncertainCount = copied is not null ? 0 : missing.FindLastIndex(entry => !IsNewer(entry)) + 1;
         var uncertain = missing[..uncertainCount];
         var byRight = missing[uncertainCount..].ToLookup(entry => collection.Access == Access.Write && old.RoleOf(entry) != KeyRole.Former);

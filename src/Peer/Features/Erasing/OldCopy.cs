@@ -36,6 +36,21 @@ internal sealed class OldCopy(ServerCollection collection, ReplicatedObject sour
         && collection.Rules.AuthorOf(source, last) == collection.Rules.AuthorOf(source, entry)
         && Log.Includes(Log.VersionOf(last), entry));
 
+    /// <summary>Returns the replays among the entries whose write is copied too. After a restore, another device can have brought that write back.</summary>
+    public List<int> FindRepeated(IEnumerable<int> entries, Position heads)
+    {
+        var replays = entries.Where(IsReplay).ToList();
+        if (replays.Count == 0) return replays;
+        var ids = replays.Select(WriteIdOf).ToHashSet();
+        var own = Enumerable.Range(0, Log.Count).Where(entry => RoleOf(entry) != KeyRole.Foreign);
+        var copied = own.Where(entry => ids.Contains(WriteIdOf(entry)) && IsCopied(entry, heads)).ToLookup(WriteIdOf);
+        return replays.FindAll(replay =>
+        {
+            var keys = copied[WriteIdOf(replay)].Where(entry => !IsEarlierPart(entry, replay)).SelectMany(KeysOf).ToHashSet();
+            return keys.Count > 0 && keys.IsSupersetOf(KeysOf(replay));
+        });
+    }
+
     /// <summary>Returns the device's entries that do not count, including those that were replayed or dismissed.</summary>
     public List<ContentHash> Uncounted() =>
         [.. Enumerable.Range(0, Log.Count).Where(entry => RoleOf(entry) != KeyRole.Foreign && (IsIgnored(entry) || !Log.Includes(Confirmed, entry)))
@@ -84,6 +99,18 @@ internal sealed class OldCopy(ServerCollection collection, ReplicatedObject sour
     // The server's heads cover only the keys that the device has named in its request.
     private bool IsKeyReported(int entry) =>
         collection.Keys.Ids.TakeLast(LoginMessage.HeldCopy.FormerWritersMax + 1).Contains(collection.Rules.AuthorOf(source, entry));
+
+    private string WriteIdOf(int entry) => collection.Rules.WriteIdOf(source, entry);
+
+    private bool IsReplay(int entry) => WriteIds.InReplay(source.Scope.PayloadOf(entry)) is not null;
+
+    private IEnumerable<string> KeysOf(int entry) => collection.Rules.Read(source, entry).Select(intent => intent.Key);
+
+    // One replay can take several entries, which share the write's id.
+    private bool IsEarlierPart(int entry, int replay) =>
+        IsReplay(entry)
+        && collection.Rules.AuthorOf(source, entry) == collection.Rules.AuthorOf(source, replay)
+        && Log.Includes(Log.VersionOf(replay), entry);
 
     private bool IsIgnored(int entry) => _lacksPermission(entry) && !_reapplied.Includes(source, entry);
 
