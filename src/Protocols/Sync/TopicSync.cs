@@ -133,7 +133,12 @@ namespace Hhs.Protocols.Sync;
         }
         int unconfirmed = _context.Replica.Frontier.Count(tip => !IsAnnounced(tip));
         bool expectsNextPart = inParts && now - LastActive < NextStageTimeout;
-        return new(announcedPeers, silentPeers, behind, PendingEntries, _fetcher.IsBusy || expectsNextPart) { Untaken = unconfirmed };
+        // A restored peer can have lost a deferred entry together with its dependency. That entry would otherwise keep the sync waiting for ever.
+        bool areDeferredWithdrawn = HasDeferredEntries && announcedPeers > 0 && _context.Peers.Values.Where(Counts).All(OffersNothingNew);
+        int waiting = areDeferredWithdrawn ? _pending.Count : PendingEntries;
+        return new(announcedPeers, silentPeers, behind, waiting, _fetcher.IsBusy || expectsNextPart) { Untaken = unconfirmed };
+
+        bool OffersNothingNew(SyncPeer peer) => peer is { Announced: { } heads, EarlierParts.Count: 0 } && heads.All(_context.Replica.Contains);
 
         bool IsAnnounced(ContentHash tip) =>
             _context.Peers.Values.Any(p => p.HasAnnounced(tip) && Counts(p));

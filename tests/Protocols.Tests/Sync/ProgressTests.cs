@@ -55,6 +55,20 @@ public class ProgressTests
     }
 
     [Fact]
+    public void Deferred_entries_that_a_restored_peer_has_lost_do_not_keep_the_sync_waiting()
+    {
+        var (host, peer, copy) = PeerCopy.Told(3);
+        host.Judge = entry => new SyncInput.EntryDeferred(entry.Hash, host.Now);
+        host.Answer(peer, copy);
+        host.Leave(peer);
+        var restored = host.Join("restored");
+        Assert.Equal(3, At(host).Waiting);
+
+        host.Hear(restored, host.Replica.Frontier());
+        Assert.Equal((0, true), (At(host).Waiting, At(host).IsSynced));
+    }
+
+    [Fact]
     public void A_local_write_counts_as_unconfirmed_until_a_peer_announces_it()
     {
         var host = new Host();
