@@ -9,9 +9,11 @@ internal static class RepairReporter
 {
     public static void RepairAndReport(IServiceProvider services, Func<string> findCollection, MergedEntries merged)
     {
-        var findings = HistoryRepair.Run(merged);
+        var findings = HistoryRepair.Run(merged with { IsReturnedGeneration = IsReturnedGeneration });
         if (findings.Count == 0 || services.GetRequiredService<HostedNode>().Running is not { } node) return;
         Report(services.GetRequiredService<HhsUsers>().RecoveryOn(node), findCollection(), findings);
+
+        bool IsReturnedGeneration() => ReturnedPermissions.IsPending(merged.Local.Journal, findCollection());
     }
 
     public static void Report(ServerRecovery recovery, string collection, IEnumerable<RepairFinding> findings)
@@ -34,7 +36,7 @@ internal static class RepairReporter
         RepairOutcome.NotApplied => (RecoveryFindingKind.WriteNotApplied,
             $"The saved write {entries} came back, but conflicts with newer data, and does not count."),
         RepairOutcome.Voided => (RecoveryFindingKind.WriteNotApplied,
-            $"The write {entries} was saved after the restore, but no longer counts, because a lost revocation of its key came back."),
+            $"The write {entries} was saved, but no longer counts, because a lost revocation of its key came back."),
         RepairOutcome.CountsThoughRetired => (RecoveryFindingKind.Other,
             $"The saved write {entries} came back and counts, but the restored server had retired its key and refused it. "
             + "If its author had lost the right to write, her device lists it as rejected, and she may repeat it."),

@@ -49,6 +49,9 @@ internal interface IServerChecks
     /// <summary>Handles the entries of an import, before they are stored.</summary>
     void OnImported(IReadOnlyList<Entry> entries);
 
+    /// <summary>Handles the server's own ref-advance at a log index, before it is stored.</summary>
+    void OnAdvanced(int entry);
+
     /// <inheritdoc cref="ObjectMachine.OnHeaders"/>
     void OnHeaders(SyncEffect.HeadersFetched fetched);
 

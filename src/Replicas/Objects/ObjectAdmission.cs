@@ -89,6 +89,12 @@ internal sealed class ObjectAdmission(
         Checks?.OnImported(entries);
     }
 
+    /// <summary>Handles a local write that has applied the latest permissions, before it is stored.</summary>
+    public void OnAdvanced(int entry)
+    {
+        if (TryFindChecks()) Checks?.OnAdvanced(entry);
+    }
+
     /// <summary>Handles a finished commit.</summary>
     public void OnStored()
     {

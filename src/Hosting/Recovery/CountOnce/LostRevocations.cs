@@ -10,6 +10,7 @@ namespace Hhs.Actors.Objects;
 /// A lost revocation can come back, and void writes that the restored server has saved. Their device may have signed out, so the report must name them.
 /// And a counter can keep the amount of a voided write: see <see cref="IgnoredAmounts"/>.
 /// This class sees all entries from devices, except the history that a <see cref="WriteGate"/> repairs itself.
+/// It also sees the server's own ref-advances, which apply a revoke that has come back without its ref-advance.
 /// </remarks>
 /// <param name="local">The object.</param>
 /// <param name="server">The server's key.</param>

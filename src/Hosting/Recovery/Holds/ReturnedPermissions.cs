@@ -20,6 +20,9 @@ internal sealed class ReturnedPermissions(ILoginHost host)
     public void Add(string name, long generation) =>
         host.Journal.PutSetting($"{ServerKeys.ReturnedGeneration}{GenerationStore.HashOf(name)}/{generation}", Encoding.UTF8.GetBytes($"{generation} {name}"));
 
+    /// <summary>Returns true if a generation of the collection is noted.</summary>
+    public static bool IsPending(IJournal journal, string name) => journal.Settings($"{ServerKeys.ReturnedGeneration}{GenerationStore.HashOf(name)}/").Any();
+
     /// <summary>Returns the noted generations, each with the key of its record.</summary>
     public List<(string Key, string Name, long Generation)> ReadAll() =>
     [

@@ -60,6 +60,8 @@ internal sealed class ServerChecks : IServerChecks
         if (_repeats?.Repair(entries) == true) _gate?.OnMerged();
     }
 
+    public void OnAdvanced(int entry) => _revocations?.Repair(entry);
+
     public void OnHeaders(SyncEffect.HeadersFetched fetched) => _gate?.OnHeaders(fetched);
 
     public void OnTimer(ObjectTimer timer)

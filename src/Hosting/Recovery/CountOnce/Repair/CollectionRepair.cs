@@ -14,7 +14,8 @@ internal sealed class CollectionRepair(GuardedObject target, MergedEntries merge
 
     public void Run()
     {
-        var (ignored, voided) = (FindIgnored(), FindVoided());
+        var ignored = FindIgnored();
+        var voided = FindVoided(ignored);
         if (target is ReplicatedRecord record) RepairItems(record, ignored, voided);
         else RepairLog(ignored);
         foreach (int entry in voided) writer.Report(RepairOutcome.Voided, entry);
@@ -104,14 +105,19 @@ internal sealed class CollectionRepair(GuardedObject target, MergedEntries merge
     }
 
     // Returns the writes that the restored server has saved for a key whose revocation has now come back. Their author may have had no right.
-    private List<int> FindVoided()
+    private List<int> FindVoided(SortedSet<int> ignored)
     {
         if (target.Authority is not { } authority) return [];
         var lost = _log.MinimalVersionOf(merged.Entries);
         if (!authority.Advances(lost).Any(advance => advance >= merged.Entries[0])) return [];
         var before = _log.MinimalVersionOf(Enumerable.Range(0, merged.Entries[0]));
         var counted = authority.Counts(before);
-        return [.. _log.EntriesBetween(lost, before).Where(entry => !_counts(entry) && counted(entry) && CountingCopiesOf(entry).Length == 0).Order()];
+        var preceding = ConcurrentRevokes.FindAffected(authority, before).Where(entry => _log.Includes(lost, entry) && IsVoided(entry)).ToList();
+        preceding.RemoveAll(entry => merged.Replays.EntriesOfWrite(entry).Append(entry).Any(ignored.Contains));
+        if (preceding.Count > 0 && merged.IsReturnedGeneration()) preceding.Clear();
+        return [.. _log.EntriesBetween(lost, before).Where(IsVoided).Concat(preceding).Order()];
+
+        bool IsVoided(int entry) => !_counts(entry) && counted(entry) && CountingCopiesOf(entry).Length == 0;
     }
 
     private bool IsAppliedAgain(int entry) => merged.Replays.EntriesOfWrite(entry).Any(other => Corrections.IsCorrection(target, other));
