@@ -61,8 +61,11 @@ public sealed class ActorSubscriptionTests : TwoNodes
     {
         var node = await StartAsync();
         var log = node.Log<int>("numbers");
-        var (actor, received) = SubscribingActor.Start(node.System, context => context.Subscribe(log));
+        var subscription = new TaskCompletionSource<IActorRef>();
+        var (actor, received) = SubscribingActor.Start(node.System, context => subscription.SetResult(context.Subscribe(log)));
         await received.NextAsync<CurrentItems<LogItem<int>>>();
+        // The task must not overtake the Identify that ends the first window, or no second window is sent.
+        await (await subscription.Task).Ask<ActorIdentity>(new Identify(null), Hang.Wait);
         var busy = new TaskCompletionSource();
         actor.Tell(busy.Task);
 
