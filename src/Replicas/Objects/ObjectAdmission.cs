@@ -89,10 +89,10 @@ internal sealed class ObjectAdmission(
         Checks?.OnImported(entries);
     }
 
-    /// <summary>Handles a local write that has applied the latest permissions, before it is stored.</summary>
-    public void OnAdvanced(int entry)
+    /// <summary>Handles an admitted local write, before it is stored.</summary>
+    public void OnWritten(IReadOnlyList<IObjectCommand> commands)
     {
-        if (TryFindChecks()) Checks?.OnAdvanced(entry);
+        if (commands is [CapabilityMessages.AdvanceReference] && TryFindChecks()) Checks?.OnAdvanced(Replica.Log.Count - 1);
     }
 
     /// <summary>Handles a finished commit.</summary>

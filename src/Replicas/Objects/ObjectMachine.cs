@@ -262,7 +262,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         if (result.Admitted.Count > 0) Upkeep.AfterWrite();
         if (result.Admitted.Count > 0) Do(new ObjectEffect.Wrote(result.Admitted, request.Caller));
         if (result is { Admitted.Count: > 0, Refused: null }) Rollbacks.AfterWrite(commands[^1], result.Last);
-        if (result.Admitted.Count > 0 && commands is [CapabilityMessages.AdvanceReference]) Admission.OnAdvanced(Replica.Log.Count - 1);
+        if (result.Admitted.Count > 0) Admission.OnWritten(commands);
         object answer = result.ToResponse(by);
         if (answer is ObjectProtocol.Applied applied) Acknowledge(request.Caller, applied);
         else Answer(request.Caller, answer);
