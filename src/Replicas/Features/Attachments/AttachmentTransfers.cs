@@ -30,35 +30,11 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
 
     public abstract Task<IReadOnlyList<NearPeer>> PeersAsync(ContentHash? takingPartIn, CancellationToken cancel);
 
-    public async Task<Transfer> FetchAsync(ContentHash attachment, int piecesMax, KeyId from, CancellationToken cancel)
-    {
-        var stored = await StoredStateAsync(attachment, null, cancel).ConfigureAwait(false);
-        if (stored is not null && !stored.Fits(piecesMax)) return new(TransferOutcome.No);
-        using var finished = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        Task<object>? opening = null;
-        try
-        {
-            for (var poll = new PollTimer(time); ; await poll.PauseAsync(cancel).ConfigureAwait(false))
-            {
-                if (opening is { IsCompleted: true } && IsNotAnAttachment(await opening.ConfigureAwait(false))) return new(TransferOutcome.No);
-                if (stored is null && opening is not { IsCompleted: false }) opening = OpenQuietlyAsync(attachment, piecesMax, finished.Token);
-                var visit = await VisitAsync(attachment, from, VisitKind.Transfer, cancel).ConfigureAwait(false);
-                // Check the stored pieces after checking the connection, not before.
-                // Otherwise a peer that disconnects right after sending the last piece would look like a failed transfer.
-                stored = await StoredStateAsync(attachment, stored, cancel).ConfigureAwait(false);
-                if (stored is not null && !stored.Fits(piecesMax)) return new(TransferOutcome.No);
-                var end = OutcomeOf(visit) ?? (poll.HasTimedOut(stored?.Entries ?? 0) ? TransferOutcome.Silent : null);
-                if (stored is { IsComplete: true } && (end is not null || visit!.Told is not null))
-                    return new(TransferOutcome.Whole, stored.IsCompleteAtPeer(visit));
-                if (end is { } outcome) return new(outcome);
-            }
-        }
-        finally
-        {
-            EndVisit(attachment, from, VisitKind.Transfer);
-            finished.Cancel();
-        }
-    }
+    public Task<Transfer> FetchAsync(ContentHash attachment, int piecesMax, KeyId from, CancellationToken cancel) =>
+        FetchAsync(attachment, piecesMax, from, IdleTimeout, cancel);
+
+    public Task<Transfer> FetchAvailableAsync(ContentHash attachment, int piecesMax, KeyId from, CancellationToken cancel) =>
+        FetchAsync(attachment, piecesMax, from, PartialCopyTimeout, cancel);
 
     public async Task<Transfer> OfferAsync(ContentHash attachment, KeyId to, CancellationToken cancel)
     {
@@ -117,6 +93,37 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
     /// </summary>
     protected abstract Task<object> OpenQuietlyAsync(ContentHash id, int piecesMax, CancellationToken cancel);
 
+    private async Task<Transfer> FetchAsync(ContentHash attachment, int piecesMax, KeyId from, TimeSpan partialCopyTimeout, CancellationToken cancel)
+    {
+        var stored = await StoredStateAsync(attachment, null, cancel).ConfigureAwait(false);
+        if (stored is not null && !stored.Fits(piecesMax)) return new(TransferOutcome.No);
+        using var finished = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        Task<object>? opening = null;
+        try
+        {
+            for (var poll = new PollTimer(time); ; await poll.PauseAsync(cancel).ConfigureAwait(false))
+            {
+                if (opening is { IsCompleted: true } && IsNotAnAttachment(await opening.ConfigureAwait(false))) return new(TransferOutcome.No);
+                if (stored is null && opening is not { IsCompleted: false }) opening = OpenQuietlyAsync(attachment, piecesMax, finished.Token);
+                var visit = await VisitAsync(attachment, from, VisitKind.Transfer, cancel).ConfigureAwait(false);
+                // Check the stored pieces after checking the connection, not before.
+                // Otherwise a peer that disconnects right after sending the last piece would look like a failed transfer.
+                stored = await StoredStateAsync(attachment, stored, cancel).ConfigureAwait(false);
+                if (stored is not null && !stored.Fits(piecesMax)) return new(TransferOutcome.No);
+                var timeout = stored?.HasAllOf(visit) == true ? partialCopyTimeout : IdleTimeout;
+                var end = OutcomeOf(visit) ?? (poll.HasTimedOut(stored?.Entries ?? 0, timeout) ? TransferOutcome.Silent : null);
+                if (stored is { IsComplete: true } && (end is not null || visit!.Told is not null))
+                    return new(TransferOutcome.Whole, stored.IsCompleteAtPeer(visit));
+                if (end is { } outcome) return new(outcome);
+            }
+        }
+        finally
+        {
+            EndVisit(attachment, from, VisitKind.Transfer);
+            finished.Cancel();
+        }
+    }
+
     private static bool IsNotAnAttachment(object answer) => answer is ObjectProtocol.Refused(var why) && why == AttachmentIndex.NotTheAttachment;
 
     private static TransferOutcome? OutcomeOf(Visit? visit) => visit?.Answer switch
@@ -148,7 +155,9 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
 
         public bool Fits(int piecesMax) => Pieces <= piecesMax;
 
-        public bool IsCompleteAtPeer(Visit? visit) => IsComplete && Frontier.Equals(visit?.Told);
+        public bool IsCompleteAtPeer(Visit? visit) => IsComplete && HasAllOf(visit);
+
+        public bool HasAllOf(Visit? visit) => Frontier.Equals(visit?.Told);
     }
 
     /// <summary>Polling timer of one transfer. Each pause is an eighth of the time waited so far, but between 5 and 500 ms.</summary>
@@ -166,12 +175,14 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
             return Task.Delay(pause, time, CancellationToken.None).WaitAsync(cancel);
         }
 
-        public bool HasTimedOut(long progress)
+        public bool HasTimedOut(long progress) => HasTimedOut(progress, IdleTimeout);
+
+        public bool HasTimedOut(long progress, TimeSpan timeout)
         {
             if (progress > _progress) (_progress, _lastProgressAt) = (progress, _paused);
-            return _paused - _lastProgressAt >= IdleTimeout;
+            return _paused - _lastProgressAt >= timeout;
         }
     }
 
-    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(30), PartialCopyTimeout = TimeSpan.FromSeconds(5);
 }

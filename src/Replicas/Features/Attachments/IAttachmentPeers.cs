@@ -34,6 +34,10 @@ internal interface IAttachmentPeers
     /// </remarks>
     Task<Transfer> FetchAsync(ContentHash attachment, int piecesMax, KeyId from, CancellationToken cancel);
 
+    /// <summary>Like <see cref="FetchAsync"/>, but waits only briefly for pieces that the peer lacks itself. Use it while other peers remain.</summary>
+    Task<Transfer> FetchAvailableAsync(ContentHash attachment, int piecesMax, KeyId from, CancellationToken cancel) =>
+        FetchAsync(attachment, piecesMax, from, cancel);
+
     /// <summary>
     /// Offers to upload a complete local attachment to a peer, and waits until the peer has all pieces or the offer fails.
     /// A relay treats the offer as a sign that the file is still needed.

@@ -160,11 +160,14 @@ internal sealed class AttachmentDownloader
         download.AskedPeers.Add(peer);
         _downloads.CheckProgress(download);
         // A peer that is slow to respond is abandoned for the next peer only in the first round through the peers. Later rounds wait for it.
-        download.Unanswered = (_queue.Now, MayMoveOn: download.FailedRounds == 0 && sources.Count > 1);
+        bool mayMoveOn = download.FailedRounds == 0 && sources.Count > 1;
+        download.Unanswered = (_queue.Now, mayMoveOn);
         _progressTimer.Set(RetryDelays[0]);
         try
         {
-            transfer = await _queue.Resume(_setup.Peers.FetchAsync(download.Id, pieces, peer, cancel));
+            transfer = await _queue.Resume(mayMoveOn
+                ? _setup.Peers.FetchAvailableAsync(download.Id, pieces, peer, cancel)
+                : _setup.Peers.FetchAsync(download.Id, pieces, peer, cancel));
         }
         catch (OperationCanceledException) when (_queue.Now - download.Unanswered?.Since >= StalledAfter)
         {
