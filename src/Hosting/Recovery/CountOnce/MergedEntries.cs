@@ -17,7 +17,7 @@ internal sealed record MergedEntries(LocalObject Local, SecretKey Server, Earlie
     /// <summary>True if the entries are revocations. They need a repair even if a later entry has already merged the log's heads.</summary>
     public bool AreRevocations { get; init; }
 
-    /// <summary>Returns true while a returned generation awaits the present permissions. Their step reports the earlier writes that they void.</summary>
+    /// <summary>Returns true while a returned generation awaits the present permissions. That step reports the voided writes itself.</summary>
     public Func<bool> IsReturnedGeneration { get; init; } = () => false;
 
     /// <summary>Returns the first entries of the rounds in which the server has refused an author's writes.</summary>

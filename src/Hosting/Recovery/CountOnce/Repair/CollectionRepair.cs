@@ -113,6 +113,7 @@ internal sealed class CollectionRepair(GuardedObject target, MergedEntries merge
         var before = _log.MinimalVersionOf(Enumerable.Range(0, merged.Entries[0]));
         var counted = authority.Counts(before);
         var preceding = ConcurrentRevokes.FindAffected(authority, before).Where(entry => _log.Includes(lost, entry) && IsVoided(entry)).ToList();
+        // The repair applies the ignored writes again, so they are not lost.
         preceding.RemoveAll(entry => merged.Replays.EntriesOfWrite(entry).Append(entry).Any(ignored.Contains));
         if (preceding.Count > 0 && merged.IsReturnedGeneration()) preceding.Clear();
         return [.. _log.EntriesBetween(lost, before).Where(IsVoided).Concat(preceding).Order()];
