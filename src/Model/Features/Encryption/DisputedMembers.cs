@@ -14,7 +14,8 @@ internal sealed class DisputedMembers(SealedObject obj, RightsJudge judge, Dispu
     private readonly DagLog _log = obj.Scope.Log;
     private readonly DagVersion _at = judge.From;
     private readonly Dictionary<string, bool> _isShutOut = [], _isRemoved = [];
-    private readonly Dictionary<string, int[]> _endsByLink = [], _strikesByLink = [];
+    private readonly Dictionary<string, int[]> _removalsByLink = [], _strikesByLink = [];
+    private readonly Dictionary<string, DagVersion[]> _sparedByLink = [];
 
     /// <summary>Returns true if the person gets no new keys, even with the right to read.</summary>
     public bool IsShutOut(string person)
@@ -53,17 +54,36 @@ internal sealed class DisputedMembers(SealedObject obj, RightsJudge judge, Dispu
         if (judge.UndoEntriesOf(grant).Count > 0) return false;
         if (StrikesOfHolders(link).Any(strike => _log.Precedes(strike, grant))) return false;
         int opening = judge.OpeningOf(link, _log.VersionOf(grant))!.Value;
-        return decisions.IsTrusted(opening) && EndsOf(link).All(end => _log.Precedes(grant, end));
+        if (!decisions.IsTrusted(opening) || SparedByClosingsOf(link).Any(spared => !_log.Includes(spared, grant))) return false;
+        // A guest who joined beside or after the removal of a holder may be the removed person.
+        return RemovalsOfHolders(link).All(removal => _log.Precedes(grant, removal));
     }
 
-    // Returns the entries that should have ended a link: the removals of its holders, and the closings that a thief has undone.
-    // A guest who joined beside or after one of them may be the removed person or the thief.
-    private int[] EndsOf(string id)
+    // A void closing may have been right, for example because the link had leaked. So it disputes the joins that it would have voided.
+    // Returns, for each closing, the version whose joins it spares.
+    private DagVersion[] SparedByClosingsOf(string id)
     {
-        if (_endsByLink.TryGetValue(id, out int[]? known)) return known;
+        if (_sparedByLink.TryGetValue(id, out var known)) return known;
+        int[] openings = [.. obj.EntriesTagged(_at, SealedTags.Link, id).Where(judge.Counts)];
+        var closings = decisions.NotUndone(SealedTags.Closed, id).Where(closing => judge.IsUndone(closing) || FollowsOpening(closing));
+        return _sparedByLink[id] = [.. closings.Select(SparedBy)];
+
+        // A former manager can copy any opening to an old version, and close it there.
+        bool FollowsOpening(int closing) => openings.Any(opening => _log.Precedes(opening, closing));
+    }
+
+    // A removed manager's closing also spares the guests whom an owner already had when she removed that manager.
+    private DagVersion SparedBy(int closing)
+    {
+        var removals = decisions.RemovalsOf(obj.PersonOf(closing)).Where(decisions.IsByTrueOwner);
+        return _log.VersionOf([closing, .. removals.Where(removal => !_log.Precedes(closing, removal) && !_log.Precedes(removal, closing))]);
+    }
+
+    private int[] RemovalsOfHolders(string id)
+    {
+        if (_removalsByLink.TryGetValue(id, out int[]? known)) return known;
         var removedHolders = UsesOf(id).GroupBy(obj.PersonOf).Where(holder => IsRemoved(holder.Key));
-        var reopened = decisions.NotUndone(SealedTags.Closed, id).Where(judge.IsUndone);
-        return _endsByLink[id] = [.. reopened, .. removedHolders.SelectMany(holder => RemovalsAfter([.. holder], holder.Key))];
+        return _removalsByLink[id] = [.. removedHolders.SelectMany(holder => RemovalsAfter([.. holder], holder.Key))];
     }
 
     // A thief may have the link, which stays open until a manager is online. Only joins after the revocation are disputed.
