@@ -12,6 +12,7 @@ internal sealed class DisputedDecisions(SealedObject obj, RightsJudge judge)
     private readonly Dictionary<int, bool> _isTrusted = [], _isLate = [];
     private readonly Dictionary<string, bool> _isAppointed = [];
     private readonly Dictionary<string, int[]> _unresolvedRemovals = [];
+    private readonly Dictionary<(string Device, string Person), DagVersion[]> _firstSeenStrikes = [];
 
     /// <summary>Returns true if a manager's valid entry is beyond dispute, so that the people and links which it admits may get keys.</summary>
     public bool IsTrusted(int entry)
@@ -31,6 +32,9 @@ internal sealed class DisputedDecisions(SealedObject obj, RightsJudge judge)
         // A void undo of the appointment matters only if it would have removed the person altogether.
         bool IsOfMember(int appointment) => admissions.Any(grant => judge.IsByOwner(grant) || _log.Precedes(grant, appointment));
     }
+
+    /// <summary>Returns true if an owner wrote the entry, and not the thief of an owner's device.</summary>
+    public bool IsByTrueOwner(int entry) => judge.IsByOwner(entry) && !IsLate(entry);
 
     /// <summary>Returns the entries with a tag, void or not, except those that an owner has undone beyond dispute.</summary>
     public IEnumerable<int> NotUndone(string tag, string value) =>
@@ -57,8 +61,6 @@ internal sealed class DisputedDecisions(SealedObject obj, RightsJudge judge)
         return _unresolvedRemovals[manager] = [.. RemovalsOf(manager).Where(removal => grants.All(grant => _log.Precedes(grant, removal)))];
     }
 
-    private bool IsByTrueOwner(int entry) => judge.IsByOwner(entry) && !IsLate(entry);
-
     // A void undo is like a void removal.
     private bool IsUnchallenged(int entry) => judge.UndoEntriesOf(entry).Count == 0 && !IsLate(entry);
 
@@ -70,21 +72,34 @@ internal sealed class DisputedDecisions(SealedObject obj, RightsJudge judge)
         var strikes = StrikesOfAuthor(entry);
         var version = _log.VersionOf(entry);
         if (strikes.Count == 0 || strikes.Any(strike => judge.IsStrikeUndoneFor(strike, version))) return false;
-        // A removed member could otherwise end the dispute, by another revocation on a version that has the entry.
-        if (strikes.Where(IsByMember).ToArray() is [_, ..] byMembers) strikes = byMembers;
+        int[] later = [.. strikes.Where(strike => _log.Precedes(entry, strike))];
+        if (later.Length == 0) return true;
         // The recovery phrase decides, because a device that was behind can have copied its revocation to an older version.
         string person = obj.PersonOf(entry);
-        if (strikes.Any(strike => obj.AuthorOf(strike) == person && _log.Precedes(entry, strike))) return false;
-        if (!strikes.Any(strike => _log.Precedes(entry, strike))) return true;
-        // Any reader can copy the revocation to any version. So look for a manager who had the revocation, but not the entry.
-        return _log.ConcurrentCover(_at, version, obj.PlainEntries, IsWitness).Count > 0;
-
-        bool IsWitness(int other) => judge.IsByManager(other) && strikes.Any(strike => _log.Precedes(strike, other));
+        if (later.Length == strikes.Count || later.Any(strike => IsByManagingPhrase(strike, person))) return false;
+        // Any reader can copy the revocation to any version, even after her removal. So the copies that managers had first decide.
+        return FirstSeenStrikes(entry).Any(seen => !_log.Includes(seen, entry));
     }
 
-    // Returns false if the entry's author was removed concurrently.
-    private bool IsByMember(int entry) => obj.EntriesTagged(_at, SealedTags.TakenOf(Right.Read), obj.PersonOf(entry))
-        .Where(judge.Counts).All(removal => _log.Precedes(entry, removal) || _log.Precedes(removal, entry));
+    // A former manager's phrase must not end a dispute, because that would give somebody a key.
+    private bool IsByManagingPhrase(int strike, string person) =>
+        obj.AuthorOf(strike) == person && judge.OfPerson(person, _log.VersionOf(strike)) >= Right.Manage;
+
+    // Finds the earliest entries of managers that have a revocation of an entry's author. For each, it returns the version of those revocations.
+    private DagVersion[] FirstSeenStrikes(int entry)
+    {
+        var device = (obj.AuthorOf(entry), obj.PersonOf(entry));
+        if (_firstSeenStrikes.TryGetValue(device, out var known)) return known;
+        var strikes = StrikesOfAuthor(entry);
+        List<int> witnesses = [];
+        foreach (int other in _log.EntriesBetween(DagVersion.Empty, _at, obj.PlainEntries))
+        {
+            if (!AnyPrecedes(witnesses, other) && AnyPrecedes(strikes, other) && judge.IsByManager(other)) witnesses.Add(other);
+        }
+        return _firstSeenStrikes[device] = [.. witnesses.Select(witness => _log.VersionOf([.. strikes.Where(strike => _log.Precedes(strike, witness))]))];
+    }
+
+    private bool AnyPrecedes(IEnumerable<int> entries, int later) => entries.Any(entry => _log.Precedes(entry, later));
 
     private IEnumerable<int> GrantsTo(string person, Right right) => obj.GrantsTo(person, right, _at).Where(judge.Counts);
 }
