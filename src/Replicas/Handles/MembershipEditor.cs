@@ -43,16 +43,22 @@ internal sealed class MembershipEditor(ObjectHandle handle)
     }
 
     /// <summary>Removes a member, and returns the removed person. <paramref name="key"/> identifies the person or one of the person's devices.</summary>
-    public async Task<MembershipResult> RemoveAsync(KeyId key, CancellationToken cancel)
+    public Task<MembershipResult> RemoveAsync(KeyId key, CancellationToken cancel) => RemoveAsync(key, new(key.ToString()), cancel);
+
+    /// <summary>Removes a member, but syncs first if that closes an invitation by which other guests may have joined. It warns if the sync fails.</summary>
+    public async Task<MembershipResult> SyncAndRemoveAsync(KeyId key, CancellationToken cancel)
     {
-        var entry = await handle.RootHandle.ApplyAsync(new LinkMessages.SendAway(key.ToString()), cancel).ConfigureAwait(false);
-        var people = await handle.AllPeopleAsync(cancel).ConfigureAwait(false);
-        var remaining = people.Member(key.ToString());
-        if (remaining is not null && !await IsOwnAsync(remaining).ConfigureAwait(false))
-            throw ConflictError($"{key} can still read as the member {remaining.Person}");
-        await Sealing.WarnIfSealerIsGoneAsync(handle, Warn, leaving: remaining?.Person).ConfigureAwait(false);
-        if (remaining is not null) return new(entry, remaining) { IsLeaving = true };
-        return new(entry, people.AnyKnown(key.ToString()) ?? new(key.ToString(), Right.None, []));
+        try
+        {
+            return await RemoveAsync(key, new(key.ToString()) { SparesUsableLinks = true }, cancel).ConfigureAwait(false);
+        }
+        catch (HhsException refused) when (refused.Why == LinkMessages.WaitsForSync)
+        {
+            bool isSynced = await UnseenGuests.TrySyncAsync(handle.RootHandle, cancel).ConfigureAwait(false);
+            var result = await RemoveAsync(key, cancel).ConfigureAwait(false);
+            if (!isSynced) (Warn ?? handle.Host.Runtime.Warn)($"object {handle.Root} {UnseenGuests.Warning}");
+            return result;
+        }
     }
 
     /// <summary>Raises or lowers a member's right. Returns the member's record after the change.</summary>
@@ -142,6 +148,18 @@ internal sealed class MembershipEditor(ObjectHandle handle)
             throw new ArgumentOutOfRangeException(nameof(right), right, "an invitation gives access to read or to write");
         if (uses is < 1 or > Change.UsesMax) throw new ArgumentOutOfRangeException(nameof(uses), uses, $"an invitation is for 1 to {Change.UsesMax} people");
         if (expires <= TimeSpan.Zero) throw new ArgumentOutOfRangeException(nameof(expires), expires, "an invitation must expire in the future");
+    }
+
+    private async Task<MembershipResult> RemoveAsync(KeyId key, LinkMessages.SendAway removal, CancellationToken cancel)
+    {
+        var entry = await handle.RootHandle.ApplyAsync(removal, cancel).ConfigureAwait(false);
+        var people = await handle.AllPeopleAsync(cancel).ConfigureAwait(false);
+        var remaining = people.Member(key.ToString());
+        if (remaining is not null && !await IsOwnAsync(remaining).ConfigureAwait(false))
+            throw ConflictError($"{key} can still read as the member {remaining.Person}");
+        await Sealing.WarnIfSealerIsGoneAsync(handle, Warn, leaving: remaining?.Person).ConfigureAwait(false);
+        if (remaining is not null) return new(entry, remaining) { IsLeaving = true };
+        return new(entry, people.AnyKnown(key.ToString()) ?? new(key.ToString(), Right.None, []));
     }
 
     // Copies the known revocations of a person's devices into the object. Call it before adding the person.

@@ -564,6 +564,8 @@ public sealed partial class ObjectHandle
     /// <summary>Removes a member with all their devices. The person still has the data received so far, but cannot read new changes.</summary>
     /// <remarks>
     /// Invitations that the person created or joined by are closed. <see cref="LinksAsync"/> returns the invitations that stay open.
+    /// If one of them has a use left, the call first syncs for up to 30 seconds, so that its other guests stay. It warns if no peer could be reached.
+    /// The member can read the changes that you write before the call returns.
     /// To leave, pass your own id. That writes a request, and the next manager's device that receives it removes you.
     /// </remarks>
     /// <param name="person">The key id of the person, or of one of the person's devices.</param>
@@ -605,7 +607,7 @@ public sealed partial class ObjectHandle
 
     /// <summary>Removes a member, and returns the removed person. <paramref name="key"/> identifies the person or one of the person's devices.</summary>
     internal Task<MembershipResult> RemoveAsync(KeyId key, CancellationToken cancel) =>
-        Membership.RemoveAsync(key, cancel);
+        Membership.SyncAndRemoveAsync(key, cancel);
 
     /// <summary>
     /// Returns all current and former members, and the guests who did not become members because their invitation was closed while they were joining.

@@ -21,7 +21,7 @@ internal sealed class ObjectUpkeep(LocalObject local, ObjectMachineSetup setup, 
     public bool MayBeNeeded => _members.MayBeNeeded;
 
     /// <summary>True if work is scheduled, so that the object must stay loaded.</summary>
-    public bool IsPending => _members.IsScheduled || _seals.IsPending;
+    public bool IsPending => _members.IsScheduled || _members.IsHeldBack || _seals.IsPending;
 
     /// <inheritdoc cref="SealUpkeep.Space"/>
     public RuledSpace? SpaceWithRules => _seals.Space;
@@ -69,10 +69,18 @@ internal sealed class ObjectUpkeep(LocalObject local, ObjectMachineSetup setup, 
     public void AfterWrite() => ServerSeals.AfterOwnWrite(local, setup.Identity);
 
     /// <inheritdoc cref="SealUpkeep.OnReceived"/>
-    public void OnReceived(int first) => _seals.OnReceived(first);
+    public void OnReceived(int first)
+    {
+        _members.OnReceived();
+        _seals.OnReceived(first);
+    }
 
     /// <inheritdoc cref="SealUpkeep.OnProgress"/>
-    public void OnProgress(SyncProgress progress) => _seals.OnProgress(progress);
+    public void OnProgress(SyncProgress progress)
+    {
+        _members.OnProgress(progress);
+        _seals.OnProgress(progress);
+    }
 
     /// <summary>The timers of the upkeep, in the order in which their work runs.</summary>
     public static readonly ObjectTimer[] Timers = [ObjectTimer.Upkeep, ObjectTimer.Seal];

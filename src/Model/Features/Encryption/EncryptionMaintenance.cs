@@ -24,6 +24,13 @@ internal sealed class EncryptionMaintenance(SealedObject obj, LazyContents conte
     {
         keys.CatchUp();
         if (LinksToClose(baseVersion()) is { Count: > 0 } closings) yield return writer.Write(null, closings, baseVersion(), random()).Payload;
+        foreach (var payload in KeyEntries(baseVersion, random)) yield return payload;
+    }
+
+    /// <summary>Works like <see cref="Entries"/>, but only requests and sends keys, and closes no invitation link.</summary>
+    public IEnumerable<Literal.Map> KeyEntries(Func<DagVersion> baseVersion, Func<byte[]> random)
+    {
+        keys.CatchUp();
         if (EpochsToRequest(baseVersion()) is { Count: > 0 } epochs) yield return writer.RequestKeys(epochs, baseVersion(), random());
         foreach (var payload in Answers(baseVersion, random)) yield return payload;
     }

@@ -68,7 +68,7 @@ internal static class AccessInvitationJoin
     {
         int before = (await handle.StatusAsync()).Entries;
         if (accessKey is not null) await node.Device.Entrance.JoinAsync(handle, accessKey, CancellationToken.None);
-        await handle.ApplyAsync(new LinkMessages.Tend());
+        await handle.TendAsync(isAfterSync: true);
         await node.RunUpkeepAsync();
         await SealIfDueAsync(handle);
         return (await handle.StatusAsync()).Entries > before;

@@ -104,7 +104,10 @@ internal sealed class MemberView
     public MemberView WithInvitation(MemberSecret link) => new(Sealed, _device?.All[^1] ?? WritingKey, link);
 
     /// <summary>True if this device has the permission to write at the latest version.</summary>
-    public bool MayWrite => Sealed.Scope.Log.FrontierVersion is var latest && Sealed.JudgeFrom(latest).Of(WritingKey.Id, latest) >= Right.Write;
+    public bool MayWrite => LatestRight >= Right.Write;
+
+    /// <summary>True if this device has the permission to manage at the latest version.</summary>
+    public bool MayManage => LatestRight >= Right.Manage;
 
     /// <summary>
     /// Returns this device's access state at <paramref name="frontier"/>. Pass the heads of the whole log, or of the part of the log that is already on disk.
@@ -210,13 +213,24 @@ internal sealed class MemberView
         foreach (var payload in closesLinks ? writer.DistributeKeys(on, Random) : upkeep.UnrequestedKeys(on, Random)) yield return payload;
     }
 
+    /// <summary>Works like <see cref="UpkeepEntries"/>, but closes no invitation.</summary>
+    public IEnumerable<Literal.Map> KeyEntries(Func<DagVersion> on)
+    {
+        var upkeep = ChooseKey().Upkeep;
+        foreach (var payload in upkeep.KeyEntries(on, Random)) yield return payload;
+        foreach (var payload in upkeep.UnrequestedKeys(on, Random)) yield return payload;
+    }
+
+    /// <summary>Returns true if <see cref="UpkeepEntries"/> would close an invitation.</summary>
+    public bool HasLinksToClose(DagVersion at) => ChooseKey().Upkeep.LinksToClose(at).Count > 0;
+
+    /// <summary>Returns true if the upkeep has found nothing to write, and neither rights nor keys have changed since.</summary>
+    public bool IsUpkeepFinished(DagVersion at) => UpkeepStateAt(at) == _upkeepDoneAt;
+
     /// <summary>Yields the given payloads of the upkeep. If there are none, later calls skip the search until rights or keys have changed.</summary>
     public IEnumerable<Literal.Map> SkipFinishedUpkeep(IEnumerable<Literal.Map> payloads, DagVersion at)
     {
-        var contents = WithLatestKeys();
-        bool isReader = Sealed.JudgeFrom(at).Of(WritingKey.Id, at) >= Right.Read;
-        int missingKeys = isReader ? contents.MissingEpochs.Count : 0;
-        var state = (Sealed.JudgeFrom(at).From, _keyring.Count, missingKeys);
+        var state = UpkeepStateAt(at);
         if (state == _upkeepDoneAt) yield break;
         bool isDone = true;
         foreach (var payload in payloads)
@@ -229,6 +243,23 @@ internal sealed class MemberView
 
     /// <summary>Returns the payload that asks the other members for the keys of epochs.</summary>
     public Literal.Map RequestKeys(IReadOnlyList<ContentHash> epochs, DagVersion at) => ChooseKey().Sealer.RequestKeys(epochs, at, Random());
+
+    private Right LatestRight
+    {
+        get
+        {
+            var latest = Sealed.Scope.Log.FrontierVersion;
+            return Sealed.JudgeFrom(latest).Of(WritingKey.Id, latest);
+        }
+    }
+
+    private (DagVersion Rights, int Keys, int MissingKeys) UpkeepStateAt(DagVersion at)
+    {
+        var contents = WithLatestKeys();
+        bool isReader = Sealed.JudgeFrom(at).Of(WritingKey.Id, at) >= Right.Read;
+        int missingKeys = isReader ? contents.MissingEpochs.Count : 0;
+        return (Sealed.JudgeFrom(at).From, _keyring.Count, missingKeys);
+    }
 
     private (Literal.Map Payload, bool IsSaid) Next(Literal.Map? operation, IReadOnlyList<Change> changes, DagVersion at)
     {

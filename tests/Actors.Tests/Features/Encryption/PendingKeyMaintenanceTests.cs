@@ -44,7 +44,7 @@ public sealed class PendingKeyMaintenanceTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task A_single_use_invitation_that_was_used_twice_is_closed_after_a_restart_and_both_guests_are_logged()
+    public async Task A_single_use_invitation_that_was_used_twice_is_closed_after_a_restart_and_a_sync_and_both_guests_are_logged()
     {
         await using OfflineDevice ann = await OfflineDevice.StartAsync(), bob = await OfflineDevice.StartAsync(), eve = await OfflineDevice.StartAsync();
         var id = (await ann.Node.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel)).Id;
@@ -52,7 +52,8 @@ public sealed class PendingKeyMaintenanceTests
         foreach (var guest in (OfflineDevice[])[bob, eve]) await guest.ComeInAsync(id, link, ann);
         await ann.HearAsync(id, bob, eve);
         ann.MarkAsTended(id);   // nothing happens before somebody listens
-        await ann.RestartAsync(new());
+        await bob.RestartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] });   // A closing waits for a sync.
+        await ann.RestartAsync(new() { Peers = [bob.Node.Address()] });
         var inbox = Inbox.Create(ann.Node.System);
         ann.Node.System.EventStream.Subscribe(inbox.Receiver, typeof(Warning));
 

@@ -152,6 +152,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
             if (!isMember) return null;
         }
         var links = await obj.LinksAsync().ConfigureAwait(false);
+        bool isSynced = await UnseenGuests.IsSyncedAsync(obj).ConfigureAwait(false);
         // If the device joined by invitation before it became one of this user's devices, the object lists it as a separate user. Remove that user too.
         foreach (var guest in members.Where(one => one.Person != phraseKey.KeyId && one.Devices.Count > 0 && one.Devices.All(keys.Contains)))
             await OwnDevices.TryApplyAsync(obj, new LinkMessages.SendAway(guest.Person.ToString())).ConfigureAwait(false);
@@ -160,8 +161,9 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
 
         var open = await obj.LinksAsync().ConfigureAwait(false);
         var remainingMember = (await obj.MembersAsync().ConfigureAwait(false)).FirstOrDefault(one => one.Devices.Any(keys.Contains));
-        return new(_fetch.WithLocalName(id), ReasonStillReadable(remainingMember),
-            [.. links.ExceptBy(open.Select(link => link.Link), link => link.Link)], open);
+        ObjectLink[] closed = [.. links.ExceptBy(open.Select(link => link.Link), link => link.Link)];
+        if (!isSynced && closed.Any(link => link.Used < link.Uses)) WarnAbout(obj, UnseenGuests.Warning);
+        return new(_fetch.WithLocalName(id), ReasonStillReadable(remainingMember), closed, open);
     }
 
     private async Task RevokeAsync(ObjectHandle obj, IReadOnlyList<KeyId> revokedKeys)
@@ -170,7 +172,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         foreach (var key in revokedKeys) isComplete &= await PhraseRevocation.WriteAsync(obj, _person, key).ConfigureAwait(false);
         if (!isComplete) WarnAbout(obj, "still accepts the device's back-dated changes: add or remove the members who are shut out, and repeat this");
         // Run the object's automatic maintenance, which closes the invitations that the revoked device created.
-        await OwnDevices.TryApplyAsync(obj, new LinkMessages.Tend()).ConfigureAwait(false);
+        await OwnDevices.TryApplyAsync(obj, new LinkMessages.Tend { Scope = UpkeepScope.KeysAndClosings }).ConfigureAwait(false);
     }
 
     // A thief's object looks like one that the user shared or joined on the device before the theft. So only the user can decide.

@@ -55,8 +55,9 @@ internal sealed class HomeDevices
     /// <summary>Copies the user's device certificates (cards) and device revocations into a private object that lacks them.</summary>
     /// <param name="obj">The object.</param>
     /// <param name="own">The member keys of this device.</param>
+    /// <param name="isHomeBehind">True if the home object is still downloading. A card is then not copied, because its revocation may follow.</param>
     /// <returns>True on success, false if it must be retried later, or null if the user or this device is not a member of the object.</returns>
-    public async Task<bool?> CopyIntoAsync(ObjectHandle obj, IReadOnlyList<KeyId> own)
+    public async Task<bool?> CopyIntoAsync(ObjectHandle obj, IReadOnlyList<KeyId> own, bool isHomeBehind = false)
     {
         try
         {
@@ -68,7 +69,7 @@ internal sealed class HomeDevices
             if (known is null || !isMember) return isBehind ? false : null;
             // A thief can keep the sync from ending, so a device that still reads is revoked at once.
             await RevokeAsync(obj, known.Except(own)).ConfigureAwait(false);
-            if (isBehind) return false;
+            if (isBehind || isHomeBehind) return false;
             foreach (var card in Cards.Where(card => !known.Contains(card.Device.KeyId)))
                 await TryWriteAsync(obj, new Change.AddDevice(card)).ConfigureAwait(false);
             // The rest are devices whose cards can still arrive, and the earlier keys of this device, if it was lost and added again.

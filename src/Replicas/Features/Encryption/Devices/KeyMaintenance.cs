@@ -81,7 +81,8 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
         try
         {
             var handle = new ObjectHandle(objects, id);
-            if (await handle.ApplyAsync(new LinkMessages.Tend(), cancel).ConfigureAwait(false) != id) return false;
+            bool isTended = await handle.TendAsync(isAfterSync: sealsNow, cancel).ConfigureAwait(false);
+            if (!isTended) return false;
             if (!await handle.HasSealBacklogAsync(cancel).ConfigureAwait(false)) return true;
             if (sealsNow && (await handle.ProgressAsync(cancel).ConfigureAwait(false)).IsSynced)
                 await handle.ApplyAsync(new SpaceMessages.Write(SpacePayloads.Seal), cancel).ConfigureAwait(false);

@@ -106,12 +106,13 @@ internal sealed class PersonHome(IPersonHost host)
             if (bytes == _bytesAtLastRead && !_isBehind && localFields.Equals(_writtenFields) && _hasFetched == FetchesAll) return;
             _hasFetched = FetchesAll;
             var home = await OpenAsync(initialEntries).ConfigureAwait(false);
+            bool isHomeBehind = await home.ProgressAsync().ConfigureAwait(false) is { Behind: > 0 } or { Waiting: > 0 };
             var record = await HomeRecord.ReadAsync(home).ConfigureAwait(false);
             // First copy the user's device certificates and revocations into the local objects.
             // The later steps need the home object's encryption key, which a stolen device could withhold.
             // This step works regardless, because its data is not encrypted.
-            await PropagateDevicesAsync(home.Id, record.Devices, [.. localFields.Entries.ToArray().Select(field => IdIn(field.Key)!.Value)])
-                .ConfigureAwait(false);
+            ContentHash[] objects = [.. localFields.Entries.ToArray().Select(field => IdIn(field.Key)!.Value)];
+            await PropagateDevicesAsync(home.Id, record.Devices, objects, isHomeBehind).ConfigureAwait(false);
             await PlantedNames.RepairAllAsync().ConfigureAwait(false);
             // Any command first removes the members and invitations that a stolen device has left. See HomeStrangers.
             if (record.Devices.HasRevocations) await OwnDevices.TryApplyAsync(home, new LinkMessages.Tend()).ConfigureAwait(false);
@@ -269,7 +270,7 @@ internal sealed class PersonHome(IPersonHost host)
 
     // Copies the user's device certificates (cards) and revocations into each object.
     // An object is skipped if the current device list was already copied into it.
-    private async Task PropagateDevicesAsync(ContentHash home, HomeDevices devices, IReadOnlyList<ContentHash> objects)
+    private async Task PropagateDevicesAsync(ContentHash home, HomeDevices devices, IReadOnlyList<ContentHash> objects, bool isHomeBehind)
     {
         var own = new MemberKeys(host.Journal, host.Identity).Ids;
         // This marker records which version of the device list was copied into an object. It is kept in the local store.
@@ -285,7 +286,8 @@ internal sealed class PersonHome(IPersonHost host)
             // Skip an object that was deleted in the meantime, because FollowAsync would download it again.
             if (!host.Journal.Contains(id, id)) continue;
             long bytes = host.Journal.BytesOf(id);
-            bool? isCopied = await devices.CopyIntoAsync(await host.FollowAsync(id).ConfigureAwait(false), own).ConfigureAwait(false);
+            var obj = await host.FollowAsync(id).ConfigureAwait(false);
+            bool? isCopied = await devices.CopyIntoAsync(obj, own, isHomeBehind).ConfigureAwait(false);
             if (isCopied == true) host.Journal.PutSetting(StoreKeys.AppliedDevices + id, marker);
             if (isCopied is null && devices.HasRevocations) _lackingRevocations[id] = bytes;
             _isBehind |= isCopied == false;

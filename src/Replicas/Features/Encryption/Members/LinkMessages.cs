@@ -77,6 +77,9 @@ internal static class LinkMessages
     /// <param name="Key">The key id of the member, or of one of the member's devices.</param>
     public sealed record SendAway(string Key) : IMemberCommand
     {
+        /// <summary>True to refuse with <see cref="WaitsForSync"/> instead of closing an invitation that has a use left.</summary>
+        public bool SparesUsableLinks { get; init; }
+
         /// <inheritdoc/>
         public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
@@ -88,7 +91,12 @@ internal static class LinkMessages
             string own = members.WritingKey.Id;
             bool isLeaving = Key == own || Key == obj.JudgeFrom(at).DeviceOf(own, at)?.Person;
             if (isLeaving) return Departures.Request(members, person, at);
-            var links = roster.UnclosedLinks.Where(link => roster.HoldersOf(link).Contains(person));
+            MemberRoster.Link[] links = [.. roster.UnclosedLinks.Where(link => roster.HoldersOf(link).Contains(person))];
+            if (SparesUsableLinks && members.MayManage && links.Any(link => link.Used < link.Terms.Uses))
+            {
+                why = WaitsForSync;
+                return null;
+            }
             return members.Entries(null, [new Change.Takes(person, Right.Read), .. links.Select(link => new Change.Closes(link.Id))], on);
         }
 
@@ -116,29 +124,31 @@ internal static class LinkMessages
     /// </summary>
     public sealed record Tend : IMemberCommand
     {
+        /// <inheritdoc cref="UpkeepScope"/>
+        public UpkeepScope Scope { get; init; }
+
         /// <inheritdoc/>
         public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
             why = default;
-            return Payloads(members, on);
+            if (Scope == UpkeepScope.All || !MemberDecisions.ArePending(members, on())) return Payloads(members, on);
+            if (Scope == UpkeepScope.Keys) why = WaitsForSync;
+            var task = Scope == UpkeepScope.Keys ? members.KeyEntries(on) : members.UpkeepEntries(on);
+            return WhileValid(task, members, on).Concat(VouchingEntry.IfNeeded(members, on));
         }
 
         /// <summary>Returns whether the automatic maintenance, such as distributing missing keys, has entries to write. It does not write them.</summary>
         public static bool IsPending(LocalObject local) => local.HasJoined && Payloads(local.Members!, () => local.Replica.Log.FrontierVersion).Any();
 
-        // A member can make a request that the rules do not allow. That ends only its own task.
         private static IEnumerable<Literal.Map> Payloads(MemberView members, Func<DagVersion> on)
         {
-            var payloads = Tasks(members, on).SelectMany(task => task.TakeWhile(payload => members.Sealed.Check(payload, on()) == Verdict.Valid));
+            var payloads = MemberDecisions.Answers(members, on).Append(members.UpkeepEntries(on)).SelectMany(task => WhileValid(task, members, on));
             return members.SkipFinishedUpkeep(payloads, on()).Concat(VouchingEntry.IfNeeded(members, on));
         }
 
-        private static IEnumerable<IEnumerable<Literal.Map>> Tasks(MemberView members, Func<DagVersion> on)
-        {
-            foreach (string person in Departures.DueAt(members, on())) yield return new SendAway(person).Entries(members, on, out _) ?? [];
-            foreach (var grant in WriteRequests.Grants(members, on)) yield return grant;
-            yield return members.UpkeepEntries(on);
-        }
+        // A member can make a request that the rules do not allow. That ends only its own task.
+        private static IEnumerable<Literal.Map> WhileValid(IEnumerable<Literal.Map> task, MemberView members, Func<DagVersion> on) =>
+            task.TakeWhile(payload => members.Sealed.Check(payload, on()) == Verdict.Valid);
     }
 
     /// <summary>Query for all invitations that were ever created. The response is <see cref="LinkList"/>.</summary>
@@ -155,6 +165,9 @@ internal static class LinkMessages
                 new(link.Id, link.Terms.Right, link.Terms.Uses, link.Used, link.Creator, link.IsOpen, [.. roster.GuestsOf(link)]);
         }
     }
+
+    /// <summary>Rejection of a command that leaves a removal or closing until the caller has synced. See <see cref="MemberDecisions"/>.</summary>
+    public static readonly Reject WaitsForSync = new(RejectCode.InvalidOperation, "a decision about members waits until the object has synced with a peer");
 
     /// <summary>Rejection for an invitation that is not in the local log. Its entry may still arrive.</summary>
     public static readonly Reject NotOpened = new(RejectCode.InvalidOperation,

@@ -19,6 +19,9 @@ internal static class WriteRequests
         return [members.RequestKeys(obj.WriteRequests.Create(device, link), at)];
     }
 
+    /// <summary>Returns true if this device manages, and a request is pending.</summary>
+    public static bool AreDue(MemberView members, DagVersion at) => members.MayManage && PendingAt(members.Sealed, at).Any();
+
     /// <summary>Yields the payloads that grant each pending request, if this device manages. Append each payload before requesting the next.</summary>
     public static IEnumerable<IEnumerable<Literal.Map>> Grants(MemberView members, Func<DagVersion> on)
     {

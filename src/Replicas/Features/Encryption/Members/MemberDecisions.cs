@@ -1,0 +1,29 @@
+using Hhs.Actors.Private;
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>
+/// The decisions that a manager's device makes by itself: it removes members who leave, grants requests to write, and closes spent invitations.
+/// </summary>
+/// <remarks>
+/// A removal or closing voids the entries that its author has not received, such as the join and the items of an honest guest.
+/// So a device decides only when its log has caught up with the peers. Source: docs/protocol/private.md#automatic-decisions.
+/// </remarks>
+internal static class MemberDecisions
+{
+    /// <summary>Returns true if this device has a decision to write.</summary>
+    public static bool ArePending(MemberView members, DagVersion at)
+    {
+        if (members.IsUpkeepFinished(at)) return false;
+        return Departures.DueAt(members, at).Count > 0 || WriteRequests.AreDue(members, at) || members.HasLinksToClose(at);
+    }
+
+    /// <summary>Yields the payloads that answer each request of a member. Append each payload before requesting the next.</summary>
+    public static IEnumerable<IEnumerable<Literal.Map>> Answers(MemberView members, Func<DagVersion> on)
+    {
+        foreach (string person in Departures.DueAt(members, on())) yield return new LinkMessages.SendAway(person).Entries(members, on, out _) ?? [];
+        foreach (var grant in WriteRequests.Grants(members, on)) yield return grant;
+    }
+}
