@@ -58,6 +58,7 @@ internal sealed class EncryptedObject(LocalObject local, ISealRequests seals)
         if (seals.TryWrite(command, on, batch, out var sealRefused)) return sealRefused;
         if (command is FormerMemberRevocation revocation) on = revocation.VersionIn(Outer);
         if (command is not IMemberCommand && AddMissingRevocations(members, ref on, batch) is { } refusal) return refusal;
+        if (command is LinkMessages.Tend { Scope: UpkeepScope.All }) on = RepeatRemovalsBesideRevocations(members, on, batch);
         on = LimitHeads(RemoveStrangersFromHome(members, on, batch));
         return command is IMemberCommand change
             ? WriteMemberChange(change, members, on, batch)
@@ -142,6 +143,14 @@ internal sealed class EncryptedObject(LocalObject local, ISealRequests seals)
         bool isOnLatest = Log.Includes(on, Log.FrontierVersion);
         foreach (var changes in removals) AppendAll(now => members.Entries(null, changes, now).Take(1), LimitHeads(Log.FrontierVersion), batch);
         return isOnLatest ? Log.FrontierVersion : on;
+    }
+
+    // Returns the version for the upkeep's other entries. Only those hand out keys, because keys must not be based on an earlier version.
+    private DagVersion RepeatRemovalsBesideRevocations(MemberView members, DagVersion on, LocalObject.Batch batch)
+    {
+        if (RepeatedRemovals.BesideRevocations(members) is not [_, ..] removals) return on;
+        foreach (var (change, version) in removals) AppendAll(now => members.Entries(null, [change], now).Take(1), LimitHeads(version), batch);
+        return Log.FrontierVersion;
     }
 
     private Reject? AddMissingRevocations(MemberView members, ref DagVersion on, LocalObject.Batch batch)

@@ -142,7 +142,7 @@ internal static class LinkMessages
 
         private static IEnumerable<Literal.Map> Payloads(MemberView members, Func<DagVersion> on)
         {
-            var payloads = MemberDecisions.Answers(members, on).Append(members.UpkeepEntries(on)).SelectMany(task => WhileValid(task, members, on));
+            var payloads = MemberDecisions.AboutMembers(members, on).Append(members.UpkeepEntries(on)).SelectMany(task => WhileValid(task, members, on));
             return members.SkipFinishedUpkeep(payloads, on()).Concat(VouchingEntry.IfNeeded(members, on));
         }
 

@@ -1,0 +1,59 @@
+using Hhs.Actors.Private;
+using Hhs.Model.Dag;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>Finds the removals of writers that an owner's device must repeat, because only a manager has written them.</summary>
+/// <remarks>
+/// <para>
+/// A removed writer can revoke her own device on an old version, which voids all that this device has written.
+/// The rules ignore such a revocation only if an owner has taken a right from her beside it.
+/// </para>
+/// <para>
+/// The owner takes the right to manage, which the writer does not have. So the entry changes nothing else: a manager can still add her again,
+/// and an owner can undo the removal. Source: docs/protocol/private.md#automatic-decisions.
+/// </para>
+/// </remarks>
+internal static class RepeatedRemovals
+{
+    /// <summary>Returns the changes that this device must write. Only an owner's device has any.</summary>
+    public static IReadOnlyList<Change.Takes> DueAt(MemberView members, DagVersion at)
+    {
+        var (obj, judge) = (members.Sealed, members.Sealed.JudgeFrom(at));
+        if (judge.Of(members.WritingKey.Id, at) < Right.Own) return [];
+        var persons = obj.Scope.TagsWithKey(SealedTags.TakenOf(Right.Write)).Select(tag => tag.Value).Distinct();
+        return [.. persons.Where(IsDue).Select(person => new Change.Takes(person, Right.Manage))];
+
+        bool IsDue(string person)
+        {
+            if (judge.OfPerson(person, at) >= Right.Write || !obj.GrantsTo(person, Right.Write, at).Any(judge.Counts)) return false;
+            // An undone entry counts too. Otherwise it would be repeated at once.
+            var byOwners = obj.Scope.Log.MinimalVersionOf(obj.EntriesTagged(at, SealedTags.TakenOf(Right.Manage), person).Where(judge.IsByOwner));
+            return RemovalsOf(obj, person, at).Any(removal => !obj.Scope.Log.Includes(byOwners, removal));
+        }
+    }
+
+    /// <summary>
+    /// Returns the due changes about writers who have revoked a device already. Each comes with the version of the removal,
+    /// because an entry that follows the revocation would leave it in effect.
+    /// </summary>
+    public static IReadOnlyList<(Change Change, DagVersion On)> BesideRevocations(MemberView members)
+    {
+        var (obj, log) = (members.Sealed, members.Sealed.Scope.Log);
+        var latest = log.FrontierVersion;
+        if (members.IsUpkeepFinished(latest)) return [];
+        var ownCard = obj.EntriesTagged(latest, SealedTags.Device, members.WritingKey.Id);
+        List<(Change, DagVersion)> found = [];
+        foreach (var change in DueAt(members, latest))
+        {
+            var removed = log.MinimalVersionOf([.. RemovalsOf(obj, change.Person, latest), .. ownCard]);
+            var byPhrase = obj.EntriesTagged(latest, SealedTags.Author, change.Person);
+            if (byPhrase.Any(entry => obj.IsRevocation(entry) && !log.Includes(removed, entry))) found.Add((change, removed));
+        }
+        return found;
+    }
+
+    private static IEnumerable<int> RemovalsOf(SealedObject obj, string person, DagVersion at) =>
+        obj.EntriesTagged(at, SealedTags.TakenOf(Right.Write), person).Where(obj.JudgeFrom(at).Counts);
+}
