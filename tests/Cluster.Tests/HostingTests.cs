@@ -4,6 +4,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
+using Hhs.Actors.Tests.Relay;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 
@@ -12,7 +13,7 @@ namespace Hhs.Cluster.Tests;
 /// <summary>A cluster as one relay: peers ask any node, and what is hosted for whom is decided once.</summary>
 public sealed class HostingTests
 {
-    private readonly HandClock _clock = new();
+    private readonly RelayClock _clock = new();
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
@@ -90,7 +91,7 @@ public sealed class HostingTests
         await Eventually.Holds(async () => await CountAtAsync(cluster[0], unused) is > 0 and < 6, "they are at both");
         await Eventually.Holds(async () => (await cluster[0].Peers.HostedAsync()).Count(o => o.Users > 0) == 1, "the one has gone");
 
-        _clock.Pass(days: 91);
+        await _clock.RunAsync(cluster.Store.Journal, days: 91);
 
         await Eventually.Holds(() => cluster.Store.Journal.Settings("relay/").Count == 1, "the records are gone");
         var told = new HashSet<ContentHash>();
@@ -144,14 +145,5 @@ public sealed class HostingTests
         int count = 0;
         foreach (var id in ids) if (await TestCluster.HasAsync(node, id)) count++;
         return count;
-    }
-
-    private sealed class HandClock : TimeProvider
-    {
-        private long _days;
-
-        public void Pass(int days) => Interlocked.Add(ref _days, days);
-
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch + TimeSpan.FromDays(20_000 + Interlocked.Read(ref _days));
     }
 }

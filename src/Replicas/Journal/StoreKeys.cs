@@ -217,6 +217,9 @@ internal static class StoreKeys
     /// <summary>Key prefix, followed by an object's id and a name. In an app or page, the setting caches a result computed from the object's log.</summary>
     public const string Result = "result/";
 
+    /// <summary>Key prefix, followed by the name of a <see cref="RetentionPeriod"/>. The setting holds the time for which the node has run.</summary>
+    public const string Retention = "retention/";
+
     /// <summary>
     /// Key prefix, followed by a seed (the string from which a space's id is derived).
     /// The setting holds the id of the first space that this node created with that seed.

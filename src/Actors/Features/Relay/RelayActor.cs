@@ -28,7 +28,7 @@ namespace Hhs.Actors.Relay;
 /// <para>A request counts toward the quotas immediately, and then waits in a queue until the object is fetched from the requesting peer,
 /// its owner. The owner is saved before the object, so that every stored object has an owner.
 /// The relay does not search for peers of hosted objects: peers find the relay.</para>
-/// <para>An object is dropped when it has not been used for the retention period.
+/// <para>An object is dropped when it has not been used for the retention period, which counts only the time in which the relay runs.
 /// A home object (a user's private list of devices and objects) is retained longer while there is free space.
 /// The reason is that it falls out of use when the user loses all devices, which is exactly when recovery needs it.</para>
 /// <para>An object that exceeds a quota is no longer synced.
@@ -39,6 +39,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private readonly RelaySetup _setup;
     private readonly IActorRef _objects;
     private readonly RelayBook _book;
+    private readonly RetentionPeriod _retention;
     private readonly RemovedDevices _removed;
     private readonly HashSet<KeyId> _warnedOfFiles = [];
     private readonly FetchQueue _queue;
@@ -63,6 +64,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         ActorNote.Begin(Context, "decides what is hosted for whom");
         (_setup, _objects) = (setup, objects);
         var quotas = setup.Settings.Quotas;
+        _retention = new(setup.Journal, "relay", quotas.Retain, pauseMax: 2 * RelayDeskActor.HelloInterval);
         _removed = new RemovedDevices(setup.Journal, setup.Settings, FindRemoved);
         _book = new RelayBook(Allowed(setup.Settings), quotas)
         {
@@ -79,8 +81,10 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             _savedLastUse[hosted.Id] = hosted.LastUsed;
             // A hosted object with no stored bytes was still being fetched when the relay actor stopped.
             // Queue its fetch again, although the old one may still be running.
-            // An expired one was being dropped instead, and a fetch would count as a use. The sweep finishes that drop.
-            if (hosted.Bytes == 0 && Now - hosted.LastUsed < quotas.Retain) EnqueueFetch(hosted.Id, hosted.Owner, null);
+            // An old one was being dropped instead, and a fetch would count as a use. Finish that drop, which deletes only the record.
+            if (hosted.Bytes > 0) continue;
+            if (ReadClock() - hosted.LastUsed < quotas.Retain) EnqueueFetch(hosted.Id, hosted.Owner, null);
+            else OnDrop(hosted.Id);
         }
         Receive<RelayDeskProtocol.Hello>(OnHello);
         Receive<RelayDeskProtocol.Asked>(OnAsked);
@@ -119,7 +123,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     private sealed record RemovedFound(ContentHash Id, GetRemovedDevices.Result? Result);
 
-    private sealed record AttachmentsScanned(ContentHash By, ContentHash[]? Ids, DateTimeOffset StartedAt);
+    private sealed record AttachmentsScanned(ContentHash By, ContentHash[]? Ids, DateTimeOffset ExpiryTime);
 
     private sealed record SweepTick
     {
@@ -154,12 +158,26 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     protected override void PostStop() => RelayMetrics.AddHosted(-_reportedTotals.Objects, -_reportedTotals.Bytes);
 
-    private new DateTimeOffset Now => _setup.Clock.GetUtcNow();
+    // Every date that an object gets must pass through the retention period, in case the clock was set back.
+    private DateTimeOffset ReadClock()
+    {
+        var now = _setup.Clock.GetUtcNow();
+        _retention.Advance(now);
+        return now;
+    }
+
+    // Returns the time at which expiry is judged. It is behind the clock for one retention period after an outage or a jump.
+    private DateTimeOffset ExpiryTime(DateTimeOffset now)
+    {
+        if (_retention.Cutoff is not { } cutoff) return DateTimeOffset.MinValue;
+        return now - cutoff > _setup.Settings.Quotas.Retain ? cutoff + _setup.Settings.Quotas.Retain : now;
+    }
 
     // The following methods keep each node of the cluster informed about the hosted objects.
 
     private void OnHello(RelayDeskProtocol.Hello hello)
     {
+        ReadClock();   // The heartbeats count the running time, because a run can be shorter than the interval of the sweeps.
         if (!_desks.TryGetValue(Sender, out long sentChanges))
         {
             Context.Watch(Sender);
@@ -222,12 +240,13 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     {
         limit = null;
         if (IsOperatorObject(id)) return null;
-        var verdict = _book.Ask(id, key, Now);
+        var now = ReadClock();
+        var verdict = _book.Ask(id, key, now, ExpiryTime(now));
         foreach (var dropped in verdict.Dropped) Drop(dropped);
         if (verdict is RelayVerdict.Refused(var why, _) refused)
         {
             limit = refused.Limit;
-            if (limit is { } reached) _refusals.Add(new(key, reached, Now));
+            if (limit is { } reached) _refusals.Add(new(key, reached, now));
             RelayMetrics.Requested("refused");
             _log.Info("Object {0} is not hosted for {1}: {2}", id, key.Short, why);
             return null;
@@ -332,7 +351,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     {
         int peers = _users.TryGetValue(id, out var users) ? users.Values.Sum() : 0;
         int fetchers = _fetches.ContainsKey(id) ? 1 : 0;
-        _book.SetUsers(id, peers + fetchers, Now);
+        _book.SetUsers(id, peers + fetchers, ReadClock());
         SaveLastUse(id);
     }
 
@@ -340,7 +359,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     {
         bool isFirst = _book.Find(id) is { Bytes: 0 };
         if (isFirst && AttachmentIndex.PiecesOf(_setup.Journal, id) is { } pieces) _book.MarkAsAttachment(id, pieces);
-        var stop = _book.Grew(id, bytes, Now);
+        var stop = _book.Grew(id, bytes, ReadClock());
         if (_book.Find(id) is { Pieces: null, Bytes: > 0 }) _removed.OnGrew(id);
         if (_book.Find(id) is { Stopped: null } grown && _book.ExceedsRemovedShare(grown)) WarnOfFiles(grown.Owner);
         UpdateMetrics();
@@ -355,7 +374,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         bool TryFreeSpace()
         {
             OnSweep();
-            var homes = _book.FreeCapacityFor(id, Now);
+            var homes = _book.FreeCapacityFor(id, ExpiryTime(ReadClock()));
             foreach (var home in homes) Drop(home);
             if (homes.Count > 0) OnSweep();   // Objects were dropped, so sweep again. That resumes the stopped objects that now fit their quota.
             return _book.Find(id) is { Stopped: null };
@@ -425,11 +444,16 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     private void OnSweep()
     {
-        var now = Now;
+        var now = ReadClock();
+        var expiryTime = ExpiryTime(now);
+        // If the clock was set back during the retention period, it may be the clock that is wrong, and not the dates.
+        if (now - _retention.Cutoff >= _setup.Settings.Quotas.Retain) _book.CorrectFutureUses(now);
+        // A scan from before the clock was set back says nothing about the attachments that have come since.
+        if (_book.ReferencesScannedAt > expiryTime) _book.ReferencesScannedAt = default;
         foreach (var id in _users.Keys) _book.Used(id, now);
         // Mark the attachments of the relay operator's own objects as used now, so that they never expire.
         foreach (var own in new AttachmentRecords(_setup.Journal).All()) _book.Used(own.Id, now);
-        foreach (var id in _book.Due(now))
+        foreach (var id in _book.Due(expiryTime))
         {
             _book.Forget(id);
             Drop(id);
@@ -442,14 +466,15 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         foreach (var (id, _) in unanswered) RequestDrop(id);
         foreach (var hosted in _book.Hosted) SaveLastUse(hosted.Id);
         UpdateMetrics();
-        StartAttachmentScan(now);
+        StartAttachmentScan(expiryTime);
     }
 
     // Saves the time when a hosted object was last used. To limit disk writes, it skips the save if the time has advanced only a little.
     // The saved time can therefore lag, and RelayBook.RetentionGrace extends the retention period to make up for that.
     private void SaveLastUse(ContentHash id)
     {
-        if (_book.Find(id) is not { } hosted || !_savedLastUse.TryGetValue(id, out var at) || hosted.LastUsed - at <= _book.RetentionGrace / 2) return;
+        if (_book.Find(id) is not { } hosted || !_savedLastUse.TryGetValue(id, out var at)) return;
+        if ((hosted.LastUsed - at).Duration() <= _book.RetentionGrace / 2) return;
         try
         {
             Save(hosted);
@@ -465,7 +490,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         _users.Remove(id);
         RequestDrop(id);
         RelayMetrics.Dropped();
-        _log.Info("Object {0} is dropped: nobody has used it for {1}", id, _setup.Settings.Quotas.Retain);
+        _log.Warning("Object {0} is dropped: nobody has used it while the relay ran for {1} (hhs.relay.retain)", id, _setup.Settings.Quotas.Retain);
     }
 
     // Handles a request to stop hosting an object. The request is ignored while the object is being fetched, because a peer has just asked
@@ -505,25 +530,25 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     // A device that connects only briefly may sync an object without touching the object's attachments. Those attachments must not expire.
     // So before expired attachments are dropped, this method starts a scan of the objects that may refer to them.
     // The scan counts each object's last use as a use of its attachments.
-    private void StartAttachmentScan(DateTimeOffset now)
+    private void StartAttachmentScan(DateTimeOffset expiryTime)
     {
-        if (_objectsToScan is not null || (now - _book.ReferencesScannedAt).Duration() <= _book.RetentionGrace || !_book.HasExpiredAttachments(now)) return;
+        if (_objectsToScan is not null || expiryTime - _book.ReferencesScannedAt <= _book.RetentionGrace || !_book.HasExpiredAttachments(expiryTime)) return;
         _objectsToScan = new(ReferenceMarkers.MarkedObjects(_setup.Journal).Where(id => _book.Find(id) is not null || IsOperatorObject(id)));
-        ScanNextObject(now);
+        ScanNextObject(expiryTime);
     }
 
-    private void ScanNextObject(DateTimeOffset startedAt)
+    private void ScanNextObject(DateTimeOffset expiryTime)
     {
         if (!_objectsToScan!.TryDequeue(out var id))
         {
-            (_objectsToScan, _book.ReferencesScannedAt) = (null, startedAt);
+            (_objectsToScan, _book.ReferencesScannedAt) = (null, expiryTime);
             OnSweep();
             return;
         }
         _objects.Ask(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Ask(new NamingMessages.GetNamed(null, [], InFull: false))), ReplyTimeout).PipeTo(
             Self,
-            success: answer => new AttachmentsScanned(id, answer is ObjectProtocol.Answered(NamingMessages.Naming naming) ? naming.Ids : [], startedAt),
-            failure: _ => new AttachmentsScanned(id, null, startedAt));
+            success: answer => new AttachmentsScanned(id, answer is ObjectProtocol.Answered(NamingMessages.Naming naming) ? naming.Ids : [], expiryTime),
+            failure: _ => new AttachmentsScanned(id, null, expiryTime));
     }
 
     private void OnAttachmentsScanned(AttachmentsScanned scanned)
@@ -533,15 +558,16 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         // If the scanned object did not reply, its attachments are unknown. Then assume that it uses all attachments of its owner.
         // The assumption stops at that owner, so that one unresponsive object cannot keep everybody's attachments from expiring.
         var ids = scanned.Ids ?? [.. _book.Hosted.Where(hosted => hosted.Owner == by?.Owner).Select(hosted => hosted.Id)];
-        foreach (var id in ids.Where(id => _book.Find(id) is { Pieces: not null })) _book.Used(id, by?.LastUsed ?? scanned.StartedAt);
-        ScanNextObject(scanned.StartedAt);
+        var lastUsed = by?.LastUsed ?? ReadClock();
+        foreach (var id in ids.Where(id => _book.Find(id) is { Pieces: not null })) _book.Used(id, lastUsed);
+        ScanNextObject(scanned.ExpiryTime);
     }
 
     // Stops syncing an attachment that exceeds a quota. The attachment is not dropped yet, because its peers must first be told the reason.
     // After those peers have left, it is dropped if it is incomplete.
     private void Decline(HostedObject attachment, RelayStop quota)
     {
-        _refusals.Add(new(attachment.Owner, quota == RelayStop.KeyBytes ? RelayLimit.BytesPerKey : RelayLimit.Bytes, Now));
+        _refusals.Add(new(attachment.Owner, quota == RelayStop.KeyBytes ? RelayLimit.BytesPerKey : RelayLimit.Bytes, ReadClock()));
         RelayMetrics.Stopped(quota.ToString());
         string reason = quota == RelayStop.KeyBytes && _book.ExceedsRemovedShare(attachment)
             ? "its owner was removed from a private object, and may use only half of the room. Set hhs.relay.bytes-per-key-max to change that"

@@ -231,7 +231,7 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
         if (_listRequesters.Count > 0) _relay?.Tell(RelayProtocol.GetHosted.Instance);   // The request or its answer may be lost.
     }
 
-    private static readonly TimeSpan HelloInterval = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan HelloInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RequestRetryDelay = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan UsersReportInterval = TimeSpan.FromMinutes(10);
 }

@@ -59,7 +59,10 @@ namespace Hhs.Protocols.Relay;
     public HostedObject? Find(ContentHash id) => _hosted.GetValueOrDefault(id);
 
     /// <summary>Decides a key's request to host an object. If a quota is reached, expired objects are dropped first to free capacity.</summary>
-    public RelayVerdict Ask(ContentHash id, KeyId key, DateTimeOffset now)
+    public RelayVerdict Ask(ContentHash id, KeyId key, DateTimeOffset now) => Ask(id, key, now, expiryTime: now);
+
+    /// <summary>Decides a request like the public overload, but drops only objects that had expired at <paramref name="expiryTime"/>.</summary>
+    internal RelayVerdict Ask(ContentHash id, KeyId key, DateTimeOffset now, DateTimeOffset expiryTime)
     {
         if (allowed is not null && !allowed.Contains(key))
             return new RelayVerdict.Refused(new(RejectCode.Declined, "the key is not allowed to have objects hosted"), []);
@@ -71,13 +74,13 @@ namespace Hhs.Protocols.Relay;
         var dropped = new List<ContentHash>();
         if (ReachedLimit(key) is not null)
         {
-            foreach (var due in Due(now))
+            foreach (var due in Due(expiryTime))
             {
                 if (ReachedLimit(key) is null) break;
                 Forget(due);
                 dropped.Add(due);
             }
-            dropped.AddRange(ForgetHomes(now, () => ReachedLimit(key) is not null, owner => owner == key || ReachedKeyLimit(key) is null));
+            dropped.AddRange(ForgetHomes(expiryTime, () => ReachedLimit(key) is not null, owner => owner == key || ReachedKeyLimit(key) is null));
         }
         if (ReachedLimit(key) is { } limit) return new RelayVerdict.Refused(new(RejectCode.OverLimit, Describe(limit, key)), dropped) { Limit = limit };
         Put(new(id, key, now));
@@ -99,6 +102,12 @@ namespace Hhs.Protocols.Relay;
     public void Used(ContentHash id, DateTimeOffset now)
     {
         if (_hosted.TryGetValue(id, out var hosted) && now > hosted.LastUsed) _hosted[id] = hosted with { LastUsed = now };
+    }
+
+    /// <summary>Moves each last use that lies in the future back to now. A clock that was ahead would otherwise keep those objects for too long.</summary>
+    internal void CorrectFutureUses(DateTimeOffset now)
+    {
+        foreach (var hosted in _hosted.Values.Where(o => o.LastUsed > now).ToList()) _hosted[hosted.Id] = hosted with { LastUsed = now };
     }
 
     /// <summary>Sets the number of connected peers that sync the object, and records a use.</summary>

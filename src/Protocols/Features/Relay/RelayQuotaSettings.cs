@@ -35,6 +35,7 @@ public sealed record RelayQuotaSettings
 
     /// <summary>The retention period. An object that no peer has requested, synced or changed for this long is dropped.</summary>
     /// <remarks>
+    /// Only time in which the relay runs counts, so an outage, an old backup or a wrong clock deletes nothing.
     /// A user's home object, which is needed to restore data with the recovery phrase, is kept beyond this period while there is capacity.
     /// Attachments are kept 31 days longer, because devices renew each attachment by requesting it only once in 30 days.
     /// </remarks>

@@ -26,7 +26,7 @@ public sealed class RelayTests : IAsyncLifetime
 
     private readonly MeshNet _net = new();
     private readonly string _folders = Directory.CreateTempSubdirectory("hhs-relay").FullName;
-    private readonly HandClock _clock = new();
+    private readonly RelayClock _clock = new();
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
@@ -34,15 +34,6 @@ public sealed class RelayTests : IAsyncLifetime
     {
         await _net.DisposeAsync();
         Directory.Delete(_folders, recursive: true);
-    }
-
-    private sealed class HandClock : TimeProvider
-    {
-        private long _days;
-
-        public void Pass(int days) => Interlocked.Add(ref _days, days);
-
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch + TimeSpan.FromDays(20_000 + Interlocked.Read(ref _days));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -183,7 +174,8 @@ public sealed class RelayTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_relay_drops_an_unused_object_after_the_retention_time_and_hosts_it_again_on_request()
     {
-        var relay = await Start(new() { SweepEvery = TimeSpan.FromMilliseconds(20) });
+        var relay = await Start(new() { SweepEvery = TimeSpan.FromMilliseconds(5) });
+        var log = new LogProbe(relay.System);
         var alice = await Client(relay);
         var used = await MeshNet.NewSet(alice, "used");
         ContentHash unused;
@@ -194,10 +186,12 @@ public sealed class RelayTests : IAsyncLifetime
             await HasAll(relay, used.Id, 1);
         }
         await Eventually.Holds(async () => (await relay.Peers.HostedAsync()).Count(o => o.Users > 0) == 1, "Bob has gone");
-        _clock.Pass(89);
-        Assert.True(await MeshNet.Has(relay, unused));
-        _clock.Pass(2);
+        await _clock.JumpAsync(relay.Journal, days: 365);   // A jump counts as one day.
+        await _clock.RunAsync(relay.Journal, days: 88);
+        Assert.Contains(unused, (await relay.Peers.HostedAsync()).Select(o => o.Id));
+        await _clock.RunAsync(relay.Journal, days: 2);
         await Eventually.Holds(async () => !await MeshNet.Has(relay, unused), "it is dropped");
+        await log.Says($"WarningLevel Object {unused} is dropped");
         await Eventually.Holds(() => relay.Journal.Settings("relay/").Count == 1, "and its record");
         Assert.Equal([used.Id], (await relay.Peers.HostedAsync()).Select(o => o.Id));
         await MeshNet.Syncs(used, await alice.OpenAsync<SetHandle>(used.Id), "the other is not");
@@ -208,7 +202,7 @@ public sealed class RelayTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_relay_keeps_a_users_index_of_encrypted_objects_longer_than_other_unused_objects()
     {
-        var relay = await Start(new() { SweepEvery = TimeSpan.FromMilliseconds(20) });
+        var relay = await Start(new() { SweepEvery = TimeSpan.FromMilliseconds(5) });
         ContentHash diary, home;
         await using (var lost = await Client(relay, "lost"))
         {
@@ -220,7 +214,7 @@ public sealed class RelayTests : IAsyncLifetime
         await Eventually.Holds(async () => (await relay.Peers.HostedAsync()).All(o => o.Users == 0), "the device has gone");
         await Eventually.Holds(async () =>
         {
-            _clock.Pass(91);   // again, should news of a last use come late
+            await _clock.RunAsync(relay.Journal, days: 91);   // again, should news of a last use come late
             return (await relay.Peers.HostedAsync()).All(o => o.Id != diary);
         }, "the diary is dropped");
         Assert.Equal([home], (await relay.Peers.HostedAsync()).Select(o => o.Id));

@@ -1,14 +1,16 @@
 using Hhs.Actors.Attachments;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Hostile;
 using Hhs.Actors.Tests.Mesh;
 using Hhs.Model.Hashing;
+using Hhs.Protocols.Relay;
 
 namespace Hhs.Actors.Tests.Relay;
 
-/// <summary>How long a relay keeps objects and files. It is stopped between all dates, and never comes to a sweep but that of its start.</summary>
+/// <summary>How long a relay keeps objects and files. It restarts at each date, and sweeps only at its start.</summary>
 public sealed class RetentionTests : IAsyncLifetime
 {
     private readonly MeshNet _net = new();
@@ -33,9 +35,9 @@ public sealed class RetentionTests : IAsyncLifetime
     {
         var (album, _, _) = await UploadAsync(isPrivate: false);
         await SyncOnAsync(day, album);
-        await StartOnAsync(day + 89.99);
+        await RunUntilAsync(day + 89.99);
         Assert.Contains(album, await HostedAsync());
-        await StartOnAsync(day + 91);
+        await RunUntilAsync(day + 92);
         Assert.DoesNotContain(album, await HostedAsync());
     }
 
@@ -44,9 +46,9 @@ public sealed class RetentionTests : IAsyncLifetime
     {
         var (album, photo, _) = await UploadAsync(isPrivate: true);
         await SyncOnAsync(day: 30.9, album);
-        await StartOnAsync(day: 120.8);
+        await RunUntilAsync(day: 120.8);
         Assert.Superset(new HashSet<ContentHash> { album, photo }, await HostedAsync());
-        await StartOnAsync(day: 123);
+        await RunUntilAsync(day: 123);
         await Eventually.Holds(async () => !(await HostedAsync()).Contains(photo), "the photo goes, too");
     }
 
@@ -55,10 +57,10 @@ public sealed class RetentionTests : IAsyncLifetime
     {
         var (album, photo, replaced) = await UploadAsync(isPrivate: false);
         await SyncOnAsync(day: 80, album);
-        await StartOnAsync(day: 169);
+        await RunUntilAsync(day: 169);
         await Eventually.Holds(async () => !(await HostedAsync()).Contains(replaced), "the replaced photo goes");
         Assert.Equal([album, photo], await HostedAsync());
-        await StartOnAsync(day: 203);
+        await RunUntilAsync(day: 203);
         await Eventually.Holds(async () => (await HostedAsync()).Count == 0, "the photo follows its album");
     }
 
@@ -73,11 +75,62 @@ public sealed class RetentionTests : IAsyncLifetime
         await Eventually.Holds(() => !RelayRecord.Exists(_relay.Journal, dropped), "its record is removed");
     }
 
-    private async Task StartOnAsync(double day)
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(365, false)]
+    [InlineData(365, true)]
+    [InlineData(-365, false)]
+    public async Task A_start_with_a_wrong_clock_or_from_an_old_backup_deletes_nothing(int day, bool isReleasedStore)
+    {
+        var (album, photo, _) = await UploadAsync(isPrivate: true);
+        if (isReleasedStore) _relay.Journal.PutSetting(StoreKeys.Retention + "relay", null);
+        await StartOnAsync(day);
+        Assert.Superset(new HashSet<ContentHash> { album, photo }, await HostedAsync());
+        await StartOnAsync(day: 1);
+        Assert.Superset(new HashSet<ContentHash> { album, photo }, await HostedAsync());
+    }
+
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
+    [InlineData(-365)]
+    [InlineData(3650)]
+    public async Task An_object_that_was_uploaded_while_the_clock_was_wrong_is_kept_for_90_days_and_expires_later(int day)
+    {
+        await RunUntilAsync(day: 100);
+        await StartOnAsync(day);
+        var (album, _, _) = await UploadAsync(isPrivate: false);
+        await StartOnAsync(day: 100);
+        await RunUntilAsync(day: 189);
+        Assert.Contains(album, await HostedAsync());
+        await RunUntilAsync(day: 192);
+        Assert.DoesNotContain(album, await HostedAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_full_relay_makes_no_room_by_dropping_an_object_that_only_an_outage_has_made_old()
+    {
+        var (album, _, _) = await UploadAsync(isPrivate: false);
+        await StartOnAsync(day: 365, new() { ObjectsMax = 1 });
+        await using var bob = await _net.StartAsync("bob", new HhsSettings { Peers = [new(_relay.KeyId.Hash, Address)] });
+        await MeshNet.NewSet(bob, "new");
+        await Eventually.Holds(async () => (await _relay.Peers.HostingAsync()).Refused.Any(one => one.Key == bob.KeyId), "Bob is refused");
+        Assert.Contains(album, await HostedAsync());
+    }
+
+    // Adds the running time to the store, as a relay would that had run until that day. The relay's own clock stands still, so it adds none.
+    private async Task RunUntilAsync(double day)
+    {
+        var retention = new RetentionPeriod(_relay.Journal, "relay", TimeSpan.FromDays(90), pauseMax: TimeSpan.Zero);
+        for (var time = _now; time < DateOf(day); time = time.AddDays(0.91)) retention.Advance(time);
+        retention.Advance(DateOf(day));
+        await StartOnAsync(day);
+    }
+
+    private static DateTimeOffset DateOf(double day) => DateTimeOffset.UnixEpoch.AddDays(20_000 + day);
+
+    private async Task StartOnAsync(double day, RelayQuotaSettings? quotas = null)
     {
         if (_starts++ > 0) await _relay.DisposeAsync();
-        _now = DateTimeOffset.UnixEpoch.AddDays(20_000 + day);
-        var settings = new HhsSettings { Relay = new() { Enabled = true }, DataDirectory = _folder, Clock = new StillClock(_now) };
+        _now = DateOf(day);
+        var settings = new HhsSettings { Relay = new() { Enabled = true, Quotas = quotas ?? new() }, DataDirectory = _folder, Clock = new StillClock(_now) };
         _relay = await _net.StartAsync($"relay{_starts}", settings, "ws://127.0.0.1:0");
         await HostedAsync();   // its first sweep is over
     }
@@ -102,7 +155,7 @@ public sealed class RetentionTests : IAsyncLifetime
     // As a device does on whose day no file is due for a reminder.
     private async Task SyncOnAsync(double day, ContentHash id)
     {
-        await StartOnAsync(day);
+        await RunUntilAsync(day);
         await using var peer = await RawPeer.JoinedAsync(Address, id);
         await Eventually.Holds(async () => (await _relay.Peers.HostedAsync()).Any(o => o.Id == id && o.LastUsed == _now), "the server has seen the use");
     }

@@ -7,6 +7,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
+using Hhs.Actors.Tests.Relay;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Attachments;
@@ -21,7 +22,7 @@ public sealed class TransferTests : IAsyncDisposable
     private static readonly Transfer Whole = new(TransferOutcome.Whole, PeerHasAll: true), No = new(TransferOutcome.No);
 
     private readonly Stack<IAsyncDisposable> _running = [];
-    private readonly HandClock _clock = new();
+    private readonly RelayClock _clock = new();
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
@@ -62,7 +63,7 @@ public sealed class TransferTests : IAsyncDisposable
     public async Task A_relay_accepts_offered_attachments_within_its_quota_and_expires_those_that_no_peer_still_needs(bool isPage)
     {
         var quotas = new RelayQuotaSettings { BytesPerKeyMax = 20 * PieceCodec.Bytes, ObjectBytesMax = PieceCodec.Bytes, ObjectsPerKeyMax = 2 };
-        var relay = await NodeAsync(new() { Relay = new() { Enabled = true, Quotas = quotas, SweepEvery = TimeSpan.FromMilliseconds(50) }, Clock = _clock });
+        var relay = await NodeAsync(new() { Relay = new() { Enabled = true, Quotas = quotas, SweepEvery = TimeSpan.FromMilliseconds(10) }, Clock = _clock });
         var (ann, bob) = (await DeviceAsync(isPage, relay), await DeviceAsync(isPage, relay));
         var (needed, replaced, film) = (await AddAsync(ann.Files, 3), await AddAsync(ann.Files, 1), await AddAsync(ann.Files, 40));
         Assert.Equal(Whole, await ann.Peers.OfferAsync(needed.Id, relay.KeyId, Cancel));
@@ -72,11 +73,11 @@ public sealed class TransferTests : IAsyncDisposable
         Assert.Equal(new(TransferOutcome.Declined), await ann.Peers.OfferAsync(film.Id, relay.KeyId, Cancel));
         await HostsAsync(needed, replaced);
 
-        _clock.Pass(days: 70);
+        await _clock.RunAsync(relay.Journal, days: 70);
         Assert.True(await bob.Peers.RemindAsync(needed.Id, relay.KeyId, Cancel));
         await Eventually.Holds(async () => (await relay.Peers.HostedAsync()).Any(one => one.LastUsed == _clock.GetUtcNow()), "the relay has counted the use");
         Assert.Equal(0, bob.Journal.BytesOf(needed.Id));
-        _clock.Pass(days: 70);   // attachments stay for 121
+        await _clock.RunAsync(relay.Journal, days: 70);   // attachments stay for 121
         await HostsAsync(needed);
         Assert.Equal(Whole, await bob.Peers.FetchAsync(needed.Id, 3, relay.KeyId, Cancel));
 
@@ -169,14 +170,5 @@ public sealed class TransferTests : IAsyncDisposable
             Receive<DiscoveryProtocol.Carried>(heard.Enqueue);
             ReceiveAny(_ => { });
         }
-    }
-
-    private sealed class HandClock : TimeProvider
-    {
-        private long _days;
-
-        public void Pass(int days) => Interlocked.Add(ref _days, days);
-
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch + TimeSpan.FromDays(20_000 + Interlocked.Read(ref _days));
     }
 }
