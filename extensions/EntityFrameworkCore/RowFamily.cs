@@ -23,6 +23,7 @@ internal sealed class RowFamily
         Keys = new(Id);
         Scopes = new(this);
         Files = new(this);
+        Retention = new(this);
         _tables = new(MapTables);
     }
 
@@ -46,6 +47,8 @@ internal sealed class RowFamily
     public ScopeStore Scopes { get; }
 
     public FileKeeper Files { get; }
+
+    public ReceiptRetention Retention { get; }
 
     public WaitingWrites Waiting { get; } = new();
 

@@ -81,6 +81,25 @@ public sealed class MaintenanceTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
+    public async Task A_clock_jump_and_an_outage_prune_no_receipt()
+    {
+        await using var app = await CareApp.StartAsync(Provider.Sqlite, rows => rows.ForgetHistoryEvery = TimeSpan.MaxValue);
+        await using var ann = await app.DeviceAsync(1);
+        await CareApp.SaveNoteAsync(ann, "Visit:1", "first");
+        await app.MaintainAfterAsync(days: 45);
+        app.Skip(days: 365);
+        await app.MaintainAfterAsync(days: 0);
+        await app.Server.StopAsync();
+        app.Skip(days: 365);
+        await app.Server.StartAsync();
+        await app.MaintainAfterAsync(days: 43);
+        Assert.Equal(1, await CountReceiptsAsync(app));
+        await app.MaintainAfterAsync(days: 2);
+        Assert.Equal(0, await CountReceiptsAsync(app));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Maintenance_does_not_erase_the_evidence_of_a_restore()
     {
         await using var app = await CareApp.StartAsync(Provider.Sqlite);

@@ -106,11 +106,22 @@ internal sealed class CareApp : IAsyncDisposable
     /// <summary>Lets days pass.</summary>
     public void Skip(double days) => _clock.Offset += TimeSpan.FromDays(days);
 
-    /// <summary>Lets days pass, and runs the maintenance that is due then.</summary>
-    public Task MaintainAfterAsync(double days)
+    /// <summary>Lets days pass in which the app runs.</summary>
+    public async Task RunForAsync(int days)
     {
-        Skip(days);
-        return Server.Services.GetRequiredKeyedService<MaintenanceService>("carers").RunOnceAsync(default);
+        await Server.Family.Retention.AdvanceAsync(default);
+        for (int day = 0; day < days; day++)
+        {
+            Skip(days: 1);
+            await Server.Family.Retention.AdvanceAsync(default);
+        }
+    }
+
+    /// <summary>Lets the app run for some days, and runs the maintenance that is due then.</summary>
+    public async Task MaintainAfterAsync(int days)
+    {
+        await RunForAsync(days);
+        await Server.Services.GetRequiredKeyedService<MaintenanceService>("carers").RunOnceAsync(default);
     }
 
     public async Task AssertNoAlarmAsync()

@@ -53,7 +53,7 @@ public sealed class ReturningIdTests
         await app.Server.Sync.RefreshAsync(1);
         foreach (var (days, count) in ((int, int)[])[(89, 1), (2, 0)])
         {
-            app.Skip(days);
+            await app.RunForAsync(days);
             var marks = await app.Server.WithDbAsync(async db =>
             {
                 await new GoneRows(app.Server.Family, db, default).PruneAsync();

@@ -55,6 +55,7 @@ internal sealed partial class HistorySchedule(RowFamily family, FeedFollower fol
         if (!await follower.WaitForEndAsync(scope, FollowerTimeout, cancel).ConfigureAwait(false)) return false;
         if (await family.Scopes.StatusAsync(db, scope, row.Version, cancel).ConfigureAwait(false) != ScopeStatus.Running) return false;
         await family.Maps.ForgetHistoryAsync(scope, cancel).ConfigureAwait(false);
+        LogForgotten(family.Log, family.Name, scope);
         await family.Scopes.Query(db, scope)
             .ExecuteUpdateAsync(set => set.SetProperty(stored => stored.ForgottenVersion, row.Version), cancel).ConfigureAwait(false);
 
@@ -77,6 +78,9 @@ internal sealed partial class HistorySchedule(RowFamily family, FeedFollower fol
 
     [LoggerMessage(151, LogLevel.Warning, "The history of '{Family}/{Scope}' could not be forgotten now, so devices still keep its former rows.")]
     private static partial void LogFailed(ILogger log, string family, string scope, Exception error);
+
+    [LoggerMessage(153, LogLevel.Information, "The history of '{Family}/{Scope}' is forgotten, with the files that no row has (ForgetHistoryEvery).")]
+    private static partial void LogForgotten(ILogger log, string family, string scope);
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan FollowerTimeout = TimeSpan.FromSeconds(20);

@@ -22,10 +22,11 @@ internal sealed partial class MaintenanceService(RowFamily family, FeedFollower 
             Remind(state);
             return;
         }
-        await ReceiptPruning.RunAsync(family, session.Db, cancel).ConfigureAwait(false);
+        bool hasExpired = await family.Retention.AdvanceAsync(cancel).ConfigureAwait(false);
+        if (hasExpired) await ReceiptPruning.RunAsync(family, session.Db, cancel).ConfigureAwait(false);
         await _histories.ForgetDueAsync(session.Db, cancel).ConfigureAwait(false);
         if (family.UtcNow < _nextScan) return;
-        await new GoneRows(family, session.Db, cancel).PruneAsync().ConfigureAwait(false);
+        if (hasExpired) await new GoneRows(family, session.Db, cancel).PruneAsync().ConfigureAwait(false);
         await family.Files.KeepAsync(cancel).ConfigureAwait(false);
         _nextScan = family.UtcNow + ScanInterval;
     }

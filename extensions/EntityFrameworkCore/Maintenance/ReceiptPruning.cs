@@ -8,8 +8,7 @@ internal static class ReceiptPruning
 {
     public static async Task RunAsync(RowFamily family, DbContext db, CancellationToken cancel)
     {
-        if (family.Definition.KeepReceipts >= family.UtcNow - DateTime.UnixEpoch) return;
-        var cutoff = family.UtcNow - family.Definition.KeepReceipts;
+        var (cutoff, count) = (family.Retention.Cutoff, 0);
         var gate = family.Services.GetRequiredService<DbWriteGate>();
         // The index has the outcome before the time.
         foreach (var outcome in Enum.GetValues<WriteOutcome>())
@@ -23,8 +22,10 @@ internal static class ReceiptPruning
                 List<Guid> ids = [.. batch.Select(write => write.Id)];
                 var receipts = db.Set<HhsWrite>().Where(write => ids.Contains(write.Id));
                 await gate.RunAsync(db, () => receipts.ExecuteDeleteAsync(cancel), cancel).ConfigureAwait(false);
+                count += ids.Count;
             }
         }
+        family.Retention.LogDeletion(count, "records of writes");
     }
 
     private static async Task RaisePrunedUntilAsync(RowFamily family, DbContext db, DateTime? time, CancellationToken cancel)

@@ -56,8 +56,7 @@ internal sealed class GoneRows(RowFamily family, DbContext db, CancellationToken
     /// <summary>Deletes the marks that are older than <c>KeepReceipts</c>. Call it outside of a transaction.</summary>
     public async Task PruneAsync()
     {
-        if (family.Definition.KeepReceipts >= family.UtcNow - DateTime.UnixEpoch) return;
-        var (familyId, cutoff) = (family.Id, family.UtcNow - family.Definition.KeepReceipts);
+        var (familyId, cutoff) = (family.Id, family.Retention.Cutoff);
         var marks = db.Set<HhsKey>().Where(key => key.FamilyId == familyId && EF.Functions.Like(key.ItemKey, GoneMark.Prefix + "%"));
         List<Guid> old = [];
         await foreach (var mark in marks.Select(key => new { key.Id, key.ItemKey }).AsAsyncEnumerable().WithCancellation(cancel).ConfigureAwait(false))
@@ -66,6 +65,7 @@ internal sealed class GoneRows(RowFamily family, DbContext db, CancellationToken
         }
         foreach (var ids in old.Chunk(TableQueries.BatchSize).Select(batch => batch.ToList()))
             await Gate.RunAsync(db, () => marks.Where(key => ids.Contains(key.Id)).ExecuteDeleteAsync(cancel), cancel).ConfigureAwait(false);
+        family.Retention.LogDeletion(old.Count, "marks of deleted rows");
     }
 
     // A table that no write can name needs no protection.
