@@ -60,7 +60,7 @@ public sealed class HhsLoginOptions
     public TimeSpan CallbackTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>The longest time for which a restored server waits for its recently active devices. The default is 12 hours.</summary>
-    /// <remarks>Meanwhile, erasing, ends of rights and the feed wait. See docs/server/restore.md.</remarks>
+    /// <remarks>Only time in which the server runs counts. Meanwhile, erasing, ends of rights and the feed wait. See docs/server/restore.md.</remarks>
     public TimeSpan RecoveryTimeout
     {
         get

@@ -12,6 +12,8 @@ namespace Hhs.Hosting;
 internal sealed partial class RecoveryMonitor(LoginServer server)
 {
     private readonly ConcurrentQueue<LoginSocket> _ended = [];
+    private DateTimeOffset _runningSince;
+    private RetentionPeriod? _timeout;
     private RecoveryInput.WriteHeld? _heldWrite;   // It is kept until a poll has stored it.
     private string? _missingId;   // A device that was missing at the last look. While it still is, the others need not be read.
     private bool _hasFailed;
@@ -24,6 +26,7 @@ internal sealed partial class RecoveryMonitor(LoginServer server)
     /// <summary>Runs until the token is cancelled. Call it after <see cref="ServerRecovery.Load"/>.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
+        _runningSince = Host.Time.GetUtcNow();
         using var metric = new RecoveryMetrics(Recovery);
         var started = new TaskCompletionSource();
         Recovery.Started += () => started.TrySetResult();
@@ -73,8 +76,7 @@ internal sealed partial class RecoveryMonitor(LoginServer server)
             Recovery.Apply(held);
             Volatile.Write(ref _heldWrite, null);
         }
-        var tick = new RecoveryInput.Tick(Host.Options.RecoveryTimeout, Host.Options.EffectiveWriteTimeout);
-        var state = Recovery.Current.IsRunning ? Recovery.Apply(tick) : Recovery.Read();
+        var state = Recovery.Current.IsRunning ? Recovery.Apply(NextTick()) : Recovery.Read();
         if (state.Phase == RecoveryPhase.None) return;
         List<LoginSocket> sockets = [.. server.Sockets];
         while (_ended.TryDequeue(out var ended)) sockets.Add(ended);
@@ -89,6 +91,20 @@ internal sealed partial class RecoveryMonitor(LoginServer server)
         await NoteEmptyAsync(state, empty).ConfigureAwait(false);
         if (!state.IsRunning || !HaveAllSynced(out int deviceCount) || !AreFilesSettled(state, deviceCount)) return;
         if (Recovery.Work.IsEmpty) Recovery.Apply(new RecoveryInput.AllSynced(state.CoveredUntil));
+    }
+
+    // The end of a recovery can void saved writes that have not come back. So its timeout counts only time in which devices could reach the server.
+    private RecoveryInput.Tick NextTick()
+    {
+        var (timeout, started) = (Host.Options.RecoveryTimeout, Recovery.Current.Started);
+        if (timeout <= TimeSpan.Zero) return new(timeout, Host.Options.EffectiveWriteTimeout);
+        if (_timeout is null)
+        {
+            _timeout = new(Host.Journal, "recovery", timeout, PauseMax);
+            _timeout.Advance(started > _runningSince ? started : _runningSince);
+        }
+        _timeout.Advance(Host.Time.GetUtcNow());
+        return new(_timeout.Cutoff >= started ? timeout : Timeout.InfiniteTimeSpan, Host.Options.EffectiveWriteTimeout);
     }
 
     // A running recovery also waits for each device that arrives with a copy. Returns its unknown devices without one, which can bring no write back.
@@ -168,4 +184,5 @@ internal sealed partial class RecoveryMonitor(LoginServer server)
     private static partial void LogFailure(ILogger log, Exception failure);
 
     private static readonly TimeSpan RunningInterval = TimeSpan.FromMilliseconds(200), IdleInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PauseMax = TimeSpan.FromMinutes(30);
 }

@@ -33,6 +33,20 @@ public sealed class RecoveryEndTests
         await server.WhenAsync(report => report is { Status: RecoveryStatus.TimedOut, SyncedDeviceCount: 2, MissingDevices: [] });
     }
 
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
+    public async Task An_outage_does_not_count_towards_the_time_limit_of_a_recovery()
+    {
+        await using var server = await new RestorableServer().StartAsync();
+        var ann = await server.LogInAsync("ann");
+        await server.RestoreDeclaredAsync(server.BackUpRunning());
+
+        await server.StartAsync(() => server.Clock.Move(RestorableServer.RecoveryTimeout));
+        await server.SyncAsync(ann);
+
+        var ended = await server.WhenAsync(report => report.Status != RecoveryStatus.Running);
+        Assert.Equal(RecoveryStatus.Completed, ended.Status);
+    }
+
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
     public async Task An_empty_store_waits_for_the_devices_that_a_mark_names()
