@@ -45,13 +45,17 @@ internal sealed class AttachmentCollector(AttachmentManagerSetup setup, SerialQu
             // Delete an attachment whose adding was interrupted. That is safe, because an app gets the reference only after all pieces are stored.
             if (old is { Pieces: null } && record is not { IsComplete: true })
             {
-                if (!setup.IsShared || Now - old.LastUsed > AddingSecondsMax) await queue.Resume(DeleteAsync(id));
+                if (!setup.IsShared || IsAbandoned(old)) await queue.Resume(DeleteAsync(id));
+                else if (old.LastScanned == 0 && Now - old.LastUsed > AddingSecondsMax) records.Put(old with { LastScanned = Now });
             }
             else if (record is not null) records.Put(record);
             else if (old is not null) records.Remove(id);
             wasWrong |= record != old;
         }
         return wasWrong;
+
+        // Another process may still be adding the file. One scan cannot tell, because the clock may have jumped, so two must find it too old.
+        bool IsAbandoned(AttachmentRecord record) => record.LastScanned > 0 && Now - record.LastScanned >= ScanIntervalSecondsMin;
     }
 
     /// <summary>
@@ -66,13 +70,16 @@ internal sealed class AttachmentCollector(AttachmentManagerSetup setup, SerialQu
         {
             await throttle.AfterWork(1);
             if (records.Find(id) is not { } record || references.IsReferenced(id) || downloads.IsOpen(id) || MayStillBeReferenced(record)) continue;
-            // A scan time in the future means that the clock was set back, so reset it to now.
-            if (record.LastScanned > Now) records.Put(record with { LastScanned = Now });
-            if (Now - Math.Max(record.LastScanned, record.LastUsed) < ScanIntervalSecondsMin) continue;
+            // A time in the future means that the clock was set back, so reset it to now.
+            long countedUntil = Math.Max(record.LastScanned, record.LastUsed);
+            if (countedUntil > Now) records.Put(record with { LastScanned = Now, LastUsed = Math.Min(record.LastUsed, Now) });
+            if (Now - countedUntil < ScanIntervalSecondsMin) continue;
             if (record.UnreferencedScans + 1 >= setup.Settings.KeepDays) due.Add(id);
             else records.Put(record with { UnreferencedScans = record.UnreferencedScans + 1, LastScanned = Now });
         }
-        await queue.Resume(DeleteUnreferencedAsync(due, throttle));
+        await queue.Resume(DeleteUnreferencedAsync(due, throttle, Warn));
+
+        void Warn(ContentHash id) => setup.Objects.Warn($"attachment {id} is deleted: nothing has referred to it for {setup.Settings.KeepDays} days");
     }
 
     /// <summary>Deletes the unreferenced attachments now. Call it after all objects that may contain references were scanned.</summary>
@@ -120,7 +127,7 @@ internal sealed class AttachmentCollector(AttachmentManagerSetup setup, SerialQu
 
     // Deletes those of the given attachments that nothing refers to. It first searches the whole store for their ids.
     // A deletion cannot be undone, so it does not rely on the flags and indexes that speed up routine scans.
-    private async Task<FreedAttachments> DeleteUnreferencedAsync(List<ContentHash> ids, ScanThrottle throttle)
+    private async Task<FreedAttachments> DeleteUnreferencedAsync(List<ContentHash> ids, ScanThrottle throttle, Action<ContentHash>? onDeleted = null)
     {
         var freed = new FreedAttachments(0, 0, 0);
         if (ids.Count == 0) return freed;
@@ -146,7 +153,9 @@ internal sealed class AttachmentCollector(AttachmentManagerSetup setup, SerialQu
             {
                 long bytes = Journal.BytesOf(id);
                 await queue.Resume(DeleteAsync(id));
-                if (!Journal.Contains(id, id)) freed = freed with { Count = freed.Count + 1, Bytes = freed.Bytes + Math.Min(bytes, BytesOf(record)) };
+                if (Journal.Contains(id, id)) continue;
+                freed = freed with { Count = freed.Count + 1, Bytes = freed.Bytes + Math.Min(bytes, BytesOf(record)) };
+                onDeleted?.Invoke(id);
             }
         }
         return freed;

@@ -66,6 +66,7 @@ internal sealed class DiskSpacePolicy(AttachmentManagerSetup setup, SerialQueue 
             if (left <= 0 || peers.Count == 0) break;
             if (setup.IsHosted(record.Id) || !await queue.Resume(HasRetainedCopyAsync(record, peers)) || downloads.IsOpen(record.Id)) continue;
             await queue.Resume(setup.DropAsync(record.Id));
+            setup.Objects.Warn($"attachment {record.Id} is deleted here to free disk space. A peer has confirmed its own copy");
             _evicted.Add(record.Id);
             records.Remove(record.Id);
             left -= (long)record.StoredPieces * PieceCodec.Bytes;

@@ -30,11 +30,26 @@ public sealed class AttachmentCleanupTests : IDisposable
         var (map, first, second) = (_bench.NewMap(isPrivate), _bench.Add(), _bench.Add());
         _bench.Put(map, "fern", first);
         _bench.Put(map, "fern", second);
+        List<string> warnings = [];
+        _bench.Peer.Logged += warnings.Add;
         _bench.Pass(days: 29.5);
         Assert.True(_bench.Has(first));
         _bench.Pass(days: 1);
         Assert.Equal((false, true), (_bench.Has(first), _bench.Has(second)));
         Assert.Single(_bench.Journal.Settings(StoreKeys.Attachment));
+        Assert.Single(warnings, warning => warning.StartsWith($"attachment {first.Id} is deleted", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void An_attachment_that_was_added_while_the_clock_was_ahead_still_expires()
+    {
+        _bench.Clock.Offset = TimeSpan.FromDays(3650);
+        var photo = _bench.Add();
+        _bench.Clock.Offset = TimeSpan.Zero;
+        _bench.Pass(days: 29.5);
+        Assert.True(_bench.Has(photo));
+        _bench.Pass(days: 3);
+        Assert.False(_bench.Has(photo));
     }
 
     [Fact]
@@ -164,6 +179,20 @@ public sealed class AttachmentCleanupTests : IDisposable
         _bench.Start();
         _bench.Pass(seconds: 1);
         Assert.Equal((false, true), (_bench.Journal.Contains(broken.Id, broken.Id), _bench.Has(whole)));
+    }
+
+    [Fact]
+    public void A_clock_jump_does_not_delete_an_attachment_that_another_process_may_still_be_adding()
+    {
+        var photo = _bench.AddElsewhere(70_000);
+        _bench.Run(_bench.Keeper.BeginAddAsync(photo.Id));
+        _bench.Run(((IPersonHost)_bench.Peer).ImportAsync(photo.Id, [.. _bench.LogOf(photo).Take(2)]));
+        (_bench.IsShared, _bench.Clock.Offset) = (true, TimeSpan.FromDays(400));
+        _bench.Start();
+        _bench.Pass(seconds: 3600);
+        Assert.True(_bench.Journal.Contains(photo.Id, photo.Id));
+        _bench.Pass(days: 1);
+        Assert.False(_bench.Journal.Contains(photo.Id, photo.Id));
     }
 
     [Fact]

@@ -53,6 +53,9 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
     /// <summary>The rank from the next start on.</summary>
     public CopyRank Rank { get; set; }
 
+    /// <summary>Whether other processes may write to the store, from the next start on.</summary>
+    public bool IsShared { get; set; }
+
     IAttachmentManager IAttachmentHost.Manager => Keeper;
 
     TimeProvider IAttachmentHost.Time => Clock;
@@ -70,7 +73,7 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
         Task Drop(ContentHash id) => peer.DropAsync(id);
         Keeper = new(new(Journal, peer.Identity, peer.Types, peer, this, Clock, work => peer.Loop.Post(work), Drop, Failures.Add)
         {
-            Settings = Settings, IsStepped = true, FreeBytes = () => FreeBytes(), Rank = Rank,
+            Settings = Settings, IsStepped = true, FreeBytes = () => FreeBytes(), Rank = Rank, IsShared = IsShared,
         });
         peer.Replicas.MayReferenceAttachments += Keeper.OnObjectChanged;
         if (isKept) Keeper.Start();
