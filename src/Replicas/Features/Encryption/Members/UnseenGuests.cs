@@ -12,7 +12,7 @@ internal static class UnseenGuests
     {
         if ((await handle.ProgressAsync(cancel).ConfigureAwait(false)).IsSynced) return true;
         bool hasPeers = await handle.WithNotesAsync(notes => notes.Host.HasPeersAsync()).ConfigureAwait(false);
-        var wait = new SyncWait(SyncGoal.WeHaveTheirs) { Timeout = Timeout, TimeoutWithoutPeers = hasPeers ? PersonHome.PeerJoinTimeout : TimeSpan.Zero };
+        var wait = new SyncWait(SyncGoal.WeHaveTheirs) { Timeout = Timeout, TimeoutWithoutPeers = hasPeers ? ConnectTimeout : TimeSpan.Zero };
         var syncing = wait.WaitAsync(handle, cancel);
         await WaitNotice.AwaitAsync(syncing, handle.Host, () => $"the sync of object {handle.Root}, before a member is removed", cancel).ConfigureAwait(false);
         return await syncing.ConfigureAwait(false);
@@ -28,4 +28,6 @@ internal static class UnseenGuests
 
     // The member reads new changes until the removal, so she must not be able to delay it for long.
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+    // It is short, because the device may be offline.
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 }
