@@ -29,6 +29,7 @@ public static class ClusterNode
     /// Pass the result to <c>ActorSystem.Create(name, config)</c> or <c>BootstrapSetup.Create().WithConfig(config)</c>. No other Setup is needed.
     /// With <c>hhs.cluster.listen</c>, Hhs forms the cluster, and adds own-cluster.conf. Otherwise the cluster is yours, and keeps Akka's defaults.
     /// Your timeouts and limits in <c>akka.cluster.sharding</c> and <c>akka.cluster.singleton</c> apply to Hhs too, unless you set them in <c>hhs.cluster</c>.
+    /// A value that equals Akka's default counts as not set. A limit on rebalancing that Akka would ignore causes a warning.
     /// If <c>hhs.cluster.tls</c> is set, the nodes use TLS, and accept only nodes with a certificate from the authority in that section.
     /// This method reads and checks the certificates.
     /// With <c>hhs.cluster.seeds</c> and the provider <c>postgresql</c>, a lease in the store decides which node forms the cluster, and which of two

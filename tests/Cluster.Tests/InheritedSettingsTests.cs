@@ -33,4 +33,18 @@ public sealed class InheritedSettingsTests
     [InlineData("akka.cluster.singleton { role = shop, use-lease = mine }", 2)]
     public void A_value_that_Hhs_does_not_use_causes_a_warning_until_the_app_sets_it_for_Hhs(string hocon, int count) =>
         Assert.Equal(count, InheritedSettings.Warnings(ClusterNode.Configure(hocon), role: null).Count());
+
+    [Theory]
+    [InlineData($"akka.{Strategy} {{ max-simultaneous-rebalance = 1, rebalance-threshold = 5 }}", 2)]
+    [InlineData($"akka.{Strategy} {{ max-simultaneous-rebalance = 1, rebalance-absolute-limit = 0 }}", 1)]
+    [InlineData($"hhs.{Strategy}.max-simultaneous-rebalance = 1", 1)]
+    [InlineData($"akka.{Strategy}.max-simultaneous-rebalance = 1\nhhs.{Strategy}.rebalance-absolute-limit = 0", 0)]
+    [InlineData($"akka.{Strategy}.rebalance-relative-limit = 0.5", 0)]
+    [InlineData($"akka.{Strategy}.rebalance-relative-limit = 0.5\nhhs.{Strategy}.rebalance-absolute-limit = 0", 1)]
+    [InlineData("akka.cluster.singleton.min-number-of-hand-over-retries = 3", 0)]
+    [InlineData("hhs.cluster.singleton.min-number-of-hand-over-retries = 3", 1)]
+    public void A_limit_that_Akka_would_ignore_causes_a_warning(string hocon, int count) =>
+        Assert.Equal(count, InheritedSettings.Warnings(ClusterNode.Configure(hocon), role: null).Count());
+
+    private const string Strategy = "cluster.sharding.least-shard-allocation-strategy";
 }

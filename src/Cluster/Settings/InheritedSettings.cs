@@ -27,6 +27,22 @@ internal static class InheritedSettings
         }
         if (role is null && IsSetOnlyForAkka(config, "singleton.role"))
             yield return $"{Shared}singleton.role does not apply to Hhs, which uses all members. Set {Own}role to change that";
+        foreach (string warning in UnusedLimits(Tuning(config).WithFallback(config))) yield return warning;
+    }
+
+    private static IEnumerable<string> UnusedLimits(Config tuned)
+    {
+        // Akka has two ways to rebalance, each with its own limits. An absolute limit of 0 selects the older one.
+        string absolute = tuned.GetString($"{Own}{Strategy}rebalance-absolute-limit");
+        string[] unused = absolute == "0" ? ["rebalance-relative-limit"] : ["max-simultaneous-rebalance", "rebalance-threshold"];
+        foreach (string key in unused.Select(name => Strategy + name).Where(IsChanged))
+        {
+            yield return $"{key} has no effect on Hhs, because {Own}{Strategy}rebalance-absolute-limit is {absolute}. "
+                + "Akka uses max-simultaneous-rebalance and rebalance-threshold only if you set that to 0, and rebalance-relative-limit only otherwise";
+        }
+        if (IsChanged(HandOverRetries)) yield return $"{Own}{HandOverRetries} has no effect, because Akka reads only {Shared}{HandOverRetries}";
+
+        bool IsChanged(string key) => tuned.GetString(Own + key) is { } value && !IsSame(value, ClusterDefaults.Hhs.GetString(Own + key));
     }
 
     private static bool IsSetOnlyForAkka(Config config, string key)
@@ -40,6 +56,7 @@ internal static class InheritedSettings
     private static bool IsSame(string one, string other) => string.Equals(one, other, StringComparison.OrdinalIgnoreCase);
 
     private const string Own = "hhs.cluster.", Shared = "akka.cluster.";
+    private const string Strategy = "sharding.least-shard-allocation-strategy.", HandOverRetries = "singleton.min-number-of-hand-over-retries";
 
     private static readonly string[] SeparateKeys =
         ["sharding.passivate-idle-entity-after", "sharding.remember-entities", "sharding.state-store-mode", "sharding.use-lease", "singleton.use-lease"];
@@ -64,6 +81,5 @@ internal static class InheritedSettings
         "sharding.updating-state-timeout",
         "sharding.waiting-for-state-timeout",
         "singleton.hand-over-retry-interval",
-        "singleton.min-number-of-hand-over-retries",
     ];
 }
