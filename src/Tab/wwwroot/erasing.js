@@ -14,12 +14,14 @@ export async function erase(store) {
   const removeAll = () => deleteStoredData(store, wasInOpfs(store));
   const mayHaveData = await navigator.locks?.query().then(() => true, ({ name }) => name !== 'SecurityError');
   for (let left = mayHaveData ? 50 : 0; left > 0; left--) {
-    const trouble = await navigator.locks.request(`hhs ${store}`, { signal: AbortSignal.timeout(EraseMs) }, removeAll).then(() => null, failure => failure);
+    const signal = AbortSignal.timeout(EraseMs);
+    const trouble = await navigator.locks.request(`hhs ${store}`, { signal }, removeAll).then(() => null, failure => failure);
     if (!trouble) break;
     if (trouble instanceof OpfsUnavailableError) {
       throw new HhsError('NotStored', `you are signed out, but your data is not deleted, because ${trouble.message}: reload the page to try again`);
     }
-    if (left === 1 || trouble.name === 'TimeoutError') throw new HhsError('NotStored', 'you are signed out, but another tab still has your data: close it');
+    const isLate = signal.aborted || trouble.name === 'TimeoutError';   // Chrome before 124 reports the signal's timeout as an AbortError.
+    if (left === 1 || isLate) throw new HhsError('NotStored', 'you are signed out, but another tab still has your data: close it');
     await new Promise(next => setTimeout(next, EraseMs / 50));
   }
   for (const key of remembered.keys().filter(key => key.startsWith(editsPrefix(store)))) remembered.set(key, null);
