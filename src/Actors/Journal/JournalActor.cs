@@ -24,6 +24,7 @@ namespace Hhs.Actors.Journal;
     private long _pendingBytes;
     private JournalProtocol.JournalFailed? _failed;
     private string? _transientError;   // The message of the current transient error, or null while the store accepts writes.
+    private bool _isFull;   // Whether that error is a full disk.
     private IActorRef _watcher = ActorRefs.Nobody;
     private bool _isCompactionScheduled;   // Whether a message for the next compaction step is in the mailbox.
     private ICancelable? _probeTimer;
@@ -42,7 +43,7 @@ namespace Hhs.Actors.Journal;
         ScheduleProbe();
     }
 
-    private sealed record Probe
+    internal sealed record Probe
     {
         internal static readonly Probe Instance = new();
     }
@@ -100,7 +101,9 @@ namespace Hhs.Actors.Journal;
         try
         {
             store.CheckHealth(write: _transientError is not null);
-            ClearTransientError();
+            // The probe's small write can fit into the write-ahead log while the disk is still full.
+            bool isStillFull = _isFull && _journal.Sqlite is { IsDiskNearlyFull: true };
+            if (!isStillFull) ClearTransientError();
             ScheduleProbe();
         }
         catch (JournalException e) when (e.IsTransient)
@@ -126,7 +129,7 @@ namespace Hhs.Actors.Journal;
     private void ClearTransientError()
     {
         if (_transientError is null) return;
-        _transientError = null;
+        (_transientError, _isFull) = (null, false);
         JournalMetrics.Unavailable(-1);
         Context.GetLogger().Warning("The store takes writes again");
         Context.System.EventStream.Publish(JournalProtocol.JournalRecovered.Instance);
@@ -258,7 +261,7 @@ namespace Hhs.Actors.Journal;
         if (group.Count > 0) JournalMetrics.Failed();
         if (_transientError is null) JournalMetrics.Unavailable(1);
         if (_transientError != cause.Message) Context.GetLogger().Error("Nothing can be written for now. {0}", cause.Message);
-        _transientError = cause.Message;
+        (_transientError, _isFull) = (cause.Message, cause.Fault == JournalFault.Full);
         // Publish before refusing the writes, so that a caller who sees the refusal also sees that the node is not ready.
         Context.System.EventStream.Publish(new JournalProtocol.JournalFailed(cause.Fault, cause.Message));
         foreach (var pending in group)

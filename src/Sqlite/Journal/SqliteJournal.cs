@@ -222,6 +222,9 @@ public sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IRepla
         if (_options.IsDevice) TryMaintain(() => _compactor.CompactAfter(batch));
     }
 
+    /// <summary>Whether the store's disk has less than 1 MiB free.</summary>
+    internal bool IsDiskNearlyFull => JournalFaults.FreeDiskBytes(_connections.Path) < 1 << 20;
+
     /// <summary>Commits a single entry on the caller's thread. Returns false if the caller must send it to <c>JournalActor</c> instead.</summary>
     /// <remarks>
     /// This saves a thread switch, which costs as much as the write itself.

@@ -246,7 +246,7 @@ public sealed class JournalActorTests : IAsyncDisposable
     private static JournalProtocol.Append Append(int objectNumber, object tag, params JournalEntry[] entries) =>
         new(new(ObjectId(objectNumber), entries), tag);
 
-    private static Config Reference()
+    internal static Config Reference()
     {
         using var reader = new StreamReader(typeof(JournalActor).Assembly.GetManifestResourceStream("Hhs.Actors.reference.conf")!);
         return ConfigurationFactory.ParseString(reader.ReadToEnd());

@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using Akka.Actor;
+using Akka.Configuration;
 using Hhs.Actors.Journal;
 using Hhs.Tests.Contracts;
 using static Hhs.Tests.Contracts.SampleLog;
@@ -32,6 +34,34 @@ public sealed class SqliteFullDiskTests : IDisposable
         Assert.Contains($"Free some space on the disk {_disk}", full.Message, StringComparison.Ordinal);
         File.Delete(Path.Combine(_disk, "filler"));
         SqliteJournal.Open(store).Dispose();
+    }
+
+    [Fact]
+    public void A_store_counts_as_recovered_only_when_the_disk_has_room_and_not_when_a_probe_fits_into_the_log()
+    {
+        _mounted = OperatingSystem.IsLinux() && Run("mount", "-t", "tmpfs", "-o", "size=4m", "tmpfs", _disk);
+        Assert.SkipUnless(_mounted, "no right to mount a disk");
+        using var journal = SqliteJournal.Open(Path.Combine(_disk, "store.db"));
+        using var system = ActorSystem.Create("full", ConfigurationFactory.ParseString("akka.loglevel = OFF").WithFallback(JournalActorTests.Reference()));
+        var (actor, inbox) = (system.ActorOf(JournalActor.Props(journal, new())), Inbox.Create(system));
+        system.EventStream.Subscribe(inbox.Receiver, typeof(JournalProtocol.JournalRecovered));
+        File.WriteAllBytes(Path.Combine(_disk, "spare"), new byte[200_000]);
+        Assert.Throws<IOException>(Fill);
+        File.Delete(Path.Combine(_disk, "spare"));
+        inbox.Send(actor, new JournalProtocol.Append(new(ObjectId(1), [Entry(new string('x', 400_000))]), "large"));
+        Assert.Equal(JournalFault.Full, Assert.IsType<JournalProtocol.AppendFailed>(inbox.Receive(Hang.Wait)).Fault);
+
+        Assert.IsType<JournalProtocol.Drained>(Probe());
+        File.Delete(Path.Combine(_disk, "filler"));
+        Assert.IsType<JournalProtocol.JournalRecovered>(Probe());
+
+        // Returns the probe's event, or else the reply to a later request.
+        object Probe()
+        {
+            inbox.Send(actor, JournalActor.Probe.Instance);
+            inbox.Send(actor, new JournalProtocol.Drain(ObjectId(1)));
+            return inbox.Receive(Hang.Wait);
+        }
     }
 
     [Fact]
