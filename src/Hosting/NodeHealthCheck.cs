@@ -15,9 +15,9 @@ internal sealed class NodeHealthCheck(HostedNode host) : IHealthCheck
         if (await HasWaitingErasuresAsync(node, cancellationToken).ConfigureAwait(false))
             return HealthCheckResult.Degraded("collections are withheld until you confirm or discard their erasure with HhsStorage.ResolveErasuresAsync");
         if (host.Users.IsRecovering) return HealthCheckResult.Degraded("the server is recovering from a restore, and waits for its devices");
-        return await QuarantineHealth.DescribeAsync(node.Journal, cancellationToken).ConfigureAwait(false) is { } missing
-            ? HealthCheckResult.Degraded(missing)
-            : HealthCheckResult.Healthy();
+        string? trouble = await QuarantineHealth.DescribeAsync(node.Journal, cancellationToken).ConfigureAwait(false)
+            ?? await RelayHealth.DescribeAsync(node, cancellationToken).ConfigureAwait(false);
+        return trouble is null ? HealthCheckResult.Healthy() : HealthCheckResult.Degraded(trouble);
     }
 
     private async Task<bool> HasWaitingErasuresAsync(HhsNode node, CancellationToken cancel)

@@ -92,7 +92,13 @@ internal sealed class HealthEndpoint : IAsyncDisposable
     // Returns why the node is not ready, or null if it is ready. In 'hhs tracker' there is no node, and the result is always null.
     private async Task<string?> WhyNotReadyAsync() => _node is null ? null : await _node.WhyNotReadyAsync();
 
-    private async Task<string?> WhyDegradedAsync() => _node is null ? null : await QuarantineHealth.DescribeAsync(_node.Journal, CancellationToken.None);
+    private async Task<string?> WhyDegradedAsync()
+    {
+        if (_node is null) return null;
+        return _node.Runtime.Settings.Singletons.WhyDegraded(_node.System)
+            ?? await QuarantineHealth.DescribeAsync(_node.Journal, CancellationToken.None)
+            ?? await RelayHealth.DescribeAsync(_node, CancellationToken.None);
+    }
 
     private async Task<string?> MembersAsync() => _node is null ? null : await Membership.MembersAsync(_node);
 

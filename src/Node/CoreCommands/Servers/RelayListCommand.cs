@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Relay;
 using Hhs.Model.Identity;
+using Hhs.Node.Health;
 using Hhs.Protocols.Relay;
 
 namespace Hhs.Node.Commands.Nodes;
@@ -17,6 +18,7 @@ internal static class RelayListCommand
         command.SetAction(async (parsed, cancel) =>
         {
             var context = new CommandContext(parsed);
+            if (CommandIo.Current is { } served) await ReadinessWarning.WriteAsync(context.Report, served.Node);
             var hosted = CommandIo.Current is { Settings.Relay.Enabled: true } running ? await running.Node.Peers.HostingAsync(cancel) : null;
             return context.Read(journal =>
             {

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Node.Clustering;
+using Hhs.Node.Health;
 
 namespace Hhs.Node.Commands.Nodes;
 
@@ -15,6 +16,7 @@ internal static class ClusterCommands
             var (json, rows) = await Membership.DescribeAsync(node);
             if (context.Report.Json) context.Report.Write(() => json, () => "");
             else context.Report.Table(["node", "status", "reachable", "shards", "objects", ""], rows);
+            await ReadinessWarning.WriteAsync(context.Report, node);
         }));
         var objects = new Command("objects", "List the ids of the objects that are loaded on this node");
         objects.SetAction((parsed, _) => RunOnNodeAsync(parsed, async (context, node) =>

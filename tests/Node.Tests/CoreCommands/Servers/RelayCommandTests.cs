@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Hhs.Actors.Tests;
 
 namespace Hhs.Node.Tests.Commands;
 
@@ -29,6 +30,24 @@ public sealed class RelayCommandTests
         Assert.Contains("bread", (await bob.HhsAsync("show", "copy")).Output, StringComparison.Ordinal);
         again.Signal("INT");
         Assert.Equal(0, await again.EndAsync());
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("--objects-max", "1", "the relay has reached its number of objects")]
+    [InlineData("--object-bytes-max", "1KiB", "the relay does not sync 1 of its objects")]
+    public async Task A_relay_that_has_reached_a_quota_is_degraded(string option, string limit, string reason)
+    {
+        using DataFolder relay = new(), alice = new();
+        using var http = new HttpClient();
+        await alice.CreateSetAsync("s");
+        await alice.HhsAsync("add", "s", new string('x', 4000));
+        await using var relaying = relay.StartHere("relay", "--listen", "ws://127.0.0.1:0", "--health", "0", option, limit, "--json");
+        string listening = await relaying.LineWithAsync("listening");
+        var ready = new Uri($"{JsonElement.Parse(listening).GetProperty("health").GetString()}/health/ready");
+        Assert.Equal("ready\n", await http.GetStringAsync(ready));
+
+        await using var serving = alice.StartHere("serve", "--peer", Address(listening));
+        await Eventually.Holds(async () => (await http.GetStringAsync(ready)).StartsWith($"degraded: {reason}", StringComparison.Ordinal), "it is degraded");
     }
 
     [Fact(Timeout = Hang.Test)]
