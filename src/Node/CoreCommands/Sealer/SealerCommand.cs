@@ -13,7 +13,7 @@ namespace Hhs.Node.Commands.Nodes;
 /// </remarks>
 internal static class SealerCommand
 {
-    private static readonly Option<bool> Status = new("--status") { Description = "Print the sealer's state, and exit" };
+    private static readonly Option<bool> Status = new("--status") { Description = "Print the sealer's state, and fail if its work does not get done" };
 
     public static bool AsksForStatus(ParseResult parsed) => parsed.GetValue(Status);
 
@@ -55,11 +55,24 @@ internal static class SealerCommand
     {
         var id = sealer.FindSpace();
         await using var node = await context.OpenOfflineAsync();
-        var space = await node.OpenAsync(id, cancel);
-        SealerNode.RequireJoined(await space.StatusAsync(cancel));
-        var state = await SealerState.ReadAsync(node, space, cancel);
+        bool isRunning = CommandIo.Current is not null;
+        SealerState state;
+        try
+        {
+            var space = await node.OpenAsync(id, cancel);
+            SealerNode.RequireJoined(await space.StatusAsync(cancel));
+            var monitor = new SealerMonitor(node, space);
+            state = isRunning ? await monitor.ReadSettledAsync(cancel) : await monitor.ReadAsync(cancel);
+        }
+        catch (HhsException)
+        {
+            // A failed write unloads the space, and so can fail a query.
+            if (await SealerMonitor.FindStoreTroubleAsync(node, cancel) is { } cause) throw cause.ToError();
+            throw;
+        }
         state.Write(context);
-        if (CommandIo.Current is null) throw CommandException.NotFound("the sealer is not running, so that was its last state: run 'hhs sealer --install'");
+        if (!isRunning) throw CommandException.NotFound("the sealer is not running, so that was its last state: run 'hhs sealer --install'");
+        if (state.Trouble is { } trouble) throw trouble.ToError();
     }
 
     // The join happens in this process, so that its errors reach the terminal, and the service never needs the link.
@@ -80,7 +93,7 @@ internal static class SealerCommand
         {
             // A device that has joined earlier may not have heard of its appointment or removal.
             await new SyncWait(SyncGoal.Both) { Timeout = CatchUpTimeout }.WaitAsync(space, cancel);
-            var state = await SealerState.ReadAsync(node, space, cancel);
+            var state = await new SealerMonitor(node, space).ReadAsync(cancel);
             state.Write(context);
             if (state.Phase == SealerPhase.Removed) throw new CommandException(ExitCode.Refused, "this device cannot seal, so nothing was installed");
         }
@@ -89,14 +102,16 @@ internal static class SealerCommand
     // A replaced or removed sealer keeps running, because the group can appoint or add it again.
     private static async Task WatchAsync(CommandContext context, HhsNode node, ObjectHandle space, CancellationToken cancel)
     {
+        var monitor = new SealerMonitor(node, space);
         SealerState? shown = null;
         while (!cancel.IsCancellationRequested)
         {
             try
             {
-                var state = await SealerState.ReadAsync(node, space, cancel);
-                if (state != shown) state.Write(context);
-                shown = state;
+                var state = await monitor.ReadAsync(cancel);
+                var lasting = state with { Unsealed = 0 };   // The backlog changes with every write, and would fill the log.
+                if (lasting != shown) state.Write(context);
+                shown = lasting;
             }
             catch (Exception error) when (error is JournalException { IsTransient: true } or HhsException or OperationCanceledException)
             {

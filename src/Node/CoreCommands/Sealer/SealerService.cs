@@ -11,6 +11,7 @@ namespace Hhs.Node.Commands.Nodes;
 internal sealed class SealerService
 {
     private readonly string _unit;
+    private readonly bool _isInDefaultFolder;
 
     /// <exception cref="CommandException">This system or this folder cannot have the service.</exception>
     public SealerService(HhsSettings settings, string? configFile)
@@ -23,8 +24,9 @@ internal sealed class SealerService
         string folder = Path.TrimEndingDirectorySeparator(settings.DataDirectory!);
         Name = NameFor(folder);
         UnitFile = Path.Combine(configHome, "systemd", "user", $"{Name}.service");
+        _isInDefaultFolder = Path.TrimEndingDirectorySeparator(configHome) == HomeFolder.Resolve("~/.config");
         string[] files = [.. FileArguments("--config", configFile), .. FileArguments("--tls-ca", settings.Tls.Ca)];
-        _unit = UnitFor([.. LastingProgram(), "sealer", "--data", folder, .. files]);
+        _unit = UnitFor([.. Startable(LastingProgram()), "sealer", "--data", folder, .. files]);
     }
 
     public string Name { get; }
@@ -54,7 +56,8 @@ internal sealed class SealerService
         // Without lingering, a user's services run only while that user is logged in.
         string? lingerError = await TryRunAsync("loginctl", "enable-linger", Environment.UserName);
         await SystemctlAsync("daemon-reload");
-        await SystemctlAsync("enable", "--now", Name);
+        // systemd does not see an XDG_CONFIG_HOME that only the shell's profile sets. Given a path, it links the unit into its own folder.
+        await SystemctlAsync("enable", "--now", _isInDefaultFolder ? Name : UnitFile);
         if (lingerError is null) return;
         throw new CommandException(ExitCode.Failed,
             $"the sealer runs, but only while you are logged in ({lingerError}). To finish, run: sudo loginctl enable-linger {Environment.UserName}");
@@ -67,6 +70,10 @@ internal sealed class SealerService
         string command = Path.Combine(tools, "hhs");
         return File.Exists(command) ? [command] : OwnProgram.Words;
     }
+
+    // systemd refuses quotes and backslashes in a program's path, but not in its arguments.
+    private static IReadOnlyList<string> Startable(IReadOnlyList<string> program) =>
+        program[0].AsSpan().ContainsAny('\'', '"', '\\') ? ["/bin/sh", "-c", "exec \"$0\" \"$@\"", .. program] : program;
 
     private static string[] FileArguments(string option, string? file) => file is null ? [] : [option, Path.GetFullPath(file)];
 

@@ -1,12 +1,16 @@
 using System.Text.Json.Nodes;
-using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
 using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands.Nodes;
 
 /// <summary>The role of an always-on sealer in its space.</summary>
 internal enum SealerPhase { Waiting, Sealing, Replaced, Removed }
+
+/// <summary>The reason why a sealer's work does not get done, with the exit code of <c>hhs sealer --status</c>.</summary>
+internal sealed record SealerTrouble(int Code, string Text)
+{
+    public CommandException ToError() => new(Code, $"this device cannot seal: {Text}");
+}
 
 /// <summary>The state that <c>hhs sealer</c> shows to its operator.</summary>
 /// <param name="Phase">The device's role, as far as the device knows.</param>
@@ -17,31 +21,26 @@ internal sealed record SealerState(SealerPhase Phase, KeyId Device, bool IsConne
     /// <summary>The first 80 bits of the key id, which the page shows too. A member could search for a key that matches a short code.</summary>
     public string Code => string.Join(' ', Device.Hash.ToBytes().Take(10).Chunk(2).Select(Convert.ToHexString));
 
-    /// <summary>Reads the state. It also records an appointment, to tell a replaced sealer from a new one after a restart.</summary>
-    public static async Task<SealerState> ReadAsync(HhsNode node, ObjectHandle space, CancellationToken cancel)
-    {
-        var phase = await ReadPhaseAsync(node.Journal, space, cancel);
-        var progress = await space.ProgressAsync(cancel);
-        return new(phase, node.KeyId, progress.Peers > 0);
-    }
+    /// <summary>The number of changes on this device that are not final.</summary>
+    public int Unsealed { get; init; }
+
+    /// <summary>The reason why the device cannot do its work, or null if it can.</summary>
+    public SealerTrouble? Trouble { get; init; }
 
     public void Write(CommandContext context)
     {
-        string state = Phase.ToString().ToLowerInvariant();
-        string offline = IsConnected ? "" : "\noffline    no relay or other peer syncs the space with this device";
-        context.Report.TryWrite(
-            () => new JsonObject { ["event"] = "sealer", ["state"] = state, ["connected"] = IsConnected, ["device"] = $"{Device}", ["code"] = Code },
-            () => $"{state,-11}{Explain(context.DataDirectory)}{offline}");
-    }
-
-    private static async Task<SealerPhase> ReadPhaseAsync(IJournal journal, ObjectHandle space, CancellationToken cancel)
-    {
-        if ((await space.StatusAsync(cancel)).Access < MemberAccess.Write) return SealerPhase.Removed;
-        string key = StoreKeys.WasSealer + space.Id;
-        bool wasSealer = journal.TryGetSetting(key, out _);
-        if (!(await space.SealerAsync(cancel)).IsThisDevice) return wasSealer ? SealerPhase.Replaced : SealerPhase.Waiting;
-        if (!wasSealer) journal.PutSetting(key, ReadOnlyMemory<byte>.Empty);
-        return SealerPhase.Sealing;
+        bool isStalled = Phase == SealerPhase.Sealing && Trouble is not null;
+        string state = isStalled ? "stalled" : Phase.ToString().ToLowerInvariant();
+        string summary = isStalled ? $"as the group's sealer, with the code {Code}" : Explain(context.DataDirectory);
+        List<string> lines = [$"{state,-11}{summary}"];
+        if (!IsConnected) lines.Add("offline    no relay or other peer syncs the space with this device");
+        if (isStalled) lines.Add($"backlog    {Unsealed} of the changes on this device are not final");
+        if (Trouble is not null) lines.Add($"trouble    {Trouble.Text}");
+        context.Report.TryWrite(() => new JsonObject
+        {
+            ["event"] = "sealer", ["state"] = state, ["connected"] = IsConnected, ["device"] = $"{Device}", ["code"] = Code,
+            ["unsealed"] = Unsealed, ["trouble"] = Trouble?.Text,
+        }, () => string.Join('\n', lines));
     }
 
     private string Explain(string folder) => Phase switch

@@ -34,6 +34,7 @@ public sealed class SealerCommandTests
         town.Disconnect();
         await using var restarted = machine.StartHere("sealer", town.Link);
         await restarted.LineWithAsync("offline");
+        await Fails(machine, ExitCode.Network, "changes cannot reach this device", "sealer", "--status");
         Assert.False(await town.IsFinalAsync(third));
         town.Connect();
         await town.WhenFinalAsync(third);
@@ -50,6 +51,57 @@ public sealed class SealerCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task Status_fails_and_names_the_cause_while_the_sealers_disk_is_full()
+    {
+        using var machine = new DataFolder();
+        bool isMounted = OperatingSystem.IsLinux() && Run("mount", "-t", "tmpfs", "-o", "size=16m,mode=700", "tmpfs", machine.Path);
+        Assert.SkipUnless(isMounted, "no right to mount a disk");
+        try
+        {
+            await using var town = new RelayedTown();
+            await town.StartAsync();
+            await using var sealer = machine.StartHere("sealer", town.Link, "--json", Patience);
+            await town.AppointAsync("--device", await DeviceOfAsync(town, sealer));
+            await sealer.LineWithAsync("sealing");
+            await Eventually.Holds(async () => (await machine.HhsAsync("sealer", "--status")).Code == 0, "the sealer works");
+
+            Assert.False(Run("cp", "/dev/zero", Path.Combine(machine.Path, "filler")));
+            int notes = 0;
+            await Eventually.Holds(async () =>
+            {
+                await town.WriteAsync($"note{notes++}");
+                var status = await machine.HhsAsync("sealer", "--status");
+                if (status.Code != ExitCode.Store || !status.Errors.Contains("disk is full", StringComparison.Ordinal)) return false;
+                return (await machine.HhsAsync("peers")).Errors.Contains("this node is not ready", StringComparison.Ordinal);
+            }, "both commands report the full disk");
+        }
+        finally
+        {
+            Run("umount", "--lazy", machine.Path);
+        }
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Install_works_with_an_apostrophe_in_the_tools_path_and_a_config_folder_that_systemd_does_not_know()
+    {
+        Platform.NeedsLinux("systemd");
+        await using var town = new RelayedTown();
+        await town.StartAsync();
+        using var folder = new DataFolder();
+        string tool = InstallTool(Directory.CreateDirectory(Path.Combine(folder.Path, "ann's tools")).FullName);
+        Mock(folder, "systemctl", "echo \"$*\" >> \"$HOME/calls\"");
+        Mock(folder, "loginctl", "exit 0");
+
+        await using var install = HhsProcess.StartOther(
+            "env", $"XDG_CONFIG_HOME={folder.Path}/xdg", $"HOME={folder.Path}", $"PATH={folder.Path}", tool, "sealer", town.Link, "--install", Patience);
+        Assert.Equal(0, await install.EndAsync());
+
+        string unit = $"{folder.Path}/xdg/systemd/user/hhs-sealer.service";
+        Assert.Contains($"--user enable --now {unit}", File.ReadAllLines(Path.Combine(folder.Path, "calls")));
+        Assert.Contains($$""" "-c" "exec \"$0\" \"$@\"" "{{tool}}" "sealer" """, File.ReadAllText(unit), StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task Install_starts_a_service_without_the_link_and_can_be_repeated_after_a_failure()
     {
         Platform.NeedsLinux("systemd");
@@ -57,7 +109,7 @@ public sealed class SealerCommandTests
         await town.StartAsync(map: "Names");
         using var folder = new DataFolder();
         string home = Directory.CreateDirectory(Path.Combine(folder.Path, "100% $ann")).FullName;
-        string tool = InstallTool(folder);
+        string tool = InstallTool(folder.Path);
         const string Record = "echo \"${0##*/} $*\" >> \"$HOME/calls\"";
         Mock(folder, "systemctl", Record);
         Mock(folder, "loginctl", "exit 1");
@@ -121,14 +173,29 @@ public sealed class SealerCommandTests
     private static string Patience => $"--timeout={Hang.Wait.TotalSeconds}";
 
     // Lays out the files as 'dotnet tool install' does with a package for one platform, and returns the command.
-    private static string InstallTool(DataFolder folder)
+    private static string InstallTool(string folder)
     {
-        string version = Directory.CreateDirectory(Path.Combine(folder.Path, ".store/hhs/0.1.1")).FullName;
+        string version = Directory.CreateDirectory(Path.Combine(folder, ".store/hhs/0.1.1")).FullName;
         File.CreateSymbolicLink(Path.Combine(version, "hhs.dll"), Path.Combine(AppContext.BaseDirectory, "hhs.dll"));
         // Another process copies it. A file that this process writes can still be open in a forked child, and then cannot be run (ETXTBSY).
         using var copying = Process.Start("cp", [Path.Combine(AppContext.BaseDirectory, "hhs"), version]);
         copying.WaitForExit();
-        return File.CreateSymbolicLink(Path.Combine(folder.Path, "hhs"), Path.Combine(version, "hhs")).FullName;
+        return File.CreateSymbolicLink(Path.Combine(folder, "hhs"), Path.Combine(version, "hhs")).FullName;
+    }
+
+    private static async Task<string> DeviceOfAsync(RelayedTown town, InProcess.Ongoing sealer)
+    {
+        string device = JsonElement.Parse(await sealer.LineWithAsync("waiting")).GetProperty("device").GetString()!;
+        await Eventually.Holds(async () => (await town.RunAsync("show", "town")).Contains("Always-on sealer", StringComparison.Ordinal), "it has a name");
+        return device;
+    }
+
+    private static bool Run(string program, params string[] arguments)
+    {
+        using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardError = true })!;
+        process.StandardError.ReadToEnd();
+        process.WaitForExit();
+        return process.ExitCode == 0;
     }
 
     private static void Mock(DataFolder folder, string program, string script)
