@@ -267,6 +267,13 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
 
     public void RemovePeer(PeerAddress address) => RunOnLoop(() => _connections.Remove(address));
 
+    /// <summary>Stops dialling a peer, and deletes its stored addresses.</summary>
+    public Task ForgetPeerAsync(KeyId key) => ((IDeviceHost)this).WithStoreAsync(() =>
+    {
+        Names.DeleteAddressesOf(key.Hash);
+        _connections.Forget(key);
+    });
+
     /// <summary>Starts a session on a connection that the caller has opened.</summary>
     /// <param name="frames">The connection.</param>
     /// <param name="expectedKey">The expected key of the other peer if this side starts the handshake; null if this side responds.</param>

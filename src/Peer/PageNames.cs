@@ -94,12 +94,23 @@ internal sealed class PageNames(LoopPeer peer)
     }
 
     /// <summary>Dials all peers whose addresses <see cref="AddStoredPeer"/> stored.</summary>
-    public void DialStoredPeers()
+    public void DialStoredPeers() => StoredAddresses().ForEach(peer.AddPeer);
+
+    /// <summary>Deletes all stored addresses of a peer.</summary>
+    public void DeleteAddressesOf(ContentHash key)
     {
+        foreach (var address in StoredAddresses().Where(address => address.KeyId == key)) RemoveStoredPeer(address);
+        new StoredInviters(peer.Journal).Remove(key);
+    }
+
+    private List<PeerAddress> StoredAddresses()
+    {
+        List<PeerAddress> all = [];
         foreach (var (key, _) in peer.Journal.Settings(StoreKeys.Peer))
         {
-            if (PeerAddress.TryParse(key[StoreKeys.Peer.Length..], out var address, out _)) peer.AddPeer(address);
+            if (PeerAddress.TryParse(key[StoreKeys.Peer.Length..], out var address, out _)) all.Add(address);
         }
+        return all;
     }
 
     // An own space with rules can have entries without any write, such as the card of a second device.

@@ -62,6 +62,7 @@ namespace Hhs.Actors.Mesh;
         ReceiveSessions();
         ReceiveVisits();
         Receive<MeshProtocol.AddPeer>(OnAddPeer);
+        Receive<MeshProtocol.ForgetPeer>(forget => _dialler.Forget(forget.KeyId));
         Receive<MeshProtocol.Block>(block => _dialler.Block(block.KeyId));
         Receive<MeshProtocol.Unblock>(unblock => _dialler.Unblock(unblock.KeyId, Now));
         Receive<MeshProtocol.Connect>(OnConnect);
@@ -251,8 +252,9 @@ namespace Hhs.Actors.Mesh;
             case DialEffect.Reachable(var key): _watcher.Tell(new MeshProtocol.Unblocked(key)); break;
             // Do not report a failed connection while the node has no objects to sync. All peers are dialled again when the first object is opened.
             case DialEffect.ReportFailure when _topics.Offered.Count == 0: break;
-            case DialEffect.ReportFailure(var destination, var reason, var detail, var isRefusedHere):
-                Context.System.EventStream.Publish(new MeshProtocol.PeerFailed(PeerAddress.Of(destination), reason, detail) { IsRefusedHere = isRefusedHere });
+            case DialEffect.ReportFailure(var destination, var reason, var detail, var isRefusedHere) failure:
+                var failed = new MeshProtocol.PeerFailed(PeerAddress.Of(destination), reason, detail);
+                Context.System.EventStream.Publish(failed with { IsRefusedHere = isRefusedHere, IsReplaced = failure.IsReplaced });
                 break;
             case DialEffect.TopicUnreachable(var destination, var topic):
                 _watcher.Tell(new MeshProtocol.ConnectFailed(ContentHash.Parse(topic), new(destination.KeyId, destination.Endpoint.OriginalString)));

@@ -25,6 +25,9 @@ public static class MeshProtocol
     /// </summary>
     public sealed record AddPeer(PeerAddress Address);
 
+    /// <summary>Undoes <see cref="AddPeer"/> for all addresses of a key.</summary>
+    internal sealed record ForgetPeer(KeyId KeyId);
+
     /// <summary>Blocks the peer with this key. Its sessions are closed, it is no longer dialled, and its new inbound connections are closed.</summary>
     public sealed record Block(KeyId KeyId);
 
@@ -77,6 +80,9 @@ public static class MeshProtocol
         /// Such a failure does not show whether the peer has an object.
         /// </summary>
         internal bool IsRefusedHere { get; init; }
+
+        /// <summary>True if the node knows another key for this address, such as that of a reinstalled relay. The failure then needs no warning.</summary>
+        public bool IsReplaced { get; init; }
     }
 
     // Messages to the mesh that start, stop and restrict the syncing of objects

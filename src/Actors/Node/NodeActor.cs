@@ -300,6 +300,11 @@ namespace Hhs.Actors.Node;
             _node.Mesh.Forward(add);
             _features.OnPeerAdded(add);
         });
+        Receive<MeshProtocol.ForgetPeer>(forget =>
+        {
+            _addedPeers.TryRemove(forget.KeyId, out _);
+            _node.Mesh.Forward(forget);
+        });
         Receive<MeshProtocol.Block>(block =>
         {
             _blockedChanges++;

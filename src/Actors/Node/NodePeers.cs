@@ -39,6 +39,19 @@ public sealed class NodePeers
         _client.Node.Tell(new MeshProtocol.AddPeer(address));
     }
 
+    /// <summary>Stops dialling a peer, and deletes its addresses from the stored invitations. Returns false if none of those named it.</summary>
+    /// <remarks>
+    /// The next start dials the peer again if <see cref="HhsSettings.Peers"/> names it.
+    /// Discovery can still find a peer that runs. To refuse it, call <see cref="Block"/>.
+    /// </remarks>
+    public bool Forget(KeyId key)
+    {
+        bool wasStored = new StoredInviters(_ready.Journal).Remove(key.Hash);
+        foreach (var address in _client.AddedPeers.Keys.Where(address => address.KeyId == key.Hash)) _client.AddedPeers.TryRemove(address, out _);
+        _client.Node.Tell(new MeshProtocol.ForgetPeer(key));
+        return wasStored;
+    }
+
     /// <summary>Adds a tracker. The node announces its objects to the tracker, and asks it for peers.</summary>
     public void AddTracker(TrackerAddress address)
     {

@@ -25,7 +25,7 @@ internal sealed class AppAddresses(HhsPeer app)
         ? new UriBuilder(endpoint) { Scheme = endpoint.Scheme == "https" ? "wss" : "ws" }.Uri
         : throw new ArgumentException($"the Server '{endpoint}' has to begin with https:// or http://, and end with the path of MapHhs");
 
-    private static PeerAddress Parse(string text)
+    public static PeerAddress Parse(string text)
     {
         if (!PeerAddress.TryParse(text.Trim(), out var address, out string error)) throw new ArgumentException(error);
         if (address.Endpoint.Scheme is "ws" or "wss") return address;

@@ -554,6 +554,17 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
         }
     }
 
+    /// <summary>Stops dialling a peer that an invitation has named, such as a relay that is gone, and deletes all its stored addresses.</summary>
+    /// <param name="address">One of the peer's addresses, as <see cref="Connections"/> lists it.</param>
+    /// <param name="cancel">Cancels the wait for the store.</param>
+    /// <remarks>The next start dials the peer again if <see cref="Peers"/> names it. Other members can still introduce a peer that runs.</remarks>
+    /// <exception cref="ArgumentException">The address does not have the form <c>KEYID@wss://host</c>.</exception>
+    public Task ForgetPeerAsync(string address, CancellationToken cancel = default) => Lifetime.Scope.RunAsync(async stop =>
+    {
+        var key = new KeyId(AppAddresses.Parse(ArgumentChecks.NotNull(address)).KeyId);
+        await (await Lifetime.OpenForUserAsync(stop)).ForgetPeerAsync(key).ConfigureAwait(false);
+    }, cancel);
+
     /// <summary>Returns the current state of a collection's sync with the <see cref="Server"/>, and then each new state.</summary>
     /// <remarks>Without a server, it reports the sync with relays and other peers. Source: docs/peer-to-peer/transactions.md#delivery.</remarks>
     /// <exception cref="HhsException">The collection does not belong to the server, or cannot be opened.</exception>

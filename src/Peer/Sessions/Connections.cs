@@ -93,6 +93,9 @@ internal sealed class Connections
     /// <summary>Stops dialling a peer.</summary>
     public void Remove(PeerAddress address) => UpdateDialler((dialler, _) => dialler.RemovePersistent(address.ToDestination()));
 
+    /// <summary>Stops dialling a peer at all its addresses.</summary>
+    public void Forget(KeyId key) => UpdateDialler((dialler, _) => dialler.Forget(key));
+
     /// <summary>Dials a peer to sync one object with it. See <see cref="Dialler.RequestTopic"/>.</summary>
     public void DialFor(ContentHash id, Destination where, bool isFresh) =>
         _dialler.Do((dialler, now) => dialler.RequestTopic(where, id.ToString(), isFresh, isQuiet: true, now));
@@ -178,6 +181,7 @@ internal sealed class Connections
     public void PublishStates()
     {
         States = (from target in PermanentTargets
+                     where !_dialler.Machine.IsReplaced(target)
                      // Find the session that belongs to this particular address.
                      // Matching by key would show a failing address as connected when the same peer is reachable at another address.
                      let open = _sessions.Find(session => session.IsOpen && session.Peer == target.Session)

@@ -32,7 +32,11 @@ internal abstract record DialEffect
     public sealed record Reachable(KeyId KeyId) : DialEffect;
 
     /// <summary>Report to the user that a peer that the user configured or named is not connected.</summary>
-    public sealed record ReportFailure(Destination Where, Reject? Why, string Detail, bool IsRefusedLocally) : DialEffect;
+    public sealed record ReportFailure(Destination Where, Reject? Why, string Detail, bool IsRefusedLocally) : DialEffect
+    {
+        /// <summary>True if the failure needs no warning. See <see cref="Dialler.IsReplaced"/>.</summary>
+        public bool IsReplaced { get; init; }
+    }
 
     /// <summary>Tell peer discovery that its request to sync this topic (an object's id) with this destination has failed.</summary>
     public sealed record TopicUnreachable(Destination Where, string Topic) : DialEffect;

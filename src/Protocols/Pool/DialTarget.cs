@@ -39,6 +39,9 @@ internal sealed class DialTarget(Destination where)
     /// <summary>Whether the last connection to this address reached this node itself.</summary>
     public bool IsSelf { get; set; }
 
+    /// <summary>Whether another key than the expected one was the last to answer at this address.</summary>
+    public bool IsWrongKey { get; set; }
+
     /// <summary>The number of consecutive failures.</summary>
     public int Failures { get; set; }
 

@@ -45,6 +45,14 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
 
     public bool TryTake(out DialEffect effect) => _effects.TryDequeue(out effect!);
 
+    /// <summary>Returns true if a target's key no longer answers at its address, and another known key may, such as that of a reinstalled relay.</summary>
+    /// <remarks>
+    /// The handshake decides, because anybody can write an invitation with a false key. A replaced key is still dialled,
+    /// because a restored backup brings it back, and an impostor on one network must not cut the device off for good.
+    /// </remarks>
+    public bool IsReplaced(DialTarget target) =>
+        target.IsWrongKey && _targets.Values.Any(other => !other.IsWrongKey && other.Where.Endpoint == target.Where.Endpoint);
+
     /// <summary>Makes an address persistent: the dialler stays connected to it, and asks the peer there to sync all objects.</summary>
     public void AddPersistent(Destination where, TimeSpan now)
     {
@@ -67,6 +75,12 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         var served = _sessions[session].Targets;
         served.Remove(target);
         if (!served.Exists(other => other.IsPersistent)) Close(session, Declined("the peer was removed"));
+    }
+
+    /// <summary>Calls <see cref="RemovePersistent"/> for each address of a key.</summary>
+    public void Forget(KeyId key)
+    {
+        foreach (var target in _persistent.FindAll(target => target.Where.KeyId == key)) RemovePersistent(target.Where);
     }
 
     /// <summary>Asks a peer to sync a topic (an object's id) over the existing connections, or dials the peer if there are none.</summary>
@@ -135,7 +149,7 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         if (!_sessions.TryGetValue(session, out var tracked) || tracked.IsClosedLocally) return;
         if (tracked.Dialled is { } dialled)
         {
-            dialled.IsAttemptStale = false;
+            (dialled.IsAttemptStale, dialled.IsWrongKey) = (false, false);
             // If the address led back to this node, try it again later. By then it may lead to another device with the same key.
             dialled.IsSelf = _pool.IsSelf(key, node);
             if (dialled.IsSelf) dialled.NotBefore = now + SelfRedialDelay;
@@ -333,6 +347,7 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     {
         string detail = end.Why?.Detail ?? "closed by the remote";
         (target.Session, target.IsDeclined, target.LastError) = (null, end.IsDeclined, detail);
+        target.IsWrongKey |= end.Why?.Code == RejectCode.UnexpectedRemote;
         // The session did sync, so do not report its topics as unreachable. Discovery has already been notified that the peer left them.
         if (end.WasOfUse) target.Topics.Clear();
         else Report(target, end.Why, detail, isRefusedLocally);
@@ -363,7 +378,7 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     {
         target.LastError = detail;
         bool shouldReport = (target.IsPersistent || target.ReportsFailures) && !IsConnected(target);
-        if (shouldReport) Emit(new DialEffect.ReportFailure(target.Where, why, detail, isRefusedLocally));
+        if (shouldReport) Emit(new DialEffect.ReportFailure(target.Where, why, detail, isRefusedLocally) { IsReplaced = IsReplaced(target) });
     }
 
     // Schedules a redial with exponential back-off and up to 25 % jitter. A target that is not persistent is removed instead.

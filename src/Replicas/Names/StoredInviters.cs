@@ -52,6 +52,24 @@ internal sealed class StoredInviters(IJournal journal)
         }
     }
 
+    /// <summary>Removes the peer or tracker with this key from all stored invitations. Returns false if none had an address of it.</summary>
+    public bool Remove(ContentHash key)
+    {
+        bool isRemoved = false;
+        foreach (var (id, _) in journal.SettingsById(StoreKeys.Invited).ToList())
+        {
+            if (Of(id) is not { } before) continue;
+            if (!before.Peers.Any(peer => peer.KeyId == key && peer.Endpoints.Count > 0) && before.Trackers.All(tracker => tracker.KeyId != key)) continue;
+            // An invitation needs a peer, and must stay, because it marks the object as joined.
+            InvitedPeer[] peers = [.. before.Peers.Where(peer => peer.KeyId != key).DefaultIfEmpty(new InvitedPeer(key, []))];
+            var after = before with { Peers = peers, Trackers = [.. before.Trackers.Where(tracker => tracker.KeyId != key)] };
+            if (!InvitationCodec.TryWrite(after, out byte[] invitation, out _)) continue;
+            Save(id, invitation);
+            isRemoved = true;
+        }
+        return isRemoved;
+    }
+
     /// <summary>Copies the stored peers and trackers of one object to another object.</summary>
     public void Copy(ContentHash from, ContentHash to)
     {

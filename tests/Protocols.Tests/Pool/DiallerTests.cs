@@ -38,6 +38,37 @@ public class DiallerTests
     }
 
     [Fact]
+    public void A_key_counts_as_replaced_only_while_it_is_refuted_and_another_key_of_its_address_is_not()
+    {
+        Destination old = At(1), reinstalled = At(2);
+        var bench = new DiallerBench().Keeping(old).Keeping(At(3, "elsewhere"));
+        Assert.False(Refute(old).IsReplaced);
+        Assert.Empty(Replaced());
+
+        bench.Keeping(reinstalled);
+        Assert.Equal([old], Replaced());
+        Assert.False(Refute(reinstalled).IsReplaced);
+        Assert.Empty(Replaced());
+
+        // The old key is still dialled, and returns with a restored backup.
+        bench.Dialler.Woken(bench.Now);
+        Assert.Contains(new DialEffect.Dial(old), bench.Take());
+        bench.Connect(old, 1);
+        Assert.True(Refute(reinstalled).IsReplaced);
+        Assert.Equal([reinstalled], Replaced());
+
+        Destination[] Replaced() => [.. bench.Dialler.PersistentTargets.Where(bench.Dialler.IsReplaced).Select(target => target.Where)];
+
+        DialEffect.ReportFailure Refute(Destination where)
+        {
+            var session = bench.NextSession();
+            bench.Dialler.Connected(where, session, bench.Now);
+            bench.Dialler.Ended(session, new(new(RejectCode.UnexpectedRemote, "another key answers"), OpenFor: null), bench.Now);
+            return bench.Take().OfType<DialEffect.ReportFailure>().Single();
+        }
+    }
+
+    [Fact]
     public void After_a_wake_up_sessions_are_probed_and_the_backoff_is_reset()
     {
         var bench = new DiallerBench().Keeping(Ann);

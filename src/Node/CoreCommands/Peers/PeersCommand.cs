@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Mesh;
 using Hhs.Model.Identity;
+using Hhs.Node.Health;
 using Hhs.Protocols;
 
 namespace Hhs.Node.Commands.Nodes;
@@ -14,6 +15,7 @@ internal static class PeersCommand
     {
         var near = new Option<bool>("--near") { Description = "Show the nodes found on this network (local discovery), and the ports to open in a firewall" };
         var command = new Command("peers", "Show the peers that are connected to the running node") { near };
+        command.Subcommands.Add(ForgetCommand.Make());
         command.SetAction(async (parsed, _) =>
         {
             var context = new CommandContext(parsed);
@@ -24,6 +26,7 @@ internal static class PeersCommand
                 ShowDiscovered(context.Report, await node.Peers.LanPeersAsync(), (await node.PeersAsync()).Select(peer => peer.KeyId).ToHashSet());
                 return ExitCode.Ok;
             }
+            await ReadinessWarning.WriteAsync(context.Report, node);
             var peers = await node.PeersAsync();
             foreach (var peer in peers)
                 context.Report.Write(() => Json(peer), () => string.Join('\n', [Text(peer), .. RelayQuotaText.Lines(peer, node.Journal)]));

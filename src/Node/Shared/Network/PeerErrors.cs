@@ -82,7 +82,8 @@ internal sealed class PeerErrors
         peers.Cast<object>().Concat(trackers).All(_tried.ContainsKey);
 
     /// <summary>Gets the message of a recorded failure of any peer, tracker or local search, or null if there was none.</summary>
-    public string? AnyError => _lastFailures.Values.Select(Text).Concat(_trackerErrors.Values).FirstOrDefault() ?? LocalDiscoveryError;
+    public string? AnyError =>
+        _lastFailures.Values.Where(failed => !failed.IsReplaced).Select(Text).Concat(_trackerErrors.Values).FirstOrDefault() ?? LocalDiscoveryError;
 
     // Records that a peer or tracker has responded or failed.
     // Trackers can supply new peers without end, so all records are cleared at a size limit.
@@ -105,9 +106,9 @@ internal sealed class PeerErrors
             Declined = true;   // The peer lacks the object. Print no warning, because it is asked again and may have the object by then.
             return;
         }
-        bool isNew = !_lastFailures.TryGetValue(failed.Address, out var before) || before.Detail != failed.Detail;
+        bool isNew = !_lastFailures.TryGetValue(failed.Address, out var before) || before.Detail != failed.Detail || before.IsReplaced;
         _lastFailures[failed.Address] = failed;
-        if (isNew) Output.Failure.Warn(Console.Error, json, Text(failed));
+        if (isNew && !failed.IsReplaced) Output.Failure.Warn(Console.Error, json, Text(failed));
     }
 
     private void Record(TrackerProtocol.TrackerFailed failed, bool json)
