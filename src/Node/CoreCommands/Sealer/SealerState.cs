@@ -34,7 +34,7 @@ internal sealed record SealerState(SealerPhase Phase, KeyId Device, bool IsConne
         string summary = isStalled ? $"as the group's sealer, with the code {Code}" : Explain(context.DataDirectory);
         List<string> lines = [$"{state,-11}{summary}"];
         if (!IsConnected) lines.Add("offline    no relay or other peer syncs the space with this device");
-        if (isStalled) lines.Add($"backlog    {Unsealed} of the changes on this device are not final");
+        if (isStalled && Unsealed > 0) lines.Add($"backlog    {Unsealed} of the changes that have arrived are not final");
         if (Trouble is not null) lines.Add($"trouble    {Trouble.Text}");
         context.Report.TryWrite(() => new JsonObject
         {
