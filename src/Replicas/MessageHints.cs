@@ -17,6 +17,7 @@ internal static class MessageHints
     public const string OwnerRemovesDevice = "Its owner can remove it with the recovery phrase";
     public const string CreatePrivate = "Only a private object is encrypted";
     public const string AppointSealer = "an owner must appoint another sealer, with the recovery phrase";
+    public const string ForceAppointment = "force the appointment";
     public const string NetworkAddress = "use an address of the network instead";
 
     /// <summary>Advice in an error message, which is followed by the id of the object to join.</summary>

@@ -27,6 +27,7 @@ internal static class CommandAdvice
         (MessageHints.OwnerRemovesDevice, "Its owner removes it with the recovery phrase, by 'hhs device remove'"),
         (MessageHints.CreatePrivate, "'hhs create ... --private' makes an encrypted one"),
         (MessageHints.AppointSealer, "an owner must appoint another sealer, with 'hhs seal SPACE --appoint'"),
+        (MessageHints.ForceAppointment, "repeat the command with --force"),
         (MessageHints.NetworkAddress, "give --peer with an address of the network"),
         (MessageHints.JoinById, "If it is yours, fetch it with: hhs join"),
         (MessageHints.RemoveUser, "'hhs members OBJECT remove KEYID' removes this user there:"),

@@ -3,6 +3,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Model;
+using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Ruled;
@@ -97,8 +98,9 @@ internal static class RuledSpaceCalls
 
     private static async Task<Literal> AppointAsync(CallArguments call)
     {
-        var space = await call.GetObjectAsync().ConfigureAwait(false);
-        return await CallResults.EntryAsync(space.AppointSealerAsync(call.Text("words"), call.Has("key") ? call.Key("key") : null)).ConfigureAwait(false);
+        var appointment = new SealerAppointment(await call.GetObjectAsync().ConfigureAwait(false)) { IsForced = call.Flag("force") };
+        KeyId? device = call.Has("key") ? call.Key("key") : null;
+        return await CallResults.EntryAsync(appointment.RunAsync(call.Text("words"), device, CancellationToken.None)).ConfigureAwait(false);
     }
 
     private static string ParseKey(Literal.String key) =>

@@ -262,9 +262,7 @@ internal sealed class FullCopyDriver : ObjectDriver
 
     private void RunInBackground(Action work, bool maySeal)
     {
-        if (Decryption?.TryDefer(work, readsContents: maySeal && SealsNeedContents()) != true) work();
-
-        bool SealsNeedContents() => SealOutline.Of(Local.Members!) is { MayBeDue: true } or { MayNeedWarning: true };
+        if (Decryption?.TryDefer(work, readsContents: maySeal && Machine.Upkeep.SealsNeedContents) != true) work();
     }
 
     private void AdmitNext()

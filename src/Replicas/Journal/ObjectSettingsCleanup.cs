@@ -15,7 +15,7 @@ internal static class ObjectSettingsCleanup
     public static void DeleteBeforeEntries(IJournal journal, ContentHash id)
     {
         journal.Persistent?.Snapshots?.Delete(id);
-        Delete(journal, id, StoreKeys.Part, StoreKeys.PartBase, StoreKeys.Index, StoreKeys.Delivered, StoreKeys.GivenUp);
+        Delete(journal, id, StoreKeys.Part, StoreKeys.PartBase, StoreKeys.Index, StoreKeys.Delivered, StoreKeys.FinalityChecked, StoreKeys.GivenUp);
         foreach (string prefix in (string[])[StoreKeys.PartEntry, StoreKeys.SetAside, StoreKeys.Result, StoreKeys.Allowance])
             foreach (var (key, _) in journal.Settings($"{prefix}{id}/")) journal.PutSetting(key, null);
     }

@@ -73,6 +73,9 @@ internal static class StoreKeys
     /// <summary>Key prefix, followed by an object's id. The setting says up to which entry peers have stored this device's writes.</summary>
     public const string Delivered = "delivered/";
 
+    /// <summary>Key prefix, followed by a space's id. The setting says up to which seal the rollbacks of final changes were reported.</summary>
+    public const string FinalityChecked = "finality-checked/";
+
     /// <summary>Key prefix, followed by a space's id. The setting lists the transactions that the user gave up before their rollback was final.</summary>
     public const string GivenUp = "given-up/";
 

@@ -232,6 +232,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     private bool HandleNow(Request request)
     {
         if (Admission.TryHandle(request.Unwrapped, request.Caller)) return true;
+        if (request.Unwrapped is ObjectProtocol.Ask asked) Upkeep.BeforeQuery(asked.Query);
         switch (request.Unwrapped)
         {
             case ObjectProtocol.Ask { Query: DeliveryTracker.Query(var entry) }:
@@ -259,6 +260,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         var result = writer is not null
             ? local.Write(commands, writer, Admit, StampOf(by, request.Caller))
             : new([], default, new(new(RejectCode.InvalidOperation, "the server gives you no right to write here")));
+        if (commands is [SealMessages.Appoint]) Upkeep.OnAdded(Replica.Log.Count - result.Admitted.Count);
         if (result.Admitted.Count > 0) Upkeep.AfterWrite();
         if (result.Admitted.Count > 0) Do(new ObjectEffect.Wrote(result.Admitted, request.Caller));
         if (result is { Admitted.Count: > 0, Refused: null }) Rollbacks.AfterWrite(commands[^1], result.Last);
@@ -314,7 +316,9 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     {
         if (TryRefuseAsReadOnly(request.Caller)) return;
         if (Replica.Log.Count == 0) Replica.ImportRules(take.Rules);
+        int count = Replica.Log.Count;
         var (last, verdict) = local.Import(take.Entries);
+        Upkeep.OnAdded(count);
         Admission.OnImported(take.Entries);
         // The last imported entry may be an old one, which is stored before the others are.
         if (last is { } taken) Acknowledge(request.Caller, new(taken), awaited: take.Entries.Select(entry => entry.Hash).MaxBy(NumberOf));

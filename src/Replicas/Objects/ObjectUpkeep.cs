@@ -16,6 +16,7 @@ internal sealed class ObjectUpkeep(LocalObject local, ObjectMachineSetup setup, 
     private readonly MemberUpkeep _members = new(local, setup, carryOut);
     private readonly SealUpkeep _seals = new(local, setup, carryOut);
     private readonly AmendmentWarning _amendments = new(carryOut);
+    private readonly FinalityWarning _finality = new(local, setup, carryOut);
 
     /// <inheritdoc cref="MemberUpkeep.MayBeNeeded"/>
     public bool MayBeNeeded => _members.MayBeNeeded;
@@ -25,6 +26,9 @@ internal sealed class ObjectUpkeep(LocalObject local, ObjectMachineSetup setup, 
 
     /// <inheritdoc cref="SealUpkeep.Space"/>
     public RuledSpace? SpaceWithRules => _seals.Space;
+
+    /// <summary>True if the work of the timer for seals decrypts a space that is not open yet.</summary>
+    public bool SealsNeedContents => SealOutline.Of(local.Members!) is { MayBeDue: true } or { MayNeedWarning: true } || _finality.MustOpen;
 
     /// <inheritdoc cref="SealUpkeep.CountKnownSeals"/>
     public int CountKnownSeals(IReadOnlyList<int> entries) => _seals.CountKnownSeals(entries);
@@ -54,6 +58,7 @@ internal sealed class ObjectUpkeep(LocalObject local, ObjectMachineSetup setup, 
         {
             if (!_seals.IsPending) return false;
             _seals.Run(mayWrite, admit);
+            _finality.Check(isRead: false);
             if (SpaceWithRules is { } space) _amendments.Check(space);
             return true;
         }
@@ -65,6 +70,13 @@ internal sealed class ObjectUpkeep(LocalObject local, ObjectMachineSetup setup, 
     /// <inheritdoc cref="SealUpkeep.BeforeWrite"/>
     public void BeforeWrite(IReadOnlyList<IObjectCommand> commands, Func<Entry, Judgement>? admit) => _seals.BeforeWrite(commands, admit);
 
+    /// <summary>Warns of lost final changes before the app reads a space, or a short sync ends. The timer may not fire before the device stops.</summary>
+    public void BeforeQuery(IObjectQuery query)
+    {
+        if (query is SealMessages.HasBacklog) _finality.Check(isRead: false);
+        else if (query is SealMessages.GetSealer || RollbackWarnings.ReadsSpace(query)) _finality.Check(isRead: true);
+    }
+
     /// <inheritdoc cref="ServerSeals.AfterOwnWrite"/>
     public void AfterWrite() => ServerSeals.AfterOwnWrite(local, setup.Identity);
 
@@ -74,6 +86,9 @@ internal sealed class ObjectUpkeep(LocalObject local, ObjectMachineSetup setup, 
         _members.OnReceived();
         _seals.OnReceived(first);
     }
+
+    /// <inheritdoc cref="SealUpkeep.OnAdded"/>
+    public void OnAdded(int first) => _seals.OnAdded(first);
 
     /// <inheritdoc cref="SealUpkeep.OnProgress"/>
     public void OnProgress(SyncProgress progress)

@@ -31,8 +31,9 @@ export class RuledSpace extends Space {
   /**
    * @param {string} words
    * @param {string} [keyId]
+   * @param {{ force?: boolean }} [options]
    */
-  appointSealer(words, keyId) { return this.ask('ruled.appoint', { words, key: keyId }); }
+  appointSealer(words, keyId, options) { return this.ask('ruled.appoint', { words, key: keyId, force: options?.force }); }
 
   /**
    * Equal names return the same object, so that a component can call it at each render.

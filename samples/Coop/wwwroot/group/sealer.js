@@ -82,7 +82,13 @@ function confirmation(group, device) {
  */
 export async function appoint(group, words, device) {
   if (!await group.catchUp()) throw new Error('The latest changes have not arrived yet. Try again when you are online.');
-  await group.space.appointSealer(words, device);
+  try {
+    await group.space.appointSealer(words, device);
+  } catch (error) {
+    const missesKey = error instanceof Error && error.message.includes('force the appointment');
+    if (!missesKey || !confirm('This device cannot read the latest changes yet. Go on, although final changes may be undone?')) throw error;
+    await group.space.appointSealer(words, device, { force: true });
+  }
 }
 
 /** @param {Group} group */

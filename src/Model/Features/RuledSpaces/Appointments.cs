@@ -39,6 +39,13 @@ internal sealed class Appointments(ObjectScope scope, EntryAuthors authors, Func
         return appointments.All(other => _log.Precedes(other, entry) || _log.Precedes(entry, other));
     }
 
+    /// <summary>Returns true if an entry counts as a seal in its own history. An appointment may have passed over it since.</summary>
+    public bool WasSeal(int entry)
+    {
+        CatchUp();
+        return IsSeal(entry, []);
+    }
+
     public void Save(SnapshotWriter writer)
     {
         CatchUp();

@@ -87,6 +87,10 @@ internal sealed class RuledSpace : ISpaceFormat
     /// <summary>Returns the transactions, amendments, retries and dismissals that only the second version has.</summary>
     public IEnumerable<int> ChangesBetween(DagVersion start, DagVersion end) => _scope.Log.EntriesBetween(start, end).Where(_order.HasContents);
 
+    /// <summary>Returns the seals that only the second version has, including those that an appointment has passed over.</summary>
+    public IEnumerable<int> SealsBetween(DagVersion start, DagVersion end) =>
+        _scope.Log.EntriesBetween(start, end, ReplicatedSpace.Seals).Where(_order.Appointments.WasSeal);
+
     /// <summary>Returns the changes between two versions that would be rolled back in the given order.</summary>
     public HashSet<int> LosersInOrder(DagVersion start, int[] changes, DagVersion end) => _order.LosersInOrder(Space.Settle(start).State, changes, end);
 

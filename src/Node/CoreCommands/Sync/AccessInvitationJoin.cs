@@ -3,7 +3,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
-using Hhs.Model.Types.Space;
 
 namespace Hhs.Node.Commands.Nodes;
 
@@ -79,8 +78,7 @@ internal static class AccessInvitationJoin
     {
         try
         {
-            if (await handle.HasSealBacklogAsync(CancellationToken.None) && (await handle.ProgressAsync()).IsSynced)
-                await handle.ApplyAsync(new SpaceMessages.Write(SpacePayloads.Seal));
+            if (await handle.HasSealBacklogAsync(CancellationToken.None)) await handle.SealIfSyncedAsync(CancellationToken.None);
         }
         catch (HhsException refused)   // The sync itself has succeeded.
         {

@@ -18,17 +18,19 @@ internal static class SealCommand
         var target = SpaceCommand.Target();
         var appoint = new Option<bool>("--appoint") { Description = "In a space with rules, make this device the sealer. Asks for an owner's recovery phrase" };
         var device = new Option<string>("--device") { Description = "With --appoint: another device, as 'hhs members' shows it", HelpName = "KEYID" };
+        var force = new Option<bool>("--force") { Description = "With --appoint: even if this device cannot decrypt the sealer's latest entries" };
         var peer = KnownPeers.Option();
         var command = new Command("seal", "Make all locally stored transactions of a space final. Only its sealer (--seal-authority) may do that")
         {
-            target, appoint, device, peer,
+            target, appoint, device, force, peer,
         };
         command.SetAction(async (parsed, cancel) =>
         {
             var (context, name, peers) = (new CommandContext(parsed), parsed.GetValue(target)!, parsed.GetValue(peer)!);
             KeyId? sealer = parsed.GetValue(device) is { } key ? Keys.ParseId(key) : null;
-            if (parsed.GetValue(appoint)) await AppointAsync(context, name, sealer, peers, cancel);
+            if (parsed.GetValue(appoint)) await AppointAsync(context, name, sealer, parsed.GetValue(force), peers, cancel);
             else if (sealer is not null) throw CommandException.BadInput("--device needs --appoint");
+            else if (parsed.GetValue(force)) throw CommandException.BadInput("--force needs --appoint");
             else if (!await TrySealWithoutRulesAsync(context, name, peers)) await SealWithRulesAsync(context, name, peers, cancel);
             return ExitCode.Ok;
         });
@@ -57,11 +59,13 @@ internal static class SealCommand
         await sync.EndAsync("this seal contradicts any that this store has lost, for example by a restore from a backup");
     }
 
-    private static async Task AppointAsync(CommandContext context, string target, KeyId? device, string[] peers, CancellationToken cancel)
+    private static async Task AppointAsync(CommandContext context, string target, KeyId? device, bool isForced, string[] peers, CancellationToken cancel)
     {
         var phraseKey = RecoveryPhraseInput.ReadPhrase(context.Report);
         await using var sync = await RemovalSync.BeginAsync(context, target, peers, cancel);
-        var entry = await new SealerAppointment(sync.Object.Host.Notes.Host, sync.Object).WriteAsync(phraseKey, device, cancel);
+        var appointment = new SealerAppointment(sync.Object) { IsForced = isForced };
+        var entry = await appointment.WriteAsync(phraseKey, device, cancel);
+        await appointment.SendAsync(cancel);
         var sealer = await sync.Object.SealerAsync(cancel);
         Write(context, entry, $"{(sealer.IsThisDevice ? "this device" : $"the device {sealer.Device}")} is the sealer");
         await sync.EndAsync("the seals that had not arrived here yet stop counting");

@@ -1,8 +1,6 @@
 using System.Buffers.Binary;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
-using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Node;
 
@@ -84,8 +82,7 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
             bool isTended = await handle.TendAsync(isAfterSync: sealsNow, cancel).ConfigureAwait(false);
             if (!isTended) return false;
             if (!await handle.HasSealBacklogAsync(cancel).ConfigureAwait(false)) return true;
-            if (sealsNow && (await handle.ProgressAsync(cancel).ConfigureAwait(false)).IsSynced)
-                await handle.ApplyAsync(new SpaceMessages.Write(SpacePayloads.Seal), cancel).ConfigureAwait(false);
+            if (sealsNow) await handle.SealIfSyncedAsync(cancel).ConfigureAwait(false);
             // A loaded space seals by itself. Until it has, the next start must load it again.
             return false;
         }

@@ -17,6 +17,9 @@ internal static class SealMessages
         /// <summary>The key of an owner's recovery phrase. It is never sent to another process.</summary>
         public MemberSecret? By { get; init; }
 
+        /// <summary>True to refuse the appointment if this device holds entries that it cannot decrypt, and that may be seals.</summary>
+        internal bool ChecksUnreadSeals { get; init; }
+
         /// <inheritdoc/>
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) => CommandHelpers.Refuse(NoRules, out why);
     }

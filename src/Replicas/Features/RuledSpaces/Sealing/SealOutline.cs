@@ -48,6 +48,29 @@ internal sealed class SealOutline(MemberView members, ContentsOutline outline)
         }
     }
 
+    /// <summary>False if all seals that a given seal does not follow certainly follow it, and each other.</summary>
+    public bool MayHaveDisputeAfter(int seal)
+    {
+        if (FindAppointments() is not { } appointments) return true;
+        var start = Log.VersionOf(seal);
+        // An appointment that lists its heads can leave out a seal that its encrypted entry follows.
+        if (appointments.Keys.Any(entry => !Log.Includes(start, entry) && (!Log.Precedes(seal, entry) || outline.ContentOf(entry)!.Has("on")))) return true;
+        return appointments.Values.Union(members.Sealed.Owners.Keys).Any(HasConcurrentContents);
+
+        bool HasConcurrentContents(string key)
+        {
+            int previous = members.Sealed.AuthorOf(seal) == key ? seal : 0;
+            foreach (int entry in Log.EntriesBetween(start, Log.FrontierVersion, TagFilter.Of(members.Sealed.Scope.Tag(SealedTags.Author, key))))
+            {
+                if (Log.Precedes(previous, entry) && appointments.Keys.All(other => AreOrdered(other, entry))) previous = entry;
+                else if (outline.HasContent(entry)) return true;
+            }
+            return false;
+        }
+
+        bool AreOrdered(int one, int other) => one == other || Log.Precedes(one, other) || Log.Precedes(other, one);
+    }
+
     private DagLog Log => members.Sealed.Scope.Log;
 
     private string[]? FindSealers() => FindAppointments()?.Values.ToArray();

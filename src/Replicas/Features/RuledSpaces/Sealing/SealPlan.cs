@@ -39,6 +39,23 @@ internal static class SealPlan
         return parts;
     }
 
+    /// <summary>Returns the seals that an appointment has passed over, and that cover changes which are not final now. The oldest is first.</summary>
+    /// <remarks>Members have relied on these seals. A part for each keeps its verdicts, because it orders the same entries.</remarks>
+    public static IReadOnlyList<int> PassedOverSeals(RuledSpace space, DagVersion latest)
+    {
+        var log = space.Space.Scope.Log;
+        var covered = log.MinimalVersionOf(space.LatestSeals(latest).Append(0));
+        List<int> seals = [];
+        foreach (int seal in space.SealsBetween(covered, latest))
+        {
+            if (!space.ChangesBetween(covered, log.VersionOf(seal)).Any()) continue;
+            covered = log.MinimalVersionOf([.. covered.Tips, seal]);
+            seals.Add(seal);
+            if (seals.Count == PartsMax) break;
+        }
+        return seals;
+    }
+
     private static List<List<int>> ChainsOf(int[] entries, DagLog log)
     {
         List<List<int>> chains = [];

@@ -19,7 +19,7 @@ internal sealed class SealRequests(LocalObject local) : ISealRequests
         if (!IsSeal(command) || SealWriter.Of(local) is not { } seals) return false;
         var log = local.Replica.Log;
         if (!log.Includes(on, log.FrontierVersion)) refusal = NeedsLatest;
-        else if (command is SealMessages.Appoint appoint) refusal = seals.Appoint(appoint.Device, appoint.By, batch);
+        else if (command is SealMessages.Appoint appoint) refusal = seals.Appoint(appoint, batch);
         else refusal = seals.Seal(batch);
         return true;
     }

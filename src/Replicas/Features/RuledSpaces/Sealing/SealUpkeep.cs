@@ -13,10 +13,7 @@ namespace Hhs.Actors.Objects;
 /// A seal comes a second after new entries, so that one seal covers a burst of writes. <see cref="ObjectMachine"/> stores
 /// each seal before peers learn of it.
 /// </para>
-/// <para>
-/// A store may have been restored from a backup, and a new seal would then contradict the lost ones. So the first seal after the device's start
-/// waits until the space has synced with a peer. An entry of this device that comes from a peer proves such a loss, and starts that wait again.
-/// </para>
+/// <para><see cref="SealerSync"/> holds seals back after a start and after an appointment.</para>
 /// <para>A new writer can get ahead of every unsealed entry, even from before her admission. So a seal also comes directly before an admission.</para>
 /// </remarks>
 /// <param name="local">The object.</param>
@@ -25,9 +22,9 @@ namespace Hhs.Actors.Objects;
 internal sealed class SealUpkeep(LocalObject local, ObjectMachineSetup setup, Action<ObjectEffect> carryOut)
 {
     private readonly SealerWarnings _warnings = new(local, setup, carryOut);
-    private bool _isRuled, _isArmed, _isAwaitingProgress, _isHeldBack;
+    private readonly SealerSync _sync = new(local, setup, carryOut);
+    private bool _isRuled, _isArmed, _isHeldBack;
     private bool _isFirstToShare;   // True if the space had no other member before this load, so that there was nobody to sync with.
-    private int _polls;
     private int _entriesAtLastSeal;
 
     /// <summary>The decrypted space with rules, if it is open or its seals may contradict each other. Otherwise null.</summary>
@@ -63,37 +60,33 @@ internal sealed class SealUpkeep(LocalObject local, ObjectMachineSetup setup, Ac
         _isRuled = local.Members?.TypeId == RuledSpaceType.Id;
         if (!_isRuled) return;
         local.Deliveries.Start();
-        if (HasSynced) MarkSynced();
-        else AwaitProgress();
-        if (_isArmed) return;
-        _isArmed = true;
-        carryOut(new ObjectEffect.ArmTimer(ObjectTimer.Seal, Delay));
+        _sync.Update();
+        if (!_isArmed) Arm();
     }
 
     /// <summary>Checks the entries that a peer has sent, which begin at the given log index.</summary>
     public void OnReceived(int first)
     {
-        if (!setup.SyncedSpaces.ContainsKey(local.Replica.Id) && _polls == 0 && !_isFirstToShare) return;
+        if (!MayBeRuled) return;
         var members = local.Members!;
-        var authors = Enumerable.Range(first, local.Replica.Log.Count - first).Select(members.Sealed.AuthorOf);
-        if (!authors.Intersect(members.Keys.Select(key => key.Id)).Any()) return;
-        setup.SyncedSpaces.TryRemove(local.Replica.Id, out _);
-        (_polls, _isFirstToShare) = (0, false);
+        var authors = EntriesFrom(first).Select(members.Sealed.AuthorOf);
+        if (authors.Intersect(members.Keys.Select(key => key.Id)).Any()) RestartSync();
+        _sync.OnEntries(EntriesFrom(first));
+    }
+
+    /// <summary>Checks the entries of an import or a local appointment, which begin at the given log index.</summary>
+    public void OnAdded(int first)
+    {
+        if (!MayBeRuled || !EntriesFrom(first).Any(local.MayBeOwn)) return;
+        RestartSync();
+        _sync.OnEntries(EntriesFrom(first));
     }
 
     /// <summary>Handles the response to <see cref="ObjectEffect.ReportProgress"/>.</summary>
     public void OnProgress(SyncProgress progress)
     {
-        if (!_isAwaitingProgress) return;
-        // The wait is bounded, because busy or hostile peers could keep the sync from ever ending.
-        if (!progress.IsSynced && ++_polls < PollsMax)
-        {
-            carryOut(new ObjectEffect.ArmTimer(ObjectTimer.SyncPoll, PollInterval));
-            return;
-        }
-        (_isAwaitingProgress, _polls) = (false, 0);
-        MarkSynced();
-        Schedule();
+        bool startsDelay = _sync.OnProgress(progress);
+        if (startsDelay || (_isHeldBack && !_isArmed && _sync.IsDone)) Arm();
     }
 
     /// <summary>Seals if the timer is armed and a seal is due.</summary>
@@ -103,22 +96,54 @@ internal sealed class SealUpkeep(LocalObject local, ObjectMachineSetup setup, Ac
     {
         if (!_isArmed) return;
         _warnings.Check();
+        _sync.OnSealTimer();
         bool isDue = mayWrite && local.Replica.Log.Count > _entriesAtLastSeal && SealWriter.IfNeeded(local) is { IsDue: true };
-        (_isArmed, _isHeldBack) = (false, isDue && !HasSynced);
+        (_isArmed, _isHeldBack) = (false, isDue && !_sync.IsDone);
         if (isDue && !_isHeldBack) Seal(admit);
     }
 
-    /// <summary>Seals if a command invites, adds or promotes somebody, and a seal is due.</summary>
+    /// <summary>Seals before an admission or an appointment, if a seal is due. Before a seal that a caller asks for, it gives the warnings.</summary>
     /// <param name="commands">The commands that are written next.</param>
     /// <param name="admit">See <see cref="ObjectMachine.Admit"/>.</param>
     public void BeforeWrite(IReadOnlyList<IObjectCommand> commands, Func<Entry, Judgement>? admit)
     {
-        if (local.Replica.Object is not SealedObject obj || !commands.Any(IsAdmission)) return;
+        if (local.Replica.Object is not SealedObject obj) return;
+        if (commands.Any(IsAdmission)) BeforeAdmission(obj, admit);
+        else if (commands is [SealMessages.Appoint]) BeforeAppointment(admit);
+        else if (commands is [SpaceMessages.Write(var payload)] && payload.Equals(SpacePayloads.Seal)) BeforeManualSeal();
+    }
+
+    // A space that has synced before this load is known to have rules, even before it is scheduled.
+    private bool MayBeRuled => _isRuled || _isFirstToShare || setup.SyncedSpaces.ContainsKey(local.Replica.Id);
+
+    private IEnumerable<int> EntriesFrom(int first) => Enumerable.Range(first, local.Replica.Log.Count - first);
+
+    private void RestartSync()
+    {
+        _sync.Restart();
+        _isFirstToShare = false;
+    }
+
+    private void BeforeAdmission(SealedObject obj, Func<Entry, Judgement>? admit)
+    {
         if (local.Members?.TypeId != RuledSpaceType.Id) return;
         _isFirstToShare |= !WasShared(obj);
         if (SealWriter.IfNeeded(local) is not { IsDue: true }) return;
-        if (HasSynced || _isFirstToShare) Seal(admit);
+        if (_sync.IsDone || _isFirstToShare) Seal(admit);
         else carryOut(new ObjectEffect.Warn("a new writer can get ahead of the changes that are not final yet. Sync first, so that this device seals them"));
+    }
+
+    private void BeforeAppointment(Func<Entry, Judgement>? admit)
+    {
+        if (_sync.IsDone && SealWriter.IfNeeded(local) is { IsDue: true }) Seal(admit);
+    }
+
+    private void BeforeManualSeal()
+    {
+        if (!_isRuled) return;
+        _warnings.Check();
+        if (_sync.IsDone || SealWriter.IfNeeded(local) is not { IsDue: true } || !_sync.HasUnsentAppointment) return;
+        carryOut(new ObjectEffect.Warn("no peer has this device's appointment yet, so another sealer can still undo the changes that this seal makes final"));
     }
 
     private static bool IsAdmission(IObjectCommand command) => command switch
@@ -139,20 +164,14 @@ internal sealed class SealUpkeep(LocalObject local, ObjectMachineSetup setup, Ac
         if (result.Refused is { } refused) carryOut(new ObjectEffect.Warn($"this device could not seal: {refused.Why.Detail}"));
     }
 
-    // The mark is an entry, so that it is void for a copy that was deleted and fetched again, or has lost entries.
-    private bool HasSynced => setup.SyncedSpaces.TryGetValue(local.Replica.Id, out var latest) && local.Replica.Log.Contains(latest);
-
-    private void MarkSynced() => setup.SyncedSpaces[local.Replica.Id] = local.Replica.Log.HashOf(local.Durable.Count - 1);
-
-    private void AwaitProgress()
+    private void Arm()
     {
-        if (_isAwaitingProgress) return;
-        _isAwaitingProgress = true;
-        carryOut(ObjectEffect.ReportProgress.Instance);
+        _isArmed = true;
+        carryOut(new ObjectEffect.ArmTimer(ObjectTimer.Seal, Delay));
     }
 
-    /// <summary>The number of reports of an unfinished sync after which the sealer stops waiting. They take a minute.</summary>
+    /// <summary>The number of reports of a sync without new entries after which the sealer stops waiting. They take a minute.</summary>
     public const int PollsMax = 600;
 
-    private static readonly TimeSpan Delay = TimeSpan.FromSeconds(1), PollInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan Delay = TimeSpan.FromSeconds(1);
 }

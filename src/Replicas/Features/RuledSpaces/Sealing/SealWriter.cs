@@ -51,6 +51,10 @@ internal sealed class SealWriter(LocalObject local, RuledSpace space)
     public Reject? Seal(LocalObject.Batch batch)
     {
         if (WhyNotSealer(out var key) is { } why) return why;
+        foreach (int passedOver in SealPlan.PassedOverSeals(space, Latest))
+        {
+            if (SealPart(key!, [passedOver], batch) is { } refusal) return refusal;
+        }
         foreach (int[] part in EarlierParts().Append([.. Latest.Tips]))
         {
             if (SealPart(key!, part, batch) is { } refusal) return refusal;
@@ -59,11 +63,11 @@ internal sealed class SealWriter(LocalObject local, RuledSpace space)
     }
 
     /// <summary>Writes an appointment. Returns the reason for a refusal, or null on success.</summary>
-    /// <param name="device">The new sealer's key id, or an empty string for this device.</param>
-    /// <param name="owner">The key of an owner's recovery phrase.</param>
+    /// <param name="command">Names the new sealer, and holds the key of an owner's recovery phrase.</param>
     /// <param name="batch">Appends the entries.</param>
-    public Reject? Appoint(string device, MemberSecret? owner, LocalObject.Batch batch)
+    public Reject? Appoint(SealMessages.Appoint command, LocalObject.Batch batch)
     {
+        var (device, owner) = (command.Device, command.By);
         if (owner is null || !Sealed.Owners.ContainsKey(owner.Id)) return Invalid("only the recovery phrase of an owner of this space can appoint a sealer");
         if (device.Length == 0 || OwnKey(device) is not null) device = _members.WritingKey.Id;
         var member = MemberList.Of(Sealed, Outer.FrontierVersion).Member(device);
@@ -73,13 +77,15 @@ internal sealed class SealWriter(LocalObject local, RuledSpace space)
             return Invalid($"{device} cannot be the sealer, because it may not write");
         // The phrase gets a view of its own, so that the device's lasting view never holds it.
         var phrase = new MemberView(Sealed, owner, [.. _members.Keys]);
+        if (MissesSeal(_members) && MissesSeal(phrase)) return UnreadSeal;
         // A reader can have made a key that opens only for the phrase, and the sealer would wait forever for an appointment under that key.
         if (AppendAll(phrase.RenewKey, ChooseOuterHeads(ChooseInnerHeads(Latest)), batch) is { } refusal) return refusal;
         // A new key carries a limited number of old ones, so the appointment builds on the entries that a device can read now.
+        if (MissesSeal(_members)) return UnreadSeal;
         bool hasNewKey = Sealed.KeyPolicyAt(Outer.FrontierVersion).RecipientOf(_members.WritingKey.Id) is not null;
-        // An appointment is a seal too. It leaves competing transactions to the new sealer, which orders them by their arrival.
-        var covered = hasNewKey && EarlierParts() is [var first, ..] ? WithSeals(first) : Latest;
-        return Append(hasNewKey ? _members : phrase, owner, RuledPayloads.Appoint(device), covered, batch);
+        return Append(hasNewKey ? _members : phrase, owner, RuledPayloads.Appoint(device), CoveredByAppointment(), batch);
+
+        bool MissesSeal(MemberView view) => command.ChecksUnreadSeals && MayHaveUnreadSeal(space.SealerAt(Latest), view);
     }
 
     private SealedObject Sealed => _members.Sealed;
@@ -99,13 +105,24 @@ internal sealed class SealWriter(LocalObject local, RuledSpace space)
         if (key is null) return Invalid($"only the sealer may seal this space, which is the device {sealer}. An owner can appoint another device");
         if (Sealed.JudgeFrom(Outer.FrontierVersion).Of(sealer, Outer.FrontierVersion) < Right.Write)
             return Invalid($"the key that was appointed as the sealer may no longer write: {MessageHints.AppointSealer}");
-        return MayHaveUnreadSeal(sealer) ? Invalid("an earlier seal may be among the entries that this device cannot decrypt yet: sync, and try again") : null;
+        if (!MayHaveUnreadSeal(sealer, _members)) return null;
+        return Invalid("an earlier seal may be among the entries that this device cannot decrypt yet: sync, and try again");
+    }
+
+    // An appointment is a seal too, and another device may be sealing or appointing at the same time.
+    // So it leaves unsealed changes to the new sealer, which first syncs. A space without other devices has no such race.
+    private DagVersion CoveredByAppointment()
+    {
+        if (space.UnsealedAt(Latest) == 0) return Latest;
+        var devices = MemberList.Of(Sealed, Outer.FrontierVersion).Persons.SelectMany(person => person.Devices);
+        if (devices.Any(device => OwnKey(device) is null)) return WithSeals([]);
+        return EarlierParts() is [var first, ..] ? WithSeals(first) : Latest;
     }
 
     // A seal that an appointment has passed over will never count. So a new appointment ends the wait for a key that never arrives.
-    private bool MayHaveUnreadSeal(string sealer)
+    private bool MayHaveUnreadSeal(string sealer, MemberView view)
     {
-        int[] unread = [.. Sealed.Owners.Keys.Append(sealer).SelectMany(_members.WaitingEntriesOf)];
+        int[] unread = [.. Sealed.Owners.Keys.Append(sealer).SelectMany(view.WaitingEntriesOf)];
         if (unread.Length == 0) return false;
         var appointments = Inner.Cover(Latest, ReplicatedSpace.Seals, seal => IsByOwner(OuterEntryOf(seal)));
         var appointed = Outer.VersionOf([.. appointments.Select(OuterEntryOf)]);
@@ -187,4 +204,8 @@ internal sealed class SealWriter(LocalObject local, RuledSpace space)
         Outer.TryIndex(Inner.HashOf(innerEntry), out int number) ? number : throw new UnreachableException("a decrypted entry has no encrypted one");
 
     private static Reject Invalid(string detail) => new(RejectCode.InvalidOperation, detail);
+
+    private static readonly Reject UnreadSeal = Invalid(
+        "this device cannot decrypt some entries of the sealer yet, and an appointment could undo the changes that they have made final. "
+        + $"Try again when a member with the key has been online. If none will be, {MessageHints.ForceAppointment}");
 }

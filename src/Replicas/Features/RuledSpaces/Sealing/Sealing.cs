@@ -1,5 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
@@ -23,22 +22,19 @@ internal static class Sealing
         await HasRulesAsync(handle, cancel).ConfigureAwait(false)
         && await handle.AskAsync<bool>(new SealMessages.HasBacklog(), null, cancel).ConfigureAwait(false);
 
-    /// <summary>Makes a device the sealer, and returns the entry. It syncs first, because the seals that the appointment misses stop counting.</summary>
-    /// <param name="space">The space.</param>
-    /// <param name="words">The recovery phrase of an owner, or null for the phrase that is stored on this device.</param>
-    /// <param name="device">The key id of a device that may write, or null for this device.</param>
-    /// <param name="cancel">Cancels the wait.</param>
-    /// <exception cref="HhsException">The phrase is mistyped or not an owner's, or the device may not write.</exception>
-    public static async Task<ContentHash> AppointSealerAsync(this ObjectHandle space, string? words, KeyId? device = null, CancellationToken cancel = default)
+    /// <summary>Seals the backlog of a space with rules now, if the space is in sync with a peer. A device calls it before it stops.</summary>
+    /// <remarks>The peer must have this device's entries too, because one of them may be its appointment.</remarks>
+    public static async Task SealIfSyncedAsync(this ObjectHandle space, CancellationToken cancel)
     {
-        SecretKey? phraseKey = null;
-        if (words is not null && !RecoveryPhraseWords.TryRead(words, out phraseKey, out var why)) throw new HhsException(why);
-        await space.WhenHereAsync(cancel).ConfigureAwait(false);
-        await CatchUpAsync(space, cancel).ConfigureAwait(false);
-        return await space.Host.Scope.RunToEndAsync(AppointAsync, cancel).ConfigureAwait(false);
-
-        Task<ContentHash> AppointAsync(CancellationToken stop) => new SealerAppointment(space.Host.Notes.Host, space).WriteAsync(phraseKey, device, stop);
+        if (!(await space.ProgressAsync(cancel).ConfigureAwait(false)).IsSynced) return;
+        var wait = new SyncWait(SyncGoal.Both) { Timeout = ConfirmTimeout, TimeoutWithoutPeers = TimeSpan.Zero, ConfirmDelay = TimeSpan.Zero };
+        if (await wait.WaitAsync(space, cancel).ConfigureAwait(false) && await space.HasSealBacklogAsync(cancel).ConfigureAwait(false))
+            await space.ApplyAsync(new SpaceMessages.Write(SpacePayloads.Seal), cancel).ConfigureAwait(false);
     }
+
+    /// <inheritdoc cref="SealerAppointment.RunAsync"/>
+    public static Task<ContentHash> AppointSealerAsync(this ObjectHandle space, string? words, KeyId? device = null, CancellationToken cancel = default) =>
+        new SealerAppointment(space).RunAsync(words, device, cancel);
 
     /// <summary>Seals any space now. The sealer of a space with rules syncs first, because its store may have lost earlier seals.</summary>
     public static async Task<ContentHash> SealAsync(ObjectHandle space, CancellationToken cancel)
@@ -69,9 +65,12 @@ internal static class Sealing
         + $"The sealer {sealer} was restored from a backup or runs on two machines, or two sealers were appointed at the same time. "
         + $"Its next seal ends the contradiction. If this happens again, stop one of the machines, or {MessageHints.AppointSealer}.";
 
-    private static Task CatchUpAsync(ObjectHandle space, CancellationToken cancel) =>
+    /// <summary>Waits until the space has the entries of the connected peers.</summary>
+    public static Task CatchUpAsync(ObjectHandle space, CancellationToken cancel) =>
         space.Host.Scope.RunAsync(stop => space.Host.Notes.CatchUpAsync(space.Root, stop), cancel);
 
     private static async Task<bool> HasRulesAsync(ObjectHandle handle, CancellationToken cancel) =>
         (await handle.StatusAsync(cancel).ConfigureAwait(false)).TypeId == RuledSpaceType.Id;
+
+    private static readonly TimeSpan ConfirmTimeout = TimeSpan.FromSeconds(5);
 }

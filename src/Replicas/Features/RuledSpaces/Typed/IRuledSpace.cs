@@ -64,10 +64,21 @@ public interface IRuledSpace<T> : IReplicatedSpace<T> where T : class
     Task<SealerStatus> SealerAsync(CancellationToken cancel = default);
 
     /// <summary>Makes a device the sealer, for example after the former one was lost.</summary>
-    /// <remarks>The former sealer's seals that have not arrived here stop counting. So the call first syncs with the peers that it can reach.</remarks>
+    /// <remarks>
+    /// The former sealer's seals that have not arrived here stop counting. So the call first syncs with the peers that it can reach.
+    /// Without a peer, it warns, and the new sealer seals only after a sync.
+    /// </remarks>
     /// <param name="words">The recovery phrase of an owner, or null for the phrase that is still stored on this device.</param>
     /// <param name="device">The key id of a member's device, from <see cref="ObjectMember.Devices"/>, or null for this device.</param>
     /// <param name="cancel">Cancels the wait.</param>
-    /// <exception cref="HhsException">The phrase is mistyped or not an owner's, or the device may not write.</exception>
+    /// <exception cref="HhsException">
+    /// The phrase is mistyped or not an owner's, the device may not write, or this device cannot decrypt some entries of the sealer yet.
+    /// </exception>
     Task AppointSealerAsync(string? words = null, KeyId? device = null, CancellationToken cancel = default);
+
+    /// <summary>Works like <see cref="AppointSealerAsync"/>, even if this device cannot decrypt some entries of the sealer.</summary>
+    /// <remarks>The changes that those entries have made final can be rolled back. Use it only if no member will ever send the key.</remarks>
+    /// <inheritdoc cref="AppointSealerAsync" path="/param"/>
+    Task ForceAppointSealerAsync(string? words = null, KeyId? device = null, CancellationToken cancel = default) =>
+        throw new NotSupportedException("this space does not implement ForceAppointSealerAsync");
 }

@@ -144,6 +144,12 @@ internal class TypedRuledSpace<T> : TypedSpace<T>, IRuledSpace<T> where T : clas
     public async Task AppointSealerAsync(string? words = null, KeyId? device = null, CancellationToken cancel = default) =>
         await (await _named.OpenAsync(cancel).ConfigureAwait(false)).AppointSealerAsync(words, device, cancel).ConfigureAwait(false);
 
+    public async Task ForceAppointSealerAsync(string? words = null, KeyId? device = null, CancellationToken cancel = default)
+    {
+        var space = await _named.OpenAsync(cancel).ConfigureAwait(false);
+        await new SealerAppointment(space) { IsForced = true }.RunAsync(words, device, cancel).ConfigureAwait(false);
+    }
+
     protected override Task<CollectionObject> GetNamedObjectAsync(CancellationToken cancel) => Task.FromResult(_named);
 
     // The rules declare the maps, so none is ever added, and the class needs no list of them.
