@@ -315,8 +315,12 @@ internal sealed class HonestPeer : IListener
     // As nodes and some browsers do; the other peers verify each signature when they judge.
     private static Task<IReadOnlyList<SignatureClaim>> Verify(IReadOnlyList<SignatureClaim> claims) => Task.FromResult(SignatureClaim.Verify(claims));
 
+    /// <summary>Raised for each warning, in every life of the peer.</summary>
+    public event Action<string>? Warned;
+
     private void OnNoted(string what)
     {
+        Warned?.Invoke(what);
         _world.World.Trace($"{Name}: {what.Split('\n')[0]}");   // a stack is not always the same
         if (_world.HasAlbum && !IsUp) return;
         if (WasFull && what.Contains("a peer waits for", StringComparison.Ordinal)) return;   // a hub without room says so

@@ -11,13 +11,14 @@ internal sealed class RuledRun
     private readonly Random _random;
     private readonly Town _town;
     private readonly EndCheck _end;
+    private readonly ViewCheck _views;
 
     private RuledRun(Plan plan, PeerWorld world)
     {
         (_plan, _random, _town) = (plan, new(~plan.Seed), new(plan, world));
-        _end = new(_town);
-        var (views, peers) = (new ViewCheck(_town), _town.Peers.ToDictionary(peer => peer.Peer));
-        world.Stepped = peer => views.Look(peers[peer]);
+        (_end, _views) = (new(_town), new(_town));
+        var peers = _town.Peers.ToDictionary(peer => peer.Peer);
+        world.Stepped = peer => _views.Look(peers[peer]);
     }
 
     /// <summary>Runs a plan, and returns the first broken law, or null.</summary>
@@ -42,7 +43,8 @@ internal sealed class RuledRun
 
     private Violation? Run()
     {
-        var found = Start() ?? RunSteps() ?? Settle() ?? WriteLastPost() ?? _end.FindLost() ?? CompareWithFreshLoad(_random) ?? _end.FindPlainText();
+        var found = Start() ?? RunSteps() ?? Settle() ?? WriteLastPost() ?? Await(_views.FindUnreportedRollback, SealSecondsMax)
+            ?? _end.FindLost() ?? CompareWithFreshLoad(_random) ?? _end.FindPlainText();
         if (found is null) _end.CountVerdicts();
         return World.Unfair ?? found;
     }

@@ -8,6 +8,7 @@ internal sealed class ViewCheck(Town town)
 {
     private readonly RuledOracle _oracle = new(town);
     private readonly FinalityCheck _finality = new(town);
+    private readonly LostFinalityCheck _lostFinality = new(town);
     private readonly Dictionary<Position, RuledOracle.Outcome> _outcomes = [];
     private readonly Dictionary<TownPeer, (LocalObject? Copy, int Count, Position? Shown)> _seen = [];
     private readonly Dictionary<LocalObject, MapViewCheck> _subscribers = [];
@@ -32,6 +33,9 @@ internal sealed class ViewCheck(Town town)
         if (shown is not null && peer.HasSubscriber) CheckSubscriber(peer, copy, shown);
     }
 
+    /// <inheritdoc cref="LostFinalityCheck.FindUnreported"/>
+    public Violation? FindUnreportedRollback() => _lostFinality.FindUnreported();
+
     private void CheckSubscriber(TownPeer device, LocalObject copy, ShownSpace shown)
     {
         town.Counters.Add("views of a subscriber");
@@ -48,6 +52,7 @@ internal sealed class ViewCheck(Town town)
         if (!_outcomes.TryGetValue(heads, out var expected)) _outcomes[heads] = expected = _oracle.Settle(version);
         town.SealerCheck.Look(device, version);
         _finality.Look(device, shown, version, expected);
+        _lostFinality.Look(device, expected);
         if (FindDifference(shown, version, expected) is { } difference) town.Fail("oracle", $"on {device.Name}, {difference}");
     }
 
