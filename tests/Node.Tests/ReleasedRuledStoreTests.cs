@@ -6,20 +6,22 @@ using Hhs.Actors.Spaces;
 
 namespace Hhs.Node.Tests;
 
-/// <summary>A space with rules, as release 3a9af6486 stored it after a member's removal and an amendment.</summary>
-/// <remarks>The archive has the folder of Ann's node, which seals. One loan was rolled back. The keys protect nothing.</remarks>
+/// <summary>A space with rules, as each release stored it after a member's removal and an amendment.</summary>
+/// <remarks>Each archive has the folder of Ann's node, which seals. One loan was rolled back. The keys protect nothing.</remarks>
 [Trait("Category", "Long")]
 public sealed class ReleasedRuledStoreTests
 {
-    [Fact(Timeout = Hang.Test)]
-    public async Task A_stored_space_keeps_its_verdicts_rules_and_file_and_admits_a_newcomer()
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("3a9af6486", "AVHAGf9OO1X0LYCCcrSFzihbsupXH+jOz63MXomFUCw=")]
+    [InlineData("07391fb28", "J0164A9Ypj6N95x1mHwhQTJDwnbg2OM9xJak+Ga5qj4=")]
+    public async Task A_stored_space_keeps_its_verdicts_rules_and_file_and_admits_a_newcomer(string release, string borrower)
     {
         using var data = new DataFolder();
-        await ZipFile.ExtractToDirectoryAsync(Path.Join(AppContext.BaseDirectory, "ReleasedStores", "3a9af6486-town.zip"), data.Path);
+        await ZipFile.ExtractToDirectoryAsync(Path.Join(AppContext.BaseDirectory, "ReleasedStores", $"{release}-town.zip"), data.Path);
         await using var ann = await HhsNode.StartAsync(new() { DataDirectory = data.Path, Introduce = false, Listen = [new("ws://127.0.0.1:0")] });
         var anns = await ann.RuledSpaceAsync<Town>("town");
         Assert.Equal(["hello", "plan"], await FinalPostsAsync(anns));
-        await AssertVerdictsAsync(anns);
+        await AssertVerdictsAsync(anns, borrower);
         var plan = await anns.Map(town => town.Posts).GetAsync("plan");
         using var file = new StreamReader(await ann.Attachments.OpenAsync(plan!.File!));
         Assert.Equal(new string('x', 90_000), await file.ReadToEndAsync());
@@ -31,15 +33,15 @@ public sealed class ReleasedRuledStoreTests
 
         Assert.True(await later.WhenFinalAsync());
         Assert.Equal(["hello", "later", "plan"], await FinalPostsAsync(dans));
-        await AssertVerdictsAsync(dans);
+        await AssertVerdictsAsync(dans, borrower);
     }
 
     private static async Task<string[]> FinalPostsAsync(IRuledSpace<Town> space) =>
         [.. (await space.ReadFinalAsync(town => town.Posts)).Keys.Order(StringComparer.Ordinal)];
 
-    private static async Task AssertVerdictsAsync(IRuledSpace<Town> space)
+    private static async Task AssertVerdictsAsync(IRuledSpace<Town> space, string borrower)
     {
-        Assert.Equal(Ann, (await space.ReadFinalAsync(town => town.Loans))["drill"].By);
+        Assert.Equal(borrower, (await space.ReadFinalAsync(town => town.Loans))["drill"].By);
         Assert.Single(await space.ReviewAsync());
         Assert.Equal("Write in your own name.", await space.WhyRefusedAsync((town, tx) => tx.Put(town.Posts, "forged", new("other", "text"))));
     }
@@ -49,6 +51,4 @@ public sealed class ReleasedRuledStoreTests
     private sealed record Loan(string By);
 
     private sealed record Town(MapMember<Post> Posts, MapMember<Loan> Loans);
-
-    private const string Ann = "AVHAGf9OO1X0LYCCcrSFzihbsupXH+jOz63MXomFUCw=";
 }

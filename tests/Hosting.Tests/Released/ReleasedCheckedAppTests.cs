@@ -15,7 +15,7 @@ internal sealed record ReleasedShop(CountersMember Stock);
 [JsonSerializable(typeof(ReleasedJob))]
 internal sealed partial class ReleasedJobJson : JsonSerializerContext;
 
-/// <summary>The folders of a server with a check and of its device, as release c818b2a0 wrote them, show what they showed then.</summary>
+/// <summary>The folders of a server with a check and of its device, as a release wrote them, show what they showed then.</summary>
 /// <remarks>They hold unsaved and refused writes, a space, a forgotten history, a deleted collection and a feed's cursors.</remarks>
 public sealed class ReleasedCheckedAppTests : IDisposable
 {
@@ -26,10 +26,11 @@ public sealed class ReleasedCheckedAppTests : IDisposable
 
     public void Dispose() => _folders.Dispose();
 
-    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
-    public async Task Server_and_device_stores_of_release_c818b2a0_open_with_all_data_and_sync()
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
+    [InlineData("c818b2a0"), InlineData("07391fb28")]
+    public async Task Server_and_device_stores_of_a_release_open_with_all_data_and_sync(string release)
     {
-        await _folders.ExtractAsync("c818b2a0");
+        await _folders.ExtractAsync(release);
         await using var app = await _folders.StartServerAsync(AddCollections, (_, _) => Access.Write);
         var sync = new Uri($"{app.Urls.Single()}/sync");
         var jobs = app.Services.GetRequiredService<IReplicatedMaps<ReleasedJob>>();

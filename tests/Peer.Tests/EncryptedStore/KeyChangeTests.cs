@@ -35,14 +35,15 @@ public sealed class KeyChangeTests : KeyedApps
         Assert.Equal("final", await second.AskAsync("post\tsecond"));
     }
 
-    // The archive has the folder of Bob, a member with a rolled-back loan and an unsent post. The keys protect nothing.
-    [Fact(Timeout = Hang.Test)]
-    public async Task The_encrypted_store_of_a_release_opens_whole_after_a_refused_a_cancelled_and_a_complete_change()
+    // Each archive has the folder of Bob, a member with a rolled-back loan and an unsent post. The keys protect nothing.
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("3a9af6486", "X2hiV0A78kzPB/gPUsmlRyAw/Z1okzzx4bE3+GNsc4A=", "AVHAGf9OO1X0LYCCcrSFzihbsupXH+jOz63MXomFUCw=")]
+    [InlineData("07391fb28", "SJOGZ7F/ejoJal0gdrfkFMtXz1VsWfxZ42UaKWrU4iw=", "J0164A9Ypj6N95x1mHwhQTJDwnbg2OM9xJak+Ga5qj4=")]
+    public async Task The_encrypted_store_of_a_release_opens_whole_after_a_refused_a_cancelled_and_a_complete_change(string release, string bob, string ann)
     {
-        const string Town = "X2hiV0A78kzPB/gPUsmlRyAw/Z1okzzx4bE3+GNsc4A=; posts: hello plan unsent; final: hello plan; "
-            + "drill: AVHAGf9OO1X0LYCCcrSFzihbsupXH+jOz63MXomFUCw=; rolled back: 1; file: 90000; Write in your own name.";
+        string town = $"{bob}; posts: hello plan unsent; final: hello plan; drill: {ann}; rolled back: 1; file: 90000; Write in your own name.";
         string released = Convert.ToHexString([.. Enumerable.Range(1, 32).Select(number => (byte)number)]);
-        await ZipFile.ExtractToDirectoryAsync(Checkout.At("tests/Peer.Tests/EncryptedStore/3a9af6486-bob.zip"), Folder, Cancel);
+        await ZipFile.ExtractToDirectoryAsync(Checkout.At($"tests/Peer.Tests/EncryptedStore/{release}-bob.zip"), Folder, Cancel);
         var (app, before) = (Run(), Snapshot());
 
         Assert.StartsWith("refused WrongKey", await ChangeAsync(app, Key, $",{OtherKey}"), StringComparison.Ordinal);
@@ -50,11 +51,11 @@ public sealed class KeyChangeTests : KeyedApps
         Assert.Equal("cancelled", await app.AskAsync($"change-and-dispose\t{Folder}\t{Key}\t{released}"));
         AssertNoDraft();
         Assert.Equal("opened", await OpenAsync(app, released));
-        Assert.Equal(Town, await app.AskAsync("town"));
+        Assert.Equal(town, await app.AskAsync("town"));
 
         Assert.Equal("opened", await ChangeAsync(app, Key, $"{OtherKey},{released}"));
         Assert.Equal("opened", await OpenAsync(app, Key));
-        Assert.Equal(Town, await app.AskAsync("town"));
+        Assert.Equal(town, await app.AskAsync("town"));
     }
 
     [Theory(Timeout = Hang.Test), InlineData(true), InlineData(false)]
