@@ -8,7 +8,7 @@ namespace Hhs.Browser.Tests.Chromium;
 /// <summary>One Chromium for all tests, started by the first that needs it: its start alone takes a third of what a test does there.</summary>
 public sealed class SharedChromium : IAsyncDisposable
 {
-    private readonly Lazy<Task<IBrowser>> _browser = new(() => LaunchAsync(null));
+    private readonly Lazy<Task<IBrowser>> _browser = new(LaunchSharedAsync);
 
     internal static string? Executable { get; } = new[] { "/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome" }.FirstOrDefault(File.Exists);
 
@@ -35,6 +35,15 @@ public sealed class SharedChromium : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         if (_browser.IsValueCreated) await (await _browser.Value).DisposeAsync();
+    }
+
+    // Puppeteer numbers the requests of the browser and of each worker separately. Chromium's error for a worker that has ended names only the number,
+    // so it can fail another test's request to the browser. These harmless requests use up the browser's low numbers.
+    private static async Task<IBrowser> LaunchSharedAsync()
+    {
+        var browser = await LaunchAsync(null);
+        for (int request = 0; request < 100; request++) await browser.DefaultContext.ClearPermissionOverridesAsync();
+        return browser;
     }
 
     // Parts of Chromium's own window that are web pages. Each new window would load them, for about a second of processor time.
