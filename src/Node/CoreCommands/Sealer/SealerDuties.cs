@@ -4,8 +4,8 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary>The steps by which a member's change becomes final, in their order.</summary>
-internal enum SealerDuty { Connect, Decrypt, Seal, Deliver }
+/// <summary>The things that a sealer must do. A failure of an earlier one can cause that of a later one.</summary>
+internal enum SealerDuty { Connect, Decrypt, Deliver, Seal }
 
 /// <summary>Finds out from repeated readings whether a sealer's work gets done.</summary>
 /// <remarks>It judges by results, so that it also notices a cause that nobody has foreseen. Times count from the first reading.</remarks>

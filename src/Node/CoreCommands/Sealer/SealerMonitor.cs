@@ -43,7 +43,7 @@ internal sealed class SealerMonitor(HhsNode node, ObjectHandle space)
                 SealerDuty.Connect => new(ExitCode.Network, await WhyNoRoomAsync(cancel) ?? "the members' changes cannot reach this device"),
                 SealerDuty.Decrypt => new(ExitCode.Failed, "some changes wait for a key: a manager or their author must open the app"),
                 SealerDuty.Seal => new(ExitCode.Failed, await WhyNoSealAsync(sealer!, progress)),
-                SealerDuty.Deliver => new(ExitCode.Network, await WhyNoRoomAsync(cancel) ?? "no peer stores its latest seal: check the relay's disk"),
+                SealerDuty.Deliver => new(ExitCode.Network, await WhyNoRoomAsync(cancel) ?? "no peer stores this device's entries: check the relay's disk"),
                 _ => null,
             },
         };
