@@ -20,10 +20,16 @@ internal static class Cast
     /// <summary>An honest member.</summary>
     public static readonly User Bob = new(NewKey("Bob"), NewKey("Bob's phone", seed: "9515"));
 
+    /// <summary>An honest user who never manages. Hostile managers can add this user too.</summary>
+    public static readonly User Carl = NewUser("Carl");
+
     /// <summary>An honest user who is admitted last.</summary>
     public static readonly User Newcomer = NewUser("Nina");
 
     public static readonly User[] Hostile = [NewUser("Eve"), NewUser("Max"), NewUser("Mia")];
+
+    /// <summary>Further names of the hostile users, which no manager adds.</summary>
+    public static readonly User[] Invented = [NewUser("Ida"), NewUser("Ivo")];
 
     /// <summary>A hostile key whose id begins with the same four bytes as that of Bob's device.</summary>
     public static readonly MemberSecret Twin = NewKey("twin", seed: "74115");
@@ -37,6 +43,13 @@ internal static class Cast
     public static string NameOf(string id) => Names.GetValueOrDefault(id, id);
 
     public static string Name(this MemberSecret key) => NameOf(key.Id);
+
+    public static byte[] Seed(this MemberSecret key)
+    {
+        byte[] seed = new byte[SecretKey.SeedBytes];
+        key.Signing.CopySeedTo(seed);
+        return seed;
+    }
 
     private static User NewUser(string name) => new(NewKey(name), NewKey($"{name}'s phone"));
 

@@ -75,6 +75,18 @@ internal sealed class Device : IForeignObjects
         return result;
     }
 
+    /// <summary>Runs the upkeep that a node starts by itself when entries have arrived.</summary>
+    /// <param name="isBehind">True if the peer has announced more entries.</param>
+    public void RunUpkeep(bool isBehind)
+    {
+        var upkeep = new MemberUpkeep(Local, new(this, Key.Signing, _random, () => TimeSpan.Zero), carryOut: _ => { });
+        upkeep.OnReceived();
+        upkeep.Schedule();
+        upkeep.OnProgress(new(Peers: 1, Unheard: 0, Behind: isBehind ? 1 : 0, Waiting: 0, IsUnderWay: false));
+        if (upkeep.TakeScheduled()) upkeep.Run(admit: null);
+        Store();
+    }
+
     public IReadOnlyList<Entry> EntriesFrom(int first) => Local.ReadLog(new(first, int.MaxValue)).Entries;
 
     public bool TryGet(ContentHash id, [NotNullWhen(true)] out ReplicatedObject? obj)

@@ -42,7 +42,7 @@ internal abstract class History
     /// <summary>Checks the promises that hold after the removal, whatever the removed users have back-dated since.</summary>
     public abstract void CheckAfterRemoval();
 
-    public void Play(Step step)
+    public virtual void Play(Step step)
     {
         var on = Log.PositionOf(VersionAfter(step.After));
         if (step.Copies > 1 && on.Count > UnmergedHeadsMax) on = Merge(step.Forger!, on);

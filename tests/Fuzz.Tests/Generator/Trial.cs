@@ -19,7 +19,8 @@ internal sealed class Trial
         (_seed, _dice, _lastCheck) = (seed, new(seed), CheckPromises);
         _source = (seed % 10) switch
         {
-            < 5 => new PrivateSteps(_dice, isOwnerHonest: true),
+            < 4 => new PrivateSteps(_dice, isOwnerHonest: true),
+            4 => new MembershipSteps(_dice),
             < 8 => new PrivateSteps(_dice, isOwnerHonest: false),
             8 => new SpaceSteps(_dice),
             _ => _dice.OneIn(2) ? new CapabilitySteps(_dice) : new GuardedSteps(_dice),

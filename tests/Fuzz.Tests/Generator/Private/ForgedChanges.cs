@@ -12,6 +12,13 @@ internal static class ForgedChanges
         return Decide(now.Author(NeededFor(right)), $"gives {right} to {person.Name()}", new Change.GrantRight(person.Id, right));
     }
 
+    /// <summary>Gives a right, and brings the card. An honest user's card is no secret.</summary>
+    public static Step? Admit(Situation now)
+    {
+        var user = now.Dice.OneIn(2) ? Cast.Carl : now.Outsider(Cast.HostileLink);
+        return Decide(now.Author(Right.Manage), $"admits {user}", new Change.GrantRight(user.Person.Id, Right.Write), new Change.AddDevice(user.Card));
+    }
+
     public static Step? Take(Situation now)
     {
         var (person, right) = (now.Person(), now.Dice.Pick([Right.Read, .. Rights]));
@@ -58,8 +65,11 @@ internal static class ForgedChanges
     {
         if (now.OpenedLink() is not { } link) return null;
         var (user, right) = (now.Outsider(link), now.RightOf(link));
-        var keys = now.Dice.OneIn(5) ? ForgedKeys.Draw(now) : null;
-        return Forger.Step(user.Device, $"joins as {user.Person.Name()} by {link.Name()} {keys}".TrimEnd(), (history, on, dice) =>
+        return Join(user, link, right, now.Dice.OneIn(5) ? ForgedKeys.Draw(now) : null);
+    }
+
+    public static Step Join(Cast.User user, MemberSecret link, Right right, ForgedKeys? keys) =>
+        Forger.Step(user.Device, $"joins as {user.Person.Name()} by {link.Name()} {keys}".TrimEnd(), (history, on, dice) =>
         {
             var salt = dice.Hash();
             string proof = SignedStatement.Sign(Change.JoinStatement(user.Device.Id, history.Sealed.Id, on), Change.JoinProtocol, link.Signing);
@@ -67,7 +77,6 @@ internal static class ForgedChanges
             if (keys is not null) parts.Add(keys.PartFor(history, user.Device, on, salt));
             history.Forger.UseLink(user.Device, link, () => history.Forger.Write(user.Device, on, salt, [.. parts]));
         });
-    }
 
     /// <summary>Copies the changes of two steps into one entry, with their cards and signatures.</summary>
     public static Step? Copy(Situation now)
@@ -87,9 +96,9 @@ internal static class ForgedChanges
 
     public static string TextOf(Change.OpenLink link) => $"opens {Cast.NameOf(link.Id)} to {link.Right}, for {link.Uses}";
 
-    private static Right NeededFor(Right changed) => changed == Right.Manage ? Right.Own : Right.Manage;
+    public static Step? Decide(MemberSecret? author, string text, params Change[] changes) => Decide(author, text, (_, _) => changes);
 
-    private static Step? Decide(MemberSecret? author, string text, Change change) => Decide(author, text, (_, _) => [change]);
+    private static Right NeededFor(Right changed) => changed == Right.Manage ? Right.Own : Right.Manage;
 
     private static Step? Decide(MemberSecret? author, string text, Func<PrivateHistory, Dice, IEnumerable<Change>> changes)
     {

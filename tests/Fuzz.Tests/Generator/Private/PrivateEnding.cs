@@ -9,6 +9,7 @@ namespace Hhs.Fuzz.Tests.Generator;
 internal sealed class PrivateEnding(PrivateHistory history)
 {
     private readonly List<ContentHash> _laterWrites = [];
+    private Cast.User[] _recipientsBefore = [];
     private long _workBefore;
 
     public static IObjectCommand RevokeTablet =>
@@ -28,12 +29,15 @@ internal sealed class PrivateEnding(PrivateHistory history)
         Write(Cast.Ann);
         FinishUpkeep(Cast.Ann);
         _workBefore = WorkOfRoutineWrite();
+        _recipientsBefore = AccessLaw.HonestRecipients(history);
         CheckSecrecy();
     }
 
     public void CheckAfterRemoval()
     {
         if (HostileMembers() is [var person, ..]) throw new Violation(Law.Removal, $"a hostile user is a member again: {Cast.NameOf(person)}");
+        if (AccessLaw.HonestRecipients(history).Except(_recipientsBefore).FirstOrDefault() is { } user)
+            throw new Violation(Law.Removal, $"a removed user gives a member keys: {user}");
         Write(Cast.Ann);
         FinishUpkeep(Cast.Ann);
         long work = WorkOfRoutineWrite();
@@ -97,7 +101,10 @@ internal sealed class PrivateEnding(PrivateHistory history)
     {
         var epoch = history.EntryOf(Run(Cast.Ann, new HonestEdit())).Content!.Epoch;
         var (obj, at) = (history.Sealed, history.Log.FrontierVersion);
-        var members = MemberList.Of(obj, at).Persons.Where(member => !member.IsShutOut).SelectMany(member => member.Devices).ToHashSet();
+        var listed = MemberList.Of(obj, at).Persons.Where(member => !member.IsShutOut).ToArray();
+        if (listed.FirstOrDefault(member => ClosingLaw.IsUninvited(history, member.Person)) is { } guest)
+            throw new Violation(Law.Removal, $"a closed invitation admits a guest: {Cast.NameOf(guest.Person)}");
+        var members = listed.SelectMany(member => member.Devices).ToHashSet();
         var ownKeys = history.Forger.Keys.Where(key => obj.EntriesTagged(at, SealedTags.Link, key.Id).Count == 0);
         var links = history.Forger.LinkUses.Where(use => !members.Contains(use.Device.Id)).Select(use => use.Link);
         var keyring = new Keyring(obj, [.. ownKeys.Union(links).Where(key => !members.Contains(key.Id))]);

@@ -22,6 +22,12 @@ internal sealed class PrivateHistory : History
 
     public Forger Forger { get; }
 
+    public override void Play(Step step)
+    {
+        if (step.Forger is { } forger) AccessLaw.CheckForgery(this, forger, () => base.Play(step));
+        else base.Play(step);
+    }
+
     public override void RemoveHostileUsers() => _ending.RemoveHostileUsers();
 
     public override void CheckAfterRemoval() => _ending.CheckAfterRemoval();

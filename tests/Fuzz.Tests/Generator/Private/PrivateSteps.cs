@@ -1,6 +1,5 @@
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
-using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
@@ -52,7 +51,7 @@ internal sealed class PrivateSteps : IStepSource
     public IEnumerable<Step> DrawAdmissions(History history)
     {
         var members = _users.Where(_ => !_dice.OneIn(4)).Concat(new[] { Cast.Bob, Cast.Tablet }.Where(_ => _dice.OneIn(2)));
-        var invitations = Cast.Links.Take(_dice.Pick(1, 1, 2)).Select(link => Invite(Cast.Ann.Device, link, history));
+        var invitations = Cast.Links.Take(_dice.Pick(1, 1, 2)).Select(link => AppSteps.Invite(Cast.Ann.Device, link, history, _dice));
         return _dice.Shuffled(members.Select(user => Add(Cast.Ann.Device, user)).Concat(invitations));
     }
 
@@ -62,8 +61,8 @@ internal sealed class PrivateSteps : IStepSource
         var (ann, sealer) = (Cast.Ann.Device, _dice.Pick([Cast.Ann, Cast.Bob, .. _users]).Device);
         return _dice.Next(10) switch
         {
-            0 => Run(ann, "revokes the tablet", PrivateEnding.RevokeTablet),
-            1 => Run(ann, $"appoints {sealer.Name()}", PrivateEnding.AppointmentOf(sealer)),
+            0 => AppSteps.Run(ann, "revokes the tablet", PrivateEnding.RevokeTablet),
+            1 => AppSteps.Run(ann, $"appoints {sealer.Name()}", PrivateEnding.AppointmentOf(sealer)),
             _ => Command(ann, history),
         };
     }
@@ -76,17 +75,7 @@ internal sealed class PrivateSteps : IStepSource
 
     public override string ToString() => $"a private {_inner.Text("type")}, whose owner Ann is {(IsOwnerHonest ? "honest" : "hostile")}";
 
-    private Step Invite(MemberSecret by, MemberSecret link, History history)
-    {
-        var opening = ForgedChanges.Opening(history, link, _dice);
-        return Run(by, ForgedChanges.TextOf(opening), new MemberMessages.Decide(opening));
-    }
-
-    private Step Add(MemberSecret by, Cast.User user)
-    {
-        var right = _dice.Pick(_rights);
-        return Run(by, $"adds {user} to {right}", new MemberMessages.LetIn(user.Card, right));
-    }
+    private Step Add(MemberSecret by, Cast.User user) => AppSteps.Add(by, user, _dice.Pick(_rights));
 
     private Step Command(MemberSecret by, History history)
     {
@@ -94,12 +83,12 @@ internal sealed class PrivateSteps : IStepSource
         return _dice.Next(8) switch
         {
             0 => Add(by, _dice.Pick([Cast.Bob, .. _users])),
-            1 or 2 => Run(by, $"removes {person.Name()}", new LinkMessages.SendAway(person.Id)),
-            3 => Run(by, $"lowers {person.Name()} below {right}", new MemberMessages.Decide(new Change.Takes(person.Id, right))),
-            4 => Run(by, "does its upkeep", new LinkMessages.Tend()),
-            5 when _inner.Has("rules") => Run(by, "seals", new SpaceMessages.Write(SpacePayloads.Seal)),
-            6 when by == Cast.Bob.Device => Invite(by, Cast.Links[^1], history),
-            _ => Run(by, "edits", new HonestEdit()),
+            1 or 2 => AppSteps.Remove(by, person),
+            3 => AppSteps.Lower(by, person, right),
+            4 => AppSteps.Run(by, "does its upkeep", new LinkMessages.Tend()),
+            5 when _inner.Has("rules") => AppSteps.Run(by, "seals", new SpaceMessages.Write(SpacePayloads.Seal)),
+            6 when by == Cast.Bob.Device => AppSteps.Invite(by, Cast.Links[^1], history, _dice),
+            _ => AppSteps.Run(by, "edits", new HonestEdit()),
         };
     }
 
@@ -108,12 +97,7 @@ internal sealed class PrivateSteps : IStepSource
     private static Step? AskToWrite(Situation now)
     {
         if (now.Author(Right.Read) is not { } author || now.OpenedLink() is not { } link) return null;
-        byte[] secret = new byte[SecretKey.SeedBytes];
-        link.Signing.CopySeedTo(secret);
         return Step.Of<PrivateHistory>($"the app on {author.Name()} asks to write by {link.Name()}", (history, on, _) =>
-            history.Forger.UseLink(author, link, () => history.Run(history.DeviceAt(author, on), new LinkMessages.AskToWrite(secret))));
+            history.Forger.UseLink(author, link, () => history.Run(history.DeviceAt(author, on), new LinkMessages.AskToWrite(link.Seed()))));
     }
-
-    private static Step Run(MemberSecret by, string text, IObjectCommand command) =>
-        Step.Of<PrivateHistory>($"the app on {by.Name()} {text}", (history, on, _) => history.Run(history.DeviceAt(by, on), command));
 }

@@ -49,6 +49,12 @@ internal sealed record Situation(PrivateHistory History, DagVersion At, Dice Dic
     public MemberSecret? OpenedLink() =>
         Dice.Shuffled(History.Forger.Keys.Union(Cast.Links)).FirstOrDefault(link => OpeningsOf(link).Count > 0);
 
+    /// <summary>Returns a link that is open at the version, and whose secret the hostile users have or can get. Returns null if there is none.</summary>
+    public MemberSecret? AvailableLink() =>
+        Dice.Shuffled(History.Forger.Keys.Union(History.Forger.IsRemoved ? [] : Cast.Links)).FirstOrDefault(link => Judge.IsOpen(link.Id, At));
+
+    public bool IsDevice(MemberSecret key) => History.Sealed.Claims.Of(key.Id, At).Any();
+
     public Right RightOf(MemberSecret link) => History.Sealed.OpeningIn(Dice.Pick(OpeningsOf(link)), link.Id)!.Right;
 
     public MemberSecret Mixed(MemberSecret usual, params MemberSecret[] others) =>
