@@ -20,7 +20,7 @@ public sealed class TakeoverAppTests : Apps
             var shed = await offline.RuledSpaceAsync<Shed>("shed", null, Cancel);
             await BorrowAsync(shed, "bob");
             await shed.AppointSealerAsync(cancel: Cancel);
-            Assert.Contains(Warnings, warning => warning.Contains("no peer has the appointment", StringComparison.Ordinal));
+            await Eventually.Holds(() => Warnings.Any(text => text.Contains("no peer has the appointment", StringComparison.Ordinal)), "Bob is warned");
             Assert.Empty(await shed.ReadFinalAsync(all => all.Loans, Cancel));
         }
         var bob = Start("bob", relay);
@@ -47,8 +47,11 @@ public sealed class TakeoverAppTests : Apps
         {
             await using var ann = new HhsPeer { Folder = FolderOf("ann"), Peers = [$"{relay.Address()}"], Warn = warnings.Enqueue };
             Assert.True(await ann.SyncAsync(Hang.Wait, Cancel));
-            Assert.Single(warnings, warning => warning.Contains("1 final change was rolled back, 1 of yours", StringComparison.Ordinal));
+            await Eventually.Holds(() => warnings.Any(IsOfLoss), "Ann is warned");
         }
+        Assert.Single(warnings, IsOfLoss);
+
+        static bool IsOfLoss(string warning) => warning.Contains("1 final change was rolled back, 1 of yours", StringComparison.Ordinal);
     }
 
     // Bob has joined before the loan, and both apps have stopped.
