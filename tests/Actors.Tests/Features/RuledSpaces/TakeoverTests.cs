@@ -50,7 +50,7 @@ public sealed class TakeoverTests
     {
         var lone = SealingDevice.Founder();
         var note = lone.Note();
-        lone.Write(new SealMessages.Appoint("") { By = lone.Phrase });
+        lone.Write(new SealMessages.Appoint("") { By = lone.Phrase, LeavesChangesUnsealed = true });
         Assert.True(lone.IsFinal(note));
     }
 
@@ -216,7 +216,7 @@ public sealed class TakeoverTests
         return lost;
     }
 
-    private void TakeOver() => _ann.Write(new SealMessages.Appoint("") { By = _ann.Phrase, ChecksUnreadSeals = true });
+    private void TakeOver() => _ann.Write(new SealMessages.Appoint("") { By = _ann.Phrase, LeavesChangesUnsealed = true });
 
     private static ContentHash Borrow(SealingDevice device)
     {

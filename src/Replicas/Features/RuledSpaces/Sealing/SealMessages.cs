@@ -20,6 +20,9 @@ internal static class SealMessages
         /// <summary>True to refuse the appointment if this device holds entries that it cannot decrypt, and that may be seals.</summary>
         internal bool ChecksUnreadSeals { get; init; }
 
+        /// <summary>True to make no change final if the space has other devices. The format also allows an appointment that seals its history.</summary>
+        internal bool LeavesChangesUnsealed { get; init; }
+
         /// <inheritdoc/>
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) => CommandHelpers.Refuse(NoRules, out why);
     }

@@ -83,7 +83,7 @@ internal sealed class SealWriter(LocalObject local, RuledSpace space)
         // A new key carries a limited number of old ones, so the appointment builds on the entries that a device can read now.
         if (MissesSeal(_members)) return UnreadSeal;
         bool hasNewKey = Sealed.KeyPolicyAt(Outer.FrontierVersion).RecipientOf(_members.WritingKey.Id) is not null;
-        return Append(hasNewKey ? _members : phrase, owner, RuledPayloads.Appoint(device), CoveredByAppointment(), batch);
+        return Append(hasNewKey ? _members : phrase, owner, RuledPayloads.Appoint(device), CoveredBy(command), batch);
 
         bool MissesSeal(MemberView view) => command.ChecksUnreadSeals && MayHaveUnreadSeal(space.SealerAt(Latest), view);
     }
@@ -111,11 +111,11 @@ internal sealed class SealWriter(LocalObject local, RuledSpace space)
 
     // An appointment is a seal too, and another device may be sealing or appointing at the same time.
     // So it leaves unsealed changes to the new sealer, which first syncs. A space without other devices has no such race.
-    private DagVersion CoveredByAppointment()
+    private DagVersion CoveredBy(SealMessages.Appoint appointment)
     {
         if (space.UnsealedAt(Latest) == 0) return Latest;
         var devices = MemberList.Of(Sealed, Outer.FrontierVersion).Persons.SelectMany(person => person.Devices);
-        if (devices.Any(device => OwnKey(device) is null)) return WithSeals([]);
+        if (appointment.LeavesChangesUnsealed && devices.Any(device => OwnKey(device) is null)) return WithSeals([]);
         return EarlierParts() is [var first, ..] ? WithSeals(first) : Latest;
     }
 

@@ -47,7 +47,7 @@ internal sealed class SealerAppointment(ObjectHandle space)
     {
         var owner = phraseKey ?? new DeviceUser(Host.Journal, Host.Identity).Secret
             ?? throw HhsException.Invalid("the recovery phrase is not stored on this device: pass an owner's phrase to appoint a sealer");
-        var appoint = new SealMessages.Appoint(device?.ToString() ?? "") { By = new(owner), ChecksUnreadSeals = !IsForced };
+        var appoint = new SealMessages.Appoint(device?.ToString() ?? "") { By = new(owner), ChecksUnreadSeals = !IsForced, LeavesChangesUnsealed = true };
         return space.Host.Runtime.IsCluster ? WriteToCopyAsync(appoint) : space.RootHandle.ApplyAsync(appoint, cancel);
     });
 

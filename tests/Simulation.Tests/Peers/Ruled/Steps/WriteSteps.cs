@@ -30,7 +30,7 @@ internal sealed class WriteSteps(Town town, Random random)
     public void AppointOn(TownPeer device, TownPeer sealer)
     {
         if (device.Cheats) device = town.Founder;
-        device.Write(new SealMessages.Appoint(sealer.Key.Id) { By = town.Founder.Person });
+        device.Write(new SealMessages.Appoint(sealer.Key.Id) { By = town.Founder.Person, LeavesChangesUnsealed = true });
     }
 
     /// <summary>Returns the device that seals, as far as the founder knows.</summary>
