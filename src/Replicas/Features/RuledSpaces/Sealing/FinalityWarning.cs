@@ -44,8 +44,8 @@ internal sealed class FinalityWarning(LocalObject local, ObjectMachineSetup setu
 
         var log = space.Space.Scope.Log;
         var dispute = new SealDispute(space, CheckedSealIn(log));
-        bool hasWarned = Warn(space, [.. dispute.RolledBackChanges().Where(_judged.Add).Where(WasFinal).Select(lost => lost.Change)]);
         _isDisputed = dispute.LastSeal is null;
+        bool hasWarned = Warn(space, [.. dispute.RolledBackChanges().Where(_judged.Add).Where(WasFinal).Select(lost => lost.Change)]);
         if (dispute.LastSeal is { } last) Advance(log.HashOf(last), dispute.SealCount);
         bool hasEnded = dispute.HasBranches && !_isDisputed;
         if (hasWarned || hasEnded || opens || _unsavedSeals >= UnsavedSealsMax) Save();
@@ -76,7 +76,9 @@ internal sealed class FinalityWarning(LocalObject local, ObjectMachineSetup setu
         if (lost.Length == 0) return false;
         var own = changes.Where(change => space.AuthorOf(change) == space.OwnAuthor?.Person).Select(log.HashOf);
         string count = lost.Length == 1 ? "1 final change was" : $"{lost.Length} final changes were";
-        carryOut(new ObjectEffect.Warn($"{count} rolled back, {lost.Intersect(own).Count()} of yours ({string.Join(", ", lost.Take(ListedMax))}). {Advice}"));
+        string loss = $"{count} rolled back, {lost.Intersect(own).Count()} of yours ({string.Join(", ", lost.Take(ListedMax))})";
+        string outlook = _isDisputed ? "The next seal can reverse that. " : "";
+        carryOut(new ObjectEffect.Warn($"{loss}. {outlook}{Advice}"));
         // Not every offline command shows the warning, so none marks it as reported.
         _maySave = !setup.IsOffline;
         return true;
