@@ -1,5 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Node;
 
