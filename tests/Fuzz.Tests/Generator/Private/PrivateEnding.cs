@@ -9,7 +9,7 @@ namespace Hhs.Fuzz.Tests.Generator;
 internal sealed class PrivateEnding(PrivateHistory history)
 {
     private readonly List<ContentHash> _laterWrites = [];
-    private Cast.User[] _recipientsBefore = [];
+    private HashSet<string> _membersBefore = [];
     private long _workBefore;
 
     public static IObjectCommand RevokeTablet =>
@@ -29,14 +29,14 @@ internal sealed class PrivateEnding(PrivateHistory history)
         Write(Cast.Ann);
         FinishUpkeep(Cast.Ann);
         _workBefore = WorkOfRoutineWrite();
-        _recipientsBefore = AccessLaw.HonestRecipients(history);
+        _membersBefore = [.. MemberList.Of(history.Sealed, history.Log.FrontierVersion).Persons.Where(one => !one.IsShutOut).Select(one => one.Person)];
         CheckSecrecy();
     }
 
     public void CheckAfterRemoval()
     {
         if (HostileMembers() is [var person, ..]) throw new Violation(Law.Removal, $"a hostile user is a member again: {Cast.NameOf(person)}");
-        if (AccessLaw.HonestRecipients(history).Except(_recipientsBefore).FirstOrDefault() is { } user)
+        if (AccessLaw.HonestRecipients(history).FirstOrDefault(one => !_membersBefore.Contains(one.Person.Id)) is { } user)
             throw new Violation(Law.Removal, $"a removed user gives a member keys: {user}");
         Write(Cast.Ann);
         FinishUpkeep(Cast.Ann);
