@@ -54,6 +54,7 @@ public sealed class HomeDownloadTests : IAsyncDisposable
             return proxy;
         }
 
-        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => _replace(targetMethod!.Name, args!) ?? targetMethod.Invoke(_inner, args);
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
+            _replace(targetMethod!.Name, args!) ?? targetMethod.Invoke(_inner, args);
     }
 }
