@@ -22,7 +22,7 @@ jobs:
           - tests/Browser.Tests
           - tests/Cluster.Tests
           - tests/Fuzz.Tests
-          - tests/Hosting.Tests
+          - extensions/Hosting.Tests
           - tests/Model.Tests
           - tests/Network.Tests
           - tests/Node.Tests

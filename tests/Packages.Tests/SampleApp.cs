@@ -28,7 +28,7 @@ internal sealed class SampleApp : IAsyncDisposable
     {
         string prefix = $"samples/{sample}/", version = packed.Packages["Hhs.Hosting"].Text("version");
         foreach (string file in Repository.Tests.Repository.Files.Where(file => file.StartsWith(prefix, StringComparison.Ordinal)))
-            packed.Outside.Write(file, Repository.Tests.Repository.Read(file).Replace("""<ProjectReference Include="../../src/Hosting/Hhs.Hosting.csproj" />""", $"""<PackageReference Include="Hhs.Hosting" Version="{version}" />""", StringComparison.Ordinal));
+            packed.Outside.Write(file, Repository.Tests.Repository.Read(file).Replace("""<ProjectReference Include="../../extensions/Hosting/Hhs.Hosting.csproj" />""", $"""<PackageReference Include="Hhs.Hosting" Version="{version}" />""", StringComparison.Ordinal));
         packed.Outside.Write("samples/Directory.Build.props", """
             <Project>
               <PropertyGroup>

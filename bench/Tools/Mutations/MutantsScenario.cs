@@ -18,7 +18,7 @@ internal static class MutantsScenario
             .ToDictionary(some => some.Key, some => some.Aggregate(copy.Read(some.Key), (text, one) => one.Apply(text)));
         copy.Restore([.. changed, new("src/Model/Fault.cs", Switch), new(Table, copy.Read(Table))]);
         copy.Build(SourceCopy.Projects[^1]);
-        copy.Build("src/Hosting");   // The simulated server runs this project's rights and sockets.
+        copy.Build("extensions/Hosting");   // The simulated server runs this project's rights and sockets.
         return copy.Run("mutants-world", names, $"{tried}");
     }
 
