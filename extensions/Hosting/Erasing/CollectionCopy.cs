@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
 using Hhs.Model;
 using Hhs.Model.Dag;
@@ -14,7 +15,7 @@ using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Text;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>The entries that give a new object the present items of a frozen collection, without its history.</summary>
 /// <remarks>
@@ -35,7 +36,7 @@ internal sealed record CollectionCopy(IReadOnlyList<IReadOnlyList<Entry>> Batche
     /// <summary>For each writer except the server, the latest time that any of its entries claims, in Unix milliseconds.</summary>
     public required IReadOnlyDictionary<KeyId, long> LastTimes { get; init; }
 
-    /// <summary>The frozen object's <see cref="Objects.Landmarks"/>.</summary>
+    /// <summary>The frozen object's <see cref="Actors.Objects.Landmarks"/>.</summary>
     public required Position Landmarks { get; init; }
 
     /// <summary>Copies a frozen map, list, log or text.</summary>
@@ -59,7 +60,7 @@ internal sealed record CollectionCopy(IReadOnlyList<IReadOnlyList<Entry>> Batche
             {
                 SqlNonces = CopiedSqlEdits.NoncesIn(guarded, server.KeyId),
                 LastTimes = LastTimesOf(guarded, server.KeyId),
-                Landmarks = Objects.Landmarks.Of(source.Scope.Log),
+                Landmarks = Actors.Objects.Landmarks.Of(source.Scope.Log),
             };
         }
         catch (Exception) when (!journal.Contains(id, id))

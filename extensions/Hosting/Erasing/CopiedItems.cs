@@ -1,11 +1,12 @@
 using System.Text.Json;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Hosting;
 
 /// <summary>Plans the commands that write the present items of a map or list into an empty record.</summary>
 /// <remarks>

@@ -1,7 +1,8 @@
 using System.Globalization;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Hosting;
 
 /// <summary>A stored decision. <c>AddedAt</c> is the time when this store got it, in ticks, and rises within a list.</summary>
 internal readonly record struct ListedDecision(long AddedAt, Decision Decision);

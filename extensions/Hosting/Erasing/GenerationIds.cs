@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
+using Hhs.Actors.Collections;
 using Hhs.Model.Hashing;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Hosting;
 
 /// <summary>Derives the ids of a generation's objects from its name and number. Any thread may call this class.</summary>
 /// <remarks>Recent results are cached, because all devices open the same shared collections, and each derivation takes a signature.</remarks>

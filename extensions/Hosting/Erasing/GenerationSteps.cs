@@ -1,3 +1,4 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -8,7 +9,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Protocols.Login;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Hosting;
 
 /// <summary>Creates and deletes the collections of an app's server, and forgets their history. Source: docs/protocol/generations.md.</summary>
 /// <remarks>

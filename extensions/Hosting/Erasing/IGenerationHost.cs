@@ -1,3 +1,4 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
@@ -5,7 +6,7 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Protocols.Login;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Hosting;
 
 /// <summary>The server that runs <see cref="GenerationSteps"/>: a node, or the simulator's peer. Every call can be repeated.</summary>
 internal interface IGenerationHost

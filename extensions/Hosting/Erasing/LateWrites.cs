@@ -1,6 +1,7 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -10,7 +11,7 @@ using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 using Hhs.Protocols.Login;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>The writes that a restored server has saved in a generation which it had already forgotten, replayed for the returning generation.</summary>
 /// <remarks>

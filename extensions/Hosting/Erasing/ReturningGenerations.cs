@@ -1,10 +1,11 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Hosting;
 
 /// <summary>Takes back a generation that a restored server has lost. Source: docs/protocol/generations.md#after-a-restore.</summary>
 /// <remarks>

@@ -1,8 +1,9 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>The entries that the server once accepted, but has lost because a backup was restored. They are taken back without a check.</summary>
 /// <remarks>

@@ -1,4 +1,5 @@
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -6,7 +7,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>Lets an <see cref="IAdditionsCheck"/> apply a run of a device's queued additions in one call, before their entries are admitted.</summary>
 /// <remarks>

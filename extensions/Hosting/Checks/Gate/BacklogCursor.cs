@@ -1,3 +1,4 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -5,7 +6,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Protocols.Login;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>Moves from a refused entry through its descendants in the queue, and knows what their device has said about each.</summary>
 /// <param name="target">The object.</param>

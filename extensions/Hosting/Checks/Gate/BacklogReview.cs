@@ -1,8 +1,9 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>After a refusal, finds the other bad writes among the refused entry's descendants, so that their device replays its backlog only once.</summary>
 /// <remarks>

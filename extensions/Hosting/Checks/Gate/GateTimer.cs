@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Objects;
+using Hhs.Actors.Objects;
+
+namespace Hhs.Hosting;
 
 /// <summary>A timer of the <see cref="WriteGate"/>. Arming it again before it fires does not postpone it.</summary>
 internal sealed class GateTimer(ObjectTimer timer, TimeSpan delay, Action<ObjectEffect> carryOut)

@@ -1,8 +1,9 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols.Login;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>The entries that the app would refuse, but that wait until their device's earlier writes to other collections are judged.</summary>
 /// <remarks>

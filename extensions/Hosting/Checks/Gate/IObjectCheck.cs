@@ -1,8 +1,9 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>The app's check of an object, and the quota of its writers. Either can be missing.</summary>
 internal sealed record ObjectRules(IObjectCheck? Check, IWriteQuota? Quota = null)

@@ -1,8 +1,9 @@
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>On an app's server, limits what one user's devices add to the store and to the memory. All objects call it, each on its own thread.</summary>
 internal interface IWriteQuota

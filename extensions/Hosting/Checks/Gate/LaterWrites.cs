@@ -1,9 +1,10 @@
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>Previews the queued writes behind an entry, so that a failing check can find out whether it fails for them too.</summary>
 /// <remarks>The entry's author has signed them. They are not validated, and each preview ignores the queued writes before it.</remarks>

@@ -1,9 +1,10 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>On an app's server, counts the memory of one object's merges against their users' accounts.</summary>
 /// <remarks>

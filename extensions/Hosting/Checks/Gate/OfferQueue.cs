@@ -1,10 +1,11 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>An entry from a device that awaits its verdict.</summary>
 /// <param name="Entry">The entry.</param>

@@ -1,9 +1,10 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>Finds the queued entries that get one verdict, because they are the parts of a map's transaction.</summary>
 internal static class OfferedParts

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Objects;
+using Hhs.Actors.Objects;
+
+namespace Hhs.Hosting;
 
 /// <summary>Holds back the reads that arrive during a check, until the entries that were admitted before them are stored.</summary>
 /// <remarks>

@@ -1,9 +1,10 @@
 using System.Text;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>The stored refusals of one object.</summary>
 /// <remarks>

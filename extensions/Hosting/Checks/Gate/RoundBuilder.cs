@@ -1,10 +1,11 @@
 using System.Text;
+using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>Collects the refusals of one round, in parts that each fit into a setting of the store and into a message of a cluster.</summary>
 /// <param name="isKeyRetired">True if the author's key may no longer write. One part is enough then, because the device gives up all its entries.</param>

@@ -1,10 +1,11 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 using Hhs.Protocols.Sync;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>Applies an app's <see cref="ObjectRules"/> to one object.</summary>
 /// <remarks>With a check, entries pass a <see cref="WriteGate"/>. Without one, this class charges the quota and starts the repairs itself.</remarks>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
@@ -9,7 +10,7 @@ using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 using Hhs.Protocols.Sync;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>On an app's server, admits a device's entry to an object only after the app's check has approved it.</summary>
 /// <remarks>

@@ -1,3 +1,4 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
 using Hhs.Model;
@@ -9,7 +10,7 @@ using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Hosting;
 
 /// <summary>Works out the changes that an entry would make to the items of a map, list or log.</summary>
 /// <remarks>

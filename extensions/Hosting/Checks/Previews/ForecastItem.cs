@@ -1,7 +1,8 @@
+using Hhs.Actors.Collections;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Hosting;
 
 /// <summary>An item of a map or list in an <see cref="ItemForecast"/>.</summary>
 /// <param name="Main">The value with which the item was added. Each edit repeats it.</param>

@@ -1,6 +1,7 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>Previews a refused entry and its descendants in their order, as their device will write them again. It does not change the object.</summary>
 /// <remarks>

@@ -1,8 +1,9 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>Works out the changes that an entry would make to one kind of object, such as a map or a space.</summary>
 /// <remarks>All members run on the object's thread. They read the heads of the log in memory, which may be ahead of the store.</remarks>

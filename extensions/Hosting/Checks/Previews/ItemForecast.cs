@@ -1,10 +1,11 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Hosting;
 
 /// <summary>Foresees the changes of a backlog in a map or list, by applying each write to the items that the earlier writes have left.</summary>
 /// <remarks>If the effect of a write is uncertain, its item is unknown from then on. The writes of other items can still be foreseen.</remarks>

@@ -1,10 +1,11 @@
+using Hhs.Actors.Collections;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 using static Hhs.Actors.Collections.HiddenValues;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Hosting;
 
 /// <summary>Previews the change that a proposed entry makes to one item of a map or list.</summary>
 /// <remarks>

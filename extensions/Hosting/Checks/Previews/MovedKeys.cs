@@ -1,10 +1,11 @@
+using Hhs.Actors.Collections;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Hosting;
 
 /// <summary>Finds the item that an unvalidated entry of a backlog moves in a list. An earlier entry of the backlog may have inserted its key.</summary>
 internal sealed class MovedKeys(ReplicatedRecord record)

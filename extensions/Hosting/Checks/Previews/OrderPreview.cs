@@ -1,3 +1,4 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
@@ -6,7 +7,7 @@ using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Hosting;
 
 /// <summary>Previews an operation on the order of a list. Each item that may move is a change with equal <c>Before</c> and <c>After</c>.</summary>
 /// <remarks>

@@ -1,8 +1,9 @@
 using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
 using Hhs.Model.Dag;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Hosting;
 
 /// <summary>Foresees the transactions of a backlog, by applying each to the state that the earlier ones have left.</summary>
 /// <remarks>A transaction is judged at the server's heads, so its refused predecessors make no difference.</remarks>

@@ -1,11 +1,12 @@
 using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Hosting;
 
 /// <summary>Shows a server the transactions that users offer to a <see cref="ServedSpace"/>, and seals the accepted ones.</summary>
 /// <param name="asksApp">False if the app has no check, so that the preconditions alone decide.</param>

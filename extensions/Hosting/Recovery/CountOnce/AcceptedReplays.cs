@@ -1,3 +1,4 @@
+using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -7,7 +8,7 @@ using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>Finds the entry of the server's log that already contains a replayed write.</summary>
 /// <remarks>

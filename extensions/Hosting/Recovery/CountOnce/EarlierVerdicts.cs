@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -8,7 +9,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>Recognizes a write that the server has already judged in another entry, so that its verdict stays the same.</summary>
 /// <remarks>

@@ -1,7 +1,8 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>Finds the counters of a map or list whose totals may include an addition that the permissions now ignore.</summary>
 /// <remarks>

@@ -1,9 +1,10 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>On a restored server, starts a repair if a revocation and a saved write meet that did not know of each other.</summary>
 /// <remarks>

@@ -1,7 +1,8 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>New entries of a restored server's log that may be concurrent with other copies of their writes. They are not stored yet.</summary>
 /// <param name="Local">The object.</param>

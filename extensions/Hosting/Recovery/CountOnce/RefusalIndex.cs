@@ -1,6 +1,7 @@
+using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>The writes of one object that the server has refused to any device. The limit of the stored refusals bounds it.</summary>
 internal sealed class RefusalIndex

@@ -1,10 +1,11 @@
+using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>Starts a repair if a returned generation has both a device's and the server's replay of one write.</summary>
 /// <remarks>

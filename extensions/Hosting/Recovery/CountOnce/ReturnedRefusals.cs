@@ -1,10 +1,11 @@
 using System.Text;
 using Hhs.Actors.Collections;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Hosting;
 
 /// <summary>The writes of items that came back to a restored server after it had refused them, or an earlier write of that item and author.</summary>
 /// <remarks>

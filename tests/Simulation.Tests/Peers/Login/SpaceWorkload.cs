@@ -2,6 +2,7 @@ using System.Globalization;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
+using Hhs.Hosting;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;

@@ -1,5 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
+using Hhs.Hosting;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;

@@ -1,8 +1,9 @@
 using Hhs.Actors.Objects;
+using Hhs.Actors.Replay;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Hosting;
 
 /// <summary>Finds the writes that a device has made after a refused one. The log lacks that order, because the device dropped the refused entry.</summary>
 internal sealed class AuthorOrder(ReplicatedObject target)

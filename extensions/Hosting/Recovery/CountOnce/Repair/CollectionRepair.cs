@@ -1,10 +1,11 @@
 using Hhs.Actors.Objects;
+using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Hosting;
 
 /// <summary>The <see cref="HistoryRepair"/> of a map, list or log.</summary>
 internal sealed class CollectionRepair(GuardedObject target, MergedEntries merged, RepairWriter writer)

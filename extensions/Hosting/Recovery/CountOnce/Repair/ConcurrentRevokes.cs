@@ -1,9 +1,10 @@
 using Hhs.Actors.Objects;
+using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Hosting;
 
 /// <summary>Finds the entries that a revoke can void although they precede the ref-advance that applies it.</summary>
 /// <remarks>That happens only after a restore, if the revoke is concurrent with permissions that the collection has already applied.</remarks>

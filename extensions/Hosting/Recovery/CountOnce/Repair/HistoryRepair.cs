@@ -1,8 +1,9 @@
 using Hhs.Actors.Objects;
+using Hhs.Actors.Replay;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Hosting;
 
 /// <summary>Makes each saved write count once, after lost history has merged with the entries that a restored server has saved since.</summary>
 /// <remarks>

@@ -1,9 +1,10 @@
+using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Hosting;
 
 /// <summary>Writes the <see cref="SavedValues"/> of a map's or list's items where the present values differ. Real conflicts stay.</summary>
 internal sealed class ItemRepair(ReplicatedRecord record, SavedValues saved, RefusedItems refused, RepairWriter writer)

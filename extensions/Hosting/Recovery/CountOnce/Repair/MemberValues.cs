@@ -1,3 +1,4 @@
+using Hhs.Actors.Replay;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Members;
@@ -5,7 +6,7 @@ using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
 using Hhs.Model.Types.Set;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Hosting;
 
 /// <summary>Shows a space's records, sets and registers alike: as fields whose last write wins. A null value is a removal.</summary>
 /// <remarks>A set has a field for the hash of each element, and a register has one field without a name.</remarks>

@@ -1,8 +1,9 @@
 using Hhs.Actors.Objects;
+using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Hosting;
 
 /// <summary>Compares the refused writes that have come back to a map or list with their authors' later changes. An instance serves one repair.</summary>
 /// <remarks>Only <see cref="ReturnedRefusals"/> can be withdrawn, because no check sees <see cref="Withdrawals"/>.</remarks>

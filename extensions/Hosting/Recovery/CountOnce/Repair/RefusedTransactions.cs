@@ -1,9 +1,10 @@
 using Hhs.Actors.Objects;
+using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Hosting;
 
 /// <summary>Finds the fields in which a refused transaction has overwritten a later one of its author, when it came back to a restored server.</summary>
 internal sealed class RefusedTransactions(ReplicatedSpace space, RefusalIndex refusals)

@@ -1,6 +1,7 @@
+using Hhs.Actors.Replay;
 using Hhs.Model.Hashing;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Hosting;
 
 /// <summary>The state of a saved write after a <see cref="HistoryRepair"/>.</summary>
 internal enum RepairOutcome

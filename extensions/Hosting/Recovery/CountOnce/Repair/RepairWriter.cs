@@ -1,12 +1,13 @@
 using System.Text;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Hosting;
 
 /// <summary>Writes the corrections of one <see cref="HistoryRepair"/>, and collects its findings.</summary>
 internal sealed class RepairWriter(MergedEntries merged)

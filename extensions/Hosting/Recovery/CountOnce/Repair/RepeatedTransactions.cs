@@ -1,3 +1,4 @@
+using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
@@ -8,7 +9,7 @@ using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Space;
 using Hhs.Model.Types.Text;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Hosting;
 
 /// <summary>Takes back the second effect of transactions that count in several entries of a space. Each instance runs once.</summary>
 /// <remarks>A sealed transaction cannot be rolled back, so its operations are taken back one by one.</remarks>

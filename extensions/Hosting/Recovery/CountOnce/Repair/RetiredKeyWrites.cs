@@ -1,10 +1,11 @@
 using Hhs.Actors.Objects;
+using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Hosting;
 
 /// <summary>Finds the writes of lost history that their device has rejected, because the restored server had retired their key.</summary>
 /// <remarks>

@@ -1,10 +1,11 @@
 using Hhs.Actors.Objects;
+using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Hosting;
 
 /// <summary>Computes the values that the fields of a map or list would have if each saved write had exactly one entry, and no correction existed.</summary>
 /// <param name="record">The map or list.</param>

@@ -1,10 +1,11 @@
 using Hhs.Actors.Objects;
+using Hhs.Actors.Replay;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Dag;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Hosting;
 
 /// <summary>The <see cref="HistoryRepair"/> of a space.</summary>
 internal sealed class SpaceRepair(ReplicatedSpace space, MergedEntries merged, RepairWriter writer)
