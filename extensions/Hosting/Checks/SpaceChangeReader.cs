@@ -9,7 +9,7 @@ namespace Hhs.Hosting;
 /// <param name="options">The options of the app's check, or null if the app has no check.</param>
 internal sealed class SpaceChangeReader<T>(SpaceShape<T> shape, CheckOptions? options) : IChangeReader where T : class
 {
-    private readonly ValidateItems?[] _validators = options is null ? [] : shape.Validators(options.AllowUnknownProperties);
+    private readonly ValidateItems?[] _validators = options is null ? [] : shape.Visit(new SpaceItemValidators(options.AllowUnknownProperties));
 
     public Type ChangeType => typeof(SpaceChange<T>);
 

@@ -31,7 +31,7 @@ internal static class LoginCalls
     public static Literal ToJson(SyncState state) => Literal.Map.Of(
         ("access", AccessNames[(int)state.Access]), ("status", StatusNames[(int)state.Status]), ("trouble", CallResults.OrNull(state.Trouble)),
         ("unsaved", state.Unsaved),
-        ("refused", CallResults.List(state.Refused.Select(ToJson))), ("ignoredReason", LogReplay.RightLost),
+        ("refused", CallResults.List(state.Refused.Select(ToJson))), ("ignoredReason", DeviceRejections.RightLost),
         ("rejected", CallResults.List(state.Rejected.Select(run => CallResults.List([CallResults.Version(run.Before), CallResults.Version(run.Version)])))));
 
     /// <summary>Streams the state of an object's sync with the server, or else with peers.</summary>

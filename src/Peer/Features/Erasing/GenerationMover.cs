@@ -170,7 +170,7 @@ internal sealed class GenerationMover(
         var replay = new GenerationReplay(source, collection.Rules, undos, writer);
         replay.Skip(uncertain);
         if (byRight[true].Any()) replay.Run([.. byRight[true]], replayedIds.ToHashSet());
-        return [.. old.Reject(uncertain, Uncertain), .. old.Reject(byRight[false], LogReplay.RightLost), .. writer.Rejected];
+        return [.. old.Reject(uncertain, Uncertain), .. old.Reject(byRight[false], DeviceRejections.RightLost), .. writer.Rejected];
 
         bool IsNewer(int entry) => source.Scope.StampOf(entry)?.Time > move.LastWriteTime;
     }

@@ -62,7 +62,7 @@ internal sealed class OldCopy(ServerCollection collection, ReplicatedObject sour
     public IEnumerable<RejectedWrite> Reject(IEnumerable<int> entries, string reason) =>
         from entry in entries
         from intent in collection.Rules.Read(source, entry)
-        let write = intent.ToRejected(RoleOf(entry) == KeyRole.Former ? LogReplay.RightLost : reason)
+        let write = intent.ToRejected(RoleOf(entry) == KeyRole.Former ? DeviceRejections.RightLost : reason)
         where write is not null
         select undos.IsUndo(entry) ? write.WithoutOwnValues() : write;
 

@@ -81,7 +81,7 @@ internal sealed class OutcomeCheck(ServerWorld world)
         if (write.Device.WasRestored && isOwnVerdict) return true;
         // The server reports its newest entries of the device, which the device's backup can lack.
         return write.Device is { WasRestored: true, WasDemoted: true } && world.Options.WipeOnLostAccess
-            && rejected.Reason is OpenResponder.AccessLost or RevokedLoginCloser.Revoked or LogReplay.RightLost;
+            && rejected.Reason is OpenResponder.AccessLost or RevokedLoginCloser.Revoked or DeviceRejections.RightLost;
     }
 
     private void CheckRejected(TrackedWrite write, RejectedWrite rejected)

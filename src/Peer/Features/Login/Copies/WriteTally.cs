@@ -78,7 +78,7 @@ internal sealed class WriteTally(ServerCollection collection)
             .Where(each => each.Entry >= collection.DismissedUpTo && !_rejected.Contains(each.Entry));
         return [.. collection.Refused.All, .. ignored.OfType<RejectedWrite>(), .. rolledBack.Select(each => each.Write)];
 
-        string ReasonOf(int entry) => collection.RoleOf(target, entry) == KeyRole.Foreign ? LostByRestore : LogReplay.RightLost;
+        string ReasonOf(int entry) => collection.RoleOf(target, entry) == KeyRole.Foreign ? LostByRestore : DeviceRejections.RightLost;
     }
 
     /// <summary>Returns the log index after this device's last entry that is reported as rejected, or 0 if there is none.</summary>

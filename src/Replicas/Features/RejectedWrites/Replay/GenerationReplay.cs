@@ -132,12 +132,12 @@ internal sealed class GenerationReplay(ReplicatedObject source, IReplayRules rul
     {
         if (intent is OperationIntent) return "the history was erased, and only writes of items can be kept";
         if (intent is OrderCreation or RemovalEcho) return null;
-        if (intent is ItemPut { OwnPartOfRevived: not null }) return exists ? ItemRebaser.NotRestored : ItemIntentWriter.ItemIsGone;
+        if (intent is ItemPut { OwnPartOfRevived: not null }) return exists ? ItemRebaser.NotRestored : DeviceRejections.ItemIsGone;
         // The first write of a key decides whether the server has erased its item. An undone removal would otherwise count as a new item.
         if (!_isGone.TryGetValue(intent.Key, out bool isGone))
             _isGone[intent.Key] = isGone = !exists && ItemHistory.Exists(record.View(before), intent.Key);
         bool needsItem = intent is ItemPut { Edit: not null } or KeyPlacement { IsMove: true };
         bool isRejected = (needsItem && !exists) || (isGone && intent is ItemPut or KeyPlacement);
-        return isRejected ? ItemIntentWriter.ItemIsGone : null;
+        return isRejected ? DeviceRejections.ItemIsGone : null;
     }
 }

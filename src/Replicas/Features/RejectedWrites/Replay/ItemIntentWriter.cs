@@ -44,7 +44,7 @@ internal static class ItemIntentWriter
     {
         var view = ((ReplicatedRecord)writer.Target).View(writer.At);
         var byExistence = intents.ToLookup(intent => ItemHistory.Exists(view, intent.Key));
-        foreach (var missing in byExistence[false].Where(MayStillExist)) writer.Reject(missing, ItemIsGone);
+        foreach (var missing in byExistence[false].Where(MayStillExist)) writer.Reject(missing, DeviceRejections.ItemIsGone);
         var present = byExistence[true].ToList();
         if (present.Count > 0) writer.Write(RecordPayloads.Remove([.. present.Select(intent => ItemLayout.Field(intent.Key, ""))]), present);
     }
@@ -67,8 +67,6 @@ internal static class ItemIntentWriter
         foreach (var (name, value) in edit.Properties.Entries) fields.Add((ItemLayout.Field(edit.Key, name), value));
         return edit.Additions.Count == 0 ? null : AdditionMessages.Write(edit, stored, view.Numbers, fields);
     }
-
-    public const string ItemIsGone = "the item no longer exists";
 
     // An item with more properties than an entry has fields fits only if its main field takes most of them.
     private const int WideInlineCapacity = 16 << 10;

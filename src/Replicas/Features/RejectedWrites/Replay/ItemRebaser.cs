@@ -17,9 +17,6 @@ internal sealed class ItemRebaser
     /// <summary>The reason for a write that would have restored a value of the erased history.</summary>
     public const string NotRestored = "the history was erased, so earlier values were not restored";
 
-    /// <summary>The reason for a write whose place within a nested value is unknown without the history.</summary>
-    public const string PartChanged = "this part of the item was changed, and its history was erased";
-
     /// <summary>The result for one write.</summary>
     /// <param name="Write">The write for the new object, or null if nothing is to be written.</param>
     /// <param name="Rejection">The reason why the write is rejected as a whole, or null.</param>
@@ -58,11 +55,11 @@ internal sealed class ItemRebaser
             }
             else if (hasData && (isUndo || put.ChoosesHiddenValue) && !present.Equals(value)) return new(null, NotRestored);
             _counterparts[(put.Key, name, from)] = present;
-            if (value is null) return new(null, PartChanged);
+            if (value is null) return new(null, DeviceRejections.PartChanged);
             merged = ValueMerge.WithMember(merged, name, value);
         }
         bool mixesValueAndProperties = merged.Has(ItemValues.Unnamed) && merged.Count > 1;
-        if (mixesValueAndProperties) return new(null, PartChanged);
+        if (mixesValueAndProperties) return new(null, DeviceRejections.PartChanged);
 
         var item = ItemValues.ToItem(put.Key, merged);
         if (put.Edit is null) return new(new(item, Edit: null, Before: null), LacksEarlierValues: !merged.Equals(after));

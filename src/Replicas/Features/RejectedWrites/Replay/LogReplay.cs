@@ -81,9 +81,6 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
         rules.Forget(plan.Source, entry, writer);
     }
 
-    /// <summary>The reason for a write whose user had lost the right to write.</summary>
-    public const string RightLost = "the author had lost the right to write";
-
     private DagLog OldLog => plan.Source.Scope.Log;
 
     private DagLog NewLog => writer.Target.Scope.Log;
@@ -120,7 +117,7 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
 
         // A refusal that names none of the entry's items applies to all of them.
         string? reasonForAll = refusals.Find(refusal => intents.All(intent => intent.Key != refusal.Key)).Reason;
-        if (isOfFormerKey) reasonForAll ??= RightLost;
+        if (isOfFormerKey) reasonForAll ??= DeviceRejections.RightLost;
         string writeId = rules.WriteIdOf(plan.Source, entry);
         var filtered = _undoFilter.Filter(entry, writeId, original.MarkedBy(_unseen));
         // A transaction is never saved in parts, so its replay leaves nothing to write.
@@ -146,7 +143,7 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
                 reason = null;
             }
             reason ??= reasonForAll;
-            if (reason is null && _rejectedAdditions.AreNeededBy(intent, entry)) reason = RejectedAdditions.Reason;
+            if (reason is null && _rejectedAdditions.AreNeededBy(intent, entry)) reason = DeviceRejections.AdditionRejected;
             if (reason is null) remaining.Add(intent);
             else writer.Reject(intent, reason, DetailOf(intent, reason, refusals));
         }

@@ -23,9 +23,6 @@ internal sealed class RejectedAdditions(ReplicatedObject source, ReplayWriter wr
         return _answers[(original, key)] = earlier.Any(entry => _answers.GetValueOrDefault((entry, key)) || (Adds(entry, key) && IsRejectedTransaction(entry)));
     }
 
-    /// <summary>The reason for rejecting such a write.</summary>
-    public const string Reason = "the item was added in a transaction that was rejected";
-
     private ReplicatedRecord Record => (ReplicatedRecord)source;
 
     private DagLog Log => source.Scope.Log;

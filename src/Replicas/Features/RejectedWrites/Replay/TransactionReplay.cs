@@ -57,13 +57,13 @@ internal static class TransactionReplay
     {
         var stored = ItemHistory.FieldsOf(record, view, put.Key);
         // The mark for unseen values covers the whole entry, so the server could not tell this edit from the transaction's additions.
-        if (stored.Itself is null && put is { Edit: not null, ReplacesUnseen: true }) return ItemIntentWriter.ItemIsGone;
+        if (stored.Itself is null && put is { Edit: not null, ReplacesUnseen: true }) return DeviceRejections.ItemIsGone;
         return ItemIntentWriter.AddFields(put, stored, view, written)?.Detail;
     }
 
     private static string? AddRemoval(ItemRemoval removal, RecordView view, List<string> removed)
     {
-        if (!ItemHistory.Exists(view, removal.Key)) return ItemIntentWriter.MayStillExist(removal) ? ItemIntentWriter.ItemIsGone : null;
+        if (!ItemHistory.Exists(view, removal.Key)) return ItemIntentWriter.MayStillExist(removal) ? DeviceRejections.ItemIsGone : null;
         removed.Add(removal.Key);
         return null;
     }

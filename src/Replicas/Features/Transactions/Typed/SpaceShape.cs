@@ -80,8 +80,9 @@ internal sealed class SpaceShape<T> where T : class
     public object[] ArgumentsOf(NamedMembers members) =>
         [.. _declared.Select(member => member.Kind.Make(NameIn(members, member.Names, member.Kind), members))];
 
-    /// <summary>Returns a validator for each result of <see cref="ArgumentsOf"/>. It is null for a member whose items have no class.</summary>
-    public ValidateItems?[] Validators(bool allowUnknownProperties) => [.. _declared.Select(member => member.Kind.Validator?.Invoke(allowUnknownProperties))];
+    /// <summary>Returns the visitor's result for each result of <see cref="ArgumentsOf"/>. It is null for a member whose items have no class.</summary>
+    public TResult?[] Visit<TResult>(ITypedMemberVisitor<TResult> visitor) where TResult : class =>
+        [.. _declared.Select(member => (TResult?)member.Kind.Accept?.Invoke(visitor))];
 
     // Chooses among the current and former names of a renamed member.
     // It takes the oldest name that exists in the space, so that old and new versions of the app write to the same member.
@@ -114,28 +115,19 @@ internal sealed class SpaceShape<T> where T : class
     private Kind MapOf<TItem>(JsonTypeInfo<TItem>? typeInfo) where TItem : notnull
     {
         var format = MapMember<TItem>.Checked(SerializerOf(typeInfo));
-        return Of<RecordMember>(NewRecord, record => new MapMember<TItem>(record, format)) with
-        {
-            Validator = allowUnknown => TransactionItems.MapValidator<TItem>(new(format, allowUnknown)),
-        };
+        return Of<RecordMember>(NewRecord, record => new MapMember<TItem>(record, format)) with { Accept = visitor => visitor.VisitMap(format) };
     }
 
     private Kind ListOf<TItem>(JsonTypeInfo<TItem>? typeInfo) where TItem : notnull
     {
         var format = SerializerOf(typeInfo).RequireNoVersion();
-        return Of<ListMember>(SequencePayloads.Create, list => new ListMember<TItem>(list, format)) with
-        {
-            Validator = allowUnknown => TransactionItems.ValuesValidator<TItem>(new(format, allowUnknown), member => ((ListMember<TItem>)member).List),
-        };
+        return Of<ListMember>(SequencePayloads.Create, list => new ListMember<TItem>(list, format)) with { Accept = visitor => visitor.VisitList(format) };
     }
 
     private Kind LogOf<TItem>(JsonTypeInfo<TItem>? typeInfo) where TItem : notnull
     {
         var format = SerializerOf(typeInfo);
-        return Of<LogMember>(LogPayloads.Create, log => new LogMember<TItem>(log, format)) with
-        {
-            Validator = allowUnknown => TransactionItems.ValuesValidator<TItem>(new(format, allowUnknown), member => ((LogMember<TItem>)member).Log),
-        };
+        return Of<LogMember>(LogPayloads.Create, log => new LogMember<TItem>(log, format)) with { Accept = visitor => visitor.VisitLog(format) };
     }
 
     private ItemSerializer<TItem> SerializerOf<TItem>(JsonTypeInfo<TItem>? typeInfo) where TItem : notnull =>
@@ -155,8 +147,7 @@ internal sealed class SpaceShape<T> where T : class
     /// <param name="Make">Builds the constructor argument from the member's name.</param>
     private sealed record Kind(Func<string, Literal.Map>? Create, Func<string, NamedMembers, object> Make)
     {
-        /// <summary>Creates the validator of the member's items. The argument allows unknown properties. Null for a member without a class.</summary>
-        public Func<bool, ValidateItems>? Validator { get; init; }
+        public Func<ITypedMemberVisitor<object>, object>? Accept { get; init; }
     }
 
     private static readonly Dictionary<Type, string> GenericFactories = new()

@@ -1,19 +1,14 @@
 using Hhs.Actors.Spaces;
-using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Returns the reason to refuse a transaction's items in one member, or null if they fit the member's class.</summary>
-internal delegate string? ValidateItems(TransactionPreview transaction, object member);
-
-/// <summary>Finds and validates the items that a proposed transaction writes to the typed members of a space.</summary>
-/// <remarks>A snapshot omits an item that does not fit its class. Without the validation, such an item would pass the app's check unseen.</remarks>
+/// <summary>Finds the items that a proposed transaction writes to the typed members of a space.</summary>
 internal static class TransactionItems
 {
     public static IEnumerable<ItemChange> ItemsChangedIn<T>(this TransactionPreview transaction, MapMember<T> map) where T : notnull =>
-        from key in FieldsWrittenIn(transaction, map.Record).Select(field => StoredItem.Of(field).Key).OfType<string>().Distinct()
+        from key in transaction.FieldsWrittenIn(map.Record).Select(field => StoredItem.Of(field).Key).OfType<string>().Distinct()
         let before = ItemChange.ValueOf(transaction.Before.StoredItemOf(map, key))
         let after = ItemChange.ValueOf(transaction.After.StoredItemOf(map, key))
         where before is not null || after is not null
@@ -28,38 +23,7 @@ internal static class TransactionItems
             _ => [],
         });
 
-    public static ValidateItems MapValidator<T>(StrictItemReader<T> reader) where T : notnull => (transaction, member) =>
-    {
-        var map = (MapMember<T>)member;
-        if (FieldsWrittenIn(transaction, map.Record).FirstOrDefault(field => StoredItem.Of(field).Key is null) is { } other)
-            return $"{map.Record.Name} is a map, and the field '{Reject.Excerpt(other)}' belongs to no item: use 'put' or 'delete'";
-        return FindHiddenValue(transaction, map.Record) ?? FirstProblem(reader, transaction.ItemsChangedIn(map));
-    };
-
-    /// <summary>Returns the validator of a log or list. <paramref name="untyped"/> unwraps the typed member.</summary>
-    public static ValidateItems ValuesValidator<T>(StrictItemReader<T> reader, Func<object, SpaceMember> untyped) where T : notnull => (transaction, member) =>
-        FirstProblem(reader, transaction.ValuesAddedTo(untyped(member)).Select(value => new ItemChange("", null, value) { IsStoredWhole = true }));
-
-    // Only the result of all operations counts, because one transaction can write an item's properties and then remove the item.
-    private static string? FindHiddenValue(TransactionPreview transaction, RecordMember map)
-    {
-        foreach (var fields in FieldsWrittenIn(transaction, map).Distinct().GroupBy(field => StoredItem.Of(field).Key!))
-        {
-            string mainField = StoredItem.Field(fields.Key, "");
-            var main = transaction.After.ValueOf(map, mainField);
-            var values = fields.Where(field => field != mainField).Select(field => transaction.After.ValueOf(map, field) ?? ItemJson.Absent);
-            string? reason = HiddenValues.FindInProperties(main, values);
-            // An edit repeats the main field, whose properties have been checked already.
-            if (main is Literal.Map added && !added.Equals(transaction.Before.ValueOf(map, mainField)))
-                reason ??= HiddenValues.FindInMainField(added, name => transaction.After.ValueOf(map, StoredItem.Field(fields.Key, name)) is not null);
-            if (reason is not null) return $"{HiddenValues.Quote(fields.Key)} in {map.Name}: {reason}";
-        }
-        return null;
-    }
-
-    private static string? FirstProblem<T>(StrictItemReader<T> reader, IEnumerable<ItemChange> changes) where T : notnull =>
-        changes.Select(change => reader.Read(change, out _, out _)).FirstOrDefault(problem => problem is not null);
-
-    private static IEnumerable<string> FieldsWrittenIn(TransactionPreview transaction, RecordMember record) =>
+    /// <summary>Returns the fields that the transaction writes in a record or map.</summary>
+    public static IEnumerable<string> FieldsWrittenIn(this TransactionPreview transaction, RecordMember record) =>
         transaction.Operations[record.Id].SelectMany(RecordPayloads.FieldsOf);
 }
