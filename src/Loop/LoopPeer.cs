@@ -14,7 +14,6 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
-using Hhs.Peer.Login;
 using Hhs.Peer.Objects;
 using Hhs.Peer.Sessions;
 using Hhs.Protocols.Invitation;
@@ -46,7 +45,7 @@ namespace Hhs.Peer;
 /// <para>
 /// <see cref="OpenObjects"/> holds the open objects, and <see cref="CallRunner"/> delays results until the commit.
 /// <see cref="LoadScheduler"/> unloads the objects that the app does not use, and <see cref="UnloadedObject"/> answers peers for them.
-/// <see cref="Connections"/> holds the sessions, and <see cref="LoginClient"/> talks to an app's server.
+/// <see cref="Connections"/> holds the sessions, and an <see cref="ILoginClient"/> talks to an app's server.
 /// The constructor registers each <see cref="ConnectionFeature"/>, and the login adds its <see cref="IObjectHooks"/> when it is first used.
 /// <see cref="Device"/> provides names, invitations and background work, and uses this class as its host.
 /// </para>
@@ -60,7 +59,6 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
     private readonly LoopAttachments? _attachments;   // Null if the peer only works on its store.
     private readonly CallRunner _calls;
     private readonly CancellationTokenSource _closing = new();
-    private LoginClient? _login;
 
     /// <summary>Starts a peer. Its key is read from the journal, or generated and stored there, unless the environment supplies a key.</summary>
     /// <param name="journal">The store. The peer uses it exclusively, and disposes of it.</param>
@@ -68,14 +66,19 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
     /// <param name="verify">Verifies signatures in batches before validation; null to verify each signature during validation.</param>
     /// <param name="types">The known data types; null for the built-in types.</param>
     /// <param name="environment">The clock, the randomness and the limits; null for the defaults.</param>
+    /// <param name="createLogin">Creates the login client. A peer whose store has a login needs it.</param>
     public LoopPeer(
         IJournal journal,
         Connect connect,
         VerifySignatures? verify = null,
         TypeRegistry? types = null,
-        PeerEnvironment? environment = null)
+        PeerEnvironment? environment = null,
+        Func<LoopPeer, ILoginClient>? createLogin = null)
     {
         environment ??= PeerEnvironment.Default;
+        bool hasLogin = !environment.IsOffline && journal.Settings(StoreKeys.Login).Count > 0;
+        if (hasLogin && createLogin is null)
+            throw new ArgumentException("the store has a login, so the peer needs a login client to choose the key of its writes", nameof(createLogin));
         (Journal, Types) = (journal, types ?? TypeRegistry.BuiltIn);
         Identity = environment.Identity ?? LoadOrCreateIdentity(journal, environment.Random);
         Loop = new(() => _objects!.Commit(), failure => Logged?.Invoke($"a step failed: {failure}"), environment);
@@ -83,8 +86,8 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
             journal, Identity, Types, Loop, environment, verify,
             opened => _connections!.OnObjectChanged(opened.Id), error => Logged?.Invoke(error));
         _calls = new(Loop, _objects, environment.ResultDelay);
-        Task<IFrameTransport> DialAsync(Uri address) => _login?.ConnectAsync(connect, address) ?? connect(address);
-        PeersChanged += () => _login?.RefreshStates();
+        Task<IFrameTransport> DialAsync(Uri address) => LoginClient?.ConnectAsync(connect, address) ?? connect(address);
+        PeersChanged += () => LoginClient?.RefreshStates();
         if (environment.WakeUp is { } wakeUp) PeersChanged += wakeUp.Signal;
         _connections = new(_objects, DialAsync, environment.Dialling, () => PeersChanged?.Invoke());
         bool exchangesPeers = environment is { IsOffline: false, IsStepped: false };
@@ -102,7 +105,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
         _objects.Recovery.Reloaded += _connections.RestartSync;
         // If the user has logged in to an app's server before, create the login client now. That client chooses the key that signs writes.
         // It must exist before the app's first write, which may come before the next login.
-        if (journal.Settings(StoreKeys.Login).Count > 0) _ = Login;
+        if (hasLogin) LoginClient = createLogin!(this);
         Names.DialStoredPeers();
         Loop.Post(_objects.OpenUnfinished);
         if (!environment.IsStepped) Device.Start(isOnline: true, _closing.Token);
@@ -130,11 +133,11 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
     /// <summary>The names that a web page has given to its objects, and the stored addresses of the peers to connect to.</summary>
     public PageNames Names { get; }
 
-    /// <summary>The client for the login at an app's server, created on first use. Use it on the event loop.</summary>
-    public LoginClient Login => _login ??= new(_objects, _connections, Device, (name, keepsId) => Erasing?.Invoke(name, keepsId));
+    /// <summary>The client for the login at an app's server, or null until the peer uses a login. Use it on the event loop.</summary>
+    public ILoginClient? LoginClient { get; set; }
 
-    /// <summary>Whether <see cref="Login"/> has been created. Use it on the event loop.</summary>
-    public bool HasLogin => _login is not null;
+    /// <summary>The sessions with other peers. Use them on the event loop.</summary>
+    public Connections Connections => _connections;
 
     /// <summary>Deletes the host's own copies of a server's collection, such as a page's stored results, before the peer erases its copy.</summary>
     /// <remarks>The arguments are the collection's name, and whether its id stays usable. A <see cref="JournalException"/> postpones the erasure.</remarks>
@@ -562,7 +565,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
     {
         var status = await new ObjectHandle(this, id).StatusAsync(cancel).ConfigureAwait(false);
         // Without a blind relay the invitation needs a relay, so a slow one gets more time. An app's server never fetches an object.
-        bool needsRelay = await Loop.GetAsync(() => _blindRelays.States.Count == 0 && !Login.IsDialling).ConfigureAwait(false);
+        bool needsRelay = await Loop.GetAsync(() => _blindRelays.States.Count == 0 && LoginClient is not { IsDialling: true }).ConfigureAwait(false);
         var others = await FindPeersWithAsync(id, needsRelay ? NeededRelayTimeout : RelayTimeout, cancel).ConfigureAwait(false);
         var blindRelays = await GetBlindRelaysAsync().ConfigureAwait(false);
         bool isReachable = others.Count > 0 || blindRelays.Any(blindRelay => blindRelay.IsOpen);

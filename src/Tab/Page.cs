@@ -39,7 +39,7 @@ internal static partial class Page
         if (hasKeyFile) _store!.RecoveryKey = new WorkerKey();
         var journal = _store ?? (IJournal)new MemoryJournal();
         new UserSetting(journal).Recover(Note);
-        _peer = new(journal, PortFrames.ConnectAsync, WebCrypto.VerifyAsync);
+        _peer = new(journal, PortFrames.ConnectAsync, WebCrypto.VerifyAsync, createLogin: PeerLogin.Create);
         _peer.PeersChanged += () => Tell(PeersChanged, "{}");
         _peer.Logged += Note;
         _peer.Erasing = OnErasing;

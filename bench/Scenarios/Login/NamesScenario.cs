@@ -2,6 +2,7 @@ using System.Security.Claims;
 using Hhs.Actors.Collections;
 using Hhs.Browser.Tests.Deployed;
 using Hhs.Hosting;
+using Hhs.Peer;
 using Hhs.Protocols.Login;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;

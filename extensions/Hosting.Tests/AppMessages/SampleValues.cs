@@ -22,7 +22,7 @@ internal sealed class SampleValues(bool isFull)
 {
     public static readonly Type[] PublicTypes =
     [
-        .. new[] { "Model", "Protocols", "Replicas", "Sqlite", "Actors", "Peer", "Hosting", "Cluster", "Files" }
+        .. new[] { "Model", "Protocols", "Replicas", "Sqlite", "Actors", "Loop", "Peer", "Hosting", "Cluster", "Files" }
             .SelectMany(name => Assembly.Load($"Hhs.{name}").GetExportedTypes()),
     ];
 

@@ -1,6 +1,7 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Model.Dag;
+using Hhs.Peer;
 using Hhs.Protocols.Login;
 using Microsoft.Extensions.DependencyInjection;
 

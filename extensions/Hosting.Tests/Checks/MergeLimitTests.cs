@@ -5,6 +5,7 @@ using Hhs.Hosting.Tests.Login.Transactions;
 using Hhs.Hosting.Tests.Recovery;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
+using Hhs.Peer;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Login;

@@ -7,6 +7,7 @@ using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
+using Hhs.Peer;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting.Tests.Login;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Peer;
 using Hhs.Peer.Store;
 using Hhs.Peer.Tests.Store;
 using Microsoft.Extensions.DependencyInjection;

@@ -2,6 +2,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Hosting.Tests.Login;
 using Hhs.Hosting.Tests.Recovery;
+using Hhs.Peer;
 using Hhs.Protocols.Login;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,5 +1,6 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
+using Hhs.Peer;
 
 namespace Hhs.Hosting.Tests.Login;
 

@@ -1,6 +1,7 @@
 using System.Security.Claims;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Peer;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Login;

@@ -26,7 +26,7 @@ public sealed class ForgottenGrantTests : IDisposable
         await SaveAfterBackupAsync(isInBackup, withFile: true);
         await using var restored = await StartAsync(_backup, kept: []);
         await using (var denied = await ConnectDeniedAsync(restored)) await AssertNotClosedAsync(denied.Peer);
-        await using (var offline = new LoopPeer(_journal, _ => throw new IOException("no network")))
+        await using (var offline = new LoopPeer(_journal, _ => throw new IOException("no network"), createLogin: PeerLogin.Create))
         {
             await AssertNotClosedAsync(offline);
             Assert.Contains("restored", (await Assert.ThrowsAsync<HhsException>(() => offline.Login.SignOutAsync(lose: false))).Message);

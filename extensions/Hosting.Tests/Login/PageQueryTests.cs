@@ -33,7 +33,7 @@ public sealed class PageQueryTests
             await CompareAsync(page.Peer, "map.find", map);
         }
 
-        await using var offline = new LoopPeer(store, _ => throw new IOException("no network"));
+        await using var offline = new LoopPeer(store, _ => throw new IOException("no network"), createLogin: PeerLogin.Create);
         await CompareAsync(offline, "map.find", map);
         await CompareAsync(offline, "family.find", Family);
 

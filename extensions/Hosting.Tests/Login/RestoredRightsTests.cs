@@ -1,4 +1,5 @@
 using System.Security.Claims;
+using Hhs.Peer;
 
 namespace Hhs.Hosting.Tests.Login;
 

@@ -134,7 +134,7 @@ public sealed partial class SignOutTests : IDisposable
         var records = new AttachmentRecords(journal);
         records.Put(records.All().Single() with { Peers = [] });
 
-        await using var eve = new LoopPeer(journal, _ => throw new IOException("no network"));
+        await using var eve = new LoopPeer(journal, _ => throw new IOException("no network"), createLogin: PeerLogin.Create);
         Assert.Equal(1, (await eve.Login.StoreStates.StatesAsync(Cancel).FirstAsync(Cancel)).Unsaved);
         var refusal = await Assert.ThrowsAsync<HhsException>(() => eve.Login.SignOutAsync(lose: false));
         Assert.Contains("not saved 1 of your", refusal.Message, StringComparison.Ordinal);

@@ -31,7 +31,7 @@ public sealed class UnsavedKeysTests
             await keys.ShowsAsync("Part:1 Part:2 Part:3 Tool:a/b Tool:c");
         }
 
-        await using (var offline = new LoopPeer(store, _ => throw new IOException("no network")))
+        await using (var offline = new LoopPeer(store, _ => throw new IOException("no network"), createLogin: PeerLogin.Create))
         {
             await using Listener all = await Listener.StartAsync(offline), tools = await Listener.StartAsync(offline, "Tool");
             Assert.Equal(("Part:1 Part:2 Part:3 Tool:a/b Tool:c", "Tool:a/b Tool:c"), (all.Shown, tools.Shown));

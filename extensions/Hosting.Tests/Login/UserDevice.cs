@@ -28,7 +28,7 @@ internal sealed class UserDevice : IAsyncDisposable
     private UserDevice(TeamServer server, string token, IJournal journal, PeerEnvironment environment, VerifySignatures? verify)
     {
         (_address, Server, Token) = (new UriBuilder(server.Address) { Scheme = "ws" }.Uri, server, token);
-        Peer = new(journal, ConnectAsync, verify, environment: environment);
+        Peer = new(journal, ConnectAsync, verify, environment: environment, createLogin: PeerLogin.Create);
     }
 
     /// <summary>The server that answers at its address from now on; null for none. So no test needs a port twice.</summary>

@@ -1,6 +1,7 @@
 using System.Text;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
+using Hhs.Peer;
 using Hhs.Protocols.Login;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Telemetry;
+using Hhs.Peer;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 

@@ -2,6 +2,7 @@ using Hhs.Actors.Collections;
 using Hhs.Hosting.Tests.Feed;
 using Hhs.Hosting.Tests.Login;
 using Hhs.Hosting.Tests.Login.Transactions;
+using Hhs.Peer;
 
 namespace Hhs.Hosting.Tests.Recovery;
 

@@ -1,6 +1,7 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Model.Json;
+using Hhs.Peer;
 using Hhs.Peer.Calls;
 using Hhs.Peer.Login;
 using Hhs.Protocols.Login;

@@ -2,6 +2,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Spaces;
 using Hhs.Hosting.Tests.Login.Transactions;
 using Hhs.Model.Hashing;
+using Hhs.Peer;
 using Hhs.Peer.Store;
 using Hhs.Peer.Tests.Store;
 using Microsoft.Extensions.DependencyInjection;

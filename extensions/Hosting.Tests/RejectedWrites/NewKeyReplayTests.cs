@@ -1,5 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Peer;
 using Hhs.Peer.Store;
 using Hhs.Peer.Tests.Store;
 using Hhs.Protocols.Login;

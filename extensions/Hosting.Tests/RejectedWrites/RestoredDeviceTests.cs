@@ -6,6 +6,7 @@ using Hhs.Model.Identity;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Space;
+using Hhs.Peer;
 using Hhs.Peer.Store;
 using Hhs.Peer.Tests.Store;
 using Hhs.Protocols.Login;

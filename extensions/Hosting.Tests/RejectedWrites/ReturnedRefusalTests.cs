@@ -4,6 +4,7 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Hosting.Tests.Login.Transactions;
 using Hhs.Model.Types.Record;
+using Hhs.Peer;
 using Hhs.Peer.Login;
 using Hhs.Peer.Store;
 using Microsoft.Extensions.DependencyInjection;

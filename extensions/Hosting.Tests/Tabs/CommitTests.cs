@@ -2,6 +2,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Hosting.Tests.Login;
 using Hhs.Model;
+using Hhs.Peer;
 
 namespace Hhs.Hosting.Tests.Tabs;
 

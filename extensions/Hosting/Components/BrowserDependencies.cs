@@ -36,7 +36,8 @@ internal sealed class BrowserDependencies(IServiceCollection registered)
         }
     }
 
-    private static bool IsOfPeer(Type service) => service.Assembly == typeof(IReplicatedMap<>).Assembly || service.Assembly.GetName().Name == "Hhs.Peer";
+    private static bool IsOfPeer(Type service) =>
+        service.Assembly == typeof(IReplicatedMap<>).Assembly || service.Assembly.GetName().Name is "Hhs.Peer" or "Hhs.Loop";
 
     // That is the project that calls AddHhsPeer, or a library that it uses.
     private static bool IsBrowserCode(Assembly assembly) =>

@@ -37,7 +37,7 @@ namespace Hhs.Peer.Login;
 /// <see cref="Replayer"/> handles refused writes and retired keys. <see cref="DataLossCheck"/> guards the sign-out. Source: docs/protocol/login.md.
 /// </para>
 /// </remarks>
-internal sealed class LoginClient
+internal sealed class LoginClient : ILoginClient
 {
     private readonly OpenObjects _objects;
     private readonly Connections _connections;

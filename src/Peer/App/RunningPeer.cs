@@ -17,7 +17,7 @@ internal sealed class RunningPeer
         if (app.Server is not null) (Guard, Server) = (new(store.Journal, app.RequireLogin, platform.Login.IsConfirmed), new(app.Server, app.Token));
         // The event loop and the background work inherit this exemption, so they can use the store while the app's calls are refused.
         Guard?.ExemptCurrentTask();
-        Peer = new(store.Journal, ConnectAsync, platform.Verify, app.Types, CreateEnvironment())
+        Peer = new(store.Journal, ConnectAsync, platform.Verify, app.Types, CreateEnvironment(), PeerLogin.Create)
         {
             NoPeerMessage = NoPeerMessage,
             CheckCaller = () => Guard?.ThrowIfRefused(),

@@ -1,6 +1,7 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Model.Json;
+using Hhs.Peer;
 using static Hhs.Hosting.Tests.Login.Previews.RandomSales;
 
 namespace Hhs.Hosting.Tests.Login.Previews;

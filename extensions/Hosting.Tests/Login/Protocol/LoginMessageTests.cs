@@ -5,7 +5,7 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols.Login;
 
-namespace Hhs.Protocols.Tests.Login;
+namespace Hhs.Hosting.Tests.Login;
 
 /// <summary>The messages of docs/protocol/login.md.</summary>
 public sealed class LoginMessageTests

@@ -1,6 +1,6 @@
 using Hhs.Protocols.Login;
 
-namespace Hhs.Protocols.Tests.Login;
+namespace Hhs.Hosting.Tests.Login;
 
 public class LoginPacketTests
 {

@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using Hhs.Actors.Collections;
+using Hhs.Peer;
 using Microsoft.AspNetCore.Authentication.OpenIdConnect;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

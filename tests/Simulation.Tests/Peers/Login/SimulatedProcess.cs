@@ -61,7 +61,8 @@ internal abstract class SimulatedProcess
         try
         {
             _file = Disk.Open();
-            Peer = new(new FileJournal(_file, packing: VirtualDisk.SmallBlocks), _ => World.ConnectAsync(this), environment: Configure(environment));
+            Peer = new(new FileJournal(_file, packing: VirtualDisk.SmallBlocks), _ => World.ConnectAsync(this), environment: Configure(environment),
+                createLogin: PeerLogin.Create);
         }
         catch (Exception) when (!IsUp)
         {

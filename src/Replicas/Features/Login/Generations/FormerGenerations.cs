@@ -8,7 +8,7 @@ namespace Hhs.Actors.Collections;
 /// <summary>Stores the facts by which a restored server compares a device's generation with its own. They contain only hashes and numbers.</summary>
 internal sealed class FormerGenerations(IJournal journal)
 {
-    /// <summary>Returns entries that a dropped generation had, or null if this store never had that generation. See <see cref="Objects.Landmarks"/>.</summary>
+    /// <summary>Returns entries that a dropped generation had, or null if this store never had that generation. See <c>Landmarks</c>.</summary>
     /// <remarks>The result is empty for a generation that is older than all kept landmarks, because the store may have had it.</remarks>
     public Position? LandmarksOf(string name, long generation)
     {

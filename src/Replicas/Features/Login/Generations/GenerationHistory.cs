@@ -93,7 +93,7 @@ internal sealed record GenerationHistory(NameGeneration State, long Time, long C
 /// <summary>A generation whose history was forgotten, with the last writes of each key except the server's.</summary>
 internal sealed record ForgottenGeneration(long Number, IReadOnlyDictionary<KeyId, LastWrites> Writers)
 {
-    /// <summary>The generation's <see cref="Objects.Landmarks"/> if a missing device may have saved writes that the server lacked. Otherwise empty.</summary>
+    /// <summary>The generation's <c>Landmarks</c> if a missing device may have saved writes that the server lacked. Otherwise empty.</summary>
     public Position Landmarks { get; init; } = Position.Empty;
 }
 
