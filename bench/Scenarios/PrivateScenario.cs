@@ -22,7 +22,7 @@ internal static class PrivateScenario
     {
         var person = new MemberSecret(Key(1));
         var device = new MemberSecret(Key(2));
-        var create = SealedWriter.Create(LogPayloads.Create("bench"), device, [Owner.Create(person)], Card.Create(person, device), new byte[32]);
+        var create = PrivateWriter.Create(LogPayloads.Create("bench"), device, [Owner.Create(person)], Card.Create(person, device), new byte[32]);
         var written = MemoryReplica.Of(create);
         var entries = Write(written, device, count);
 
@@ -53,7 +53,7 @@ internal static class PrivateScenario
             }
         }
         long started = Stopwatch.GetTimestamp();
-        new MemberView((SealedObject)written.Replica.Object!, device).At(written.Log.FrontierVersion);
+        new MemberView((PrivateObject)written.Replica.Object!, device).At(written.Log.FrontierVersion);
         output.WriteLine(string.Create(CultureInfo.InvariantCulture,
             $"opened anew: {count} entries in {Stopwatch.GetElapsedTime(started).TotalMilliseconds:0} ms"));
         RemoveOne(output, written, person, device);
@@ -62,19 +62,20 @@ internal static class PrivateScenario
     // Of many devices of many persons.
     private static void RemoveOne(TextWriter output, MemoryReplica of, MemberSecret owner, MemberSecret device)
     {
-        var side = new MemberView((SealedObject)of.Replica.Object!, device);
+        var side = new MemberView((PrivateObject)of.Replica.Object!, device);
         Member[] members = [.. Enumerable.Range(0, Members).Select(i => new Member(new(Key(1_000 + i)), new(Key(100_000 + i))))];
-        foreach (var some in members.Chunk(SealedEntry.ChangesMax / 2))
+        foreach (var some in members.Chunk(PrivateEntry.ChangesMax / 2))
             Decide([.. some.SelectMany(one =>
-                new Change[] { new Change.GrantRight(one.Person.Id, Right.Write), new Change.AddDevice(Card.Create(one.Person, one.Device)) })]);
+                new AccessChange[] { new AccessChange.GrantRight(one.Person.Id, Right.Write),
+                    new AccessChange.AddDevice(Card.Create(one.Person, one.Device)) })]);
         for (int i = 0; i < Removed; i++)
         {
-            Tell($"one of {Members} removed", new Change.Takes(members[i].Person.Id, Right.Read));
+            Tell($"one of {Members} removed", new AccessChange.Takes(members[i].Person.Id, Right.Read));
             Member next = new(new(Key(10_000 + i)), new(Key(110_000 + i)));
-            Tell("another let in", new Change.GrantRight(next.Person.Id, Right.Write), new Change.AddDevice(Card.Create(next.Person, next.Device)));
+            Tell("another let in", new AccessChange.GrantRight(next.Person.Id, Right.Write), new AccessChange.AddDevice(Card.Create(next.Person, next.Device)));
         }
 
-        void Tell(string what, params Change[] changes)
+        void Tell(string what, params AccessChange[] changes)
         {
             int before = of.Log.Count;
             var started = ThreadTime.Start();
@@ -84,7 +85,7 @@ internal static class PrivateScenario
             output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{what}: {time.TotalMilliseconds:0} ms of a processor, {bytes:N0} bytes"));
         }
 
-        void Decide(Change[] changes)
+        void Decide(AccessChange[] changes)
         {
             foreach (var payload in side.Entries(null, changes, () => of.Log.FrontierVersion)) of.Append(payload);
         }
@@ -92,7 +93,7 @@ internal static class PrivateScenario
 
     private static List<Entry> Write(MemoryReplica to, MemberSecret device, int count)
     {
-        var side = new MemberView((SealedObject)to.Replica.Object!, device);
+        var side = new MemberView((PrivateObject)to.Replica.Object!, device);
         var entries = new List<Entry>();
         for (int i = 0; i < count; i++)
         {
@@ -108,7 +109,7 @@ internal static class PrivateScenario
     private static double Admit(MemoryReplica to, List<Entry> entries, MemberSecret? reader)
     {
         long started = Stopwatch.GetTimestamp();
-        var side = reader is null ? null : new MemberView((SealedObject)to.Replica.Object!, reader);
+        var side = reader is null ? null : new MemberView((PrivateObject)to.Replica.Object!, reader);
         foreach (var entry in entries)
         {
             if (to.Admit(entry) is not Judgement.Admitted) throw new InvalidOperationException("not admitted");

@@ -77,7 +77,7 @@ public sealed class EveryMessageTests : IAsyncLifetime
         Say<Literal>("x");
         var person = new MemberSecret(SecretKey.Generate(SystemRandom.Instance));
         Say(Card.Create(person, new(SecretKey.Generate(SystemRandom.Instance))));
-        Say<Literal.Array>(new(new Change.GrantRight(Here.KeyId.ToString(), Right.Read).ToLiteral()));
+        Say<Literal.Array>(new(new AccessChange.GrantRight(Here.KeyId.ToString(), Right.Read).ToLiteral()));
         Say<Literal.Map>(CounterPayloads.Create("nested"));
         Say<PublicKey>(SecretKey.Generate(SystemRandom.Instance).PublicKey);
         Say<Requirement>(stock.AtLeast(0));

@@ -19,7 +19,7 @@ public sealed partial class FolderTests
     }
 
     [Fact]
-    [Refuses("src/Model/Hashing/Bad.cs", "using Hhs.Model.Types.Sealed;\nnamespace Hhs.Model.Hashing;\nclass Bad(SealedType type);")]
+    [Refuses("src/Model/Hashing/Bad.cs", "using Hhs.Model.Types.Sealed;\nnamespace Hhs.Model.Hashing;\nclass Bad(PrivateType type);")]
     [Refuses("docs/internals/folders.md", "| Model | Encryption | `ContentHash` |\n")]
     public void The_documentation_of_source_folders_lists_exactly_the_core_files_that_use_a_feature()
     {

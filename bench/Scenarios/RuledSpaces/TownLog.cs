@@ -22,7 +22,7 @@ internal sealed class TownLog
     {
         _persons = [.. Enumerable.Range(0, members).Select(i => Secret(2 * i))];
         _devices = [.. Enumerable.Range(0, members).Select(i => Secret((2 * i) + 1))];
-        _replica = MemoryReplica.Of(SealedWriter.Create(contents, _devices[0], [Owner.Create(_persons[0])], CardOf(0), new byte[32]));
+        _replica = MemoryReplica.Of(PrivateWriter.Create(contents, _devices[0], [Owner.Create(_persons[0])], CardOf(0), new byte[32]));
         _keys = new(Outer, _devices[0]);
         _keys.CatchUp();
         _epoch = _keys.UncarriedEpochs.First();
@@ -36,7 +36,7 @@ internal sealed class TownLog
 
     public Position Heads => _replica.Log.Frontier;
 
-    private SealedObject Outer => (SealedObject)_replica.Replica.Object!;
+    private PrivateObject Outer => (PrivateObject)_replica.Replica.Object!;
 
     public string PersonOf(int member) => _persons[member].Id;
 
@@ -53,7 +53,7 @@ internal sealed class TownLog
     /// <summary>Lets all guests join, without handing out keys.</summary>
     public void JoinAll()
     {
-        foreach (int[] guests in Enumerable.Range(1, _persons.Length - 1).Chunk(Change.UsesMax))
+        foreach (int[] guests in Enumerable.Range(1, _persons.Length - 1).Chunk(AccessChange.UsesMax))
         {
             var link = OpenLink(guests.Length);
             foreach (int guest in guests) Join(guest, link);
@@ -63,15 +63,15 @@ internal sealed class TownLog
     public MemberSecret OpenLink(int uses)
     {
         var link = Secret(-Entries.Count);
-        string opening = SignedStatement.Sign(Change.OpeningStatement(Outer.Id, Right.Write, uses), Change.OpeningProtocol, link.Signing);
-        Append(_devices[0], FieldOf(new Change.OpenLink(link.Signing.PublicKey, link.Boxes, Right.Write, uses, opening)), Heads);
+        string opening = SignedStatement.Sign(AccessChange.OpeningStatement(Outer.Id, Right.Write, uses), AccessChange.OpeningProtocol, link.Signing);
+        Append(_devices[0], FieldOf(new AccessChange.OpenLink(link.Signing.PublicKey, link.Boxes, Right.Write, uses, opening)), Heads);
         return link;
     }
 
     public void Join(int guest, MemberSecret link)
     {
-        string proof = SignedStatement.Sign(Change.JoinStatement(_devices[guest].Id, Outer.Id, Heads), Change.JoinProtocol, link.Signing);
-        Append(_devices[guest], FieldOf(new Change.Joins(link.Id, CardOf(guest), proof, Right.Write)), Heads);
+        string proof = SignedStatement.Sign(AccessChange.JoinStatement(_devices[guest].Id, Outer.Id, Heads), AccessChange.JoinProtocol, link.Signing);
+        Append(_devices[guest], FieldOf(new AccessChange.Joins(link.Id, CardOf(guest), proof, Right.Write)), Heads);
     }
 
     /// <summary>Adds the device of a guest's recovery phrase, as an app does after its join.</summary>
@@ -82,7 +82,7 @@ internal sealed class TownLog
     }
 
     public void Remove(int guest, MemberSecret link) =>
-        Append(_devices[0], FieldOf(new Change.Takes(PersonOf(guest), Right.Read), new Change.Closes(link.Id)), Heads);
+        Append(_devices[0], FieldOf(new AccessChange.Takes(PersonOf(guest), Right.Read), new AccessChange.Closes(link.Id)), Heads);
 
     /// <summary>Gives the key to the readers who lack it. After a removal, it is a new key.</summary>
     public void HandOutKeys(int member)
@@ -93,11 +93,11 @@ internal sealed class TownLog
     }
 
     /// <summary>Returns an entry that makes a person a manager in a copy of this log. It is not appended here.</summary>
-    public Entry PromotionOf(string person, Position on) => Entry.Make(Sign(_devices[0], FieldOf(new Change.GrantRight(person, Right.Manage)), on), on);
+    public Entry PromotionOf(string person, Position on) => Entry.Make(Sign(_devices[0], FieldOf(new AccessChange.GrantRight(person, Right.Manage)), on), on);
 
     private ContentHash NextSalt => ContentHash.Of(BitConverter.GetBytes(_replica.Log.Count));
 
-    private static (string, Literal) FieldOf(params Change[] changes) => ("change", new Literal.Array([.. changes.Select(change => change.ToLiteral())]));
+    private static (string, Literal) FieldOf(params AccessChange[] changes) => ("change", new Literal.Array([.. changes.Select(change => change.ToLiteral())]));
 
     private void Append(MemberSecret author, (string Name, Literal Value) field, Position on) => Append(Sign(author, field, on), on);
 

@@ -64,7 +64,7 @@ public sealed class CopiedFileTests
         await server.Boards.ForgetHistoryAsync(first);
         await server.Boards.ForgetHistoryAsync(second);
         await server.Boards["b"].UpdateAsync("stolen", card => card with { Done = true });
-        await new AttachmentAccess(new NodeObjects(server.Node)).DecideAsync([stolen.Id]);
+        await new AttachmentAccess(new NodeServerObjects(server.Node)).DecideAsync([stolen.Id]);
 
         await AssertReaderGetsOnlyAsync(server, "boards/b", copied, stolen);
         await using var vic = await UserDevice.LogInAsync(server, "vic");

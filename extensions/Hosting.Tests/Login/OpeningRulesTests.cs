@@ -7,14 +7,14 @@ public sealed class OpeningRulesTests
 {
     [Theory]
     // deviceVersion, isChecked, copy, state
-    [InlineData(1, false, null, Original, nameof(SyncObstacle.None))]
-    [InlineData(1, true, null, Original, nameof(SyncObstacle.OutdatedDevice))]
-    [InlineData(1, false, null, Forgotten, nameof(SyncObstacle.OutdatedDevice))]
-    [InlineData(2, true, null, Forgotten, nameof(SyncObstacle.None))]
-    [InlineData(2, true, 0, Forgotten, nameof(SyncObstacle.None))]
-    [InlineData(2, true, 0, Deleted, nameof(SyncObstacle.None))]
-    [InlineData(2, false, 5, Original, nameof(SyncObstacle.CopyAhead))]
-    [InlineData(2, false, 5, Deleted, nameof(SyncObstacle.CopyAhead))]
+    [InlineData(1, false, null, Original, nameof(OpeningObstacle.None))]
+    [InlineData(1, true, null, Original, nameof(OpeningObstacle.OutdatedDevice))]
+    [InlineData(1, false, null, Forgotten, nameof(OpeningObstacle.OutdatedDevice))]
+    [InlineData(2, true, null, Forgotten, nameof(OpeningObstacle.None))]
+    [InlineData(2, true, 0, Forgotten, nameof(OpeningObstacle.None))]
+    [InlineData(2, true, 0, Deleted, nameof(OpeningObstacle.None))]
+    [InlineData(2, false, 5, Original, nameof(OpeningObstacle.CopyAhead))]
+    [InlineData(2, false, 5, Deleted, nameof(OpeningObstacle.CopyAhead))]
     public void An_outdated_app_and_a_device_whose_collection_is_newer_than_the_servers_cannot_sync_it(
         int deviceVersion, bool isChecked, int? copy, string state, string obstacle) =>
         Assert.Equal(obstacle, $"{OpeningRules.FindObstacle(deviceVersion, isChecked, copy, StateOf(state))}");

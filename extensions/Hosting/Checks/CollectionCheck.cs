@@ -125,7 +125,7 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
             else read.Add(change!);
         }
         if (read.Count == 0 || (refusals.Count > 0 && IsTransaction(changes))) return refusals;
-        var steps = (changes[0] as ItemChange)?.Steps ?? [];
+        var steps = (changes[0] as StoredItemChange)?.Steps ?? [];
         return [.. refusals, .. await check(entry with { Changes = read, Steps = steps }).ConfigureAwait(false)];
     }
 
@@ -172,7 +172,7 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
         return refusals;
     }
 
-    private static bool IsTransaction(IReadOnlyList<IProposedChange> changes) => changes[0] is ItemChange { IsInTransaction: true };
+    private static bool IsTransaction(IReadOnlyList<IProposedChange> changes) => changes[0] is StoredItemChange { IsInTransaction: true };
 
     private void EndFailure(KeyId author)
     {

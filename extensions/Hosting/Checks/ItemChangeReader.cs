@@ -17,7 +17,7 @@ internal sealed class ItemChangeReader<T>(ItemSerializer<T> serializer, bool isL
     public string? Read(IProposedChange proposed, string name, string userId, out object? change)
     {
         change = null;
-        var item = (ItemChange)proposed;
+        var item = (StoredItemChange)proposed;
         if (_items.Read(item, out var before, out var after) is { } reason) return reason;
         var read = new Change<T>(name, item.Key, userId, before, after)
         {

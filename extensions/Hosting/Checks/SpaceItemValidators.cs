@@ -32,7 +32,7 @@ internal sealed class SpaceItemValidators(bool allowUnknownProperties) : ITypedM
     // Returns the validator of a log or list. `untyped` unwraps the typed member.
     private static ValidateItems ValuesValidator<T>(StrictItemReader<T> reader, Func<object, SpaceMember> untyped) where T : notnull =>
         (transaction, member) =>
-            FirstProblem(reader, transaction.ValuesAddedTo(untyped(member)).Select(value => new ItemChange("", null, value) { IsStoredWhole = true }));
+            FirstProblem(reader, transaction.ValuesAddedTo(untyped(member)).Select(value => new StoredItemChange("", null, value) { IsStoredWhole = true }));
 
     // Only the result of all operations counts, because one transaction can write an item's properties and then remove the item.
     private static string? FindHiddenValue(TransactionPreview transaction, RecordMember map)
@@ -51,6 +51,6 @@ internal sealed class SpaceItemValidators(bool allowUnknownProperties) : ITypedM
         return null;
     }
 
-    private static string? FirstProblem<T>(StrictItemReader<T> reader, IEnumerable<ItemChange> changes) where T : notnull =>
+    private static string? FirstProblem<T>(StrictItemReader<T> reader, IEnumerable<StoredItemChange> changes) where T : notnull =>
         changes.Select(change => reader.Read(change, out _, out _)).FirstOrDefault(problem => problem is not null);
 }

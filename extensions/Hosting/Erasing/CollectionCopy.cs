@@ -50,7 +50,7 @@ internal sealed record CollectionCopy(IReadOnlyList<IReadOnlyList<Entry>> Batche
     {
         try
         {
-            var stored = new StoredObjects(journal);
+            var stored = new StoredObjectLoader(journal);
             // A part of the log would give an earlier state, with items that were removed since.
             if (!stored.TryGet(id, out var source) || !source.Scope.Log.Frontier.Equals(heads))
                 throw new HhsException(new(RejectCode.NotStored, $"the store has lost entries of object {id}"));
@@ -94,11 +94,11 @@ internal sealed record CollectionCopy(IReadOnlyList<IReadOnlyList<Entry>> Batche
         }
     }
 
-    private static List<List<Entry>> Write(IObjectCommand[] commands, Literal.Map create, StoredObjects stored, SecretKey server, out Position heads)
+    private static List<List<Entry>> Write(IObjectCommand[] commands, Literal.Map create, StoredObjectLoader stored, SecretKey server, out Position heads)
     {
         using var scratch = new MemoryJournal();
         var first = TypeRegistry.BuiltIn.CreateEntry(create, null);
-        var payloads = new PayloadStore(first.Hash, scratch, StoredObjects.PayloadCacheBytes);
+        var payloads = new PayloadStore(first.Hash, scratch, StoredObjectLoader.PayloadCacheBytes);
         var copy = new LocalObject(ReplicaStorage.Load(first.Hash, scratch, payloads, TypeRegistry.BuiltIn, stored), payloads) { ReadsUnstored = true };
         copy.Judge([first]);
         if (copy.Write(commands, server).Refused is { } refused) throw new UnreachableException($"an item cannot be copied: {refused.Why}");

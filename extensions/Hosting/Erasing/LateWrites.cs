@@ -36,9 +36,9 @@ internal sealed record LateWrites(
     {
         try
         {
-            var stored = new StoredObjects(journal);
+            var stored = new StoredObjectLoader(journal);
             if (!stored.TryGet(former.Id, out var loaded) || !stored.TryGet(next, out var returning)) throw new HhsException(FrozenObjects.Refusal);
-            var (source, payloads) = ((GuardedObject)loaded, new PayloadStore(next, journal, StoredObjects.PayloadCacheBytes));
+            var (source, payloads) = ((GuardedObject)loaded, new PayloadStore(next, journal, StoredObjectLoader.PayloadCacheBytes));
             var target = OpenCopiedItems(returning, record, payloads, stored);
             var (copiedCount, writer) = (target.Replica.Log.Count, new ReplayWriter(target, server));
             new GenerationReplay(source, new CollectionReplayRules(), new(journal, source), writer)
@@ -59,11 +59,11 @@ internal sealed record LateWrites(
     /// <summary>Describes the writes of an object that were made after a time.</summary>
     public static List<ListedWrite> MadeAfter(IJournal journal, ContentHash id, long time)
     {
-        if (!new StoredObjects(journal).TryGet(id, out var source)) return [];
+        if (!new StoredObjectLoader(journal).TryGet(id, out var source)) return [];
         return [.. WriteListing.Describe(source, Enumerable.Range(0, source.Scope.Log.Count).Where(entry => source.Scope.StampOf(entry)?.Time > time))];
     }
 
-    private static LocalObject OpenCopiedItems(ReplicatedObject returning, GenerationHistory record, PayloadStore payloads, StoredObjects stored)
+    private static LocalObject OpenCopiedItems(ReplicatedObject returning, GenerationHistory record, PayloadStore payloads, StoredObjectLoader stored)
     {
         var log = returning.Scope.Log;
         if (!log.TryIndex(record.LastCopied ?? returning.Id, out int last)) throw new HhsException(FrozenObjects.Refusal);

@@ -74,7 +74,7 @@ internal sealed class NodeGenerationHost(HhsNode node, IEnumerable<ServedName> r
         }
     }
 
-    public Task PrepareFilesAsync(ContentHash frozen, ContentHash? copy) => new CollectionFiles(new NodeObjects(node)).PrepareAsync(frozen, copy);
+    public Task PrepareFilesAsync(ContentHash frozen, ContentHash? copy) => new CollectionFiles(new NodeServerObjects(node)).PrepareAsync(frozen, copy);
 
     public Task MoveRightsAsync(string name, IReadOnlyList<ContentHash> obsolete, ContentHash? copy) => WithStoreAsync(() =>
     {

@@ -16,14 +16,14 @@ namespace Hhs.Hosting;
 /// </remarks>
 internal sealed class LoginServer
 {
-    private readonly SerialQueue[] _userQueues;   // The hash of the user's id selects the queue.
+    private readonly LoginWorkQueue[] _userQueues;   // The hash of the user's id selects the queue.
     private readonly SocketTable _sockets = new();
     private long _changeCount;
 
     public LoginServer(ILoginHost host)
     {
         Host = host;
-        _userQueues = [.. Enumerable.Range(0, 1024).Select(_ => new SerialQueue(host))];
+        _userQueues = [.. Enumerable.Range(0, 1024).Select(_ => new LoginWorkQueue(host))];
         PendingRights = new(this);
         OldData = new(host);
         Decisions = new(host, _sockets);

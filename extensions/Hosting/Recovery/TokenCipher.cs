@@ -75,7 +75,7 @@ internal sealed class TokenCipher(SecretKey server)
     private static string Seal(Keys keys, byte[] message)
     {
         byte[] token = NewToken(keys, message);
-        using var cipher = SealedBox.Create(keys.Cipher);
+        using var cipher = CipherBox.Create(keys.Cipher);
         cipher.Seal(token.AsSpan(..NonceBytes), message, token.AsSpan(NonceBytes..));
         return Convert.ToBase64String(token);
     }
@@ -85,7 +85,7 @@ internal sealed class TokenCipher(SecretKey server)
         byte[] token = new byte[text.Length];
         if (!Convert.TryFromBase64String(text, token, out int length) || length <= Overhead) return null;
         byte[] message = new byte[length - Overhead];
-        using var cipher = SealedBox.Create(keys.Cipher);
+        using var cipher = CipherBox.Create(keys.Cipher);
         return cipher.TryOpen(token.AsSpan(..NonceBytes), token.AsSpan(NonceBytes..length), message) ? message : null;
     }
 
@@ -99,5 +99,5 @@ internal sealed class TokenCipher(SecretKey server)
 
     private sealed record Keys(byte[] Cipher, byte[] Nonce);
 
-    private const int NonceBytes = 12, TagBytes = SealedBox.Overhead, Overhead = NonceBytes + TagBytes;
+    private const int NonceBytes = 12, TagBytes = CipherBox.Overhead, Overhead = NonceBytes + TagBytes;
 }

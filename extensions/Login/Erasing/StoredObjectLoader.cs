@@ -5,7 +5,7 @@ using Hhs.Model.Types;
 namespace Hhs.Actors.Objects;
 
 /// <summary>Loads objects from the store on demand, apart from their running instances.</summary>
-internal sealed class StoredObjects(IJournal journal) : IForeignObjects
+internal sealed class StoredObjectLoader(IJournal journal) : IForeignObjects
 {
     private readonly Dictionary<ContentHash, ReplicatedObject?> _loaded = [];
 

@@ -171,7 +171,7 @@ namespace Hhs.Actors.Objects;
             Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.Unsupported, $"the type '{type}' is not known here")));
             return;
         }
-        create = create.Sealed(_services);
+        create = create.Encrypted(_services);
         var rules = _services.Types.RulesOf(create.Payload, create.Rules, id => _services.Journal.Contains(id, id));
         var entry = _services.Types.CreateEntry(create.Payload, rules);
         if (!_drops.TryHold(entry.Hash, create, Sender)) Deliver(entry.Hash, new ObjectProtocol.CreateWith(entry) { Rules = create.Rules });

@@ -23,7 +23,7 @@ public static class ObjectsProtocol
         internal bool IsPrivate { get; init; }
 
         /// <summary>Returns the request with an encrypted payload if the object is private, and otherwise unchanged.</summary>
-        internal Create Sealed(ObjectServices services) => IsPrivate
+        internal Create Encrypted(ObjectServices services) => IsPrivate
             ? this with { Payload = new DeviceUser(services.Journal, services.Identity).Seal(Payload), IsPrivate = false } : this;
     }
 

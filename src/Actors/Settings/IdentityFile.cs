@@ -14,7 +14,7 @@ namespace Hhs.Actors.Settings;
 /// </summary>
 /// <remarks>
 /// The keys are in Base64. The tracker of the TypeScript implementation stores the same fields.
-/// A file with a passphrase has the format of <see cref="SealedIdentity"/>.
+/// A file with a passphrase has the format of <see cref="LockedIdentity"/>.
 /// </remarks>
 [EditorBrowsable(Never)] public static class IdentityFile
 {
@@ -46,9 +46,9 @@ namespace Hhs.Actors.Settings;
     }
 
     /// <summary>Returns whether the file exists and has a passphrase.</summary>
-    internal static bool HasPassphrase(string path) => File.Exists(path) && Read(path, log: null).Sealed is not null;
+    internal static bool HasPassphrase(string path) => File.Exists(path) && Read(path, log: null).Locked is not null;
 
-    private static (SecretKey? Key, SealedIdentity? Sealed) Read(string path, Action<string>? log)
+    private static (SecretKey? Key, LockedIdentity? Locked) Read(string path, Action<string>? log)
     {
         if (!OperatingSystem.IsWindows()) RestrictToOwner(path, log);
         try
@@ -57,8 +57,8 @@ namespace Hhs.Actors.Settings;
             // Use this library's own JSON reader. Every command-line command reads this file, and loading System.Text.Json would slow down its start.
             if (!LiteralReader.TryRead(Encoding.UTF8.GetBytes(text), out var json, out var fault)) throw new FormatException($"{fault.Detail}.");
             string suite = TextIn(json, "suite");
-            if (suite == SealedIdentity.SuiteName)
-                return SealedIdentity.TryRead(text, out var encrypted, out string why) ? (null, encrypted) : throw new IdentityFileException($"{path} {why}");
+            if (suite == LockedIdentity.SuiteName)
+                return LockedIdentity.TryRead(text, out var encrypted, out string why) ? (null, encrypted) : throw new IdentityFileException($"{path} {why}");
             if (suite != Suite) throw new IdentityFileException($"{path} is for another signature suite than ed25519");
             var key = SecretKey.FromSeed(Convert.FromBase64String(TextIn(json, "secretKey")));
             if (!Convert.FromBase64String(TextIn(json, "publicKey")).AsSpan().SequenceEqual(key.PublicKey.Key.Span))
@@ -73,7 +73,7 @@ namespace Hhs.Actors.Settings;
 
     private static string TextIn(Literal json, string field) => (json as Literal.Map)?.Text(field) ?? throw new FormatException($"it has no {field}.");
 
-    private static SecretKey Open(string path, SealedIdentity encrypted, Func<string?>? passphrase)
+    private static SecretKey Open(string path, LockedIdentity encrypted, Func<string?>? passphrase)
     {
         if (passphrase?.Invoke() is not { } given)
             throw PassphraseError($"{path} has a passphrase: give it by {nameof(HhsSettings)}.{nameof(HhsSettings.IdentityPassphrase)}");
@@ -97,7 +97,7 @@ namespace Hhs.Actors.Settings;
     /// <param name="cost">The Argon2 parameters, which set the cost of guessing a passphrase.</param>
     internal static void Save(string path, SecretKey key, string passphrase, Argon2Parameters cost)
     {
-        byte[] text = passphrase.Length == 0 ? ToPlainJson(key) : SealedIdentity.Seal(key, passphrase, cost).Write();
+        byte[] text = passphrase.Length == 0 ? ToPlainJson(key) : LockedIdentity.Seal(key, passphrase, cost).Write();
         // If the path is a symbolic link, write to the file that it points to.
         // Replacing the link itself would leave that file on disk, with the key not protected by the new passphrase.
         if (File.Exists(path)) path = RealPath.Resolve(path);

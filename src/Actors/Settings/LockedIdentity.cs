@@ -17,7 +17,7 @@ namespace Hhs.Actors.Settings;
 /// <param name="Salt">Random bytes, new for each write, so that each derived key encrypts only once.</param>
 /// <param name="SealedKey">The encrypted seed of the secret key, and the tag that authenticates all fields.</param>
 /// <remarks>Source: docs/protocol/identities.md#identity-files.</remarks>
-internal sealed record SealedIdentity(string Suite, byte[] PublicKey, int MemoryKiB, int Passes, byte[] Salt, byte[] SealedKey)
+internal sealed record LockedIdentity(string Suite, byte[] PublicKey, int MemoryKiB, int Passes, byte[] Salt, byte[] SealedKey)
 {
     /// <summary>
     /// The value of the <c>suite</c> field in an identity file that has a passphrase.
@@ -31,12 +31,12 @@ internal sealed record SealedIdentity(string Suite, byte[] PublicKey, int Memory
     public static readonly Argon2Parameters Cost = new() { DegreeOfParallelism = 1, MemorySize = 256 << 10, NumberOfPasses = 3 };
 
     /// <summary>Encrypts a secret key with a passphrase.</summary>
-    public static SealedIdentity Seal(SecretKey key, string passphrase, Argon2Parameters cost)
+    public static LockedIdentity Seal(SecretKey key, string passphrase, Argon2Parameters cost)
     {
         byte[] seed = new byte[SecretKey.SeedBytes], salt = new byte[SaltBytes];
         key.CopySeedTo(seed);
         SystemRandom.Instance.Fill(salt);
-        var header = new SealedIdentity(SuiteName, key.PublicKey.Key.ToArray(), (int)cost.MemorySize, (int)cost.NumberOfPasses, salt, []);
+        var header = new LockedIdentity(SuiteName, key.PublicKey.Key.ToArray(), (int)cost.MemorySize, (int)cost.NumberOfPasses, salt, []);
         using var derived = header.Derive(passphrase);
         return header with { SealedKey = Cipher.Encrypt(derived, Nonce, header.AssociatedData(), seed) };
     }
@@ -49,13 +49,13 @@ internal sealed record SealedIdentity(string Suite, byte[] PublicKey, int Memory
     }
 
     /// <summary>Parses the text of a file. Returns false if it is damaged, or if its key derivation cost is out of range.</summary>
-    public static bool TryRead(string text, [NotNullWhen(true)] out SealedIdentity? identity, out string why)
+    public static bool TryRead(string text, [NotNullWhen(true)] out LockedIdentity? identity, out string why)
     {
         (identity, why) = (null, "is damaged, or of a newer release");
-        SealedIdentity? read;
+        LockedIdentity? read;
         try
         {
-            read = JsonSerializer.Deserialize<SealedIdentity>(Encoding.UTF8.GetBytes(text), Json);
+            read = JsonSerializer.Deserialize<LockedIdentity>(Encoding.UTF8.GetBytes(text), Json);
         }
         catch (JsonException)
         {

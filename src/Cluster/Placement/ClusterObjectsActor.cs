@@ -106,7 +106,7 @@ internal sealed class ClusterObjectsActor : ReceiveActor, IWithTimers, IWithUnbo
         // So choose the rules here and put them into the request, so that the receiving node computes the same id.
         Receive<ObjectsProtocol.Create>(create =>
         {
-            create = create.Sealed(_services);
+            create = create.Encrypted(_services);
             var rules = _services.Types.RulesOf(create.Payload, create.Rules, id => _services.Journal.Contains(id, id));
             Forward(_services.Types.CreateEntry(create.Payload, rules).Hash, create with { Rules = rules });
         });

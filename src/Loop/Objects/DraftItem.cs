@@ -34,7 +34,7 @@ internal sealed class DraftItem(string key, StoredItem? seen)
     {
         var before = Current;
         change(this);
-        if (Equals(ItemChange.ValueOf(before), ItemChange.ValueOf(Current))) return null;
+        if (Equals(StoredItemChange.ValueOf(before), StoredItemChange.ValueOf(Current))) return null;
         // For the server, a stored item that is removed and added again is only edited.
         var step = ItemStep.Between(key, (Seen is null ? before : _lastExisting)?.Properties, Current?.Properties);
         _lastExisting = Current ?? _lastExisting;

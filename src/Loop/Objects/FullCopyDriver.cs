@@ -215,7 +215,7 @@ internal sealed class FullCopyDriver : ObjectDriver
             case SyncEffect.Found(var create) when !Objects.IsAsExpected(create): Machine.FetchFailed(AttachmentIndex.NotTheAttachment); break;
             case SyncEffect.Found(var create): Machine.Create(new(create), caller: null); break;
             case SyncEffect.GaveUp(var why): Machine.FetchFailed(why); break;
-            case SyncEffect.Offer offer when Decryption is not null && Object is SealedObject:
+            case SyncEffect.Offer offer when Decryption is not null && Object is PrivateObject:
                 foreach (var entries in offer.Entries.Chunk(SteppedDecryption.StepEntries)) ValidateOffered(offer with { Entries = entries });
                 break;
             case SyncEffect.Offer offer: ValidateOffered(offer); break;

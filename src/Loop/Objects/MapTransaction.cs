@@ -51,7 +51,8 @@ internal sealed class MapTransaction
         {
             if (target is not ReplicatedRecord { HasTransactions: true } record) return NotAMap;
             var (items, view) = (MapItems.At(record, now), record.View(now));
-            if (drafts.Any(draft => !Equals(ItemChange.ValueOf(draft.Seen), ItemChange.ValueOf(items.Get(draft.Key))))) return MapMessages.ChangedMeanwhile;
+            if (drafts.Any(draft => !Equals(StoredItemChange.ValueOf(draft.Seen), StoredItemChange.ValueOf(items.Get(draft.Key)))))
+                return MapMessages.ChangedMeanwhile;
 
             var written = new List<(string, Literal)>();
             foreach (var draft in drafts.Where(draft => draft.Current is not null))

@@ -44,8 +44,8 @@ internal sealed class RemovedDeviceWait(OpenObjects objects, ContentHash id, Act
         if (local.Status is not ObjectProtocol.Status { Access: MemberAccess.Ended } status) return false;
         if (status.OnlyHere > 0) return true;
         var members = local.Members!;
-        var authors = local.Replica.Log.FrontierVersion.Tips.ToArray().Select(members.Sealed.AuthorOf);
-        return !authors.Except(members.Keys.Select(key => key.Id)).All(new CurrentMembers(members.Sealed).Contains);
+        var authors = local.Replica.Log.FrontierVersion.Tips.ToArray().Select(members.Outer.AuthorOf);
+        return !authors.Except(members.Keys.Select(key => key.Id)).All(new CurrentMembers(members.Outer).Contains);
     }
 
     private static readonly TimeSpan UploadTime = TimeSpan.FromSeconds(5);

@@ -41,7 +41,7 @@ internal sealed class CallArguments(LoopPeer peer, Literal.Map arguments)
     /// <remarks>The result is empty for a private object that this device cannot read, because only members know its type.</remarks>
     public string TypeNameOf(string typeId) => typeId switch
     {
-        SealedType.Id => "",
+        PrivateType.Id => "",
         RuledSpaceType.Id => "space",
         _ => peer.Types.Describe(typeId)?.Name ?? typeId,
     };

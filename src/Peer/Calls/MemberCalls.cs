@@ -45,7 +45,7 @@ internal static class MemberCalls
             var right = ParseRight(call);
             if (right == MemberRight.Manage || !call.Has("right")) throw CallArguments.InvalidArgument("right", "is to be read or write");
             int uses = call.Number("uses", 1);
-            if (uses is < 1 or > Change.UsesMax) throw CallArguments.InvalidArgument("uses", $"is to be from 1 to {Change.UsesMax}");
+            if (uses is < 1 or > AccessChange.UsesMax) throw CallArguments.InvalidArgument("uses", $"is to be from 1 to {AccessChange.UsesMax}");
             string? name = call.TextOrNull("for");
             if (name is not null && uses > 1) throw CallArguments.InvalidArgument("for", "names one person, so 'uses' is to be 1");
             TimeSpan? expires = call.Has("expires") ? TimeSpan.FromSeconds(call.Number("expires")) : null;
@@ -98,18 +98,18 @@ internal static class MemberCalls
         ("entry", CallResults.Of(undoable.Entry)), ("person", undoable.Person), ("device", undoable.Author),
         ("changes", CallResults.List(undoable.Changes.Select(ChangeToJson))));
 
-    private static Literal ChangeToJson(Change change) => change switch
+    private static Literal ChangeToJson(AccessChange change) => change switch
     {
-        Change.Closes(var link) => ChangeToJson("closes", link),
-        Change.GrantRight(var person, var right) => ChangeToJson("gives", person, right),
-        Change.OpenLink opens => ChangeToJson("opens", opens.Id, opens.Right),
-        Change.Strikes(var strike) => ChangeToJson("removes", strike.Device),
-        Change.Takes(var person, var right) => ChangeToJson("takes", person, right),
+        AccessChange.Closes(var link) => ChangeToJson("closes", link),
+        AccessChange.GrantRight(var person, var right) => ChangeToJson("gives", person, right),
+        AccessChange.OpenLink opens => ChangeToJson("opens", opens.Id, opens.Right),
+        AccessChange.Strikes(var strike) => ChangeToJson("removes", strike.Device),
+        AccessChange.Takes(var person, var right) => ChangeToJson("takes", person, right),
         _ => throw new System.Diagnostics.UnreachableException(change.GetType().Name),
     };
 
     private static Literal.Map ChangeToJson(string action, string key, Right right = default) => Literal.Map.Of(
-        ("what", action), ("key", key), ("right", right == default ? CallResults.Null : Change.NameOf(right)));
+        ("what", action), ("key", key), ("right", right == default ? CallResults.Null : AccessChange.NameOf(right)));
 
     private static MemberRight ParseRight(CallArguments call) => call.TextOrNull("right") is not { } name ? MemberRight.Write
         : GrantableRights.FirstOrDefault(right => NameOf(right) == name) is > 0 and var right ? right

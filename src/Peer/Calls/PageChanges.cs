@@ -62,7 +62,7 @@ internal static class PageChanges
         // For an encrypted object that this device cannot read yet, the default is the empty version.
         // The listener then receives the whole contents as one change, once the object becomes readable.
         var since = call.Flag("all") ? Position.Empty : call.Version("since");
-        if (handle.TypeId == SealedType.Id) since ??= Position.Empty;
+        if (handle.TypeId == PrivateType.Id) since ??= Position.Empty;
         await peer.Device.Entrance.WaitForAccessAsync(handle, cancel).ConfigureAwait(false);
         if (find is not null)
         {

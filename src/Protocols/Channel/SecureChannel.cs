@@ -13,7 +13,7 @@ namespace Hhs.Protocols.Channel;
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class SecureChannel : IDisposable
 {
-    private readonly SealedBox _send, _receive;
+    private readonly CipherBox _send, _receive;
     private ulong _sent, _received;
     private bool _broken;
 
@@ -22,13 +22,13 @@ namespace Hhs.Protocols.Channel;
 
     internal SecureChannel(ChannelKeys keys, ulong sent, ulong received)
     {
-        _send = SealedBox.Create(keys.Send);
-        _receive = SealedBox.Create(keys.Receive);
+        _send = CipherBox.Create(keys.Send);
+        _receive = CipherBox.Create(keys.Receive);
         (_sent, _received) = (sent, received);
     }
 
     /// <summary>The number of bytes by which a frame is longer than its message.</summary>
-    public const int Overhead = SealedBox.Overhead;
+    public const int Overhead = CipherBox.Overhead;
 
     /// <summary>Encrypts a message and returns the frame as a new array.</summary>
     public byte[] Seal(ReadOnlySpan<byte> message)

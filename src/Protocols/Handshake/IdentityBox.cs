@@ -11,8 +11,8 @@ internal static class IdentityBox
     public static byte[] Seal(byte[] key, SecretKey own, ReadOnlySpan<byte> t3)
     {
         byte[] plain = FieldArray.Write(own.PublicKey.Serialized, own.Sign(t3));
-        var box = new byte[plain.Length + SealedBox.Overhead];
-        using var cipher = SealedBox.Create(key);
+        var box = new byte[plain.Length + CipherBox.Overhead];
+        using var cipher = CipherBox.Create(key);
         cipher.Seal(Nonce, plain, box);
         return box;
     }
@@ -33,9 +33,9 @@ internal static class IdentityBox
     private static bool TryDecrypt(byte[] key, ReadOnlySpan<byte> box, out byte[] plain)
     {
         plain = [];
-        if (box.Length < SealedBox.Overhead) return false;
-        var opened = new byte[box.Length - SealedBox.Overhead];
-        using var cipher = SealedBox.Create(key);
+        if (box.Length < CipherBox.Overhead) return false;
+        var opened = new byte[box.Length - CipherBox.Overhead];
+        using var cipher = CipherBox.Create(key);
         if (!cipher.TryOpen(Nonce, box, opened)) return false;
         plain = opened;
         return true;

@@ -52,7 +52,7 @@ internal sealed class StalledPeerRecovery(SyncContext context, Gossip gossip, Sy
     private bool MayBeBehind(SyncPeer peer) =>
         peer.Kind == PeerKind.Original && peer.Announced is { } announced && !context.IsBlocked(peer) && !announced.Equals(context.Replica.Frontier);
 
-    private void Check(SyncPeer peer, RecoveryState recovery)
+    private void Check(SyncPeer peer, StalledPeerState recovery)
     {
         var missing = MayBeBehind(peer) ? peer.Stage.OldestMissing(peer.KnownHeads, context.Replica, OldestAnnouncedMax) : [];
         if (missing.Count == 0)
@@ -79,7 +79,7 @@ internal sealed class StalledPeerRecovery(SyncContext context, Gossip gossip, Sy
         context.ScheduleTimer(Timer, recovery.StepEndsAt);
     }
 
-    private void AdvanceStep(SyncPeer peer, RecoveryState recovery, List<ContentHash> missing)
+    private void AdvanceStep(SyncPeer peer, StalledPeerState recovery, List<ContentHash> missing)
     {
         if (recovery.Step == RecoveryStep.Waiting && server.TryResendPayloads(peer))
         {
@@ -117,7 +117,7 @@ internal sealed class StalledPeerRecovery(SyncContext context, Gossip gossip, Sy
 
     // Stops announcing the missing entries for a while, because the peer accepts none of them.
     // Otherwise the TypeScript implementation at commit d3c0937 would keep requesting and refusing them, several times a second.
-    private void PauseAnnouncements(SyncPeer peer, RecoveryState recovery)
+    private void PauseAnnouncements(SyncPeer peer, StalledPeerState recovery)
     {
         if (recovery.Pauses == 0) context.ReportIssue(peer, "it accepts none of the entries sent to it: it may follow another TypeScript version");
         recovery.UselessResponses = 0;
@@ -126,7 +126,7 @@ internal sealed class StalledPeerRecovery(SyncContext context, Gossip gossip, Sy
         gossip.AnnounceTo(peer);
     }
 
-    private void EndRecovery(SyncPeer peer, RecoveryState recovery)
+    private void EndRecovery(SyncPeer peer, StalledPeerState recovery)
     {
         if (recovery.Step == RecoveryStep.Waiting) return;
         recovery.Step = RecoveryStep.Waiting;
@@ -136,7 +136,7 @@ internal sealed class StalledPeerRecovery(SyncContext context, Gossip gossip, Sy
         else gossip.AnnounceTo(peer);
     }
 
-    private void AnnounceWithDecoys(SyncPeer peer, RecoveryState recovery, List<ContentHash> missing)
+    private void AnnounceWithDecoys(SyncPeer peer, StalledPeerState recovery, List<ContentHash> missing)
     {
         var tips = new List<ContentHash>();
         for (int taken = recovery.Attempts++ % AttemptsPerRound; taken >= 0; taken--)

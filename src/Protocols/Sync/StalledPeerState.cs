@@ -3,7 +3,7 @@ using Hhs.Model.Hashing;
 namespace Hhs.Protocols.Sync;
 
 /// <summary>The state of the recovery of one stalled TypeScript peer. See <see cref="StalledPeerRecovery"/>.</summary>
-internal sealed class RecoveryState
+internal sealed class StalledPeerState
 {
     /// <summary>The oldest entry that the peer lacked at the last check, or null if it lacked none.</summary>
     public ContentHash? OldestMissing { get; set; }
@@ -31,7 +31,7 @@ internal sealed class RecoveryState
     public int Pauses { get; set; }
 }
 
-/// <summary>The steps of a <see cref="RecoveryState"/>.</summary>
+/// <summary>The steps of a <see cref="StalledPeerState"/>.</summary>
 internal enum RecoveryStep
 {
     /// <summary>No recovery is running, and the peer gets normal announcements.</summary>

@@ -220,7 +220,7 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
     public TimeSpan ServedAt { get; set; }
 
     /// <summary>The state of the recovery, if the peer runs the TypeScript version and has stalled.</summary>
-    public RecoveryState Recovery { get; } = new();
+    public StalledPeerState Recovery { get; } = new();
 
     /// <summary>
     /// The earliest time for the next request to the peer.

@@ -69,7 +69,7 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         if (member.Right == Right.Own) throw HhsException.Invalid($"{key} belongs to an owner, and an owner stays for good");
         if (member.Right <= (Right)right) return await AddAsync(key, right, cancel).ConfigureAwait(false);
         // Take only the rights above the new one. Taking a right voids the concurrent entries that need it.
-        var lowering = new MemberMessages.Decide(new Change.Takes(member.Person, (Right)right + 1));
+        var lowering = new MemberMessages.Decide(new AccessChange.Takes(member.Person, (Right)right + 1));
         var entry = await handle.RootHandle.ApplyAsync(lowering, cancel).ConfigureAwait(false);
         var after = (await handle.AllPeopleAsync(cancel).ConfigureAwait(false)).Member(member.Person);
         await Sealing.WarnIfSealerIsGoneAsync(handle, Warn).ConfigureAwait(false);
@@ -115,8 +115,8 @@ internal sealed class MembershipEditor(ObjectHandle handle)
     {
         if (terms.For is { } name && await handle.WithNotesAsync(notes => Task.FromResult(notes.ValidateName(name))).ConfigureAwait(false) is { } why)
             throw new HhsException(new(RejectCode.InvalidOperation, why));
-        string signature = SignedStatement.Sign(Change.OpeningStatement(handle.Root, (Right)terms.Right, terms.Uses), Change.OpeningProtocol, link);
-        var opening = new Change.OpenLink(link.PublicKey, new MemberSecret(link).Boxes, (Right)terms.Right, terms.Uses, signature);
+        string signature = SignedStatement.Sign(AccessChange.OpeningStatement(handle.Root, (Right)terms.Right, terms.Uses), AccessChange.OpeningProtocol, link);
+        var opening = new AccessChange.OpenLink(link.PublicKey, new MemberSecret(link).Boxes, (Right)terms.Right, terms.Uses, signature);
         await handle.RootHandle.ApplyAsync(new MemberMessages.Decide(opening), cancel).ConfigureAwait(false);
         await handle.Host.Scope.RunAsync(SaveAsync, CancellationToken.None).ConfigureAwait(false);
 
@@ -146,7 +146,8 @@ internal sealed class MembershipEditor(ObjectHandle handle)
     {
         if (right is not (MemberRight.Read or MemberRight.Write))
             throw new ArgumentOutOfRangeException(nameof(right), right, "an invitation gives access to read or to write");
-        if (uses is < 1 or > Change.UsesMax) throw new ArgumentOutOfRangeException(nameof(uses), uses, $"an invitation is for 1 to {Change.UsesMax} people");
+        if (uses is < 1 or > AccessChange.UsesMax) throw new ArgumentOutOfRangeException(nameof(uses), uses,
+            $"an invitation is for 1 to {AccessChange.UsesMax} people");
         if (expires <= TimeSpan.Zero) throw new ArgumentOutOfRangeException(nameof(expires), expires, "an invitation must expire in the future");
     }
 

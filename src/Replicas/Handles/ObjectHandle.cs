@@ -693,7 +693,7 @@ public sealed partial class ObjectHandle
     internal static void RequireType(ContentHash id, string typeId, string expected)
     {
         // Skip the check for a private object that this device cannot decrypt yet. Its real type becomes visible only when the device is a member.
-        if (typeId == SealedType.Id) return;
+        if (typeId == PrivateType.Id) return;
         if (expected.Length == 0) return;
         if (typeId == RuledSpaceType.Id && expected == SpaceType.Id) return;   // Both kinds of space have the same handle.
         if (TypeRegistry.BuiltIn.Describe(expected) is not { } type) return;
@@ -721,7 +721,7 @@ public sealed partial class ObjectHandle
         await CheckPrivateAsync(cancel).ConfigureAwait(false);
         var status = await StatusAsync(cancel).ConfigureAwait(false);
         if (status.Part is not null) throw new HhsException(HistoryMessages.OnlyPart);
-        if (status.TypeId == SealedType.Id) throw AccessErrors.For(this, status.Access);
+        if (status.TypeId == PrivateType.Id) throw AccessErrors.For(this, status.Access);
     }
 
     private string? ConnectionTrouble => Host.Runtime.Entrance?.Trouble;

@@ -78,8 +78,8 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     public bool MayBeOwn(int entry)
     {
         if (Members is not { } members) return true;
-        string author = members.Sealed.AuthorOf(entry);
-        return members.Sealed.Owners.ContainsKey(author) || members.Keys.Any(key => key.Id == author);
+        string author = members.Outer.AuthorOf(entry);
+        return members.Outer.Owners.ContainsKey(author) || members.Keys.Any(key => key.Id == author);
     }
 
     /// <summary>The maximum number of predecessors of a locally written entry.</summary>
@@ -460,7 +460,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         failure is ArgumentException or MissingDependencyException or NotHeldException;
 
     // Null unless the object is private.
-    private EncryptedObject? Encrypted => replica.Object is SealedObject ? field ??= new(this, new SealRequests(this)) : null;
+    private EncryptedObject? Encrypted => replica.Object is PrivateObject ? field ??= new(this, new SealRequests(this)) : null;
 
     private Func<Entry, Judgement> Admit => field ??= replica.Admit;
 

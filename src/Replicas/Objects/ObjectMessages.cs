@@ -218,7 +218,7 @@ public static class ObjectMessages
             }
             Func<int, bool>? counts = target switch
             {
-                SealedObject encrypted => encrypted.JudgeFrom(at).Counts,
+                PrivateObject encrypted => encrypted.JudgeFrom(at).Counts,
                 GuardedObject guarded => guarded.Counts(at),
                 _ => (target as ReplicatedSet)?.Authority?.Counts(at),
             };

@@ -21,7 +21,7 @@ internal sealed class ReceivedEntries(LocalObject local, ObjectMachineSetup setu
     /// <summary>Appends the valid entries to the log in memory. Pass the result to <see cref="Commit"/>.</summary>
     public ObjectProtocol.Judged Admit(IReadOnlyList<Entry> offered, Func<Entry, Judgement>? admit, KeyId? sender)
     {
-        if (local.Replica.Object is SealedObject encrypted) _uploads ??= new(local, encrypted, setup.IsChosenPeer);
+        if (local.Replica.Object is PrivateObject encrypted) _uploads ??= new(local, encrypted, setup.IsChosenPeer);
         return _uploads?.Judge(offered, admit, sender) ?? local.Judge(offered, admit);
     }
 

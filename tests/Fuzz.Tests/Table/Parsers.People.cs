@@ -55,8 +55,8 @@ internal static partial class Parsers
             Notes.TryRead(literal, out var note, out string why) ? Reading.Taken(() => JsonText.Write(Notes.Write(note)), $"{note.Count > 0} {note.Tags?.Length}") : Reading.Refused(why))) { BytesPerByte = 1_000, Pace = 10_000 },
         new("item-version", ["ItemVersions.Parse"], () => Texts(new string('A', 43), $"{new string('-', 42)}A.{new string('_', 42)}8"), bytes =>
             ItemVersions.Parse(Text(bytes)) is { } writes ? Reading.Taken(() => Utf8(ItemVersions.TextOf(writes)), $"{writes.Count}") : Reading.No) { BytesPerByte = 200, Pace = 20_000 },
-        new("identity-file", ["SealedIdentity.TryRead"], () => [SealedIdentity.Seal(Alice, "a", new() { DegreeOfParallelism = 1, MemorySize = 8, NumberOfPasses = 1 }).Write()], bytes =>
-            SealedIdentity.TryRead(Text(bytes), out var identity, out string why) ? Reading.Taken(identity.Write) : Reading.Refused(why)) { BytesPerByte = 1_000, BytesFree = 1 << 20, Pace = 10_000 },
+        new("identity-file", ["LockedIdentity.TryRead"], () => [LockedIdentity.Seal(Alice, "a", new() { DegreeOfParallelism = 1, MemorySize = 8, NumberOfPasses = 1 }).Write()], bytes =>
+            LockedIdentity.TryRead(Text(bytes), out var identity, out string why) ? Reading.Taken(identity.Write) : Reading.Refused(why)) { BytesPerByte = 1_000, BytesFree = 1 << 20, Pace = 10_000 },
         new("hocon", [], () => Texts("hhs { listen = [\"ws://127.0.0.1:0\"], objects.active-max = 5 }", "hhs.journal.pending-bytes-max = 8 MiB\nhhs.objects.fetch-timeout = 10s", "hhs { peers = [], tracker { } } # x\n// y\na = ${b}\nb = \"\"\"c\"\"\""), bytes =>
         {
             if (HoconPrecheck.FindError(Text(bytes)) is { } endless) return Reading.Refused(endless);

@@ -38,7 +38,7 @@ internal static partial class Parsers
         new("fields", ["FieldArray.TryRead"], () => [.. Vectors.Hex("msg1Hex"), .. Vectors.Hex("msg2Hex"), .. Vectors.Hex("msg3Hex"), .. Vectors.Hex("identityPayloadHex")], bytes =>
             FieldArray.TryRead(bytes, 2, out var fields, out bool exact, out var why) ? Reading.Taken(() => FieldArray.Write(fields), $"{fields.Length}") : Reading.Refused(why)),
         new("handshake", ["IdentityBox.TryOpen"], () => [.. Messages.Value], ReadHandshake) { BytesPerByte = 400, BytesFree = 256 << 10, Pace = 1_000 },
-        new("sealed", ["SecureChannel.TryOpen", "SecureChannel.TryOpenInPlace", "SealedBox.TryOpen", "SystemCipher.TryOpen", "BouncyCastleCipher.TryOpen"], () => [Sealed([]), Sealed("a message"u8)], bytes =>
+        new("sealed", ["SecureChannel.TryOpen", "SecureChannel.TryOpenInPlace", "CipherBox.TryOpen", "SystemCipher.TryOpen", "BouncyCastleCipher.TryOpen"], () => [Sealed([]), Sealed("a message"u8)], bytes =>
         {
             using var channel = new SecureChannel(Keys);
             using var other = new SecureChannel(Keys);

@@ -37,7 +37,7 @@ internal static partial class Parsers
         {
             if (literal is not Literal.Map map) return Reading.No;
             bool isCard = Card.Read(map) is not null || DeviceRevocation.Read(map) is not null || Owner.Read(map) is not null;
-            if (SealedEntry.Read(map, isVerified: false, out var why) is not { } entry) return isCard ? Reading.Taken() : Reading.Refused(why);
+            if (PrivateEntry.Read(map, isVerified: false, out var why) is not { } entry) return isCard ? Reading.Taken() : Reading.Refused(why);
             return Reading.Taken(null, $"{entry.Changes.Count} {entry.Keys?.Boxes.Count()} {entry.Needs.Count}");
         })) { BytesPerByte = 400, BytesFree = 256 << 10, Pace = 10_000 },
         new("private-text", ["ContentCipher.Decrypt"], () => [Utf8("{\"do\":{\"action\":\"insert\"}}"), [], new byte[100]], bytes =>

@@ -32,7 +32,7 @@ public sealed class NestedObjectTests
         MemberSecret ann = Member.SecretOf("ann"), device = Member.SecretOf("laptop");
         var options = new SetOptions { Seed = "counters", ContentType = CounterType.Id, AcceptUpdateForDeleted = true };
         var set = SetPayloads.Create(options, forOriginals: false);
-        var create = SealedWriter.Create(set, device, [Owner.Create(ann)], Card.Create(ann, device), new byte[32]);
+        var create = PrivateWriter.Create(set, device, [Owner.Create(ann)], Card.Create(ann, device), new byte[32]);
         Member first = new("laptop", ann, create), second = new("laptop", ann, create);
 
         var counter = Write(first, SetPayloads.Add(CounterPayloads.Create("counter")));

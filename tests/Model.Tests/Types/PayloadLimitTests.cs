@@ -121,8 +121,8 @@ public sealed class PayloadLimitTests
         ["Limits.WinnersMax"] = nameof(SpaceLimitTests.The_report_of_a_losing_transaction_names_at_most_16_winning_entries_but_counts_all_of_them),
         ["CandidateList.ObservedMax"] =
             nameof(ConditionLimitTests.A_failed_transaction_condition_reports_long_values_by_hash_and_truncates_long_candidate_lists),
-        ["Change.SignatureUnitsMax"] = nameof(PrivateLimitTests.An_invitation_allows_at_most_1000_uses_and_a_signature_of_bounded_length),
-        ["Change.UsesMax"] = nameof(PrivateLimitTests.An_invitation_allows_at_most_1000_uses_and_a_signature_of_bounded_length),
+        ["AccessChange.SignatureUnitsMax"] = nameof(PrivateLimitTests.An_invitation_allows_at_most_1000_uses_and_a_signature_of_bounded_length),
+        ["AccessChange.UsesMax"] = nameof(PrivateLimitTests.An_invitation_allows_at_most_1000_uses_and_a_signature_of_bounded_length),
         ["AccessChangeRules.DevicesByManagerMax"] =
             nameof(PrivateLimitTests.A_member_of_an_encrypted_object_can_add_up_to_16_own_devices_and_a_manager_up_to_256_for_that_member),
         ["AccessChangeRules.DevicesMax"] =
@@ -154,10 +154,10 @@ public sealed class PayloadLimitTests
         ["RuleEvaluator.StepsMax"] = nameof(RuleLimitTests.A_transaction_has_at_most_100000_steps),
         ["RuleParser.CharactersMax"] = nameof(RuleLimitTests.An_expression_has_at_most_2048_code_points),
         ["RuleParser.DepthMax"] = nameof(RuleLimitTests.An_expression_nests_at_most_32_deep),
-        ["SealedEntry.ChangesMax"] = nameof(PrivateLimitTests.An_entry_of_an_encrypted_object_has_at_most_64_membership_changes_and_16_key_requests),
-        ["SealedEntry.NeedsMax"] = nameof(PrivateLimitTests.An_entry_of_an_encrypted_object_has_at_most_64_membership_changes_and_16_key_requests),
-        ["SealedEntry.OwnersMax"] = nameof(PrivateLimitTests.An_encrypted_object_has_at_most_8_owners),
-        ["SealedEntry.TextUnitsMax"] = nameof(PrivateLimitTests.Parsing_refuses_an_entry_of_an_encrypted_object_with_too_many_keys_or_too_much_content),
+        ["PrivateEntry.ChangesMax"] = nameof(PrivateLimitTests.An_entry_of_an_encrypted_object_has_at_most_64_membership_changes_and_16_key_requests),
+        ["PrivateEntry.NeedsMax"] = nameof(PrivateLimitTests.An_entry_of_an_encrypted_object_has_at_most_64_membership_changes_and_16_key_requests),
+        ["PrivateEntry.OwnersMax"] = nameof(PrivateLimitTests.An_encrypted_object_has_at_most_8_owners),
+        ["PrivateEntry.TextUnitsMax"] = nameof(PrivateLimitTests.Parsing_refuses_an_entry_of_an_encrypted_object_with_too_many_keys_or_too_much_content),
         ["ObservedValue.ValueBytesMax"] =
             nameof(ConditionLimitTests.A_failed_transaction_condition_reports_long_values_by_hash_and_truncates_long_candidate_lists),
         ["SpaceFormats.NameUnitsMax"] = nameof(SpaceLimitTests.The_name_of_an_object_in_a_transaction_space_has_at_most_64_characters),
@@ -168,7 +168,7 @@ public sealed class PayloadLimitTests
     // What is held in memory at most, and thrown away beyond; up to where texts are alike; how long a number's text can be; and what is read of a host's own JSON.
     private static readonly string[] NotOfPayloads =
     [
-        "EffectiveEntries.CachedVersionsMax", "KeyRotation.BoxesBytesMax", "KeyRotation.UncarriedEpochsMax", "SealedObject.CachedEntriesMax", "JudgeCache.JudgesMax", "EncryptionMaintenance.RequestsMax",
+        "EffectiveEntries.CachedVersionsMax", "KeyRotation.BoxesBytesMax", "KeyRotation.UncarriedEpochsMax", "PrivateObject.CachedEntriesMax", "JudgeCache.JudgesMax", "EncryptionMaintenance.RequestsMax",
         "ChainDecomposition.IdleProbesMax", "ExactNumberConverter.DigitsMax", "SyntheticEntry.InsertBytesMax", "SyntheticEntry.SumDigitsMax", "SyntheticEntry.SumOperationsMax", "JsonBuffer.RetainedBytesMax",
         "RuledEntryReader.RecentMax", "RuledOrder.SettlersMax", "Map.InsertionSortMax", "RecentSnapshot.ElementsMax",
         "NumberText.BytesMax", "NumberText.DigitsMax", "NumberText.ExactDigitsMax", "Reject.ExcerptUnitsMax", "ReplicatedCapabilities.CachedJudgesMax", "ReplicatedCapabilities.CachedKeysMax",

@@ -63,8 +63,8 @@ public sealed class SmallStackTests
         var log = new ForgedLog(LogPayloads.Create("notes"));
         int last = log.Write(LogPayloads.Append("first"), [0], keyOfOwner: 1);
         for (int i = 0; i < 2000; i++) last = log.Write(LogPayloads.Append(i), [last]);
-        var keys = new Keyring(log.Sealed, ForgedLog.Owners[0]);
-        var contents = new DecryptedContents(log.Sealed, keys);
+        var keys = new Keyring(log.Outer, ForgedLog.Owners[0]);
+        var contents = new DecryptedContents(log.Outer, keys);
         Assert.Equal(2001, contents.Waiting);
 
         keys.Add([ForgedLog.Owners[1]]);

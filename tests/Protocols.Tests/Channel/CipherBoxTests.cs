@@ -6,9 +6,9 @@ using Hhs.Protocols.Channel;
 namespace Hhs.Protocols.Tests.Channel;
 
 /// <summary>The system's cipher, and what stands in for it on systems without one.</summary>
-public class SealedBoxTests
+public class CipherBoxTests
 {
-    private static SealedBox[] Both(byte[] key) => [new SealedBox.SystemCipher(key), new SealedBox.BouncyCastleCipher(key)];
+    private static CipherBox[] Both(byte[] key) => [new CipherBox.SystemCipher(key), new CipherBox.BouncyCastleCipher(key)];
 
     [Fact]
     public void The_system_and_BouncyCastle_ciphers_match_the_test_vectors()
@@ -20,7 +20,7 @@ public class SealedBoxTests
             {
                 var nonce = new byte[12];
                 BitConverter.TryWriteBytes(nonce.AsSpan(4), v.GetProperty("counter").GetUInt64());
-                byte[] message = System.Text.Encoding.UTF8.GetBytes(v.Text("plaintextUtf8")), box = new byte[message.Length + SealedBox.Overhead], opened = new byte[message.Length];
+                byte[] message = System.Text.Encoding.UTF8.GetBytes(v.Text("plaintextUtf8")), box = new byte[message.Length + CipherBox.Overhead], opened = new byte[message.Length];
                 cipher.Seal(nonce, message, box);
                 Assert.Equal(v.Hex("ciphertextWithTagHex"), box);
                 Assert.True(cipher.TryOpen(nonce, box, opened));
@@ -38,7 +38,7 @@ public class SealedBoxTests
         foreach (byte[] bytes in new[] { key, nonce, message }) random.NextBytes(bytes);
         var boxes = Both(key).Select(cipher =>
         {
-            var box = new byte[message.Length + SealedBox.Overhead];
+            var box = new byte[message.Length + CipherBox.Overhead];
             message.CopyTo(box, 0);
             cipher.Seal(nonce, box.AsSpan(0, message.Length), box);   // in the memory it lies in
             return box;

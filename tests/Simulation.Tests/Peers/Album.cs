@@ -42,7 +42,7 @@ internal sealed class Album
         random.NextBytes(salt);
         Open = Founder.Create(RecordPayloads.Create("album"));
         var inner = _isRegister ? RegisterPayloads.Create("album") : RecordPayloads.Create("album");
-        Private = Founder.Create(SealedWriter.Create(inner, Household.KeysOf(Founder)[0], [Owner.Create(people[0])], _cards[Founder], salt));
+        Private = Founder.Create(PrivateWriter.Create(inner, Household.KeysOf(Founder)[0], [Owner.Create(people[0])], _cards[Founder], salt));
         foreach (var peer in Members.Skip(1)) LetIn(peer);
     }
 
@@ -84,7 +84,7 @@ internal sealed class Album
 
     public void LetIn(HonestPeer member) => Founder.Write(Private, new MemberMessages.LetIn(_cards[member], Right.Write));
 
-    public void RemoveLastMember() => Founder.Write(Private, new MemberMessages.Decide(new Change.Takes(_lastPerson, Right.Read)));
+    public void RemoveLastMember() => Founder.Write(Private, new MemberMessages.Decide(new AccessChange.Takes(_lastPerson, Right.Read)));
 
     /// <summary>Adds a file of random bytes. The callback is left out if the disk is full, or the peer dies.</summary>
     public void Add(HonestPeer peer, int size, Random random, Photo? preview, Action<Photo> then)

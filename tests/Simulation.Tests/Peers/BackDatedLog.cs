@@ -12,8 +12,8 @@ namespace Hhs.Simulation.Tests.Peers;
 /// <summary>Signs entries of a private object as a modified app would: on the version that the object has when this is created.</summary>
 internal sealed class BackDatedLog(LocalObject local)
 {
-    private readonly SealedObject _object = (SealedObject)local.Replica.Object!;
-    private readonly ContentHash _epoch = ((SealedObject)local.Replica.Object!).EntryAt(0).Keys!.Epoch;
+    private readonly PrivateObject _object = (PrivateObject)local.Replica.Object!;
+    private readonly ContentHash _epoch = ((PrivateObject)local.Replica.Object!).EntryAt(0).Keys!.Epoch;
     private readonly Position _start = local.Replica.Log.Frontier;
     private int _count;
 
@@ -26,12 +26,12 @@ internal sealed class BackDatedLog(LocalObject local)
         return [.. Enumerable.Range(0, count).Select(_ => after = Sign(by, after, ("content", content)))];
     }
 
-    public Entry Decide(MemberSecret by, Change change, Entry? after = null) => Sign(by, after, ("change", new Literal.Array(change.ToLiteral())));
+    public Entry Decide(MemberSecret by, AccessChange change, Entry? after = null) => Sign(by, after, ("change", new Literal.Array(change.ToLiteral())));
 
     public Entry Join(MemberSecret person, MemberSecret device, MemberSecret link, Entry? after = null)
     {
-        string byLink = SignedStatement.Sign(Change.JoinStatement(device.Id, _object.Id, On(after)), Change.JoinProtocol, link.Signing);
-        return Decide(device, new Change.Joins(link.Id, Card.Create(person, device), byLink, Right.Write), after);
+        string byLink = SignedStatement.Sign(AccessChange.JoinStatement(device.Id, _object.Id, On(after)), AccessChange.JoinProtocol, link.Signing);
+        return Decide(device, new AccessChange.Joins(link.Id, Card.Create(person, device), byLink, Right.Write), after);
     }
 
     private Position On(Entry? after) => after is null ? _start : [after.Hash];

@@ -16,7 +16,7 @@ internal sealed record CheckedRestoring(Diary Diary, string? Person, Random Rand
     public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
     {
         why = default;
-        var obj = members.Sealed;
+        var obj = members.Outer;
         int[] removals = [.. All(obj).Where(entry => obj.EntryAt(entry).Changes.Any(IsMeant))];
         if (removals.Length == 0) return [];
         int removal = Person is null ? removals[Random.Next(removals.Length)] : removals[^1];
@@ -24,9 +24,9 @@ internal sealed record CheckedRestoring(Diary Diary, string? Person, Random Rand
         return entries is null ? null : Checked(entries, obj, removal);
     }
 
-    private bool IsMeant(Change change) => Person is null ? change is Change.Takes or Change.Closes : change is Change.Takes(var person, _) && person == Person;
+    private bool IsMeant(AccessChange change) => Person is null ? change is AccessChange.Takes or AccessChange.Closes : change is AccessChange.Takes(var person, _) && person == Person;
 
-    private IEnumerable<Literal.Map> Checked(IEnumerable<Literal.Map> entries, SealedObject obj, int removal)
+    private IEnumerable<Literal.Map> Checked(IEnumerable<Literal.Map> entries, PrivateObject obj, int removal)
     {
         var log = obj.Scope.Log;
         string[] rights = RightsIn(obj);
@@ -46,30 +46,30 @@ internal sealed record CheckedRestoring(Diary Diary, string? Person, Random Rand
     }
 
     // A later removal can keep them out, too: then nothing is promised.
-    private IEnumerable<int> LateTexts(SealedObject obj, int removal)
+    private IEnumerable<int> LateTexts(PrivateObject obj, int removal)
     {
         var log = obj.Scope.Log;
         var isAfter = All(obj).ToLookup(entry => log.Includes(log.VersionOf(entry), removal));
         if (isAfter[true].Any(entry => entry != removal && RightsJudge.RevocationTags.Any(key => obj.Scope.TagsOf(entry, key).Any()))) return [];
         var without = log.MinimalVersionOf(isAfter[false]);
-        var removed = obj.EntryAt(removal).Changes.OfType<Change.Takes>().Select(taking => taking.Person).ToHashSet();
+        var removed = obj.EntryAt(removal).Changes.OfType<AccessChange.Takes>().Select(taking => taking.Person).ToHashSet();
         return TextsThatCount(obj, without)
             .Where(text => obj.CardOf(obj.AuthorOf(text), without) is { } card && removed.Contains(card.Person.KeyId.ToString()));
     }
 
-    private int[] TextsThatCount(SealedObject obj, DagVersion from)
+    private int[] TextsThatCount(PrivateObject obj, DagVersion from)
     {
         var judge = obj.JudgeFrom(from);
         return [.. obj.Scope.Log.EntriesBetween(DagVersion.Empty, from)
             .Where(entry => obj.EntryAt(entry).Content is not null && Diary.IsHonest(obj.AuthorOf(entry)) && judge.Counts(entry))];
     }
 
-    private static string[] RightsIn(SealedObject obj)
+    private static string[] RightsIn(PrivateObject obj)
     {
         var at = obj.Scope.Log.FrontierVersion;
         var members = MemberList.Of(obj, at).Persons.Select(one => $"{one.Person} may {one.Right} by {string.Join(' ', one.Devices)}");
         return [.. members, .. KeyRecipient.At(obj, at).Select(reader => $"{reader.Id} is given keys")];
     }
 
-    private static IEnumerable<int> All(SealedObject obj) => Enumerable.Range(0, obj.Scope.Log.Count);
+    private static IEnumerable<int> All(PrivateObject obj) => Enumerable.Range(0, obj.Scope.Log.Count);
 }

@@ -70,7 +70,7 @@ internal static class Checks
         for (int i = 1; i < replica.Log.Count; i++)
         {
             var entry = replica.Log.HashOf(i);
-            if (replica.Object is SealedObject && !replica.Object.Scope.PayloadOf(i).Has("content")) continue;   // members' programs hand out keys by themselves
+            if (replica.Object is PrivateObject && !replica.Object.Scope.PayloadOf(i).Has("content")) continue;   // members' programs hand out keys by themselves
             string? author = replica.Object!.Scope.PayloadOf(i).Text(SignedPayload.Author);
             if (world.Honest.Where(peer => peer.Tab.Identity.KeyId.ToString() == author).ToArray() is [var named, ..] all && !all.Any(peer => peer.HasWritten(entry)))
                 return new("forged", $"{named.Name} has never written entry {i} of {replica.Object.TypeId}");

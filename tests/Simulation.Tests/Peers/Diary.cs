@@ -84,7 +84,7 @@ internal sealed class Diary
     public void Found(Violation? violation) => Wrong ??= violation;
 
     /// <summary>The object as a peer has it; null if it is not open there.</summary>
-    public SealedObject? At(HonestPeer peer) => peer.Find(Id)?.Replica.Object as SealedObject;
+    public PrivateObject? At(HonestPeer peer) => peer.Find(Id)?.Replica.Object as PrivateObject;
 
     /// <summary>The founder takes a new recovery phrase, and goes on in a new object; null if its device cannot just now.</summary>
     public Diary? Move(Random random)
@@ -95,7 +95,7 @@ internal sealed class Diary
         var before = Founder.Acknowledged.ToArray();
         Founder.Write(Id, new MoveMessages.Move(copy.Id));
         Notes.UnionWith(Founder.Acknowledged.Except(before).Select(write => write.Entry));
-        foreach (var person in People) Founder.Write(Id, new MemberMessages.Decide(new Change.Takes(person.Id, Right.Write)));
+        foreach (var person in People) Founder.Write(Id, new MemberMessages.Decide(new AccessChange.Takes(person.Id, Right.Write)));
         return copy;
     }
 
@@ -105,7 +105,7 @@ internal sealed class Diary
         var person = peer == Founder ? Owner : PersonOf(peer);
         bool isOut = peer == Founder ? At(peer) is not null && RightOf(peer) < Right.Own : IsStruck(peer, knownAt: peer);
         if (!isOut || Household.NewKey(peer, person) is not { } key) return;
-        peer.Write(Id, new MemberMessages.Decide(new Change.AddDevice(Card.Create(person, key))) { By = person });
+        peer.Write(Id, new MemberMessages.Decide(new AccessChange.AddDevice(Card.Create(person, key))) { By = person });
     }
 
     /// <summary>Somebody writes, lets another one in or sends him away, if he may. Now and then he goes on with a page that shows what was there before.</summary>
@@ -118,7 +118,7 @@ internal sealed class Diary
         {
             case < 13: peer.Write(Id, new Team.Anything(random)); break;
             case < 15: peer.Write(Id, new MemberMessages.LetIn(CardOf(other), right)); break;
-            case < 17: peer.Write(Id, new MemberMessages.Decide(new Change.Takes(PersonOf(other).Id, right))); break;
+            case < 17: peer.Write(Id, new MemberMessages.Decide(new AccessChange.Takes(PersonOf(other).Id, right))); break;
             case 17: if (!_members.Any(one => one.Tab.Identity.KeyId == other.Tab.Identity.KeyId)) Strike(peer, PersonOf(other), Household.KeysOf(other)[^1].Id); break;   // that is for good
             case 18:
                 var link = Household.NewSecret(random);
@@ -145,30 +145,30 @@ internal sealed class Diary
     public void SendAway(MemberSecret person)
     {
         var shown = Founder.Find(Id)?.Durable.Frontier;
-        Founder.Write(Id, new MemberMessages.Decide(new Change.Takes(person.Id, Right.Read)));
+        Founder.Write(Id, new MemberMessages.Decide(new AccessChange.Takes(person.Id, Right.Read)));
         if (shown is { Count: > 0 }) Founder.Write(Id, new ObjectMessages.At(shown, new Team.Anything(new Random(Knew.Count))));
     }
 
     /// <summary>Somebody says by his words that a device is lost.</summary>
     public void Strike(HonestPeer at, MemberSecret person, string device) =>
-        at.Write(Id, new MemberMessages.Decide(new Change.Strikes(Model.Types.Sealed.DeviceRevocation.Create(person, device))) { By = person });
+        at.Write(Id, new MemberMessages.Decide(new AccessChange.Strikes(Model.Types.Sealed.DeviceRevocation.Create(person, device))) { By = person });
 
     /// <summary>An owner has a look at who may do what, and puts that right: once is enough when all is known.</summary>
     public void Tend()
     {
         BringBack(Founder);
-        if (Founder.Find(Id)?.Replica is not { Object: SealedObject obj } replica) return;
+        if (Founder.Find(Id)?.Replica is not { Object: PrivateObject obj } replica) return;
         if (IsKeyOnPaperAlone(obj)) Founder.Write(Id, new MemberMessages.Decide() { By = Owner });
         var at = replica.Log.FrontierVersion;
         var judge = obj.JudgeFrom(at);
         var people = People.ToDictionary(person => person.Id);
         foreach (var (person, _, devices) in MemberList.Of(obj, at).Persons.Select(one => (one.Person, one.Right, one.Devices)).ToArray())
         {
-            if (!people.TryGetValue(person, out var honest)) Founder.Write(Id, new MemberMessages.Decide(new Change.Takes(person, Right.Read)));
+            if (!people.TryGetValue(person, out var honest)) Founder.Write(Id, new MemberMessages.Decide(new AccessChange.Takes(person, Right.Read)));
             else foreach (string device in devices.Where(device => !IsHonest(device))) Strike(Founder, honest, device);
         }
-        foreach (var link in obj.Scope.TagsWithKey(SealedTags.Link).Select(tag => tag.Value).Distinct().Except(Invitations.Select(link => link.Id)).Where(link => judge.IsOpen(link, at)).ToArray())
-            Founder.Write(Id, new MemberMessages.Decide(new Change.Closes(link)));
+        foreach (var link in obj.Scope.TagsWithKey(PrivateTags.Link).Select(tag => tag.Value).Distinct().Except(Invitations.Select(link => link.Id)).Where(link => judge.IsOpen(link, at)).ToArray())
+            Founder.Write(Id, new MemberMessages.Decide(new AccessChange.Closes(link)));
         foreach (var peer in _members.Skip(1))
         {
             if (IsStruck(peer, knownAt: Founder)) Household.NewKey(peer, PersonOf(peer));
@@ -196,11 +196,11 @@ internal sealed class Diary
     /// <summary>Those who are to read it when all is put right; others may, too.</summary>
     public IReadOnlyList<HonestPeer> Members => _members;
 
-    public Change.OpenLink Opening(MemberSecret link, Right right, int uses = LinkUses) =>
-        new(link.Signing.PublicKey, link.Boxes, right, uses, SignedStatement.Sign(Change.OpeningStatement(Id, right, uses), Change.OpeningProtocol, link.Signing));
+    public AccessChange.OpenLink Opening(MemberSecret link, Right right, int uses = LinkUses) =>
+        new(link.Signing.PublicKey, link.Boxes, right, uses, SignedStatement.Sign(AccessChange.OpeningStatement(Id, right, uses), AccessChange.OpeningProtocol, link.Signing));
 
-    public Change.Joins Joining(MemberSecret link, Right right, Card card, Position on) =>
-        new(link.Id, card, SignedStatement.Sign(Change.JoinStatement(card.Device.KeyId.ToString(), Id, on), Change.JoinProtocol, link.Signing), right);
+    public AccessChange.Joins Joining(MemberSecret link, Right right, Card card, Position on) =>
+        new(link.Id, card, SignedStatement.Sign(AccessChange.JoinStatement(card.Device.KeyId.ToString(), Id, on), AccessChange.JoinProtocol, link.Signing), right);
 
     public MemberSecret PersonOf(MemberSecret device) => Here(Household.PersonOf(device));
 
@@ -208,10 +208,10 @@ internal sealed class Diary
     public Card CardOf(HonestPeer peer) => Card.Create(PersonOf(peer), Household.KeysOf(peer)[^1]);
 
     private ContentHash Create(Literal.Map inner, IEnumerable<MemberSecret> owners, byte[] salt) =>
-        Founder.Create(SealedWriter.Create(inner, Household.KeysOf(Founder)[^1], [.. owners.Select(Model.Types.Sealed.Owner.Create)], CardOf(Founder), salt));
+        Founder.Create(PrivateWriter.Create(inner, Household.KeysOf(Founder)[^1], [.. owners.Select(Model.Types.Sealed.Owner.Create)], CardOf(Founder), salt));
 
     // The owner types the phrase again, as 'hhs show' advises. Only where no honest disk has the key: else a device has to hand it over.
-    private bool IsKeyOnPaperAlone(SealedObject obj)
+    private bool IsKeyOnPaperAlone(PrivateObject obj)
     {
         var keys = new Keyring(obj, [.. _world.Honest.SelectMany(Household.KeysOf)]);
         keys.CatchUp();
@@ -223,7 +223,7 @@ internal sealed class Diary
 
     private void Note(HonestPeer author, ContentHash id, ContentHash entry)
     {
-        if (id != Id || author.Find(id)?.Replica is not { Object: SealedObject obj, Log: var log } || !log.TryIndex(entry, out int number) || number == 0) return;
+        if (id != Id || author.Find(id)?.Replica is not { Object: PrivateObject obj, Log: var log } || !log.TryIndex(entry, out int number) || number == 0) return;
         Knew.TryAdd(entry, log.Frontier);
         Found(DiaryCheck.LeakOf(this, obj.AuthorOf(number), obj, number));
     }

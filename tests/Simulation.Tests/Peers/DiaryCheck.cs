@@ -49,7 +49,7 @@ internal static class DiaryCheck
     }
 
     /// <summary>Who can open what an honest peer has written just now, and may not read by all that this one knows; null if nobody.</summary>
-    public static Violation? LeakOf(Diary diary, string author, SealedObject obj, int entry)
+    public static Violation? LeakOf(Diary diary, string author, PrivateObject obj, int entry)
     {
         if (obj.EntryAt(entry).Content is not { Epoch: var epoch }) return null;
         var readers = KeyRecipient.At(obj, obj.Scope.Log.FrontierVersion).Select(reader => reader.Id.ToString()).Append(author).ToHashSet();
@@ -75,7 +75,7 @@ internal static class DiaryCheck
     }
 
     // What an honest author has written is opened by whoever might read by all that the author knew, or was let in beside that or later; and by nobody else.
-    private static Violation? Secrets(Diary diary, SealedObject obj, PrivateOracle oracle)
+    private static Violation? Secrets(Diary diary, PrivateObject obj, PrivateOracle oracle)
     {
         var log = obj.Scope.Log;
         HashSet<int>[] known = [.. Enumerable.Range(0, oracle.Count).Select(KnownAt)];
@@ -123,7 +123,7 @@ internal static class DiaryCheck
 
     private static ContentHash StateOf(ReplicatedObject said, DagVersion at) => ObjectState.Of(said, at).Head.Root;
 
-    private static SealedObject ObjectOf(PeerWorld world, Diary diary) => (SealedObject)world.Honest[0].Find(diary.Id)!.Replica.Object!;
+    private static PrivateObject ObjectOf(PeerWorld world, Diary diary) => (PrivateObject)world.Honest[0].Find(diary.Id)!.Replica.Object!;
 
     private const int EntriesMax = 200;   // each question walks all again
 }

@@ -18,7 +18,7 @@ internal static class FamilyCheck
         {
             var (local, obj) = (peer.Find(diary.Id)!, diary.At(peer)!);
             var log = obj.Scope.Log;
-            int[] own = [.. Household.KeysOf(peer).SelectMany(key => obj.EntriesTagged(log.FrontierVersion, SealedTags.Author, key.Id))
+            int[] own = [.. Household.KeysOf(peer).SelectMany(key => obj.EntriesTagged(log.FrontierVersion, PrivateTags.Author, key.Id))
                 .Where(entry => obj.EntryAt(entry).Content is not null && !diary.Notes.Contains(log.HashOf(entry)))];
             var now = local.Members!.AccessAt(log.FrontierVersion);
             var restarted = new MemberView(obj, new MemberKeys(peer.Tab.Journal, peer.Tab.Identity)).AccessAt(log.FrontierVersion);
@@ -53,7 +53,7 @@ internal static class FamilyCheck
     {
         var obj = diary.At(diary.Founder)!;
         var at = obj.Scope.Log.FrontierVersion;
-        var used = diary.Invitations.Where(link => obj.EntriesTagged(at, SealedTags.Joined, link.Id).Count > 0);
+        var used = diary.Invitations.Where(link => obj.EntriesTagged(at, PrivateTags.Joined, link.Id).Count > 0);
         return used.Any(link => obj.JudgeFrom(at).IsOpen(link.Id, at)) ? new("invitation", "an invitation for one was used, and is still open") : null;
     }
 }

@@ -105,7 +105,7 @@ internal sealed class FamilyDeeds(PeerWorld world, Team team, Random random)
     }
 
     private bool HasOpening(HonestPeer peer, MemberSecret link) =>
-        _diary.At(peer) is { } obj && obj.EntriesTagged(obj.Scope.Log.FrontierVersion, SealedTags.Link, link.Id).Count > 0;
+        _diary.At(peer) is { } obj && obj.EntriesTagged(obj.Scope.Log.FrontierVersion, PrivateTags.Link, link.Id).Count > 0;
 
     // Half of the time somebody is removed for it; else it is any removal, also that of a hostile member.
     private void RestoreTexts()
@@ -135,7 +135,7 @@ internal sealed class FamilyDeeds(PeerWorld world, Team team, Random random)
         _diary.Household.Add(paper, person);
         _diary.Household.Papers.Add(paper);
         peer.Write(_diary.Id, new MemberMessages.LetIn(Card.Create(person, paper), _diary.RightOf(peer) == Right.Own ? Right.Manage : Right.Write));
-        peer.Write(_diary.Id, new MemberMessages.Decide(new Change.AddDevice(Card.Create(person, key))) { By = person });
+        peer.Write(_diary.Id, new MemberMessages.Decide(new AccessChange.AddDevice(Card.Create(person, key))) { By = person });
         peer.Write(_diary.Id, new MemberMessages.Decide() { By = paper });
     }
 

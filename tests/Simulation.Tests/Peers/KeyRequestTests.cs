@@ -36,7 +36,7 @@ public sealed class KeyRequestTests
         Assert.True(_world.Until(60, () => late.All(peer => TextOf(peer, id) == "zebras")), string.Join(" / ", all.Select(peer => TextOf(peer, id))));
 
         _world.Pass(30);
-        var obj = (SealedObject)ann.Find(id)!.Replica.Object!;
+        var obj = (PrivateObject)ann.Find(id)!.Replica.Object!;
         int quiet = CountOf(ann, id);
         Assert.InRange(Enumerable.Range(0, quiet).Count(entry => obj.EntryAt(entry).Needs.Count > 0), 1, 2);   // two who ask within the same moment
         _world.Pass(60);
@@ -61,7 +61,7 @@ public sealed class KeyRequestTests
 
         bob.Tab.SetOnline(false);
         bob.Write(id, new LinkMessages.SendAway(PersonOf(carol)));
-        ann.Write(id, new MemberMessages.Decide(new Change.Takes(PersonOf(bob), Right.Manage)));
+        ann.Write(id, new MemberMessages.Decide(new AccessChange.Takes(PersonOf(bob), Right.Manage)));
         bob.Tab.SetOnline(true);
         _world.Pass(60);
         bob.Write(id, new TextMessages.Insert(0, "zebras"));

@@ -43,7 +43,7 @@ internal static class Operations
         {
             case ReplicatedCapabilities caps: return OnCapabilities(caps, at, random, author);
             case ReplicatedSpace space: return OnSpace(space, at, random, author).With("nonce", nonce);
-            case SealedObject closed: return PrivateOperations.Next(closed, random, author);
+            case PrivateObject closed: return PrivateOperations.Next(closed, random, author);
         }
         if (obj is ReplicatedSet { IsSharedByAllReleases: true, Create.ContentType: null } shared) return OnLines(shared, at, random);
         var operation = RandomOperations.Next(obj, at, random);
@@ -56,7 +56,7 @@ internal static class Operations
     public static Literal.Map Sign(ReplicatedObject obj, Literal.Map payload, DagVersion at, SecretKey author) => obj switch
     {
         ReplicatedCapabilities caps => caps.Sign(payload, at, author),
-        SealedObject closed => BoundSignature.Sign(payload, author, closed.Scope, closed.TypeId, closed.Scope.Log.PositionOf(at)),
+        PrivateObject closed => BoundSignature.Sign(payload, author, closed.Scope, closed.TypeId, closed.Scope.Log.PositionOf(at)),
         ReplicatedSpace space => SpacePayloads.Sign(payload, author, space.Scope, space.Scope.Log.PositionOf(at)),
         _ => CommandHelpers.Sign(obj, payload, at, author),
     };

@@ -12,18 +12,18 @@ namespace Hhs.Simulation.Tests.Peers;
 /// <summary>What somebody can say in a private object.</summary>
 internal static class PrivateOperations
 {
-    private static readonly ConditionalWeakTable<SealedObject, Dictionary<string, MemberView>> Sides = [];
-    private static readonly ConditionalWeakTable<SealedObject, Dictionary<string, Keyring>> Keys = [];
+    private static readonly ConditionalWeakTable<PrivateObject, Dictionary<string, MemberView>> Sides = [];
+    private static readonly ConditionalWeakTable<PrivateObject, Dictionary<string, Keyring>> Keys = [];
 
     /// <summary>What a replica says to whoever has a secret.</summary>
-    public static MemberView SideOf(SealedObject obj, MemberSecret own)
+    public static MemberView SideOf(PrivateObject obj, MemberSecret own)
     {
         var sides = Sides.GetOrCreateValue(obj);
         return sides.TryGetValue(own.Id, out var known) ? known : sides[own.Id] = new(obj, own);
     }
 
     /// <summary>The keys that a replica gives to whoever has a secret.</summary>
-    public static Keyring KeysOf(SealedObject obj, MemberSecret own)
+    public static Keyring KeysOf(PrivateObject obj, MemberSecret own)
     {
         var all = Keys.GetOrCreateValue(obj);
         var keys = all.TryGetValue(own.Id, out var known) ? known : all[own.Id] = new(obj, own);
@@ -32,11 +32,11 @@ internal static class PrivateOperations
     }
 
     /// <summary>The payload of an entry that says something to members, as their programs write it; null if he reads nothing there.</summary>
-    public static Literal.Map? Said(SealedObject obj, MemberSecret own, DagVersion at, Random random) =>
+    public static Literal.Map? Said(PrivateObject obj, MemberSecret own, DagVersion at, Random random) =>
         SideOf(obj, own).At(at) is var (said, shown) && shown.Tips.Length > 0 ? SideOf(obj, own).Entries(RandomOperations.Next(said, shown, random), [], () => at).First() : null;
 
     /// <summary>Something in the form of an entry, by anybody.</summary>
-    public static Literal.Map Next(SealedObject obj, Random random, SecretKey author)
+    public static Literal.Map Next(PrivateObject obj, Random random, SecretKey author)
     {
         var payload = Literal.Map.Of(("action", "seal"), ("salt", Name(random)));
         if (random.Next(3) == 0) payload = payload.With("need", new Literal.Array(Name(random)));
@@ -44,7 +44,7 @@ internal static class PrivateOperations
         if (random.Next(3) == 0) return payload.With("content", Literal.Map.Of(("epoch", Name(random)), ("text", Convert.ToBase64String(new byte[48]))));
         var person = new MemberSecret(author);
         var owner = obj.Owners.Keys.First();
-        Change[] all = [new Change.GrantRight(person.Id, Right.Write), new Change.Takes(owner, Right.Read), new Change.UndoEntry(obj.Id), new Change.Closes(person.Id), new Change.Strikes(DeviceRevocation.Create(person, owner))];
+        AccessChange[] all = [new AccessChange.GrantRight(person.Id, Right.Write), new AccessChange.Takes(owner, Right.Read), new AccessChange.UndoEntry(obj.Id), new AccessChange.Closes(person.Id), new AccessChange.Strikes(DeviceRevocation.Create(person, owner))];
         return payload.With("change", new Literal.Array([.. all.Where(_ => random.Next(2) == 0).Select(change => (Literal)change.ToLiteral())]));
     }
 

@@ -27,8 +27,8 @@ public sealed class RemovedMemberUploadTests
         _id = _ann.Create(UserOf(_ann).Seal(TextPayloads.Create("notes")));
         _ann.Write(_id, new MemberMessages.LetIn(Card.Create(Eve, EvesPhone), Right.Manage));
         _ann.Write(_id, new MemberMessages.LetIn(Card.Create(Bob, BobsPhone), Right.Write));
-        string byLink = SignedStatement.Sign(Change.OpeningStatement(_id, Right.Write, 100), Change.OpeningProtocol, Link.Signing);
-        Decide(new Change.OpenLink(Link.Signing.PublicKey, Link.Boxes, Right.Write, 100, byLink));
+        string byLink = SignedStatement.Sign(AccessChange.OpeningStatement(_id, Right.Write, 100), AccessChange.OpeningProtocol, Link.Signing);
+        Decide(new AccessChange.OpenLink(Link.Signing.PublicKey, Link.Boxes, Right.Write, 100, byLink));
         _old = new(_ann.Find(_id)!);
         _relay = AddPeer();
         Connect(_ann, _relay);
@@ -47,7 +47,7 @@ public sealed class RemovedMemberUploadTests
         Assert.InRange(sender.Traffic - traffic, 0, 2_000);
 
         Restart(_relay);
-        var card = _old.Decide(EvesPhone, new Change.AddDevice(Card.Create(Eve, SecretOf(10))));
+        var card = _old.Decide(EvesPhone, new AccessChange.AddDevice(Card.Create(Eve, SecretOf(10))));
         var more = _old.Junk(SecretOf(10), 1, card);
         Upload([card, .. more], _relay);
         Assert.Equal((3, 1, 0), (CountAt(_relay, junk), CountAt(_relay, card), CountAt(_relay, more)));
@@ -59,13 +59,13 @@ public sealed class RemovedMemberUploadTests
     public void Invented_guests_share_one_allowance_even_if_a_removed_manager_removes_them()
     {
         RemoveEve();
-        Decide(new Change.Closes(Link.Id));
+        Decide(new AccessChange.Closes(Link.Id));
         List<Entry> changes = [], junk = [];
         for (int i = 0; i < 5; i++)
         {
             var (person, device) = (SecretOf(10 + i), SecretOf(20 + i));
             var join = _old.Join(person, device, Link);
-            changes.AddRange(join, _old.Decide(EvesPhone, new Change.Takes(person.Id, Right.Read), join));
+            changes.AddRange(join, _old.Decide(EvesPhone, new AccessChange.Takes(person.Id, Right.Read), join));
             junk.AddRange(_old.Junk(device, 1, join));
         }
         Upload([.. changes, .. junk], _relay);
@@ -77,12 +77,12 @@ public sealed class RemovedMemberUploadTests
     public void The_allowances_of_many_removed_persons_have_a_total()
     {
         var policy = PolicyOf(_relay);
-        policy.Judge([_old.Decide(EvesPhone, new Change.Closes(Link.Id))], null, null);
+        policy.Judge([_old.Decide(EvesPhone, new AccessChange.Closes(Link.Id))], null, null);
         var skipped = Enumerable.Range(0, 9).Select(i =>
         {
             var (person, device) = (SecretOf(10 + i), SecretOf(20 + i));
             var join = _old.Join(person, device, Link);
-            Entry[] entries = [_old.Decide(EvesPhone, new Change.Takes(person.Id, Right.Read)), join, .. _old.Junk(device, 1, join, 960_000)];
+            Entry[] entries = [_old.Decide(EvesPhone, new AccessChange.Takes(person.Id, Right.Read)), join, .. _old.Junk(device, 1, join, 960_000)];
             return policy.Judge(entries, null, null).Skipped.Count;
         });
         Assert.Equal([0, 0, 0, 0, 0, 0, 0, 0, 1], skipped.ToArray());
@@ -103,7 +103,7 @@ public sealed class RemovedMemberUploadTests
         released.Tab.Replicas.IsChosenPeer = _ => true;
         Connect(_ann, released);
         RemoveEve();
-        var slander = _old.Decide(EvesPhone, new Change.Takes($"{released.Tab.Identity.KeyId}", Right.Read));
+        var slander = _old.Decide(EvesPhone, new AccessChange.Takes($"{released.Tab.Identity.KeyId}", Right.Read));
         var junk = _old.Junk(EvesPhone, 5, slander);
         Connect(Upload([slander, .. junk], _relay), released);
         Assert.Equal(5, CountAt(_relay, junk));
@@ -115,7 +115,7 @@ public sealed class RemovedMemberUploadTests
     public void A_chosen_peer_is_not_trusted_after_its_removal_and_does_not_hold_up_the_sync()
     {
         var evesNode = AddPeer();
-        Decide(new Change.AddDevice(Card.Create(Eve, new(evesNode.Tab.Identity))));
+        Decide(new AccessChange.AddDevice(Card.Create(Eve, new(evesNode.Tab.Identity))));
         RemoveEve();
         var junk = _old.Junk(EvesPhone, 5);
         Import(evesNode, junk);
@@ -135,7 +135,7 @@ public sealed class RemovedMemberUploadTests
         var honest = signer switch
         {
             "device" => _old.Junk(BobsPhone, 1, before[^1], bytes: 4)[0],
-            "phrase" => _old.Decide(Bob, new Change.Strikes(DeviceRevocation.Create(Bob, BobsPhone.Id)), before[^1]),
+            "phrase" => _old.Decide(Bob, new AccessChange.Strikes(DeviceRevocation.Create(Bob, BobsPhone.Id)), before[^1]),
             _ => _old.Join(SecretOf(10), SecretOf(11), Link, before[^1]),
         };
         var after = _old.Junk(EvesPhone, 1, honest);
@@ -161,7 +161,7 @@ public sealed class RemovedMemberUploadTests
         var junk = _old.Junk(EvesPhone, 4);
         var policy = PolicyOf(_relay);
         Assert.True(policy.Judge([.. junk, .. _old.Junk(BobsPhone, 1, junk[^1], bytes: 4)], null, null).Skipped[^1].IsWanted);
-        policy.Judge([_old.Decide(new(_ann.Tab.Identity), new Change.Takes(Bob.Id, Right.Read))], null, null);
+        policy.Judge([_old.Decide(new(_ann.Tab.Identity), new AccessChange.Takes(Bob.Id, Right.Read))], null, null);
         Assert.Single(policy.Judge(junk, null, null).Skipped);
     }
 
@@ -196,23 +196,23 @@ public sealed class RemovedMemberUploadTests
     [Fact]
     public void Skipped_entries_are_fetched_at_once_when_an_owner_undoes_the_removal()
     {
-        var removal = _old.Decide(new(_ann.Tab.Identity), new Change.Takes(Eve.Id, Right.Read));
+        var removal = _old.Decide(new(_ann.Tab.Identity), new AccessChange.Takes(Eve.Id, Right.Read));
         Upload([removal], _relay);
         var late = _old.Junk(EvesPhone, 5);
         Upload(late, _relay);
         Assert.Equal(3, CountAt(_ann, late));
-        Decide(new Change.UndoEntry(removal.Hash));
+        Decide(new AccessChange.UndoEntry(removal.Hash));
         Assert.Equal(5, CountAt(_ann, late));
     }
 
     [Fact]
     public void A_removal_that_turns_out_void_lets_the_members_skipped_entries_through()
     {
-        Upload([_old.Decide(EvesPhone, new Change.Takes(Bob.Id, Right.Read))], _relay);
+        Upload([_old.Decide(EvesPhone, new AccessChange.Takes(Bob.Id, Right.Read))], _relay);
         var late = _old.Junk(BobsPhone, 5);
         Upload(late, _relay);
         Assert.Equal(3, CountAt(_ann, late));
-        Upload([_old.Decide(new(_ann.Tab.Identity), new Change.Takes(Eve.Id, Right.Read))], _relay);
+        Upload([_old.Decide(new(_ann.Tab.Identity), new AccessChange.Takes(Eve.Id, Right.Read))], _relay);
         Assert.Equal(5, CountAt(_ann, late));
     }
 
@@ -220,9 +220,9 @@ public sealed class RemovedMemberUploadTests
     public void Two_devices_that_revoke_each_other_both_reach_the_members()
     {
         var tablet = SecretOf(10);
-        var card = _old.Decide(BobsPhone, new Change.AddDevice(Card.Create(Bob, tablet)));
-        var first = _old.Decide(BobsPhone, new Change.Strikes(DeviceRevocation.Create(Bob, tablet.Id)), card);
-        var second = _old.Decide(tablet, new Change.Strikes(DeviceRevocation.Create(Bob, BobsPhone.Id)), card);
+        var card = _old.Decide(BobsPhone, new AccessChange.AddDevice(Card.Create(Bob, tablet)));
+        var first = _old.Decide(BobsPhone, new AccessChange.Strikes(DeviceRevocation.Create(Bob, tablet.Id)), card);
+        var second = _old.Decide(tablet, new AccessChange.Strikes(DeviceRevocation.Create(Bob, BobsPhone.Id)), card);
         Upload([card, first], _relay);
         Upload([second], _relay);
         Assert.Equal(2, CountAt(_ann, first, second));
@@ -232,12 +232,12 @@ public sealed class RemovedMemberUploadTests
     public void A_thief_cannot_use_up_the_allowance_of_the_phrase_or_of_another_person()
     {
         RemoveEve();
-        Decide(new Change.Takes(Bob.Id, Right.Read));
+        Decide(new AccessChange.Takes(Bob.Id, Right.Read));
         int[] sizes = [.. Enumerable.Range(0, 12).Select(halvings => (512 << 10) >> halvings), 4, 4, 4];
         Entry[] junk = [.. sizes.SelectMany(bytes => _old.Junk(BobsPhone, 1, bytes: bytes))];
         Upload(junk, _relay);
         Assert.Equal(0, CountAt(_relay, junk[^1]));
-        Entry[] others = [_old.Decide(Bob, new Change.Strikes(DeviceRevocation.Create(Bob, BobsPhone.Id))), .. _old.Junk(EvesPhone, 1)];
+        Entry[] others = [_old.Decide(Bob, new AccessChange.Strikes(DeviceRevocation.Create(Bob, BobsPhone.Id))), .. _old.Junk(EvesPhone, 1)];
         Upload(others, _relay);
         Assert.Equal(2, CountAt(_ann, others));
     }
@@ -309,12 +309,12 @@ public sealed class RemovedMemberUploadTests
     private UploadPolicy PolicyOf(HonestPeer peer)
     {
         var local = peer.Tab.Replicas.GetOrOpen(_id).Local!;
-        return new(local, (SealedObject)local.Replica.Object!, _ => false);
+        return new(local, (PrivateObject)local.Replica.Object!, _ => false);
     }
 
-    private void RemoveEve() => Decide(new Change.Takes(Eve.Id, Right.Read));
+    private void RemoveEve() => Decide(new AccessChange.Takes(Eve.Id, Right.Read));
 
-    private void Decide(Change change)
+    private void Decide(AccessChange change)
     {
         _ann.Write(_id, new MemberMessages.Decide(change));
         Pass();

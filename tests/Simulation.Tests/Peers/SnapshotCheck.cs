@@ -26,7 +26,7 @@ internal sealed class SnapshotCheck(int seed)
         if (!peer.IsUp) return null;
         foreach (var driver in peer.Tab.Replicas.Open)
         {
-            if (driver is not { Object: SealedObject, Local: { HasUnstored: false, Durable.Count: <= EntriesMax } local }) continue;
+            if (driver is not { Object: PrivateObject, Local: { HasUnstored: false, Durable.Count: <= EntriesMax } local }) continue;
             if (_seenEntries.GetValueOrDefault((peer, driver.Id)) == local.Durable.Count) continue;
             _seenEntries[(peer, driver.Id)] = local.Durable.Count;
             if (SaveOrCompare(local) is { } difference) return new("snapshot", $"on {peer.Name}, a snapshot and a replay show {difference}");
@@ -63,16 +63,16 @@ internal sealed class SnapshotCheck(int seed)
     }
 
     private static MemberView Open(LocalObject local, ISnapshotStore? store) =>
-        new((SealedObject)local.Replica.Object!, new MemberKeys(local.Journal, local.DecryptionKey!)) { Snapshot = new(store) };
+        new((PrivateObject)local.Replica.Object!, new MemberKeys(local.Journal, local.DecryptionKey!)) { Snapshot = new(store) };
 
     private static void Save(MemberView view)
     {
-        if (view.Snapshot.Store is MemorySnapshots store && view.Snapshot.Create(view.Keys) is { } snapshot) store.Write(view.Sealed.Id, snapshot);
+        if (view.Snapshot.Store is MemorySnapshots store && view.Snapshot.Create(view.Keys) is { } snapshot) store.Write(view.Outer.Id, snapshot);
     }
 
     private static List<string> Describe(MemberView view, int earlierEntry)
     {
-        var (outer, contents) = (view.Sealed.Scope.Log, view.Contents!);
+        var (outer, contents) = (view.Outer.Scope.Log, view.Contents!);
         var inner = contents.Scope.Log;
         List<string> lines = [$"{inner.Count} entries", $"waiting: {string.Join(' ', view.WaitingEntries.Order())}", $"moves: {string.Join(' ', view.Moves)}"];
         foreach (var version in new[] { outer.FrontierVersion, outer.VersionOf(earlierEntry) })

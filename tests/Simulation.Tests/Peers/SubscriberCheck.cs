@@ -28,7 +28,7 @@ internal sealed class SubscriberCheck(string peer)
         {
             if (objects.Find(id) is not FullCopyDriver { IsStored: true } open) continue;
             // What members see of a private object has versions of its own.
-            if (open.Object is SealedObject || open.Local.WhyNotUsable() is not null) _followed.Remove(id);
+            if (open.Object is PrivateObject || open.Local.WhyNotUsable() is not null) _followed.Remove(id);
             else if (subscriber is null || subscriber.HasEnded) _followed[id] = new(open);
             else if (subscriber.WhatIsWrong(open, objects) is { } wrong) Wrong ??= new("subscriber", $"one of {peer}'s {open.Object!.TypeId} {wrong}");
         }

@@ -60,7 +60,7 @@ internal sealed class GroupLog
 
     private MemberSecret OpenLink()
     {
-        var link = Log.OpenLink(Change.UsesMax);
+        var link = Log.OpenLink(AccessChange.UsesMax);
         Log.HandOutKeys(0);
         return link;
     }

@@ -19,7 +19,7 @@ public sealed class PreviewTests
         var open = _server.Write("{'a/':{'closed':false,'note':'x'}}");
         _server.Write("{'a/closed':true}");
         var change = Assert.Single(_server.Offer(_server.Sign(Set("{'a/':{'closed':false,'note':'x'},'a/note':'y'}"), open)).Changes);
-        Assert.Equal(new ItemChange("a", Json("{'closed':true,'note':'x'}"), Json("{'closed':true,'note':'y'}")), change);
+        Assert.Equal(new StoredItemChange("a", Json("{'closed':true,'note':'x'}"), Json("{'closed':true,'note':'y'}")), change);
     }
 
     [Theory]
@@ -27,7 +27,7 @@ public sealed class PreviewTests
     public void A_write_has_the_id_in_its_nonce_without_the_revision_unless_that_id_is_malformed(string prefix, bool isUsed)
     {
         var entry = _server.Sign(Set("{'a/':true}").With("nonce", $"{prefix}AAAAAAAAreplayed~"));
-        var change = (ItemChange)Assert.Single(new CollectionPreview(isList: false) { IsOncePerWrite = true }.Of(_server.Record, entry).Changes);
+        var change = (StoredItemChange)Assert.Single(new CollectionPreview(isList: false) { IsOncePerWrite = true }.Of(_server.Record, entry).Changes);
         Assert.Equal(isUsed ? "AAAAAAAAAA" : $"{entry.Hash}"[..10], change.Write!.Id);
     }
 
@@ -77,7 +77,7 @@ public sealed class PreviewTests
     {
         _server.Write("{'a/':true,'a/paid':true}");
         _server.Admit(_server.Sign(RecordPayloads.Remove("a/")));
-        Assert.Equal(new ItemChange("a", null, Json("{'note':'x','paid':true}")), Assert.Single(_server.Offer(_server.Sign(Set(fields))).Changes));
+        Assert.Equal(new StoredItemChange("a", null, Json("{'note':'x','paid':true}")), Assert.Single(_server.Offer(_server.Sign(Set(fields))).Changes));
     }
 
     [Fact]
@@ -117,7 +117,7 @@ public sealed class PreviewTests
         _server.Write("{'a/':{'n':1}}");
         var entry = _server.Sign(Set(fields));
         var preview = new CollectionPreview(isList: false).Forecast(_server.Record, entry).Preview(entry, mayBeUndo: false);
-        Assert.Equal(after is null ? null : Json(after), preview?.Changes.Cast<ItemChange>().Single().After);
+        Assert.Equal(after is null ? null : Json(after), preview?.Changes.Cast<StoredItemChange>().Single().After);
     }
 
     [Theory, InlineData(false), InlineData(true)]
@@ -133,7 +133,7 @@ public sealed class PreviewTests
         for (int i = 1; i <= Count; i++)
         {
             var entry = _server.Sign(sale, offline);
-            Assert.Equal(Literal.Map.Of(("stock", -Count - i)), ((ItemChange)Assert.Single(_server.Preview(entry).Changes)).After);
+            Assert.Equal(Literal.Map.Of(("stock", -Count - i)), ((StoredItemChange)Assert.Single(_server.Preview(entry).Changes)).After);
             offline = _server.Admit(entry);
         }
         Assert.InRange((_server.PayloadReads - readsBefore) / Count, 1, 25);
@@ -174,5 +174,5 @@ public sealed class PreviewTests
     // Expects the written item, and then the merged one if it differs.
     private void AssertAfters(Entry entry, params string?[] expected) => Assert.Equal(
         expected.Select((item, i) => (item is null ? null : Json(item), i == 1)),
-        _server.Offer(entry).Changes.Cast<ItemChange>().Select(change => (change.After, change.IsMerged)));
+        _server.Offer(entry).Changes.Cast<StoredItemChange>().Select(change => (change.After, change.IsMerged)));
 }

@@ -104,7 +104,7 @@ internal sealed class PreviewedRecord : IForeignObjects, IRandomSource, IPayload
         _offeredCount++;
         AssertAllIsWritten(once, before, after);
 
-        var changes = preview.Changes.Cast<ItemChange>().ToLookup(change => change.Key);
+        var changes = preview.Changes.Cast<StoredItemChange>().ToLookup(change => change.Key);
         foreach (string key in before.Keys.Union(after.Keys).Union(changes.Select(group => group.Key)))
         {
             var (old, now) = (before.GetValueOrDefault(key), after.GetValueOrDefault(key));
@@ -131,7 +131,7 @@ internal sealed class PreviewedRecord : IForeignObjects, IRandomSource, IPayload
     private void AssertAllIsWritten(ProposedWrite once, OrderedDictionary<string, Literal?> before, OrderedDictionary<string, Literal?> after)
     {
         bool hasUnchecked = Log.Count > Start.Tips[0] + 1 + _offeredCount;
-        var calls = once.Changes.Cast<ItemChange>().ToDictionary(change => change.Key);
+        var calls = once.Changes.Cast<StoredItemChange>().ToDictionary(change => change.Key);
         Assert.All(before.Keys.Union(after.Keys).Except(calls.Keys), key => Assert.Equal(before.GetValueOrDefault(key), after.GetValueOrDefault(key)));
         foreach (var (key, call) in calls.Where(call => call.Value.Write is not null))
         {
@@ -148,7 +148,7 @@ internal sealed class PreviewedRecord : IForeignObjects, IRandomSource, IPayload
     private OrderedDictionary<string, Literal?> Items()
     {
         var items = (IReadOnlyList<StoredItem>)new ListMessages.Get().Answer(Record, Heads);
-        return new(items.Select(item => KeyValuePair.Create(item.Key, ItemChange.ValueOf(item))));
+        return new(items.Select(item => KeyValuePair.Create(item.Key, StoredItemChange.ValueOf(item))));
     }
 
     private LocalObject Open(List<Entry> entries)

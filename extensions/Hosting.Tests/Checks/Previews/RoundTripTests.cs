@@ -121,7 +121,7 @@ public sealed partial class RoundTripTests
 
     private static string? Problem(string? before, string after, bool allowUnknown = false)
     {
-        var change = new ItemChange("k", before is null ? null : Json(before), Json(after));
+        var change = new StoredItemChange("k", before is null ? null : Json(before), Json(after));
         var readers = new[] { null, SheetJson.Default.Sheet }.Select(type => new StrictItemReader<Sheet>(new(ItemOptions.ForWeb(type)), allowUnknown));
         return Assert.Single(readers.Select(reader => reader.Read(change, out _, out _)).Distinct());
     }

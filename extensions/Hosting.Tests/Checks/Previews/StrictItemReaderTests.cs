@@ -115,11 +115,11 @@ public sealed partial class StrictItemReaderTests
         Assert.Null(Problem(null, $"{first}", allowUnknown: true));
     }
 
-    private static string? Problem<T>(ItemChange change) where T : notnull => new StrictItemReader<T>(new(), false).Read(change, out _, out _);
+    private static string? Problem<T>(StoredItemChange change) where T : notnull => new StrictItemReader<T>(new(), false).Read(change, out _, out _);
 
     private static string? Problem(string? before, string? after, bool allowUnknown = false)
     {
-        var change = new ItemChange("k", before is null ? null : Json(before), after is null ? null : Json(after));
+        var change = new StoredItemChange("k", before is null ? null : Json(before), after is null ? null : Json(after));
         var readers = new[] { null, OrderJson.Default.Order }.Select(type => new StrictItemReader<Order>(new(ItemOptions.ForWeb(type)), allowUnknown));
         return Assert.Single(readers.Select(reader => reader.Read(change, out _, out _)).Distinct());
     }

@@ -17,7 +17,7 @@ public sealed class TransactionPreviewTests
     public void A_transaction_shows_its_removals_to_the_check_and_the_feed_and_its_echo_shows_nothing()
     {
         string cursor = (string)new FeedMessages.GetEnd().Answer(_map.Record, _map.Heads);
-        var changes = _map.Offer(_map.Sign(Set("{'c/':{'n':2},'~hhs-removed':['a']}"))).Changes.Cast<ItemChange>();
+        var changes = _map.Offer(_map.Sign(Set("{'c/':{'n':2},'~hhs-removed':['a']}"))).Changes.Cast<StoredItemChange>();
         Assert.Equal([("c", false, true), ("a", true, true)], changes.Select(change => (change.Key, change.After is null, change.IsInTransaction)));
         Assert.Null(new PresentItems(_map.Record).Get("a"));
 
@@ -76,7 +76,7 @@ public sealed class TransactionPreviewTests
     public void A_step_that_makes_no_sense_is_left_out(string step)
     {
         var entry = _map.Sign(Set($"{{'c/':1,'d/':1,'~hhs-transaction':true,'~hhs-steps':[{step},1,0]}}"));
-        Assert.Equal([new("d"), new("c")], ((ItemChange)OncePerWrite(entry).Changes[0]).Steps!);
+        Assert.Equal([new("d"), new("c")], ((StoredItemChange)OncePerWrite(entry).Changes[0]).Steps!);
     }
 
     [Fact]
@@ -98,7 +98,7 @@ public sealed class TransactionPreviewTests
     public void The_mark_for_unseen_values_does_not_turn_the_additions_of_a_transaction_into_edits()
     {
         var replay = Set("{'a/':{'n':1},'a/n':2,'c/':{'n':1},'~hhs-transaction':true}").With("nonce", "^0123456789AAAAAAAAreplayed~ ");
-        var writes = OncePerWrite(_map.Sign(replay)).Changes.Select(change => ((ItemChange)change).Write!);
+        var writes = OncePerWrite(_map.Sign(replay)).Changes.Select(change => ((StoredItemChange)change).Write!);
         Assert.Equal([(true, true), (false, false)], writes.Select(write => (write.IsEdit, write.IsSeenErased)));
     }
 
@@ -111,7 +111,7 @@ public sealed class TransactionPreviewTests
         forecast.Assume([new("d", "No.")]);
 
         var edit = forecast.Preview(_map.Sign(Set("{'a/':{'n':1},'a/m':1}")), mayBeUndo: false)!;
-        Assert.Equal(Json("{'m':1,'n':1}"), ((ItemChange)edit.Changes.Single()).After);
+        Assert.Equal(Json("{'m':1,'n':1}"), ((StoredItemChange)edit.Changes.Single()).After);
         Assert.Null(forecast.Preview(_map.Sign(Set("{'c/':{'n':1},'c/n':2}")), mayBeUndo: false));
     }
 

@@ -19,7 +19,7 @@ namespace Hhs.Hosting;
 /// It refuses the parts of the entry that are no change of an item, because the check could not see them.
 /// </para>
 /// <para>Inputs: the entry, and the object with all its admitted entries, stored or not. The object is not changed.</para>
-/// <para>Outputs: an <see cref="ItemChange"/> for each item as written, and another if concurrent writes make the merged item differ.</para>
+/// <para>Outputs: an <see cref="StoredItemChange"/> for each item as written, and another if concurrent writes make the merged item differ.</para>
 /// <para>Threading: compute a preview on the thread that owns the object. The result is immutable.</para>
 /// <para>
 /// Invariant: if the entry is admitted next, each item either stays as it is, or equals the last <c>After</c> with its key.
@@ -87,7 +87,8 @@ internal sealed class CollectionPreview(bool isList) : IWritePreview
     /// <summary>Returns a preview that refuses the whole entry.</summary>
     public static ProposedWrite Refused(string reason) => new([], [new("", reason)]);
 
-    private static ProposedWrite OfAppend(ContentHash entry, Literal value) => new([new ItemChange($"{entry}", null, value) { IsStoredWhole = true }], []);
+    private static ProposedWrite OfAppend(ContentHash entry, Literal value) =>
+        new([new StoredItemChange($"{entry}", null, value) { IsStoredWhole = true }], []);
 
     // The parts change different items. So each is previewed as if it followed the predecessors of the first.
     private ProposedWrite OfFields(PresentItems present, IReadOnlyList<Entry> parts, DagVersion basedOn)
@@ -95,7 +96,7 @@ internal sealed class CollectionPreview(bool isList) : IWritePreview
         Literal.Map[] operations = [.. parts.Select(part => (Literal.Map)part.Payload)];
         if (WhyNotWhole(operations) is { } malformed) return Refused(malformed);
         string writeId = WriteIds.ForApp(operations[0], parts[0].Hash);
-        var changes = new List<ItemChange>();
+        var changes = new List<StoredItemChange>();
         var refusals = new List<ItemRefusal>();
         foreach (var (part, operation) in parts.Zip(operations))
         {

@@ -60,7 +60,7 @@ internal sealed class ItemForecast(ReplicatedRecord record, DagVersion basedOn, 
 
     private ProposedWrite? ChangesTo(Func<string, ForecastItem?> itemOf)
     {
-        var changes = new List<ItemChange>();
+        var changes = new List<StoredItemChange>();
         if (_movedKey is not null && itemOf(_movedKey) is { } moved) changes.Add(new(_movedKey, moved.Value, moved.Value));
         foreach (var write in _writes)
         {

@@ -27,7 +27,7 @@ internal sealed class ItemPreview(PresentItems present, ProposedEntry entry, Ite
     private RecordView Seen => field ??= present.Record.View(entry.BasedOn);
 
     /// <summary>Adds the written and the merged change. Returns a reason instead if the check could not see all that is written.</summary>
-    public string? AddChangesTo(List<ItemChange> changes)
+    public string? AddChangesTo(List<StoredItemChange> changes)
     {
         bool isNewKey = !present.Record.WasWritten(_mainField) && PropertyNameIndex.NamesOf(present.Record, write.Key).Count == 0;
         var added = write.Main is Literal.Map properties && (isNewKey || !WasWrittenBefore(properties)) ? properties : null;

@@ -66,7 +66,7 @@ internal sealed class OrderPreview(PresentItems present, ProposedEntry entry)
 
     private ProposedWrite MovesOf(IEnumerable<string?> keys)
     {
-        var moves = new List<ItemChange>();
+        var moves = new List<StoredItemChange>();
         foreach (string key in keys.OfType<string>().Distinct(StringComparer.Ordinal))
         {
             if (present.Get(key) is { } item) moves.Add(new(key, item, item));

@@ -23,8 +23,8 @@ internal sealed class LoginWebSocket : WebSocketConnection, ILoginConnection, IL
     private readonly HhsNode _node;
     private readonly LoginServer _server;
     private readonly LoginSocket _login;
-    private readonly List<SyncMessage> _nextFrame = [];                   // Only the session's actor uses it.
-    private readonly ConcurrentQueue<SyncMessage[]> _queuedFrames = [];   // One item for each frame in the send queue.
+    private readonly List<FrameMessage> _nextFrame = [];                   // Only the session's actor uses it.
+    private readonly ConcurrentQueue<FrameMessage[]> _queuedFrames = [];   // One item for each frame in the send queue.
     private volatile IActorRef _session = ActorRefs.Nobody;   // The actor of the sync session is known after the handshake.
     private int _expectedLeaves;
 

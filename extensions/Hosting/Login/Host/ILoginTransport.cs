@@ -4,7 +4,7 @@ using Hhs.Protocols.Login;
 namespace Hhs.Hosting;
 
 /// <summary>A sync message that a frame carries.</summary>
-internal readonly record struct SyncMessage(string Topic, ReadOnlyMemory<byte> Bytes);
+internal readonly record struct FrameMessage(string Topic, ReadOnlyMemory<byte> Bytes);
 
 /// <summary>The connection and the sync session below a <see cref="LoginSocket"/>: a WebSocket, or a wire of the simulator.</summary>
 internal interface ILoginTransport

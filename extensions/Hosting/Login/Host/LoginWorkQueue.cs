@@ -4,7 +4,7 @@ namespace Hhs.Hosting;
 /// <remarks>It chains tasks instead of using a semaphore, which resumes on the thread pool and would make simulations nondeterministic.</remarks>
 /// <param name="host">Starts each item, so that no item runs on its caller's thread.</param>
 /// <param name="start">The first item waits for this task.</param>
-internal sealed class SerialQueue(ILoginHost host, Task? start = null)
+internal sealed class LoginWorkQueue(ILoginHost host, Task? start = null)
 {
     private readonly Lock _lock = new();
     private Task _allEnded = start ?? Task.CompletedTask;

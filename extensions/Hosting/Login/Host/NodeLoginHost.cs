@@ -14,7 +14,7 @@ using Microsoft.Extensions.Logging;
 namespace Hhs.Hosting;
 
 /// <summary>Runs a <see cref="LoginServer"/> on a node, with its <see cref="StoreScheduler"/> and the app's services.</summary>
-internal sealed class NodeLoginHost(HhsNode node, IServiceProvider services) : NodeObjects(node), ILoginHost
+internal sealed class NodeLoginHost(HhsNode node, IServiceProvider services) : NodeServerObjects(node), ILoginHost
 {
     private readonly ServedObjects _served = services.GetRequiredService<ServedObjects>();
     private readonly HhsSettings _settings = services.GetRequiredService<HostedSettings>().Value;

@@ -6,7 +6,7 @@ using Hhs.Model.Identity;
 namespace Hhs.Hosting;
 
 /// <summary>The store and the objects of a node.</summary>
-internal class NodeObjects(HhsNode node) : IServerObjects
+internal class NodeServerObjects(HhsNode node) : IServerObjects
 {
     public IJournal Journal => node.Journal;
 

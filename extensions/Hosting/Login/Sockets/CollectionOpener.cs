@@ -212,8 +212,8 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
     private string? WhyCannotSync(LoginMessage.Open request, ServedName type, NameGeneration generation) =>
         OpeningRules.FindObstacle(socket.Link.Version, type.IsChecked, request.Copy?.Generation, generation) switch
         {
-            SyncObstacle.OutdatedDevice => OutOfDate,
-            SyncObstacle.CopyAhead => Ahead,
+            OpeningObstacle.OutdatedDevice => OutOfDate,
+            OpeningObstacle.CopyAhead => Ahead,
             _ => null,
         };
 

@@ -127,7 +127,7 @@ internal sealed class LoginSocket
     });
 
     /// <summary>Takes the sync messages of the next frame. Write the mark, if there is one, then the receipts, and directly after them the frame.</summary>
-    public Task<(Task<LoginMessage.StoreMark?> Mark, List<LoginMessage.Receipt> Receipts)> PrepareFrameAsync(SyncMessage[] messages) => Loop.CallAsync(() =>
+    public Task<(Task<LoginMessage.StoreMark?> Mark, List<LoginMessage.Receipt> Receipts)> PrepareFrameAsync(FrameMessage[] messages) => Loop.CallAsync(() =>
     {
         foreach (var message in messages) Marks.OnSending(message.Bytes);
         return (Loop.Detach(Marks.TakeIfDueAsync()), Receipts.IssueFor(messages));

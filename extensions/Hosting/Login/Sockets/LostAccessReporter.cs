@@ -16,7 +16,7 @@ internal sealed class LostAccessReporter(DeviceLink link, LoginServer server)
 {
     private readonly SortedDictionary<string, Report> _reports = new(StringComparer.Ordinal);
     private readonly HashSet<string> _withRetiredKey = new(StringComparer.Ordinal);
-    private readonly SerialQueue _transfers = new(link.Host);
+    private readonly LoginWorkQueue _transfers = new(link.Host);
     private SavedWrites.FileReference? _fetching;
 
     /// <summary>Returns true while the server fetches a file from the device. No other file of the collection may be synced with it.</summary>

@@ -4,7 +4,7 @@ using Hhs.Protocols.Login;
 namespace Hhs.Hosting;
 
 /// <summary>The reason why a device cannot sync a collection to which its user has access.</summary>
-internal enum SyncObstacle
+internal enum OpeningObstacle
 {
     None,
 
@@ -26,10 +26,10 @@ internal enum EraseReason
 /// <summary>The pure rules that <see cref="CollectionOpener"/> and <see cref="OpenResponder"/> carry out. Source: docs/protocol/login.md#opening.</summary>
 internal static class OpeningRules
 {
-    public static SyncObstacle FindObstacle(int deviceVersion, bool isChecked, long? copyGeneration, NameGeneration current)
+    public static OpeningObstacle FindObstacle(int deviceVersion, bool isChecked, long? copyGeneration, NameGeneration current)
     {
-        if (deviceVersion <= LoginMessage.FirstVersion && (isChecked || current.Number > 0)) return SyncObstacle.OutdatedDevice;
-        return current.FateOf(copyGeneration) == CopyFate.Ahead ? SyncObstacle.CopyAhead : SyncObstacle.None;
+        if (deviceVersion <= LoginMessage.FirstVersion && (isChecked || current.Number > 0)) return OpeningObstacle.OutdatedDevice;
+        return current.FateOf(copyGeneration) == CopyFate.Ahead ? OpeningObstacle.CopyAhead : OpeningObstacle.None;
     }
 
     /// <remarks>A deletion is also reported without access, because an app usually deletes the rights together with the collection.</remarks>

@@ -18,7 +18,7 @@ internal sealed class RequestQueue(DeviceLink link)
     /// <summary>True if more requests wait than an honest device causes.</summary>
     public bool IsFull => _length >= 2L * BurstOf(link.Host);
 
-    private SerialQueue Requests => field ??= new(link.Host, _started.Task);
+    private LoginWorkQueue Requests => field ??= new(link.Host, _started.Task);
 
     public void Start() => _started.TrySetResult();
 

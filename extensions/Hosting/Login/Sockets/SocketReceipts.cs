@@ -44,7 +44,7 @@ internal sealed class SocketReceipts(DeviceLink link, SocketRecovery recovery)
     }
 
     /// <summary>Returns the receipts to write before the frame with these messages.</summary>
-    public List<LoginMessage.Receipt> IssueFor(SyncMessage[] messages)
+    public List<LoginMessage.Receipt> IssueFor(FrameMessage[] messages)
     {
         link.Loop.AssertCurrent();
         var receipts = new List<LoginMessage.Receipt>();

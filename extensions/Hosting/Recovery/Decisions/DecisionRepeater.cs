@@ -14,7 +14,7 @@ namespace Hhs.Hosting;
 /// </remarks>
 internal sealed partial class DecisionRepeater(LoginServer server)
 {
-    private readonly SerialQueue _queue = new(server.Host), _forgetting = new(server.Host);
+    private readonly LoginWorkQueue _queue = new(server.Host), _forgetting = new(server.Host);
     private readonly DecisionRecords _records = new(server.Host.Journal);
     private readonly GenerationStore _generations = new(server.Host.Journal);
 

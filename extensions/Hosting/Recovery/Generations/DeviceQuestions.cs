@@ -10,7 +10,7 @@ namespace Hhs.Hosting;
 /// <remarks>The replies bypass the device's request queue, in which the caller usually waits.</remarks>
 internal sealed class DeviceQuestions(DeviceLink link)
 {
-    private readonly SerialQueue _turns = new(link.Host);
+    private readonly LoginWorkQueue _turns = new(link.Host);
     private Question? _open;
 
     /// <summary>True if the device has left, or has failed to reply.</summary>

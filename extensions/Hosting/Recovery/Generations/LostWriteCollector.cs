@@ -84,7 +84,7 @@ internal sealed partial class LostWriteCollector(DeviceLink link, SocketRecovery
     // Another generation shares no entries with the server's, so its items are compared instead.
     private List<ListedWrite> WithoutKnown(List<ListedWrite> writes, ContentHash id, bool isSameObject)
     {
-        if (writes.Count == 0 || !new StoredObjects(link.Host.Journal).TryGet(id, out var present)) return writes;
+        if (writes.Count == 0 || !new StoredObjectLoader(link.Host.Journal).TryGet(id, out var present)) return writes;
         if (isSameObject)
         {
             // An entry that has arrived after the end of its author's right is stored, but does not count.
@@ -100,7 +100,7 @@ internal sealed partial class LostWriteCollector(DeviceLink link, SocketRecovery
     // A forgetting leaves no trace of an earlier removal, so the device cannot list that write.
     private void ReportAbsentItems(string name, List<ListedWrite> listed, ContentHash id)
     {
-        if (!new StoredObjects(link.Host.Journal).TryGet(id, out var present)) return;
+        if (!new StoredObjectLoader(link.Host.Journal).TryGet(id, out var present)) return;
         var keys = WriteListing.ItemsOf(present).Select(item => item.Key).Where(key => key.Length > 0);
         LostWriteFindings.ReportAbsent(link.Host.Recovery, name, [.. keys.Except(listed.Select(write => write.Key))], UserId);
     }

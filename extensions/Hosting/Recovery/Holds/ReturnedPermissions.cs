@@ -48,7 +48,7 @@ internal sealed class ReturnedPermissions(ILoginHost host)
     // The restored server's revocations are concurrent with the returned generation's grants. So they also void the writes that precede them.
     private void ReportVoided(string name, ContentHash id)
     {
-        if (!new StoredObjects(host.Journal).TryGet(id, out var stored) || stored is not GuardedObject { Authority: { } authority } source) return;
+        if (!new StoredObjectLoader(host.Journal).TryGet(id, out var stored) || stored is not GuardedObject { Authority: { } authority } source) return;
         var (log, counts, replays) = (source.Scope.Log, authority.Counts(source.Scope.Log.FrontierVersion), new AcceptedReplays(source));
         var voided = new SortedSet<int>();
         foreach (int revocation in authority.RevisingAdvances(DagVersion.Empty, log.FrontierVersion))

@@ -49,7 +49,7 @@ internal sealed class ViewerWrites(ILoginHost host, ContentHash user)
         {
             if (await permissions.IsRetiredAsync(KeyId.Parse(key)).ConfigureAwait(false)) retired.Add(key);
         }
-        if (retired.Count == 0 || !new StoredObjects(host.Journal).TryGet(found.Id!.Value, out var stored) || stored is not GuardedObject source) return;
+        if (retired.Count == 0 || !new StoredObjectLoader(host.Journal).TryGet(found.Id!.Value, out var stored) || stored is not GuardedObject source) return;
 
         var isIgnored = WriteListing.RulesFor(source).FindIgnored(source);
         var arrived = Enumerable.Range(0, source.Scope.Log.Count).Skip(source.Id == watched ? entryCount : 0);

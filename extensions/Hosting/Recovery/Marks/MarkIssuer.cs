@@ -15,7 +15,7 @@ namespace Hhs.Hosting;
 internal sealed class MarkIssuer(ILoginHost host, OldDataReporter oldData)
 {
     private readonly Lock _lock = new(), _storeLock = new();
-    private readonly SerialQueue _commits = new(host);
+    private readonly LoginWorkQueue _commits = new(host);
     private readonly MarkLines _lines = new(host.Journal);
     private readonly TokenBucket _rateLimit = TokenBucket.Allowing(Burst, Interval);
     private readonly List<(AwaitedDevice Device, DateTimeOffset Time)> _active = [];   // The latest comes last.

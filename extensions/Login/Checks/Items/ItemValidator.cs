@@ -26,7 +26,7 @@ namespace Hhs.Actors.Collections;
 internal sealed class ItemValidator(JsonTypeInfo itemType, JsonSerializerOptions readOptions, ClassShapes shapes, bool allowUnknownProperties)
 {
     /// <summary>Validates the item after a change. <paramref name="after"/> is that item, deserialized.</summary>
-    public string? Validate(ItemChange change, object after)
+    public string? Validate(StoredItemChange change, object after)
     {
         var item = new ItemValue("", change.After!, change.Before) { Instance = after, IsSplit = !change.IsStoredWhole };
         return Validate(item, itemType.Type, null);

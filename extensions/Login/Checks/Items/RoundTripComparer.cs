@@ -29,7 +29,7 @@ internal sealed class RoundTripComparer(JsonTypeInfo itemType, JsonSerializerOpt
     /// <param name="change">A change that is no removal.</param>
     /// <param name="before">The deserialized item before the change.</param>
     /// <param name="after">The deserialized item after the change.</param>
-    public string? FindNewDifference(ItemChange change, object? before, object after)
+    public string? FindNewDifference(StoredItemChange change, object? before, object after)
     {
         // A merge can outdate a computed collection. The writer's own value of it has been compared in the written item.
         var old = change.IsMerged ? change.After : change.Before;

@@ -23,7 +23,7 @@ internal sealed class StrictItemReader<T> where T : notnull
     }
 
     /// <summary>Returns the reason to refuse the change, or null if both items were read. A missing item is read as the default value.</summary>
-    public string? Read(ItemChange change, out T? before, out T? after)
+    public string? Read(StoredItemChange change, out T? before, out T? after)
     {
         (before, after) = (default, default);
         // An unreadable item cannot be shown as missing, because any user could then replace it.
@@ -34,7 +34,7 @@ internal sealed class StrictItemReader<T> where T : notnull
         return problem is null ? null : $"The item is not valid: {problem}";
     }
 
-    private string? Deserialize(ItemChange change, Literal item, out T? value)
+    private string? Deserialize(StoredItemChange change, Literal item, out T? value)
     {
         // A map stores an item with properties as true, so a map of booleans would skip the properties.
         bool isRead = change.IsStoredWhole || typeof(T) == typeof(bool)

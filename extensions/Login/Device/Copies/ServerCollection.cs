@@ -33,7 +33,7 @@ namespace Hhs.Peer.Login;
 internal sealed class ServerCollection(string name, OpenObjects objects)
 {
     private VoidedWrites? _voided;
-    private RefusedWrites? _refused;
+    private ReplayRecords? _refused;
     private WriteTally? _tally;
     private StoredReceipts? _receipts;
     private DeferredGrants? _grants;
@@ -130,7 +130,7 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
 
     public MissingFiles MissingFiles => field ??= new(name, Journal);
 
-    public RefusedWrites Refused => _refused ??= new(Id!.Value, Journal);
+    public ReplayRecords Refused => _refused ??= new(Id!.Value, Journal);
 
     public VoidedWrites Voided => _voided ??= new(Id!.Value, objects.Settings, author => Keys.RoleOf(author) != KeyRole.Foreign);
 

@@ -129,7 +129,7 @@ internal sealed class WriteTally(ServerCollection collection)
         if (files.Count > 0) files.ExceptWith(FilesIn(entries[false]));
         RejectedFiles = files;
 
-        IEnumerable<ContentHash> FilesIn(IEnumerable<int> some) => some.SelectMany(entry => RefusedWrites.FilesIn(target.Scope.PayloadOf(entry)));
+        IEnumerable<ContentHash> FilesIn(IEnumerable<int> some) => some.SelectMany(entry => ReplayRecords.FilesIn(target.Scope.PayloadOf(entry)));
     }
 
     private static List<(Position Before, Position Version)> ToRanges(DagLog log, IEnumerable<int> entries)

@@ -44,7 +44,7 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
         [
             .. ContentSettingsOf(id), collection.Receipts.Removal, collection.MissingFiles.Setting, .. state.ToSettings(collection.Name), NoteFor(id),
             // If the access returns, so do the ignored entries that the server has stored. They must not be reported again.
-            .. RefusedWrites.SettingsFor(id, storedCount: null, [.. rejected.Select(write => write.WithOwnValues())], old?.Uncounted() ?? []),
+            .. ReplayRecords.SettingsFor(id, storedCount: null, [.. rejected.Select(write => write.WithOwnValues())], old?.Uncounted() ?? []),
         ]));
         if (error is not null) return error;
 
@@ -151,7 +151,7 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
 
     private IEnumerable<(string Name, byte[]? Value)> ContentSettingsOf(ContentHash id) =>
     [
-        .. new RefusedWrites(id, Journal).Removal, .. UndoRecords.RemovalOf(id, Journal), .. objects.Results.RemovalOf(id),
+        .. new ReplayRecords(id, Journal).Removal, .. UndoRecords.RemovalOf(id, Journal), .. objects.Results.RemovalOf(id),
         (VoidedWrites.Prefix + id, null), (StoreKeys.Index + id, null), DeferredGrants.RemovalOf(id), .. PendingRefusals.RemovalOf(id, Journal),
         StoredGeneration.SettingFor(id, null),
     ];
@@ -168,11 +168,11 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
     // The whole history is read, because scans see only the present items.
     private IEnumerable<ContentHash> FilesOf(ContentHash id)
     {
-        var files = new RefusedWrites(id, Journal).Files.Concat(RefusedReferences.MarkedBy(Journal, id)).ToList();
+        var files = new ReplayRecords(id, Journal).Files.Concat(RefusedReferences.MarkedBy(Journal, id)).ToList();
         foreach (var entry in ReferenceMarkers.Has(Journal, id) ? Journal.ReadIndex(id) : [])
         {
             if (Journal.TryReadPayload(id, entry.Header.Hash, out var json) && ReferenceMarkers.MayContainReference(json.Span))
-                files.AddRange(RefusedWrites.FilesIn(LiteralReader.ReadTrusted(json.Span)));
+                files.AddRange(ReplayRecords.FilesIn(LiteralReader.ReadTrusted(json.Span)));
         }
         return files;
     }

@@ -128,7 +128,7 @@ internal sealed class GenerationMover(
         [
             .. dropped.SelectMany(eraser.SettingsOf), eraser.NoteFor(oldId), .. objects.Redirects.SettingsFor(oldId, next.Id),
             .. state.ToSettings(collection.Name), collection.Receipts.SettingFor(log), .. undos?.SettingsFor(next.Id) ?? [],
-            .. RefusedWrites.SettingsFor(next.Id, storedCount: null, rejected.ConvertAll(write => write.WithOwnValues()), []),
+            .. ReplayRecords.SettingsFor(next.Id, storedCount: null, rejected.ConvertAll(write => write.WithOwnValues()), []),
             (StoreKeys.Name + collection.Name, Encoding.ASCII.GetBytes($"{next.Id}")),
         ];
         if (ReferenceMarkers.Has(objects.Journal, oldId)) settings.Add((StoreKeys.AttachmentsIn + next.Id, []));

@@ -78,7 +78,7 @@ internal sealed class OldCopy(ServerCollection collection, ReplicatedObject sour
                where own is not null && HasUnsent(own)
                select new RejectedWrite(write.Key, OnlyUnsent(own), "the item was saved, but its file did not reach the server");
 
-        bool HasUnsent(Literal value) => unsent.Overlaps(RefusedWrites.FilesIn(value));
+        bool HasUnsent(Literal value) => unsent.Overlaps(ReplayRecords.FilesIn(value));
 
         Literal OnlyUnsent(Literal item) => item is Literal.Map map && !Attachment.TryRead(map, out _)
             ? Literal.Map.FromPairs([.. map.Entries.ToArray().Where(property => HasUnsent(property.Value))])

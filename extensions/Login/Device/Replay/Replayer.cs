@@ -17,7 +17,7 @@ namespace Hhs.Peer.Login;
 /// <remarks>
 /// <para>
 /// The inputs are the server's refusals, and the collection's <see cref="WriterKeys"/>. <see cref="ReplayPlan"/> chooses the entries, and
-/// <see cref="LogReplay"/> writes them again in memory. The output is one commit with the new log and the <see cref="RefusedWrites"/>.
+/// <see cref="LogReplay"/> writes them again in memory. The output is one commit with the new log and the <see cref="ReplayRecords"/>.
 /// The object is then reopened, and <see cref="OpenViews"/> carries its subscribers over.
 /// </para>
 /// <para>
@@ -206,7 +206,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
         int dismissedUpTo = collection.DismissedUpTo - plan.Removed.Count(entry => entry < collection.DismissedUpTo);
         var replacement = new LogReplacement(driver.Id, removed, copy.TakeUnstored(),
         [
-            .. RefusedWrites.SettingsFor(driver.Id, collection.Refused.All.Count, writer.Rejected, repeated),
+            .. ReplayRecords.SettingsFor(driver.Id, collection.Refused.All.Count, writer.Rejected, repeated),
             .. PendingRefusals.RemovalOf(driver.Id, objects.Journal),
             .. (collection.Stored with { DismissedUpTo = dismissedUpTo, ReplacedKeys = 0 }).ToSettings(collection.Name),
         ]);

@@ -32,7 +32,7 @@ internal static class PieceCodec
     /// <summary>Encrypts a piece. Never publish two different pieces with the same key and number, because that would reuse the nonce.</summary>
     public static byte[] Encrypt(ReadOnlySpan<byte> key, int number, ReadOnlySpan<byte> piece)
     {
-        var ciphertext = new byte[piece.Length + SealedBox.Overhead];
+        var ciphertext = new byte[piece.Length + CipherBox.Overhead];
         using var cipher = CipherOf(key, number);
         cipher.Seal(Nonce, piece, ciphertext);
         return ciphertext;
@@ -41,24 +41,24 @@ internal static class PieceCodec
     /// <summary>Decrypts a piece. Returns null if it was not encrypted with this key and number.</summary>
     public static byte[]? Decrypt(ReadOnlySpan<byte> key, int number, ReadOnlySpan<byte> ciphertext)
     {
-        if (ciphertext.Length < SealedBox.Overhead) return null;
-        var piece = new byte[ciphertext.Length - SealedBox.Overhead];
+        if (ciphertext.Length < CipherBox.Overhead) return null;
+        var piece = new byte[ciphertext.Length - CipherBox.Overhead];
         using var cipher = CipherOf(key, number);
         return cipher.TryOpen(Nonce, ciphertext, piece) ? piece : null;
     }
 
-    private static SealedBox CipherOf(ReadOnlySpan<byte> key, int number)
+    private static CipherBox CipherOf(ReadOnlySpan<byte> key, int number)
     {
         var counter = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64BigEndian(counter, number);
-        return SealedBox.Create(KeyDerivation.Derive(key, "attachment", counter));
+        return CipherBox.Create(KeyDerivation.Derive(key, "attachment", counter));
     }
 
     /// <summary>The unencrypted length of every piece except the last, in bytes.</summary>
     public const int Bytes = 65_536;
 
     /// <summary>The encrypted length of a full piece, in bytes. A longer piece is refused.</summary>
-    public const int EncryptedBytes = Bytes + SealedBox.Overhead;
+    public const int EncryptedBytes = Bytes + CipherBox.Overhead;
 
     /// <summary>The maximum number of pieces in an attachment. An attachment is refused if its first entry lists more.</summary>
     public const int CountMax = 16_384;

@@ -4,42 +4,42 @@ namespace Hhs.Model.Types.Sealed;
 
 /// <summary>A change to the members, devices, invitation links or rights of an end-to-end encrypted object.</summary>
 /// <remarks>Source: docs/protocol/private.md#payloads.</remarks>
-internal abstract record Change
+internal abstract record AccessChange
 {
-    private Change() { }   // The constructor is private, so the nested records are the only cases.
+    private AccessChange() { }   // The constructor is private, so the nested records are the only cases.
 
     /// <summary>Adds a member's device, which is described by its signed certificate (its card).</summary>
-    public sealed record AddDevice(Card Card) : Change;
+    public sealed record AddDevice(Card Card) : AccessChange;
 
     /// <summary>Disables an invitation link, so that nobody else can join through it.</summary>
-    public sealed record Closes(string Link) : Change;
+    public sealed record Closes(string Link) : AccessChange;
 
     /// <summary>Gives a member a right, such as the right to write. This includes all lower rights, such as the right to read.</summary>
-    public sealed record GrantRight(string Person, Right Right) : Change;
+    public sealed record GrantRight(string Person, Right Right) : AccessChange;
 
     /// <summary>Adds a person who has no access yet, through an invitation link.</summary>
-    public sealed record Joins(string Link, Card Card, string ByLink, Right Right) : Change;
+    public sealed record Joins(string Link, Card Card, string ByLink, Right Right) : AccessChange;
 
     /// <summary>Creates an invitation link, through which other people can join.</summary>
-    public sealed record OpenLink(PublicKey Link, BoxKeys Boxes, Right Right, int Uses, string ByLink) : Change
+    public sealed record OpenLink(PublicKey Link, BoxKeys Boxes, Right Right, int Uses, string ByLink) : AccessChange
     {
         public string Id { get; } = Link.KeyId.ToString();
     }
 
     /// <summary>Revokes a device, so that it can no longer act for the member who owns it.</summary>
-    public sealed record Strikes(DeviceRevocation Strike) : Change;
+    public sealed record Strikes(DeviceRevocation Strike) : AccessChange;
 
     /// <summary>Removes a right from a member, such as the right to write. The member also loses all higher rights, such as the right to manage.</summary>
-    public sealed record Takes(string Person, Right Right) : Change;
+    public sealed record Takes(string Person, Right Right) : AccessChange;
 
     /// <summary>Cancels the changes that an earlier entry made to members' rights and to invitation links.</summary>
-    public sealed record UndoEntry(ContentHash Entry) : Change;
+    public sealed record UndoEntry(ContentHash Entry) : AccessChange;
 
     /// <summary>Parses a change that a peer sent. Returns null if it is invalid.</summary>
-    public static Change? Read(Literal literal, bool isVerified) => literal is Literal.Map { Count: > 0 } map ? ReadMap(map, isVerified) : null;
+    public static AccessChange? Read(Literal literal, bool isVerified) => literal is Literal.Map { Count: > 0 } map ? ReadMap(map, isVerified) : null;
 
     // The kind of change follows from the number of fields and the name of the first field.
-    private static Change? ReadMap(Literal.Map map, bool isVerified) => (map.Count, map.Entries[0].Key) switch
+    private static AccessChange? ReadMap(Literal.Map map, bool isVerified) => (map.Count, map.Entries[0].Key) switch
     {
         (1, "card") => Card.Read(map["card"], isVerified) is { } card ? new AddDevice(card) : null,
         (1, "close") => IdIn(map, "close") is { } id ? new Closes(id) : null,

@@ -1,7 +1,7 @@
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Says for whom the key boxes of an entry are. A box names its recipient only by a hint: the first four bytes of the key id.</summary>
-internal sealed class BoxIndex(SealedObject obj)
+internal sealed class BoxIndex(PrivateObject obj)
 {
     private readonly DagLog _log = obj.Scope.Log;
     private readonly Dictionary<int, KeyDelivery> _deliveries = [];
@@ -40,7 +40,7 @@ internal sealed class BoxIndex(SealedObject obj)
 
     private void IndexNewKeyIds()
     {
-        var ids = SealedTags.OfRecipients.SelectMany(NewValuesOf).Concat(obj.Owners.Keys);
+        var ids = PrivateTags.OfRecipients.SelectMany(NewValuesOf).Concat(obj.Owners.Keys);
         foreach (var id in ids.Select(id => ContentHash.Parse(id)))
         {
             uint hint = KeyBox.HintIn(id.ToBytes());

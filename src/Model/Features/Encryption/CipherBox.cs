@@ -10,13 +10,13 @@ namespace Hhs.Model.Identity;
 /// Uses the operating system's cipher. Where there is none, as on Windows 10, it uses an installed host cipher or BouncyCastle. All produce the same bytes.
 /// A box and its message may start at the same memory address. Not thread-safe. Source: RFC 8439.
 /// </remarks>
-internal abstract class SealedBox : IDisposable
+internal abstract class CipherBox : IDisposable
 {
     /// <summary>The number of bytes that encryption adds to a message, for the authentication tag.</summary>
     public const int Overhead = 16;
 
     /// <summary>Creates a cipher for the key, with the best implementation that this system has.</summary>
-    public static SealedBox Create(byte[] key) =>
+    public static CipherBox Create(byte[] key) =>
         ChaCha20Poly1305.IsSupported ? new SystemCipher(key) : HostCrypto.Installed is { } host ? new HostCipher(host, key) : new BouncyCastleCipher(key);
 
     /// <summary>Encrypts a message into a box, which must be <see cref="Overhead"/> bytes longer. Never use a nonce twice.</summary>
@@ -29,7 +29,7 @@ internal abstract class SealedBox : IDisposable
     {
     }
 
-    internal sealed class SystemCipher(byte[] key) : SealedBox
+    internal sealed class SystemCipher(byte[] key) : CipherBox
     {
         private readonly ChaCha20Poly1305 _cipher = new(key);
 
@@ -46,7 +46,7 @@ internal abstract class SealedBox : IDisposable
         public override void Dispose() => _cipher.Dispose();
     }
 
-    internal sealed class HostCipher(HostCrypto host, byte[] key) : SealedBox
+    internal sealed class HostCipher(HostCrypto host, byte[] key) : CipherBox
     {
         private readonly byte[] _key = [.. key];
 
@@ -67,7 +67,7 @@ internal abstract class SealedBox : IDisposable
         }
     }
 
-    internal sealed class BouncyCastleCipher(byte[] key) : SealedBox
+    internal sealed class BouncyCastleCipher(byte[] key) : CipherBox
     {
         private readonly Managed _cipher = new();
         private readonly KeyParameter _key = new(key);

@@ -21,8 +21,8 @@ internal static class ContentCipher
         plain[0] = Version;
         BinaryPrimitives.WriteInt32BigEndian(plain.AsSpan(1), text.Length);
         text.CopyTo(plain.AsSpan(HeaderBytes));
-        var box = new byte[plain.Length + SealedBox.Overhead];
-        using var cipher = SealedBox.Create(KeyFor(seed, objectId, author, salt));
+        var box = new byte[plain.Length + CipherBox.Overhead];
+        using var cipher = CipherBox.Create(KeyFor(seed, objectId, author, salt));
         cipher.Seal(Nonce, plain, box);
         return Convert.ToBase64String(box);
     }
@@ -59,7 +59,7 @@ internal static class ContentCipher
     /// <summary>Decrypts with the key of one entry. Returns false if authentication fails.</summary>
     public static bool OpenBox(byte[] key, ReadOnlySpan<byte> box, Span<byte> plain)
     {
-        using var cipher = SealedBox.Create(key);
+        using var cipher = CipherBox.Create(key);
         return cipher.TryOpen(Nonce, box, plain);
     }
 
@@ -77,8 +77,8 @@ internal static class ContentCipher
     private static byte[]? Open(string ciphertext, byte[] seed, ContentHash objectId, string author, ContentHash salt)
     {
         var box = new byte[(ciphertext.Length / 4 * 3) + 3];
-        if (!Convert.TryFromBase64String(ciphertext, box, out int length) || length < SealedBox.Overhead + HeaderBytes) return null;
-        var plain = new byte[length - SealedBox.Overhead];
+        if (!Convert.TryFromBase64String(ciphertext, box, out int length) || length < CipherBox.Overhead + HeaderBytes) return null;
+        var plain = new byte[length - CipherBox.Overhead];
         return OpenBox(KeyFor(seed, objectId, author, salt), box.AsSpan(0, length), plain) ? plain : null;
     }
 

@@ -5,7 +5,7 @@ namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Decrypts single entries of an encrypted object. It supplies the payloads of the decrypted log, which are not kept in memory.</summary>
 /// <remarks>A usual entry is read straight from its stored text. Any other entry is parsed, and only that path can find a ciphertext invalid.</remarks>
-internal sealed class ContentReader(SealedObject obj, Keyring keys) : IScannablePayloadSource
+internal sealed class ContentReader(PrivateObject obj, Keyring keys) : IScannablePayloadSource
 {
     private (byte[] Epoch, EpochCipher? Cipher) _last = ([], null);   // Consecutive entries mostly have the same epoch.
 

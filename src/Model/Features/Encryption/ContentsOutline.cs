@@ -4,7 +4,7 @@ namespace Hhs.Model.Types.Sealed;
 /// <remarks>An answer that begins with "may" is true in case of doubt. The caller then asks the <see cref="DecryptedContents"/>.</remarks>
 /// <param name="obj">The private object.</param>
 /// <param name="keys">The encryption keys that this device has.</param>
-internal sealed class ContentsOutline(SealedObject obj, Keyring keys)
+internal sealed class ContentsOutline(PrivateObject obj, Keyring keys)
 {
     private readonly ContentReader _reader = new(obj, keys);
     private readonly Dictionary<int, Literal.Map> _contents = [];
@@ -20,7 +20,7 @@ internal sealed class ContentsOutline(SealedObject obj, Keyring keys)
         get
         {
             CatchUp();
-            return obj.Scope.TagsWithKey(SealedTags.Epoch).Any(tag => keys.SeedOf(ContentHash.Parse(tag.Value)) is null);
+            return obj.Scope.TagsWithKey(PrivateTags.Epoch).Any(tag => keys.SeedOf(ContentHash.Parse(tag.Value)) is null);
         }
     }
 
@@ -47,13 +47,13 @@ internal sealed class ContentsOutline(SealedObject obj, Keyring keys)
         _searchedCount += entries.Count();
         if (_searchedCount > SearchedMax) return true;
         // A new key can make any earlier entry readable.
-        if (_keysGrewAt.Entries > first && entries.Any(entry => obj.Scope.TagsOf(entry, SealedTags.Epoch).Any())) return true;
+        if (_keysGrewAt.Entries > first && entries.Any(entry => obj.Scope.TagsOf(entry, PrivateTags.Epoch).Any())) return true;
         return entries.Where(HasContent).Any(entry => ContentOf(entry) is not { } content || matches(content));
     }
 
     /// <summary>Returns the entries with content that a key has signed, and that no other such entry follows.</summary>
     public IReadOnlyList<int> LatestContentsOf(string author) =>
-        obj.Scope.Log.Cover(Latest, TagFilter.Of(obj.Scope.Tag(SealedTags.Author, author)), HasContent);
+        obj.Scope.Log.Cover(Latest, TagFilter.Of(obj.Scope.Tag(PrivateTags.Author, author)), HasContent);
 
     /// <summary>Returns true if an entry has a ciphertext.</summary>
     public bool HasContent(int entry) => obj.EntryAt(entry).Content is not null;

@@ -16,15 +16,15 @@ namespace Hhs.Model.Types.Sealed;
 /// </remarks>
 internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
 {
-    private readonly SealedObject _sealed;
+    private readonly PrivateObject _sealed;
     private readonly Keyring _keys;
     private readonly DecryptedLogBuilder _builder;
-    private readonly EffectiveEntries _effective;
+    private readonly EffectiveContents _effective;
 
     /// <summary>Decrypts the whole log.</summary>
-    public DecryptedContents(SealedObject obj, Keyring keys) : this(obj, keys, writingDevice: null) => CatchUp();
+    public DecryptedContents(PrivateObject obj, Keyring keys) : this(obj, keys, writingDevice: null) => CatchUp();
 
-    private DecryptedContents(SealedObject obj, Keyring keys, Func<string>? writingDevice)
+    private DecryptedContents(PrivateObject obj, Keyring keys, Func<string>? writingDevice)
     {
         (_sealed, _keys, WritingDevice) = (obj, keys, writingDevice);
         _builder = new(obj, keys, this);
@@ -40,7 +40,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     public DagLog Log => _builder.Log;
 
     /// <summary>The encrypted object.</summary>
-    public SealedObject Outer => _sealed;
+    public PrivateObject Outer => _sealed;
 
     /// <summary>Returns the key id with which this device writes. Null if the contents are only read.</summary>
     public Func<string>? WritingDevice { get; init; }
@@ -67,12 +67,12 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     public int Backlog => _builder.Backlog;
 
     /// <summary>Returns contents that have read nothing yet. Call <see cref="CatchUp()"/> before you use them.</summary>
-    public static DecryptedContents Unread(SealedObject obj, Keyring keys, Func<string>? writingDevice = null) => new(obj, keys, writingDevice);
+    public static DecryptedContents Unread(PrivateObject obj, Keyring keys, Func<string>? writingDevice = null) => new(obj, keys, writingDevice);
 
     /// <summary>Restores a result of <see cref="Save"/>, and decrypts only the first entry. Call <see cref="CatchUp()"/> for later entries and keys.</summary>
     /// <remarks>The caller must have verified that this build saved exactly these bytes.</remarks>
     /// <returns>Null if the snapshot does not fit this log, these keys or these data types.</returns>
-    public static DecryptedContents? Restore(SealedObject obj, Keyring keys, ReadOnlyMemory<byte> snapshot, Func<string>? writingDevice = null)
+    public static DecryptedContents? Restore(PrivateObject obj, Keyring keys, ReadOnlyMemory<byte> snapshot, Func<string>? writingDevice = null)
     {
         var reader = new SnapshotReader(snapshot);
         try

@@ -9,7 +9,7 @@ namespace Hhs.Model.Types.Sealed;
 /// </remarks>
 internal sealed class DecryptedLogBuilder
 {
-    private readonly SealedObject _sealed;
+    private readonly PrivateObject _sealed;
     private readonly Keyring _keys;
     private readonly IExternalPermissions _permissions;
     private readonly ContentReader _reader;
@@ -19,7 +19,7 @@ internal sealed class DecryptedLogBuilder
     private int _seenEntries, _seenEpochs;
     private int _unfinishedCalls;   // An exception can leave an entry half read. Such a state must not outlast the process.
 
-    public DecryptedLogBuilder(SealedObject obj, Keyring keys, IExternalPermissions permissions)
+    public DecryptedLogBuilder(PrivateObject obj, Keyring keys, IExternalPermissions permissions)
     {
         (_sealed, _keys, _permissions) = (obj, keys, permissions);
         _reader = new(obj, keys);

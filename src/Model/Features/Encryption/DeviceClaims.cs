@@ -1,7 +1,7 @@
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Says which person each card of a private object names. Cards are large, so it prefers the tags, and parses an entry at most once.</summary>
-internal sealed class DeviceClaims(SealedObject obj)
+internal sealed class DeviceClaims(PrivateObject obj)
 {
     private readonly Dictionary<(int Entry, string Device), DeviceClaim> _claims = [];
     private readonly Dictionary<DeviceClaim, BoxKeys> _boxKeys = [];
@@ -11,19 +11,19 @@ internal sealed class DeviceClaims(SealedObject obj)
 
     /// <summary>Returns the cards that add a device directly.</summary>
     public IEnumerable<DeviceClaim> CardsOf(string device, DagVersion at) =>
-        obj.EntriesTagged(at, SealedTags.Device, device).Select(entry => In(entry, device));
+        obj.EntriesTagged(at, PrivateTags.Device, device).Select(entry => In(entry, device));
 
     /// <summary>Returns the joins of a device, including void ones.</summary>
     public IEnumerable<DeviceClaim> JoinsOf(string device, DagVersion at) =>
-        obj.EntriesTagged(at, SealedTags.Guest, device).Select(entry => In(entry, device));
+        obj.EntriesTagged(at, PrivateTags.Guest, device).Select(entry => In(entry, device));
 
     /// <summary>Returns the devices that were added directly for a person. A device can occur several times.</summary>
-    public IEnumerable<string> DevicesAddedFor(string person, DagVersion at) => obj.EntriesTagged(at, SealedTags.CardPerson, person)
-        .SelectMany(entry => obj.Scope.TagsOf(entry, SealedTags.Device), (entry, tag) => In(entry, tag.Value))
+    public IEnumerable<string> DevicesAddedFor(string person, DagVersion at) => obj.EntriesTagged(at, PrivateTags.CardPerson, person)
+        .SelectMany(entry => obj.Scope.TagsOf(entry, PrivateTags.Device), (entry, tag) => In(entry, tag.Value))
         .Where(claim => claim.Person == person).Select(claim => claim.Device);
 
     /// <summary>Returns the join in an entry, or null if the entry is no join.</summary>
-    public DeviceClaim? JoinIn(int entry) => ValueOf(entry, SealedTags.Guest) is { } device ? In(entry, device) : null;
+    public DeviceClaim? JoinIn(int entry) => ValueOf(entry, PrivateTags.Guest) is { } device ? In(entry, device) : null;
 
     /// <summary>Returns the public keys on a card, with which others encrypt keys for the device.</summary>
     public BoxKeys BoxKeysOf(DeviceClaim claim)
@@ -35,9 +35,9 @@ internal sealed class DeviceClaims(SealedObject obj)
     private DeviceClaim In(int entry, string device)
     {
         if (_claims.TryGetValue((entry, device), out var known)) return known;
-        if (ValueOf(entry, SealedTags.Joined) is { } link) return _claims[(entry, device)] = JoinFromTags(entry, device, link);
+        if (ValueOf(entry, PrivateTags.Joined) is { } link) return _claims[(entry, device)] = JoinFromTags(entry, device, link);
         // The tags do not say which card is whose, so they suffice only for the cards of one person.
-        string[] persons = [.. obj.Scope.TagsOf(entry, SealedTags.CardPerson).Select(tag => tag.Value).Distinct()];
+        string[] persons = [.. obj.Scope.TagsOf(entry, PrivateTags.CardPerson).Select(tag => tag.Value).Distinct()];
         if (persons is [var person]) return _claims[(entry, device)] = new(entry, device, person, Link: null, Right.Own);
         foreach (var card in obj.CardsIn(entry))
         {
@@ -50,8 +50,8 @@ internal sealed class DeviceClaims(SealedObject obj)
     // A join is the only change of its entry, so the tags say everything. Reading the payload could unpack a whole block of the store.
     private DeviceClaim JoinFromTags(int entry, string device, string link)
     {
-        var limit = ValueOf(entry, SealedTags.RightOf(Right.Write)) is null ? Right.Read : Right.Write;
-        return new(entry, device, ValueOf(entry, SealedTags.Person)!, link, limit);
+        var limit = ValueOf(entry, PrivateTags.RightOf(Right.Write)) is null ? Right.Read : Right.Write;
+        return new(entry, device, ValueOf(entry, PrivateTags.Person)!, link, limit);
     }
 
     private string? ValueOf(int entry, string key) => obj.Scope.TagsOf(entry, key).Select(tag => tag.Value).FirstOrDefault();

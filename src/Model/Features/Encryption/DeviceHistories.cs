@@ -7,7 +7,7 @@ namespace Hhs.Model.Types.Sealed;
 /// For one judge, a device's right depends on a version only through the device's cards and revocations, and the changes of its person's rights.
 /// So the right is the same at all versions that have all of those entries.
 /// </remarks>
-internal sealed class DeviceHistories(SealedObject obj)
+internal sealed class DeviceHistories(PrivateObject obj)
 {
     private readonly DagLog _log = obj.Scope.Log;
     private readonly Dictionary<string, Subject> _subjects = [];   // The devices and people, by key id.
@@ -59,10 +59,10 @@ internal sealed class DeviceHistories(SealedObject obj)
 
     private static string? KeyIdIn(Tag tag)
     {
-        if (tag.Key == SealedTags.RevokedDevice) return SealedTags.ParseRevokedDevice(tag.Value).Device;
+        if (tag.Key == PrivateTags.RevokedDevice) return PrivateTags.ParseRevokedDevice(tag.Value).Device;
         // Each grant includes the lowest right, and each removal of a right includes the highest.
-        bool namesPerson = tag.Key == SealedTags.RightOf(Right.Read) || tag.Key == SealedTags.RightOf(Right.Manage);
-        return namesPerson || tag.Key is SealedTags.Device or SealedTags.Guest ? tag.Value : null;
+        bool namesPerson = tag.Key == PrivateTags.RightOf(Right.Read) || tag.Key == PrivateTags.RightOf(Right.Manage);
+        return namesPerson || tag.Key is PrivateTags.Device or PrivateTags.Guest ? tag.Value : null;
     }
 
     private Subject SubjectOf(string id) => _subjects.TryGetValue(id, out var subject) ? subject : _subjects[id] = new();

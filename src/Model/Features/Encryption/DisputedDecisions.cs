@@ -5,7 +5,7 @@ namespace Hhs.Model.Types.Sealed;
 /// Such an entry is valid if its author's removal is void, or if a device, instead of the recovery phrase, brought the revocation of its author.
 /// Source: docs/protocol/private.md#whose-key.
 /// </remarks>
-internal sealed class DisputedDecisions(SealedObject obj, RightsJudge judge)
+internal sealed class DisputedDecisions(PrivateObject obj, RightsJudge judge)
 {
     private readonly DagLog _log = obj.Scope.Log;
     private readonly DagVersion _at = judge.From;
@@ -41,11 +41,11 @@ internal sealed class DisputedDecisions(SealedObject obj, RightsJudge judge)
         obj.EntriesTagged(_at, tag, value).Where(entry => !judge.UndoEntriesOf(entry).Any(IsByTrueOwner));
 
     /// <summary>Returns the removals of a person, in the sense of <see cref="NotUndone"/>.</summary>
-    public IEnumerable<int> RemovalsOf(string person) => NotUndone(SealedTags.TakenOf(Right.Read), person);
+    public IEnumerable<int> RemovalsOf(string person) => NotUndone(PrivateTags.TakenOf(Right.Read), person);
 
     /// <summary>Returns the entries that revoke the device which wrote an entry.</summary>
     public IReadOnlyList<int> StrikesOfAuthor(int entry) =>
-        obj.EntriesTagged(_at, SealedTags.RevokedDevice, SealedTags.RevokedDeviceValue(obj.AuthorOf(entry), obj.PersonOf(entry)));
+        obj.EntriesTagged(_at, PrivateTags.RevokedDevice, PrivateTags.RevokedDeviceValue(obj.AuthorOf(entry), obj.PersonOf(entry)));
 
     private bool IsByTrustedManager(int entry)
     {

@@ -9,7 +9,7 @@ namespace Hhs.Model.Types.Sealed;
 /// Otherwise Ann could exclude a member again and again, by basing new removals on an old version.</para>
 /// Source: docs/protocol/private.md#whose-key.
 /// </remarks>
-internal sealed class DisputedMembers(SealedObject obj, RightsJudge judge, DisputedDecisions decisions)
+internal sealed class DisputedMembers(PrivateObject obj, RightsJudge judge, DisputedDecisions decisions)
 {
     private readonly DagLog _log = obj.Scope.Log;
     private readonly DagVersion _at = judge.From;
@@ -45,8 +45,8 @@ internal sealed class DisputedMembers(SealedObject obj, RightsJudge judge, Dispu
     }
 
     private bool HasWritten(string person, DagVersion at) =>
-        obj.EntriesTagged(at, SealedTags.Person, person).Any(entry => obj.Claims.JoinIn(entry) is not null)
-        || obj.Claims.DevicesAddedFor(person, at).Distinct().Any(device => obj.EntriesTagged(at, SealedTags.Author, device).Count > 0);
+        obj.EntriesTagged(at, PrivateTags.Person, person).Any(entry => obj.Claims.JoinIn(entry) is not null)
+        || obj.Claims.DevicesAddedFor(person, at).Distinct().Any(device => obj.EntriesTagged(at, PrivateTags.Author, device).Count > 0);
 
     private bool IsTrustedGrant(int grant)
     {
@@ -64,8 +64,8 @@ internal sealed class DisputedMembers(SealedObject obj, RightsJudge judge, Dispu
     private DagVersion[] SparedByClosingsOf(string id)
     {
         if (_sparedByLink.TryGetValue(id, out var known)) return known;
-        int[] openings = [.. obj.EntriesTagged(_at, SealedTags.Link, id).Where(judge.Counts)];
-        var closings = decisions.NotUndone(SealedTags.Closed, id).Where(closing => judge.IsUndone(closing) || FollowsOpening(closing));
+        int[] openings = [.. obj.EntriesTagged(_at, PrivateTags.Link, id).Where(judge.Counts)];
+        var closings = decisions.NotUndone(PrivateTags.Closed, id).Where(closing => judge.IsUndone(closing) || FollowsOpening(closing));
         return _sparedByLink[id] = [.. closings.Select(SparedBy)];
 
         // A former manager can copy any opening to an old version, and close it there.
@@ -94,7 +94,7 @@ internal sealed class DisputedMembers(SealedObject obj, RightsJudge judge, Dispu
     private IEnumerable<int> LaterStrikesOfAuthor(int entry) => decisions.StrikesOfAuthor(entry).Where(strike => _log.Precedes(entry, strike));
 
     private IEnumerable<int> UsesOf(string link) =>
-        new MemberRoster(obj, _at).LinkOf(link)!.Entries.Concat(obj.EntriesTagged(_at, SealedTags.Link, link).Where(judge.Counts));
+        new MemberRoster(obj, _at).LinkOf(link)!.Entries.Concat(obj.EntriesTagged(_at, PrivateTags.Link, link).Where(judge.Counts));
 
     // A void removal that appears beside a valid one adds nothing. A former manager could otherwise use it to shut out all later guests.
     private IEnumerable<int> RemovalsAfter(int[] uses, string person)

@@ -4,7 +4,7 @@ namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Caches which entries of a decrypted log take effect. A revocation can cancel an entry by taking away its author's right to write.</summary>
 /// <remarks>After one removal, reading a map asks this for every item. So a snapshot has the answers of the latest judge.</remarks>
-internal sealed class EffectiveEntries(SealedObject obj, Func<int, int> outerNumberOf)
+internal sealed class EffectiveContents(PrivateObject obj, Func<int, int> outerNumberOf)
 {
     private readonly List<Answers> _recent = [];
 

@@ -14,8 +14,8 @@ namespace Hhs.Model.Types.Sealed;
 /// <param name="rotation">Finds the readers that lack a key.</param>
 /// <param name="writer">Builds the payloads.</param>
 /// <param name="own">The secret with which this device writes.</param>
-internal sealed class EncryptionMaintenance(SealedObject obj, LazyContents contents, Keyring keys,
-    KeyRotation rotation, SealedWriter writer, MemberSecret own)
+internal sealed class EncryptionMaintenance(PrivateObject obj, LazyContents contents, Keyring keys,
+    KeyRotation rotation, PrivateWriter writer, MemberSecret own)
 {
     /// <summary>Yields the maintenance payloads to write, usually none. The caller must append each payload before it requests the next.</summary>
     /// <param name="baseVersion">Returns the version that the next entry is based on.</param>
@@ -42,10 +42,10 @@ internal sealed class EncryptionMaintenance(SealedObject obj, LazyContents conte
         IsRecipient(own.Id) && rotation.HasUndeliveredKey(Latest) ? writer.DistributeKeys(baseVersion, random) : [];
 
     /// <summary>Returns the changes that close the invitation links which must no longer be used, if this device manages.</summary>
-    public IReadOnlyList<Change> LinksToClose(DagVersion at)
+    public IReadOnlyList<AccessChange> LinksToClose(DagVersion at)
     {
         if (obj.JudgeFrom(at).Of(own.Id, at) < Right.Manage) return [];
-        return [.. new MemberRoster(obj, at).SpentLinks.Take(SealedEntry.ChangesMax).Select(link => new Change.Closes(link.Id))];
+        return [.. new MemberRoster(obj, at).SpentLinks.Take(PrivateEntry.ChangesMax).Select(link => new AccessChange.Closes(link.Id))];
     }
 
     // Recipients are chosen at this version. An entry's own version can lack a removal, if the log has more heads than an entry may name.
@@ -68,11 +68,11 @@ internal sealed class EncryptionMaintenance(SealedObject obj, LazyContents conte
         var pending = missing.Where(epoch => !IsRequested(epoch, at)).ToLookup(carried.Contains);
         // A removed member can invent any number of epochs, so those of readers come first.
         var next = pending[false].Any() ? pending[false] : pending[true];
-        return [.. next.OrderByDescending(epoch => ReadersEntriesOf(epoch).Any()).Take(SealedEntry.NeedsMax)];
+        return [.. next.OrderByDescending(epoch => ReadersEntriesOf(epoch).Any()).Take(PrivateEntry.NeedsMax)];
     }
 
     private IEnumerable<int> ReadersEntriesOf(ContentHash epoch) =>
-        obj.EntriesTagged(Latest, SealedTags.Epoch, epoch.ToString()).Where(entry => IsRecipient(obj.AuthorOf(entry)));
+        obj.EntriesTagged(Latest, PrivateTags.Epoch, epoch.ToString()).Where(entry => IsRecipient(obj.AuthorOf(entry)));
 
     // Nobody answers a device that is no recipient. So this device does not wait for the answer to such a device's request.
     private bool IsRequested(ContentHash epoch, DagVersion at)
@@ -86,7 +86,7 @@ internal sealed class EncryptionMaintenance(SealedObject obj, LazyContents conte
     {
         var at = baseVersion();
         if (obj.JudgeFrom(at).Of(own.Id, at) < Right.Read) yield break;
-        var requested = obj.Scope.TagsWithKey(SealedTags.RequestedEpoch).Select(tag => ContentHash.Parse(tag.Value));
+        var requested = obj.Scope.TagsWithKey(PrivateTags.RequestedEpoch).Select(tag => ContentHash.Parse(tag.Value));
         var open = requested.Where(epoch => keys.SeedOf(epoch) is not null).Select(epoch => (Epoch: epoch, By: WaitingFor(epoch, at)))
             .Where(request => request.By.Length > 0).ToList();
         // A removed member can create many epochs for one reader alone. One new key carries them to all others, instead of a long box for each.
@@ -110,7 +110,7 @@ internal sealed class EncryptionMaintenance(SealedObject obj, LazyContents conte
     }
 
     private ILookup<string, int> RequestsFor(ContentHash epoch, DagVersion at) =>
-        obj.EntriesTagged(at, SealedTags.RequestedEpoch, epoch.ToString()).ToLookup(obj.AuthorOf);
+        obj.EntriesTagged(at, PrivateTags.RequestedEpoch, epoch.ToString()).ToLookup(obj.AuthorOf);
 
     // Returns true if this device need not answer one author's requests: it has answered the last one, or enough people have.
     // A repeated request shows that earlier answers were wrong or meant for another reader.
@@ -127,7 +127,7 @@ internal sealed class EncryptionMaintenance(SealedObject obj, LazyContents conte
     }
 
     // Answers from other authors may be false, and do not count.
-    private IEnumerable<int> AnswersTo(int request, ContentHash epoch) => obj.EntriesTagged(Latest, SealedTags.Epoch, epoch.ToString())
+    private IEnumerable<int> AnswersTo(int request, ContentHash epoch) => obj.EntriesTagged(Latest, PrivateTags.Epoch, epoch.ToString())
         .Where(entry => obj.Scope.Log.Precedes(request, entry))
         .Where(entry => obj.AuthorOf(entry) == own.Id || IsRecipient(obj.AuthorOf(entry)));
 

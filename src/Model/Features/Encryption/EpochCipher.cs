@@ -18,14 +18,14 @@ internal sealed class EpochCipher(byte[] seed, ContentHash objectId)
         var text = envelope.Text;
         if (text.Length < TextLengthMin || text.Length % 4 != 0) return null;
         int padding = (text[^1] == '=' ? 1 : 0) + (text[^2] == '=' ? 1 : 0);
-        var plain = new byte[(text.Length / 4 * 3) - padding - SealedBox.Overhead];
+        var plain = new byte[(text.Length / 4 * 3) - padding - CipherBox.Overhead];
         bool isOpened = HostCrypto.Installed?.OpenContent(_key, _infoStart, envelope.Author, envelope.Salt, text, plain) ?? Open(envelope, plain);
         return isOpened ? plain : null;
     }
 
     private bool Open(ContentEnvelope envelope, Span<byte> plain)
     {
-        var box = new byte[plain.Length + SealedBox.Overhead];
+        var box = new byte[plain.Length + CipherBox.Overhead];
         Span<byte> author = stackalloc byte[ContentHash.SizeBytes], salt = stackalloc byte[ContentHash.SizeBytes];
         if (!Fills(envelope.Text, box) || !Fills(envelope.Author, author) || !Fills(envelope.Salt, salt)) return false;
         var key = new byte[KeyDerivation.KeyBytes];

@@ -1,7 +1,7 @@
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Keeps the recently used judges of a private object, so that versions which differ only in their contents share one.</summary>
-internal sealed class JudgeCache(SealedObject obj)
+internal sealed class JudgeCache(PrivateObject obj)
 {
     private readonly DagLog _log = obj.Scope.Log;
     private readonly List<CachedJudge> _recent = [];   // The most recently used judge is last.

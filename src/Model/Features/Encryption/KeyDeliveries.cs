@@ -10,7 +10,7 @@ namespace Hhs.Model.Types.Sealed;
 /// </remarks>
 internal sealed class KeyDeliveries
 {
-    private readonly SealedObject _obj;
+    private readonly PrivateObject _obj;
     private readonly Keyring _keys;
     private readonly KeyDelivery[] _newestFirst;
     private readonly ILookup<ContentHash, KeyDelivery> _byEpoch;
@@ -18,10 +18,10 @@ internal sealed class KeyDeliveries
     private readonly bool _hasOtherAuthors;
 
     /// <summary>Collects the entries with keys that the given readers have written in the history of a version.</summary>
-    public KeyDeliveries(SealedObject obj, Keyring keys, IReadOnlySet<ContentHash> readers, DagVersion at)
+    public KeyDeliveries(PrivateObject obj, Keyring keys, IReadOnlySet<ContentHash> readers, DagVersion at)
     {
         (_obj, _keys) = (obj, keys);
-        var all = obj.EntriesWithKey(DagVersion.Empty, at, SealedTags.Epoch);
+        var all = obj.EntriesWithKey(DagVersion.Empty, at, PrivateTags.Epoch);
         _newestFirst = [.. all.Reverse().Where(entry => readers.Contains(ContentHash.Parse(obj.AuthorOf(entry)))).Select(obj.Boxes.DeliveryIn)];
         _hasOtherAuthors = _newestFirst.Length < all.Count;
         _byEpoch = _newestFirst.ToLookup(delivery => delivery.Epoch);

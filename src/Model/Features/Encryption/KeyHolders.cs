@@ -8,7 +8,7 @@ namespace Hhs.Model.Types.Sealed;
 /// </remarks>
 internal sealed class KeyHolders
 {
-    private readonly SealedObject _obj;
+    private readonly PrivateObject _obj;
     private readonly HashSet<ContentHash> _holders;
     private readonly HashSet<ContentHash> _readers;
 
@@ -18,7 +18,7 @@ internal sealed class KeyHolders
     /// <param name="epoch">The name of the key to encrypt with, or null if a new key must be created.</param>
     /// <param name="readers">All who may read at that version.</param>
     /// <param name="holders">The key ids of all who may already have that key.</param>
-    public KeyHolders(SealedObject obj, DagVersion from, ContentHash? epoch, IReadOnlyList<KeyRecipient> readers, HashSet<ContentHash> holders)
+    public KeyHolders(PrivateObject obj, DagVersion from, ContentHash? epoch, IReadOnlyList<KeyRecipient> readers, HashSet<ContentHash> holders)
     {
         (_obj, From, Epoch, _holders) = (obj, from, epoch, holders);
         _readers = [.. readers.Select(reader => reader.Id)];
@@ -61,11 +61,11 @@ internal sealed class KeyHolders
         return true;
     }
 
-    private bool TryApplyAddition(Change change, List<KeyRecipient> newcomers, DagVersion at) => change switch
+    private bool TryApplyAddition(AccessChange change, List<KeyRecipient> newcomers, DagVersion at) => change switch
     {
         // A further grant can use up a link, or end a dispute about other people too.
-        Change.GrantRight(var person, _) => _obj.GrantsTo(person, Right.Read, at).Count() == 1 && TryAddDevicesOf(person, newcomers, at),
-        Change.AddDevice(var card) => IsFirstCard(card.Device.KeyId.ToString(), at) && TryAddDevicesOf(card.Person.KeyId.ToString(), newcomers, at),
+        AccessChange.GrantRight(var person, _) => _obj.GrantsTo(person, Right.Read, at).Count() == 1 && TryAddDevicesOf(person, newcomers, at),
+        AccessChange.AddDevice(var card) => IsFirstCard(card.Device.KeyId.ToString(), at) && TryAddDevicesOf(card.Person.KeyId.ToString(), newcomers, at),
         _ => false,
     };
 
@@ -78,7 +78,7 @@ internal sealed class KeyHolders
     {
         // Give up the incremental update if this person has ever revoked a device.
         // Once the person can read, such a revocation may require a new key. Only the computation from scratch checks that.
-        if (_obj.Scope.TagsWithKey(SealedTags.RevokedDevice).Any(tag => tag.Value.EndsWith(person, StringComparison.Ordinal))) return false;
+        if (_obj.Scope.TagsWithKey(PrivateTags.RevokedDevice).Any(tag => tag.Value.EndsWith(person, StringComparison.Ordinal))) return false;
         foreach (string device in _obj.DevicesNamedBy(person, at))
         {
             var id = ContentHash.Parse(device);

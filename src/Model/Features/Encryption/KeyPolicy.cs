@@ -5,7 +5,7 @@ namespace Hhs.Model.Types.Sealed;
 /// A key cannot be taken back, so this is stricter than the right to read. No entry's validity depends on it.
 /// Source: docs/protocol/private.md#whose-key.
 /// </remarks>
-internal sealed class KeyPolicy(SealedObject obj, RightsJudge judge)
+internal sealed class KeyPolicy(PrivateObject obj, RightsJudge judge)
 {
     private readonly DagVersion _at = judge.From;
     private readonly Dictionary<string, KeyRecipient?> _devices = [], _links = [];
@@ -28,7 +28,7 @@ internal sealed class KeyPolicy(SealedObject obj, RightsJudge judge)
     /// <summary>Returns true if an invitation link may still get keys and admit guests.</summary>
     public bool IsUsable(string link) => LinkOf(link) is not null;
 
-    private IEnumerable<string> Candidates => obj.Owners.Keys.Union(SealedTags.OfRecipients.SelectMany(obj.Scope.TagsWithKey).Select(tag => tag.Value));
+    private IEnumerable<string> Candidates => obj.Owners.Keys.Union(PrivateTags.OfRecipients.SelectMany(obj.Scope.TagsWithKey).Select(tag => tag.Value));
 
     private KeyRecipient? OwnerOf(string key) => obj.Owners.TryGetValue(key, out var owner) ? new(ContentHash.Parse(key), owner.Boxes) : null;
 
@@ -49,7 +49,7 @@ internal sealed class KeyPolicy(SealedObject obj, RightsJudge judge)
         if (judge.OpeningOf(id, _at) is not { } opening || !Decisions.IsTrusted(opening)) return null;
         // A void closing may have been right, for example because the link had leaked.
         // But a former manager can copy any opening to an old version, and close it there.
-        if (Decisions.NotUndone(SealedTags.Closed, id).Any(closing => obj.Scope.Log.Precedes(opening, closing))) return null;
+        if (Decisions.NotUndone(PrivateTags.Closed, id).Any(closing => obj.Scope.Log.Precedes(opening, closing))) return null;
         var link = new MemberRoster(obj, _at).LinkOf(id)!;
         if (link.Used >= link.Terms.Uses || judge.Of(link.Maker, _at) < Right.Manage) return null;
         // Each device that made or used the link has its secret, and so gets every key that the link gets.

@@ -13,8 +13,8 @@ internal sealed class KeyRecipient(ContentHash id, Func<BoxKeys> readBoxes)
     public BoxKeys Boxes => readBoxes();
 
     /// <summary>Returns all who are entitled to the encryption key at a version. Entries outside that version are not considered.</summary>
-    public static IReadOnlyList<KeyRecipient> At(SealedObject obj, DagVersion at) => obj.KeyPolicyAt(at).Recipients;
+    public static IReadOnlyList<KeyRecipient> At(PrivateObject obj, DagVersion at) => obj.KeyPolicyAt(at).Recipients;
 
     /// <summary>Returns true if a person gets no new keys because of a removal that failed to take effect. See <see cref="DisputedMembers"/>.</summary>
-    public static bool IsRemovalVoid(SealedObject obj, string person, DagVersion at) => obj.KeyPolicyAt(at).Disputes.IsShutOut(person);
+    public static bool IsRemovalVoid(PrivateObject obj, string person, DagVersion at) => obj.KeyPolicyAt(at).Disputes.IsShutOut(person);
 }

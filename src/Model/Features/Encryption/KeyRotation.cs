@@ -6,7 +6,7 @@ namespace Hhs.Model.Types.Sealed;
 /// Only the recipient can check an encrypted key, so a dishonest writer could pass any such validation.
 /// The check would only add attack surface. Source: docs/protocol/private.md#whose-key.
 /// </remarks>
-internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret own)
+internal sealed class KeyRotation(PrivateObject obj, Keyring keys, MemberSecret own)
 {
     private KeyHolders? _last;
     private (KeyPolicy Policy, KeyDeliveries Deliveries)? _deliveries;

@@ -7,7 +7,7 @@ namespace Hhs.Model.Types.Sealed;
 /// </remarks>
 /// <param name="obj">The private object.</param>
 /// <param name="secrets">The secrets with which to decrypt the keys: the device's own, and optionally that of a person or of an invitation link.</param>
-internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecret> secrets)
+internal sealed class Keyring(PrivateObject obj, params IReadOnlyList<MemberSecret> secrets)
 {
     private readonly Dictionary<ContentHash, EpochState> _states = [];
     private readonly List<ContentHash> _epochs = [];
@@ -80,7 +80,7 @@ internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecre
     public static byte[] CarryMask(byte[] seed, ContentHash older) => KeyDerivation.Derive(seed, "back", older.ToBytes());
 
     // Once an epoch's key is known, only its creator can add to it, by carrying further keys.
-    private bool MayHaveNewKey(int entry) => obj.Scope.TagsOf(entry, SealedTags.Epoch)
+    private bool MayHaveNewKey(int entry) => obj.Scope.TagsOf(entry, PrivateTags.Epoch)
         .Any(tag => _states.GetValueOrDefault(tag.ValueAsHash!.Value)?.Creation is not { } creation || creation.Author == obj.AuthorOf(entry));
 
     private void Read(int entry)

@@ -12,7 +12,7 @@ namespace Hhs.Model.Types.Sealed;
 /// </remarks>
 /// <param name="obj">The private object.</param>
 /// <param name="at">The version that the changes are based on.</param>
-internal sealed class LateTextRecovery(SealedObject obj, DagVersion at)
+internal sealed class LateTextRecovery(PrivateObject obj, DagVersion at)
 {
     private readonly RightsJudge _judge = obj.JudgeFrom(at);
     private readonly DagLog _log = obj.Scope.Log;
@@ -25,16 +25,16 @@ internal sealed class LateTextRecovery(SealedObject obj, DagVersion at)
     /// <remarks>The last entry undoes the removals. Earlier entries hold the changes that do not fit into it.</remarks>
     /// <param name="removals">The entries that removed members or closed links.</param>
     /// <param name="why">The reason, if the result is null.</param>
-    public IReadOnlyList<Change[]>? Plan(IReadOnlyList<ContentHash> removals, out string? why)
+    public IReadOnlyList<AccessChange[]>? Plan(IReadOnlyList<ContentHash> removals, out string? why)
     {
         why = removals.Count is 0 or > RemovalsMax
             ? $"name 1 to {RemovalsMax} removals"
             : removals.Select(ValidateRemoval).FirstOrDefault(reason => reason is not null);
         if (why is not null) return null;
         int[] entries = [.. removals.Distinct().Select(NumberOf).OfType<int>()];
-        Change[] removalChanges = [.. entries.SelectMany(entry => obj.EntryAt(entry).Changes)];
-        string[] persons = [.. removalChanges.OfType<Change.Takes>().Select(taking => taking.Person).Distinct()];
-        Change.Closes[] closings = [.. removalChanges.OfType<Change.Closes>().Distinct()];
+        AccessChange[] removalChanges = [.. entries.SelectMany(entry => obj.EntryAt(entry).Changes)];
+        string[] persons = [.. removalChanges.OfType<AccessChange.Takes>().Select(taking => taking.Person).Distinct()];
+        AccessChange.Closes[] closings = [.. removalChanges.OfType<AccessChange.Closes>().Distinct()];
         Card[] guests = [.. closings.SelectMany(closing => VoidJoins(closing.Link))];
         int[] decisions = [.. persons.SelectMany(VoidDecisions).Distinct().Order()];
         why = guests.Select(ValidateLateGuest).Concat(decisions.Select(ValidateUndo)).Concat(entries.Select(ValidateNoTextLost))
@@ -43,7 +43,7 @@ internal sealed class LateTextRecovery(SealedObject obj, DagVersion at)
         if (why is not null) return null;
 
         var guestPersons = guests.Select(card => card.Person.KeyId.ToString()).Where(person => !obj.Owners.ContainsKey(person));
-        Change[] all =
+        AccessChange[] all =
         [
             .. entries.Select(UndoOf), .. persons.SelectMany(KeepPresentRight), .. closings,
             .. guestPersons.Except(persons).Where(person => _judge.OfPerson(person, at) < Right.Write).SelectMany(KeepPresentRight),
@@ -56,8 +56,8 @@ internal sealed class LateTextRecovery(SealedObject obj, DagVersion at)
     {
         if (NumberOf(removal) is not { } entry) return $"there is no entry {removal} in this object";
         var changes = obj.EntryAt(entry).Changes;
-        bool isRemoval = changes.Any(change => change is Change.Takes or Change.Closes)
-            && !changes.Any(change => change is Change.GrantRight or Change.OpenLink);
+        bool isRemoval = changes.Any(change => change is AccessChange.Takes or AccessChange.Closes)
+            && !changes.Any(change => change is AccessChange.GrantRight or AccessChange.OpenLink);
         if (!isRemoval) return $"entry {removal} is neither the removal of a member nor the closing of an invitation";
         if (_judge.IsUndone(entry)) return $"entry {removal} is undone already: name the entry that has taken its place";
         return _judge.Counts(entry) ? null : $"entry {removal} is void, so it hides no text";
@@ -65,17 +65,18 @@ internal sealed class LateTextRecovery(SealedObject obj, DagVersion at)
 
     // Undoing a removal would give the person's old rights back.
     // This method returns the change that prevents that: it takes away every right that the person does not have now.
-    private IEnumerable<Change> KeepPresentRight(string person) =>
-        _judge.OfPerson(person, at) is < Right.Manage and var right ? [new Change.Takes(person, right + 1)] : [];
+    private IEnumerable<AccessChange> KeepPresentRight(string person) =>
+        _judge.OfPerson(person, at) is < Right.Manage and var right ? [new AccessChange.Takes(person, right + 1)] : [];
 
     private IEnumerable<Card> VoidJoins(string link) =>
-        obj.EntriesTagged(at, SealedTags.Joined, link).Where(entry => !_judge.Counts(entry)).Select(entry => obj.JoinIn(entry)!.Card);
+        obj.EntriesTagged(at, PrivateTags.Joined, link).Where(entry => !_judge.Counts(entry)).Select(entry => obj.JoinIn(entry)!.Card);
 
     // Returns this person's ignored changes of rights. They are ignored because the person was removed concurrently.
     // Undoing that removal would make them take effect, and they could give access to anybody. So they must be cancelled first.
-    private IEnumerable<int> VoidDecisions(string person) => obj.EntriesTagged(at, SealedTags.CardPerson, person).SelectMany(obj.CardsIn)
+    private IEnumerable<int> VoidDecisions(string person) => obj.EntriesTagged(at, PrivateTags.CardPerson, person).SelectMany(obj.CardsIn)
         .Where(card => card.Person.KeyId.ToString() == person).Select(card => card.Device.KeyId.ToString()).Distinct()
-        .SelectMany(device => obj.EntriesTagged(at, SealedTags.Author, device)).Intersect(obj.EntriesTagged(at, SealedTags.Plain.Key, SealedTags.Plain.Value))
+        .SelectMany(device => obj.EntriesTagged(at, PrivateTags.Author, device))
+            .Intersect(obj.EntriesTagged(at, PrivateTags.Plain.Key, PrivateTags.Plain.Value))
         .Where(entry => obj.EntryAt(entry).Content is null && obj.JoinIn(entry) is null && !_judge.Counts(entry) && !_judge.IsUndone(entry));
 
     // Checks a device that joined too late: its invitation link was closed concurrently, so the join is ignored.
@@ -86,14 +87,14 @@ internal sealed class LateTextRecovery(SealedObject obj, DagVersion at)
         string person = card.Person.KeyId.ToString(), device = card.Device.KeyId.ToString();
         if (_judge.OfPerson(person, at) < Right.Read || new MemberRoster(obj, at).IsDeviceRevoked(card)) return null;
         // The device was also added directly, so its join by invitation link makes no difference to its access.
-        if (obj.EntriesTagged(at, SealedTags.Device, device).Count > 0) return null;
+        if (obj.EntriesTagged(at, PrivateTags.Device, device).Count > 0) return null;
         return $"the device {device} of the member {person} came too late by an invitation, and would read from then on: add that device first";
     }
 
     // Returns an error if undoing the entry `decision` would give new keys to a removed person.
     // For example, a former manager removed Bob in that entry. The entry is ignored, but it still keeps Bob from getting new keys.
     // After the undo he would get them, although nobody has decided so.
-    private string? ValidateUndo(int decision) => obj.EntryAt(decision).Changes.OfType<Change.Takes>()
+    private string? ValidateUndo(int decision) => obj.EntryAt(decision).Changes.OfType<AccessChange.Takes>()
         .SelectMany(taking => PossibleNamesOf(taking.Person))
         .Where(IsShutOut)
         .Select(person => $"{person} gets no new keys, because a former manager removed them: add or remove that person first").FirstOrDefault();
@@ -103,7 +104,7 @@ internal sealed class LateTextRecovery(SealedObject obj, DagVersion at)
         .Select(person => $"{person} gets no new keys, and may be {removed} under a new name: add or remove that person first").FirstOrDefault();
 
     // A void closing keeps keys from its link only until it is undone.
-    private string? ValidateNoLinkReopened(int decision, Change.Closes[] repeated) => obj.EntryAt(decision).Changes.OfType<Change.Closes>()
+    private string? ValidateNoLinkReopened(int decision, AccessChange.Closes[] repeated) => obj.EntryAt(decision).Changes.OfType<AccessChange.Closes>()
         .Except(repeated).Where(closing => _judge.IsOpen(closing.Link, at))
         .Select(closing => $"the invitation {closing.Link} would get keys again, although a former manager revoked it: revoke it first").FirstOrDefault();
 
@@ -123,26 +124,26 @@ internal sealed class LateTextRecovery(SealedObject obj, DagVersion at)
     // A removed member could cause this on purpose, by basing a revocation on an old version.
     private string? ValidateNoTextLost(int removal)
     {
-        var persons = obj.EntryAt(removal).Changes.OfType<Change.Takes>().Select(taking => taking.Person);
-        foreach (int entry in persons.SelectMany(person => obj.EntriesTagged(at, SealedTags.Author, person)).Where(entry => AreConcurrent(entry, removal)))
+        var persons = obj.EntryAt(removal).Changes.OfType<AccessChange.Takes>().Select(taking => taking.Person);
+        foreach (int entry in persons.SelectMany(person => obj.EntriesTagged(at, PrivateTags.Author, person)).Where(entry => AreConcurrent(entry, removal)))
         {
-            var devices = obj.EntryAt(entry).Changes.OfType<Change.Strikes>().Select(change => change.Strike.Device);
+            var devices = obj.EntryAt(entry).Changes.OfType<AccessChange.Strikes>().Select(change => change.Strike.Device);
             if (devices.FirstOrDefault(device => HasConcurrentText(device, entry)) is { } struck)
                 return $"{obj.AuthorOf(entry)} has removed the device {struck} meanwhile. Restoring the late texts would hide texts of that device";
         }
         return null;
     }
 
-    private bool HasConcurrentText(string device, int strike) => obj.EntriesTagged(at, SealedTags.Author, device)
+    private bool HasConcurrentText(string device, int strike) => obj.EntriesTagged(at, PrivateTags.Author, device)
         .Any(entry => AreConcurrent(entry, strike) && CanBecomeVoid(obj.EntryAt(entry)) && _judge.Counts(entry));
 
     // A void grant would also hide the texts of the person whom it admits.
-    private static bool CanBecomeVoid(SealedEntry entry) =>
-        entry.Content is not null || entry.Changes.Any(change => change is not (Change.AddDevice or Change.Strikes or Change.Joins));
+    private static bool CanBecomeVoid(PrivateEntry entry) =>
+        entry.Content is not null || entry.Changes.Any(change => change is not (AccessChange.AddDevice or AccessChange.Strikes or AccessChange.Joins));
 
     private bool AreConcurrent(int one, int other) => !_log.Includes(_log.VersionOf(one), other) && !_log.Includes(_log.VersionOf(other), one);
 
-    private Change UndoOf(int entry) => new Change.UndoEntry(_log.HashOf(entry));
+    private AccessChange UndoOf(int entry) => new AccessChange.UndoEntry(_log.HashOf(entry));
 
     private int? NumberOf(ContentHash hash) => _log.TryIndex(hash, out int entry) && _log.Includes(at, entry) ? entry : null;
 

@@ -4,7 +4,7 @@ namespace Hhs.Model.Types.Sealed;
 /// <param name="obj">The private object.</param>
 /// <param name="keys">The encryption keys that this device has.</param>
 /// <param name="open">Creates the contents.</param>
-internal sealed class LazyContents(SealedObject obj, Keyring keys, Func<DecryptedContents> open)
+internal sealed class LazyContents(PrivateObject obj, Keyring keys, Func<DecryptedContents> open)
 {
     private readonly ContentsOutline _outline = new(obj, keys);
     private bool _isPartlyRead;

@@ -6,21 +6,21 @@ namespace Hhs.Model.Types.Sealed;
 /// </remarks>
 /// <param name="obj">The private object.</param>
 /// <param name="at">The version.</param>
-internal sealed class MemberRoster(SealedObject obj, DagVersion at)
+internal sealed class MemberRoster(PrivateObject obj, DagVersion at)
 {
     private readonly RightsJudge _judge = obj.JudgeFrom(at);
 
     /// <summary>All invitation links that were ever opened, in the order of their key ids.</summary>
-    public IEnumerable<Link> Links => TagValues(SealedTags.Link).Select(LinkOf).OfType<Link>();
+    public IEnumerable<Link> Links => TagValues(PrivateTags.Link).Select(LinkOf).OfType<Link>();
 
     /// <summary>Returns the invitation link with the given key id, or null if there is no such link.</summary>
     public Link? LinkOf(string key)
     {
-        if (obj.EntriesTagged(at, SealedTags.Link, key) is not [_, ..] openings) return null;
+        if (obj.EntriesTagged(at, PrivateTags.Link, key) is not [_, ..] openings) return null;
         int? open = _judge.OpeningOf(key, at);
         int opening = open ?? openings.MinBy(obj.Scope.Log.HashOf);   // The order of arrival must not choose among concurrent openings.
         var terms = obj.OpeningIn(opening, key)!;
-        var joins = obj.EntriesTagged(at, SealedTags.Joined, key);
+        var joins = obj.EntriesTagged(at, PrivateTags.Joined, key);
         var requests = obj.WriteRequests.SignedBy(terms, at);
         int promotions = requests.Select(obj.AuthorOf).Distinct().Count(device => _judge.Of(device, at) >= Right.Write);
         return new(terms, obj.AuthorOf(opening), obj.PersonOf(opening), open is not null, joins, requests, joins.Count + promotions);
@@ -33,8 +33,8 @@ internal sealed class MemberRoster(SealedObject obj, DagVersion at)
     public IEnumerable<Link> SpentLinks => UnclosedLinks.Where(link => !_judge.KeyPolicy.IsUsable(link.Id));
 
     /// <summary>The invitation links by which a guest can still join. A link that was opened twice is not open, but works on an earlier version.</summary>
-    public IEnumerable<Link> UnclosedLinks => TagValues(SealedTags.Link)
-        .Where(id => WasOpen(id) && !obj.EntriesTagged(at, SealedTags.Closed, id).Any(_judge.Counts)).Select(id => LinkOf(id)!);
+    public IEnumerable<Link> UnclosedLinks => TagValues(PrivateTags.Link)
+        .Where(id => WasOpen(id) && !obj.EntriesTagged(at, PrivateTags.Closed, id).Any(_judge.Counts)).Select(id => LinkOf(id)!);
 
     /// <summary>Returns the people who have a link's secret, because they have made or used it.</summary>
     public IEnumerable<string> HoldersOf(Link link) => link.Entries.Select(obj.PersonOf).Append(link.Creator).Distinct();
@@ -56,12 +56,12 @@ internal sealed class MemberRoster(SealedObject obj, DagVersion at)
     /// The attempts to join by an invitation link that are ignored because the link was closed concurrently.
     /// Each is listed until a manager explicitly adds or removes the person.
     /// </summary>
-    public IEnumerable<Change.Joins> LateJoins => Links.Where(link => !link.IsOpen && WasOpen(link.Id)).SelectMany(link => link.Joins)
+    public IEnumerable<AccessChange.Joins> LateJoins => Links.Where(link => !link.IsOpen && WasOpen(link.Id)).SelectMany(link => link.Joins)
         .Where(entry => !_judge.Counts(entry)).Select(entry => obj.JoinIn(entry)!).Where(join => IsUndecided(join.Card));
 
     /// <summary>The members who get no new keys, because their access is disputed. Each is listed until a manager adds or removes that member.</summary>
     public IEnumerable<string> ShutOutMembers =>
-        TagValues(SealedTags.RightOf(Right.Read)).Where(person => _judge.KeyPolicy.Disputes.IsShutOut(person) && Reads(person));
+        TagValues(PrivateTags.RightOf(Right.Read)).Where(person => _judge.KeyPolicy.Disputes.IsShutOut(person) && Reads(person));
 
     /// <summary>Returns true if a manager has given the person a right directly, not through an invitation link.</summary>
     public bool IsAdded(string person) => GrantsTo(person).Any(entry => obj.Claims.JoinIn(entry) is null && _judge.Counts(entry));
@@ -70,14 +70,15 @@ internal sealed class MemberRoster(SealedObject obj, DagVersion at)
     /// Returns true if the device was revoked by the person it belongs to. <paramref name="card"/> is the signed statement that names both.
     /// </summary>
     public bool IsDeviceRevoked(Card card) =>
-        HasTag(SealedTags.RevokedDevice, SealedTags.RevokedDeviceValue(card.Device.KeyId.ToString(), card.Person.KeyId.ToString()));
+        HasTag(PrivateTags.RevokedDevice, PrivateTags.RevokedDeviceValue(card.Device.KeyId.ToString(), card.Person.KeyId.ToString()));
 
     /// <summary>
     /// Returns the changes in which a person or device joined by an invitation link. <paramref name="key"/> is the key id of either.
     /// Joins of revoked devices are left out.
     /// </summary>
-    public IEnumerable<Change.Joins> JoinsOf(string key) => obj.EntriesTagged(at, SealedTags.Person, key).Concat(obj.EntriesTagged(at, SealedTags.Guest, key))
-        .Select(obj.JoinIn).OfType<Change.Joins>().Where(join => !IsDeviceRevoked(join.Card));
+    public IEnumerable<AccessChange.Joins> JoinsOf(string key) =>
+        obj.EntriesTagged(at, PrivateTags.Person, key).Concat(obj.EntriesTagged(at, PrivateTags.Guest, key))
+        .Select(obj.JoinIn).OfType<AccessChange.Joins>().Where(join => !IsDeviceRevoked(join.Card));
 
     /// <summary>
     /// Returns the key id of the person that <paramref name="key"/> belongs to.
@@ -90,8 +91,8 @@ internal sealed class MemberRoster(SealedObject obj, DagVersion at)
         if (_judge.DeviceOf(key, at) is var (person, _)) return person;
         // The key id belongs to a person if a device names it as its owner, or if it was granted a right.
         // A removal is no such evidence, because a removal can name any key id.
-        if (HasTag(SealedTags.Person, key) || GrantsTo(key).Any()) return key;
-        if (HasTag(SealedTags.Device, key)) return null;
+        if (HasTag(PrivateTags.Person, key) || GrantsTo(key).Any()) return key;
+        if (HasTag(PrivateTags.Device, key)) return null;
         return JoinsOf(key).Select(join => join.Card.Person.KeyId.ToString()).Distinct().ToArray() is [var guest] ? guest : null;
     }
 
@@ -99,7 +100,7 @@ internal sealed class MemberRoster(SealedObject obj, DagVersion at)
     public string Describe(string key)
     {
         if (PersonOf(key) is { } person) return person == key ? $"{key} is a person" : $"{key} is a device of {person}";
-        if (HasTag(SealedTags.Link, key)) return $"{key} is an invitation";
+        if (HasTag(PrivateTags.Link, key)) return $"{key} is an invitation";
         if (obj.CardsOf(key, at).OrderByDescending(IsDeviceRevoked).ThenBy(each => each.Person.KeyId.Hash).FirstOrDefault() is not { } card)
             return $"{key} is no person, device or invitation of this object, as far as this device knows";
         return IsDeviceRevoked(card)
@@ -111,12 +112,12 @@ internal sealed class MemberRoster(SealedObject obj, DagVersion at)
 
     // Returns true if the invitation link was ever validly opened.
     // An opening is invalid if its author was removed as a manager concurrently, or if an owner has undone it.
-    private bool WasOpen(string link) => obj.EntriesTagged(at, SealedTags.Link, link).Any(_judge.Counts);
+    private bool WasOpen(string link) => obj.EntriesTagged(at, PrivateTags.Link, link).Any(_judge.Counts);
 
     private bool IsUndecided(Card card)
     {
         string person = card.Person.KeyId.ToString();
-        return !Reads(person) && !IsDeviceRevoked(card) && !obj.EntriesTagged(at, SealedTags.TakenOf(Right.Read), person).Any(_judge.Counts);
+        return !Reads(person) && !IsDeviceRevoked(card) && !obj.EntriesTagged(at, PrivateTags.TakenOf(Right.Read), person).Any(_judge.Counts);
     }
 
     private IEnumerable<int> GrantsTo(string person) => obj.GrantsTo(person, Right.Read, at);
@@ -136,7 +137,7 @@ internal sealed class MemberRoster(SealedObject obj, DagVersion at)
     /// <param name="Requests">The entries in which readers have used the link to ask for the right to write.</param>
     /// <param name="Used">The number of joins and granted requests.</param>
     public sealed record Link(
-        Change.OpenLink Terms, string Maker, string Creator, bool IsOpen, IReadOnlyList<int> Joins, IReadOnlyList<int> Requests, int Used)
+        AccessChange.OpenLink Terms, string Maker, string Creator, bool IsOpen, IReadOnlyList<int> Joins, IReadOnlyList<int> Requests, int Used)
     {
         /// <summary>All entries that use the link.</summary>
         public IEnumerable<int> Entries => Joins.Concat(Requests);

@@ -3,7 +3,7 @@ using Hhs.Model.Packing;
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>The decrypted announcements that a new object replaces a private object.</summary>
-internal sealed class MoveNotes(SealedObject obj)
+internal sealed class MoveNotes(PrivateObject obj)
 {
     // Each inner dictionary maps the entry's number in the encrypted log to the new object's id.
     private readonly Dictionary<string, Dictionary<int, ContentHash>> _byAuthor = [];

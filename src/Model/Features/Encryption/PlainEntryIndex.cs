@@ -1,7 +1,7 @@
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Lists the entries of a private object that are about rights and keys. Most entries have only content, and change no right.</summary>
-internal sealed class PlainEntryIndex(SealedObject obj)
+internal sealed class PlainEntryIndex(PrivateObject obj)
 {
     private readonly DagLog _log = obj.Scope.Log;
     private readonly Tag _tag = obj.PlainEntries.Tags[0];

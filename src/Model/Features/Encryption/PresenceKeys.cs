@@ -33,7 +33,7 @@ internal sealed record PresenceKeys(IReadOnlyList<(ContentHash Name, byte[] Key)
         byte[] plain = new byte[PaddedLength(json.Length)];
         BinaryPrimitives.WriteUInt16BigEndian(plain, (ushort)json.Length);
         json.CopyTo(plain.AsSpan(LengthBytes));
-        byte[] value = new byte[BoxOffset + plain.Length + SealedBox.Overhead];
+        byte[] value = new byte[BoxOffset + plain.Length + CipherBox.Overhead];
         name.ToBytes().AsSpan(0, NameBytes).CopyTo(value);
         random.Fill(value.AsSpan(NameBytes, NonceBytes));
         using var cipher = CipherFor(key, objectId, state);
@@ -44,10 +44,10 @@ internal sealed record PresenceKeys(IReadOnlyList<(ContentHash Name, byte[] Key)
     /// <summary>Decrypts a value that a peer sent, and returns its JSON. Returns null if decryption fails, and never throws.</summary>
     public byte[]? Open(ContentHash objectId, byte[] state, byte[] value)
     {
-        if (value.Length < BoxOffset + PaddingBytes + SealedBox.Overhead) return null;
+        if (value.Length < BoxOffset + PaddingBytes + CipherBox.Overhead) return null;
         byte[]? key = Epochs.FirstOrDefault(epoch => epoch.Name.ToBytes().AsSpan().StartsWith(value.AsSpan(0, NameBytes))).Key;
         if (key is null) return null;
-        byte[] plain = new byte[value.Length - BoxOffset - SealedBox.Overhead];
+        byte[] plain = new byte[value.Length - BoxOffset - CipherBox.Overhead];
         using var cipher = CipherFor(key, objectId, state);
         if (!cipher.TryOpen(value.AsSpan(NameBytes, NonceBytes), value.AsSpan(BoxOffset), plain)) return null;
         int length = BinaryPrimitives.ReadUInt16BigEndian(plain);
@@ -55,15 +55,15 @@ internal sealed record PresenceKeys(IReadOnlyList<(ContentHash Name, byte[] Key)
         return plain[LengthBytes..(LengthBytes + length)];
     }
 
-    private static SealedBox CipherFor(byte[] key, ContentHash objectId, byte[] state) =>
-        SealedBox.Create(KeyDerivation.Derive(key, "presence", objectId.ToBytes(), state));
+    private static CipherBox CipherFor(byte[] key, ContentHash objectId, byte[] state) =>
+        CipherBox.Create(KeyDerivation.Derive(key, "presence", objectId.ToBytes(), state));
 
     private static int PaddedLength(int jsonBytes) => (LengthBytes + jsonBytes + PaddingBytes - 1) / PaddingBytes * PaddingBytes;
 
     public const int JsonBytesMax = 1024;
 
     /// <summary>The maximum length of an encrypted value, in bytes.</summary>
-    public const int ValueBytesMax = BoxOffset + JsonBytesMax + PaddingBytes + SealedBox.Overhead;
+    public const int ValueBytesMax = BoxOffset + JsonBytesMax + PaddingBytes + CipherBox.Overhead;
 
     private const int NameBytes = 8, NonceBytes = 12, BoxOffset = NameBytes + NonceBytes, LengthBytes = 2, PaddingBytes = 128;
 }

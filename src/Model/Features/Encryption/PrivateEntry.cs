@@ -9,23 +9,23 @@ namespace Hhs.Model.Types.Sealed;
 /// <param name="Keys">The encryption key that the entry distributes, encrypted for each recipient, or null.</param>
 /// <param name="Needs">The names of the encryption keys that the author lacks and requests.</param>
 /// <param name="Content">The encrypted content, or null.</param>
-internal sealed record SealedEntry(string Author, ContentHash Salt, IReadOnlyList<Change> Changes, EpochKeys? Keys, IReadOnlyList<ContentHash> Needs,
-    SealedContent? Content)
+internal sealed record PrivateEntry(string Author, ContentHash Salt, IReadOnlyList<AccessChange> Changes, EpochKeys? Keys, IReadOnlyList<ContentHash> Needs,
+    PrivateContent? Content)
 {
     /// <summary>Parses a payload that a peer sent. Returns null if it is invalid.</summary>
     /// <param name="payload">The payload.</param>
     /// <param name="isVerified">True if the payload is already in the log, so that its format and inner signatures need no second check.</param>
     /// <param name="why">The reason, if the result is null.</param>
-    public static SealedEntry? Read(Literal.Map payload, bool isVerified, out Reject why)
+    public static PrivateEntry? Read(Literal.Map payload, bool isVerified, out Reject why)
     {
         var format = payload.Text("action") == "create" ? CreateFormat : Format;
         why = isVerified || format.Accepts(payload) ? default
             : new(RejectCode.InvalidOperation, format.ErrorMessage(payload, "a field is missing, unknown or out of bounds"));
         if (why != default) return null;
-        var changes = new List<Change>();
+        var changes = new List<AccessChange>();
         foreach (var literal in payload["change"] is Literal.Array all ? all.Items : [])
         {
-            if (Change.Read(literal, isVerified) is { } change)
+            if (AccessChange.Read(literal, isVerified) is { } change)
             {
                 changes.Add(change);
                 continue;
@@ -35,7 +35,7 @@ internal sealed record SealedEntry(string Author, ContentHash Salt, IReadOnlyLis
         }
         var keys = payload["keys"] is Literal.Map keysMap ? EpochKeys.Parse(keysMap) : null;
         var content = payload["content"] is Literal.Map contentMap
-            ? new SealedContent(ContentHash.Parse(contentMap.Text("epoch")), contentMap.Text("text")!)
+            ? new PrivateContent(ContentHash.Parse(contentMap.Text("epoch")), contentMap.Text("text")!)
             : null;
         ContentHash[] needs = payload["need"] is { } names ? [.. PayloadFormat.Texts(names).Select(name => ContentHash.Parse(name))] : [];
         return new(payload.Text(SignedPayload.Author)!, ContentHash.Parse(payload.Text("salt")), changes, keys, needs, content);
@@ -74,7 +74,7 @@ internal sealed record SealedEntry(string Author, ContentHash Salt, IReadOnlyLis
 
     private static readonly PayloadFormat CreateFormat = new(
     [
-        ("action", true, PayloadFormat.Constant("create")), ("type", true, PayloadFormat.Constant(SealedType.Id)), .. CommonFields,
+        ("action", true, PayloadFormat.Constant("create")), ("type", true, PayloadFormat.Constant(PrivateType.Id)), .. CommonFields,
         ("owners", true, PayloadFormat.ArrayOf(PayloadFormat.Anything, OwnersMax)), ("change", false, PayloadFormat.ArrayOf(PayloadFormat.Anything, 1)),
         ("keys", true, EpochKeys.IsWellFormed), ("content", true, ContentFormat.Accepts),
     ]);
@@ -83,4 +83,4 @@ internal sealed record SealedEntry(string Author, ContentHash Salt, IReadOnlyLis
 /// <summary>The encrypted content of an entry.</summary>
 /// <param name="Epoch">The name of the epoch whose key encrypts the content.</param>
 /// <param name="Text">The ciphertext in Base64.</param>
-internal sealed record SealedContent(ContentHash Epoch, string Text);
+internal sealed record PrivateContent(ContentHash Epoch, string Text);

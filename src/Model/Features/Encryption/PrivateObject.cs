@@ -9,15 +9,15 @@ namespace Hhs.Model.Types.Sealed;
 /// Entries are validated by their authors' signatures and rights. Validation does not check that readers have the keys: writers ensure that.
 /// Source: docs/protocol/private.md.
 /// </remarks>
-internal sealed class SealedObject : ReplicatedObject
+internal sealed class PrivateObject : ReplicatedObject
 {
     private readonly Literal.Map _create;
-    private readonly Dictionary<int, SealedEntry> _entries = [];
+    private readonly Dictionary<int, PrivateEntry> _entries = [];
 
-    internal SealedObject(ObjectScope scope, Literal.Map create) : base(scope) => (_create, Owners) = (create, OwnersIn(create, isVerified: true)!);
+    internal PrivateObject(ObjectScope scope, Literal.Map create) : base(scope) => (_create, Owners) = (create, OwnersIn(create, isVerified: true)!);
 
     /// <inheritdoc/>
-    public override string TypeId => SealedType.Id;
+    public override string TypeId => PrivateType.Id;
 
     /// <summary>The owners by key id.</summary>
     public IReadOnlyDictionary<string, Owner> Owners { get; }
@@ -41,7 +41,7 @@ internal sealed class SealedObject : ReplicatedObject
     public WriteRequestProofs WriteRequests => field ??= new(this);
 
     /// <summary>The filter for the entries about rights and keys.</summary>
-    public TagFilter PlainEntries => TagFilter.Of(Scope.Tag(SealedTags.Plain.Key, SealedTags.Plain.Value));
+    public TagFilter PlainEntries => TagFilter.Of(Scope.Tag(PrivateTags.Plain.Key, PrivateTags.Plain.Value));
 
     // Snapshots are not supported. A hash of the decrypted state would leak the contents, because anybody could guess a small state and compare hashes.
     internal override bool SupportsSnapshots => false;
@@ -52,7 +52,7 @@ internal sealed class SealedObject : ReplicatedObject
         if (payload is not Literal.Map map || map.Text("action") != "seal") return Invalid("an entry of a private object must have the action 'seal'");
         if (at.Tips.Length == 0 || Scope.Log.MinimalCover(at).Tips.Length != at.Tips.Length)
             return Invalid("the entry has no predecessors, or one is an ancestor of another");
-        if (SealedEntry.Read(map, isVerified: false, out var why) is not { } entry) return why;
+        if (PrivateEntry.Read(map, isVerified: false, out var why) is not { } entry) return why;
         if (KeyOf(entry, at) is not { } key) return Invalid($"author '{entry.Author}' is unknown in this object");
         if (!BoundSignature.TryVerify(map, key, Scope, TypeId, Scope.Log.PositionOf(at), out why)) return why;
         return new AccessChangeRules(this, at).Validate(entry) is { } refusal ? Invalid(refusal) : Verdict.Valid;
@@ -66,11 +66,11 @@ internal sealed class SealedObject : ReplicatedObject
     internal static Reject? CheckCreate(Literal literal)
     {
         if (literal is not Literal.Map create || create.Text("action") != "create") return Invalid("an object begins with its create payload");
-        if (SealedEntry.Read(create, isVerified: false, out var why) is not { } entry) return why;
+        if (PrivateEntry.Read(create, isVerified: false, out var why) is not { } entry) return why;
         if (OwnersIn(create, isVerified: false) is not { Count: > 0 } owners)
             return Invalid("the list of owners is empty, or an owner is invalid or listed twice");
         var author = owners.GetValueOrDefault(entry.Author)?.Person;
-        if (entry.Changes is [Change.AddDevice(var card)] && author is null && owners.ContainsKey(card.Person.KeyId.ToString())
+        if (entry.Changes is [AccessChange.AddDevice(var card)] && author is null && owners.ContainsKey(card.Person.KeyId.ToString())
             && card.Device.KeyId.ToString() == entry.Author) author = card.Device;
         if (author is null || (entry.Changes.Count > 0 && owners.ContainsKey(entry.Author))
             || entry.Keys?.Epoch != entry.Content?.Epoch) return Invalid("an owner must write the create entry, with the keys of its content");
@@ -82,7 +82,7 @@ internal sealed class SealedObject : ReplicatedObject
     /// <summary>Returns the bytes that the author of a create payload signs. The object id in them is empty, because the object has no id yet.</summary>
     internal static byte[] SignedBytesOfCreate(Literal.Map create) => CanonicalJson.Write(Literal.Map.Of(
         ("object", ""), ("payload", create.Without(SignedPayload.Signature)), ("prevEntryHashes", Literal.Map.Empty), ("protocol", "hhs-actors/v1"),
-            ("type", SealedType.Id)));
+            ("type", PrivateType.Id)));
 
     /// <summary>Returns the evaluator of rights that takes into account all entries of the version <paramref name="from"/>.</summary>
     public RightsJudge JudgeFrom(DagVersion from) => Judges.From(from);
@@ -91,15 +91,15 @@ internal sealed class SealedObject : ReplicatedObject
     public KeyPolicy KeyPolicyAt(DagVersion at) => JudgeFrom(at).KeyPolicy;
 
     /// <summary>Returns the parsed entry with the given number. Its content stays encrypted.</summary>
-    public SealedEntry EntryAt(int entry)
+    public PrivateEntry EntryAt(int entry)
     {
         if (_entries.TryGetValue(entry, out var parsed)) return parsed;
         if (_entries.Count == CachedEntriesMax) _entries.Clear();
-        return _entries[entry] = SealedEntry.Read(Scope.PayloadOf(entry), isVerified: true, out var why) ?? throw new InvalidDataException(why.Detail);
+        return _entries[entry] = PrivateEntry.Read(Scope.PayloadOf(entry), isVerified: true, out var why) ?? throw new InvalidDataException(why.Detail);
     }
 
     /// <summary>Returns the key id of an entry's author.</summary>
-    public string AuthorOf(int entry) => Scope.Log.FindTag(entry, SealedTags.Author)!.Value.Value;
+    public string AuthorOf(int entry) => Scope.Log.FindTag(entry, PrivateTags.Author)!.Value.Value;
 
     /// <summary>Returns the key id of the person who wrote an entry. The result depends only on the entry's history, so all replicas agree on it.</summary>
     /// <remarks>If the device has cards of several people, this is the person whose rights admitted the entry. Later entries do not change that.</remarks>
@@ -118,10 +118,10 @@ internal sealed class SealedObject : ReplicatedObject
     /// Returns true if any entry in the log adds the device, directly or by an invitation link. If not, the device cannot belong to a member.
     /// </summary>
     public bool HasDevice(string device) =>
-        ((string[])[SealedTags.Device, SealedTags.Guest]).Any(key => EntriesTagged(Scope.Log.FrontierVersion, key, device).Count > 0);
+        ((string[])[PrivateTags.Device, PrivateTags.Guest]).Any(key => EntriesTagged(Scope.Log.FrontierVersion, key, device).Count > 0);
 
     /// <summary>Returns the change by which an entry's author joins through an invitation link, or null if the entry has no such change.</summary>
-    public Change.Joins? JoinIn(int entry) => Scope.TagsOf(entry, SealedTags.Guest).Any() ? (Change.Joins)EntryAt(entry).Changes[0] : null;
+    public AccessChange.Joins? JoinIn(int entry) => Scope.TagsOf(entry, PrivateTags.Guest).Any() ? (AccessChange.Joins)EntryAt(entry).Changes[0] : null;
 
     /// <summary>
     /// Returns the cards in an entry. A card is a signed statement that a device belongs to a person.
@@ -136,18 +136,19 @@ internal sealed class SealedObject : ReplicatedObject
     public Card? CardOf(string device, DagVersion at) => CardsOf(device, at).FirstOrDefault();
 
     /// <summary>Returns all cards of a device in the history of a version. Concurrent cards can name different people.</summary>
-    public IEnumerable<Card> CardsOf(string device, DagVersion at) => EntriesTagged(at, SealedTags.Device, device)
-        .Concat(EntriesTagged(at, SealedTags.Guest, device)).SelectMany(CardsIn).Where(card => card.Device.KeyId.ToString() == device);
+    public IEnumerable<Card> CardsOf(string device, DagVersion at) => EntriesTagged(at, PrivateTags.Device, device)
+        .Concat(EntriesTagged(at, PrivateTags.Guest, device)).SelectMany(CardsIn).Where(card => card.Device.KeyId.ToString() == device);
 
     /// <summary>Returns the change in an entry that opens the invitation link with the given id, or null if there is none.</summary>
-    public Change.OpenLink? OpeningIn(int entry, string id) => EntryAt(entry).Changes.OfType<Change.OpenLink>().FirstOrDefault(link => link.Id == id);
+    public AccessChange.OpenLink? OpeningIn(int entry, string id) =>
+        EntryAt(entry).Changes.OfType<AccessChange.OpenLink>().FirstOrDefault(link => link.Id == id);
 
     /// <summary>Returns the entries that give a person a right in the history of a version, including void ones and joins.</summary>
     public IEnumerable<int> GrantsTo(string person, Right right, DagVersion at) =>
-        EntriesTagged(at, SealedTags.RightOf(right), person).Except(EntriesTagged(at, SealedTags.TakenOf(right), person));
+        EntriesTagged(at, PrivateTags.RightOf(right), person).Except(EntriesTagged(at, PrivateTags.TakenOf(right), person));
 
     /// <summary>Returns all devices that were ever declared to belong to a person in the history of a version, including devices that no longer do.</summary>
-    public IEnumerable<string> DevicesNamedBy(string person, DagVersion at) => EntriesTagged(at, SealedTags.Person, person).SelectMany(CardsIn)
+    public IEnumerable<string> DevicesNamedBy(string person, DagVersion at) => EntriesTagged(at, PrivateTags.Person, person).SelectMany(CardsIn)
         .Where(card => card.Person.KeyId.ToString() == person).Select(card => card.Device.KeyId.ToString()).Distinct();
 
     /// <summary>Chooses the predecessors for a new entry when a version has more heads than an entry may name.</summary>
@@ -188,52 +189,53 @@ internal sealed class SealedObject : ReplicatedObject
     /// <inheritdoc/>
     public override IEnumerable<Tag> Describe(Literal.Map payload, ContentHash entry)
     {
-        if (SealedEntry.HasOnlyContent(payload)) return (Tag[])[new(SealedTags.Author, payload.Text(SignedPayload.Author)!)];
-        return Describe(SealedEntry.Read(payload, isVerified: true, out _)!);
+        if (PrivateEntry.HasOnlyContent(payload)) return (Tag[])[new(PrivateTags.Author, payload.Text(SignedPayload.Author)!)];
+        return Describe(PrivateEntry.Read(payload, isVerified: true, out _)!);
     }
 
-    private IEnumerable<Tag> Describe(SealedEntry parsed)
+    private IEnumerable<Tag> Describe(PrivateEntry parsed)
     {
-        yield return new(SealedTags.Author, parsed.Author);
-        if (parsed.Changes.Count + parsed.Needs.Count > 0 || parsed.Keys is not null) yield return SealedTags.Plain;
+        yield return new(PrivateTags.Author, parsed.Author);
+        if (parsed.Changes.Count + parsed.Needs.Count > 0 || parsed.Keys is not null) yield return PrivateTags.Plain;
         foreach (var tag in parsed.Changes.SelectMany(Describe)) yield return tag;
-        foreach (var need in parsed.Needs) yield return new(SealedTags.RequestedEpoch, need.ToString());
-        if (parsed.Keys is { } keys) yield return new(SealedTags.Epoch, keys.Epoch);
+        foreach (var need in parsed.Needs) yield return new(PrivateTags.RequestedEpoch, need.ToString());
+        if (parsed.Keys is { } keys) yield return new(PrivateTags.Epoch, keys.Epoch);
     }
 
     /// <inheritdoc/>
     public override OpaqueDelta Delta(DagVersion start, DagVersion end) => new(
         Scope.Log.EntriesBetween(start, end).Count, Scope.Log.EntriesBetween(end, start).Count, ObjectDelta.BoundOf(Scope.Log, start, end));
 
-    private IEnumerable<Tag> Describe(Change change) => change switch
+    private IEnumerable<Tag> Describe(AccessChange change) => change switch
     {
-        Change.AddDevice(var card) => [new(SealedTags.Device, card.Device.KeyId.ToString()), new(SealedTags.Person, card.Person.KeyId.ToString()),
-            new(SealedTags.CardPerson, card.Person.KeyId.ToString())],
-        Change.Closes(var link) => [new(SealedTags.Closed, link)],
-        Change.GrantRight(var person, var right) => RightsUpTo(right, person),
-        Change.Joins(var link, var card, _, var right) => RightsUpTo(right, card.Person.KeyId.ToString())
-            .Concat([new(SealedTags.Joined, link), new(SealedTags.Guest, card.Device.KeyId.ToString()), new(SealedTags.Person, card.Person.KeyId.ToString())]),
-        Change.OpenLink opens => [new(SealedTags.Link, opens.Id)],
-        Change.Strikes(var strike) => [new(SealedTags.RevokedDevice, SealedTags.RevokedDeviceValue(strike.Device, strike.Person.KeyId.ToString()))],
-        Change.Takes(var person, var right) => Enumerable.Range((int)right, Right.Manage - right + 1)
-            .SelectMany(each => new Tag[] { new(SealedTags.RightOf((Right)each), person), new(SealedTags.TakenOf((Right)each), person) }),
-        Change.UndoEntry(var undone) => [new(SealedTags.Undone, undone.ToString())],
+        AccessChange.AddDevice(var card) => [new(PrivateTags.Device, card.Device.KeyId.ToString()), new(PrivateTags.Person, card.Person.KeyId.ToString()),
+            new(PrivateTags.CardPerson, card.Person.KeyId.ToString())],
+        AccessChange.Closes(var link) => [new(PrivateTags.Closed, link)],
+        AccessChange.GrantRight(var person, var right) => RightsUpTo(right, person),
+        AccessChange.Joins(var link, var card, _, var right) => RightsUpTo(right, card.Person.KeyId.ToString())
+            .Concat([new(PrivateTags.Joined, link), new(PrivateTags.Guest, card.Device.KeyId.ToString()),
+                new(PrivateTags.Person, card.Person.KeyId.ToString())]),
+        AccessChange.OpenLink opens => [new(PrivateTags.Link, opens.Id)],
+        AccessChange.Strikes(var strike) => [new(PrivateTags.RevokedDevice, PrivateTags.RevokedDeviceValue(strike.Device, strike.Person.KeyId.ToString()))],
+        AccessChange.Takes(var person, var right) => Enumerable.Range((int)right, Right.Manage - right + 1)
+            .SelectMany(each => new Tag[] { new(PrivateTags.RightOf((Right)each), person), new(PrivateTags.TakenOf((Right)each), person) }),
+        AccessChange.UndoEntry(var undone) => [new(PrivateTags.Undone, undone.ToString())],
         _ => throw new System.Diagnostics.UnreachableException(change.GetType().Name),
     };
 
     private static IEnumerable<Tag> RightsUpTo(Right right, string person) =>
-        Enumerable.Range(1, (int)right).Select(each => new Tag(SealedTags.RightOf((Right)each), person));
+        Enumerable.Range(1, (int)right).Select(each => new Tag(PrivateTags.RightOf((Right)each), person));
 
     // Returns the author's public key, or null if it is unknown.
     // It is looked up among the owners, and then in the cards (signed statements that a device belongs to a person) in the history and in this entry.
-    private PublicKey? KeyOf(SealedEntry entry, DagVersion at) =>
+    private PublicKey? KeyOf(PrivateEntry entry, DagVersion at) =>
         Devices.Within(at, entry.Author) is { } history ? Devices.KeyOf(history) : SearchKeyOf(entry, at);
 
-    private PublicKey? SearchKeyOf(SealedEntry entry, DagVersion at) => Owners.GetValueOrDefault(entry.Author)?.Person ?? CardOf(entry.Author, at)?.Device
-        ?? EntriesTagged(at, SealedTags.Person, entry.Author).Take(1).SelectMany(CardsIn).Concat(entry.Changes.Select(CardIn).OfType<Card>())
+    private PublicKey? SearchKeyOf(PrivateEntry entry, DagVersion at) => Owners.GetValueOrDefault(entry.Author)?.Person ?? CardOf(entry.Author, at)?.Device
+        ?? EntriesTagged(at, PrivateTags.Person, entry.Author).Take(1).SelectMany(CardsIn).Concat(entry.Changes.Select(CardIn).OfType<Card>())
             .SelectMany(card => new[] { card.Device, card.Person }).FirstOrDefault(key => key.KeyId.ToString() == entry.Author);
 
-    private static Card? CardIn(Change change) => change is Change.AddDevice(var card) ? card : (change as Change.Joins)?.Card;
+    private static Card? CardIn(AccessChange change) => change is AccessChange.AddDevice(var card) ? card : (change as AccessChange.Joins)?.Card;
 
     private SigningKeyCache SigningKeys => field ??= new(this);
 

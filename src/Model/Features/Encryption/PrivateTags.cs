@@ -1,7 +1,7 @@
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>The tag keys by which a private object's entries are indexed. Tags describe only the unencrypted parts of an entry.</summary>
-internal static class SealedTags
+internal static class PrivateTags
 {
     /// <summary>The key of the tag that names the entry's author.</summary>
     public const string Author = "by";
@@ -60,8 +60,8 @@ internal static class SealedTags
     }
 
     /// <summary>Returns the key of the tag that names a person who gains or loses the right.</summary>
-    public static string RightOf(Right right) => Change.NameOf(right);
+    public static string RightOf(Right right) => AccessChange.NameOf(right);
 
     /// <summary>Returns the key of the tag that names a person who loses the right.</summary>
-    public static string TakenOf(Right right) => $"{Change.NameOf(right)}-taken";
+    public static string TakenOf(Right right) => $"{AccessChange.NameOf(right)}-taken";
 }

@@ -2,7 +2,7 @@ namespace Hhs.Model.Types.Sealed;
 
 /// <summary>The type of private objects, <c>hhs-actors/sealed_v1</c>. Any peer can store and forward them, but only members can decrypt them.</summary>
 /// <remarks>Source: docs/protocol/private.md.</remarks>
-internal sealed class SealedType : IReplicatedType
+internal sealed class PrivateType : IReplicatedType
 {
     /// <summary>The type id.</summary>
     public const string Id = "hhs-actors/sealed_v1";
@@ -14,8 +14,8 @@ internal sealed class SealedType : IReplicatedType
     public bool CanBeNested => false;
 
     /// <inheritdoc/>
-    public Reject? CheckCreate(Literal create, TypeRegistry types, ObjectScope? parent) => SealedObject.CheckCreate(create);
+    public Reject? CheckCreate(Literal create, TypeRegistry types, ObjectScope? parent) => PrivateObject.CheckCreate(create);
 
     /// <inheritdoc/>
-    public ReplicatedObject Open(ObjectScope scope, Literal.Map create) => new SealedObject(scope, create);
+    public ReplicatedObject Open(ObjectScope scope, Literal.Map create) => new PrivateObject(scope, create);
 }

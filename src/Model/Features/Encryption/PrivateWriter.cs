@@ -11,7 +11,7 @@ namespace Hhs.Model.Types.Sealed;
 /// <param name="contents">The object's decrypted contents on this device.</param>
 /// <param name="keys">Chooses the epoch to encrypt with.</param>
 /// <param name="own">The author's secret.</param>
-internal sealed class SealedWriter(SealedObject obj, LazyContents contents, KeyRotation keys, MemberSecret own)
+internal sealed class PrivateWriter(PrivateObject obj, LazyContents contents, KeyRotation keys, MemberSecret own)
 {
     /// <summary>Builds the signed create payload of a private object.</summary>
     /// <param name="inner">The create payload of the object to encrypt, which only members see.</param>
@@ -28,12 +28,12 @@ internal sealed class SealedWriter(SealedObject obj, LazyContents contents, KeyR
         byte[] boxes = [.. owners.Select(owner => Owner.Read(owner, isVerified: true)!).Where(owner => owner.Person.KeyId.ToString() != own.Id)
             .SelectMany(owner => KeyBox.CreateLong(own, salt, new(ContentHash.Parse(owner.Person.KeyId.ToString()), owner.Boxes), seed, name, default))];
         var payload = Literal.Map.Of(
-            ("action", "create"), ("type", SealedType.Id), ("owners", new Literal.Array([.. owners])), ("salt", salt.ToString()),
+            ("action", "create"), ("type", PrivateType.Id), ("owners", new Literal.Array([.. owners])), ("salt", salt.ToString()),
                 (SignedPayload.Author, own.Id),
             ("keys", new EpochKeys(name, new Dictionary<ContentHash, ContentHash>(), null, [], boxes).ToLiteral()),
             ("content", ContentOf(text, name, seed, default, own.Id, salt)));
-        if (card is not null) payload = payload.With("change", new Literal.Array(new Change.AddDevice(card).ToLiteral()));
-        return payload.With(SignedPayload.Signature, Convert.ToBase64String(own.Signing.Sign(SealedObject.SignedBytesOfCreate(payload))));
+        if (card is not null) payload = payload.With("change", new Literal.Array(new AccessChange.AddDevice(card).ToLiteral()));
+        return payload.With(SignedPayload.Signature, Convert.ToBase64String(own.Signing.Sign(PrivateObject.SignedBytesOfCreate(payload))));
     }
 
     /// <summary>Returns true if this member should distribute keys, because a reader lacks the current key or the key must be rotated.</summary>
@@ -66,7 +66,7 @@ internal sealed class SealedWriter(SealedObject obj, LazyContents contents, KeyR
     /// <param name="changes">The changes of rights. If there are any, the entry has no content.</param>
     /// <param name="at">The version that the entry is based on.</param>
     /// <param name="random">32 cryptographically random bytes.</param>
-    public (Literal.Map Payload, bool IsSaid) Write(Literal.Map? operation, IReadOnlyList<Change> changes, DagVersion at, ReadOnlySpan<byte> random)
+    public (Literal.Map Payload, bool IsSaid) Write(Literal.Map? operation, IReadOnlyList<AccessChange> changes, DagVersion at, ReadOnlySpan<byte> random)
     {
         if (operation is null) return Seal(null, changes, at, random);
         var text = Literal.Map.Of(("do", operation));
@@ -108,7 +108,7 @@ internal sealed class SealedWriter(SealedObject obj, LazyContents contents, KeyR
     // It is the latest version even for a write that is based on an earlier one, so that members who were removed since cannot decrypt the write.
     private DagVersion LatestVersion => obj.Scope.Log.FrontierVersion;
 
-    private (Literal.Map Payload, bool IsSaid) Seal(Literal.Map? text, IReadOnlyList<Change> changes, DagVersion at, ReadOnlySpan<byte> random)
+    private (Literal.Map Payload, bool IsSaid) Seal(Literal.Map? text, IReadOnlyList<AccessChange> changes, DagVersion at, ReadOnlySpan<byte> random)
     {
         byte[] plain = JsonText.Write(text ?? Literal.Map.Empty);
         var changeList = new Literal.Array([.. changes.Select(change => (Literal)change.ToLiteral())]);

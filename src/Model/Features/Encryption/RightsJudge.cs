@@ -12,7 +12,7 @@ namespace Hhs.Model.Types.Sealed;
 /// </remarks>
 internal sealed class RightsJudge
 {
-    private readonly SealedObject _obj;
+    private readonly PrivateObject _obj;
     private readonly DagLog _log;
     private readonly int[] _latestRevocations;
     private readonly Dictionary<int, DagVersion> _undosByStrike = [];
@@ -27,7 +27,7 @@ internal sealed class RightsJudge
     /// <param name="obj">The private object.</param>
     /// <param name="from">The latest entries about rights and keys.</param>
     /// <param name="others">Existing judges of the object.</param>
-    public RightsJudge(SealedObject obj, DagVersion from, IEnumerable<RightsJudge> others)
+    public RightsJudge(PrivateObject obj, DagVersion from, IEnumerable<RightsJudge> others)
     {
         (_obj, _log, From) = (obj, obj.Scope.Log, from);
         _latestRevocations = [.. RevocationTags.SelectMany(key => _log.Cover(from, TagFilter.OfKeys(obj.Scope.Tag(key, "").Key)))];
@@ -79,7 +79,7 @@ internal sealed class RightsJudge
         return Once(Question.Counts, entry, () => _obj.EntryAt(entry) switch
         {
             { Content: not null, Author: var author } => Of(author, _log.VersionOf(entry)) >= Right.Write,
-            { Changes: var changes } => changes.All(change => change is Change.AddDevice or Change.Strikes) || IsByManager(entry),
+            { Changes: var changes } => changes.All(change => change is AccessChange.AddDevice or AccessChange.Strikes) || IsByManager(entry),
         });
     }
 
@@ -115,9 +115,9 @@ internal sealed class RightsJudge
     // It therefore applies only if the person's own key wrote its entry. It does not apply if an owner concurrently took a right from the person.
     private bool IsDeviceRevoked(string device, string person, DagVersion at)
     {
-        string struck = SealedTags.RevokedDeviceValue(device, person);
-        if (_obj.EntriesTagged(at, SealedTags.RevokedDevice, struck).Count > 0) return true;
-        return Search(SealedTags.RevokedDevice, struck, IsByPerson)?.FindBeside(at, From, strike => !IsStrikeUndoneFor(strike, at)) is not null;
+        string struck = PrivateTags.RevokedDeviceValue(device, person);
+        if (_obj.EntriesTagged(at, PrivateTags.RevokedDevice, struck).Count > 0) return true;
+        return Search(PrivateTags.RevokedDevice, struck, IsByPerson)?.FindBeside(at, From, strike => !IsStrikeUndoneFor(strike, at)) is not null;
 
         bool IsByPerson(int strike) => _obj.AuthorOf(strike) == person && !IsBesideDemotion(strike, person);
     }
@@ -146,16 +146,16 @@ internal sealed class RightsJudge
     /// The change holds the link's settings. A concurrently removed manager may have opened the same link with other settings.
     /// That change is never returned.
     /// </summary>
-    public Change.OpenLink? OpenLinkAt(string link, DagVersion at) => OpeningOf(link, at) is { } entry ? _obj.OpeningIn(entry, link) : null;
+    public AccessChange.OpenLink? OpenLinkAt(string link, DagVersion at) => OpeningOf(link, at) is { } entry ? _obj.OpeningIn(entry, link) : null;
 
     /// <summary>Returns the entry that opened an invitation link, or null if the link is not open at the version.</summary>
     public int? OpeningOf(string link, DagVersion at)
     {
-        var openings = Search(SealedTags.Link, link, IsByManager);
+        var openings = Search(PrivateTags.Link, link, IsByManager);
         if (openings?.FindIn(at) is not { } opening) return null;
         // An invitation link that two concurrent entries opened is treated as closed, because it is unclear which entry's settings apply.
         if (openings.FindIn(at, other => other != opening) is not null) return null;
-        if (Search(SealedTags.Closed, link, IsByManager) is not { } closings) return opening;
+        if (Search(PrivateTags.Closed, link, IsByManager) is not { } closings) return opening;
         bool isClosed = closings.FindIn(at) is not null || closings.FindBeside(at, From) is not null;
         return isClosed ? null : opening;
     }
@@ -176,7 +176,7 @@ internal sealed class RightsJudge
     public bool IsUndone(int entry) => Once(Question.IsUndone, entry, () => UndoEntriesOf(entry).Any(IsByOwner));
 
     /// <summary>Returns the entries that undo an entry, including void ones.</summary>
-    public IReadOnlyList<int> UndoEntriesOf(int entry) => _obj.EntriesTagged(From, SealedTags.Undone, _log.HashOf(entry).ToString());
+    public IReadOnlyList<int> UndoEntriesOf(int entry) => _obj.EntriesTagged(From, PrivateTags.Undone, _log.HashOf(entry).ToString());
 
     // Returns true if the key may manage at a version.
     // The answer depends only on what owners have granted and on which devices people have added or revoked, never on another manager's decision.
@@ -190,7 +190,7 @@ internal sealed class RightsJudge
     // Returns true if the person has the right at a version. Follows the steps in docs/protocol/private.md#rights.
     private bool Has(string person, Right right, DagVersion at)
     {
-        if (Search(SealedTags.RightOf(right), person, entry => DecidesRight(entry, right)) is not { } changes) return false;
+        if (Search(PrivateTags.RightOf(right), person, entry => DecidesRight(entry, right)) is not { } changes) return false;
         var takings = TakingsOf(person, right);
         if (takings?.FindBeside(at, From) is not null) return false;
         // If the right is taken only after an entry, each grant in the entry's history holds. So the latest need not be found.
@@ -199,13 +199,13 @@ internal sealed class RightsJudge
         int? deciding = changes.FindLatest(at, entry => IsTaking(entry) || !IsTakenBeside(entry, person, right));
         return deciding is { } change && !IsTaking(change);
 
-        bool IsTaking(int entry) => _obj.Scope.TagsOf(entry, SealedTags.TakenOf(right)).Any(tag => tag.Value == person);
+        bool IsTaking(int entry) => _obj.Scope.TagsOf(entry, PrivateTags.TakenOf(right)).Any(tag => tag.Value == person);
     }
 
     private bool IsTakenBeside(int entry, string person, Right right) =>
         Once(Question.IsTakenBeside, entry, () => TakingsOf(person, right)?.FindBeside(_log.VersionOf(entry), From) is not null, person, right);
 
-    private ChangeSearch? TakingsOf(string person, Right right) => Search(SealedTags.TakenOf(right), person, entry => DecidesRight(entry, right));
+    private ChangeSearch? TakingsOf(string person, Right right) => Search(PrivateTags.TakenOf(right), person, entry => DecidesRight(entry, right));
 
     // Returns true if an entry that gives or takes the right takes effect.
     private bool DecidesRight(int entry, Right right)
@@ -228,7 +228,7 @@ internal sealed class RightsJudge
     // Except for an undo, a revocation changes nothing about a version that it has in its history.
     private bool KeepsAnswersOf(RightsJudge earlier)
     {
-        if (!_log.Includes(From, earlier.From) || _obj.EntriesWithKey(earlier.From, From, SealedTags.Undone).Count > 0) return false;
+        if (!_log.Includes(From, earlier.From) || _obj.EntriesWithKey(earlier.From, From, PrivateTags.Undone).Count > 0) return false;
         var added = RevocationTags.SelectMany(key => _obj.EntriesWithKey(earlier.From, From, key));
         return added.All(entry => _log.DescendsFrom(entry, earlier.From, ofAllTips: true));
     }
@@ -254,7 +254,7 @@ internal sealed class RightsJudge
 
     /// <summary>The index tag keys that mark entries which take access away, and which can therefore cause other entries to be ignored.</summary>
     /// <remarks>An entry that takes any right also takes the right to manage.</remarks>
-    public static readonly string[] RevocationTags = [SealedTags.Closed, SealedTags.RevokedDevice, SealedTags.Undone, SealedTags.TakenOf(Right.Manage)];
+    public static readonly string[] RevocationTags = [PrivateTags.Closed, PrivateTags.RevokedDevice, PrivateTags.Undone, PrivateTags.TakenOf(Right.Manage)];
 
     private readonly record struct AnswerKey(Question Question, int Entry, string? Person, Right Right);
 

@@ -5,7 +5,7 @@ namespace Hhs.Model.Types.Sealed;
 /// The old key must go even if the log shows no outsider who has it. A former manager could still hand it out, or a peer that lacks the removal.
 /// Source: docs/protocol/private.md#whose-key.
 /// </remarks>
-internal sealed class RotationTriggers(SealedObject obj, RightsJudge judge)
+internal sealed class RotationTriggers(PrivateObject obj, RightsJudge judge)
 {
     private readonly DagVersion _at = judge.From;
 
@@ -18,15 +18,15 @@ internal sealed class RotationTriggers(SealedObject obj, RightsJudge judge)
 
     private bool RequiresNewKey(int entry, string tag)
     {
-        if (tag == SealedTags.RevokedDevice) return obj.Scope.TagsOf(entry, tag).Any(strike => RevokesPossibleHolder(entry, strike.Value));
+        if (tag == PrivateTags.RevokedDevice) return obj.Scope.TagsOf(entry, tag).Any(strike => RevokesPossibleHolder(entry, strike.Value));
         if (judge.Counts(entry)) return true;
-        var removed = obj.Scope.TagsOf(entry, SealedTags.TakenOf(Right.Read)).Select(taken => taken.Value);
+        var removed = obj.Scope.TagsOf(entry, PrivateTags.TakenOf(Right.Read)).Select(taken => taken.Value);
         return removed.Any(person => Reads(person) && judge.KeyPolicy.Disputes.IsShutOut(person));
     }
 
     private bool RevokesPossibleHolder(int entry, string strike)
     {
-        var (device, person) = SealedTags.ParseRevokedDevice(strike);
+        var (device, person) = PrivateTags.ParseRevokedDevice(strike);
         bool isKnown = obj.Claims.Of(device, _at).Any(claim => claim.Person == person);
         // A removed member can add and revoke devices without end.
         if (isKnown) return Reads(person) || judge.Of(obj.AuthorOf(entry), _at) >= Right.Read;
@@ -35,7 +35,7 @@ internal sealed class RotationTriggers(SealedObject obj, RightsJudge judge)
     }
 
     private Dictionary<string, int> StrikesByPerson =>
-        field ??= obj.Scope.TagsWithKey(SealedTags.RevokedDevice).CountBy(tag => SealedTags.ParseRevokedDevice(tag.Value).Person).ToDictionary();
+        field ??= obj.Scope.TagsWithKey(PrivateTags.RevokedDevice).CountBy(tag => PrivateTags.ParseRevokedDevice(tag.Value).Person).ToDictionary();
 
     private bool Reads(string person) => judge.OfPerson(person, _at) >= Right.Read;
 

@@ -7,14 +7,14 @@ namespace Hhs.Model.Types.Sealed;
 /// A guest's card often arrives in the same batch as her writes, so keys are also taken from cards that nobody has validated.
 /// That gives no access: a key id is the hash of its key, and validation still looks for the card in the entry's history.
 /// </remarks>
-internal sealed class SigningKeyCache(SealedObject obj)
+internal sealed class SigningKeyCache(PrivateObject obj)
 {
     private readonly Dictionary<string, PublicKey> _received = [];
 
     /// <summary>Returns the key of the author that an untrusted payload names, or null if it is unknown. Remembers the keys on the payload's cards.</summary>
     public PublicKey? AuthorKeyOf(Literal.Map payload)
     {
-        if (payload["change"] is Literal.Array { Items.Length: <= SealedEntry.ChangesMax } changes) AddCards(changes);
+        if (payload["change"] is Literal.Array { Items.Length: <= PrivateEntry.ChangesMax } changes) AddCards(changes);
         if (payload.Text(SignedPayload.Author) is not { } author) return null;
         if (_received.TryGetValue(author, out var key)) return key;
         return obj.Devices.Of(author) is { } history ? obj.Devices.KeyOf(history) : obj.Owners.GetValueOrDefault(author)?.Person;

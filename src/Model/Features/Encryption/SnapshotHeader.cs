@@ -7,7 +7,7 @@ namespace Hhs.Model.Types.Sealed;
 /// <remarks>More entries and more keys leave a snapshot valid, because they take the usual path afterwards.</remarks>
 internal static class SnapshotHeader
 {
-    public static void Write(SnapshotWriter writer, SealedObject obj, Keyring keys)
+    public static void Write(SnapshotWriter writer, PrivateObject obj, Keyring keys)
     {
         var log = obj.Scope.Log;
         writer.WriteInt(log.Count);
@@ -18,7 +18,7 @@ internal static class SnapshotHeader
     }
 
     /// <summary>Reads the header, and returns true if this device still has all those inputs.</summary>
-    public static bool Matches(SnapshotReader reader, SealedObject obj, Keyring keys)
+    public static bool Matches(SnapshotReader reader, PrivateObject obj, Keyring keys)
     {
         var log = obj.Scope.Log;
         int entries = reader.ReadInt();

@@ -6,7 +6,7 @@ namespace Hhs.Model.Types.Sealed;
 /// <remarks>
 /// A request asks for keys that cannot exist. Their names carry the invitation's id and signature. Source: docs/protocol/private.md#asking-to-write.
 /// </remarks>
-internal sealed class WriteRequestProofs(SealedObject obj)
+internal sealed class WriteRequestProofs(PrivateObject obj)
 {
     private readonly Dictionary<(int Entry, string Link), bool> _isSigned = [];
 
@@ -18,16 +18,16 @@ internal sealed class WriteRequestProofs(SealedObject obj)
     }
 
     /// <summary>Returns the requests that an invitation has signed, in the history of a version. Each signature is verified once.</summary>
-    public IReadOnlyList<int> SignedBy(Change.OpenLink link, DagVersion at) =>
-        [.. obj.EntriesTagged(at, SealedTags.RequestedEpoch, link.Id).Where(entry => IsSigned(entry, link))];
+    public IReadOnlyList<int> SignedBy(AccessChange.OpenLink link, DagVersion at) =>
+        [.. obj.EntriesTagged(at, PrivateTags.RequestedEpoch, link.Id).Where(entry => IsSigned(entry, link))];
 
-    private bool IsSigned(int entry, Change.OpenLink link)
+    private bool IsSigned(int entry, AccessChange.OpenLink link)
     {
         if (_isSigned.TryGetValue((entry, link.Id), out bool known)) return known;
         return _isSigned[(entry, link.Id)] = Verify(obj.EntryAt(entry), link);
     }
 
-    private bool Verify(SealedEntry entry, Change.OpenLink link)
+    private bool Verify(PrivateEntry entry, AccessChange.OpenLink link)
     {
         if (entry.Needs is not [var name, _, var first, var second] || name != Name) return false;
         string signature = Convert.ToBase64String([.. first.ToBytes(), .. second.ToBytes()]);

@@ -6,7 +6,7 @@ namespace Hhs.Model.Types.Ruled;
 /// <remarks>The numbers and versions that callers pass are those of the decrypted log. Source: docs/protocol/ruled-spaces.md#authors.</remarks>
 internal sealed class EntryAuthors(DecryptedContents contents)
 {
-    private readonly SealedObject _outer = contents.Outer;
+    private readonly PrivateObject _outer = contents.Outer;
     private readonly Dictionary<string, RuleAuthor?> _byDevice = new(StringComparer.Ordinal);   // For entries that know all of _cachedJudge's version.
     private readonly Dictionary<DeviceHistory, RuleAuthor?> _byHistory = [];   // For judges with the revocations of _historyJudge.
     private RightsJudge? _cachedJudge, _historyJudge;
@@ -72,7 +72,7 @@ internal sealed class EntryAuthors(DecryptedContents contents)
 
     private string[] LinksOf(string person, DagVersion at, RightsJudge judge)
     {
-        var joins = _outer.EntriesTagged(at, SealedTags.Person, person).Where(entry => _outer.Claims.JoinIn(entry) is not null && judge.Counts(entry));
+        var joins = _outer.EntriesTagged(at, PrivateTags.Person, person).Where(entry => _outer.Claims.JoinIn(entry) is not null && judge.Counts(entry));
         return [.. joins.Select(entry => _outer.Claims.JoinIn(entry)!.Link!).Distinct().Order(StringComparer.Ordinal)];
     }
 

@@ -33,7 +33,7 @@ internal static class RuleJudge
         out int steps)
     {
         steps = 0;
-        var changes = ItemChange.Between(book, before, after, touched);
+        var changes = RuledItemChange.Between(book, before, after, touched);
         if (changes.Count == 0) return null;
         foreach (var change in changes)
         {
@@ -63,7 +63,7 @@ internal static class RuleJudge
         return failure with { Error = "the rules have no amend, so they are permanent. Copy the items into a new space" };
     }
 
-    private static string MissingRule(ItemChange change)
+    private static string MissingRule(RuledItemChange change)
     {
         string missing = change switch
         {
@@ -74,7 +74,7 @@ internal static class RuleJudge
         return $"{change.Map} has no rule for {missing}";
     }
 
-    private static string? FindMisfit(ItemChange change)
+    private static string? FindMisfit(RuledItemChange change)
     {
         if (change.After is not { } item) return null;
 

@@ -1,13 +1,14 @@
 namespace Hhs.Model.Types.Ruled;
 
 /// <summary>The names that the rules of a transaction read. A value is made only when a rule asks for it.</summary>
-internal sealed class TransactionScope(RuleBook book, RuleAuthor author, Func<string, ItemMap> before, Func<string, ItemMap> after, List<ItemChange> changes)
+internal sealed class TransactionScope(RuleBook book, RuleAuthor author, Func<string, ItemMap> before, Func<string, ItemMap> after,
+    List<RuledItemChange> changes)
     : IRuleScope
 {
     private NetChanges? _net;
 
     /// <summary>The item that is being judged.</summary>
-    public ItemChange Item { get; set; } = changes[0];
+    public RuledItemChange Item { get; set; } = changes[0];
 
     public RuleValue ValueOf(RuleName name) => name switch
     {

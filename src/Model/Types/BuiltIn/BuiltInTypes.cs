@@ -23,7 +23,7 @@ public sealed partial class TypeRegistry
     /// <summary>A registry of all data types that this library provides.</summary>
     public static TypeRegistry BuiltIn { get; } = new(
         new SetType(), CapabilityType.Original, CapabilityType.Ours,
-        new CounterType(), new GrowSetType(), new LogType(), new NativeSetType(), new RecordType(), new RegisterType(), new SealedType(), new SequenceType(),
+        new CounterType(), new GrowSetType(), new LogType(), new NativeSetType(), new RecordType(), new RegisterType(), new PrivateType(), new SequenceType(),
             new SpaceType(), new TextType(), new AttachmentType());
 
     /// <summary>Returns the type with an id if a private object can contain it, and otherwise null.</summary>

@@ -37,7 +37,7 @@ internal static class AttachmentsCommand
     public static async Task<ContentHash> ResolveAsync(Report report, StoredObjects store, string name, string verb)
     {
         var handle = await ObjectCommand.OpenAsync(store, name, child: null);
-        if (handle.TypeId == SealedType.Id)
+        if (handle.TypeId == PrivateType.Id)
             throw new CommandException(ExitCode.Refused, $"'{name}' is end-to-end encrypted, and this device has no access, or no key yet");
         await MissingData.WarnAsync(report, store.Home, await handle.StatusAsync(), name, verb);
         return handle.Id;

@@ -85,7 +85,7 @@ internal static class DeviceCommand
         {
             beforePrint?.Invoke();
             string name = one.Name ?? one.Id.ToString();
-            bool canRead = why is null && (await (await store.OpenAsync(one.Id)).StatusAsync()).TypeId != SealedType.Id;
+            bool canRead = why is null && (await (await store.OpenAsync(one.Id)).StatusAsync()).TypeId != PrivateType.Id;
             string text = why switch
             {
                 null => canRead ? $"this device reads {name}" : $"this device reads {name} once a user with its key is connected",

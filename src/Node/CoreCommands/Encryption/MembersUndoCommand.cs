@@ -138,13 +138,13 @@ internal static class MembersUndoCommand
         }
     }
 
-    private static string TextOf(Change change, Func<string, string> formatKey) => change switch
+    private static string TextOf(AccessChange change, Func<string, string> formatKey) => change switch
     {
-        Change.Closes => "closes a link",
-        Change.GrantRight(var person, var right) => $"lets {formatKey(person)} {Change.NameOf(right)}",
-        Change.OpenLink opens => $"opens a link, to {Change.NameOf(opens.Right)}",
-        Change.Strikes(var strike) => $"removes the device {formatKey(strike.Device)}",
-        Change.Takes(var person, var right) => $"has {formatKey(person)} {Change.NameOf(right)} no more",
+        AccessChange.Closes => "closes a link",
+        AccessChange.GrantRight(var person, var right) => $"lets {formatKey(person)} {AccessChange.NameOf(right)}",
+        AccessChange.OpenLink opens => $"opens a link, to {AccessChange.NameOf(opens.Right)}",
+        AccessChange.Strikes(var strike) => $"removes the device {formatKey(strike.Device)}",
+        AccessChange.Takes(var person, var right) => $"has {formatKey(person)} {AccessChange.NameOf(right)} no more",
         _ => throw new System.Diagnostics.UnreachableException(change.GetType().Name),
     };
 

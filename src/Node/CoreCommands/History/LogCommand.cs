@@ -45,7 +45,7 @@ internal static class LogCommand
             ? await handle.CountingAsync([.. entries.Select(e => e.Hash)])
             : [.. entries.Select(_ => true)];
         // If this device can read a private object, show the decrypted operations.
-        bool canDecrypt = (await handle.StatusAsync(cancel)).IsPrivate && handle.TypeId != SealedType.Id;
+        bool canDecrypt = (await handle.StatusAsync(cancel)).IsPrivate && handle.TypeId != PrivateType.Id;
         var decrypted = canDecrypt
             ? await handle.AskAsync<IReadOnlyList<Literal?>>(new MemberMessages.GetOperations([.. entries.Select(e => e.Hash)]), null, cancel)
             : null;

@@ -34,7 +34,7 @@ internal static class NewPassphraseCommand
         string passphrase = PassphraseInput.Prompt("New passphrase, empty for none:");
         if (PassphraseInput.Prompt("The same again:") != passphrase)
             throw CommandException.BadInput("these are two different passphrases: nothing was changed");
-        IdentityFile.Save(file, key, passphrase, SealedIdentity.Cost);
+        IdentityFile.Save(file, key, passphrase, LockedIdentity.Cost);
         bool hasPassphrase = passphrase.Length > 0;
         context.Report.Write(
             () => new JsonObject { ["keyId"] = key.KeyId.ToString(), ["file"] = file, ["passphrase"] = hasPassphrase },

@@ -11,7 +11,7 @@ internal sealed class AccessInvitationOptions
 {
     private readonly Option<bool> _read = new("--read") { Description = "For a private object: the invitation gives access to read" };
     private readonly Option<bool> _write = new("--write") { Description = "For a private object: the invitation gives access to read and write" };
-    private readonly Option<int?> _uses = Options.Number("--uses", "N", "How many people can join with it. Default: 1", "1 or 20", 1, Change.UsesMax);
+    private readonly Option<int?> _uses = Options.Number("--uses", "N", "How many people can join with it. Default: 1", "1 or 20", 1, AccessChange.UsesMax);
     private readonly Option<string?> _expires = new("--expires") { Description = "When it expires, such as 30m, 12h or 7d. Default: never", HelpName = "TIME" };
     private readonly Option<string?> _for = new("--for") { Description = "Your name for the guest, on all your devices", HelpName = "NAME" };
 

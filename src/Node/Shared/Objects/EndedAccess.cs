@@ -36,7 +36,7 @@ internal sealed record EndedAccess(AccessEnd End, string? By = null)
         foreach (var id in objects)
         {
             var replica = ReplicaStorage.Load(id, journal, new(id, journal, PayloadCacheBytes), TypeNames.Types);
-            if (replica.Object is SealedObject obj && new AccessTracker(obj).At(replica.Log.FrontierVersion, keys).End is { } end) ended[id] = new(end);
+            if (replica.Object is PrivateObject obj && new AccessTracker(obj).At(replica.Log.FrontierVersion, keys).End is { } end) ended[id] = new(end);
         }
         return ended;
     }

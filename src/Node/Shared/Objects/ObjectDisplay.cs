@@ -37,7 +37,7 @@ internal sealed record ObjectDisplay(StreamingJsonObject Json, IReadOnlyList<str
         SequenceType.Id => ListAsync(new(handle), at),
         SetType.Id or NativeSetType.Id => SetAsync(handle, at),
         SpaceType.Id => Spaces.SpaceDisplay.ReadAsync(handle, at),
-        SealedType.Id => Unreadable(
+        PrivateType.Id => Unreadable(
             "end-to-end encrypted: this device has no access, or no key yet. If the object is yours, run 'hhs device add' with your recovery phrase"),
         TextType.Id => TextAsync(new(handle), at),
         _ when TypeNames.Of(handle.TypeId) == TypeNames.Caps => CapsAsync(handle, at),

@@ -41,7 +41,7 @@ internal static class TypeNames
             + (handle.TypeId == RuledSpaceType.Id ? ". Use 'hhs tx' for its items, and 'hhs members' for its members" : ""));
 
     /// <summary>Returns the error for a private object whose type is unknown because this device cannot decrypt it, or null for other objects.</summary>
-    public static CommandException? UnreadableError(ObjectHandle handle) => handle.TypeId == SealedType.Id
+    public static CommandException? UnreadableError(ObjectHandle handle) => handle.TypeId == PrivateType.Id
         ? CommandException.BadInput($"object {handle.Id} is end-to-end encrypted, and this device has no access, or no key yet")
         : null;
 }

@@ -52,7 +52,7 @@ internal sealed class AttachmentReferenceWatcher(LocalObject local, ObjectMachin
     private bool HasNewReferences(int newCount)
     {
         if (local.Replica.Object is AttachmentObject) return false;
-        if (local.Replica.Object is SealedObject encrypted)
+        if (local.Replica.Object is PrivateObject encrypted)
         {
             // Only members can decrypt references. Membership is cached, because a relay would otherwise query its store for each entry.
             // A command-line process is not notified when the device becomes a member, so it does not trust a cached "no".
@@ -66,7 +66,7 @@ internal sealed class AttachmentReferenceWatcher(LocalObject local, ObjectMachin
     }
 
     // A scan skips the late writes of a removed member. They count again once her removal is undone or overruled.
-    private bool MayRestoreReferences(SealedObject encrypted, int newCount) =>
+    private bool MayRestoreReferences(PrivateObject encrypted, int newCount) =>
         Enumerable.Range(local.Replica.Log.Count - newCount, newCount).Any(encrypted.IsRevocation)
         && ReferenceMarkers.Has(local.Journal, local.Replica.Id);
 

@@ -125,7 +125,7 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
     public async Task JoinAsync(string invitation, IObjectQuery count, string? part, CancellationToken cancel, bool withItems = false)
     {
         var parsed = ObjectInvitations.Read(invitation);
-        if (parsed.TypeName is { Length: > 0 } type && type != typeId && type != SealedType.Id)
+        if (parsed.TypeName is { Length: > 0 } type && type != typeId && type != PrivateType.Id)
             throw new HhsException(new(RejectCode.InvalidOperation, $"the invitation is to a {Reject.Excerpt(type)}, and '{name}' is a {typeId}"));
         bool isOther = (await OpenAsync(cancel).ConfigureAwait(false)).Id != parsed.Object;
         int localCount = isOther ? await OrDefaultAsync(AskAsync<int>(count, cancel)).ConfigureAwait(false) : 0;
@@ -229,7 +229,7 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
         var target = await Scope.RunAsync(stop => objects.OpenAsync(name, create, isPrivate, stop), cancel).ConfigureAwait(false);
         if (target.Current.Object.TypeId.Length > 0) await RestrictToPrivate(target.Current.Object).CheckPrivateAsync(cancel).ConfigureAwait(false);
         // Check the object's type, but accept any encrypted object. Its real type is hidden until this device has become a member and can decrypt it.
-        if (target.Current.Object.TypeId is { Length: > 0 } type && type != typeId && type != SealedType.Id)
+        if (target.Current.Object.TypeId is { Length: > 0 } type && type != typeId && type != PrivateType.Id)
         {
             if (type == RuledSpaceType.Id) throw HhsException.Invalid($"'{name}' is a space that has rules: open it with RuledSpaceAsync");
             string wanted = typeId[(typeId.IndexOf('/', StringComparison.Ordinal) + 1)..typeId.LastIndexOf('_')];

@@ -42,9 +42,9 @@ internal static class TypedHandles
         var (wanted, actual) = (TypeIdOf<THandle>(), found.TypeId);
         if (wanted == SpaceType.Id && actual == RuledSpaceType.Id) wanted = actual;
         bool hasArrived = actual.Length > 0;
-        // Check the object's type. Skip the check while the type is SealedType, the placeholder that an encrypted object shows until this
+        // Check the object's type. Skip the check while the type is PrivateType, the placeholder that an encrypted object shows until this
         // device becomes a member.
-        if (hasArrived && actual != SealedType.Id && TypeRegistry.BuiltIn.Describe(wanted) is { } type && TypeRegistry.BuiltIn.Describe(actual) != type)
+        if (hasArrived && actual != PrivateType.Id && TypeRegistry.BuiltIn.Describe(wanted) is { } type && TypeRegistry.BuiltIn.Describe(actual) != type)
             throw new HhsException(new(RejectCode.InvalidOperation, $"'{name}' is a {Reject.Excerpt(actual)}, not {type.Title}: take another name"));
         // The change stream of the returned handle must start at the present, whether the object is new or already existed.
         // A fresh handle ensures that, so `found` is not returned.

@@ -15,7 +15,7 @@ namespace Hhs.Actors.Private;
 /// Source: docs/protocol/private.md#rights.
 /// </remarks>
 /// <param name="obj">The private object.</param>
-internal sealed class AccessTracker(SealedObject obj)
+internal sealed class AccessTracker(PrivateObject obj)
 {
     private readonly DagLog _log = obj.Scope.Log;
     private (int Entries, AccessState Standing) _cached = (0, AccessState.NeverMember);
@@ -56,14 +56,14 @@ internal sealed class AccessTracker(SealedObject obj)
         if (RightAt(frontier, keys) is > Right.None and var right) return new((MemberAccess)right);
         // A removed device keeps showing its last version as a member, and that version must include the device's own writes.
         // So find those writes. They normally precede the removal in the local log, but they can follow it if the object was downloaded again.
-        var own = _log.MinimalVersionOf(keys.SelectMany(key => _log.Cover(frontier, Tagged(SealedTags.Author, key), entry => !obj.IsRevocation(entry))));
+        var own = _log.MinimalVersionOf(keys.SelectMany(key => _log.Cover(frontier, Tagged(PrivateTags.Author, key), entry => !obj.IsRevocation(entry))));
         // If the previous call also found no access, and the device has written nothing since, only the entries added since that call need checking.
         bool isIncremental = entries > _cached.Entries && _cached.Standing.Access <= MemberAccess.None && own.Tips.SequenceEqual(_own.Tips);
         if (isIncremental && hasSameRights) return _cached.Standing;
         _own = own;
         foreach (int entry in AccessChanges(frontier).TakeWhile(entry => !isIncremental || entry >= _cached.Entries))
         {
-            if (RightAt(Before(entry, Tagged(SealedTags.Plain.Key, SealedTags.Plain.Value)), keys) == Right.None) continue;
+            if (RightAt(Before(entry, Tagged(PrivateTags.Plain.Key, PrivateTags.Plain.Value)), keys) == Right.None) continue;
             var last = Before(entry, TagFilter.Any);
             return new(MemberAccess.Ended, DescribeEnd(entry, last, keys) with { OnlyHere = CountIgnoredChanges(last, frontier, keys) }, last);
         }
@@ -82,14 +82,14 @@ internal sealed class AccessTracker(SealedObject obj)
     {
         var judge = obj.JudgeFrom(last);
         string[] persons = [.. keys.Select(key => judge.DeviceOf(key, last)?.Person).OfType<string>()];
-        string[] links = [.. keys.SelectMany(key => obj.EntriesTagged(last, SealedTags.Guest, key)).Select(join => obj.JoinIn(join)!.Link)];
+        string[] links = [.. keys.SelectMany(key => obj.EntriesTagged(last, PrivateTags.Guest, key)).Select(join => obj.JoinIn(join)!.Link)];
         var changes = obj.EntryAt(entry).Changes;
-        if (changes.OfType<Change.Strikes>().FirstOrDefault(change => keys.Contains(change.Strike.Device)) is { } revocation)
+        if (changes.OfType<AccessChange.Strikes>().FirstOrDefault(change => keys.Contains(change.Strike.Device)) is { } revocation)
             return new(AccessEnd.Causes.DeviceRemoved, revocation.Strike.Person.KeyId, 0);
         var cause = changes switch
         {
-            _ when changes.Any(change => change is Change.Takes(var person, _) && persons.Contains(person)) => AccessEnd.Causes.PersonRemoved,
-            _ when changes.Any(change => change is Change.Closes(var link) && links.Contains(link)) => AccessEnd.Causes.InvitationClosed,
+            _ when changes.Any(change => change is AccessChange.Takes(var person, _) && persons.Contains(person)) => AccessEnd.Causes.PersonRemoved,
+            _ when changes.Any(change => change is AccessChange.Closes(var link) && links.Contains(link)) => AccessEnd.Causes.InvitationClosed,
             _ => AccessEnd.Causes.EntranceVoid,
         };
         return new(cause, KeyId.Parse(obj.PersonOf(entry)), 0);
@@ -98,7 +98,7 @@ internal sealed class AccessTracker(SealedObject obj)
     private int CountIgnoredChanges(DagVersion last, DagVersion frontier, string[] keys)
     {
         var (then, now) = (obj.JudgeFrom(last), obj.JudgeFrom(frontier));
-        return keys.Sum(key => obj.EntriesTagged(last, SealedTags.Author, key).Count(entry => entry > 0 && IsIgnored(key, entry) && then.Counts(entry)));
+        return keys.Sum(key => obj.EntriesTagged(last, PrivateTags.Author, key).Count(entry => entry > 0 && IsIgnored(key, entry) && then.Counts(entry)));
 
         // Test the key's write right before testing Content, because loading the entry may access the store.
         bool IsIgnored(string key, int entry) => now.Of(key, _log.VersionOf(entry)) < Right.Write && obj.EntryAt(entry).Content is not null;
@@ -113,5 +113,5 @@ internal sealed class AccessTracker(SealedObject obj)
     // Removals do that directly, and two other kinds of entry do it indirectly.
     // Creating an invitation a second time closes that invitation.
     // And if a second user certifies a device's key, the key then belongs to neither user.
-    private static readonly string[] AccessTags = [.. RightsJudge.RevocationTags, SealedTags.Link, SealedTags.Device, SealedTags.Guest];
+    private static readonly string[] AccessTags = [.. RightsJudge.RevocationTags, PrivateTags.Link, PrivateTags.Device, PrivateTags.Guest];
 }

@@ -8,7 +8,7 @@ namespace Hhs.Actors.Private;
 /// <param name="store">The store of snapshots, or null if there is none.</param>
 internal sealed class ContentsSnapshot(ISnapshotStore? store)
 {
-    private (SealedObject Outer, DecryptedContents Contents)? _opened;
+    private (PrivateObject Outer, DecryptedContents Contents)? _opened;
     private (int Outer, int Inner) _saved;
     private int _unsavedRows;   // The most rows that a new index has sorted since the last snapshot.
 
@@ -31,7 +31,7 @@ internal sealed class ContentsSnapshot(ISnapshotStore? store)
     public int UnsavedEntries => Math.Max(_unsavedRows, Math.Max(Lengths.Outer - _saved.Outer, Lengths.Inner - _saved.Inner));
 
     /// <summary>Returns the contents from the stored snapshot, or unread contents if there is no valid one.</summary>
-    public DecryptedContents Open(SealedObject obj, Keyring keyring, IReadOnlyList<MemberSecret> keys, Func<string> writingDevice)
+    public DecryptedContents Open(PrivateObject obj, Keyring keyring, IReadOnlyList<MemberSecret> keys, Func<string> writingDevice)
     {
         var restored = TryRestore(obj, keyring, keys, writingDevice);
         var contents = restored ?? DecryptedContents.Unread(obj, keyring, writingDevice);
@@ -75,7 +75,7 @@ internal sealed class ContentsSnapshot(ISnapshotStore? store)
         Opened?.Invoke();
     }
 
-    private DecryptedContents? TryRestore(SealedObject obj, Keyring keyring, IReadOnlyList<MemberSecret> keys, Func<string> writingDevice)
+    private DecryptedContents? TryRestore(PrivateObject obj, Keyring keyring, IReadOnlyList<MemberSecret> keys, Func<string> writingDevice)
     {
         try
         {

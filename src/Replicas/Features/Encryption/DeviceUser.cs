@@ -106,7 +106,7 @@ internal sealed class DeviceUser(IJournal journal, SecretKey identity)
         var (card, owner) = GetOrCreate();
         Span<byte> random = stackalloc byte[32];
         SystemRandom.Instance.Fill(random);
-        return SealedWriter.Create(inner, _keys.Find(card.Device.KeyId)!, [owner, .. coOwners], card, random);
+        return PrivateWriter.Create(inner, _keys.Find(card.Device.KeyId)!, [owner, .. coOwners], card, random);
     }
 
     private bool IsForThisDevice(Card card) => _keys.Has(card.Device.KeyId);

@@ -21,7 +21,7 @@ internal static class HomeFirstEntries
     /// The entry depends only on the recovery phrase, and its hash is the object's id, so the phrase alone is enough to find the object.
     /// </summary>
     public static Entry Create(MemberSecret person) =>
-        Entry.Make(SealedWriter.Create(CreatePayload, person, [Owner.Create(person)], card: null, new byte[32]), Position.Empty);
+        Entry.Make(PrivateWriter.Create(CreatePayload, person, [Owner.Create(person)], card: null, new byte[32]), Position.Empty);
 
     /// <summary>Builds the create entry, and the entries that add the device with the given card.</summary>
     public static IReadOnlyList<Entry> Make(MemberSecret person, Card card)
@@ -31,8 +31,8 @@ internal static class HomeFirstEntries
         var create = Create(person);
         var replica = Replica.Empty(create.Hash, payloads, TypeRegistry.BuiltIn);
         Add(create);
-        var view = new MemberView((SealedObject)replica.Object!, person);
-        foreach (var payload in view.Entries(null, [new Change.AddDevice(card)], () => replica.Log.FrontierVersion))
+        var view = new MemberView((PrivateObject)replica.Object!, person);
+        foreach (var payload in view.Entries(null, [new AccessChange.AddDevice(card)], () => replica.Log.FrontierVersion))
             Add(Entry.Make(payload, replica.Log.Frontier));
         return entries;
 
@@ -62,7 +62,7 @@ internal static class HomeFirstEntries
     /// <summary>Returns true if a private object is a home object that the view can decrypt.</summary>
     public static bool IsHome(MemberView view)
     {
-        bool isCreatedByPhrase = view.Sealed.Owners.ContainsKey(view.Sealed.AuthorOf(0));
+        bool isCreatedByPhrase = view.Outer.Owners.ContainsKey(view.Outer.AuthorOf(0));
         return isCreatedByPhrase && CreatePayload.Equals(view.Create);
     }
 

@@ -23,20 +23,20 @@ internal sealed class MemberView
     private (DagVersion Rights, int Keys, int MissingKeys) _upkeepDoneAt;
 
     /// <summary>Creates the view of a device that has only one key.</summary>
-    public MemberView(SealedObject obj, SecretKey identity) : this(obj, new MemberKeys(null, identity))
+    public MemberView(PrivateObject obj, SecretKey identity) : this(obj, new MemberKeys(null, identity))
     {
     }
 
     /// <summary>Creates the view of a device. It reads with all its member keys, and writes with the key that has the highest permission.</summary>
-    public MemberView(SealedObject obj, MemberKeys device) : this(obj, device.First) => _device = device;
+    public MemberView(PrivateObject obj, MemberKeys device) : this(obj, device.First) => _device = device;
 
     /// <summary>Creates a view from explicit secrets.</summary>
     /// <param name="obj">The private object.</param>
     /// <param name="own">The secret for reading and writing.</param>
     /// <param name="more">Further secrets, only for reading.</param>
-    public MemberView(SealedObject obj, MemberSecret own, params ReadOnlySpan<MemberSecret> more)
+    public MemberView(PrivateObject obj, MemberSecret own, params ReadOnlySpan<MemberSecret> more)
     {
-        (Sealed, _keys) = (obj, [own]);
+        (Outer, _keys) = (obj, [own]);
         _keyring = new(obj, [own, .. more]);
         _contents = new(obj, _keyring, OpenContents);
         _access = new(obj);
@@ -44,7 +44,7 @@ internal sealed class MemberView
     }
 
     /// <summary>The encrypted object, as every peer sees it.</summary>
-    public SealedObject Sealed { get; }
+    public PrivateObject Outer { get; }
 
     /// <summary>Opens the contents. By default, no stored snapshot is used.</summary>
     public ContentsSnapshot Snapshot { get => field ??= new(store: null); init; }
@@ -101,7 +101,7 @@ internal sealed class MemberView
     /// Returns the view that this device uses to join the object by invitation.
     /// The view signs with the device's newest key, which is the one that its user has certified. It can also decrypt with the invitation's key.
     /// </summary>
-    public MemberView WithInvitation(MemberSecret link) => new(Sealed, _device?.All[^1] ?? WritingKey, link);
+    public MemberView WithInvitation(MemberSecret link) => new(Outer, _device?.All[^1] ?? WritingKey, link);
 
     /// <summary>True if this device has the permission to write at the latest version.</summary>
     public bool MayWrite => LatestRight >= Right.Write;
@@ -118,7 +118,7 @@ internal sealed class MemberView
     /// Returns the version that this device displayed when the log was at <paramref name="frontier"/>. Normally that is the same version.
     /// A removed device, however, stays at its last version as a member.
     /// </summary>
-    public DagVersion VersionShownAt(DagVersion frontier) => new AccessTracker(Sealed).At(frontier, Keys.Select(key => key.Id)).Last ?? frontier;
+    public DagVersion VersionShownAt(DagVersion frontier) => new AccessTracker(Outer).At(frontier, Keys.Select(key => key.Id)).Last ?? frontier;
 
     /// <summary>
     /// Returns the decrypted object, and the version of it that corresponds to <paramref name="version"/> of the encrypted log.
@@ -136,12 +136,12 @@ internal sealed class MemberView
     /// <param name="operation">The operation to encrypt, or null for none.</param>
     /// <param name="changes">The changes of members, permissions or invitations.</param>
     /// <param name="on">Returns the version that the next entry is based on.</param>
-    public IEnumerable<Literal.Map> Entries(Literal.Map? operation, IReadOnlyList<Change> changes, Func<DagVersion> on)
+    public IEnumerable<Literal.Map> Entries(Literal.Map? operation, IReadOnlyList<AccessChange> changes, Func<DagVersion> on)
     {
         foreach (var chunk in AccessChangeRules.SplitIntoEntries(changes)) yield return Next(null, chunk, on()).Payload;
         // A membership change can require new encryption keys, so distribute them even if there is no operation to write.
         // A new member can then read at once. After a removal, the remaining members switch to a key that the removed member lacks.
-        for (bool isDone = operation is null && !ChooseKey().Sealer.ShouldDistributeKeys(on()); !isDone;)
+        for (bool isDone = operation is null && !ChooseKey().Encryptor.ShouldDistributeKeys(on()); !isDone;)
         {
             (var payload, isDone) = Next(operation, [], on());
             yield return payload;
@@ -151,12 +151,12 @@ internal sealed class MemberView
     /// <summary>Yields the payloads of an operation that a certain key must sign. Append each payload before requesting the next.</summary>
     /// <param name="key">One of the view's keys.</param>
     /// <param name="operation">The operation to encrypt.</param>
-    /// <param name="heads">See <see cref="SealedWriter.WriteOn"/>.</param>
+    /// <param name="heads">See <see cref="PrivateWriter.WriteOn"/>.</param>
     /// <param name="isPart">True if the operation must leave out the other heads.</param>
     /// <param name="on">Returns the version that the next entry is based on.</param>
     public IEnumerable<Literal.Map> EntriesBy(MemberSecret key, Literal.Map operation, Position heads, bool isPart, Func<DagVersion> on)
     {
-        var writer = (ChooseKey() is var active && active.Key.Id == key.Id ? active : CreateKeyContext(key)).Sealer;
+        var writer = (ChooseKey() is var active && active.Key.Id == key.Id ? active : CreateKeyContext(key)).Encryptor;
         for (bool isDone = false; !isDone;)
         {
             WithLatestKeys();
@@ -168,8 +168,8 @@ internal sealed class MemberView
     /// <summary>Yields the payloads that give all readers a new key, in boxes that need no earlier key. Append each before requesting the next.</summary>
     public IEnumerable<Literal.Map> RenewKey(Func<DagVersion> on)
     {
-        var rotation = new KeyRotation(Sealed, _keyring, WritingKey) { FirstTrustedEntry = Sealed.Scope.Log.Count };
-        return new SealedWriter(Sealed, WithLatestKeys(), rotation, WritingKey).DistributeKeys(on, Random);
+        var rotation = new KeyRotation(Outer, _keyring, WritingKey) { FirstTrustedEntry = Outer.Scope.Log.Count };
+        return new PrivateWriter(Outer, WithLatestKeys(), rotation, WritingKey).DistributeKeys(on, Random);
     }
 
     /// <summary>Yields the payloads that record that another object replaces this one. Append each payload before requesting the next.</summary>
@@ -178,7 +178,7 @@ internal sealed class MemberView
         for (bool isDone = false; !isDone;)
         {
             WithLatestKeys();
-            (var payload, isDone) = ChooseKey().Sealer.WriteMoved(to, on(), Random());
+            (var payload, isDone) = ChooseKey().Encryptor.WriteMoved(to, on(), Random());
             yield return payload;
         }
     }
@@ -189,14 +189,14 @@ internal sealed class MemberView
     /// </summary>
     public PresenceKeys KeysOfPresence()
     {
-        var (current, latest) = (ChooseKey(), Sealed.Scope.Log.FrontierVersion);
-        var judge = Sealed.JudgeFrom(latest);
+        var (current, latest) = (ChooseKey(), Outer.Scope.Log.FrontierVersion);
+        var judge = Outer.JudgeFrom(latest);
         // Reuse the cached keys, because an editor calls this after every keystroke.
         // The keys can change only when the unencrypted entries, which hold members and keys, change.
         if (_presence is var (rights, keys) && rights.Tips.SequenceEqual(judge.From.Tips)) return keys;
         bool isReader = judge.Of(current.Key.Id, latest) >= Right.Read;
         WithLatestKeys();
-        bool needsKeys = current.Sealer.ShouldDistributeKeys(latest) && !current.Rotation.WouldNewKeyLeak(latest);
+        bool needsKeys = current.Encryptor.ShouldDistributeKeys(latest) && !current.Rotation.WouldNewKeyLeak(latest);
         _presence = (judge.From, new(isReader ? current.Rotation.SafeEpochsAt(latest) : []) { AreOwed = needsKeys });
         return _presence.Value.Keys;
     }
@@ -242,32 +242,32 @@ internal sealed class MemberView
     }
 
     /// <summary>Returns the payload that asks the other members for the keys of epochs.</summary>
-    public Literal.Map RequestKeys(IReadOnlyList<ContentHash> epochs, DagVersion at) => ChooseKey().Sealer.RequestKeys(epochs, at, Random());
+    public Literal.Map RequestKeys(IReadOnlyList<ContentHash> epochs, DagVersion at) => ChooseKey().Encryptor.RequestKeys(epochs, at, Random());
 
     private Right LatestRight
     {
         get
         {
-            var latest = Sealed.Scope.Log.FrontierVersion;
-            return Sealed.JudgeFrom(latest).Of(WritingKey.Id, latest);
+            var latest = Outer.Scope.Log.FrontierVersion;
+            return Outer.JudgeFrom(latest).Of(WritingKey.Id, latest);
         }
     }
 
     private (DagVersion Rights, int Keys, int MissingKeys) UpkeepStateAt(DagVersion at)
     {
         var contents = WithLatestKeys();
-        bool isReader = Sealed.JudgeFrom(at).Of(WritingKey.Id, at) >= Right.Read;
+        bool isReader = Outer.JudgeFrom(at).Of(WritingKey.Id, at) >= Right.Read;
         int missingKeys = isReader ? contents.MissingEpochs.Count : 0;
-        return (Sealed.JudgeFrom(at).From, _keyring.Count, missingKeys);
+        return (Outer.JudgeFrom(at).From, _keyring.Count, missingKeys);
     }
 
-    private (Literal.Map Payload, bool IsSaid) Next(Literal.Map? operation, IReadOnlyList<Change> changes, DagVersion at)
+    private (Literal.Map Payload, bool IsSaid) Next(Literal.Map? operation, IReadOnlyList<AccessChange> changes, DagVersion at)
     {
         WithLatestKeys();
-        return ChooseKey().Sealer.Write(operation, changes, at, Random());
+        return ChooseKey().Encryptor.Write(operation, changes, at, Random());
     }
 
-    private DecryptedContents OpenContents() => Snapshot.Open(Sealed, _keyring, Keys, () => WritingKey.Id);
+    private DecryptedContents OpenContents() => Snapshot.Open(Outer, _keyring, Keys, () => WritingKey.Id);
 
     private DecryptedContents UpdatedContents() => WithLatestKeys().Read();
 
@@ -282,16 +282,16 @@ internal sealed class MemberView
     // That is enough, because a new key is usable only after such an entry has added its certificate (card).
     private KeyContext ChooseKey()
     {
-        var log = Sealed.Scope.Log;
+        var log = Outer.Scope.Log;
         if (_device is null || _keyChosenAt.Entries == log.Count) return _activeKey;
         var latest = log.FrontierVersion;
-        var judge = Sealed.JudgeFrom(latest);
+        var judge = Outer.JudgeFrom(latest);
         if (!judge.From.Tips.SequenceEqual(_keyChosenAt.Rights.Tips))
         {
             _keys = _device.All;
             _keyring.Add(_keys);
             // Among keys with equal permissions, prefer the newest, because an older key may be about to be removed.
-            var best = _keys is [var only] ? only : _keys.Reverse().MaxBy(key => (judge.Of(key.Id, latest), Sealed.HasDevice(key.Id)))!;
+            var best = _keys is [var only] ? only : _keys.Reverse().MaxBy(key => (judge.Of(key.Id, latest), Outer.HasDevice(key.Id)))!;
             if (best.Id != _activeKey.Key.Id) _activeKey = CreateKeyContext(best);
         }
         _keyChosenAt = (log.Count, judge.From);
@@ -300,20 +300,20 @@ internal sealed class MemberView
 
     private KeyContext CreateKeyContext(MemberSecret key)
     {
-        var rotation = new KeyRotation(Sealed, _keyring, key);
-        var writer = new SealedWriter(Sealed, _contents, rotation, key);
-        return new(key, rotation, writer, new(Sealed, _contents, _keyring, rotation, writer, key));
+        var rotation = new KeyRotation(Outer, _keyring, key);
+        var writer = new PrivateWriter(Outer, _contents, rotation, key);
+        return new(key, rotation, writer, new(Outer, _contents, _keyring, rotation, writer, key));
     }
 
     private byte[] Random()
     {
         var random = new byte[32];
-        (Sealed.Scope.Nonces?.Random ?? SystemRandom.Instance).Fill(random);
+        (Outer.Scope.Nonces?.Random ?? SystemRandom.Instance).Fill(random);
         return random;
     }
 
     /// <summary>The maximum size of an operation in bytes. It leaves space in the entry for the references to the operation's predecessors.</summary>
     public const int OperationBytesMax = 640 << 10;
 
-    private sealed record KeyContext(MemberSecret Key, KeyRotation Rotation, SealedWriter Sealer, EncryptionMaintenance Upkeep);
+    private sealed record KeyContext(MemberSecret Key, KeyRotation Rotation, PrivateWriter Encryptor, EncryptionMaintenance Upkeep);
 }

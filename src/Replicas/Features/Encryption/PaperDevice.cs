@@ -16,25 +16,25 @@ internal static class PaperDevice
 
     /// <summary>Builds the payload that adds a paper device. Its salt marks it, for <see cref="Without"/>.</summary>
     /// <remarks>The author is the person's own key, or an owner's device that adds the person to the copy of a moved object.</remarks>
-    public static Literal.Map Entry(SealedObject obj, MemberSecret author, Card card, DagVersion at)
+    public static Literal.Map Entry(PrivateObject obj, MemberSecret author, Card card, DagVersion at)
     {
         // A fixed salt is harmless, because the entry has neither keys nor content.
         var payload = Literal.Map.Of(
             ("action", "seal"), ("salt", SaltOf(card.Device.KeyId.ToString()).ToString()),
-            ("change", new Literal.Array(new Change.AddDevice(card).ToLiteral())));
+            ("change", new Literal.Array(new AccessChange.AddDevice(card).ToLiteral())));
         return BoundSignature.Sign(payload, author.Signing, obj.Scope, obj.TypeId, obj.Scope.Log.PositionOf(at));
     }
 
     /// <summary>Returns a person's devices without the marked paper device.</summary>
     /// <remarks>A person has one phrase. If several devices are marked, all are returned, so that the mark cannot hide devices.</remarks>
-    public static string[] Without(SealedObject obj, DagVersion at, string person, string[] devices)
+    public static string[] Without(PrivateObject obj, DagVersion at, string person, string[] devices)
     {
         string[] marked = [.. devices.Where(IsMarked)];
         return marked.Length == 1 ? [.. devices.Except(marked)] : devices;
 
         bool IsMarked(string device)
         {
-            var additions = obj.EntriesTagged(at, SealedTags.Device, device);
+            var additions = obj.EntriesTagged(at, PrivateTags.Device, device);
             string[] authors = [.. additions.Where(entry => obj.EntryAt(entry).Salt == SaltOf(device)).Select(obj.AuthorOf)];
             if (authors.Contains(person)) return true;
             // An owner's device can be stolen. It must hide neither an owner's device, nor one that was also added without the mark.

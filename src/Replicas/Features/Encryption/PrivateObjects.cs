@@ -47,7 +47,7 @@ internal static class PrivateObjects
     /// <summary>Returns true if the object is stored and private.</summary>
     public static bool IsPrivate(IJournal journal, ContentHash id) =>
         journal.TryReadPayload(id, id, out var create) && create.Span.IndexOf(Type) >= 0 && LiteralReader.TryRead(create.Span, out var literal, out _)
-            && (literal as Literal.Map)?.Text("type") == SealedType.Id;
+            && (literal as Literal.Map)?.Text("type") == PrivateType.Id;
 
     /// <summary>
     /// Returns true if the object looks like some user's home object (a user's private list of devices and objects).

@@ -23,21 +23,21 @@ internal sealed class SnapshotCipher(ContentHash objectId, IReadOnlyList<MemberS
         stream.SetLength(stream.Position = SaltBytes + sizeof(int));
         var options = new ZLibCompressionOptions { CompressionLevel = DeflateLevel };
         using (var deflate = new DeflateStream(stream, options, leaveOpen: true)) deflate.Write(plain);
-        stream.SetLength(stream.Length + SealedBox.Overhead);
+        stream.SetLength(stream.Length + CipherBox.Overhead);
 
         byte[] snapshot = stream.ToArray();
         SystemRandom.Instance.Fill(snapshot.AsSpan(..SaltBytes));
         var box = snapshot.AsSpan(SaltBytes);
         BinaryPrimitives.WriteInt32LittleEndian(box, plain.Length);
         using var cipher = CipherFor(snapshot[..SaltBytes]);
-        cipher.Seal(Nonce, box[..^SealedBox.Overhead], box);
+        cipher.Seal(Nonce, box[..^CipherBox.Overhead], box);
         return snapshot;
     }
 
     /// <summary>Returns the plaintext, or null if the snapshot is damaged or foreign.</summary>
     public byte[]? Decrypt(byte[] snapshot)
     {
-        int length = snapshot.Length - SaltBytes - SealedBox.Overhead;
+        int length = snapshot.Length - SaltBytes - CipherBox.Overhead;
         if (length < sizeof(int)) return null;
         byte[] packed = new byte[length];
         using var cipher = CipherFor(snapshot[..SaltBytes]);
@@ -45,10 +45,10 @@ internal sealed class SnapshotCipher(ContentHash objectId, IReadOnlyList<MemberS
         return Deflate.TryDecompress(packed.AsMemory(sizeof(int)), BinaryPrimitives.ReadInt32LittleEndian(packed), out byte[] plain) ? plain : null;
     }
 
-    private SealedBox CipherFor(byte[] salt)
+    private CipherBox CipherFor(byte[] salt)
     {
         var keyIds = ContentHash.Of(Encoding.UTF8.GetBytes(string.Concat(keys.Select(key => key.Id))));
-        return SealedBox.Create(keys[0].Derive("snapshot", objectId.ToBytes(), Build.ToByteArray(), keyIds.ToBytes(), salt));
+        return CipherBox.Create(keys[0].Derive("snapshot", objectId.ToBytes(), Build.ToByteArray(), keyIds.ToBytes(), salt));
     }
 
     /// <summary>The length of the salt with which a snapshot begins. The rest cannot be decrypted without it.</summary>

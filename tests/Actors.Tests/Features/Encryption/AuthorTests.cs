@@ -55,7 +55,7 @@ public sealed class AuthorTests
             Assert.All(eve.Skip(1).Where(IsByPhone).Select(entry => entry.Hash).Append(asEve), hash => Assert.Equal(_asEve.Person.Id, PersonOf(hash)));
             Assert.Equal(_asMallory.Person.Id, PersonOf(asMallory));
 
-            string? PersonOf(ContentHash hash) => stored.Scope.Log.TryIndex(hash, out int entry) ? ((SealedObject)stored).PersonOf(entry) : null;
+            string? PersonOf(ContentHash hash) => stored.Scope.Log.TryIndex(hash, out int entry) ? ((PrivateObject)stored).PersonOf(entry) : null;
         }
 
         bool IsByPhone(Entry entry) => ((Literal.Map)entry.Payload).Text(SignedPayload.Author) == _asEve.Secret.Id;
@@ -80,8 +80,8 @@ public sealed class AuthorTests
     private async Task<MemberSecret> OpenLinkAsync(string name)
     {
         var link = SimulatedDevice.SecretOf(name);
-        string signature = SignedStatement.Sign(Change.OpeningStatement(_ann.Handle.Id, Right.Write, 1), Change.OpeningProtocol, link.Signing);
-        await _ann.Handle.ApplyAsync(new MemberMessages.Decide(new Change.OpenLink(link.Signing.PublicKey, link.Boxes, Right.Write, 1, signature)));
+        string signature = SignedStatement.Sign(AccessChange.OpeningStatement(_ann.Handle.Id, Right.Write, 1), AccessChange.OpeningProtocol, link.Signing);
+        await _ann.Handle.ApplyAsync(new MemberMessages.Decide(new AccessChange.OpenLink(link.Signing.PublicKey, link.Boxes, Right.Write, 1, signature)));
         return link;
     }
 

@@ -34,7 +34,7 @@ public sealed class EarlierVersionTests
         _dave.Hear(_ann.Log);
         var shown = _ann.Object.Replica.Log.Frontier;
         int before = _ann.Log.Length;
-        _carol.Write(new MemberMessages.Decide(new Change.Takes(_bob.Person, Right.Read)));
+        _carol.Write(new MemberMessages.Decide(new AccessChange.Takes(_bob.Person, Right.Read)));
         _ann.Hear(_carol.Log.Take(before + 1));   // and not of the new key
         _ann.Write(new ObjectMessages.At(shown, new TextMessages.Insert(0, "zebras. ")));
 

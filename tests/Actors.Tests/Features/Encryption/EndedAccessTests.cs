@@ -49,7 +49,7 @@ public sealed class EndedAccessTests
         Assert.Equal(("Ann. Bob.", "Ann. Later."), (_bob.Text, _ann.Text));
         Assert.Equal((MemberAccess.Ended, _ann.Person, 1), (_bob.Status.Access, _bob.Status.EndedBy, _bob.Status.OnlyHere));
         Assert.Equal("Ann.", _bob.TextOf(new AccessMessages.AsMembersSee(new ObjectMessages.GetValue())));
-        IObjectCommand[] writes = [new TextMessages.Insert(0, "no"), new MemberMessages.Decide(new Change.GrantRight($"{New().Person}", Right.Read))];
+        IObjectCommand[] writes = [new TextMessages.Insert(0, "no"), new MemberMessages.Decide(new AccessChange.GrantRight($"{New().Person}", Right.Read))];
         foreach (var command in writes)
             Assert.EndsWith($"you were removed, by {$"{_ann.Person}"[..8]}", _bob.WhyNot(command)?.Detail, StringComparison.Ordinal);
     }
@@ -99,7 +99,7 @@ public sealed class EndedAccessTests
     {
         var removal = RemoveBobWhileBobWrites();
         Assert.Equal(1, _bob.Status.OnlyHere);
-        _ann.Write(new MemberMessages.Decide(new Change.UndoEntry(removal), new Change.Takes(_bob.Person.ToString(), Right.Read)));
+        _ann.Write(new MemberMessages.Decide(new AccessChange.UndoEntry(removal), new AccessChange.Takes(_bob.Person.ToString(), Right.Read)));
         _bob.Hear(_ann);
         Assert.Equal((MemberAccess.Ended, 0, "Ann. Bob."), (_bob.Status.Access, _bob.Status.OnlyHere, _bob.Text));
     }
@@ -108,7 +108,7 @@ public sealed class EndedAccessTests
     public void The_status_of_a_revoked_device_says_that_its_own_user_revoked_it()
     {
         var person = new MemberSecret(_bob.Phrase);
-        _ann.Write(new MemberMessages.Decide(new Change.Strikes(DeviceRevocation.Create(person, _bob.Card.Device.KeyId.ToString()))) { By = person });
+        _ann.Write(new MemberMessages.Decide(new AccessChange.Strikes(DeviceRevocation.Create(person, _bob.Card.Device.KeyId.ToString()))) { By = person });
         _bob.Write(new TextMessages.Insert(4, " Bob."));
         _bob.Hear(_ann);
         Assert.Equal(new AccessEnd(AccessEnd.Causes.DeviceRemoved, _bob.Person, 1), _bob.Status.End);
@@ -120,10 +120,10 @@ public sealed class EndedAccessTests
     {
         var (guest, link, seed) = (New(), SecretKey.Generate(SystemRandom.Instance), new byte[SecretKey.SeedBytes]);
         link.CopySeedTo(seed);
-        string byLink = SignedStatement.Sign(Change.OpeningStatement(_create.Hash, Right.Write, 1), Change.OpeningProtocol, link);
-        _ann.Write(new MemberMessages.Decide(new Change.OpenLink(link.PublicKey, new MemberSecret(link).Boxes, Right.Write, 1, byLink)));
+        string byLink = SignedStatement.Sign(AccessChange.OpeningStatement(_create.Hash, Right.Write, 1), AccessChange.OpeningProtocol, link);
+        _ann.Write(new MemberMessages.Decide(new AccessChange.OpenLink(link.PublicKey, new MemberSecret(link).Boxes, Right.Write, 1, byLink)));
         guest.Hear(_ann);
-        _ann.Write(new MemberMessages.Decide(new Change.Closes(link.KeyId.ToString())));
+        _ann.Write(new MemberMessages.Decide(new AccessChange.Closes(link.KeyId.ToString())));
         guest.Write(new LinkMessages.ComeIn(seed, guest.Card));
         guest.Write(new TextMessages.Insert(4, " Guest."));
         guest.Hear(_ann);

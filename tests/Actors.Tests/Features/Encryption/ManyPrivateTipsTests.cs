@@ -44,7 +44,7 @@ public sealed class ManyPrivateTipsTests
         for (int i = 0; i < 10; i++)
         {
             var apart = Copy(create);
-            var taking = new Change.Takes(SecretKey.Generate(SystemRandom.Instance).KeyId.ToString(), Right.Read);
+            var taking = new AccessChange.Takes(SecretKey.Generate(SystemRandom.Instance).KeyId.ToString(), Right.Read);
             IObjectCommand command = i == 5 ? new MemberMessages.Decide(taking) : new CounterMessages.Increment(1);
             Assert.Null(apart.Write([command], Identity).Refused);
             together.Import(Log(apart)[1..]);

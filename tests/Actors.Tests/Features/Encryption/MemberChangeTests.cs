@@ -64,7 +64,7 @@ public sealed class MemberChangeTests : IAsyncLifetime
             foreach (var obj in (ObjectHandle[])[_diary, other]) await obj.AddMemberAsync(device.CardText, cancel: Cancel);
         var removal = await _diary.RemoveMemberAsync(_bob.Person, Cancel);
         var words = new MemberSecret(OwnDevices.ParsePhrase((await _bob.Node.Devices.WordsAsync(Cancel))!));
-        await other.ApplyAsync(new MemberMessages.Decide(new Change.Strikes(DeviceRevocation.Create(words, phone.KeyId.ToString()))), Cancel);
+        await other.ApplyAsync(new MemberMessages.Decide(new AccessChange.Strikes(DeviceRevocation.Create(words, phone.KeyId.ToString()))), Cancel);
 
         var third = (await _ann.Node.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel)).Object;
         await RefusedAsync("has removed. Ask for a new card", third.AddMemberAsync(phone.CardText, cancel: Cancel));

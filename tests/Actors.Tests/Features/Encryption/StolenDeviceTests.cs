@@ -137,7 +137,7 @@ public sealed class StolenDeviceTests : IAsyncLifetime
         await _laptop.PrivateIndex.UpdateAsync();
 
         var card = new DeviceUser(_tablet.Journal, _tablet.Identity).GetOrCreate().Card;
-        var add = new ObjectMessages.At(Position.Of(club), new MemberMessages.Decide(new Change.AddDevice(card)));
+        var add = new ObjectMessages.At(Position.Of(club), new MemberMessages.Decide(new AccessChange.AddDevice(card)));
         await (await _laptop.OpenAsync(club, Cancel)).ApplyAsync(add, Cancel);
 
         Assert.Equal([_laptop.KeyId], Assert.Single(await MembersAsync(club)).Devices);
@@ -441,7 +441,7 @@ public sealed class StolenDeviceTests : IAsyncLifetime
 
     private MemberSecret Phrase => new(OwnDevices.ParsePhrase(_words));
 
-    private MemberMessages.Decide Revocation() => new(new Change.Strikes(DeviceRevocation.Create(Phrase, _tablet.KeyId.ToString())));
+    private MemberMessages.Decide Revocation() => new(new AccessChange.Strikes(DeviceRevocation.Create(Phrase, _tablet.KeyId.ToString())));
 
     private async Task RevokeAsync() => await _laptop.Devices.RemoveAsync(_words, _tablet.KeyId, Cancel);
 

@@ -26,7 +26,7 @@ public sealed class StoredPrivateObjectsTests(SharedPostgres postgres)
 
     private static JournalEntry CreateEntry(string seed)
     {
-        Literal payload = Literal.Map.Of(("type", SealedType.Id), ("seed", seed));
+        Literal payload = Literal.Map.Of(("type", PrivateType.Id), ("seed", seed));
         return new(new Header(CanonicalJson.Hash(payload), Position.Empty), JsonText.Write(payload), ReadOnlyMemory<byte>.Empty);
     }
 }

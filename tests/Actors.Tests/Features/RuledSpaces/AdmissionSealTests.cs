@@ -56,7 +56,7 @@ public sealed class AdmissionSealTests
     private MemberMessages.Decide Invitation()
     {
         var link = SecretKey.Generate(SystemRandom.Instance);
-        string signature = SignedStatement.Sign(Change.OpeningStatement(_ann.Log.HashOf(0), Right.Write, 1), Change.OpeningProtocol, link);
-        return new(new Change.OpenLink(link.PublicKey, new MemberSecret(link).Boxes, Right.Write, 1, signature));
+        string signature = SignedStatement.Sign(AccessChange.OpeningStatement(_ann.Log.HashOf(0), Right.Write, 1), AccessChange.OpeningProtocol, link);
+        return new(new AccessChange.OpenLink(link.PublicKey, new MemberSecret(link).Boxes, Right.Write, 1, signature));
     }
 }

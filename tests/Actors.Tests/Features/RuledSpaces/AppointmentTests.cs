@@ -121,7 +121,7 @@ public sealed class AppointmentTests
     // All other readers get a box with a wrong key.
     private static Entry KeyOnlyFor(SealingDevice maker, string[] holders)
     {
-        var (obj, own, salt) = (maker.Machine.Local.Members!.Sealed, maker.Keys.First, ContentHash.Of("salt"u8));
+        var (obj, own, salt) = (maker.Machine.Local.Members!.Outer, maker.Keys.First, ContentHash.Of("salt"u8));
         byte[] seed = own.Derive("seed", salt.ToBytes());
         var name = Keyring.NameOf(seed, own.Id, salt);
         var boxes = KeyRecipient.At(obj, maker.Log.FrontierVersion)

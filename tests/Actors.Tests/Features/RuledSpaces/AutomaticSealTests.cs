@@ -250,13 +250,13 @@ public sealed class AutomaticSealTests
     {
         var ann = SealingDevice.Founder();
         var newer = ann.Keys.Add();
-        ann.Write(new MemberMessages.Decide(new Change.AddDevice(Card.Create(ann.Phrase, newer))));
+        ann.Write(new MemberMessages.Decide(new AccessChange.AddDevice(Card.Create(ann.Phrase, newer))));
         Assert.Equal(newer.Id, ann.Machine.Local.Members!.WritingKey.Id);
         var note = ann.Note();
         ann.ReportSynced();
         Assert.Equal(1, ann.Idle());
         Assert.True(ann.IsFinal(note));
-        Assert.Equal(ann.Key, ann.Machine.Local.Members!.Sealed.AuthorOf(ann.Log.Count - 1));
+        Assert.Equal(ann.Key, ann.Machine.Local.Members!.Outer.AuthorOf(ann.Log.Count - 1));
     }
 
     [Fact]

@@ -14,7 +14,7 @@ public sealed class SealerWarningTests
         var ann = SealingDevice.Founder();
         var (bob, carol) = (ann.Add(), ann.Add());
         ann.Write(new SealMessages.Appoint(bob.Key) { By = ann.Phrase });
-        if (isRevoked) ann.Write(new MemberMessages.Decide(new Change.Strikes(DeviceRevocation.Create(bob.Phrase, bob.Key))));
+        if (isRevoked) ann.Write(new MemberMessages.Decide(new AccessChange.Strikes(DeviceRevocation.Create(bob.Phrase, bob.Key))));
         else ann.Write(new LinkMessages.SendAway(bob.Person));
         carol.Receive(ann);
         carol.Idle();

@@ -79,7 +79,7 @@ public sealed class UnopenedSpaceTests
         Assert.True(StatusOf(carol).WaitingForKey > 0);
         carol.Restart();
         RunUpkeep(carol);
-        Assert.NotEmpty(carol.Log.TagValues(SealedTags.RequestedEpoch));
+        Assert.NotEmpty(carol.Log.TagValues(PrivateTags.RequestedEpoch));
         Assert.Empty(ReferenceMarkers.MarkedObjects(carol.Journal));
 
         _ann.Receive(carol);
@@ -93,7 +93,7 @@ public sealed class UnopenedSpaceTests
     public void The_status_shows_a_move_that_an_entry_without_content_follows()
     {
         _ann.Write(new MoveMessages.Move(Other));
-        _ann.Write(new MemberMessages.Decide(new Change.Takes(_bob.Person, Right.Manage)));
+        _ann.Write(new MemberMessages.Decide(new AccessChange.Takes(_bob.Person, Right.Manage)));
         _bob.Receive(_ann);
         _bob.Restart();
         Assert.Equal(Other, Assert.Single(StatusOf(_bob).Moves).To);
@@ -139,7 +139,7 @@ public sealed class UnopenedSpaceTests
 
     private static ObjectProtocol.Status StatusOf(SealingDevice device) => (ObjectProtocol.Status)device.Machine.Status;
 
-    private static long DecryptionsOf(SealingDevice device) => device.Machine.Local.Members!.Sealed.Decryptions;
+    private static long DecryptionsOf(SealingDevice device) => device.Machine.Local.Members!.Outer.Decryptions;
 
     private static readonly ContentHash Other = ContentHash.Of("other"u8);
 

@@ -25,19 +25,19 @@ internal static class AccessLaw
     }
 
     public static Cast.User[] HonestRecipients(PrivateHistory history) =>
-        [.. Honest.Where(user => history.Sealed.KeyPolicyAt(history.Log.FrontierVersion).RecipientOf(user.Device.Id) is not null)];
+        [.. Honest.Where(user => history.Outer.KeyPolicyAt(history.Log.FrontierVersion).RecipientOf(user.Device.Id) is not null)];
 
     private static bool HasManaged(PrivateHistory history, string key)
     {
-        var (obj, at) = (history.Sealed, history.Log.FrontierVersion);
+        var (obj, at) = (history.Outer, history.Log.FrontierVersion);
         var persons = obj.Claims.Of(key, at).Select(claim => claim.Person).Append(key);
         return persons.Any(person => obj.Owners.ContainsKey(person) || obj.GrantsTo(person, Right.Manage, at).Any());
     }
 
-    private static int CountStrikes(PrivateHistory history) => history.Sealed.Scope.TagsWithKey(SealedTags.RevokedDevice).Distinct().Count();
+    private static int CountStrikes(PrivateHistory history) => history.Outer.Scope.TagsWithKey(PrivateTags.RevokedDevice).Distinct().Count();
 
     private static int[] ValidEntries(PrivateHistory history) =>
-        [.. Enumerable.Range(0, history.Log.Count).Where(history.Sealed.JudgeFrom(history.Log.FrontierVersion).Counts)];
+        [.. Enumerable.Range(0, history.Log.Count).Where(history.Outer.JudgeFrom(history.Log.FrontierVersion).Counts)];
 
     private static readonly Cast.User[] Honest = [Cast.Bob, Cast.Carl];
 }

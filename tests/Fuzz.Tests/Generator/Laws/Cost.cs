@@ -37,7 +37,7 @@ internal sealed record Cost(int Entries, long Bytes, long[] Work)
 
     private static void Write(Device device)
     {
-        if (device.Object is not SealedObject) return;
+        if (device.Object is not PrivateObject) return;
         device.Run(new LinkMessages.Tend());
         device.Run(new HonestEdit());
     }

@@ -15,7 +15,7 @@ internal static class OrderLaw
         Compare(expected, Replay(history, dice, isNewestFirst: true, reloads: 0, snapshots: null), "in the opposite order");
         var device = Replay(history, dice, isNewestFirst: false, reloads: 2, snapshots);
         Compare(expected, device, "in a random order");
-        if (device.Object is SealedObject)
+        if (device.Object is PrivateObject)
         {
             device.SaveSnapshot();
             device.Reload();

@@ -47,7 +47,7 @@ internal static class Outcome
 
     private static IEnumerable<string> RightsOf(Device device)
     {
-        if (device.Object is not SealedObject obj) yield break;
+        if (device.Object is not PrivateObject obj) yield break;
         var at = device.Log.FrontierVersion;
         var judge = obj.JudgeFrom(at);
         foreach (var member in MemberList.Of(obj, at).Persons)

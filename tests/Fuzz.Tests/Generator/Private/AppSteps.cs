@@ -11,7 +11,7 @@ internal static class AppSteps
     public static Step Remove(MemberSecret by, MemberSecret person) => Run(by, $"removes {person.Name()}", new LinkMessages.SendAway(person.Id));
 
     public static Step Lower(MemberSecret by, MemberSecret person, Right right) =>
-        Run(by, $"lowers {person.Name()} below {right}", new MemberMessages.Decide(new Change.Takes(person.Id, right)));
+        Run(by, $"lowers {person.Name()} below {right}", new MemberMessages.Decide(new AccessChange.Takes(person.Id, right)));
 
     public static Step Invite(MemberSecret by, MemberSecret link, History history, Dice dice)
     {

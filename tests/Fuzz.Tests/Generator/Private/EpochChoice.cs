@@ -27,6 +27,6 @@ internal sealed record EpochChoice(string Text, Func<PrivateHistory, ContentHash
     private static ContentHash NewestUpTo(PrivateHistory history, int entry)
     {
         while (((Literal.Map)history.Accepted[entry].Payload)["keys"] is not Literal.Map keys || !keys.Has("carries")) entry--;
-        return history.Sealed.EntryAt(entry).Keys!.Epoch;
+        return history.Outer.EntryAt(entry).Keys!.Epoch;
     }
 }

@@ -31,8 +31,8 @@ internal sealed record ForgedKeys(EpochChoice Epoch, EpochChoice[]? Carries, Epo
     {
         byte[] ownSeed = author.Derive("seed", salt.ToBytes());
         var own = Keyring.NameOf(ownSeed, author.Id, salt);
-        var (id, epoch, after) = (history.Sealed.Id, Epoch.Find(history, own), After?.Find(history, own));
-        var readers = KeyRecipient.At(history.Sealed, history.VersionOf(on));
+        var (id, epoch, after) = (history.Outer.Id, Epoch.Find(history, own), After?.Find(history, own));
+        var readers = KeyRecipient.At(history.Outer, history.VersionOf(on));
 
         var carries = Carries?.Select(choice => choice.Find(history, own)).Distinct().ToDictionary(older => older, Carry);
         byte[] longBoxes = [.. readers.Where(reader => Long.HasFlag(GroupOf(reader))).SelectMany(LongBoxFor)];

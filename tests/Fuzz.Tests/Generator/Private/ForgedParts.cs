@@ -37,7 +37,7 @@ internal static class ForgedParts
         {
             var (epoch, salt) = (choice.Find(history, dice.Hash()), dice.Hash());
             byte[] text = JsonText.Write(TextOf(history, on, named, new(operation)));
-            string cipher = ContentCipher.Encrypt(text, history.Forger.SeedOf(epoch) ?? ForgedKeys.FalseSeed, history.Sealed.Id, author.Id, salt);
+            string cipher = ContentCipher.Encrypt(text, history.Forger.SeedOf(epoch) ?? ForgedKeys.FalseSeed, history.Outer.Id, author.Id, salt);
             history.Forger.Write(author, on, salt, ("content", Literal.Map.Of(("epoch", epoch.ToString()), ("text", cipher))));
         });
     }

@@ -14,14 +14,14 @@ internal static class ForgedStrikes
 
     private static Step? Draw(Situation now, Func<MemberSecret?, MemberSecret?> authorFor)
     {
-        var (obj, all) = (now.History.Sealed, now.History.Log.FrontierVersion);
-        var grants = obj.EntriesWithKey(DagVersion.Empty, now.Dice.OneIn(2) ? now.At : all, SealedTags.RightOf(Right.Read));
+        var (obj, all) = (now.History.Outer, now.History.Log.FrontierVersion);
+        var grants = obj.EntriesWithKey(DagVersion.Empty, now.Dice.OneIn(2) ? now.At : all, PrivateTags.RightOf(Right.Read));
         var devices = grants.Where(grant => obj.Claims.JoinIn(grant) is null).Select(obj.AuthorOf).ToHashSet();
         var users = now.Users.Append(Cast.Tablet).Where(user => devices.Contains(user.Device.Id) && !IsRevoked(user, now.At));
         // The hostile users lack Ann's phrase, so they can only copy the tablet's revocation.
         if (now.Dice.Shuffled(users).FirstOrDefault(user => user != Cast.Tablet || IsRevoked(user, all)) is not { } struck) return null;
         var author = authorFor(struck == Cast.Tablet ? null : struck.Person);
-        return ForgedChanges.Decide(author, $"strikes {struck}", new Change.Strikes(DeviceRevocation.Create(struck.Person, struck.Device.Id)));
+        return ForgedChanges.Decide(author, $"strikes {struck}", new AccessChange.Strikes(DeviceRevocation.Create(struck.Person, struck.Device.Id)));
 
         bool IsRevoked(Cast.User user, DagVersion at) => new MemberRoster(obj, at).IsDeviceRevoked(user.Card);
     }

@@ -9,7 +9,7 @@ namespace Hhs.Fuzz.Tests.Generator;
 /// <summary>The hostile users' modified app. It has all their secrets, and signs any entry without checking it.</summary>
 internal sealed class Forger(PrivateHistory history, IEnumerable<MemberSecret> keys)
 {
-    private readonly Keyring _keyring = new(history.Sealed, [.. keys]);
+    private readonly Keyring _keyring = new(history.Outer, [.. keys]);
 
     /// <summary>The hostile users' own keys, and the links that they have used.</summary>
     public List<MemberSecret> Keys { get; } = [.. keys];
@@ -42,11 +42,11 @@ internal sealed class Forger(PrivateHistory history, IEnumerable<MemberSecret> k
     public bool Write(MemberSecret author, Position on, ContentHash salt, params (string, Literal)[] parts)
     {
         var payload = Literal.Map.Of([("action", "seal"), ("salt", salt.ToString()), .. parts]);
-        return history.Offer(BoundSignature.Sign(payload, author.Signing, history.Sealed.Scope, SealedType.Id, on), on);
+        return history.Offer(BoundSignature.Sign(payload, author.Signing, history.Outer.Scope, PrivateType.Id, on), on);
     }
 
-    public static (string, Literal) PartOf(params IEnumerable<Change> changes) =>
-        ("change", new Literal.Array([.. changes.Take(SealedEntry.ChangesMax).Select(change => (Literal)change.ToLiteral())]));
+    public static (string, Literal) PartOf(params IEnumerable<AccessChange> changes) =>
+        ("change", new Literal.Array([.. changes.Take(PrivateEntry.ChangesMax).Select(change => (Literal)change.ToLiteral())]));
 
     public static Step Step(MemberSecret author, string text, Action<PrivateHistory, Position, Dice> write) =>
         Generator.Step.Of($"{author.Name()} {text}", write) with { Forger = author };

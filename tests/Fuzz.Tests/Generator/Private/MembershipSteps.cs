@@ -17,7 +17,7 @@ internal sealed class MembershipSteps : IStepSource
     public MembershipSteps(Dice dice)
     {
         _dice = dice;
-        _create = SealedWriter.Create(RecordPayloads.Create("record"), Ann, [Owner.Create(Cast.Ann.Person)], Cast.Ann.Card, dice.Hash().ToBytes());
+        _create = PrivateWriter.Create(RecordPayloads.Create("record"), Ann, [Owner.Create(Cast.Ann.Person)], Cast.Ann.Card, dice.Hash().ToBytes());
         Func<Situation, Step?>[] strikes = [ForgedStrikes.ByPhrase, ForgedStrikes.ByReader, ForgedStrikes.ByStranger];
         Func<Situation, Step?>[] others = [ForgedChanges.Join, ForgedChanges.Take, ForgedChanges.Undo, ForgedChanges.Open, ForgedChanges.Close];
         // An early revocation often voids all that its device did. So the steps after the removal have their own mix.

@@ -13,7 +13,7 @@ internal sealed class PrivateEnding(PrivateHistory history)
     private long _workBefore;
 
     public static IObjectCommand RevokeTablet =>
-        new MemberMessages.Decide(new Change.Strikes(DeviceRevocation.Create(Cast.Ann.Person, Cast.Tablet.Device.Id))) { By = Cast.Ann.Person };
+        new MemberMessages.Decide(new AccessChange.Strikes(DeviceRevocation.Create(Cast.Ann.Person, Cast.Tablet.Device.Id))) { By = Cast.Ann.Person };
 
     public static IObjectCommand AppointmentOf(MemberSecret sealer) => new SealMessages.Appoint(sealer.Id) { By = Cast.Ann.Person };
 
@@ -22,14 +22,14 @@ internal sealed class PrivateEnding(PrivateHistory history)
         if (HasRules) CheckEarlierAppointments();
         int firstHonest = history.Log.Count;
         Appoint(Cast.Ann);
-        if (!new MemberRoster(history.Sealed, history.Log.FrontierVersion).IsDeviceRevoked(Cast.Tablet.Card)) Run(Cast.Ann, RevokeTablet);
+        if (!new MemberRoster(history.Outer, history.Log.FrontierVersion).IsDeviceRevoked(Cast.Tablet.Card)) Run(Cast.Ann, RevokeTablet);
         CheckEarlierRemovals(firstHonest);
         foreach (string person in HostileMembers()) Run(Cast.Ann, new LinkMessages.SendAway(person));
         history.Forger.IsRemoved = true;
         Write(Cast.Ann);
         FinishUpkeep(Cast.Ann);
         _workBefore = WorkOfRoutineWrite();
-        _membersBefore = [.. MemberList.Of(history.Sealed, history.Log.FrontierVersion).Persons.Where(one => !one.IsShutOut).Select(one => one.Person)];
+        _membersBefore = [.. MemberList.Of(history.Outer, history.Log.FrontierVersion).Persons.Where(one => !one.IsShutOut).Select(one => one.Person)];
         CheckSecrecy();
     }
 
@@ -50,7 +50,7 @@ internal sealed class PrivateEnding(PrivateHistory history)
     // The app shows that a member with a void removal gets no new keys. The owner relies on that, unless this member can admit others.
     private string[] HostileMembers() =>
     [
-        .. MemberList.Of(history.Sealed, history.Log.FrontierVersion).Persons
+        .. MemberList.Of(history.Outer, history.Log.FrontierVersion).Persons
             .Where(member => !member.IsShutOut || member.Right >= Right.Manage)
             .Select(member => member.Person)
             .Intersect(history.Forger.Keys.Select(key => key.Id)),
@@ -59,7 +59,7 @@ internal sealed class PrivateEnding(PrivateHistory history)
     // Later entries often repair a state by chance. So copies of the owner's device also act right after some hostile entries.
     private void CheckEarlierAppointments()
     {
-        var hostile = Enumerable.Range(0, history.Log.Count).Where(entry => history.Forger.Keys.Any(key => key.Id == history.Sealed.AuthorOf(entry)));
+        var hostile = Enumerable.Range(0, history.Log.Count).Where(entry => history.Forger.Keys.Any(key => key.Id == history.Outer.AuthorOf(entry)));
         foreach (int last in hostile.Take(EarlierVersionsMax))
         {
             var copy = new Device(history.Accepted[0], Cast.Ann.Device);
@@ -100,12 +100,12 @@ internal sealed class PrivateEnding(PrivateHistory history)
     private void CheckEarlierRemovals(int firstHonest)
     {
         var epoch = history.EntryOf(Run(Cast.Ann, new HonestEdit())).Content!.Epoch;
-        var (obj, at) = (history.Sealed, history.Log.FrontierVersion);
+        var (obj, at) = (history.Outer, history.Log.FrontierVersion);
         var listed = MemberList.Of(obj, at).Persons.Where(member => !member.IsShutOut).ToArray();
         if (listed.FirstOrDefault(member => ClosingLaw.IsUninvited(history, member.Person)) is { } guest)
             throw new Violation(Law.Removal, $"a closed invitation admits a guest: {Cast.NameOf(guest.Person)}");
         var members = listed.SelectMany(member => member.Devices).ToHashSet();
-        var ownKeys = history.Forger.Keys.Where(key => obj.EntriesTagged(at, SealedTags.Link, key.Id).Count == 0);
+        var ownKeys = history.Forger.Keys.Where(key => obj.EntriesTagged(at, PrivateTags.Link, key.Id).Count == 0);
         var links = history.Forger.LinkUses.Where(use => !members.Contains(use.Device.Id)).Select(use => use.Link);
         var keyring = new Keyring(obj, [.. ownKeys.Union(links).Where(key => !members.Contains(key.Id))]);
         keyring.CatchUp();

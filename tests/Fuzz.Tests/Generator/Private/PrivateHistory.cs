@@ -18,7 +18,7 @@ internal sealed class PrivateHistory : History
         _ending = new(this);
     }
 
-    public SealedObject Sealed => (SealedObject)Source.Object;
+    public PrivateObject Outer => (PrivateObject)Source.Object;
 
     public Forger Forger { get; }
 
@@ -32,7 +32,7 @@ internal sealed class PrivateHistory : History
 
     public override void CheckAfterRemoval() => _ending.CheckAfterRemoval();
 
-    public SealedEntry EntryOf(ContentHash entry) => Sealed.EntryAt(VersionOf([entry]).Tips[0]);
+    public PrivateEntry EntryOf(ContentHash entry) => Outer.EntryAt(VersionOf([entry]).Tips[0]);
 
     /// <summary>Returns a device that has received a version. An honest device also keeps all that it had before.</summary>
     public Device DeviceAt(MemberSecret key, Position heads)
@@ -62,7 +62,7 @@ internal sealed class PrivateHistory : History
     protected override Position Merge(MemberSecret author, Position heads)
     {
         var at = VersionOf(heads);
-        var reader = Forger.Keys.Prepend(author).FirstOrDefault(key => Sealed.JudgeFrom(at).Of(key.Id, at) >= Right.Read);
+        var reader = Forger.Keys.Prepend(author).FirstOrDefault(key => Outer.JudgeFrom(at).Of(key.Id, at) >= Right.Read);
         return reader is not null && Forger.Write(reader, heads, Accepted[^1].Hash) ? [Accepted[^1].Hash] : heads;
     }
 }

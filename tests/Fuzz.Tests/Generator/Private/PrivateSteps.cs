@@ -20,7 +20,7 @@ internal sealed class PrivateSteps : IStepSource
     {
         (_dice, IsOwnerHonest) = (dice, isOwnerHonest);
         _inner = InnerOperations.Create(dice);
-        _create = SealedWriter.Create(_inner, Cast.Ann.Device, [Owner.Create(Cast.Ann.Person)], Cast.Ann.Card, dice.Hash().ToBytes());
+        _create = PrivateWriter.Create(_inner, Cast.Ann.Device, [Owner.Create(Cast.Ann.Person)], Cast.Ann.Card, dice.Hash().ToBytes());
         _users = Cast.Hostile[..dice.Next(2, 4)];
         _rights = dice.Next(4) < (isOwnerHonest ? 1 : 3) ? [Right.Manage] : dice.Weighted(Right.Read, Right.Write, Right.Manage);
         _mixPercent = dice.Pick(0, 15, 40);

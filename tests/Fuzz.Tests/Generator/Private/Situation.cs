@@ -33,7 +33,7 @@ internal sealed record Situation(PrivateHistory History, DagVersion At, Dice Dic
     /// <summary>Mostly returns a user whose card is in the history of the version.</summary>
     public Cast.User KnownUser()
     {
-        var known = History.Forger.Keys.SelectMany(device => History.Sealed.CardsOf(device.Id, At)
+        var known = History.Forger.Keys.SelectMany(device => History.Outer.CardsOf(device.Id, At)
             .SelectMany(card => History.Forger.Keys.Where(key => key.Signing.KeyId == card.Person.KeyId))
             .Select(person => new Cast.User(person, device)));
         return Dice.Pick([User(), .. known.Where(user => user != Cast.Ann)]);
@@ -53,9 +53,9 @@ internal sealed record Situation(PrivateHistory History, DagVersion At, Dice Dic
     public MemberSecret? AvailableLink() =>
         Dice.Shuffled(History.Forger.Keys.Union(History.Forger.IsRemoved ? [] : Cast.Links)).FirstOrDefault(link => Judge.IsOpen(link.Id, At));
 
-    public bool IsDevice(MemberSecret key) => History.Sealed.Claims.Of(key.Id, At).Any();
+    public bool IsDevice(MemberSecret key) => History.Outer.Claims.Of(key.Id, At).Any();
 
-    public Right RightOf(MemberSecret link) => History.Sealed.OpeningIn(Dice.Pick(OpeningsOf(link)), link.Id)!.Right;
+    public Right RightOf(MemberSecret link) => History.Outer.OpeningIn(Dice.Pick(OpeningsOf(link)), link.Id)!.Right;
 
     public MemberSecret Mixed(MemberSecret usual, params MemberSecret[] others) =>
         Dice.Next(100) < MixPercent ? Dice.Pick([Dice.Pick(History.Forger.Keys), .. others]) : usual;
@@ -64,7 +64,7 @@ internal sealed record Situation(PrivateHistory History, DagVersion At, Dice Dic
     public int EarlierStep() => Dice.Shuffled(History.EffectiveSteps)
         .FirstOrDefault(step => Dice.OneIn(10) || (step > 0 && History.Log.Includes(At, History.VersionAfter([step]))));
 
-    private RightsJudge Judge => History.Sealed.JudgeFrom(At);
+    private RightsJudge Judge => History.Outer.JudgeFrom(At);
 
-    private IReadOnlyList<int> OpeningsOf(MemberSecret link) => History.Sealed.EntriesTagged(At, SealedTags.Link, link.Id);
+    private IReadOnlyList<int> OpeningsOf(MemberSecret link) => History.Outer.EntriesTagged(At, PrivateTags.Link, link.Id);
 }

@@ -19,8 +19,8 @@ internal sealed class ExtraContents
     public ExtraContents(PrivateHistory history, Dice dice)
     {
         (_history, _dice) = (history, dice);
-        _contents = new(history.Sealed, new(history.Sealed, Cast.Ann.Device, Cast.Ann.Person));
-        _first = Epoch.Of(Cast.Ann.Device, history.Sealed.EntryAt(0).Salt);
+        _contents = new(history.Outer, new(history.Outer, Cast.Ann.Device, Cast.Ann.Person));
+        _first = Epoch.Of(Cast.Ann.Device, history.Outer.EntryAt(0).Salt);
 
         // This epoch has no boxes, so only the owner's recovery phrase opens it.
         var salt = dice.Hash();
@@ -55,13 +55,13 @@ internal sealed class ExtraContents
         if (_dice.Shuffled([Cast.Bob, .. Cast.Hostile]).FirstOrDefault(user => MayWrite(user.Device, on)) is not { } member) return;
         WriteOperation(member.Device, on);
         WriteOperation(Cast.Ann.Person, on);
-        Decide(new Change.Takes(member.Person.Id, Right.Read), [Log.HashOf(Log.Count - 1)]);
-        Decide(new Change.GrantRight(member.Person.Id, Right.Write), Log.Frontier);
+        Decide(new AccessChange.Takes(member.Person.Id, Right.Read), [Log.HashOf(Log.Count - 1)]);
+        Decide(new AccessChange.GrantRight(member.Person.Id, Right.Write), Log.Frontier);
     }
 
-    private void Decide(Change change, Position on) => _history.Forger.Write(Cast.Ann.Person, on, _dice.Hash(), Forger.PartOf(change));
+    private void Decide(AccessChange change, Position on) => _history.Forger.Write(Cast.Ann.Person, on, _dice.Hash(), Forger.PartOf(change));
 
-    private bool MayWrite(MemberSecret key, DagVersion on) => _history.Sealed.JudgeFrom(on).Of(key.Id, on) >= Right.Write;
+    private bool MayWrite(MemberSecret key, DagVersion on) => _history.Outer.JudgeFrom(on).Of(key.Id, on) >= Right.Write;
 
     private void WriteOperation(DagVersion on)
     {
@@ -97,7 +97,7 @@ internal sealed class ExtraContents
     private void WriteContent(MemberSecret author, DagVersion on, Literal.Map text)
     {
         var (epoch, salt) = (_dice.OneIn(15) ? _late : _first, _dice.Hash());
-        string cipher = ContentCipher.Encrypt(JsonText.Write(text), epoch.Seed, _history.Sealed.Id, author.Id, salt);
+        string cipher = ContentCipher.Encrypt(JsonText.Write(text), epoch.Seed, _history.Outer.Id, author.Id, salt);
         _history.Forger.Write(author, Log.PositionOf(on), salt, ("content", Literal.Map.Of(("epoch", epoch.Name.ToString()), ("text", cipher))));
     }
 

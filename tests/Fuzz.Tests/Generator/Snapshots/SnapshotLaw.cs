@@ -6,14 +6,14 @@ namespace Hhs.Fuzz.Tests.Generator;
 /// <summary>Adds many contents to a private history, while two readers follow it. One saves and restores snapshots, and the other never does.</summary>
 internal sealed class SnapshotLaw
 {
-    private readonly SealedObject _sealed;
+    private readonly PrivateObject _sealed;
     private readonly Dice _dice;
     private readonly Keyring _keys;
     private readonly SavedSnapshots _saved;
     private readonly DecryptedContents _replayed;
     private DecryptedContents _restored;
 
-    private SnapshotLaw(SealedObject obj, Dice dice)
+    private SnapshotLaw(PrivateObject obj, Dice dice)
     {
         (_sealed, _dice, _saved) = (obj, dice, new(dice));
         _keys = new(obj, Cast.Ann.Device);
@@ -23,7 +23,7 @@ internal sealed class SnapshotLaw
 
     public static void Check(History history, Dice dice)
     {
-        if (history is PrivateHistory encrypted) new SnapshotLaw(encrypted.Sealed, dice).Follow(new(encrypted, dice));
+        if (history is PrivateHistory encrypted) new SnapshotLaw(encrypted.Outer, dice).Follow(new(encrypted, dice));
     }
 
     private void Follow(ExtraContents writer)

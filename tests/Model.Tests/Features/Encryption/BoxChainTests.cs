@@ -16,7 +16,7 @@ public class BoxChainTests
         (_create, _laptop) = Member.Begin("laptop", _ann);
         (_bob, _eve) = (new("bob's phone", Member.SecretOf("bob"), _create), new("eve's phone", Member.SecretOf("eve"), _create));
         foreach (var member in (Member[])[_bob, _eve])
-            Assert.Null(_laptop.Decide(new Change.GrantRight(member.Person.Id, Right.Write), new Change.AddDevice(member.Card)));
+            Assert.Null(_laptop.Decide(new AccessChange.GrantRight(member.Person.Id, Right.Write), new AccessChange.AddDevice(member.Card)));
         Assert.Null(_laptop.Say("a"));
     }
 
@@ -68,17 +68,17 @@ public class BoxChainTests
         var salt = ContentHash.Of(BitConverter.GetBytes(log.Count));
         byte[] seed = secret.Derive("seed", salt.ToBytes());
         var epoch = Keyring.NameOf(seed, _eve.Id, salt);
-        byte[] boxes = [.. KeyRecipient.At(_eve.Sealed, log.FrontierVersion)
-            .SelectMany(reader => KeyBox.CreateLong(secret, salt, reader, cheated.Contains(reader.Id.ToString()) ? new byte[32] : seed, epoch, _eve.Sealed.Id))];
+        byte[] boxes = [.. KeyRecipient.At(_eve.Outer, log.FrontierVersion)
+            .SelectMany(reader => KeyBox.CreateLong(secret, salt, reader, cheated.Contains(reader.Id.ToString()) ? new byte[32] : seed, epoch, _eve.Outer.Id))];
         Assert.Null(_eve.Forge(log.Frontier, ("keys", new EpochKeys(epoch, new Dictionary<ContentHash, ContentHash>(), null, [], boxes).ToLiteral())));
         return _eve;
     }
 
     private void ChangeKey() => Assert.Null(_laptop.Decide(Taking));
 
-    private void Remove(Member member) => Assert.Null(_laptop.Decide(new Change.Takes(member.Person.Id, Right.Read)));
+    private void Remove(Member member) => Assert.Null(_laptop.Decide(new AccessChange.Takes(member.Person.Id, Right.Read)));
 
-    private IEnumerable<(uint Hint, bool IsShort, int From)> LastBoxes() => _laptop.Sealed.EntryAt(_laptop.Replica.Log.Count - 1).Keys!.Boxes;
+    private IEnumerable<(uint Hint, bool IsShort, int From)> LastBoxes() => _laptop.Outer.EntryAt(_laptop.Replica.Log.Count - 1).Keys!.Boxes;
 
     private string TextOfPhrase()
     {
@@ -87,5 +87,5 @@ public class BoxChainTests
         return paper.Text;
     }
 
-    private static readonly Change Taking = new Change.Takes(Member.SecretOf("nobody").Id, Right.Read);   // any taking has the key change
+    private static readonly AccessChange Taking = new AccessChange.Takes(Member.SecretOf("nobody").Id, Right.Read);   // any taking has the key change
 }

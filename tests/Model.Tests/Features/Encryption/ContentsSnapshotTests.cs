@@ -21,21 +21,21 @@ public sealed class ContentsSnapshotTests
         var replayed = _log.Read();
         var expected = StateOf(replayed);
         byte[] snapshot = replayed.Save()!;
-        int before = _log.Sealed.Decryptions;
+        int before = _log.Outer.Decryptions;
 
         var restored = Restore(snapshot)!;
         restored.CatchUp();
 
         Assert.Equal(expected, StateOf(restored));
         Assert.Equal((31, 1), (restored.Log.Count, restored.Waiting));
-        Assert.Equal(1, _log.Sealed.Decryptions - before);
+        Assert.Equal(1, _log.Outer.Decryptions - before);
     }
 
     [Fact]
     public void A_snapshot_is_discarded_if_the_device_has_lost_one_of_its_keys()
     {
         WriteBehindUnreadableEntry(1);
-        var contents = new DecryptedContents(_log.Sealed, new(_log.Sealed, ForgedLog.Owners));
+        var contents = new DecryptedContents(_log.Outer, new(_log.Outer, ForgedLog.Owners));
 
         Assert.Null(Restore(contents.Save()!));
     }
@@ -44,18 +44,18 @@ public sealed class ContentsSnapshotTests
     public void A_snapshot_fits_only_a_log_with_its_entries_in_the_same_order(bool fits, params int[] order)
     {
         _log.Write(LogPayloads.Append("x"), [0]);
-        var copy = MemoryReplica.Of(_log.Sealed.Scope.PayloadOf(0));
-        foreach (int entry in order) copy.Admit(Entry.Make(_log.Sealed.Scope.PayloadOf(entry), _log.Log.HeaderOf(entry).PrevEntryHashes));
+        var copy = MemoryReplica.Of(_log.Outer.Scope.PayloadOf(0));
+        foreach (int entry in order) copy.Admit(Entry.Make(_log.Outer.Scope.PayloadOf(entry), _log.Log.HeaderOf(entry).PrevEntryHashes));
 
-        Assert.Equal(fits, Restore(_log.Read().Save()!, (SealedObject)copy.Replica.Object!) is not null);
+        Assert.Equal(fits, Restore(_log.Read().Save()!, (PrivateObject)copy.Replica.Object!) is not null);
     }
 
     [Fact]
     public void A_snapshot_is_discarded_if_the_app_has_registered_other_types()
     {
-        var fewerTypes = new MemoryReplica(_log.Sealed.Id, new TypeRegistry(new SealedType(), new LogType()));
-        fewerTypes.Admit(Entry.Make(_log.Sealed.Scope.PayloadOf(0), Position.Empty));
-        var obj = (SealedObject)fewerTypes.Replica.Object!;
+        var fewerTypes = new MemoryReplica(_log.Outer.Id, new TypeRegistry(new PrivateType(), new LogType()));
+        fewerTypes.Admit(Entry.Make(_log.Outer.Scope.PayloadOf(0), Position.Empty));
+        var obj = (PrivateObject)fewerTypes.Replica.Object!;
         byte[] snapshot = new DecryptedContents(obj, new(obj, ForgedLog.Owners[0])).Save()!;
 
         Assert.NotNull(Restore(snapshot, obj));
@@ -74,13 +74,13 @@ public sealed class ContentsSnapshotTests
     [Fact]
     public void A_restored_log_has_the_tags_that_a_store_cannot_encode()
     {
-        Tag[] tags = [new("field", "\ud800"), new("field", new string('x', 70_000)), new("field", ""), new("\udc00", _log.Sealed.Id)];
+        Tag[] tags = [new("field", "\ud800"), new("field", new string('x', 70_000)), new("field", ""), new("\udc00", _log.Outer.Id)];
         DagLog log = new(), restored = new();
-        log.AppendOnLinks(_log.Sealed.Id, [], tags);
+        log.AppendOnLinks(_log.Outer.Id, [], tags);
         var writer = new SnapshotWriter();
         log.Save(writer);
 
-        restored.Restore(new(writer.ToArray()), [_log.Sealed.Id]);
+        restored.Restore(new(writer.ToArray()), [_log.Outer.Id]);
 
         Assert.Equal(tags, restored.TagsOf(0));
         Assert.All(tags, tag => Assert.Equal([0], restored.EntriesWith(tag)));
@@ -109,9 +109,9 @@ public sealed class ContentsSnapshotTests
         for (int i = 0, last = 0; i < count; i++) last = _log.Write(LogPayloads.Append(i), [_log.Log.Count - 1], on: [last]);
     }
 
-    private DecryptedContents? Restore(byte[] snapshot) => Restore(snapshot, _log.Sealed);
+    private DecryptedContents? Restore(byte[] snapshot) => Restore(snapshot, _log.Outer);
 
-    private static DecryptedContents? Restore(byte[] snapshot, SealedObject obj) => DecryptedContents.Restore(obj, new(obj, ForgedLog.Owners[0]), snapshot);
+    private static DecryptedContents? Restore(byte[] snapshot, PrivateObject obj) => DecryptedContents.Restore(obj, new(obj, ForgedLog.Owners[0]), snapshot);
 
     private static ContentHash StateOf(DecryptedContents contents) => ObjectState.Of(contents.Object!, contents.Log.FrontierVersion).Head.Root;
 

@@ -18,8 +18,8 @@ internal sealed class ForgedLog
 
     public ForgedLog(Literal.Map inner)
     {
-        _replica = MemoryReplica.Of(SealedWriter.Create(inner, Owners[0], [.. Owners.Select(Owner.Create)], null, new byte[32]));
-        _epochs.Add(EpochOf(Owners[0], Sealed.EntryAt(0).Salt));
+        _replica = MemoryReplica.Of(PrivateWriter.Create(inner, Owners[0], [.. Owners.Select(Owner.Create)], null, new byte[32]));
+        _epochs.Add(EpochOf(Owners[0], Outer.EntryAt(0).Salt));
         foreach (var owner in Owners[1..])
         {
             _epochs.Add(EpochOf(owner, NextSalt));
@@ -27,22 +27,22 @@ internal sealed class ForgedLog
         }
     }
 
-    public SealedObject Sealed => (SealedObject)_replica.Replica.Object!;
+    public PrivateObject Outer => (PrivateObject)_replica.Replica.Object!;
 
     public DagLog Log => _replica.Log;
 
-    public DecryptedContents Read() => new(Sealed, new(Sealed, Owners[0]));
+    public DecryptedContents Read() => new(Outer, new(Outer, Owners[0]));
 
     public int Merge(params int[] predecessors) => Add(Owners[0], predecessors);
 
     public int Revoke(params int[] predecessors) =>
-        Add(Owners[0], predecessors, ("change", new Literal.Array(new Change.Strikes(DeviceRevocation.Create(Owners[0], $"{NextSalt}")).ToLiteral())));
+        Add(Owners[0], predecessors, ("change", new Literal.Array(new AccessChange.Strikes(DeviceRevocation.Create(Owners[0], $"{NextSalt}")).ToLiteral())));
 
     public int Write(Literal.Map operation, int[] predecessors, int[]? on = null, int keyOfOwner = 0)
     {
         var text = Literal.Map.Of(("do", operation)).WithIf("on", on is null ? null : Log.PositionOf(on).ToLiteral());
         var (name, seed) = _epochs[keyOfOwner];
-        string encrypted = ContentCipher.Encrypt(JsonText.Write(text), seed, Sealed.Id, Owners[0].Id, NextSalt);
+        string encrypted = ContentCipher.Encrypt(JsonText.Write(text), seed, Outer.Id, Owners[0].Id, NextSalt);
         return Add(Owners[0], predecessors, ("content", Literal.Map.Of(("epoch", $"{name}"), ("text", encrypted))));
     }
 
@@ -58,7 +58,7 @@ internal sealed class ForgedLog
     {
         var on = Log.PositionOf(Log.MinimalVersionOf(predecessors));
         var payload = Literal.Map.Of([("action", "seal"), ("salt", $"{NextSalt}"), .. parts]);
-        var judgement = _replica.Admit(Entry.Make(BoundSignature.Sign(payload, author.Signing, Sealed.Scope, Sealed.TypeId, on), on));
+        var judgement = _replica.Admit(Entry.Make(BoundSignature.Sign(payload, author.Signing, Outer.Scope, Outer.TypeId, on), on));
         Assert.True(judgement is Judgement.Admitted, $"{judgement}");
         return Log.Count - 1;
     }

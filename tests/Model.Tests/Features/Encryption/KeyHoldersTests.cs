@@ -22,7 +22,7 @@ public sealed class KeyHoldersTests
     public void Adding_a_member_updates_the_list_of_encryption_key_holders_incrementally()
     {
         var holders = Holders();
-        _ann.Decide(new Change.GrantRight(_bob.Id, Right.Write), new Change.AddDevice(_phone.Card));
+        _ann.Decide(new AccessChange.GrantRight(_bob.Id, Right.Write), new AccessChange.AddDevice(_phone.Card));
         Assert.True(Follow(holders));
         Assert.Contains(ContentHash.Parse(_phone.Id), holders.Readers);
         Assert.Empty(holders.Missing);
@@ -33,10 +33,10 @@ public sealed class KeyHoldersTests
     {
         var tablet = Member.SecretOf("tablet");
         int entry = _ann.Replica.Log.Count;
-        _ann.Decide(new Change.AddDevice(Card.Create(_ann.Person, tablet)));
+        _ann.Decide(new AccessChange.AddDevice(Card.Create(_ann.Person, tablet)));
         var reopened = _ann.Replica.Reopen();
         reopened.Unreadable = reopened.Log.HashOf(entry);
-        var recipients = KeyRecipient.At((SealedObject)reopened.Replica.Object!, reopened.Log.FrontierVersion);
+        var recipients = KeyRecipient.At((PrivateObject)reopened.Replica.Object!, reopened.Log.FrontierVersion);
         reopened.Unreadable = null;
         Assert.Equal(tablet.Boxes.ToString(), recipients.Single(reader => reader.Id.ToString() == tablet.Id).Boxes.ToString());
     }
@@ -44,20 +44,20 @@ public sealed class KeyHoldersTests
     [Fact]
     public void Removing_a_member_forces_the_list_of_encryption_key_holders_to_be_recomputed()
     {
-        _ann.Decide(new Change.GrantRight(_bob.Id, Right.Write), new Change.AddDevice(_phone.Card));
+        _ann.Decide(new AccessChange.GrantRight(_bob.Id, Right.Write), new AccessChange.AddDevice(_phone.Card));
         var holders = Holders();
-        _ann.Decide(new Change.Takes(_bob.Id, Right.Read));
+        _ann.Decide(new AccessChange.Takes(_bob.Id, Right.Read));
         Assert.False(Follow(holders));
     }
 
     [Fact]
     public void A_concurrent_claim_to_a_device_by_another_member_forces_the_list_of_encryption_key_holders_to_be_recomputed()
     {
-        _ann.Decide(new Change.GrantRight(_bob.Id, Right.Write), new Change.AddDevice(_phone.Card));
+        _ann.Decide(new AccessChange.GrantRight(_bob.Id, Right.Write), new AccessChange.AddDevice(_phone.Card));
         var cid = Member.SecretOf("cid");
         var elsewhere = new Member("laptop", _ann.Person, Member.Begin("laptop", _ann.Person).Create);
         elsewhere.HearFirst(1, _ann);
-        Assert.Null(elsewhere.Decide(new Change.GrantRight(cid.Id, Right.Write), new Change.AddDevice(Card.Create(cid, Member.SecretOf("phone")))));
+        Assert.Null(elsewhere.Decide(new AccessChange.GrantRight(cid.Id, Right.Write), new AccessChange.AddDevice(Card.Create(cid, Member.SecretOf("phone")))));
         var holders = Holders();
         _ann.Hear(elsewhere);
         Assert.False(Follow(holders));
@@ -65,12 +65,12 @@ public sealed class KeyHoldersTests
 
     private KeyHolders Holders()
     {
-        var (obj, at, secret) = (_ann.Sealed, _ann.Replica.Log.FrontierVersion, Member.SecretOf("laptop"));
+        var (obj, at, secret) = (_ann.Outer, _ann.Replica.Log.FrontierVersion, Member.SecretOf("laptop"));
         var readers = KeyRecipient.At(obj, at);
         var epoch = new KeyRotation(obj, new(obj, secret), secret).At(at).Epoch;
         return new(obj, obj.JudgeFrom(at).From, epoch, readers, [.. readers.Select(reader => reader.Id)]);
     }
 
     private bool Follow(KeyHolders holders) =>
-        holders.TryAdvance(_ann.Sealed.JudgeFrom(_ann.Replica.Log.FrontierVersion).From, _ann.Replica.Log.FrontierVersion);
+        holders.TryAdvance(_ann.Outer.JudgeFrom(_ann.Replica.Log.FrontierVersion).From, _ann.Replica.Log.FrontierVersion);
 }

@@ -36,7 +36,7 @@ internal sealed class Member
 
     public DecryptedContents Contents { get; private set; } = null!;
 
-    public SealedObject Sealed => (SealedObject)Replica.Replica.Object!;
+    public PrivateObject Outer => (PrivateObject)Replica.Replica.Object!;
 
     public string Text
     {
@@ -60,13 +60,13 @@ internal sealed class Member
     public static (Literal.Map Create, Member First) Begin(string device, MemberSecret person, params MemberSecret[] others)
     {
         var secret = SecretOf(device);
-        var create = SealedWriter.Create(TextPayloads.Create("notes"), secret, [.. others.Prepend(person).Select(Owner.Create)], Card.Create(person, secret),
+        var create = PrivateWriter.Create(TextPayloads.Create("notes"), secret, [.. others.Prepend(person).Select(Owner.Create)], Card.Create(person, secret),
             new byte[32]);
         return (create, new(device, person, create));
     }
 
     /// <summary>Types at the end; null, or why that is refused.</summary>
-    public string? Say(string text, params Change[] changes)
+    public string? Say(string text, params AccessChange[] changes)
     {
         Contents.CatchUp();
         var inner = (ReplicatedText)Contents.Object!;
@@ -74,15 +74,15 @@ internal sealed class Member
     }
 
     /// <summary>Changes who may do what; null, or why that is refused.</summary>
-    public string? Decide(params Change[] changes) => Write(null, changes);
+    public string? Decide(params AccessChange[] changes) => Write(null, changes);
 
     /// <summary>Opening of a link by this device.</summary>
-    public Change.OpenLink Opening(MemberSecret link, Right right) =>
-        new(link.Signing.PublicKey, link.Boxes, right, 2, SignedStatement.Sign(Change.OpeningStatement(Sealed.Id, right, 2), Change.OpeningProtocol, link.Signing));
+    public AccessChange.OpenLink Opening(MemberSecret link, Right right) =>
+        new(link.Signing.PublicKey, link.Boxes, right, 2, SignedStatement.Sign(AccessChange.OpeningStatement(Outer.Id, right, 2), AccessChange.OpeningProtocol, link.Signing));
 
     /// <summary>Coming of this device by a link.</summary>
-    public Change.Joins Joining(MemberSecret link, Right right) =>
-        new(link.Id, Card, SignedStatement.Sign(Change.JoinStatement(Id, Sealed.Id, Replica.Log.Frontier), Change.JoinProtocol, link.Signing), right);
+    public AccessChange.Joins Joining(MemberSecret link, Right right) =>
+        new(link.Id, Card, SignedStatement.Sign(AccessChange.JoinStatement(Id, Outer.Id, Replica.Log.Frontier), AccessChange.JoinProtocol, link.Signing), right);
 
     /// <summary>Has all that another one has.</summary>
     public void Hear(params Member[] others)
@@ -108,19 +108,19 @@ internal sealed class Member
     public string? Forge(Position on, params (string Key, Literal Value)[] parts)
     {
         var payload = Literal.Map.Of([("action", "seal"), ("salt", ContentHash.Of(BitConverter.GetBytes(Replica.Log.Count)).ToString()), .. parts]);
-        return Admit(BoundSignature.Sign(payload, _secret.Signing, Sealed.Scope, Sealed.TypeId, on), on);
+        return Admit(BoundSignature.Sign(payload, _secret.Signing, Outer.Scope, Outer.TypeId, on), on);
     }
 
     /// <summary>Does what a member's node does by itself; answers how many entries that took.</summary>
     public int Tend(bool isOpened = false)
     {
-        var keys = new Keyring(Sealed, _secret);
-        var contents = new DecryptedContents(Sealed, keys);
-        var keeper = new KeyRotation(Sealed, keys, _secret);
+        var keys = new Keyring(Outer, _secret);
+        var contents = new DecryptedContents(Outer, keys);
+        var keeper = new KeyRotation(Outer, keys, _secret);
         int before = Replica.Log.Count;
-        var lazy = new LazyContents(Sealed, keys, () => contents);
+        var lazy = new LazyContents(Outer, keys, () => contents);
         if (isOpened) lazy.Read();
-        foreach (var payload in new EncryptionMaintenance(Sealed, lazy, keys, keeper, new(Sealed, lazy, keeper, _secret), _secret).Entries(() => Replica.Log.FrontierVersion, Random))
+        foreach (var payload in new EncryptionMaintenance(Outer, lazy, keys, keeper, new(Outer, lazy, keeper, _secret), _secret).Entries(() => Replica.Log.FrontierVersion, Random))
             Assert.Null(Admit(payload, Replica.Log.Frontier));
         return Replica.Log.Count - before;
     }
@@ -138,18 +138,18 @@ internal sealed class Member
     /// <summary>A content that this member's key closes, whatever is in it.</summary>
     public (string, Literal) Content(ReadOnlySpan<byte> text)
     {
-        var keys = new Keyring(Sealed, _secret);
+        var keys = new Keyring(Outer, _secret);
         keys.CatchUp();
         var epoch = keys.UncarriedEpochs.First();
         var salt = ContentHash.Of(BitConverter.GetBytes(Replica.Log.Count));
-        return ("content", Literal.Map.Of(("epoch", epoch.ToString()), ("text", ContentCipher.Encrypt(text, keys.SeedOf(epoch)!, Sealed.Id, Id, salt))));
+        return ("content", Literal.Map.Of(("epoch", epoch.ToString()), ("text", ContentCipher.Encrypt(text, keys.SeedOf(epoch)!, Outer.Id, Id, salt))));
     }
 
-    private string? Write(Func<DagVersion, Literal.Map>? operation, Change[] changes)
+    private string? Write(Func<DagVersion, Literal.Map>? operation, AccessChange[] changes)
     {
         Contents.CatchUp();
-        var keys = new Keyring(Sealed, _secret);
-        var writer = new SealedWriter(Sealed, new(Sealed, keys, () => Contents), new(Sealed, keys, _secret), _secret);
+        var keys = new Keyring(Outer, _secret);
+        var writer = new PrivateWriter(Outer, new(Outer, keys, () => Contents), new(Outer, keys, _secret), _secret);
         int entries = 0;
         for (bool isSaid = false, isDecided = changes.Length > 0; !isSaid || (isDecided && writer.ShouldDistributeKeys(Replica.Log.FrontierVersion)); changes = [])
         {
@@ -164,8 +164,8 @@ internal sealed class Member
 
     private void CompareKeepers()
     {
-        _lasting ??= new(Sealed, new(Sealed, _secret), _secret);
-        Assert.Equal(Choice(new(Sealed, new(Sealed, _secret), _secret)), Choice(_lasting));
+        _lasting ??= new(Outer, new(Outer, _secret), _secret);
+        Assert.Equal(Choice(new(Outer, new(Outer, _secret), _secret)), Choice(_lasting));
 
         string Choice(KeyRotation keeper)
         {
@@ -181,5 +181,5 @@ internal sealed class Member
         return random;
     }
 
-    private void Open() => Contents = new(Sealed, new(Sealed, _secret));
+    private void Open() => Contents = new(Outer, new(Outer, _secret));
 }

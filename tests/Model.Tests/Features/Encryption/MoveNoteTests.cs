@@ -13,7 +13,7 @@ public class MoveNoteTests
         var ann = Member.SecretOf("ann");
         var (create, laptop) = Member.Begin("laptop", ann);
         Member phone = new("phone", ann, create), bob = new("bob's phone", Member.SecretOf("bob"), create);
-        Assert.Null(laptop.Decide(new Change.AddDevice(phone.Card), new Change.GrantRight(bob.Person.Id, Right.Manage), new Change.AddDevice(bob.Card)));
+        Assert.Null(laptop.Decide(new AccessChange.AddDevice(phone.Card), new AccessChange.GrantRight(bob.Person.Id, Right.Manage), new AccessChange.AddDevice(bob.Card)));
         ContentHash[] to = [.. Enumerable.Range(0, 4).Select(i => ContentHash.Of([(byte)i]))];
         foreach (var (author, copy) in (ReadOnlySpan<(Member, int)>)[(laptop, 0), (bob, 1), (phone, 2), (laptop, 3), (phone, 0)])
         {

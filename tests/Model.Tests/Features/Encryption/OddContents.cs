@@ -33,8 +33,8 @@ internal static class OddContents
             case 1: plain[random.Next(plain.Length)] = (byte)random.Next(256); break;
             case 2: Array.Resize(ref plain, random.Next(plain.Length + 40)); break;
         }
-        var box = new byte[plain.Length + SealedBox.Overhead];
-        using var cipher = SealedBox.Create(key);
+        var box = new byte[plain.Length + CipherBox.Overhead];
+        using var cipher = CipherBox.Create(key);
         cipher.Seal(new byte[12], plain, box);
         return (plain, Convert.ToBase64String(box));
     }

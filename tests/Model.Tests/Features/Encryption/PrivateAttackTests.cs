@@ -18,8 +18,8 @@ public sealed class PrivateAttackTests
     {
         (_create, _laptop) = Member.Begin("laptop", _ann);
         (_phone, _mallory) = (new("bob's phone", _bob, _create), new("eve's phone", _eve, _create));
-        _laptop.Decide(new Change.GrantRight(_bob.Id, Right.Write), new Change.AddDevice(_phone.Card));
-        _laptop.Decide(new Change.GrantRight(_eve.Id, Right.Manage), new Change.AddDevice(_mallory.Card));
+        _laptop.Decide(new AccessChange.GrantRight(_bob.Id, Right.Write), new AccessChange.AddDevice(_phone.Card));
+        _laptop.Decide(new AccessChange.GrantRight(_eve.Id, Right.Manage), new AccessChange.AddDevice(_mallory.Card));
         _laptop.Say("a");
         Meet();
     }
@@ -35,7 +35,7 @@ public sealed class PrivateAttackTests
 
         Assert.Null(_phone.Say("b"));
         said = _phone.Replica.PayloadOf(_phone.Replica.Log.Frontier[0]);
-        Assert.NotNull(_laptop.Admit(said, Position.Of(_laptop.Sealed.Id)));
+        Assert.NotNull(_laptop.Admit(said, Position.Of(_laptop.Outer.Id)));
         Assert.NotNull(_laptop.Admit(said.With("author", _mallory.Id), _laptop.Replica.Log.Frontier));
     }
 
@@ -43,11 +43,11 @@ public sealed class PrivateAttackTests
     public void Backdated_writes_and_grants_of_a_removed_member_have_no_effect()
     {
         var before = _laptop.Replica.Log.Frontier;
-        Assert.Null(_laptop.Decide(new Change.Takes(_eve.Id, Right.Read)));
+        Assert.Null(_laptop.Decide(new AccessChange.Takes(_eve.Id, Right.Read)));
         Assert.Null(_mallory.Say("x"));   // on what was known before
         var guest = new Member("somebody's phone", Member.SecretOf("somebody"), _create);
-        Assert.Null(_mallory.Decide(new Change.GrantRight(guest.Person.Id, Right.Write), new Change.AddDevice(guest.Card)));
-        Assert.Null(_mallory.Decide(new Change.Takes(_bob.Id, Right.Read)));
+        Assert.Null(_mallory.Decide(new AccessChange.GrantRight(guest.Person.Id, Right.Write), new AccessChange.AddDevice(guest.Card)));
+        Assert.Null(_mallory.Decide(new AccessChange.Takes(_bob.Id, Right.Read)));
         guest.Hear(_mallory);
         Assert.Null(guest.Say("y"));
         Meet(guest);
@@ -65,10 +65,10 @@ public sealed class PrivateAttackTests
     {
         var link = Member.SecretOf("link");
         _laptop.Decide(_laptop.Opening(link, Right.Write));
-        Assert.Null(_laptop.Decide(new Change.Strikes(DeviceRevocation.Create(_bob, _phone.Id))));
+        Assert.Null(_laptop.Decide(new AccessChange.Strikes(DeviceRevocation.Create(_bob, _phone.Id))));
         _phone.Hear(_laptop);
-        Assert.NotNull(_laptop.Decide(new Change.AddDevice(_phone.Card)));
-        Assert.NotNull(_phone.Decide(new Change.AddDevice(_phone.Card)));
+        Assert.NotNull(_laptop.Decide(new AccessChange.AddDevice(_phone.Card)));
+        Assert.NotNull(_phone.Decide(new AccessChange.AddDevice(_phone.Card)));
         Assert.NotNull(_phone.Decide(_phone.Joining(link, Right.Write)));
     }
 
@@ -80,13 +80,13 @@ public sealed class PrivateAttackTests
         var (device, person) = isOwner ? (_laptop, _ann) : (_phone, _bob);
         int before = device.Replica.Log.Count;
         var tablet = new Member("tablet", person, _create);
-        Assert.Null(device.Decide(new Change.AddDevice(tablet.Card)));
+        Assert.Null(device.Decide(new AccessChange.AddDevice(tablet.Card)));
         tablet.Hear(device);
         Assert.Equal("a", tablet.Text);
 
         var older = new Member(isOwner ? "laptop" : "bob's phone", person, _create);
         older.HearFirst(before, device);
-        Assert.Null(older.Decide(new Change.Strikes(DeviceRevocation.Create(person, tablet.Id))));
+        Assert.Null(older.Decide(new AccessChange.Strikes(DeviceRevocation.Create(person, tablet.Id))));
         Assert.Null(older.Say("b"));
         tablet.Hear(older);
         Assert.Equal("a", tablet.Text);
@@ -98,9 +98,9 @@ public sealed class PrivateAttackTests
     public void A_revoked_device_cannot_read_new_writes_of_members_who_never_saw_it_added()
     {
         var tablet = new Member("tablet", _bob, _create);
-        Assert.Null(_phone.Decide(new Change.AddDevice(tablet.Card)));
+        Assert.Null(_phone.Decide(new AccessChange.AddDevice(tablet.Card)));
         tablet.Hear(_phone);
-        _laptop.Forge(_laptop.Replica.Log.Frontier, ("change", new Literal.Array(new Change.Strikes(DeviceRevocation.Create(_bob, tablet.Id)).ToLiteral())));
+        _laptop.Forge(_laptop.Replica.Log.Frontier, ("change", new Literal.Array(new AccessChange.Strikes(DeviceRevocation.Create(_bob, tablet.Id)).ToLiteral())));
         Assert.Null(_laptop.Say("b"));
         tablet.Hear(_laptop);
         Assert.Equal("a", tablet.Text);
@@ -113,10 +113,10 @@ public sealed class PrivateAttackTests
         for (int i = 0; i < 40; i++)
         {
             Assert.Null(_phone.Forge(_phone.Replica.Log.Frontier,
-                ("change", new Literal.Array(new Change.Strikes(DeviceRevocation.Create(_bob, Member.SecretOf($"device {i}").Id)).ToLiteral()))));
+                ("change", new Literal.Array(new AccessChange.Strikes(DeviceRevocation.Create(_bob, Member.SecretOf($"device {i}").Id)).ToLiteral()))));
             _laptop.Hear(_phone);
             Assert.Null(_laptop.Say("b"));
-            epochs.Add(_laptop.Sealed.EntryAt(_laptop.Replica.Log.Count - 1).Content!.Epoch);
+            epochs.Add(_laptop.Outer.EntryAt(_laptop.Replica.Log.Count - 1).Content!.Epoch);
             _phone.Hear(_laptop);
         }
         Assert.Equal(16, epochs.Count);
@@ -129,7 +129,7 @@ public sealed class PrivateAttackTests
         _laptop.Decide(_laptop.Opening(link, Right.Write));
         guest.Hear(_laptop);
         var late = new Member("another phone", Member.SecretOf("somebody else"), _create);
-        Assert.Null(_laptop.Decide(new Change.Closes(link.Id)));
+        Assert.Null(_laptop.Decide(new AccessChange.Closes(link.Id)));
         late.Hear(_laptop);
         Assert.Contains("not open", late.Decide(late.Joining(link, Right.Write)), StringComparison.Ordinal);
         Assert.Null(guest.Decide(guest.Joining(link, Right.Write)));
@@ -143,11 +143,11 @@ public sealed class PrivateAttackTests
     [Fact]
     public void A_removed_manager_cannot_lock_out_a_member_again_with_another_backdated_removal()
     {
-        Assert.Null(_laptop.Decide(new Change.Takes(_eve.Id, Right.Read)));
-        Assert.Null(_mallory.Decide(new Change.Takes(_bob.Id, Right.Read)));   // as if she had not heard of it
+        Assert.Null(_laptop.Decide(new AccessChange.Takes(_eve.Id, Right.Read)));
+        Assert.Null(_mallory.Decide(new AccessChange.Takes(_bob.Id, Right.Read)));   // as if she had not heard of it
         _laptop.Hear(_mallory);
-        Assert.Null(_laptop.Decide(new Change.GrantRight(_bob.Id, Right.Write)));
-        Assert.Null(_mallory.Decide(new Change.Takes(_bob.Id, Right.Read)));
+        Assert.Null(_laptop.Decide(new AccessChange.GrantRight(_bob.Id, Right.Write)));
+        Assert.Null(_mallory.Decide(new AccessChange.Takes(_bob.Id, Right.Read)));
         _laptop.Hear(_mallory);
         Assert.Null(_laptop.Say("b"));
         _phone.Hear(_laptop);
@@ -157,12 +157,12 @@ public sealed class PrivateAttackTests
     [Fact]
     public void An_owner_can_undo_a_removal_that_a_removed_manager_backdated()
     {
-        Assert.Null(_laptop.Decide(new Change.Takes(_eve.Id, Right.Read)));
-        Assert.Null(_mallory.Decide(new Change.Takes(_bob.Id, Right.Read)));
+        Assert.Null(_laptop.Decide(new AccessChange.Takes(_eve.Id, Right.Read)));
+        Assert.Null(_mallory.Decide(new AccessChange.Takes(_bob.Id, Right.Read)));
         _laptop.Hear(_mallory);
-        int taking = Enumerable.Range(0, _laptop.Replica.Log.Count).Last(entry => _laptop.Sealed.EntryAt(entry).Changes is [Change.Takes]);
-        Assert.True(KeyRecipient.IsRemovalVoid(_laptop.Sealed, _bob.Id, _laptop.Replica.Log.FrontierVersion));
-        Assert.Null(_laptop.Decide(new Change.UndoEntry(_laptop.Replica.Log.HashOf(taking))));
+        int taking = Enumerable.Range(0, _laptop.Replica.Log.Count).Last(entry => _laptop.Outer.EntryAt(entry).Changes is [AccessChange.Takes]);
+        Assert.True(KeyRecipient.IsRemovalVoid(_laptop.Outer, _bob.Id, _laptop.Replica.Log.FrontierVersion));
+        Assert.Null(_laptop.Decide(new AccessChange.UndoEntry(_laptop.Replica.Log.HashOf(taking))));
         Assert.Null(_laptop.Say("b"));
         _phone.Hear(_laptop);
         Assert.Equal("ab", _phone.Text);
@@ -173,8 +173,8 @@ public sealed class PrivateAttackTests
     {
         var phrase = new Member("ann's words", _ann, _create, secret: _ann);
         phrase.Hear(_laptop);
-        Assert.Null(_laptop.Decide(new Change.Takes(_bob.Id, Right.Read)));
-        Assert.Null(phrase.Decide(new Change.Strikes(DeviceRevocation.Create(_ann, _laptop.Id))));   // on a device that lacks the removal
+        Assert.Null(_laptop.Decide(new AccessChange.Takes(_bob.Id, Right.Read)));
+        Assert.Null(phrase.Decide(new AccessChange.Strikes(DeviceRevocation.Create(_ann, _laptop.Id))));   // on a device that lacks the removal
         _mallory.Hear(_laptop, phrase);
         Assert.Equal(Right.Write, RightOfBobOn(_mallory));
 
@@ -188,13 +188,13 @@ public sealed class PrivateAttackTests
     public void A_member_whose_void_removal_counts_again_has_read_nothing_that_was_written_in_between()
     {
         int demotion = _laptop.Replica.Log.Count;
-        Assert.Null(_laptop.Decide(new Change.Takes(_eve.Id, Right.Manage)));
-        Assert.Null(_mallory.Decide(new Change.Takes(_bob.Id, Right.Read)));
+        Assert.Null(_laptop.Decide(new AccessChange.Takes(_eve.Id, Right.Manage)));
+        Assert.Null(_mallory.Decide(new AccessChange.Takes(_bob.Id, Right.Read)));
         _laptop.Hear(_mallory);
         Assert.Equal(Right.Write, RightOfBobOn(_laptop));
         Assert.Null(_laptop.Say("b"));
 
-        Assert.Null(_laptop.Decide(new Change.UndoEntry(_laptop.Replica.Log.HashOf(demotion))));
+        Assert.Null(_laptop.Decide(new AccessChange.UndoEntry(_laptop.Replica.Log.HashOf(demotion))));
 
         _phone.Hear(_laptop);
         Assert.Equal((Right.None, "a"), (RightOfBobOn(_laptop), _phone.Text));
@@ -208,11 +208,11 @@ public sealed class PrivateAttackTests
         var salt = ContentHash.Of(BitConverter.GetBytes(_mallory.Replica.Log.Count));   // as it is forged below
         byte[] seed = eve.Derive("seed", salt.ToBytes());
         var name = Keyring.NameOf(seed, eve.Id, salt);
-        byte[] boxes = [.. KeyRecipient.At(_mallory.Sealed, _mallory.Replica.Log.FrontierVersion).SelectMany(reader => reader.Id.ToString() != _phone.Id
-            ? KeyBox.CreateLong(eve, salt, reader, seed, name, _mallory.Sealed.Id) : [.. reader.Id.ToBytes()[..4], .. new byte[KeyBox.LongBytes - 4]])];
+        byte[] boxes = [.. KeyRecipient.At(_mallory.Outer, _mallory.Replica.Log.FrontierVersion).SelectMany(reader => reader.Id.ToString() != _phone.Id
+            ? KeyBox.CreateLong(eve, salt, reader, seed, name, _mallory.Outer.Id) : [.. reader.Id.ToBytes()[..4], .. new byte[KeyBox.LongBytes - 4]])];
         Assert.Null(_mallory.Forge(on, ("keys", new EpochKeys(name, new Dictionary<ContentHash, ContentHash>(), null, [], boxes).ToLiteral())));
         Meet();
-        Assert.Null(_laptop.Decide(new Change.Takes(_eve.Id, Right.Read)));
+        Assert.Null(_laptop.Decide(new AccessChange.Takes(_eve.Id, Right.Read)));
         Assert.Null(_laptop.Say("b"));
         Meet();
         Assert.Equal("ab", _phone.Text);
@@ -222,7 +222,7 @@ public sealed class PrivateAttackTests
     public void A_removed_manager_cannot_raise_the_right_that_an_invitation_gives()
     {
         var links = Enumerable.Range(0, 6).Select(i => Member.SecretOf($"link {i}")).ToArray();
-        Assert.Null(_laptop.Decide(new Change.Takes(_eve.Id, Right.Read)));
+        Assert.Null(_laptop.Decide(new AccessChange.Takes(_eve.Id, Right.Read)));
         foreach (var link in links)
         {
             Assert.Null(_laptop.Decide(_laptop.Opening(link, Right.Read)));
@@ -246,7 +246,7 @@ public sealed class PrivateAttackTests
         guest.Hear(_laptop);
         Assert.Null(guest.Decide(guest.Joining(link, Right.Write)));
         _laptop.Hear(guest);
-        Assert.Null(_laptop.Decide(new Change.UndoEntry(guest.Replica.Log.Frontier[0])));
+        Assert.Null(_laptop.Decide(new AccessChange.UndoEntry(guest.Replica.Log.Frontier[0])));
         guest.Hear(_laptop);
         Assert.NotNull(guest.Forge(guest.Replica.Log.Frontier));
     }
@@ -292,9 +292,9 @@ public sealed class PrivateAttackTests
         MemberSecret person = Member.SecretOf("somebody"), device = Member.SecretOf("somebody's phone");
         var said = Literal.Map.Of(("boxes", Convert.ToBase64String(new byte[device.Boxes.Bytes.Length])), ("device", device.Signing.PublicKey.ToBase64()), ("person", person.Signing.PublicKey.ToBase64()));
         var card = Card.Read(said.With("byDevice", SignedStatement.Sign(said, "hhs-actors/card/v1", device.Signing)).With("byPerson", SignedStatement.Sign(said, "hhs-actors/card/v1", person.Signing)))!;
-        Assert.Null(_laptop.Decide(new Change.GrantRight(person.Id, Right.Read), new Change.AddDevice(card)));
+        Assert.Null(_laptop.Decide(new AccessChange.GrantRight(person.Id, Right.Read), new AccessChange.AddDevice(card)));
         Assert.Null(_laptop.Say("b"));
-        Assert.Null(_laptop.Decide(new Change.Takes(_mallory.Person.Id, Right.Read)));   // who had a key gets the next by a short box
+        Assert.Null(_laptop.Decide(new AccessChange.Takes(_mallory.Person.Id, Right.Read)));   // who had a key gets the next by a short box
         Assert.Null(_laptop.Say("c"));
         Meet();
         Assert.Equal("abc", _phone.Text);
@@ -308,7 +308,7 @@ public sealed class PrivateAttackTests
         Assert.Null(_mallory.Forge(_mallory.Replica.Log.Frontier, ("keys", Literal.Map.Of(("epoch", made.ToString()), ("carries", wrong)))));
         Meet();
         var late = new Member("somebody's phone", Member.SecretOf("somebody"), _create);
-        Assert.Null(_laptop.Decide(new Change.GrantRight(late.Person.Id, Right.Write), new Change.AddDevice(late.Card)));
+        Assert.Null(_laptop.Decide(new AccessChange.GrantRight(late.Person.Id, Right.Write), new AccessChange.AddDevice(late.Card)));
         Meet(late);
         Assert.Equal("a", late.Text);
     }
@@ -323,6 +323,6 @@ public sealed class PrivateAttackTests
     private Right RightOfBobOn(Member device)
     {
         var at = device.Replica.Log.FrontierVersion;
-        return device.Sealed.JudgeFrom(at).OfPerson(_bob.Id, at);
+        return device.Outer.JudgeFrom(at).OfPerson(_bob.Id, at);
     }
 }

@@ -32,7 +32,7 @@ public sealed class PrivateHistoryTests
         var random = new Random(seed);
         MemberSecret[] people = [.. Enumerable.Range(0, 4).Select(i => Member.SecretOf($"{seed} person {i}"))];
         var (create, first) = Member.Begin($"{seed} device 0", people[0], random.Next(2) == 0 ? [people[1]] : []);
-        var oracle = new PrivateOracle(first.Sealed.Id, create);
+        var oracle = new PrivateOracle(first.Outer.Id, create);
         List<Member> all = [.. Enumerable.Range(0, 6).Select(i => new Member($"{seed} device {i}", people[i % 4], create)
         {
             Written = CompareVerdicts, ComparesKeepers = i < 2,
@@ -47,17 +47,17 @@ public sealed class PrivateHistoryTests
             {
                 case < 10: if (who.Contents.Object is not null) who.Say($"{step % 10}"); break;
                 case < 17: who.Hear(other); break;
-                case < 20: who.Decide(new Change.GrantRight(other.Person.Id, (Right)random.Next(1, 4)), new Change.AddDevice(other.Card)); break;
-                case 20: who.Decide(new Change.AddDevice(other.Card)); break;
-                case 21: who.Decide(new Change.Takes(other.Person.Id, (Right)random.Next(1, 4))); break;
-                case 22: who.Decide(new Change.Strikes(DeviceRevocation.Create(other.Person, other.Id))); break;
+                case < 20: who.Decide(new AccessChange.GrantRight(other.Person.Id, (Right)random.Next(1, 4)), new AccessChange.AddDevice(other.Card)); break;
+                case 20: who.Decide(new AccessChange.AddDevice(other.Card)); break;
+                case 21: who.Decide(new AccessChange.Takes(other.Person.Id, (Right)random.Next(1, 4))); break;
+                case 22: who.Decide(new AccessChange.Strikes(DeviceRevocation.Create(other.Person, other.Id))); break;
                 case 23:
                     links.Add(Member.SecretOf($"{seed} link {step}"));
                     who.Decide(who.Opening(links[^1], (Right)random.Next(1, 3)));
                     break;
-                case 24 when links.Count > 0: who.Decide(new Change.Closes(links[random.Next(links.Count)].Id)); break;
+                case 24 when links.Count > 0: who.Decide(new AccessChange.Closes(links[random.Next(links.Count)].Id)); break;
                 case > 24 when links.Count > 0: other.Decide(other.Joining(links[random.Next(links.Count)], (Right)random.Next(1, 3))); break;
-                default: if (who.Replica.Log.Count > 1) who.Decide(new Change.UndoEntry(who.Replica.Log.HashOf(random.Next(1, who.Replica.Log.Count)))); break;
+                default: if (who.Replica.Log.Count > 1) who.Decide(new AccessChange.UndoEntry(who.Replica.Log.HashOf(random.Next(1, who.Replica.Log.Count)))); break;
             }
         }
         foreach (var one in all) one.Hear([.. all]);
@@ -78,7 +78,7 @@ public sealed class PrivateHistoryTests
             if (one.Contents.Object is null || one.Say("!") is not null) continue;
             foreach (var other in all) other.Hear(one);
         }
-        Member[] readers = [.. all.Where(one => one.Sealed.JudgeFrom(one.Replica.Log.FrontierVersion)
+        Member[] readers = [.. all.Where(one => one.Outer.JudgeFrom(one.Replica.Log.FrontierVersion)
             .Of(one.Id, one.Replica.Log.FrontierVersion) >= Right.Read && one.Text.Length > 0)];
         int[] waiting = [.. readers.Select(one => one.Contents.Waiting)];
         Assert.True(waiting.Length == 0 || waiting.Max() == 0
@@ -95,14 +95,14 @@ public sealed class PrivateHistoryTests
             if (isAdmitted) oracle.Add(entry.Hash, (Literal.Map)entry.Payload, entry.Header.PrevEntryHashes);
         }
 
-        void CompareRights() => Assert.Equal((seed, null), (seed, oracle.Difference(first.Sealed)));
+        void CompareRights() => Assert.Equal((seed, null), (seed, oracle.Difference(first.Outer)));
     }
 
     private static string RightsOf(Member member)
     {
         var at = member.Replica.Log.FrontierVersion;
-        var persons = member.Sealed.Owners.Keys.Concat(member.Sealed.Scope.TagsWithKey(SealedTags.RightOf(Right.Read)).Select(tag => tag.Value));
-        var judge = member.Sealed.JudgeFrom(at);
+        var persons = member.Outer.Owners.Keys.Concat(member.Outer.Scope.TagsWithKey(PrivateTags.RightOf(Right.Read)).Select(tag => tag.Value));
+        var judge = member.Outer.JudgeFrom(at);
         return string.Join(' ', persons.Distinct().Order(StringComparer.Ordinal).Select(person => $"{ContentHash.Parse(person).Short} {judge.OfPerson(person, at)}"));
     }
 }

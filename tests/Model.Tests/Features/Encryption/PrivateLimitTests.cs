@@ -14,8 +14,8 @@ public sealed class PrivateLimitTests
     [Fact]
     public void An_entry_of_an_encrypted_object_has_at_most_64_membership_changes_and_16_key_requests()
     {
-        AssertLimit(SealedEntry.ChangesMax, n => ("change", Array(n, i => Literal.Map.Of(("close", Hash(i))))));
-        AssertLimit(SealedEntry.NeedsMax, n => ("need", Array(n, i => Hash(i))));
+        AssertLimit(PrivateEntry.ChangesMax, n => ("change", Array(n, i => Literal.Map.Of(("close", Hash(i))))));
+        AssertLimit(PrivateEntry.NeedsMax, n => ("need", Array(n, i => Hash(i))));
     }
 
     [Fact]
@@ -40,18 +40,18 @@ public sealed class PrivateLimitTests
     public void An_invitation_allows_at_most_1000_uses_and_a_signature_of_bounded_length()
     {
         var signed = SignedStatement.Sign(Literal.Map.Empty, "", Ann.Signing);
-        AssertLimit(Change.UsesMax, n => ("change", Array(1, _ => new Change.OpenLink(Bob.Signing.PublicKey, Bob.Boxes, Right.Read, n, signed).ToLiteral())));
-        AssertLimit(signed.Length, n => ("change", Array(1, _ => new Change.OpenLink(Bob.Signing.PublicKey, Bob.Boxes, Right.Read, 1, new string('A', n)).ToLiteral())));
+        AssertLimit(AccessChange.UsesMax, n => ("change", Array(1, _ => new AccessChange.OpenLink(Bob.Signing.PublicKey, Bob.Boxes, Right.Read, n, signed).ToLiteral())));
+        AssertLimit(signed.Length, n => ("change", Array(1, _ => new AccessChange.OpenLink(Bob.Signing.PublicKey, Bob.Boxes, Right.Read, 1, new string('A', n)).ToLiteral())));
     }
 
     [Fact]
     public void An_encrypted_object_has_at_most_8_owners()
     {
-        Assert.Null(Create(SealedEntry.OwnersMax));
-        Assert.NotNull(Create(SealedEntry.OwnersMax + 1));
+        Assert.Null(Create(PrivateEntry.OwnersMax));
+        Assert.NotNull(Create(PrivateEntry.OwnersMax + 1));
 
-        static Reject? Create(int owners) => SealedObject.CheckCreate(
-            SealedWriter.Create(Literal.Map.Empty, Ann, [.. Enumerable.Range(1, owners - 1).Select(i => Member.SecretOf($"{i}")).Prepend(Ann).Select(Owner.Create)], null, new byte[32]));
+        static Reject? Create(int owners) => PrivateObject.CheckCreate(
+            PrivateWriter.Create(Literal.Map.Empty, Ann, [.. Enumerable.Range(1, owners - 1).Select(i => Member.SecretOf($"{i}")).Prepend(Ann).Select(Owner.Create)], null, new byte[32]));
     }
 
     [Fact]
@@ -59,7 +59,7 @@ public sealed class PrivateLimitTests
     {
         var (create, ann) = Member.Begin("laptop", Ann);
         var bob = new Member("bob's phone", Bob, create);
-        ann.Decide(new Change.GrantRight(Bob.Id, Right.Read), new Change.AddDevice(bob.Card));
+        ann.Decide(new AccessChange.GrantRight(Bob.Id, Right.Read), new AccessChange.AddDevice(bob.Card));
         bob.Hear(ann);
         Assert.Null(bob.Decide(Devices(1, 15)));
         Assert.Contains("16 devices", bob.Decide(Devices(16, 1)), StringComparison.Ordinal);
@@ -68,7 +68,7 @@ public sealed class PrivateLimitTests
         Assert.NotNull(ann.Decide(Devices(208, 49)));
         Assert.Null(ann.Decide(Devices(208, 48)));
 
-        static Change[] Devices(int from, int count) => [.. Enumerable.Range(from, count).Select(i => new Change.AddDevice(Card.Create(Bob, Member.SecretOf($"device {i}"))))];
+        static AccessChange[] Devices(int from, int count) => [.. Enumerable.Range(from, count).Select(i => new AccessChange.AddDevice(Card.Create(Bob, Member.SecretOf($"device {i}"))))];
     }
 
     [Fact]
@@ -85,24 +85,24 @@ public sealed class PrivateLimitTests
         {
             var (create, ann) = Member.Begin("laptop", Ann);
             var (phone, carol) = (Member.SecretOf("bob's phone"), Member.SecretOf("carol's words"));
-            ann.Decide(new Change.GrantRight(carol.Id, Right.Write), new Change.AddDevice(Card.Create(Bob, phone)));
+            ann.Decide(new AccessChange.GrantRight(carol.Id, Right.Write), new AccessChange.AddDevice(Card.Create(Bob, phone)));
             var (laptop, on) = (Member.SecretOf("laptop"), ann.Replica.Log.Frontier);
             // An owner takes back what a manager rests on, beside what he does, and undoes that again: each round rests on the one before.
             for (int round = 0; round < Rounds; round++)
             {
-                var given = Say(laptop, new Change.GrantRight(Bob.Id, Right.Manage), on);
-                var done = Say(phone, round % 2 == 0 ? new Change.Takes(carol.Id, Right.Write) : new Change.GrantRight(carol.Id, Right.Write), given);
-                var taken = Say(laptop, new Change.Takes(Bob.Id, Right.Manage), given);
-                on = Say(laptop, new Change.UndoEntry(taken[0]), Position.Of(done[0], taken[0]));
+                var given = Say(laptop, new AccessChange.GrantRight(Bob.Id, Right.Manage), on);
+                var done = Say(phone, round % 2 == 0 ? new AccessChange.Takes(carol.Id, Right.Write) : new AccessChange.GrantRight(carol.Id, Right.Write), given);
+                var taken = Say(laptop, new AccessChange.Takes(Bob.Id, Right.Manage), given);
+                on = Say(laptop, new AccessChange.UndoEntry(taken[0]), Position.Of(done[0], taken[0]));
             }
             var at = ann.Replica.Log.FrontierVersion;
-            Assert.Equal((Right.Manage, Right.Write), (ann.Sealed.JudgeFrom(at).OfPerson(Bob.Id, at), ann.Sealed.JudgeFrom(at).OfPerson(carol.Id, at)));
-            Assert.Equal(Rounds, Enumerable.Range(0, ann.Replica.Log.Count).Count(entry => !ann.Sealed.JudgeFrom(at).Counts(entry)));   // those that are undone
+            Assert.Equal((Right.Manage, Right.Write), (ann.Outer.JudgeFrom(at).OfPerson(Bob.Id, at), ann.Outer.JudgeFrom(at).OfPerson(carol.Id, at)));
+            Assert.Equal(Rounds, Enumerable.Range(0, ann.Replica.Log.Count).Count(entry => !ann.Outer.JudgeFrom(at).Counts(entry)));   // those that are undone
 
-            Position Say(MemberSecret by, Change change, Position on)
+            Position Say(MemberSecret by, AccessChange change, Position on)
             {
                 var payload = Literal.Map.Of(("action", "seal"), ("salt", Hash(ann.Replica.Log.Count)), ("change", new Literal.Array(change.ToLiteral())));
-                Assert.Null(ann.Admit(BoundSignature.Sign(payload, by.Signing, ann.Sealed.Scope, ann.Sealed.TypeId, on), on));
+                Assert.Null(ann.Admit(BoundSignature.Sign(payload, by.Signing, ann.Outer.Scope, ann.Outer.TypeId, on), on));
                 return Position.Of(ann.Replica.Log.HashOf(ann.Replica.Log.Count - 1));
             }
         }
@@ -113,7 +113,7 @@ public sealed class PrivateLimitTests
         Assert.NotNull(Read(most));
         Assert.Null(Read(most + 1));
 
-        SealedEntry? Read(int n) => SealedEntry.Read(
+        PrivateEntry? Read(int n) => PrivateEntry.Read(
             Literal.Map.Of(("action", "seal"), ("author", Ann.Id), ("salt", Hash(0)), ("signature", ""), part(n)), isVerified: false, out _);
     }
 

@@ -69,8 +69,8 @@ public sealed class PrivateMergeTests
             var log = new ForgedLog(LogPayloads.Create("notes"));
             int last = Repeat(waiting, () => log.Write(Append, [log.Log.Count - 1], keyOfOwner: 2))[^1];
             last = log.Write(Append, [last], on: [0], keyOfOwner: 1);
-            var keys = new Keyring(log.Sealed, ForgedLog.Owners[0]);
-            var contents = new DecryptedContents(log.Sealed, keys);
+            var keys = new Keyring(log.Outer, ForgedLog.Owners[0]);
+            var contents = new DecryptedContents(log.Outer, keys);
             log.Write(Append, [last], on: [last]);
             keys.Add([ForgedLog.Owners[1]]);
             keys.CatchUp();
@@ -101,11 +101,11 @@ public sealed class PrivateMergeTests
         var update = SetPayloads.Update(log.Log.HashOf(child), Append);
         log.Write(update, [0]);
         int honest = log.Write(update, [child]);
-        var keys = new Keyring(log.Sealed, ForgedLog.Owners[0]);
-        var updateFirst = new DecryptedContents(log.Sealed, keys);
+        var keys = new Keyring(log.Outer, ForgedLog.Owners[0]);
+        var updateFirst = new DecryptedContents(log.Outer, keys);
         keys.Add([ForgedLog.Owners[1]]);
         updateFirst.CatchUp();
-        var childFirst = new DecryptedContents(log.Sealed, keys);
+        var childFirst = new DecryptedContents(log.Outer, keys);
 
         Assert.Equal(log.Log.PositionOf([honest]), updateFirst.Log.Frontier);
         Assert.Equal(updateFirst.Log.Frontier, childFirst.Log.Frontier);
@@ -115,8 +115,8 @@ public sealed class PrivateMergeTests
     public void The_inner_graph_follows_the_specification_whenever_the_keys_arrive(int seed)
     {
         var history = new RandomHistory(seed);
-        var keys = new Keyring(history.Forged.Sealed, Member.SecretOf("stranger"));
-        var contents = new DecryptedContents(history.Forged.Sealed, keys);
+        var keys = new Keyring(history.Forged.Outer, Member.SecretOf("stranger"));
+        var contents = new DecryptedContents(history.Forged.Outer, keys);
         for (int owner = 0; owner < ForgedLog.Owners.Length; owner++)
         {
             for (int i = 0; i < 120; i++)
@@ -128,7 +128,7 @@ public sealed class PrivateMergeTests
             contents.CatchUp();
             history.AssertMatches(contents, owner);
         }
-        history.AssertMatches(new(history.Forged.Sealed, keys), lastKey: 2);
+        history.AssertMatches(new(history.Forged.Outer, keys), lastKey: 2);
         Assert.Contains(Enumerable.Range(0, contents.Log.Count), entry => SharedMerges.AreAmong(contents.Log.LinksOf(entry)));
     }
 
@@ -136,8 +136,8 @@ public sealed class PrivateMergeTests
     public void The_inner_graph_follows_the_specification_across_snapshots(int seed)
     {
         var history = new RandomHistory(seed);
-        var keys = new Keyring(history.Forged.Sealed, ForgedLog.Owners[0]);
-        var contents = new DecryptedContents(history.Forged.Sealed, keys);
+        var keys = new Keyring(history.Forged.Outer, ForgedLog.Owners[0]);
+        var contents = new DecryptedContents(history.Forged.Outer, keys);
         for (int owner = 0; owner < ForgedLog.Owners.Length; owner++)
         {
             for (int i = 0; i < 120; i++) history.AddEntry();

@@ -48,7 +48,7 @@ internal sealed class PrivateOracle
     public IReadOnlySet<int> HistoryOf(int entry) => _entries[entry].History;
 
     /// <summary>What the product's judge sees in another way: who may do what now, or what authors could do at their entries. Null if nothing.</summary>
-    public string? Difference(SealedObject obj)
+    public string? Difference(PrivateObject obj)
     {
         var (log, now) = (obj.Scope.Log, FromAll());
         var at = log.MinimalVersionOf(_numbers.Keys.Select(name => log.TryIndex(name, out int there) ? there : throw new InvalidOperationException("an entry is not there")));

@@ -49,17 +49,17 @@ public sealed class PrivateRightsTests
     private static (int Restored, int Closed) Decide(int seed)
     {
         var random = new Random(seed);
-        var create = SealedWriter.Create(Literal.Map.Empty, People[0], [Owner.Create(People[0])], null, new byte[32]);
+        var create = PrivateWriter.Create(Literal.Map.Empty, People[0], [Owner.Create(People[0])], null, new byte[32]);
         var replica = MemoryReplica.Of(create);
-        var (obj, log) = ((SealedObject)replica.Replica.Object!, replica.Log);
+        var (obj, log) = ((PrivateObject)replica.Replica.Object!, replica.Log);
         var oracle = new PrivateOracle(obj.Id, create);
         var (restored, closed, written) = (0, 0, 0);
         foreach (int i in (int[])[1, 2])
-            Write(People[0], log.Frontier, new Change.GrantRight(People[i].Id, Right.Manage), new Change.AddDevice(Card.Create(People[i], Devices[i])));
+            Write(People[0], log.Frontier, new AccessChange.GrantRight(People[i].Id, Right.Manage), new AccessChange.AddDevice(Card.Create(People[i], Devices[i])));
         foreach (var (author, link) in new[] { (People[0], Links[0]), (Devices[1], Links[1]) })
         {
-            string signed = SignedStatement.Sign(Change.OpeningStatement(obj.Id, Right.Write, 2), Change.OpeningProtocol, link.Signing);
-            Write(author, log.Frontier, new Change.OpenLink(link.Signing.PublicKey, link.Boxes, Right.Write, 2, signed));
+            string signed = SignedStatement.Sign(AccessChange.OpeningStatement(obj.Id, Right.Write, 2), AccessChange.OpeningProtocol, link.Signing);
+            Write(author, log.Frontier, new AccessChange.OpenLink(link.Signing.PublicKey, link.Boxes, Right.Write, 2, signed));
         }
         for (int step = 0; step < 60; step++)
         {
@@ -72,19 +72,19 @@ public sealed class PrivateRightsTests
         }
         return (restored, closed);
 
-        Change Joining(MemberSecret device, Position on)
+        AccessChange Joining(MemberSecret device, Position on)
         {
             var (link, card) = (Links[random.Next(Links.Length)], Card.Create(People[3 + (Array.IndexOf(Devices, device) % 2)], device));
-            string signed = SignedStatement.Sign(Change.JoinStatement(device.Id, obj.Id, on), Change.JoinProtocol, link.Signing);
-            return new Change.Joins(link.Id, card, signed, new MemberRoster(obj, log.FrontierVersion).LinkOf(link.Id)?.Terms.Right ?? Right.Read);
+            string signed = SignedStatement.Sign(AccessChange.JoinStatement(device.Id, obj.Id, on), AccessChange.JoinProtocol, link.Signing);
+            return new AccessChange.Joins(link.Id, card, signed, new MemberRoster(obj, log.FrontierVersion).LinkOf(link.Id)?.Terms.Right ?? Right.Read);
         }
 
         void CloseSpent()
         {
-            Change[] closings = [.. new MemberRoster(obj, log.FrontierVersion).SpentLinks.Select(link => new Change.Closes(link.Id))];
+            AccessChange[] closings = [.. new MemberRoster(obj, log.FrontierVersion).SpentLinks.Select(link => new AccessChange.Closes(link.Id))];
             if (closings.Length == 0) return;
             Assert.True(Write(People[0], log.Frontier, closings), $"seed {seed}: a closing is refused");
-            Assert.All(closings, closing => Assert.Null(oracle.FromAll().Open(((Change.Closes)closing).Link)));
+            Assert.All(closings, closing => Assert.Null(oracle.FromAll().Open(((AccessChange.Closes)closing).Link)));
             closed++;
         }
 
@@ -109,7 +109,7 @@ public sealed class PrivateRightsTests
             return $"{string.Join(' ', rights)}; {string.Join(' ', Links.Select(link => now.Open(link.Id) is not null))}; {string.Join(' ', readers)}";
         }
 
-        bool Write(MemberSecret author, Position on, params Change[] changes)
+        bool Write(MemberSecret author, Position on, params AccessChange[] changes)
         {
             var payload = Literal.Map.Of(("action", "seal"), ("salt", ContentHash.Of(BitConverter.GetBytes(written++)).ToString()),
                 ("change", new Literal.Array([.. changes.Select(change => (Literal)change.ToLiteral())])));
@@ -126,9 +126,9 @@ public sealed class PrivateRightsTests
     private static int Run(int seed)
     {
         var random = new Random(seed);
-        var create = SealedWriter.Create(Literal.Map.Empty, People[0], [.. People.Take(random.Next(1, 3)).Select(Owner.Create)], null, new byte[32]);
+        var create = PrivateWriter.Create(Literal.Map.Empty, People[0], [.. People.Take(random.Next(1, 3)).Select(Owner.Create)], null, new byte[32]);
         var replica = MemoryReplica.Of(create);
-        var obj = (SealedObject)replica.Replica.Object!;
+        var obj = (PrivateObject)replica.Replica.Object!;
         var oracle = new PrivateOracle(obj.Id, create);
         for (int step = 0; step < 40; step++)
         {
@@ -149,7 +149,7 @@ public sealed class PrivateRightsTests
         return replica.Log.Count;
     }
 
-    private static Change Next(Random random, SealedObject obj, MemberSecret author, Position on, DagLog log)
+    private static AccessChange Next(Random random, PrivateObject obj, MemberSecret author, Position on, DagLog log)
     {
         var (person, link, right) = (People[random.Next(People.Length)], Links[random.Next(Links.Length)], (Right)random.Next(1, 4));
         int device = random.Next(Devices.Length);
@@ -158,17 +158,17 @@ public sealed class PrivateRightsTests
         var card = Card.Create(random.Next(12) == 0 ? person : People[device % People.Length], Devices[device]);
         switch (random.Next(16))
         {
-            case < 3: return new Change.AddDevice(card);
-            case < 6: return new Change.GrantRight(person.Id, right);
-            case < 8: return new Change.Takes(person.Id, right);
-            case 8: return new Change.Strikes(DeviceRevocation.Create(card.Person.KeyId.ToString() == person.Id ? person : People[device % People.Length], Devices[device].Id));
-            case 9 or 10: return new Change.OpenLink(link.Signing.PublicKey, link.Boxes, least, 2, SignedStatement.Sign(Change.OpeningStatement(obj.Id, least, 2), Change.OpeningProtocol, link.Signing));
-            case 11: return new Change.Closes(link.Id);
-            case 12: return new Change.UndoEntry(log.HashOf(random.Next(log.Count)));
+            case < 3: return new AccessChange.AddDevice(card);
+            case < 6: return new AccessChange.GrantRight(person.Id, right);
+            case < 8: return new AccessChange.Takes(person.Id, right);
+            case 8: return new AccessChange.Strikes(DeviceRevocation.Create(card.Person.KeyId.ToString() == person.Id ? person : People[device % People.Length], Devices[device].Id));
+            case 9 or 10: return new AccessChange.OpenLink(link.Signing.PublicKey, link.Boxes, least, 2, SignedStatement.Sign(AccessChange.OpeningStatement(obj.Id, least, 2), AccessChange.OpeningProtocol, link.Signing));
+            case 11: return new AccessChange.Closes(link.Id);
+            case 12: return new AccessChange.UndoEntry(log.HashOf(random.Next(log.Count)));
             default:
                 int own = Array.IndexOf(Devices, author);
-                return new Change.Joins(link.Id, own < 0 ? card : Card.Create(People[own % People.Length], author),
-                    SignedStatement.Sign(Change.JoinStatement(author.Id, obj.Id, on), Change.JoinProtocol, link.Signing), least);
+                return new AccessChange.Joins(link.Id, own < 0 ? card : Card.Create(People[own % People.Length], author),
+                    SignedStatement.Sign(AccessChange.JoinStatement(author.Id, obj.Id, on), AccessChange.JoinProtocol, link.Signing), least);
         }
     }
 

@@ -14,7 +14,7 @@ public sealed class PrivateTests
         Assert.Null(laptop.Say("Dear diary"));
         var phone = new Member("phone", _ann, create);
         var relay = new Member("relay", _bob, create);
-        Assert.Null(laptop.Decide(new Change.AddDevice(phone.Card)));
+        Assert.Null(laptop.Decide(new AccessChange.AddDevice(phone.Card)));
         Assert.Null(laptop.Say(", today"));
         phone.Hear(laptop);
         relay.Hear(laptop);
@@ -30,10 +30,10 @@ public sealed class PrivateTests
     {
         var (create, laptop) = Member.Begin("laptop", _ann);
         var phone = new Member("phone", _ann, create);
-        var keys = new Keyring(phone.Sealed, Member.SecretOf("phone"));
-        var contents = new DecryptedContents(phone.Sealed, keys);
+        var keys = new Keyring(phone.Outer, Member.SecretOf("phone"));
+        var contents = new DecryptedContents(phone.Outer, keys);
         Assert.Equal(1, contents.Waiting);
-        laptop.Decide(new Change.AddDevice(phone.Card));
+        laptop.Decide(new AccessChange.AddDevice(phone.Card));
         phone.Hear(laptop);
         keys.CatchUp();   // as who hands out keys does
         contents.CatchUp();
@@ -55,11 +55,11 @@ public sealed class PrivateTests
     {
         var (create, ann) = Member.Begin("laptop", _ann);
         var bob = new Member("bob's phone", _bob, create);
-        Assert.Null(ann.Decide(new Change.GrantRight(_bob.Id, Right.Write), new Change.AddDevice(bob.Card)));
+        Assert.Null(ann.Decide(new AccessChange.GrantRight(_bob.Id, Right.Write), new AccessChange.AddDevice(bob.Card)));
         Assert.Null(ann.Say("for both"));
         bob.Hear(ann);
         Assert.Equal("for both", bob.Text);
-        Assert.Null(ann.Decide(new Change.Takes(_bob.Id, Right.Read)));
+        Assert.Null(ann.Decide(new AccessChange.Takes(_bob.Id, Right.Read)));
         Assert.Null(ann.Say(", for me"));
         bob.Hear(ann);
         Assert.Equal("for both", bob.Text);
@@ -71,12 +71,12 @@ public sealed class PrivateTests
     {
         var (create, ann) = Member.Begin("laptop", _ann);
         Member carol = new("carol's phone", Member.SecretOf("carol's words"), create), bob = new("bob's phone", _bob, create);
-        ann.Decide(new Change.GrantRight(carol.Person.Id, Right.Manage), new Change.AddDevice(carol.Card));
+        ann.Decide(new AccessChange.GrantRight(carol.Person.Id, Right.Manage), new AccessChange.AddDevice(carol.Card));
         Assert.Null(ann.Say("for all"));
         carol.Hear(ann);
-        carol.Decide(new Change.GrantRight(_bob.Id, Right.Write), new Change.AddDevice(bob.Card));
+        carol.Decide(new AccessChange.GrantRight(_bob.Id, Right.Write), new AccessChange.AddDevice(bob.Card));
         ann.HearFirst(carol.Replica.Log.Count - 1, carol);   // all but the key
-        ann.Decide(new Change.Takes(_bob.Id, Right.Read));
+        ann.Decide(new AccessChange.Takes(_bob.Id, Right.Read));
         Assert.Null(ann.Say(", for us"));
         bob.Hear(carol);
         bob.Hear(ann);
@@ -89,11 +89,11 @@ public sealed class PrivateTests
     {
         var (create, ann) = Member.Begin("laptop", _ann);
         var bob = new Member("bob's phone", _bob, create);
-        ann.Decide(new Change.GrantRight(_bob.Id, Right.Write), new Change.AddDevice(bob.Card));
+        ann.Decide(new AccessChange.GrantRight(_bob.Id, Right.Write), new AccessChange.AddDevice(bob.Card));
         Assert.Null(ann.Say("a"));
         bob.Hear(ann);
         Assert.Null(bob.Say("b"));
-        ann.Decide(new Change.Takes(_bob.Id, Right.Read));
+        ann.Decide(new AccessChange.Takes(_bob.Id, Right.Read));
         ann.Hear(bob);
         Assert.Equal("a", ann.Text);
         ann.Say("c");
@@ -105,14 +105,14 @@ public sealed class PrivateTests
     {
         var (create, laptop) = Member.Begin("laptop", _ann);
         var phone = new Member("phone", _ann, create);
-        laptop.Decide(new Change.AddDevice(phone.Card));
+        laptop.Decide(new AccessChange.AddDevice(phone.Card));
         var words = new Member("", _ann, create, _ann);
         words.Hear(laptop);
         phone.Hear(laptop);
         Assert.Null(phone.Say("months"));
         int strike = words.Replica.Log.Count;
-        Assert.Null(words.Decide(new Change.Strikes(DeviceRevocation.Create(_ann, phone.Id))));
-        var undo = new Change.UndoEntry(words.Replica.Log.HashOf(strike));
+        Assert.Null(words.Decide(new AccessChange.Strikes(DeviceRevocation.Create(_ann, phone.Id))));
+        var undo = new AccessChange.UndoEntry(words.Replica.Log.HashOf(strike));
         laptop.Hear(phone, words);
         Assert.Equal("", laptop.Text);
         Assert.Null(laptop.Decide(undo));
@@ -137,15 +137,15 @@ public sealed class PrivateTests
         Assert.Null(ann.Decide(ann.Opening(link, Right.Read)));
         thief.Hear(ann);
         Assert.Null(thief.Decide(thief.Joining(link, Right.Read)));
-        ann.Decide(new Change.GrantRight(_bob.Id, Right.Manage), new Change.AddDevice(bob.Card));
+        ann.Decide(new AccessChange.GrantRight(_bob.Id, Right.Manage), new AccessChange.AddDevice(bob.Card));
         ann.Hear(thief);
         Assert.Null(ann.Say("a"));
         thief.Hear(ann);
         Assert.Equal("a", thief.Text);
-        Assert.Contains("only its person", thief.Decide(new Change.AddDevice(thief.Card)), StringComparison.Ordinal);
+        Assert.Contains("only its person", thief.Decide(new AccessChange.AddDevice(thief.Card)), StringComparison.Ordinal);
         Assert.NotNull(thief.Say("!"));
         bob.Hear(thief);
-        Assert.Null(bob.Decide(new Change.AddDevice(thief.Card)));   // he has found it again
+        Assert.Null(bob.Decide(new AccessChange.AddDevice(thief.Card)));   // he has found it again
         thief.Hear(bob);
         Assert.Null(thief.Say("!"));
     }
@@ -156,11 +156,11 @@ public sealed class PrivateTests
         var (create, ann) = Member.Begin("laptop", _ann);
         MemberSecret eve = Member.SecretOf("eve's words");
         Member bob = new("bob's phone", _bob, create), manager = new("eve's phone", eve, create);
-        ann.Decide(new Change.GrantRight(_bob.Id, Right.Write), new Change.AddDevice(bob.Card));
-        ann.Decide(new Change.GrantRight(eve.Id, Right.Manage), new Change.AddDevice(manager.Card));
+        ann.Decide(new AccessChange.GrantRight(_bob.Id, Right.Write), new AccessChange.AddDevice(bob.Card));
+        ann.Decide(new AccessChange.GrantRight(eve.Id, Right.Manage), new AccessChange.AddDevice(manager.Card));
         manager.Hear(ann);
-        Assert.Null(manager.Decide(new Change.Takes(_bob.Id, Right.Read)));
-        Assert.Null(ann.Decide(new Change.GrantRight(_bob.Id, Right.Manage)));
+        Assert.Null(manager.Decide(new AccessChange.Takes(_bob.Id, Right.Read)));
+        Assert.Null(ann.Decide(new AccessChange.GrantRight(_bob.Id, Right.Manage)));
         bob.Hear(ann, manager);
         Assert.Null(bob.Say("here"));
         ann.Hear(bob);
@@ -172,11 +172,11 @@ public sealed class PrivateTests
     {
         var (create, ann) = Member.Begin("laptop", _ann);
         Member manager = new("bob's phone", _bob, create), guest = new("phone", Member.SecretOf("somebody"), create);
-        ann.Decide(new Change.GrantRight(_bob.Id, Right.Manage), new Change.AddDevice(manager.Card));
+        ann.Decide(new AccessChange.GrantRight(_bob.Id, Right.Manage), new AccessChange.AddDevice(manager.Card));
         manager.Hear(ann);
         var link = Member.SecretOf("link");
         ann.Decide(ann.Opening(link, Right.Write));
-        ann.Decide(new Change.Takes(_bob.Id, Right.Read));
+        ann.Decide(new AccessChange.Takes(_bob.Id, Right.Read));
         guest.Hear(ann);
         Assert.Null(guest.Decide(guest.Joining(link, Right.Write)));
         ann.Hear(guest);

@@ -15,7 +15,7 @@ public sealed class PrivateVectorTests
         var (create, entry) = Example(out var first, out var payload);
         Assert.Equal(Vector.File("private.json").GetProperty("create").GetRawText(), create);
         Assert.Equal(Vector.File("private.json").GetProperty("entry").GetRawText(), entry);
-        Assert.Null(first.Admit(payload, Position.Of(first.Sealed.Id)));
+        Assert.Null(first.Admit(payload, Position.Of(first.Outer.Id)));
         Assert.Equal("Dear diary", first.Text);
     }
 
@@ -24,11 +24,11 @@ public sealed class PrivateVectorTests
         var person = new MemberSecret(Secret(1));
         var device = new MemberSecret(Secret(33));
         var card = Card.Create(person, device);
-        var create = SealedWriter.Create(TextPayloads.Create("diary"), device, [Owner.Create(person)], card, new byte[32]);
+        var create = PrivateWriter.Create(TextPayloads.Create("diary"), device, [Owner.Create(person)], card, new byte[32]);
         first = new("laptop", person, create, device);
-        var keys = new Keyring(first.Sealed, device);
+        var keys = new Keyring(first.Outer, device);
         var contents = first.Contents;
-        var writer = new SealedWriter(first.Sealed, new(first.Sealed, keys, () => contents), new(first.Sealed, keys, device), device);
+        var writer = new PrivateWriter(first.Outer, new(first.Outer, keys, () => contents), new(first.Outer, keys, device), device);
         var text = (ReplicatedText)first.Contents.Object!;
         var at = first.Replica.Log.FrontierVersion;
         (payload, _) = writer.Write(TextPayloads.Insert(text.View(first.Contents.At(at)), 0, "Dear diary"), [], at, new byte[32]);

@@ -17,21 +17,21 @@ public sealed class QuickPathTests
     {
         var random = new Random(1);
         var (_, ann) = Member.Begin("laptop", Ann);
-        var keys = new Keyring(ann.Sealed, Ann);
+        var keys = new Keyring(ann.Outer, Ann);
         keys.CatchUp();
-        var (reader, log, seed) = (new ContentReader(ann.Sealed, keys), ann.Replica.Log, keys.SeedOf(keys.Epochs[0])!);
+        var (reader, log, seed) = (new ContentReader(ann.Outer, keys), ann.Replica.Log, keys.SeedOf(keys.Epochs[0])!);
         int opened = 0;
         for (int entry = 1; entry <= 2_000; entry++)
         {
             var salt = ContentHash.Of(BitConverter.GetBytes(entry));
-            string text = OddContents.Respell(random, OddContents.Next(random, OddContents.KeyOf(seed, ann.Sealed.Id, (ContentHash)ann.Id, salt)).Text);
+            string text = OddContents.Respell(random, OddContents.Next(random, OddContents.KeyOf(seed, ann.Outer.Id, (ContentHash)ann.Id, salt)).Text);
             Assert.Null(ann.Forge(log.Frontier, [("content", Literal.Map.Of(("epoch", $"{keys.Epochs[0]}"), ("text", text))), .. OtherFields(random, salt)]));
 
-            var expected = ContentCipher.Decrypt(text, seed, ann.Sealed.Id, ann.Id, salt, out var content);
+            var expected = ContentCipher.Decrypt(text, seed, ann.Outer.Id, ann.Id, salt, out var content);
             Assert.Equal((entry, expected, $"{content}"), (entry, reader.Decrypt(entry, out var actual, out _), $"{actual}"));
             Assert.Equal(JsonText.Write(content?["do"] as Literal.Map ?? Literal.Map.Empty), reader.TextOf(log.HashOf(entry)).ToArray());
-            var envelope = new ContentEnvelope(ann.Sealed.Scope.TextOf(entry).Span);
-            if (envelope.IsUsual && new EpochCipher(seed, ann.Sealed.Id).Open(envelope) is not null) opened++;
+            var envelope = new ContentEnvelope(ann.Outer.Scope.TextOf(entry).Span);
+            if (envelope.IsUsual && new EpochCipher(seed, ann.Outer.Id).Open(envelope) is not null) opened++;
         }
         Assert.InRange(opened, 700, 1_300);
     }
@@ -71,7 +71,7 @@ public sealed class QuickPathTests
     {
         var (ann, guest) = WithUnsentGuest();
         for (int entry = 1; entry < guest.Replica.Log.Count; entry++)
-            Assert.True(ann.Sealed.SignatureOf(guest.Sealed.Scope.PayloadOf(entry), guest.Replica.Log.HeaderOf(entry).PrevEntryHashes)?.IsValid());
+            Assert.True(ann.Outer.SignatureOf(guest.Outer.Scope.PayloadOf(entry), guest.Replica.Log.HeaderOf(entry).PrevEntryHashes)?.IsValid());
     }
 
     [Theory]
@@ -81,10 +81,10 @@ public sealed class QuickPathTests
     {
         var (ann, guest) = WithUnsentGuest();
         var beforeJoin = ann.Replica.Log.Frontier;
-        ann.Sealed.SignatureOf(guest.Sealed.Scope.PayloadOf(ann.Replica.Log.Count), beforeJoin);
+        ann.Outer.SignatureOf(guest.Outer.Scope.PayloadOf(ann.Replica.Log.Count), beforeJoin);
         if (isJoinInLog) ann.Hear(guest);
-        var write = guest.Sealed.Scope.PayloadOf(guest.Replica.Log.Count - 1);
-        ann.Sealed.Scope.VerifiedSignatures.Set([ann.Sealed.SignatureOf(write, beforeJoin)!]);
+        var write = guest.Outer.Scope.PayloadOf(guest.Replica.Log.Count - 1);
+        ann.Outer.Scope.VerifiedSignatures.Set([ann.Outer.SignatureOf(write, beforeJoin)!]);
         Assert.Contains("is unknown in this object", ann.Admit(write, beforeJoin));
     }
 
@@ -94,7 +94,7 @@ public sealed class QuickPathTests
     public void A_malformed_payload_has_no_signature_to_verify_ahead(string json)
     {
         var payload = (Literal.Map)LiteralReader.ReadTrusted(System.Text.Encoding.UTF8.GetBytes(json));
-        Assert.Null(Member.Begin("laptop", Ann).First.Sealed.SignatureOf(payload, Position.Empty));
+        Assert.Null(Member.Begin("laptop", Ann).First.Outer.SignatureOf(payload, Position.Empty));
     }
 
     [Fact]
@@ -115,7 +115,7 @@ public sealed class QuickPathTests
                 writer.Hear(ann);
                 WriteRandomEntry(random, writer, all[random.Next(1, all.Length)]);
                 ann.Hear(writer);
-                for (int i = 0; i < 4; i++) cached += CompareRights(random, ann.Sealed, authors, all);
+                for (int i = 0; i < 4; i++) cached += CompareRights(random, ann.Outer, authors, all);
             }
         }
         Assert.True(cached > 4_000, $"{cached} cached answers");
@@ -124,23 +124,23 @@ public sealed class QuickPathTests
     private static void WriteRandomEntry(Random random, Member writer, Member other)
     {
         var log = writer.Replica.Log;
-        Change? change = random.Next(24) switch
+        AccessChange? change = random.Next(24) switch
         {
-            < 3 => new Change.GrantRight(other.Person.Id, (Right)random.Next(1, 4)),
-            < 5 => new Change.AddDevice(other.Card),
-            < 7 => new Change.Takes(other.Person.Id, (Right)random.Next(1, 4)),
+            < 3 => new AccessChange.GrantRight(other.Person.Id, (Right)random.Next(1, 4)),
+            < 5 => new AccessChange.AddDevice(other.Card),
+            < 7 => new AccessChange.Takes(other.Person.Id, (Right)random.Next(1, 4)),
             < 11 => writer.Joining(Link, Right.Write),
-            11 => new Change.Strikes(DeviceRevocation.Create(other.Person, other.Id)),
-            12 => new Change.UndoEntry(log.HashOf(random.Next(log.Count))),
-            13 => new Change.Closes(Link.Id),
+            11 => new AccessChange.Strikes(DeviceRevocation.Create(other.Person, other.Id)),
+            12 => new AccessChange.UndoEntry(log.HashOf(random.Next(log.Count))),
+            13 => new AccessChange.Closes(Link.Id),
             _ => null,
         };
-        var on = change is Change.Joins ? log.Frontier : log.PositionOf(RandomVersion(random, log));
+        var on = change is AccessChange.Joins ? log.Frontier : log.PositionOf(RandomVersion(random, log));
         writer.Forge(on, change is null ? AnyContent : ("change", new Literal.Array(change.ToLiteral())));
     }
 
     // Returns the number of answers for which the shortcut applied.
-    private static int CompareRights(Random random, SealedObject obj, EntryAuthors authors, Member[] devices)
+    private static int CompareRights(Random random, PrivateObject obj, EntryAuthors authors, Member[] devices)
     {
         var log = obj.Scope.Log;
         var (from, at) = (RandomVersion(random, log), RandomVersion(random, log));

@@ -16,19 +16,19 @@ public sealed class UpkeepTests
     {
         (_create, _laptop) = Member.Begin("laptop", _ann);
         _manager = new("bob's phone", _bob, _create);
-        _laptop.Decide(new Change.GrantRight(_bob.Id, Right.Manage), new Change.AddDevice(_manager.Card));
-        _laptop.Decide(new Change.GrantRight(_eve.Id, Right.Write), new Change.AddDevice(new Member("eve's phone", _eve, _create).Card));
+        _laptop.Decide(new AccessChange.GrantRight(_bob.Id, Right.Manage), new AccessChange.AddDevice(_manager.Card));
+        _laptop.Decide(new AccessChange.GrantRight(_eve.Id, Right.Write), new AccessChange.AddDevice(new Member("eve's phone", _eve, _create).Card));
         _laptop.Say("a");
         Meet();
-        _epoch = _laptop.Sealed.EntryAt(_laptop.Replica.Log.Count - 1).Content!.Epoch;
+        _epoch = _laptop.Outer.EntryAt(_laptop.Replica.Log.Count - 1).Content!.Epoch;
     }
 
     [Fact]
     public void Members_added_during_a_key_rotation_share_one_key_request_and_one_answer()
     {
         Member[] late = [.. Enumerable.Range(1, 3).Select(i => new Member($"phone {i}", Member.SecretOf($"person {i}"), _create))];
-        _manager.Decide([.. late.SelectMany(one => new Change[] { new Change.GrantRight(one.Person.Id, Right.Write), new Change.AddDevice(one.Card) })]);
-        _laptop.Decide(new Change.Takes(_eve.Id, Right.Read));
+        _manager.Decide([.. late.SelectMany(one => new AccessChange[] { new AccessChange.GrantRight(one.Person.Id, Right.Write), new AccessChange.AddDevice(one.Card) })]);
+        _laptop.Decide(new AccessChange.Takes(_eve.Id, Right.Read));
         _laptop.Say("b");
         Meet(late);
         Assert.All(late, one => Assert.Equal(("a", 1), (one.Text, one.Contents.Waiting)));
@@ -49,8 +49,8 @@ public sealed class UpkeepTests
     {
         var eve = new Member("eve's phone", _eve, _create);
         var tablet = new Member("ann's tablet", _ann, _create);
-        Assert.Null(_manager.Decide(new Change.Takes(_eve.Id, Right.Read)));
-        Assert.Null(_laptop.Decide(new Change.Takes(_bob.Id, Right.Read)));   // makes that void, and Eve is shut out
+        Assert.Null(_manager.Decide(new AccessChange.Takes(_eve.Id, Right.Read)));
+        Assert.Null(_laptop.Decide(new AccessChange.Takes(_bob.Id, Right.Read)));   // makes that void, and Eve is shut out
         _laptop.Hear(_manager);
         _laptop.Say("b");
         eve.Hear(_laptop);
@@ -58,7 +58,7 @@ public sealed class UpkeepTests
         _laptop.Hear(eve);
         Assert.Equal((0, 0), (_laptop.Tend(), eve.Tend()));
 
-        Assert.Null(_laptop.Forge(_laptop.Replica.Log.Frontier, ("change", new Literal.Array(new Change.AddDevice(tablet.Card).ToLiteral()))));
+        Assert.Null(_laptop.Forge(_laptop.Replica.Log.Frontier, ("change", new Literal.Array(new AccessChange.AddDevice(tablet.Card).ToLiteral()))));
         tablet.Hear(_laptop);
         Assert.Equal(1, tablet.Tend());
         _laptop.Hear(tablet);
@@ -84,10 +84,10 @@ public sealed class UpkeepTests
     [Fact]
     public void An_encryption_key_is_requested_even_if_another_unavailable_key_claims_to_contain_it()
     {
-        var epoch = _laptop.Sealed.EntryAt(_laptop.Replica.Log.Count - 1).Content!.Epoch;
+        var epoch = _laptop.Outer.EntryAt(_laptop.Replica.Log.Count - 1).Content!.Epoch;
         var late = new Member("somebody's phone", Member.SecretOf("somebody"), _create);
         Assert.Null(_manager.Forge(_manager.Replica.Log.Frontier, ("change", new Literal.Array(
-            new Change.GrantRight(late.Person.Id, Right.Write).ToLiteral(), new Change.AddDevice(late.Card).ToLiteral()))));
+            new AccessChange.GrantRight(late.Person.Id, Right.Write).ToLiteral(), new AccessChange.AddDevice(late.Card).ToLiteral()))));
         var none = ContentHash.Of("nobody has this key"u8).ToString();
         Assert.Null(_manager.Forge(_manager.Replica.Log.Frontier,
             ("keys", Literal.Map.Of(("epoch", none), ("carries", Literal.Map.Of((epoch.ToString(), none))))),
@@ -103,10 +103,10 @@ public sealed class UpkeepTests
     [Fact]
     public void A_request_for_an_encryption_key_is_answered_again_after_the_author_of_a_false_answer_is_removed()
     {
-        var epoch = _laptop.Sealed.EntryAt(_laptop.Replica.Log.Count - 1).Content!.Epoch.ToString();
+        var epoch = _laptop.Outer.EntryAt(_laptop.Replica.Log.Count - 1).Content!.Epoch.ToString();
         var late = new Member("somebody's phone", Member.SecretOf("somebody"), _create);
         Assert.Null(_manager.Forge(_manager.Replica.Log.Frontier, ("change", new Literal.Array(
-            new Change.GrantRight(late.Person.Id, Right.Write).ToLiteral(), new Change.AddDevice(late.Card).ToLiteral()))));
+            new AccessChange.GrantRight(late.Person.Id, Right.Write).ToLiteral(), new AccessChange.AddDevice(late.Card).ToLiteral()))));
         Meet(late);
         Assert.Equal(1, late.Tend());
         _manager.Hear(late);
@@ -114,7 +114,7 @@ public sealed class UpkeepTests
             ("keys", Literal.Map.Of(("epoch", epoch), ("long", Convert.ToBase64String(new byte[KeyBox.LongBytes]))))));
         Meet(late);
         Assert.Equal(0, _laptop.Tend());
-        Assert.Null(_laptop.Forge(_laptop.Replica.Log.Frontier, ("change", new Literal.Array(new Change.Takes(_bob.Id, Right.Read).ToLiteral()))));
+        Assert.Null(_laptop.Forge(_laptop.Replica.Log.Frontier, ("change", new Literal.Array(new AccessChange.Takes(_bob.Id, Right.Read).ToLiteral()))));
         Assert.Equal(1, _laptop.Tend());
         late.Hear(_laptop);
         Assert.Equal("a", late.Text);
@@ -123,10 +123,10 @@ public sealed class UpkeepTests
     [Fact]
     public void After_a_false_answer_a_device_repeats_its_request_for_an_encryption_key_and_every_key_holder_answers()
     {
-        var epoch = _laptop.Sealed.EntryAt(_laptop.Replica.Log.Count - 1).Content!.Epoch.ToString();
+        var epoch = _laptop.Outer.EntryAt(_laptop.Replica.Log.Count - 1).Content!.Epoch.ToString();
         Member late = new("somebody's phone", Member.SecretOf("somebody"), _create), eve = new("eve's phone", _eve, _create);
         Assert.Null(_laptop.Forge(_laptop.Replica.Log.Frontier, ("change", new Literal.Array(
-            new Change.GrantRight(late.Person.Id, Right.Write).ToLiteral(), new Change.AddDevice(late.Card).ToLiteral()))));
+            new AccessChange.GrantRight(late.Person.Id, Right.Write).ToLiteral(), new AccessChange.AddDevice(late.Card).ToLiteral()))));
         Meet(late, eve);
         for (int times = 1; times <= 2; times++)
         {
@@ -176,7 +176,7 @@ public sealed class UpkeepTests
     {
         var late = new Member($"{name}'s phone", Member.SecretOf(name), _create);
         Assert.Null(_laptop.Forge(_laptop.Replica.Log.Frontier, ("change", new Literal.Array(
-            new Change.GrantRight(late.Person.Id, Right.Write).ToLiteral(), new Change.AddDevice(late.Card).ToLiteral()))));
+            new AccessChange.GrantRight(late.Person.Id, Right.Write).ToLiteral(), new AccessChange.AddDevice(late.Card).ToLiteral()))));
         return late;
     }
 
@@ -189,11 +189,11 @@ public sealed class UpkeepTests
     [Fact, Trait("Category", "Long")]
     public void A_member_given_a_wrong_encryption_key_requests_the_key_and_is_answered_only_while_still_a_member()
     {
-        var epoch = _laptop.Sealed.EntryAt(_laptop.Replica.Log.Count - 1).Content!.Epoch.ToString();
+        var epoch = _laptop.Outer.EntryAt(_laptop.Replica.Log.Count - 1).Content!.Epoch.ToString();
         var late = new Member("somebody's phone", Member.SecretOf("somebody"), _create);
         var hint = ContentHash.Parse(late.Id).ToBytes()[..4];
         Assert.Null(_manager.Forge(_manager.Replica.Log.Frontier, ("change", new Literal.Array(
-            new Change.GrantRight(late.Person.Id, Right.Write).ToLiteral(), new Change.AddDevice(late.Card).ToLiteral()))));
+            new AccessChange.GrantRight(late.Person.Id, Right.Write).ToLiteral(), new AccessChange.AddDevice(late.Card).ToLiteral()))));
         Assert.Null(_manager.Forge(_manager.Replica.Log.Frontier, ("keys", Literal.Map.Of(
             ("epoch", epoch), ("long", Convert.ToBase64String([.. hint, .. new byte[KeyBox.LongBytes - 4]]))))));
         Meet(late);
@@ -202,7 +202,7 @@ public sealed class UpkeepTests
         Meet(late);
         var away = new Member("away", _ann, _create, Member.SecretOf("laptop"));
         away.Hear(_laptop);
-        Assert.Null(away.Decide(new Change.Takes(late.Person.Id, Right.Read)));
+        Assert.Null(away.Decide(new AccessChange.Takes(late.Person.Id, Right.Read)));
         Assert.Equal(0, away.Tend());
         Assert.Equal(1, _laptop.Tend());
         Meet(late);

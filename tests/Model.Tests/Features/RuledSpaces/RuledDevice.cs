@@ -17,14 +17,14 @@ internal sealed class RuledDevice
     private readonly MemberSecret _secret;
     private readonly Random _random;
     private readonly DecryptedContents _contents;
-    private readonly SealedWriter _writer;
+    private readonly PrivateWriter _writer;
 
     public RuledDevice(MemberSecret person, MemberSecret secret, Literal.Map create, int seed)
     {
         (Person, _secret, _random, Replica) = (person, secret, new(seed), MemoryReplica.Of(create));
-        var keys = new Keyring(Sealed, secret);
-        _contents = new(Sealed, keys) { WritingDevice = () => secret.Id };
-        _writer = new(Sealed, new(Sealed, keys, () => _contents), new(Sealed, keys, secret), secret);
+        var keys = new Keyring(Outer, secret);
+        _contents = new(Outer, keys) { WritingDevice = () => secret.Id };
+        _writer = new(Outer, new(Outer, keys, () => _contents), new(Outer, keys, secret), secret);
     }
 
     public MemberSecret Person { get; }
@@ -39,7 +39,7 @@ internal sealed class RuledDevice
 
     public Position Heads => Replica.Log.Frontier;
 
-    public SealedObject Sealed => (SealedObject)Replica.Replica.Object!;
+    public PrivateObject Outer => (PrivateObject)Replica.Replica.Object!;
 
     public RuledSpace Space
     {
@@ -75,13 +75,13 @@ internal sealed class RuledDevice
         on ??= Heads;
         Assert.True(Replica.Log.TryVersion(on, out var at));
         var (payload, isSaid) = Enumerable.Range(0, tries).Select(_ => _writer.Write(contents, [], at, Salt()))
-            .MinBy(each => Rank.Of(0, Sealed.Id, Entry.Make(each.Payload, on).Hash));
+            .MinBy(each => Rank.Of(0, Outer.Id, Entry.Make(each.Payload, on).Hash));
         Assert.True(isSaid);
         return Replica.Append(payload, on);
     }
 
     /// <summary>Changes members or invitations, and then distributes keys.</summary>
-    public ContentHash Decide(params Change[] changes)
+    public ContentHash Decide(params AccessChange[] changes)
     {
         _contents.CatchUp();
         var entry = Replica.Append(_writer.Write(null, changes, Replica.Log.FrontierVersion, Salt()).Payload);
@@ -95,13 +95,13 @@ internal sealed class RuledDevice
         while (_writer.ShouldDistributeKeys(Replica.Log.FrontierVersion)) Replica.Append(_writer.Write(null, [], Replica.Log.FrontierVersion, Salt()).Payload);
     }
 
-    public ContentHash Open(MemberSecret link) => Decide(new Change.OpenLink(link.Signing.PublicKey, link.Boxes, Right.Write, 2,
-        SignedStatement.Sign(Change.OpeningStatement(Sealed.Id, Right.Write, 2), Change.OpeningProtocol, link.Signing)));
+    public ContentHash Open(MemberSecret link) => Decide(new AccessChange.OpenLink(link.Signing.PublicKey, link.Boxes, Right.Write, 2,
+        SignedStatement.Sign(AccessChange.OpeningStatement(Outer.Id, Right.Write, 2), AccessChange.OpeningProtocol, link.Signing)));
 
     public ContentHash Join(MemberSecret link, MemberSecret? asPerson = null)
     {
-        var proof = SignedStatement.Sign(Change.JoinStatement(Id, Sealed.Id, Heads), Change.JoinProtocol, link.Signing);
-        var join = new Change.Joins(link.Id, Card.Create(asPerson ?? Person, _secret), proof, Right.Write);
+        var proof = SignedStatement.Sign(AccessChange.JoinStatement(Id, Outer.Id, Heads), AccessChange.JoinProtocol, link.Signing);
+        var join = new AccessChange.Joins(link.Id, Card.Create(asPerson ?? Person, _secret), proof, Right.Write);
         return Replica.Append(_writer.Write(null, [join], Replica.Log.FrontierVersion, Salt()).Payload);
     }
 
@@ -122,7 +122,7 @@ internal sealed class RuledDevice
     /// <summary>Returns the settlement that this device computes after a restart.</summary>
     public Settlement Reload()
     {
-        var space = (ReplicatedSpace)new DecryptedContents(Sealed, new(Sealed, _secret)).Object!;
+        var space = (ReplicatedSpace)new DecryptedContents(Outer, new(Outer, _secret)).Object!;
         return space.Settle(space.Scope.Log.FrontierVersion);
     }
 

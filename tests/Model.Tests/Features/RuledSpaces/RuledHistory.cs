@@ -24,7 +24,7 @@ internal sealed class RuledHistory(int seed)
         var olga = Town.Olga;
         RuledDevice[] all = [olga, Town.Max, Town.Ann, Town.Eve];
         var (device, other) = (Pick(all), Pick(all));
-        if (++_steps == RemovalStep) olga.Decide(new Change.Takes(Town.Eve.Me, Right.Read));
+        if (++_steps == RemovalStep) olga.Decide(new AccessChange.Takes(Town.Eve.Me, Right.Read));
         if (Random.Next(3) > 0 && (device != Town.Eve || _steps < RemovalStep)) device.Hear(olga);
         _oldHeads.Add(olga.Heads);
         switch (Random.Next(40))

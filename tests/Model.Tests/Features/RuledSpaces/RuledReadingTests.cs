@@ -64,8 +64,8 @@ public sealed class RuledReadingTests
     public void An_entry_that_names_a_removal_is_read_although_its_key_arrives_before_that_of_the_first_entry()
     {
         var cy = _town.Device("cy", "cy's phone");
-        Decide(new Change.GrantRight(cy.Me, Right.Write), new Change.AddDevice(cy.Card));
-        var removal = Decide(new Change.Takes(Secret("nobody").Id, Right.Read));
+        Decide(new AccessChange.GrantRight(cy.Me, Right.Write), new AccessChange.AddDevice(cy.Card));
+        var removal = Decide(new AccessChange.Takes(Secret("nobody").Id, Right.Read));
         var contents = Literal.Map.Of(("do", Transaction(Post("early", Max))), ("on", Position.Of(removal).ToLiteral()));
         var post = Forge(Max.Heads, contents, Secret("cy's phone"));
         Olga.Hear(Max);
@@ -85,13 +85,13 @@ public sealed class RuledReadingTests
     }
 
     // Unlike an honest manager, Max gives the new members no key.
-    private ContentHash Decide(params Change[] changes) =>
+    private ContentHash Decide(params AccessChange[] changes) =>
         Append(Max.Heads, ("change", new Literal.Array([.. changes.Select(change => (Literal)change.ToLiteral())])));
 
     // The contents have a key of their own, which carries no older key. Olga and the given readers get it.
     private ContentHash Forge(Position on, Literal.Map contents, params MemberSecret[] readers)
     {
-        var (salt, id) = (NextSalt, Max.Sealed.Id);
+        var (salt, id) = (NextSalt, Max.Outer.Id);
         byte[] seed = _phone.Derive("seed", salt.ToBytes());
         var epoch = Keyring.NameOf(seed, Max.Id, salt);
         var recipients = readers.Append(Secret("olga's laptop")).Select(reader => new KeyRecipient(ContentHash.Parse(reader.Id), reader.Boxes));
@@ -104,7 +104,7 @@ public sealed class RuledReadingTests
     private ContentHash Append(Position on, params (string, Literal)[] parts)
     {
         var payload = Literal.Map.Of([("action", "seal"), ("salt", $"{NextSalt}"), .. parts]);
-        return Max.Replica.Append(BoundSignature.Sign(payload, _phone.Signing, Max.Sealed.Scope, Max.Sealed.TypeId, on), on);
+        return Max.Replica.Append(BoundSignature.Sign(payload, _phone.Signing, Max.Outer.Scope, Max.Outer.TypeId, on), on);
     }
 
     private ContentHash NextSalt => ContentHash.Of(BitConverter.GetBytes(Max.Replica.Log.Count));

@@ -51,7 +51,7 @@ public sealed class RuledSealTests
     public void A_removed_member_cannot_back_date_even_without_a_seal()
     {
         var past = AfterAPost();
-        Max.Decide(new Change.Takes(Eve.Me, Right.Read));
+        Max.Decide(new AccessChange.Takes(Eve.Me, Right.Read));
         Assert.Equal(MayNotWrite, Ann.VerdictOf(BackDate(Transaction(Delete("Posts", "p")), past)));
     }
 
@@ -62,7 +62,7 @@ public sealed class RuledSealTests
     {
         _town.Appoint(Eve);
         var past = AfterAPost();
-        Olga.Decide(new Change.Takes(Eve.Me, Right.Read));
+        Olga.Decide(new AccessChange.Takes(Eve.Me, Right.Read));
         if (isReplaced) _town.Appoint(Olga);
         Assert.Equal(verdict, Ann.VerdictOf(BackDate(Transaction(Delete("Posts", "p")), past)));
     }
@@ -92,7 +92,7 @@ public sealed class RuledSealTests
         Olga.Hear(Eve);
         Olga.Seal();
         var later = Eve.Write(Payment(Eve, Ann, 10));
-        Max.Decide(new Change.Takes(Eve.Me, Right.Read));
+        Max.Decide(new AccessChange.Takes(Eve.Me, Right.Read));
         _town.Sync();
         Assert.Equal(["live", MayNotWrite], new[] { payment, later }.Select(Ann.VerdictOf));
     }
@@ -100,14 +100,14 @@ public sealed class RuledSealTests
     [Fact]
     public void An_undone_removal_revives_only_the_transactions_that_are_not_final()
     {
-        var removal = Max.Decide(new Change.Takes(Eve.Me, Right.Read));
+        var removal = Max.Decide(new AccessChange.Takes(Eve.Me, Right.Read));
         var first = Eve.Write(Payment(Eve, Ann, 10));
         Olga.Hear(Max, Eve);
         Olga.Seal();
         var second = Eve.Write(Payment(Eve, Ann, 20));
         _town.Sync();
         Assert.Equal(MayNotWrite, Ann.VerdictOf(second));
-        Olga.Decide(new Change.UndoEntry(removal));
+        Olga.Decide(new AccessChange.UndoEntry(removal));
         _town.Sync();
         Assert.Equal([MayNotWrite, "live"], new[] { first, second }.Select(Ann.VerdictOf));
     }
@@ -166,7 +166,7 @@ public sealed class RuledSealTests
         Assert.Equal((false, true), (loaded.VerdictOf(overdrawn)!.IsLive, loaded.IsFinal(overdrawn)));
         Assert.Equal(1_100, ((ItemMap)loaded.Member(RuledPayloads.MapId("Posts"))!).Count);
 
-        Olga.Decide(new Change.Takes(Eve.Me, Right.Write));
+        Olga.Decide(new AccessChange.Takes(Eve.Me, Right.Write));
         _town.Appoint(Olga);
         Eve.Hear(Olga);
         loaded = Eve.Reload();

@@ -61,12 +61,12 @@ public sealed class RuledSnapshotTests
         var lastSeal = olga.Heads;
         for (int i = 0; i < unsealed; i++) olga.Transact(Post($"unsealed{i}", olga));
 
-        int before = olga.Sealed.Decryptions;
+        int before = olga.Outer.Decryptions;
         var joined = Open(olga);
         byte[] snapshot = joined.Save()!;
-        Assert.InRange(olga.Sealed.Decryptions - before, joined.Log.Count, joined.Log.Count + 2);
+        Assert.InRange(olga.Outer.Decryptions - before, joined.Log.Count, joined.Log.Count + 2);
 
-        before = olga.Sealed.Decryptions;
+        before = olga.Outer.Decryptions;
         var restored = Restore(olga, snapshot);
         Assert.Equal(50, Latest(restored).OpenCount);
         Action[] writes =
@@ -80,13 +80,13 @@ public sealed class RuledSnapshotTests
         foreach (var write in writes)
         {
             // The writer has a view of its own, whose decryptions do not count.
-            int count = olga.Sealed.Decryptions;
+            int count = olga.Outer.Decryptions;
             write();
-            olga.Sealed.Decryptions = count;
+            olga.Outer.Decryptions = count;
             Describe(restored, [.. Latest(restored).Version.Tips]);
         }
         restored.Save();
-        Assert.InRange(olga.Sealed.Decryptions - before, 4, 8);
+        Assert.InRange(olga.Outer.Decryptions - before, 4, 8);
     }
 
     [Fact]
@@ -94,11 +94,11 @@ public sealed class RuledSnapshotTests
     {
         var olga = new RuledTown().Olga;
         for (int i = 0; i < RuledEntryReader.RecentMax + 10; i++) olga.Transact(Post($"{i}", olga));
-        int before = olga.Sealed.Decryptions;
+        int before = olga.Outer.Decryptions;
         var joined = Open(olga);
         Assert.Equal(RuledEntryReader.RecentMax + 10, RuledSpace.Of(joined.Object)!.MapAt("Posts", joined.Log.FrontierVersion)!.Count);
         joined.Save();
-        Assert.InRange(olga.Sealed.Decryptions - before, joined.Log.Count, joined.Log.Count + 2);
+        Assert.InRange(olga.Outer.Decryptions - before, joined.Log.Count, joined.Log.Count + 2);
     }
 
     [Fact]
@@ -131,11 +131,11 @@ public sealed class RuledSnapshotTests
         return ItemTable.Restore(new(writer.ToArray())).ToMaps();
     }
 
-    private static DecryptedContents Open(RuledDevice olga) => new(olga.Sealed, KeysOf(olga));
+    private static DecryptedContents Open(RuledDevice olga) => new(olga.Outer, KeysOf(olga));
 
-    private static DecryptedContents Restore(RuledDevice olga, byte[] snapshot) => DecryptedContents.Restore(olga.Sealed, KeysOf(olga), snapshot)!;
+    private static DecryptedContents Restore(RuledDevice olga, byte[] snapshot) => DecryptedContents.Restore(olga.Outer, KeysOf(olga), snapshot)!;
 
-    private static Keyring KeysOf(RuledDevice olga) => new(olga.Sealed, Secret("olga's laptop"));
+    private static Keyring KeysOf(RuledDevice olga) => new(olga.Outer, Secret("olga's laptop"));
 
     private static Settlement Latest(DecryptedContents contents)
     {

@@ -65,7 +65,7 @@ public sealed class RuledSpaceTests
             Transaction(("Accounts", RuledPayloads.Increment(Eve.Me, Literal.Map.Of(("minutes", 0.5))))),
             Transaction(Add(Eve.Me, 1_000_000_000_000_000)),
             SpacePayloads.Op("Posts", Post("p", Eve).Item2),
-            SpacePayloads.Resolve(Eve.Sealed.Id, isRetried: true),
+            SpacePayloads.Resolve(Eve.Outer.Id, isRetried: true),
             RuledPayloads.Rules("not JSON"),
             RuledPayloads.Create("again", Rules),
         ];
@@ -127,7 +127,7 @@ public sealed class RuledSpaceTests
     {
         var laptop = _town.Device("ann", "ann's laptop");
         Ann.Transact(Post("p", Ann));
-        Ann.Decide(new Change.AddDevice(laptop.Card));
+        Ann.Decide(new AccessChange.AddDevice(laptop.Card));
         _town.Sync();
         Assert.Equal("live", laptop.VerdictOf(laptop.Transact(Update("Posts", "p", ("text", "edited")))));
         Assert.Equal((Ann.Me, "write"), (laptop.Space.OwnAuthor!.Person, laptop.Space.OwnAuthor.Right));
@@ -207,7 +207,7 @@ public sealed class RuledSpaceTests
         Eve.Transact(Post("late", Eve));
         Ann.Hear(Eve);
         var before = Ann.Version;
-        _town.Max.Decide(new Change.Takes(Eve.Me, Right.Read));
+        _town.Max.Decide(new AccessChange.Takes(Eve.Me, Right.Read));
         _town.Sync();
         Assert.Equal(["late"], Ann.Space.ChangedKeys("Posts", before, Ann.Version));
         Assert.Empty(Ann.Space.ChangedKeys("Accounts", before, Ann.Version));
@@ -221,7 +221,7 @@ public sealed class RuledSpaceTests
         Assert.Equal("Not enough time.", Foresee(Ann, Payment(Ann, Eve, 121)));
         Assert.Equal("Only the appointed device may seal.", Foresee(Ann, SpacePayloads.Seal));
         Assert.Equal("Only an owner's recovery phrase appoints a sealer.", Foresee(Olga, RuledPayloads.Appoint(Ann.Id)));
-        Olga.Decide(new Change.Takes(Ann.Me, Right.Write));
+        Olga.Decide(new AccessChange.Takes(Ann.Me, Right.Write));
         _town.Sync();
         Assert.Equal(MayNotWrite, Foresee(Ann, Payment(Ann, Eve, 1)));
 

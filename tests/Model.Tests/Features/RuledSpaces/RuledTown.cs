@@ -18,10 +18,10 @@ internal sealed class RuledTown
     {
         var (owner, laptop) = (Secret("olga"), Secret("olga's laptop"));
         _seed = seed;
-        _create = SealedWriter.Create(RuledPayloads.Create("town", rules), laptop, [Owner.Create(owner)], Card.Create(owner, laptop), new byte[32]);
+        _create = PrivateWriter.Create(RuledPayloads.Create("town", rules), laptop, [Owner.Create(owner)], Card.Create(owner, laptop), new byte[32]);
         (Olga, Max, Ann, Eve) = (Device("olga", "olga's laptop"), Device("max", "max's phone"), Device("ann", "ann's phone"), Device("eve", "eve's phone"));
-        Olga.Decide(new Change.GrantRight(Max.Me, Right.Manage), new Change.GrantRight(Ann.Me, Right.Write), new Change.GrantRight(Eve.Me, Right.Write),
-            new Change.AddDevice(Max.Card), new Change.AddDevice(Ann.Card), new Change.AddDevice(Eve.Card));
+        Olga.Decide(new AccessChange.GrantRight(Max.Me, Right.Manage), new AccessChange.GrantRight(Ann.Me, Right.Write), new AccessChange.GrantRight(Eve.Me, Right.Write),
+            new AccessChange.AddDevice(Max.Card), new AccessChange.AddDevice(Ann.Card), new AccessChange.AddDevice(Eve.Card));
         if (rules == Rules) Olga.Transact([.. _devices.Select(each => Put("Accounts", each.Me, ("minutes", 120))), Put("Moderators", Eve.Me)]);
         Olga.Seal();
         Sync();

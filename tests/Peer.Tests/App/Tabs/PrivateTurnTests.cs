@@ -36,7 +36,7 @@ public sealed class PrivateTurnTests : Apps
             return second.IsPaused;
         }, "the first tab has the store again");
         Assert.Equal(_posts, await (await first.RuledSpaceAsync<Town>("town")).Map(t => t.Posts).CountAsync());
-        Assert.InRange(await WithDriverAsync(first, driver => driver.Local.Members!.Sealed.Decryptions), 1, 19);
+        Assert.InRange(await WithDriverAsync(first, driver => driver.Local.Members!.Outer.Decryptions), 1, 19);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -58,7 +58,7 @@ public sealed class PrivateTurnTests : Apps
 
         var next = NewTab();
         Assert.Equal(_posts, await (await next.RuledSpaceAsync<Town>("town")).Map(t => t.Posts).CountAsync());
-        Assert.InRange(await WithDriverAsync(next, driver => driver.Local.Members!.Sealed.Decryptions), unread, unread + 19);
+        Assert.InRange(await WithDriverAsync(next, driver => driver.Local.Members!.Outer.Decryptions), unread, unread + 19);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -87,9 +87,9 @@ public sealed class PrivateTurnTests : Apps
         await (await FoundAsync(hasSnapshot: false)).DisposeAsync();
         var (decryptionsForFirst, posts) = await WithDriverAsync(NewTab(), driver =>
         {
-            var view = new MemberView(driver.Local.Members!.Sealed, driver.Local.Members.WritingKey);
-            int before = view.Sealed.Decryptions;
-            var read = StoreSearch.PayloadsOf(view).Select(text => (Text: text, view.Sealed.Decryptions)).ToList();
+            var view = new MemberView(driver.Local.Members!.Outer, driver.Local.Members.WritingKey);
+            int before = view.Outer.Decryptions;
+            var read = StoreSearch.PayloadsOf(view).Select(text => (Text: text, view.Outer.Decryptions)).ToList();
             return (read[0].Decryptions - before, read.Count(payload => payload.Text.Span.IndexOf("\"hello\""u8) >= 0));
         });
         Assert.InRange(decryptionsForFirst, 1, 19);

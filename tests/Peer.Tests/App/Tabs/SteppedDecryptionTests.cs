@@ -69,7 +69,7 @@ public sealed class SteppedDecryptionTests : Apps
 
         void Count()
         {
-            if (objects.FindOpen(id) is not { Object: SealedObject obj, Local.Members: { } members }) return;
+            if (objects.FindOpen(id) is not { Object: PrivateObject obj, Local.Members: { } members }) return;
             work.Admitted.Reach(obj.Scope.Log.Count);
             work.Decrypted.Reach(obj.Decryptions);
             var space = members.Snapshot.Lengths.Inner > 0 ? RuledSpace.Of(members.ReadSome(0).Object) : null;

@@ -195,7 +195,7 @@ public sealed class DecryptionCountTests : Apps
 
         public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
-            (Decryptions, IsOpen, why) = (members.Sealed.Decryptions, members.Outline is null, default);
+            (Decryptions, IsOpen, why) = (members.Outer.Decryptions, members.Outline is null, default);
             return [];
         }
     }

@@ -83,7 +83,7 @@ public sealed class RelayedWriteTests : Apps
         }
         var ann = Start("ann");
         for (int i = 0; i < 3; i++) Assert.InRange((await ann.StoreSyncStatesAsync(Cancel).FirstAsync(Cancel)).Unsaved, 40, 45);
-        Assert.InRange(await ann.Opened.Loop.GetAsync(() => ann.Opened.Replicas.GetOrOpen(id).Local!.Members!.Sealed.Decryptions), 1, 30);
+        Assert.InRange(await ann.Opened.Loop.GetAsync(() => ann.Opened.Replicas.GetOrOpen(id).Local!.Members!.Outer.Decryptions), 1, 30);
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -251,7 +251,7 @@ public sealed class SnapshotHostTests : Apps
         var local = peer.Replicas.Follow(_id).Local!;
         var (space, at) = local.ContentsAt(local.Durable.Version)!.Value;
         Assert.Equal(_notes, RuledSpace.Of((ReplicatedSpace)space)!.MapAt("Notes", at)!.Items.Count());
-        return (long)((SealedObject)local.Replica.Object!).Decryptions;
+        return (long)((PrivateObject)local.Replica.Object!).Decryptions;
     });
 
     private const int FirstNotes = 40;

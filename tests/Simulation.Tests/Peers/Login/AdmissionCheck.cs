@@ -40,7 +40,7 @@ internal sealed class AdmissionCheck(ServerWorld world)
         var after = world.Workload.Read(target, Prefix(log, entry + 1));
         foreach (string key in before.Keys.Union(after.Keys))
         {
-            var change = new ItemChange(key, before.GetValueOrDefault(key), after.GetValueOrDefault(key));
+            var change = new StoredItemChange(key, before.GetValueOrDefault(key), after.GetValueOrDefault(key));
             if (Equals(change.Before, change.After)) continue;
             if (!_admittedBeforeCrash.Contains(log.HashOf(entry))) world.Recovery.RequireNoHold($"admits the new write {log.HashOf(entry).Short}");
             if (!world.Rules.Approved.Contains(change)) world.Fail("approved", $"the app has not approved the effect of {log.HashOf(entry).Short}: {change}");

@@ -21,9 +21,9 @@ internal sealed class AppRules(ServerWorld world) : IObjectCheck
 
     public TimeProvider Time => world.Server.Host.Time;
 
-    public HashSet<ItemChange> Approved { get; } = [];
+    public HashSet<StoredItemChange> Approved { get; } = [];
 
-    public List<(ItemChange Change, string Reason)> Refused { get; } = [];
+    public List<(StoredItemChange Change, string Reason)> Refused { get; } = [];
 
     /// <summary>The probability that a good change is refused. It stands for rules that read the app's own database.</summary>
     public double RefusalRate { get; set; }
@@ -105,7 +105,7 @@ internal sealed class AppRules(ServerWorld world) : IObjectCheck
         foreach (var change in changes) world.Recovery.OnApproved(change.Key);
     }
 
-    private ItemRefusal? Judge(ItemChange change)
+    private ItemRefusal? Judge(StoredItemChange change)
     {
         string? reason = FindReason(change);
         world.Server.Trace($"{(reason is null ? "approves" : $"refuses ({reason})")} '{change.Key}': {change.After}");
@@ -115,7 +115,7 @@ internal sealed class AppRules(ServerWorld world) : IObjectCheck
         return reason is null ? null : new(change.Key, reason);
     }
 
-    private string? FindReason(ItemChange change)
+    private string? FindReason(StoredItemChange change)
     {
         if (IsForbidden($"{change.After}")) return Forbidden;
         if ((change.Before as Literal.Map)?[Closed] is Literal.Boolean { Value: true }) return Closed;

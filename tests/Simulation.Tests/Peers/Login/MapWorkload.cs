@@ -60,7 +60,7 @@ internal class MapWorkload : Workload
     }
 
     public override OrderedDictionary<string, Literal> Read(ReplicatedObject target, DagVersion at) =>
-        new(ItemsOf(target, at).Select(item => KeyValuePair.Create(item.Key, ItemChange.ValueOf(item)!)));
+        new(ItemsOf(target, at).Select(item => KeyValuePair.Create(item.Key, StoredItemChange.ValueOf(item)!)));
 
     public override bool Reports(RejectedWrite rejected, TrackedWrite write) =>
         rejected.Key == write.Key && (write.IsRemoval ? rejected.Item is null : LastOf(rejected.Item) == write.Token);

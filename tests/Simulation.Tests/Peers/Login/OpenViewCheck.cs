@@ -32,7 +32,7 @@ internal sealed class OpenViewCheck
             foreach (var item in (IReadOnlyList<StoredItem>)change)
             {
                 if (item.Itself is null) _shown.Remove(item.Key);
-                else _shown[item.Key] = ItemChange.ValueOf(item)!;
+                else _shown[item.Key] = StoredItemChange.ValueOf(item)!;
             }
         }
         var items = _world.Workload.Read(copy);

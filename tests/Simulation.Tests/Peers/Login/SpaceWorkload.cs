@@ -51,7 +51,7 @@ internal sealed class SpaceWorkload : Workload
     public override OrderedDictionary<string, Literal> Read(ReplicatedObject target, DagVersion at) =>
         new() { [""] = ToItem((SpaceSnapshot)new SpaceMessages.Read(MembersOf(target, at)).Answer(target, at)) };
 
-    public override ItemChange ToItemChange(IProposedChange change) =>
+    public override StoredItemChange ToItemChange(IProposedChange change) =>
         new("", ToItem(((ProposedTransaction)change).Preview.Before), ToItem(((ProposedTransaction)change).Preview.After));
 
     public override bool IsFailedPrecondition(string reason) => reason.Contains(Stock, StringComparison.Ordinal);

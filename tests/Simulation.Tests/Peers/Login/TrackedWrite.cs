@@ -50,7 +50,7 @@ internal sealed class TrackedWrite(SimulatedDevice device, string token, string 
 
     public int CountIn(IReadOnlyDictionary<string, Literal> items) => key == "" ? items.Values.Sum(CountIn) : CountIn(items.GetValueOrDefault(key));
 
-    public bool IsMadeBy(ItemChange change) => (key == "" || key == change.Key) && CountIn(change.After) > CountIn(change.Before);
+    public bool IsMadeBy(StoredItemChange change) => (key == "" || key == change.Key) && CountIn(change.After) > CountIn(change.Before);
 
     public override string ToString() => $"{token} of '{key}'";
 }

@@ -50,7 +50,7 @@ internal abstract class Workload
     public OrderedDictionary<string, Literal> Read(LocalObject copy) => Read(copy.Replica.Object!, copy.Replica.Log.FrontierVersion);
 
     /// <summary>Converts a question of the gate to the form that <see cref="Read(LocalObject)"/> uses.</summary>
-    public virtual ItemChange ToItemChange(IProposedChange change) => (ItemChange)change with { IsStoredWhole = false, IsMerged = false };
+    public virtual StoredItemChange ToItemChange(IProposedChange change) => (StoredItemChange)change with { IsStoredWhole = false, IsMerged = false };
 
     /// <summary>Returns true if an element of a device's rejected writes reports this write.</summary>
     public virtual bool Reports(RejectedWrite rejected, TrackedWrite write) => Occurrences(rejected.Item, write.Token) > 0;

@@ -100,9 +100,9 @@ internal sealed class Creator(PeerWorld world, string name, int seed, Team team)
         var own = new MemberSecret(Key);
         var salt = new byte[32];
         Random.NextBytes(salt);
-        var create = SealedWriter.Create(RandomOperations.Create(RandomOperations.Types[0], Random), own, [Owner.Create(own)], null, salt);
+        var create = PrivateWriter.Create(RandomOperations.Create(RandomOperations.Types[0], Random), own, [Owner.Create(own)], null, salt);
         return Random.Next(2) == 0 || Misspelling.Of(create, Random, () => Word) is not Literal.Map odd ? create
-            : odd.With(SignedPayload.Signature, Convert.ToBase64String(Key.Sign(SealedObject.SignedBytesOfCreate(odd))));
+            : odd.With(SignedPayload.Signature, Convert.ToBase64String(Key.Sign(PrivateObject.SignedBytesOfCreate(odd))));
     }
 
     private void BreakRule(HonestPeer invited)

@@ -15,20 +15,20 @@ internal sealed class ExManager(PeerWorld world, string name, int seed, Team tea
         Diary.LetIn(Card.Create(Person, Device), Right.Manage);
     }
 
-    protected override IEnumerable<(Literal.Map, DagVersion)> Write(SealedObject obj, DagLog log)
+    protected override IEnumerable<(Literal.Map, DagVersion)> Write(PrivateObject obj, DagLog log)
     {
         var on = Earlier(log);
         var honest = Diary.People[Random.Next(Diary.People.Length)];
         var right = (Right)Random.Next(1, 4);
         switch (Random.Next(8))
         {
-            case 0 or 1: return [Decision(obj, Device, on, new Change.GrantRight(_other.Id, right), new Change.AddDevice(Card.Create(_other, Accomplice)))];
-            case 2 or 3: return [Decision(obj, Device, on, new Change.Takes(honest.Id, right))];
-            case 4: return [Decision(obj, Device, on, new Change.UndoEntry(log.HashOf(Random.Next(log.Count))))];
+            case 0 or 1: return [Decision(obj, Device, on, new AccessChange.GrantRight(_other.Id, right), new AccessChange.AddDevice(Card.Create(_other, Accomplice)))];
+            case 2 or 3: return [Decision(obj, Device, on, new AccessChange.Takes(honest.Id, right))];
+            case 4: return [Decision(obj, Device, on, new AccessChange.UndoEntry(log.HashOf(Random.Next(log.Count))))];
             case 5 when Diary.Links.Count > 0:
                 // By the link's own key it can be opened again, on other terms.
                 var (link, gives) = Diary.Links[Random.Next(Diary.Links.Count)];
-                return [Decision(obj, Device, on, Random.Next(2) == 0 ? new Change.Closes(link.Id) : Diary.Opening(link, gives == Right.Read ? Right.Write : Right.Read))];
+                return [Decision(obj, Device, on, Random.Next(2) == 0 ? new AccessChange.Closes(link.Id) : Diary.Opening(link, gives == Right.Read ? Right.Write : Right.Read))];
             case 6: return Content(obj, Accomplice, on);
             default: return Content(obj, Device, on);
         }

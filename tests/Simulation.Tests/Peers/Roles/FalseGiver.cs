@@ -9,7 +9,7 @@ namespace Hhs.Simulation.Tests.Peers.Roles;
 /// <summary>A member of the private object who hands out false keys, false older ones in them, and garbage under good ones.</summary>
 internal sealed class FalseGiver(PeerWorld world, string name, int seed, Team team) : Insider(world, name, seed, team)
 {
-    protected override IEnumerable<(Literal.Map, DagVersion)> Write(SealedObject obj, DagLog log)
+    protected override IEnumerable<(Literal.Map, DagVersion)> Write(PrivateObject obj, DagLog log)
     {
         var on = Earlier(log);
         var keys = new Keyring(obj, Device);
@@ -39,7 +39,7 @@ internal sealed class FalseGiver(PeerWorld world, string name, int seed, Team te
 
     private static byte[] Empty(KeyRecipient to) => [.. to.Id.ToBytes()[..4], .. new byte[KeyBox.LongBytes - 4]];
 
-    private Literal.Map Text(SealedObject obj, ContentHash epoch, byte[] seed, ContentHash salt)
+    private Literal.Map Text(PrivateObject obj, ContentHash epoch, byte[] seed, ContentHash salt)
     {
         string text = Random.Next(4) == 0 ? new string('A', Random.Next(2_000)) : ContentCipher.Encrypt(Encoding.UTF8.GetBytes(Texts[Random.Next(Texts.Length)]), seed, obj.Id, Device.Id, salt);
         return Literal.Map.Of(("epoch", epoch.ToString()), ("text", text));

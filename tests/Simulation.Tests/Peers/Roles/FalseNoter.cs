@@ -11,5 +11,5 @@ internal sealed class FalseNoter(PeerWorld world, string name, int seed, Team te
 
     protected override void SendAway() => Diary.Strike(Diary.Founder, Diary.Owner, Device.Id);
 
-    protected override IEnumerable<(Literal.Map, DagVersion)> Write(SealedObject obj, DagLog log) => Note(obj, Device, Earlier(log));
+    protected override IEnumerable<(Literal.Map, DagVersion)> Write(PrivateObject obj, DagLog log) => Note(obj, Device, Earlier(log));
 }

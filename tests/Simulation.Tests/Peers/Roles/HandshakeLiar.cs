@@ -79,8 +79,8 @@ internal sealed class HandshakeLiar(PeerWorld world, string name, int seed, Team
         if (Random.Next(12) == 0) ciphertext = new byte[ciphertext.Length];
         byte[] t3 = Transcript.Extend(t2, ciphertext);
         var keys = agreement.Derive(secret, t3);
-        byte[] identity = Spoilt(Fields(AnyKey().Serialized, Random.Next(8) == 0 ? FitsAll : Key.Sign(Random.Next(8) == 0 ? t2 : t3))), box = new byte[identity.Length + SealedBox.Overhead];
-        using (var cipher = SealedBox.Create(keys.Identity)) cipher.Seal(new byte[12], identity, box);
+        byte[] identity = Spoilt(Fields(AnyKey().Serialized, Random.Next(8) == 0 ? FitsAll : Key.Sign(Random.Next(8) == 0 ? t2 : t3))), box = new byte[identity.Length + CipherBox.Overhead];
+        using (var cipher = CipherBox.Create(keys.Identity)) cipher.Seal(new byte[12], identity, box);
         await frames.SendAsync(Spoilt(Fields(ciphertext, box))).ConfigureAwait(false);
         return new(keys.ForInitiator);
     }

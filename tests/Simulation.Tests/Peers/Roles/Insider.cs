@@ -55,33 +55,33 @@ internal abstract class Insider : HostilePeer
 
     protected override void Speak(Line line)
     {
-        if (line.Object != Diary.Id || _count > CountMax || Peek(line.Object) is not { Object: SealedObject obj } replica) return;
+        if (line.Object != Diary.Id || _count > CountMax || Peek(line.Object) is not { Object: PrivateObject obj } replica) return;
         if (_said is null) _count += (_said = [.. Write(obj, replica.Log).Select(said => Operations.Entry(replica, said.Payload, replica.Log.PositionOf(said.On)))]).Count;
         if (_said.Count > 0 && Random.Next(4) > 0) line.Say(News(Position.Of([.. _said.Select(entry => entry.Hash)]), _said));
     }
 
     /// <summary>What he writes now, and on which versions.</summary>
-    protected abstract IEnumerable<(Literal.Map Payload, DagVersion On)> Write(SealedObject obj, DagLog log);
+    protected abstract IEnumerable<(Literal.Map Payload, DagVersion On)> Write(PrivateObject obj, DagLog log);
 
     /// <summary>A version that he has seen, or says that he has.</summary>
     protected DagVersion Earlier(DagLog log) => Random.Next(4) == 0 ? log.FrontierVersion : log.VersionOf(Random.Next(log.Count));
 
     /// <summary>A content as programs write it; nothing where he reads nothing.</summary>
-    protected IEnumerable<(Literal.Map, DagVersion)> Content(SealedObject obj, MemberSecret by, DagVersion on) =>
+    protected IEnumerable<(Literal.Map, DagVersion)> Content(PrivateObject obj, MemberSecret by, DagVersion on) =>
         PrivateOperations.Said(obj, by, on, Random) is { } said ? [(said, on)] : [];
 
     /// <summary>The note that the object goes on as one that nobody has; nothing where the author reads nothing.</summary>
-    protected IEnumerable<(Literal.Map, DagVersion)> Note(SealedObject obj, MemberSecret by, DagVersion on) =>
+    protected IEnumerable<(Literal.Map, DagVersion)> Note(PrivateObject obj, MemberSecret by, DagVersion on) =>
         PrivateOperations.SideOf(obj, by) is var side && side.At(on) is not null ? [(side.Move(Invented(), () => on).First(), on)] : [];
 
-    protected (Literal.Map, DagVersion) Decision(SealedObject obj, MemberSecret by, DagVersion on, params IReadOnlyList<Change> changes) =>
+    protected (Literal.Map, DagVersion) Decision(PrivateObject obj, MemberSecret by, DagVersion on, params IReadOnlyList<AccessChange> changes) =>
         (PrivateOperations.SideOf(obj, by).Entries(null, changes, () => on).First(), on);
 
     /// <summary>An entry as no program writes it.</summary>
-    protected (Literal.Map, DagVersion) Forgery(SealedObject obj, DagVersion on, params (string Key, Literal Value)[] parts) => Forgery(obj, ContentHash.Parse(PrivateOperations.Name(Random)), on, parts);
+    protected (Literal.Map, DagVersion) Forgery(PrivateObject obj, DagVersion on, params (string Key, Literal Value)[] parts) => Forgery(obj, ContentHash.Parse(PrivateOperations.Name(Random)), on, parts);
 
     /// <summary>The same with a salt of his choice.</summary>
-    protected (Literal.Map, DagVersion) Forgery(SealedObject obj, ContentHash salt, DagVersion on, params (string Key, Literal Value)[] parts) =>
+    protected (Literal.Map, DagVersion) Forgery(PrivateObject obj, ContentHash salt, DagVersion on, params (string Key, Literal Value)[] parts) =>
         (BoundSignature.Sign(Literal.Map.Of([("action", "seal"), ("salt", salt.ToString()), .. parts]), Device.Signing, obj.Scope, obj.TypeId, obj.Scope.Log.PositionOf(on)), on);
 
     protected static MemberSecret SecretOf(int seed) => new(SecretKey.Generate(new SeededRandom(seed)));

@@ -9,7 +9,7 @@ namespace Hhs.Simulation.Tests.Peers.Roles;
 /// <summary>A member of the private object who writes under keys that he gives to some of the others, or to nobody.</summary>
 internal sealed class Withholder(PeerWorld world, string name, int seed, Team team) : Insider(world, name, seed, team)
 {
-    protected override IEnumerable<(Literal.Map, DagVersion)> Write(SealedObject obj, DagLog log)
+    protected override IEnumerable<(Literal.Map, DagVersion)> Write(PrivateObject obj, DagLog log)
     {
         var on = Earlier(log);
         if (PrivateOperations.SideOf(obj, Device).At(on) is not var (said, shown) || shown.Tips.Length == 0) return [];

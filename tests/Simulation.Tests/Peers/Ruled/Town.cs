@@ -60,7 +60,7 @@ internal sealed class Town
         byte[] salt = new byte[32];
         random.NextBytes(salt);
         var rules = RuledPayloads.Create("town", TownRules.TextOf(null));
-        Id = Founder.Peer.Create(SealedWriter.Create(rules, Founder.Key, [Owner.Create(Founder.Person)], Founder.Card, salt));
+        Id = Founder.Peer.Create(PrivateWriter.Create(rules, Founder.Key, [Owner.Create(Founder.Person)], Founder.Card, salt));
         foreach (var peer in Peers) peer.Peer.Follow(Id);
     }
 

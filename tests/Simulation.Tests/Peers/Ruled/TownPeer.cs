@@ -44,7 +44,7 @@ internal sealed class TownPeer(Town town, HonestPeer peer, MemberSecret? person,
     public LocalObject? Open() => peer.IsUp && peer.Has(town.Id) ? peer.Tab.Replicas.GetOrOpen(town.Id).Local : null;
 
     /// <summary>The device's right, as far as it knows.</summary>
-    public Right Right => Open()?.Replica is { Object: SealedObject obj, Log.FrontierVersion: var at } ? obj.JudgeFrom(at).Of(Key.Id, at) : Right.None;
+    public Right Right => Open()?.Replica is { Object: PrivateObject obj, Log.FrontierVersion: var at } ? obj.JudgeFrom(at).Of(Key.Id, at) : Right.None;
 
     /// <summary>Writes a command. The device may refuse it.</summary>
     public void Write(IObjectCommand command, Action<ContentHash>? written = null)

@@ -11,7 +11,7 @@ namespace Hhs.Peer.Login;
 
 /// <summary>The stored results of one collection's replays: the refused writes, and the entries that were repeated with a new key.</summary>
 /// <remarks>Each replay adds settings of its own, so its cost does not grow with the earlier ones. The caller commits them with the new log.</remarks>
-internal sealed class RefusedWrites(ContentHash id, IJournal journal)
+internal sealed class ReplayRecords(ContentHash id, IJournal journal)
 {
     private IReadOnlyList<RejectedWrite>? _all;
     private HashSet<ContentHash>? _repeated;

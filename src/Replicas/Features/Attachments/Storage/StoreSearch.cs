@@ -187,7 +187,7 @@ internal sealed class StoreSearch(AttachmentManagerSetup setup, SerialQueue queu
         // Only members can decrypt an object, and a member needs such an identity.
         if (!Journal.TryGetSetting(StoreKeys.Person, out _) && setup.IsHosted(id)) yield break;
         var replica = ReplicaStorage.Load(id, Journal, new(id, Journal, 0), setup.Types);
-        if (replica.Object is not SealedObject obj) yield break;
+        if (replica.Object is not PrivateObject obj) yield break;
         var view = new MemberView(obj, new MemberKeys(Journal, setup.Identity)) { Snapshot = new(Journal.Persistent?.Snapshots) };
         using var payloads = PayloadsOf(view).GetEnumerator();
         while (Journal.Contains(id, id) && payloads.MoveNext()) yield return payloads.Current;

@@ -71,7 +71,7 @@ internal sealed class HomeDevices
             await RevokeAsync(obj, known.Except(own)).ConfigureAwait(false);
             if (isBehind || isHomeBehind) return false;
             foreach (var card in Cards.Where(card => !known.Contains(card.Device.KeyId)))
-                await TryWriteAsync(obj, new Change.AddDevice(card)).ConfigureAwait(false);
+                await TryWriteAsync(obj, new AccessChange.AddDevice(card)).ConfigureAwait(false);
             // The rest are devices whose cards can still arrive, and the earlier keys of this device, if it was lost and added again.
             await RevokeAsync(obj, All.Where(device => device != own[^1])).ConfigureAwait(false);
             return true;
@@ -84,7 +84,7 @@ internal sealed class HomeDevices
 
     private async Task RevokeAsync(ObjectHandle obj, IEnumerable<KeyId> devices)
     {
-        foreach (var device in devices.Where(IsRemoved)) await TryWriteAsync(obj, new Change.Strikes(_revocations[device])).ConfigureAwait(false);
+        foreach (var device in devices.Where(IsRemoved)) await TryWriteAsync(obj, new AccessChange.Strikes(_revocations[device])).ConfigureAwait(false);
     }
 
     private async Task RevokeAsFormerMemberAsync(ObjectHandle obj, IEnumerable<KeyId> devices)
@@ -93,7 +93,7 @@ internal sealed class HomeDevices
             await OwnDevices.TryApplyAsync(obj, new FormerMemberRevocation(_revocations[device].Map)).ConfigureAwait(false);
     }
 
-    private static async Task TryWriteAsync(ObjectHandle obj, Change change)
+    private static async Task TryWriteAsync(ObjectHandle obj, AccessChange change)
     {
         try
         {

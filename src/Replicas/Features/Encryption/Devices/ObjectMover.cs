@@ -137,8 +137,8 @@ internal sealed class ObjectMover(
         {
             Card[] own = [.. cards.Where(card => card.Person.KeyId == member.Person)];
             var devices = own.IntersectBy(member.Devices, card => card.Device.KeyId);
-            var gives = new Change.GrantRight(member.Person.ToString(), member.Right == MemberRight.Own ? Right.Manage : (Right)member.Right);
-            var add = new MemberMessages.Decide([gives, .. devices.Select(card => new Change.AddDevice(card))]);
+            var gives = new AccessChange.GrantRight(member.Person.ToString(), member.Right == MemberRight.Own ? Right.Manage : (Right)member.Right);
+            var add = new MemberMessages.Decide([gives, .. devices.Select(card => new AccessChange.AddDevice(card))]);
             // A member's list of devices omits her paper device, which her recovery needs.
             var marked = log.PaperCards.Where(card => card.Person.KeyId == member.Person).Select(card => card.Device.KeyId);
             var paper = own.IntersectBy(marked.Except(member.Devices), card => card.Device.KeyId).FirstOrDefault();
@@ -153,17 +153,18 @@ internal sealed class ObjectMover(
     private static async Task MakeReadOnlyAsync(ObjectHandle old, ContentHash copy)
     {
         await OwnDevices.TryApplyAsync(old, new MoveMessages.Move(copy)).ConfigureAwait(false);
-        var closings = (await old.LinksAsync().ConfigureAwait(false)).Select(link => (Change)new Change.Closes(link.Link.ToString()));
+        var closings = (await old.LinksAsync().ConfigureAwait(false)).Select(link => (AccessChange)new AccessChange.Closes(link.Link.ToString()));
         var members = await old.MembersAsync().ConfigureAwait(false);
         // Demote the writers and the managers in two separate entries. Only an owner may demote managers.
         // If this device does not belong to an owner, a combined entry would be refused as a whole.
         await DecideAsync([.. closings, .. RightRemovals(MemberRight.Write)]).ConfigureAwait(false);
         await DecideAsync([.. RightRemovals(MemberRight.Manage)]).ConfigureAwait(false);
 
-        IEnumerable<Change> RightRemovals(MemberRight right) =>
-            members.Where(one => one.Right == right).Select(one => new Change.Takes(one.Person.ToString(), Right.Write));
+        IEnumerable<AccessChange> RightRemovals(MemberRight right) =>
+            members.Where(one => one.Right == right).Select(one => new AccessChange.Takes(one.Person.ToString(), Right.Write));
 
-        Task DecideAsync(Change[] changes) => changes.Length == 0 ? Task.CompletedTask : OwnDevices.TryApplyAsync(old, new MemberMessages.Decide(changes));
+        Task DecideAsync(AccessChange[] changes) =>
+            changes.Length == 0 ? Task.CompletedTask : OwnDevices.TryApplyAsync(old, new MemberMessages.Decide(changes));
     }
 
     private const int BatchSize = 1_000;

@@ -117,7 +117,7 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         if ((await handle.MembersAsync().ConfigureAwait(false)).FirstOrDefault(one => one.Person == person.Signing.KeyId) is not { } member) return NotAMember;
         Reject? refusal = null;
         if (!member.Devices.Contains(card.Device.KeyId))
-            refusal = await TryApplyAsync(handle, new MemberMessages.Decide(new Change.AddDevice(card)) { By = person }).ConfigureAwait(false);
+            refusal = await TryApplyAsync(handle, new MemberMessages.Decide(new AccessChange.AddDevice(card)) { By = person }).ConfigureAwait(false);
         // Give this device the object's encryption keys, which the recovery phrase can decrypt. An owner decrypts them with the user key.
         // Other members need their "paper" device, a virtual device derived from the phrase.
         // Do this even if this device is already a member, because it may lack keys that a lost device created.
@@ -133,7 +133,7 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         if (await JoinAsync(id, person).ConfigureAwait(false) is { } why) return why;
         var handle = await host.FollowAsync(id).ConfigureAwait(false);
         if ((await handle.AllPeopleAsync(default).ConfigureAwait(false)).Member(person.Id) is not { Right: < Right.Own }) return null;
-        var add = new MemberMessages.Decide(new Change.AddDevice(Card.Create(person, PaperDevice.Of(person)))) { By = person };
+        var add = new MemberMessages.Decide(new AccessChange.AddDevice(Card.Create(person, PaperDevice.Of(person)))) { By = person };
         bool isAdded = await TryApplyAsync(handle, add).ConfigureAwait(false) is null;
         if (isAdded) await TryApplyAsync(handle, new MemberMessages.Decide()).ConfigureAwait(false);   // This hands out the keys.
         return null;

@@ -19,7 +19,7 @@ internal static class PhraseRevocation
     /// <returns>False if the entry must wait until no member is shut out.</returns>
     public static async Task<bool> WriteAsync(ObjectHandle obj, MemberSecret person, KeyId device)
     {
-        var change = new Change.Strikes(DeviceRevocation.Create(person, device.ToString()));
+        var change = new AccessChange.Strikes(DeviceRevocation.Create(person, device.ToString()));
         var revoke = new MemberMessages.Decide(change) { By = person };
         if (await OwnDevices.TryApplyAsync(obj, revoke).ConfigureAwait(false) is null) return true;
         if (await HeadsBesideCopiesAsync(obj, change.ToLiteral(), person.Id).ConfigureAwait(false) is not { } heads) return true;
@@ -58,7 +58,7 @@ internal static class PhraseRevocation
         public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
             // The phrase's entry would confirm the people whom the thief has admitted beside the copies.
-            if (new MemberRoster(members.Sealed, members.Sealed.Scope.Log.FrontierVersion).ShutOutMembers.Any())
+            if (new MemberRoster(members.Outer, members.Outer.Scope.Log.FrontierVersion).ShutOutMembers.Any())
                 return MemberMessages.Refuse(MemberIsShutOut, out why);
             return new MemberMessages.Decide(Changes) { By = By }.Entries(members, on, out why)?.Take(1);
         }

@@ -98,7 +98,7 @@ internal sealed class PlantedNames(IPersonHost host, PersonHome home)
         return history;
 
         bool NamesMember(IndexedEntry entry) =>
-            TagCode.TryDecode(entry.Tags.Span, keys, out var tags) && tags.Any(tag => tag.Key == SealedTags.RightOf(Right.Read));
+            TagCode.TryDecode(entry.Tags.Span, keys, out var tags) && tags.Any(tag => tag.Key == PrivateTags.RightOf(Right.Read));
     }
 
     private sealed record Snapshot(ContentHash Home, long Bytes, HomeRecord History);

@@ -67,15 +67,15 @@ internal sealed class PrivateLog
         if (payload["change"] is not Literal.Array changes) return;
         foreach (var change in changes.Items)
         {
-            switch (Change.Read(change, isVerified: true))
+            switch (AccessChange.Read(change, isVerified: true))
             {
-                case Change.AddDevice(var card):
+                case AccessChange.AddDevice(var card):
                     _cards.Add(card);
                     if (Owners.Contains(card.Person.KeyId)) _ownersDevices.Add(card.Device.KeyId);
                     if (PaperDevice.IsMarkedIn(payload, card) && MayMark(_authors[entry], card)) _paperCards.Add(card);
                     break;
-                case Change.Joins join: _cards.Add(join.Card); break;
-                case Change.Strikes(var revocation): _revocations.Add(revocation); break;
+                case AccessChange.Joins join: _cards.Add(join.Card); break;
+                case AccessChange.Strikes(var revocation): _revocations.Add(revocation); break;
             }
         }
     }

@@ -121,8 +121,8 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
         // So an empty object that the user owns is never replaced by another empty one.
         if (isOwned && await CountContentsAsync(other, 1).ConfigureAwait(false) == 0) return false;
         string type = (await other.StatusAsync().ConfigureAwait(false)).TypeId;
-        // Require the same type. SealedType is accepted too, because an encrypted object reports that type until this device has its key.
-        return type == unused.Create.Text("type") || type == SealedType.Id;
+        // Require the same type. PrivateType is accepted too, because an encrypted object reports that type until this device has its key.
+        return type == unused.Create.Text("type") || type == PrivateType.Id;
     }
 
     private async Task MoveAsync(Unused unused, ObjectHandle next)

@@ -16,7 +16,7 @@ namespace Hhs.Actors.Objects;
 /// The inner log holds the plain operations, and a member builds it by decrypting the outer log.
 /// The versions that callers pass always refer to the outer log.
 /// </remarks>
-/// <param name="local">The object, whose type must be <see cref="SealedObject"/>.</param>
+/// <param name="local">The object, whose type must be <see cref="PrivateObject"/>.</param>
 /// <param name="seals">Handles the requests about seals.</param>
 internal sealed class EncryptedObject(LocalObject local, ISealRequests seals)
 {
@@ -128,7 +128,7 @@ internal sealed class EncryptedObject(LocalObject local, ISealRequests seals)
         };
     }
 
-    private SealedObject Outer => (SealedObject)local.Replica.Object!;
+    private PrivateObject Outer => (PrivateObject)local.Replica.Object!;
 
     private MissingRevocations MissingRevocations => field ??= new(local.Journal, Members!);
 
@@ -213,7 +213,7 @@ internal sealed class EncryptedObject(LocalObject local, ISealRequests seals)
     }
 
     private DagVersion LimitHeads(DagVersion version) =>
-        version.Tips.Length > local.TipsMax ? Members!.Sealed.LimitHeads(version, local.TipsMax, local.LastOwnEntry) : version;
+        version.Tips.Length > local.TipsMax ? Members!.Outer.LimitHeads(version, local.TipsMax, local.LastOwnEntry) : version;
 
     // In a space with rules, the settled order decides which contents take effect. Other entries depend only on the rights of their authors.
     private object Counts(ObjectMessages.Counting query, DagVersion version)

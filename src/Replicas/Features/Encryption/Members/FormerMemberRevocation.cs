@@ -15,13 +15,13 @@ internal sealed record FormerMemberRevocation(Literal.Map Strike) : IMemberComma
     public MemberSecret? By { get; init; }
 
     /// <summary>Returns the version to write on. It has all entries of the person's devices, so that the revocation voids none of them.</summary>
-    public DagVersion VersionIn(SealedObject obj)
+    public DagVersion VersionIn(PrivateObject obj)
     {
         var log = obj.Scope.Log;
         var latest = log.FrontierVersion;
         string person = Read().Person.KeyId.ToString();
-        var written = obj.DevicesNamedBy(person, latest).SelectMany(device => obj.EntriesTagged(latest, SealedTags.Author, device));
-        var cards = obj.EntriesTagged(latest, SealedTags.Person, person);
+        var written = obj.DevicesNamedBy(person, latest).SelectMany(device => obj.EntriesTagged(latest, PrivateTags.Author, device));
+        var cards = obj.EntriesTagged(latest, PrivateTags.Person, person);
         return log.MinimalVersionOf([0, .. written.Union(cards).Union(obj.GrantsTo(person, Right.Read, latest)).Where(entry => entry > 0)]);
     }
 
@@ -29,13 +29,13 @@ internal sealed record FormerMemberRevocation(Literal.Map Strike) : IMemberComma
     public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
     {
         why = default;
-        var (obj, strike) = (members.Sealed, Read());
+        var (obj, strike) = (members.Outer, Read());
         string person = strike.Person.KeyId.ToString();
-        string struck = SealedTags.RevokedDeviceValue(strike.Device, person);
-        if (obj.EntriesTagged(obj.Scope.Log.FrontierVersion, SealedTags.RevokedDevice, struck).Count > 0) return [];
+        string struck = PrivateTags.RevokedDeviceValue(strike.Device, person);
+        if (obj.EntriesTagged(obj.Scope.Log.FrontierVersion, PrivateTags.RevokedDevice, struck).Count > 0) return [];
         if (obj.JudgeFrom(on()).OfPerson(person, on()) == Right.None) return [];
         // Further entries would hand out keys to the members of the earlier version.
-        return new MemberMessages.Decide(new Change.Strikes(strike)) { By = By }.Entries(members, on, out why)?.Take(1);
+        return new MemberMessages.Decide(new AccessChange.Strikes(strike)) { By = By }.Entries(members, on, out why)?.Take(1);
     }
 
     private DeviceRevocation Read() => DeviceRevocation.Read(Strike, isVerified: true)!;

@@ -15,10 +15,10 @@ internal sealed record GetPayers(string Payer) : IObjectQuery
     /// <inheritdoc/>
     public object Answer(ReplicatedObject target, DagVersion at)
     {
-        if (target is not SealedObject obj) return MemberMessages.NotPrivate;
+        if (target is not PrivateObject obj) return MemberMessages.NotPrivate;
         var judge = obj.JudgeFrom(at);
         if (judge.Of(Payer, at) >= Right.Read) return Array.Empty<string>();
-        var authors = obj.Scope.TagsWithKey(SealedTags.Author).Select(tag => tag.Value).Distinct();
+        var authors = obj.Scope.TagsWithKey(PrivateTags.Author).Select(tag => tag.Value).Distinct();
         var payers = from device in authors.Where(obj.HasDevice)
                      let right = judge.Of(device, at)
                      where right >= Right.Read

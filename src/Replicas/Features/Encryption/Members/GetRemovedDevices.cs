@@ -16,7 +16,7 @@ internal sealed record GetRemovedDevices(string[] Keys, GetRemovedDevices.Result
     /// <inheritdoc/>
     public object Answer(ReplicatedObject target, DagVersion at)
     {
-        if (target is not SealedObject obj) return MemberMessages.NotPrivate;
+        if (target is not PrivateObject obj) return MemberMessages.NotPrivate;
         // An empty object has no files, so its members do not count. Joining a collection by name leaves such an object behind.
         if (obj.Scope.Log.Count == 1) return new Result([], [], Position.Empty);
         // The relay may hear of a commit before the object does, so `at` may lack the removal.
@@ -26,7 +26,7 @@ internal sealed record GetRemovedDevices(string[] Keys, GetRemovedDevices.Result
         if (Previous is { Rights.Count: > 0 } && Previous.Rights.Equals(rights)) return Previous;
         var removed = from device in Keys
                       where obj.HasDevice(device) && judge.Of(device, heads) < Right.Read
-                      where obj.EntriesTagged(heads, SealedTags.Author, device).Count > 0
+                      where obj.EntriesTagged(heads, PrivateTags.Author, device).Count > 0
                       select device;
         var members = Keys.Where(device => obj.HasDevice(device) && judge.Of(device, heads) >= Right.Read);
         return new Result([.. removed], [.. members], rights);

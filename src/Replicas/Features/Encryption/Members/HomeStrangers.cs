@@ -8,21 +8,21 @@ namespace Hhs.Actors.Objects;
 internal static class HomeStrangers
 {
     /// <summary>Returns the changes of each entry that this device must write before it hands out a key. Other objects need none.</summary>
-    public static IReadOnlyList<Change[]> RemovalsFor(MemberView members)
+    public static IReadOnlyList<AccessChange[]> RemovalsFor(MemberView members)
     {
-        var obj = members.Sealed;
-        if (!HomeFirstEntries.IsHome(members) || !Named(SealedTags.RevokedDevice).Any()) return [];
+        var obj = members.Outer;
+        if (!HomeFirstEntries.IsHome(members) || !Named(PrivateTags.RevokedDevice).Any()) return [];
         var latest = obj.Scope.Log.FrontierVersion;
         var judge = obj.JudgeFrom(latest);
         if (judge.Of(members.WritingKey.Id, latest) < Right.Own) return [];
 
-        var persons = Named(SealedTags.RightOf(Right.Read)).Where(person => judge.OfPerson(person, latest) is > Right.None and < Right.Own);
+        var persons = Named(PrivateTags.RightOf(Right.Read)).Where(person => judge.OfPerson(person, latest) is > Right.None and < Right.Own);
         // An invitation that was opened twice is not open, but still admits a back-dated guest.
-        var links = Named(SealedTags.Link).Where(link => Counts(SealedTags.Link, link) && !Counts(SealedTags.Closed, link));
+        var links = Named(PrivateTags.Link).Where(link => Counts(PrivateTags.Link, link) && !Counts(PrivateTags.Closed, link));
         return
         [
-            .. persons.Select(Change (person) => new Change.Takes(person, Right.Read)).Chunk(SealedEntry.ChangesMax),
-            .. links.Select(Change (link) => new Change.Closes(link)).Chunk(SealedEntry.ChangesMax),
+            .. persons.Select(AccessChange (person) => new AccessChange.Takes(person, Right.Read)).Chunk(PrivateEntry.ChangesMax),
+            .. links.Select(AccessChange (link) => new AccessChange.Closes(link)).Chunk(PrivateEntry.ChangesMax),
         ];
 
         IEnumerable<string> Named(string key) => obj.Scope.TagsWithKey(key).Select(tag => tag.Value).Distinct();

@@ -35,7 +35,7 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
     {
         if (handle.TypeId.Length == 0) return false;
         var status = await _root.StatusAsync(cancel).ConfigureAwait(false);
-        if (status.Access < MemberAccess.Read || status.TypeId == SealedType.Id) return false;
+        if (status.Access < MemberAccess.Read || status.TypeId == PrivateType.Id) return false;
         if ((await _root.AllInvitationsAsync(cancel).ConfigureAwait(false)).Find(link.KeyId) is not { } opened) return false;
         return await IsAdmittedAsync(status, opened, cancel).ConfigureAwait(false);
     }
@@ -150,7 +150,7 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
     private async Task JoinAsFurtherDeviceAsync(Card card, LinkList.Listed opened, CancellationToken cancel)
     {
         bool isAdded = Phrase() is { } phrase
-            && await TryAsync(_root, new MemberMessages.Decide(new Change.AddDevice(card)) { By = phrase }, cancel).ConfigureAwait(false);
+            && await TryAsync(_root, new MemberMessages.Decide(new AccessChange.AddDevice(card)) { By = phrase }, cancel).ConfigureAwait(false);
         bool isUsable = opened.IsOpen && opened.Used < opened.Uses && InvitationSecret.WhyExpired(link, handle.Host.Notes.Now) is null;
         if (!isAdded && isUsable && await OpeningAsync(cancel).ConfigureAwait(false) is { } opening)
             await TryAsync(_root.At(Position.Of(opening)), new LinkMessages.WriteJoin(Seed(), card), cancel).ConfigureAwait(false);
@@ -166,7 +166,7 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
         var own = new MemberKeys(host.Journal, host.Identity).Ids;
         var others = (await handle.Host.Notes.DeviceCardsAsync().ConfigureAwait(false)).Where(card => !own.Contains(card.Device.KeyId));
         foreach (var card in others.Prepend(Card.Create(phrase, PaperDevice.Of(phrase))))
-            await TryAsync(_root, new MemberMessages.Decide(new Change.AddDevice(card)) { By = phrase }, cancel).ConfigureAwait(false);
+            await TryAsync(_root, new MemberMessages.Decide(new AccessChange.AddDevice(card)) { By = phrase }, cancel).ConfigureAwait(false);
         await TryAsync(_root, new MemberMessages.Decide(), cancel).ConfigureAwait(false);   // This hands out the keys.
     }
 
@@ -175,7 +175,7 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
         await foreach (var entry in _root.LogAsync(cancel).ConfigureAwait(false))
         {
             if (((Literal.Map)entry.Payload)["change"] is not Literal.Array changes) continue;
-            var openings = changes.Items.ToArray().Select(change => Change.Read(change, isVerified: true)).OfType<Change.OpenLink>();
+            var openings = changes.Items.ToArray().Select(change => AccessChange.Read(change, isVerified: true)).OfType<AccessChange.OpenLink>();
             if (openings.Any(opening => opening.Id == link.KeyId.ToString())) return entry.Hash;
         }
         return null;

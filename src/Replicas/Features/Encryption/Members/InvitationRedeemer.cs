@@ -79,20 +79,20 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
     /// <exception cref="HhsException">The invitation does not give this device access.</exception>
     public async Task WaitForAccessAsync(ObjectHandle handle, CancellationToken cancel = default)
     {
-        if (handle.TypeId is not ("" or SealedType.Id)) return;
+        if (handle.TypeId is not ("" or PrivateType.Id)) return;
         // A running attempt reports its own wait.
         var arrival = AttemptFor(handle.Root) is { IsCompleted: false } ? handle.WhenHereAsync(cancel) : JoinAsync(handle, null, cancel);
         await arrival.ConfigureAwait(false);
-        if (handle.TypeId == SealedType.Id) Resume(handle);
+        if (handle.TypeId == PrivateType.Id) Resume(handle);
         // Poll while the object is still unreadable. Give up only after two polls in a row find no sync or join in progress, because a peer
         // may be just about to announce the entry that makes this device a member.
-        for (int idle = 0; handle.TypeId == SealedType.Id && idle < 2;)
+        for (int idle = 0; handle.TypeId == PrivateType.Id && idle < 2;)
         {
             await Task.Delay(PollInterval, cancel).ConfigureAwait(false);
             idle = await IsInProgressAsync(handle, cancel).ConfigureAwait(false) ? 0 : idle + 1;
             handle.TypeId = (await handle.StatusAsync(cancel).ConfigureAwait(false)).TypeId;
         }
-        if (handle.TypeId != SealedType.Id) await FinishAsync(handle, cancel).ConfigureAwait(false);
+        if (handle.TypeId != PrivateType.Id) await FinishAsync(handle, cancel).ConfigureAwait(false);
         else if (RefusalFor(handle.Root) is { } refusal) throw refusal;
     }
 
@@ -109,7 +109,7 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
             if (await CanProceedAsync(handle, link.KeyId, CancellationToken.None).ConfigureAwait(false)) lastProgress = time.GetTimestamp();
             bool isConnected = await host.IsConnectedAsync().ConfigureAwait(false);
             if (time.GetElapsedTime(lastProgress) < (isConnected ? ConnectedTimeout : OfflineTimeout)) continue;
-            bool isReadable = handle.TypeId is not ("" or SealedType.Id);
+            bool isReadable = handle.TypeId is not ("" or PrivateType.Id);
             string state = isReadable ? "has not used the new invitation to" : "is no member of";
             handle.Host.Runtime.Warn($"this device {state} object {handle.Root} yet. It joins as soon as a peer that has the invitation is connected{Trouble}");
             return;

@@ -33,15 +33,15 @@ internal sealed class KnownRevocations(IJournal journal)
     {
         var keys = new TagCode.KeyPool();
         ContentHash[] entries = [.. journal.ReadIndex(id).Where(HasRevocation).Select(entry => entry.Header.Hash)];
-        return entries.SelectMany(entry => ChangesIn(id, entry)).OfType<Change.Strikes>().Select(change => change.Strike);
+        return entries.SelectMany(entry => ChangesIn(id, entry)).OfType<AccessChange.Strikes>().Select(change => change.Strike);
 
         bool HasRevocation(IndexedEntry entry) =>
-            TagCode.TryDecode(entry.Tags.Span, keys, out var tags) && tags.Any(tag => tag.Key == SealedTags.RevokedDevice);
+            TagCode.TryDecode(entry.Tags.Span, keys, out var tags) && tags.Any(tag => tag.Key == PrivateTags.RevokedDevice);
     }
 
-    private IReadOnlyList<Change> ChangesIn(ContentHash id, ContentHash entry)
+    private IReadOnlyList<AccessChange> ChangesIn(ContentHash id, ContentHash entry)
     {
         if (!journal.TryReadPayload(id, entry, out var stored) || !LiteralReader.TryRead(stored.Span, out var payload, out _)) return [];
-        return payload is Literal.Map map ? SealedEntry.Read(map, isVerified: true, out _)?.Changes ?? [] : [];
+        return payload is Literal.Map map ? PrivateEntry.Read(map, isVerified: true, out _)?.Changes ?? [] : [];
     }
 }

@@ -24,18 +24,19 @@ internal static class LinkMessages
         /// <inheritdoc/>
         public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
-            var (obj, at, link) = (members.Sealed, on(), new MemberSecret(SecretKey.FromSeed(Link)));
+            var (obj, at, link) = (members.Outer, on(), new MemberSecret(SecretKey.FromSeed(Link)));
             string device = Card.Device.KeyId.ToString();
             var judge = obj.JudgeFrom(at);
             var right = judge.Of(device, at);
             // Look among closed invitations too. A join with a closed invitation then fails with the accurate error "closed".
             // Otherwise the error would say that the invitation has not arrived yet.
             var opened = judge.OpenLinkAt(link.Id, at)
-                ?? obj.EntriesTagged(at, SealedTags.Link, link.Id).Select(entry => obj.OpeningIn(entry, link.Id)).FirstOrDefault();
+                ?? obj.EntriesTagged(at, PrivateTags.Link, link.Id).Select(entry => obj.OpeningIn(entry, link.Id)).FirstOrDefault();
             why = opened is null && right == Right.None ? NotOpened : default;
             if (opened is null || right >= opened.Right) return why == default ? [] : null;
-            string byLink = SignedStatement.Sign(Change.JoinStatement(device, obj.Id, obj.Scope.Log.PositionOf(at)), Change.JoinProtocol, link.Signing);
-            return members.WithInvitation(link).Entries(null, [new Change.Joins(link.Id, Card, byLink, opened.Right)], on);
+            string byLink = SignedStatement.Sign(AccessChange.JoinStatement(device, obj.Id, obj.Scope.Log.PositionOf(at)), AccessChange.JoinProtocol,
+                link.Signing);
+            return members.WithInvitation(link).Entries(null, [new AccessChange.Joins(link.Id, Card, byLink, opened.Right)], on);
         }
     }
 
@@ -83,7 +84,7 @@ internal static class LinkMessages
         /// <inheritdoc/>
         public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
-            var (obj, at) = (members.Sealed, on());
+            var (obj, at) = (members.Outer, on());
             var roster = new MemberRoster(obj, at);
             if (roster.PersonOf(Key) is not { } person) return MemberMessages.Refuse($"nobody is removed: {roster.Describe(Key)}", out why);
             if (obj.Owners.ContainsKey(person)) return MemberMessages.Refuse(OwnerMessage(person), out why);
@@ -97,7 +98,7 @@ internal static class LinkMessages
                 why = WaitsForSync;
                 return null;
             }
-            return members.Entries(null, [new Change.Takes(person, Right.Read), .. links.Select(link => new Change.Closes(link.Id))], on);
+            return members.Entries(null, [new AccessChange.Takes(person, Right.Read), .. links.Select(link => new AccessChange.Closes(link.Id))], on);
         }
 
         private string OwnerMessage(string owner) => owner == Key ? $"nobody is removed: {Key} is an owner, and an owner stays for good"
@@ -111,10 +112,10 @@ internal static class LinkMessages
         /// <inheritdoc/>
         public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
-            var roster = new MemberRoster(members.Sealed, on());
+            var roster = new MemberRoster(members.Outer, on());
             if (roster.LinkOf(Key) is null) return MemberMessages.Refuse($"no invitation is closed: {roster.Describe(Key)}", out why);
             why = default;
-            return members.Entries(null, [new Change.Closes(Key)], on);
+            return members.Entries(null, [new AccessChange.Closes(Key)], on);
         }
     }
 
@@ -148,7 +149,7 @@ internal static class LinkMessages
 
         // A member can make a request that the rules do not allow. That ends only its own task.
         private static IEnumerable<Literal.Map> WhileValid(IEnumerable<Literal.Map> task, MemberView members, Func<DagVersion> on) =>
-            task.TakeWhile(payload => members.Sealed.Check(payload, on()) == Verdict.Valid);
+            task.TakeWhile(payload => members.Outer.Check(payload, on()) == Verdict.Valid);
     }
 
     /// <summary>Query for all invitations that were ever created. The response is <see cref="LinkList"/>.</summary>
@@ -157,7 +158,7 @@ internal static class LinkMessages
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at)
         {
-            if (target is not SealedObject obj) return MemberMessages.NotPrivate;
+            if (target is not PrivateObject obj) return MemberMessages.NotPrivate;
             var roster = new MemberRoster(obj, at);
             return new LinkList([.. roster.Links.Select(Listed)]);
 

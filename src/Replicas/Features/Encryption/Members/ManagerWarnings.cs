@@ -11,7 +11,7 @@ internal sealed class ManagerWarnings(LocalObject local, Action<ObjectEffect> em
     /// <summary>Gives the warnings that are due. A warning is repeated only if its list of people has changed.</summary>
     public void Check()
     {
-        var (obj, at) = (local.Members!.Sealed, local.Replica.Log.FrontierVersion);
+        var (obj, at) = (local.Members!.Outer, local.Replica.Log.FrontierVersion);
         var judge = obj.JudgeFrom(at);
         if (judge == _lastJudge || judge.Of(local.Members.WritingKey.Id, at) < Right.Manage) return;
         _lastJudge = judge;

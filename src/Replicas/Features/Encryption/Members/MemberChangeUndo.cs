@@ -22,13 +22,13 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
 
     /// <summary>Returns the entries that can be undone, newest first.</summary>
     /// <exception cref="HhsException">The object is not private.</exception>
-    public IReadOnlyList<Undoable> All() => AllIn(SealedIn(LoadCopy()));
+    public IReadOnlyList<Undoable> All() => AllIn(PrivateIn(LoadCopy()));
 
     /// <summary>Returns the entries of a person or device that can be undone without the recovery phrase.</summary>
     /// <exception cref="HhsException">The key is not a known person or device.</exception>
     public IReadOnlyList<ContentHash> EntriesOf(KeyId who)
     {
-        var (obj, key) = (SealedIn(LoadCopy()), who.ToString());
+        var (obj, key) = (PrivateIn(LoadCopy()), who.ToString());
         var at = obj.Scope.Log.FrontierVersion;
         var roster = new MemberRoster(obj, at);
         if (roster.PersonOf(key) is null && obj.CardOf(key, at) is null) throw HhsException.Invalid($"nothing is undone: {roster.Describe(key)}");
@@ -42,7 +42,7 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
     /// </summary>
     public IReadOnlyList<ContentHash> DecisionsOf(IEnumerable<ContentHash> entries)
     {
-        var obj = SealedIn(LoadCopy());
+        var obj = PrivateIn(LoadCopy());
         var log = obj.Scope.Log;
         return [.. entries.Select(hash => log.TryIndex(hash, out int entry) ? log.HashOf(Decision(entry)) : hash)];
 
@@ -63,7 +63,7 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
     /// <exception cref="HhsException">The object is not private, or the signer is not an owner.</exception>
     public async Task<MemberUndo> UndoAsync(IReadOnlyList<ContentHash> entries, bool commit, MemberSecret? signer = null, CancellationToken cancel = default)
     {
-        List<IObjectCommand> commands = [.. entries.Distinct().Chunk(SealedEntry.ChangesMax).Select(Undoes)];
+        List<IObjectCommand> commands = [.. entries.Distinct().Chunk(PrivateEntry.ChangesMax).Select(Undoes)];
         var (before, after) = Simulate(commands);
         // The undo may bring back a member, and all of that member's devices then get the encryption keys.
         // One of those devices may have been stolen and revoked in another object. So copy such revocations into this object first.
@@ -77,7 +77,7 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
         if (commit && entries.Count > 0) after = await CommitAsync(commands, entries, cancel).ConfigureAwait(false);
         return await OutcomeAsync(entries, before, after).ConfigureAwait(false);
 
-        IObjectCommand Undoes(ContentHash[] some) => new MemberMessages.Decide([.. some.Select(entry => new Change.UndoEntry(entry))]) { By = signer };
+        IObjectCommand Undoes(ContentHash[] some) => new MemberMessages.Decide([.. some.Select(entry => new AccessChange.UndoEntry(entry))]) { By = signer };
     }
 
     /// <summary>
@@ -100,16 +100,16 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
     private (MembershipSnapshot Before, MembershipSnapshot After) Simulate(IReadOnlyList<IObjectCommand> commands)
     {
         var copy = LoadCopy();
-        var before = MembershipSnapshot.EntriesOf(SealedIn(copy));
+        var before = MembershipSnapshot.EntriesOf(PrivateIn(copy));
         if (copy.Write(commands, device).Refused is { } refused) throw new HhsException(refused.Why);
-        return (before, MembershipSnapshot.EntriesOf(SealedIn(copy)));
+        return (before, MembershipSnapshot.EntriesOf(PrivateIn(copy)));
     }
 
     private async Task<MembershipSnapshot> CommitAsync(IReadOnlyList<IObjectCommand> commands, IReadOnlyList<ContentHash> undone, CancellationToken cancel)
     {
         foreach (var command in commands) await handle.RootHandle.ApplyAsync(command, cancel).ConfigureAwait(false);
         await FlushAsync().ConfigureAwait(false);
-        var obj = SealedIn(LoadCopy());
+        var obj = PrivateIn(LoadCopy());
         var log = obj.Scope.Log;
         var judge = obj.JudgeFrom(log.FrontierVersion);
         foreach (var hash in undone)
@@ -117,7 +117,7 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
             if (!log.TryIndex(hash, out int entry) || !judge.IsUndone(entry))
                 throw HhsException.Invalid($"entry {hash} is not undone: this device was removed meanwhile");
         }
-        int undoEntry = obj.EntriesTagged(log.FrontierVersion, SealedTags.Undone, undone[^1].ToString())[^1];
+        int undoEntry = obj.EntriesTagged(log.FrontierVersion, PrivateTags.Undone, undone[^1].ToString())[^1];
         return MembershipSnapshot.EntriesOf(obj) with { Entry = log.HashOf(undoEntry) };
     }
 
@@ -135,11 +135,11 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
         ObjectMember[] Members(MembershipSnapshot standing) => [.. standing.Members.Select(one => ObjectMember.Of(one).Named(names))];
     }
 
-    private static IReadOnlyList<Undoable> AllIn(SealedObject obj)
+    private static IReadOnlyList<Undoable> AllIn(PrivateObject obj)
     {
         var log = obj.Scope.Log;
         var judge = obj.JudgeFrom(log.FrontierVersion);
-        return [.. obj.EntriesTagged(log.FrontierVersion, SealedTags.Plain.Key, SealedTags.Plain.Value).Reverse().Where(entry => entry > 0)
+        return [.. obj.EntriesTagged(log.FrontierVersion, PrivateTags.Plain.Key, PrivateTags.Plain.Value).Reverse().Where(entry => entry > 0)
             .Select(entry => (Entry: entry, Said: Read(entry)))
             .Where(one => one.Said.NeedsRecoveryPhrase || (one.Said.Changes.Count > 0 && !judge.IsUndone(one.Entry))).Select(one => one.Said)];
 
@@ -158,14 +158,15 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
         return new(replica, payloads) { ReadsUnstored = true, DecryptionKey = device };
     }
 
-    private static SealedObject SealedIn(LocalObject copy) =>
-        copy.Replica.Object as SealedObject ?? throw HhsException.Invalid("the object is not here, or is not private: only private ones have members");
+    private static PrivateObject PrivateIn(LocalObject copy) =>
+        copy.Replica.Object as PrivateObject ?? throw HhsException.Invalid("the object is not here, or is not private: only private ones have members");
 
     // Returns whether a membership change can be undone. Adding a device can never be undone.
     // A device's revocation can be undone only if the recovery phrase signed its entry.
     // Even then the device stays revoked, and only its concurrent edits are restored. Source: docs/protocol/private.md#rights.
-    private static bool CanUndo(Change change, string author) => change is Change.GrantRight or Change.Takes or Change.OpenLink or Change.Closes
-        || (change is Change.Strikes(var revocation) && revocation.Person.KeyId.ToString() == author);
+    private static bool CanUndo(AccessChange change, string author) =>
+        change is AccessChange.GrantRight or AccessChange.Takes or AccessChange.OpenLink or AccessChange.Closes
+        || (change is AccessChange.Strikes(var revocation) && revocation.Person.KeyId.ToString() == author);
 
     private const int CacheBytes = 16 << 20;
 
@@ -174,13 +175,13 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
     /// <param name="Author">The key id of the device that wrote the entry.</param>
     /// <param name="Person">The key id of that device's user.</param>
     /// <param name="Changes">The entry's changes that can be undone.</param>
-    internal sealed record Undoable(ContentHash Entry, string Author, string Person, IReadOnlyList<Change> Changes)
+    internal sealed record Undoable(ContentHash Entry, string Author, string Person, IReadOnlyList<AccessChange> Changes)
     {
         /// <summary>
         /// Whether undoing the entry needs an owner's recovery phrase. That is the case if the entry revokes a device.
         /// The undo then restores that device's ignored edits. It can be repeated if more of those edits arrive.
         /// </summary>
-        public bool NeedsRecoveryPhrase => Changes.Any(change => change is Change.Strikes);
+        public bool NeedsRecoveryPhrase => Changes.Any(change => change is AccessChange.Strikes);
     }
 
     // The state of a private object before or after an undo: its members, its open invitations, the edits that are in effect (Counting),
@@ -190,7 +191,7 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
     {
         public ContentHash? Entry { get; init; }   // The undo entry, once it is written.
 
-        public static MembershipSnapshot EntriesOf(SealedObject obj)
+        public static MembershipSnapshot EntriesOf(PrivateObject obj)
         {
             var log = obj.Scope.Log;
             var at = log.FrontierVersion;

@@ -29,7 +29,7 @@ internal static class MemberMessages
     /// <param name="All">The changes, in their payload form.</param>
     public sealed record Decide(Literal.Array All) : IMemberCommand
     {
-        public Decide(params ReadOnlySpan<Change> changes) : this(new Literal.Array([.. changes.ToArray().Select(change => (Literal)change.ToLiteral())]))
+        public Decide(params ReadOnlySpan<AccessChange> changes) : this(new Literal.Array([.. changes.ToArray().Select(change => (Literal)change.ToLiteral())]))
         {
         }
 
@@ -39,14 +39,14 @@ internal static class MemberMessages
         /// <inheritdoc/>
         public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
-            Change[] read = [.. All.Items.ToArray().Select(change => Change.Read(change, isVerified: true)).OfType<Change>()];
+            AccessChange[] read = [.. All.Items.ToArray().Select(change => AccessChange.Read(change, isVerified: true)).OfType<AccessChange>()];
             why = read.Length == All.Items.Length ? default : new(RejectCode.InvalidOperation, "a membership change is malformed");
             if (why != default) return null;
             if (By is null) return members.Entries(null, read, on);
             // The key travels with the card. Otherwise the upkeep of other members would send it too.
-            if (read is [Change.AddDevice(var card)] && card.Device.KeyId == PaperDevice.Of(By).Signing.KeyId)
-                return members.Entries(null, [], on).Prepend(PaperDevice.Entry(members.Sealed, By, card, on()));
-            return new MemberView(members.Sealed, By).Entries(null, read, on);
+            if (read is [AccessChange.AddDevice(var card)] && card.Device.KeyId == PaperDevice.Of(By).Signing.KeyId)
+                return members.Entries(null, [], on).Prepend(PaperDevice.Entry(members.Outer, By, card, on()));
+            return new MemberView(members.Outer, By).Entries(null, read, on);
         }
     }
 
@@ -60,7 +60,7 @@ internal static class MemberMessages
         {
             string person = Card.Person.KeyId.ToString();
             if (Right is < Right.Read or > Right.Manage) return Refuse("a user can be added as a reader, a writer or a manager", out why);
-            if (!new MemberRoster(members.Sealed, on()).IsDeviceRevoked(Card)) return Add(members, on, person, [Card], Right, out why);
+            if (!new MemberRoster(members.Outer, on()).IsDeviceRevoked(Card)) return Add(members, on, person, [Card], Right, out why);
             return Refuse($"nobody is added: the card is of the device {Card.Device.KeyId}, which {person} has removed. Ask for a new card", out why);
         }
     }
@@ -75,10 +75,10 @@ internal static class MemberMessages
         /// <inheritdoc/>
         public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
-            var (obj, at) = (members.Sealed, on());
+            var (obj, at) = (members.Outer, on());
             var roster = new MemberRoster(obj, at);
             if (roster.PersonOf(Key) is not { } person) return Refuse($"nobody is added: {roster.Describe(Key)}. Ask for a card", out why);
-            Change.Joins[] joins = [.. roster.JoinsOf(Key).Where(join => join.Card.Person.KeyId.ToString() == person)];
+            AccessChange.Joins[] joins = [.. roster.JoinsOf(Key).Where(join => join.Card.Person.KeyId.ToString() == person)];
             var right = Right > Right.None ? Right : joins.Select(join => join.Right).DefaultIfEmpty(Right.Write).Max();
             // Suppose that Ann is a member, and another of her devices tried to join by a closed invitation. That device could be stolen.
             // So it is added only if Key is that device's key, and not if Key is Ann's.
@@ -100,15 +100,16 @@ internal static class MemberMessages
         public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
             why = default;
-            var (obj, at) = (members.Sealed, on());
+            var (obj, at) = (members.Outer, on());
             var known = Strikes.Items.ToArray().Select(revocation => DeviceRevocation.Read(revocation, isVerified: true)).OfType<DeviceRevocation>();
-            Change[] missing = [.. known.Where(IsMissing).DistinctBy(revocation => revocation.Device).Select(revocation => new Change.Strikes(revocation))];
+            AccessChange[] missing = [.. known.Where(IsMissing).DistinctBy(revocation => revocation.Device)
+                .Select(revocation => new AccessChange.Strikes(revocation))];
             return missing.Length == 0 ? [] : members.Entries(null, missing, on);
 
             bool IsMissing(DeviceRevocation revocation) => revocation.Device != members.WritingKey.Id
                 && (revocation.Device == Device || obj.CardsOf(revocation.Device, at).Any(card => card.Person.Equals(revocation.Person)))
-                && obj.EntriesTagged(at, SealedTags.RevokedDevice,
-                    SealedTags.RevokedDeviceValue(revocation.Device, revocation.Person.KeyId.ToString())).Count == 0;
+                && obj.EntriesTagged(at, PrivateTags.RevokedDevice,
+                    PrivateTags.RevokedDeviceValue(revocation.Device, revocation.Person.KeyId.ToString())).Count == 0;
         }
 
         /// <summary>Creates the command for the given revocations.</summary>
@@ -126,7 +127,7 @@ internal static class MemberMessages
         /// <inheritdoc/>
         public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
-            var (obj, at) = (members.Sealed, on());
+            var (obj, at) = (members.Outer, on());
             if (obj.JudgeFrom(at).Of(members.WritingKey.Id, at) < Right.Own) return Refuse("only an owner can restore late changes: ask an owner", out why);
             if (new LateTextRecovery(obj, at).Plan(Removals, out string? reason) is not { } plan) return Refuse(reason!, out why);
             why = default;
@@ -141,7 +142,7 @@ internal static class MemberMessages
         public string? Only { get; init; }
 
         /// <inheritdoc/>
-        public object Answer(ReplicatedObject target, DagVersion at) => target is SealedObject obj ? MemberList.Of(obj, at, Only) : NotPrivate;
+        public object Answer(ReplicatedObject target, DagVersion at) => target is PrivateObject obj ? MemberList.Of(obj, at, Only) : NotPrivate;
     }
 
     /// <summary>
@@ -171,20 +172,20 @@ internal static class MemberMessages
     private static IEnumerable<Literal.Map> Add(MemberView members, Func<DagVersion> on, string person, Card[] cards, Right right, out Reject why)
     {
         why = default;
-        var (obj, at) = (members.Sealed, on());
+        var (obj, at) = (members.Outer, on());
         var judge = obj.JudgeFrom(at);
-        var changes = new List<Change>();
+        var changes = new List<AccessChange>();
         // If the person has only joined by invitation, a manager also grants the right explicitly.
         // A right that comes only from an invitation is lost if that invitation turns out to have been closed concurrently.
         bool isGuest = judge.Of(members.WritingKey.Id, at) >= Right.Manage && !obj.Owners.ContainsKey(person) && !new MemberRoster(obj, at).IsAdded(person);
         var policy = judge.KeyPolicy;
         var present = judge.OfPerson(person, at);
         bool isRoleDisputed = (right, present) is (Right.Manage, Right.Manage) && !policy.Decisions.IsAppointed(person);
-        if (isGuest || present < right || isRoleDisputed || policy.Disputes.IsShutOut(person)) changes.Add(new Change.GrantRight(person, right));
+        if (isGuest || present < right || isRoleDisputed || policy.Disputes.IsShutOut(person)) changes.Add(new AccessChange.GrantRight(person, right));
         // Add only the device certificates (cards) that are not registered yet.
         // A former member's devices are still registered, but the devices of a guest who joined by invitation are not.
         var missing = cards.Where(card => judge.DeviceOf(card.Device.KeyId.ToString(), at) != (person, Right.Own));
-        return members.Entries(null, [.. changes, .. missing.Select(card => new Change.AddDevice(card))], on);
+        return members.Entries(null, [.. changes, .. missing.Select(card => new AccessChange.AddDevice(card))], on);
     }
 }
 
@@ -216,17 +217,17 @@ internal sealed record MemberList(MemberList.Listed[] Persons)
     /// </summary>
     public Listed? AnyKnown(string key) => Find(Persons, key) ?? Find([.. Late, .. Former], key);
 
-    public static MemberList Of(SealedObject obj, DagVersion at, string? only = null)
+    public static MemberList Of(PrivateObject obj, DagVersion at, string? only = null)
     {
         var (judge, roster) = (obj.JudgeFrom(at), new MemberRoster(obj, at));
         string[] Named(string key) => [.. obj.Scope.TagsWithKey(key).Select(tag => tag.Value).Distinct()];
-        var named = only is null ? Named(SealedTags.Device).Concat(Named(SealedTags.Guest)).Distinct() : obj.DevicesNamedBy(only, at);
+        var named = only is null ? Named(PrivateTags.Device).Concat(Named(PrivateTags.Guest)).Distinct() : obj.DevicesNamedBy(only, at);
         var devices = named.ToLookup(id => judge.DeviceOf(id, at)?.Person);
-        var persons = only is null ? obj.Owners.Keys.Concat(Named(SealedTags.RightOf(Right.Read))).Distinct() : [only];
+        var persons = only is null ? obj.Owners.Keys.Concat(Named(PrivateTags.RightOf(Right.Read))).Distinct() : [only];
         var extras = roster.ExcessGuests;
         Listed[] all = [.. persons.Order(StringComparer.Ordinal).Select(ListedOf)];
         Listed[] late = [.. roster.LateJoins.GroupBy(join => join.Card.Person.KeyId.ToString()).OrderBy(of => of.Key, StringComparer.Ordinal).Select(LateOf)];
-        var former = all.Where(one => one.Right == Right.None && obj.EntriesTagged(at, SealedTags.Person, one.Person).Count > 0);
+        var former = all.Where(one => one.Right == Right.None && obj.EntriesTagged(at, PrivateTags.Person, one.Person).Count > 0);
         return new([.. all.Where(one => one.Right > Right.None)])
         {
             Late = late, Former = [.. former.ExceptBy(late.Select(one => one.Person), one => one.Person)],
@@ -239,7 +240,7 @@ internal sealed record MemberList(MemberList.Listed[] Persons)
 
         string[] DevicesOf(string person) => PaperDevice.Without(obj, at, person, [.. devices[person].Order(StringComparer.Ordinal)]);
 
-        static Listed LateOf(IGrouping<string, Change.Joins> joins) => new(joins.Key, joins.Max(join => join.Right),
+        static Listed LateOf(IGrouping<string, AccessChange.Joins> joins) => new(joins.Key, joins.Max(join => join.Right),
             [.. joins.Select(join => join.Card.Device.KeyId.ToString()).Distinct().Order(StringComparer.Ordinal)]);
     }
 

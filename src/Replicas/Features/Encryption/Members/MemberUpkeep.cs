@@ -26,7 +26,7 @@ internal sealed class MemberUpkeep(LocalObject local, ObjectMachineSetup setup, 
     public bool IsHeldBack { get; private set; }
 
     /// <summary>True if this object can need maintenance of its keys and invitations: it is private, and the node is not offline.</summary>
-    public bool MayBeNeeded => !setup.IsOffline && local.Replica.Object is SealedObject;
+    public bool MayBeNeeded => !setup.IsOffline && local.Replica.Object is PrivateObject;
 
     /// <summary>Arms the timer, unless it is armed already, no peer can connect, or this device has never joined the object.</summary>
     public void Schedule()

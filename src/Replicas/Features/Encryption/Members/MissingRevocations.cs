@@ -17,13 +17,13 @@ internal sealed class MissingRevocations(IJournal journal, MemberView members)
     private string[] _checkedDevices = [];
 
     /// <summary>Returns the revocations that must precede this device's next edit.</summary>
-    public Change[] Find()
+    public AccessChange[] Find()
     {
-        var obj = members.Sealed;
+        var obj = members.Outer;
         var judge = obj.JudgeFrom(obj.Scope.Log.FrontierVersion);
         var at = judge.From;
         if (at.Tips.SequenceEqual(_checkedRights.Tips) || judge.DeviceOf(members.WritingKey.Id, at) is not var (person, _)) return [];
-        var guests = obj.EntriesTagged(at, SealedTags.Person, person).Select(obj.Claims.JoinIn).OfType<DeviceClaim>();
+        var guests = obj.EntriesTagged(at, PrivateTags.Person, person).Select(obj.Claims.JoinIn).OfType<DeviceClaim>();
         var named = obj.Claims.DevicesAddedFor(person, at).Union(guests.Select(join => join.Device));
         string[] devices = [.. named.Where(device => device != members.WritingKey.Id && judge.DeviceOf(device, at)?.Person == person)];
         var missing = devices.Except(_checkedDevices).Any() ? RevokedInHome(person, devices) : [];
@@ -31,10 +31,10 @@ internal sealed class MissingRevocations(IJournal journal, MemberView members)
         return missing;
     }
 
-    private Change[] RevokedInHome(string person, string[] devices)
+    private AccessChange[] RevokedInHome(string person, string[] devices)
     {
-        if (PrivateObjects.HomeIn(journal) is not { } home || home == members.Sealed.Id) return [];
+        if (PrivateObjects.HomeIn(journal) is not { } home || home == members.Outer.Id) return [];
         var own = new KnownRevocations(journal).ReadFrom(home).Where(strike => strike.Person.KeyId.ToString() == person);
-        return [.. own.IntersectBy(devices, strike => strike.Device).Select(strike => new Change.Strikes(strike))];
+        return [.. own.IntersectBy(devices, strike => strike.Device).Select(strike => new AccessChange.Strikes(strike))];
     }
 }

@@ -37,7 +37,7 @@ internal static class MoveMessages
 
         private IEnumerable<Literal.Map> PaperEntries(MemberView members, Func<DagVersion> on)
         {
-            yield return PaperDevice.Entry(members.Sealed, members.WritingKey, Paper, on());
+            yield return PaperDevice.Entry(members.Outer, members.WritingKey, Paper, on());
             foreach (var keys in members.Entries(null, [], on)) yield return keys;
         }
     }

@@ -8,7 +8,7 @@ namespace Hhs.Actors.Private;
 
 /// <summary>Tells which keys may read a private object at the local heads, and which entries they have signed. It needs no secret.</summary>
 /// <remarks>An answer is kept until <see cref="Refresh"/>, so that a batch of changes to rights does not repeat each question for each entry.</remarks>
-internal sealed class CurrentMembers(SealedObject obj)
+internal sealed class CurrentMembers(PrivateObject obj)
 {
     private readonly DagLog _log = obj.Scope.Log;
     private readonly Dictionary<string, bool> _answers = [];
@@ -26,7 +26,7 @@ internal sealed class CurrentMembers(SealedObject obj)
     /// <summary>Forgets the answers for the devices that an admitted entry adds, because their own entries may follow in the same batch.</summary>
     public void OnAdmitted(int entry)
     {
-        foreach (var tag in obj.Scope.TagsOf(entry, SealedTags.Guest).Concat(obj.Scope.TagsOf(entry, SealedTags.Device))) _answers.Remove(tag.Value);
+        foreach (var tag in obj.Scope.TagsOf(entry, PrivateTags.Guest).Concat(obj.Scope.TagsOf(entry, PrivateTags.Device))) _answers.Remove(tag.Value);
     }
 
     /// <summary>Returns true for the key id of a device or person who may read, or of an open link.</summary>
@@ -39,7 +39,7 @@ internal sealed class CurrentMembers(SealedObject obj)
 
     /// <summary>Returns true for a person who reads, or whom a manager has removed. A removed member cannot invent such a person.</summary>
     public bool IsOrWasMember(string person) =>
-        Contains(person) || obj.EntriesTagged(Heads, SealedTags.TakenOf(Right.Read), person).Any(Judge.Counts);
+        Contains(person) || obj.EntriesTagged(Heads, PrivateTags.TakenOf(Right.Read), person).Any(Judge.Counts);
 
     /// <summary>Returns the member's key or open link that an entry claims to be signed by, or null. The claim is not verified.</summary>
     public string? ClaimedSignerOf(Entry entry)
@@ -77,16 +77,16 @@ internal sealed class CurrentMembers(SealedObject obj)
     private bool IsSignedByLink(Entry entry, string device, string link)
     {
         if (Judge.OpenLinkAt(link, Heads) is not { } opening) return false;
-        if (Change.Read(JoinIn(entry)!, isVerified: false) is not Change.Joins join) return false;
-        var statement = Change.JoinStatement(device, obj.Id, entry.Header.PrevEntryHashes);
-        return SignedStatement.IsSigned(statement, Change.JoinProtocol, join.ByLink, opening.Link);
+        if (AccessChange.Read(JoinIn(entry)!, isVerified: false) is not AccessChange.Joins join) return false;
+        var statement = AccessChange.JoinStatement(device, obj.Id, entry.Header.PrevEntryHashes);
+        return SignedStatement.IsSigned(statement, AccessChange.JoinProtocol, join.ByLink, opening.Link);
     }
 
     private PublicKey? PublicKeyOf(string key)
     {
         if (obj.Owners.TryGetValue(key, out var owner)) return owner.Person;
         if (obj.CardsOf(key, Heads).FirstOrDefault() is { } ofDevice) return ofDevice.Device;
-        var cards = obj.EntriesTagged(Heads, SealedTags.Person, key).SelectMany(obj.CardsIn);
+        var cards = obj.EntriesTagged(Heads, PrivateTags.Person, key).SelectMany(obj.CardsIn);
         return cards.FirstOrDefault(card => card.Person.KeyId.ToString() == key)?.Person;
     }
 

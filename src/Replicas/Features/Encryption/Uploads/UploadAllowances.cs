@@ -12,7 +12,7 @@ namespace Hhs.Actors.Private;
 /// All other authors share one, because a removed member can invent any number of guests on an old version.
 /// The personal allowances also have a total, because a manager can remove invented persons before her own removal.
 /// </remarks>
-internal sealed class UploadAllowances(SealedObject obj, CurrentMembers members, IJournal journal)
+internal sealed class UploadAllowances(PrivateObject obj, CurrentMembers members, IJournal journal)
 {
     private readonly Dictionary<string, Account> _accounts = [];
     private readonly HashSet<Account> _unsaved = [];

@@ -22,14 +22,14 @@ namespace Hhs.Actors.Private;
 internal sealed class UploadPolicy
 {
     private readonly LocalObject _local;
-    private readonly SealedObject _object;
+    private readonly PrivateObject _object;
     private readonly Predicate<KeyId> _isChosenPeer;
     private readonly CurrentMembers _members;
     private readonly UploadAllowances _allowances;
     private readonly VouchedHistory _history;
     private BoundedSet<string>? _skippedKeys;   // The latest authors and senders of skipped entries. Null until an entry is skipped.
 
-    public UploadPolicy(LocalObject local, SealedObject obj, Predicate<KeyId> isChosenPeer)
+    public UploadPolicy(LocalObject local, PrivateObject obj, Predicate<KeyId> isChosenPeer)
     {
         (_local, _object, _isChosenPeer) = (local, obj, isChosenPeer);
         _members = new(obj);

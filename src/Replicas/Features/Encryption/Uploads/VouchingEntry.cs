@@ -15,7 +15,7 @@ internal static class VouchingEntry
     public static IEnumerable<Literal.Map> IfNeeded(MemberView members, Func<DagVersion> on)
     {
         if (members.Keys is not [var nodeKey, _, ..]) yield break;
-        var (obj, at) = (members.Sealed, on());
+        var (obj, at) = (members.Outer, on());
         var current = new CurrentMembers(obj);
         if (current.Contains(nodeKey.Id) || obj.JudgeFrom(at).Of(members.WritingKey.Id, at) < Right.Read) yield break;
         if (!at.Tips.ToArray().Select(obj.AuthorOf).All(current.Contains)) yield return members.RequestKeys([], at);

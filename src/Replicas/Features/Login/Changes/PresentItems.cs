@@ -27,7 +27,7 @@ internal sealed class PresentItems(ReplicatedRecord record)
     /// <param name="candidatesOf">Returns the values of a field, with the winner last.</param>
     /// <param name="newProperties">The properties that may have no field in the log yet.</param>
     public Literal? Read(string key, Func<string, IReadOnlyList<ConflictCandidate>> candidatesOf, IEnumerable<string> newProperties) =>
-        ItemChange.ValueOf(new ItemFields(candidatesOf, key, PropertyNameIndex.NamesOf(record, key).Concat(newProperties)).Read());
+        StoredItemChange.ValueOf(new ItemFields(candidatesOf, key, PropertyNameIndex.NamesOf(record, key).Concat(newProperties)).Read());
 
     /// <summary>Returns the concurrent values of a field, with the winner last. For a counter, it returns only the winner.</summary>
     public IReadOnlyList<ConflictCandidate> CandidatesOf(string field)

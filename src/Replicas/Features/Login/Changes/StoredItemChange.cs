@@ -7,7 +7,7 @@ namespace Hhs.Actors.Collections;
 /// <param name="Key">The item's key. In a log, it is the hash of the entry.</param>
 /// <param name="Before">The server's present item, or null if there is none.</param>
 /// <param name="After">The changed item, or null for a removal. Both items can be null only if <see cref="Write"/> is set.</param>
-internal sealed record ItemChange(string Key, Literal? Before, Literal? After) : IProposedChange
+internal sealed record StoredItemChange(string Key, Literal? Before, Literal? After) : IProposedChange
 {
     /// <summary>True if the item is stored as one value, as in a log. False if it is stored property by property.</summary>
     public bool IsStoredWhole { get; init; }

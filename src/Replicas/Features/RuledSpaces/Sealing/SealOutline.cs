@@ -31,7 +31,7 @@ internal sealed class SealOutline(MemberView members, ContentsOutline outline)
         get
         {
             if (FindSealers() is not { } sealers) return true;
-            var latest = sealers.Union(members.Sealed.Owners.Keys).SelectMany(outline.LatestContentsOf);
+            var latest = sealers.Union(members.Outer.Owners.Keys).SelectMany(outline.LatestContentsOf);
             return Log.MinimalVersionOf(latest).Tips.Length > 1;
         }
     }
@@ -42,7 +42,7 @@ internal sealed class SealOutline(MemberView members, ContentsOutline outline)
         get
         {
             if (MayContradict || FindAppointments() is not { } appointments) return true;
-            var judge = members.Sealed.JudgeFrom(Log.FrontierVersion);
+            var judge = members.Outer.JudgeFrom(Log.FrontierVersion);
             int[] latest = [.. Log.MinimalVersionOf(appointments.Keys).Tips];
             return latest.Any(entry => judge.Of(appointments[entry], Log.FrontierVersion) < Right.Write);
         }
@@ -55,12 +55,12 @@ internal sealed class SealOutline(MemberView members, ContentsOutline outline)
         var start = Log.VersionOf(seal);
         // An appointment that lists its heads can leave out a seal that its encrypted entry follows.
         if (appointments.Keys.Any(entry => !Log.Includes(start, entry) && (!Log.Precedes(seal, entry) || outline.ContentOf(entry)!.Has("on")))) return true;
-        return appointments.Values.Union(members.Sealed.Owners.Keys).Any(HasConcurrentContents);
+        return appointments.Values.Union(members.Outer.Owners.Keys).Any(HasConcurrentContents);
 
         bool HasConcurrentContents(string key)
         {
-            int previous = members.Sealed.AuthorOf(seal) == key ? seal : 0;
-            foreach (int entry in Log.EntriesBetween(start, Log.FrontierVersion, TagFilter.Of(members.Sealed.Scope.Tag(SealedTags.Author, key))))
+            int previous = members.Outer.AuthorOf(seal) == key ? seal : 0;
+            foreach (int entry in Log.EntriesBetween(start, Log.FrontierVersion, TagFilter.Of(members.Outer.Scope.Tag(PrivateTags.Author, key))))
             {
                 if (Log.Precedes(previous, entry) && appointments.Keys.All(other => AreOrdered(other, entry))) previous = entry;
                 else if (outline.HasContent(entry)) return true;
@@ -71,15 +71,15 @@ internal sealed class SealOutline(MemberView members, ContentsOutline outline)
         bool AreOrdered(int one, int other) => one == other || Log.Precedes(one, other) || Log.Precedes(other, one);
     }
 
-    private DagLog Log => members.Sealed.Scope.Log;
+    private DagLog Log => members.Outer.Scope.Log;
 
     private string[]? FindSealers() => FindAppointments()?.Values.ToArray();
 
     // Returns the device that each appointment names, or null if too many entries can be appointments. Only an owner's own key appoints.
     private Dictionary<int, string>? FindAppointments()
     {
-        var obj = members.Sealed;
-        var byOwners = obj.Owners.Keys.SelectMany(owner => obj.EntriesTagged(Log.FrontierVersion, SealedTags.Author, owner));
+        var obj = members.Outer;
+        var byOwners = obj.Owners.Keys.SelectMany(owner => obj.EntriesTagged(Log.FrontierVersion, PrivateTags.Author, owner));
         int[] candidates = [.. byOwners.Where(outline.HasContent).Take(ContentsOutline.EntriesMax + 1)];
         if (candidates.Length > ContentsOutline.EntriesMax) return null;
         Dictionary<int, string> appointments = new() { [0] = obj.AuthorOf(0) };

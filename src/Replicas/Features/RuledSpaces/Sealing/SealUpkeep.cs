@@ -69,7 +69,7 @@ internal sealed class SealUpkeep(LocalObject local, ObjectMachineSetup setup, Ac
     {
         if (!MayBeRuled) return;
         var members = local.Members!;
-        var authors = EntriesFrom(first).Select(members.Sealed.AuthorOf);
+        var authors = EntriesFrom(first).Select(members.Outer.AuthorOf);
         if (authors.Intersect(members.Keys.Select(key => key.Id)).Any()) RestartSync();
         _sync.OnEntries(EntriesFrom(first));
     }
@@ -107,7 +107,7 @@ internal sealed class SealUpkeep(LocalObject local, ObjectMachineSetup setup, Ac
     /// <param name="admit">See <see cref="ObjectMachine.Admit"/>.</param>
     public void BeforeWrite(IReadOnlyList<IObjectCommand> commands, Func<Entry, Judgement>? admit)
     {
-        if (local.Replica.Object is not SealedObject obj) return;
+        if (local.Replica.Object is not PrivateObject obj) return;
         if (commands.Any(IsAdmission)) BeforeAdmission(obj, admit);
         else if (commands is [SealMessages.Appoint]) BeforeAppointment(admit);
         else if (commands is [SpaceMessages.Write(var payload)] && payload.Equals(SpacePayloads.Seal)) BeforeManualSeal();
@@ -124,7 +124,7 @@ internal sealed class SealUpkeep(LocalObject local, ObjectMachineSetup setup, Ac
         _isFirstToShare = false;
     }
 
-    private void BeforeAdmission(SealedObject obj, Func<Entry, Judgement>? admit)
+    private void BeforeAdmission(PrivateObject obj, Func<Entry, Judgement>? admit)
     {
         if (local.Members?.TypeId != RuledSpaceType.Id) return;
         _isFirstToShare |= !WasShared(obj);
@@ -149,12 +149,13 @@ internal sealed class SealUpkeep(LocalObject local, ObjectMachineSetup setup, Ac
     private static bool IsAdmission(IObjectCommand command) => command switch
     {
         MemberMessages.LetIn or MemberMessages.LetInKnown => true,
-        MemberMessages.Decide decide => decide.All.Items.ToArray().Any(one => Change.Read(one, isVerified: true) is Change.GrantRight or Change.OpenLink),
+        MemberMessages.Decide decide =>
+            decide.All.Items.ToArray().Any(one => AccessChange.Read(one, isVerified: true) is AccessChange.GrantRight or AccessChange.OpenLink),
         _ => false,
     };
 
-    private static bool WasShared(SealedObject obj) =>
-        obj.Scope.TagsWithKey(SealedTags.Link).Any() || obj.Scope.TagsWithKey(SealedTags.CardPerson).DistinctBy(tag => tag.Value).Skip(1).Any();
+    private static bool WasShared(PrivateObject obj) =>
+        obj.Scope.TagsWithKey(PrivateTags.Link).Any() || obj.Scope.TagsWithKey(PrivateTags.CardPerson).DistinctBy(tag => tag.Value).Skip(1).Any();
 
     private void Seal(Func<Entry, Judgement>? admit)
     {

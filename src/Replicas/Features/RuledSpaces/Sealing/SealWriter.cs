@@ -14,7 +14,7 @@ namespace Hhs.Actors.Objects;
 /// <summary>Writes the seals and appointments of a space with rules, always on the latest version.</summary>
 /// <remarks>
 /// Concurrent seals contradict each other. So a seal always follows the previous seals, even if that leaves no room for all other heads.
-/// Further seals then cover those. "OuterLog" means the encrypted log, and "inner" the decrypted log. Source: docs/protocol/private.md#reading.
+/// Further seals then cover those. "Outer" means the encrypted log, and "inner" the decrypted log. Source: docs/protocol/private.md#reading.
 /// </remarks>
 /// <param name="local">The private object.</param>
 /// <param name="space">Its decrypted contents.</param>
@@ -41,8 +41,8 @@ internal sealed class SealWriter(LocalObject local, RuledSpace space)
     {
         var at = _members.At(version)!.Value.At;
         string device = space.SealerAt(at);
-        var judge = Sealed.JudgeFrom(version);
-        string person = judge.DeviceOf(device, version)?.Person ?? Sealed.CardOf(device, version)?.Person.KeyId.ToString() ?? device;
+        var judge = Outer.JudgeFrom(version);
+        string person = judge.DeviceOf(device, version)?.Person ?? Outer.CardOf(device, version)?.Person.KeyId.ToString() ?? device;
         bool mayWrite = judge.Of(device, version) >= Right.Write;
         return new(KeyId.Parse(device), KeyId.Parse(person), OwnKey(device) is not null, mayWrite, space.UnsealedAt(at));
     }
@@ -68,29 +68,29 @@ internal sealed class SealWriter(LocalObject local, RuledSpace space)
     public Reject? Appoint(SealMessages.Appoint command, LocalObject.Batch batch)
     {
         var (device, owner) = (command.Device, command.By);
-        if (owner is null || !Sealed.Owners.ContainsKey(owner.Id)) return Invalid("only the recovery phrase of an owner of this space can appoint a sealer");
+        if (owner is null || !Outer.Owners.ContainsKey(owner.Id)) return Invalid("only the recovery phrase of an owner of this space can appoint a sealer");
         if (device.Length == 0 || OwnKey(device) is not null) device = _members.WritingKey.Id;
-        var member = MemberList.Of(Sealed, OuterLog.FrontierVersion).Member(device);
+        var member = MemberList.Of(Outer, OuterLog.FrontierVersion).Member(device);
         if (member is null) return Invalid($"{device} cannot be the sealer: it is not a device of a member, as far as this device knows");
         if (member.Person == device) return Invalid($"{device} is a person: appoint one of this person's devices ({string.Join(", ", member.Devices)})");
-        if (Sealed.JudgeFrom(OuterLog.FrontierVersion).Of(device, OuterLog.FrontierVersion) < Right.Write)
+        if (Outer.JudgeFrom(OuterLog.FrontierVersion).Of(device, OuterLog.FrontierVersion) < Right.Write)
             return Invalid($"{device} cannot be the sealer, because it may not write");
         // The phrase gets a view of its own, so that the device's lasting view never holds it.
-        var phrase = new MemberView(Sealed, owner, [.. _members.Keys]);
+        var phrase = new MemberView(Outer, owner, [.. _members.Keys]);
         if (MissesSeal(_members) && MissesSeal(phrase)) return UnreadSeal;
         // A reader can have made a key that opens only for the phrase, and the sealer would wait forever for an appointment under that key.
         if (AppendAll(phrase.RenewKey, ChooseOuterHeads(ChooseInnerHeads(Latest)), batch) is { } refusal) return refusal;
         // A new key carries a limited number of old ones, so the appointment builds on the entries that a device can read now.
         if (MissesSeal(_members)) return UnreadSeal;
-        bool hasNewKey = Sealed.KeyPolicyAt(OuterLog.FrontierVersion).RecipientOf(_members.WritingKey.Id) is not null;
+        bool hasNewKey = Outer.KeyPolicyAt(OuterLog.FrontierVersion).RecipientOf(_members.WritingKey.Id) is not null;
         return Append(hasNewKey ? _members : phrase, owner, RuledPayloads.Appoint(device), CoveredBy(command), batch);
 
         bool MissesSeal(MemberView view) => command.ChecksUnreadSeals && MayHaveUnreadSeal(space.SealerAt(Latest), view);
     }
 
-    private SealedObject Sealed => _members.Sealed;
+    private PrivateObject Outer => _members.Outer;
 
-    private DagLog OuterLog => Sealed.Scope.Log;
+    private DagLog OuterLog => Outer.Scope.Log;
 
     private DagLog Inner => space.Space.Scope.Log;
 
@@ -103,7 +103,7 @@ internal sealed class SealWriter(LocalObject local, RuledSpace space)
         string sealer = space.SealerAt(Latest);
         key = OwnKey(sealer);
         if (key is null) return Invalid($"only the sealer may seal this space, which is the device {sealer}. An owner can appoint another device");
-        if (Sealed.JudgeFrom(OuterLog.FrontierVersion).Of(sealer, OuterLog.FrontierVersion) < Right.Write)
+        if (Outer.JudgeFrom(OuterLog.FrontierVersion).Of(sealer, OuterLog.FrontierVersion) < Right.Write)
             return Invalid($"the key that was appointed as the sealer may no longer write: {MessageHints.AppointSealer}");
         if (!MayHaveUnreadSeal(sealer, _members)) return null;
         return Invalid("an earlier seal may be among the entries that this device cannot decrypt yet: sync, and try again");
@@ -114,7 +114,7 @@ internal sealed class SealWriter(LocalObject local, RuledSpace space)
     private DagVersion CoveredBy(SealMessages.Appoint appointment)
     {
         if (space.UnsealedAt(Latest) == 0) return Latest;
-        var devices = MemberList.Of(Sealed, OuterLog.FrontierVersion).Persons.SelectMany(person => person.Devices);
+        var devices = MemberList.Of(Outer, OuterLog.FrontierVersion).Persons.SelectMany(person => person.Devices);
         if (appointment.LeavesChangesUnsealed && devices.Any(device => OwnKey(device) is null)) return WithSeals([]);
         return EarlierParts() is [var first, ..] ? WithSeals(first) : Latest;
     }
@@ -122,7 +122,7 @@ internal sealed class SealWriter(LocalObject local, RuledSpace space)
     // A seal that an appointment has passed over will never count. So a new appointment ends the wait for a key that never arrives.
     private bool MayHaveUnreadSeal(string sealer, MemberView view)
     {
-        int[] unread = [.. Sealed.Owners.Keys.Append(sealer).SelectMany(view.WaitingEntriesOf)];
+        int[] unread = [.. Outer.Owners.Keys.Append(sealer).SelectMany(view.WaitingEntriesOf)];
         if (unread.Length == 0) return false;
         var appointments = Inner.Cover(Latest, ReplicatedSpace.Seals, seal => IsByOwner(OuterEntryOf(seal)));
         var appointed = OuterLog.VersionOf([.. appointments.Select(OuterEntryOf)]);
@@ -194,11 +194,11 @@ internal sealed class SealWriter(LocalObject local, RuledSpace space)
     {
         var latest = OuterLog.FrontierVersion;
         if (latest.Tips.Length <= local.TipsMax) return latest;
-        var others = Sealed.LimitHeads(latest, local.TipsMax - innerHeads.Tips.Length, local.LastOwnEntry);
+        var others = Outer.LimitHeads(latest, local.TipsMax - innerHeads.Tips.Length, local.LastOwnEntry);
         return OuterLog.MinimalVersionOf(innerHeads.Tips.ToArray().Select(OuterEntryOf).Union(others.Tips.ToArray()));
     }
 
-    private bool IsByOwner(int outerEntry) => Sealed.Owners.ContainsKey(Sealed.AuthorOf(outerEntry));
+    private bool IsByOwner(int outerEntry) => Outer.Owners.ContainsKey(Outer.AuthorOf(outerEntry));
 
     private int OuterEntryOf(int innerEntry) =>
         OuterLog.TryIndex(Inner.HashOf(innerEntry), out int number) ? number : throw new UnreachableException("a decrypted entry has no encrypted one");

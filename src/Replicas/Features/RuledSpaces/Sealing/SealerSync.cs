@@ -81,7 +81,7 @@ internal sealed class SealerSync(LocalObject local, ObjectMachineSetup setup, Ac
         return progress.IsSynced || ++_idlePolls >= SealUpkeep.PollsMax || ++_polls >= DownloadPollsMax;
     }
 
-    private bool IsByOwner(int entry) => local.Members!.Sealed.Owners.ContainsKey(local.Members.Sealed.AuthorOf(entry));
+    private bool IsByOwner(int entry) => local.Members!.Outer.Owners.ContainsKey(local.Members.Outer.AuthorOf(entry));
 
     private void EndWait() => (_isAwaitingProgress, _isWatching, _hasCaughtUp, _polls, _idlePolls) = (false, false, false, 0, 0);
 

@@ -15,7 +15,7 @@ internal sealed class SealerWarnings(LocalObject local, ObjectMachineSetup setup
         var members = local.Members!;
         if (SealOutline.Of(members) is { MayNeedWarning: false }) return;
         var latest = local.Replica.Log.FrontierVersion;
-        var judge = members.Sealed.JudgeFrom(latest);
+        var judge = members.Outer.JudgeFrom(latest);
         // A removed device cannot read later appointments.
         if (judge.Of(members.WritingKey.Id, latest) < Right.Read) return;
         var (contents, at) = members.At(latest)!.Value;

@@ -80,7 +80,7 @@ internal class TypedRuledSpace<T> : TypedSpace<T>, IRuledSpace<T> where T : clas
     public override async Task JoinAsync(string invitation, CancellationToken cancel = default)
     {
         var parsed = ObjectInvitations.Read(invitation);
-        if (parsed.TypeName is { Length: > 0 } type and not (SealedType.Id or RuledSpaceType.Id))
+        if (parsed.TypeName is { Length: > 0 } type and not (PrivateType.Id or RuledSpaceType.Id))
             throw HhsException.Invalid($"the invitation is to a {Reject.Excerpt(type)}, not to a space with rules");
         bool exists = await ExistsAsync(cancel).ConfigureAwait(false);
         if (exists) await ReplaceAsync(invitation, cancel).ConfigureAwait(false);

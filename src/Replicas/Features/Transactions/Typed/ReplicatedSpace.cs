@@ -36,7 +36,7 @@ internal class ReplicatedSpace<T>(string name, INamedObjects objects, Func<Cance
 
     public override async Task JoinAsync(string invitation, CancellationToken cancel = default)
     {
-        if (ObjectInvitations.Read(invitation).TypeName == SealedType.Id)
+        if (ObjectInvitations.Read(invitation).TypeName == PrivateType.Id)
             throw new HhsException(new(RejectCode.InvalidOperation, $"the invitation is to a private object, but the space '{name}' cannot be private"));
         await (await GetNamedObjectAsync(cancel).ConfigureAwait(false))
             .JoinAsync(invitation, new NamedMemberMessages.CountWrites(), null, cancel).ConfigureAwait(false);

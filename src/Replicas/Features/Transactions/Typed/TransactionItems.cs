@@ -7,12 +7,12 @@ namespace Hhs.Actors.Collections;
 /// <summary>Finds the items that a proposed transaction writes to the typed members of a space.</summary>
 internal static class TransactionItems
 {
-    public static IEnumerable<ItemChange> ItemsChangedIn<T>(this TransactionPreview transaction, MapMember<T> map) where T : notnull =>
+    public static IEnumerable<StoredItemChange> ItemsChangedIn<T>(this TransactionPreview transaction, MapMember<T> map) where T : notnull =>
         from key in transaction.FieldsWrittenIn(map.Record).Select(field => StoredItem.Of(field).Key).OfType<string>().Distinct()
-        let before = ItemChange.ValueOf(transaction.Before.StoredItemOf(map, key))
-        let after = ItemChange.ValueOf(transaction.After.StoredItemOf(map, key))
+        let before = StoredItemChange.ValueOf(transaction.Before.StoredItemOf(map, key))
+        let after = StoredItemChange.ValueOf(transaction.After.StoredItemOf(map, key))
         where before is not null || after is not null
-        select new ItemChange(key, before, after);
+        select new StoredItemChange(key, before, after);
 
     /// <summary>Returns the values that the transaction appends to a log, or inserts into a list.</summary>
     public static IEnumerable<Literal> ValuesAddedTo(this TransactionPreview transaction, SpaceMember member) =>

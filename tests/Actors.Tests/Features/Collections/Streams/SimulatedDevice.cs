@@ -42,7 +42,7 @@ internal sealed class SimulatedDevice(string name, string person, int seed = 0) 
     public static MemberSecret SecretOf(string name) => new(SecretKey.FromSeed(ContentHash.Of(Encoding.UTF8.GetBytes(name)).ToBytes()));
 
     /// <summary>Returns the first entry of a private object that this device's person owns.</summary>
-    public Entry Seal(Literal.Map create) => Entry.Make(SealedWriter.Create(create, Secret, [Owner.Create(Person)], Card, new byte[32]), Position.Empty);
+    public Entry Seal(Literal.Map create) => Entry.Make(PrivateWriter.Create(create, Secret, [Owner.Create(Person)], Card, new byte[32]), Position.Empty);
 
     /// <summary>Adds an object, and lets the collections of this device show it.</summary>
     public void Open(Entry create)

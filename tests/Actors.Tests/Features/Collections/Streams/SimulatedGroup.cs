@@ -37,7 +37,7 @@ internal sealed class SimulatedGroup
         foreach (var writer in (SimulatedDevice[])[carol, erin]) await Ann.Handle.ApplyAsync(new MemberMessages.LetIn(writer.Card, Right.Write));
         foreach (var device in Devices) device.Hear(Ann);
         await Bob.Handle.ApplyAsync(new MemberMessages.LetIn(dave.Card, Right.Write));
-        await RemoveAsync(Ann, new(new Change.Takes(erin.Person.Id, Right.Read)));
+        await RemoveAsync(Ann, new(new AccessChange.Takes(erin.Person.Id, Right.Read)));
         dave.Hear(Bob);
     }
 
@@ -83,16 +83,16 @@ internal sealed class SimulatedGroup
         {
             case < 3:
                 var right = _random.Next(2) == 0 ? Right.Read : Right.Write;
-                await RemoveAsync(manager, new(new Change.Takes(other.Person.Id, right)));
+                await RemoveAsync(manager, new(new AccessChange.Takes(other.Person.Id, right)));
                 break;
             case 3:
-                var revocation = new Change.Strikes(DeviceRevocation.Create(other.Person, other.Secret.Id));
+                var revocation = new AccessChange.Strikes(DeviceRevocation.Create(other.Person, other.Secret.Id));
                 await RemoveAsync(manager, new(revocation) { By = other.Person });
                 break;
             case < 7 when _removals.Count > 0:
                 // Ann needs the removal to undo it, and the undo of a device's revocation restores only the writes that she has.
                 foreach (var device in Devices) Sync(Ann, device, isComplete: true);
-                await Ann.Handle.ApplyAsync(new MemberMessages.Decide(new Change.UndoEntry(_removals[^1])) { By = Ann.Person });
+                await Ann.Handle.ApplyAsync(new MemberMessages.Decide(new AccessChange.UndoEntry(_removals[^1])) { By = Ann.Person });
                 _removals.RemoveAt(_removals.Count - 1);
                 break;
             default:

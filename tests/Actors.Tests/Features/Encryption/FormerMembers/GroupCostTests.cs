@@ -19,7 +19,7 @@ public sealed class GroupCostTests
         long[] sizes = [.. guests.Select(guest => BytesOf(() => JoinAndPost(guest)))];
         Assert.All(sizes, size => Assert.Equal(sizes[0], size));
         var epoch = _log.Post(guests[0]);
-        Assert.Null(_log.Sealed.EntryAt(_log.Log.Count - 1).Keys);
+        Assert.Null(_log.Outer.EntryAt(_log.Log.Count - 1).Keys);
         Assert.All(guests, guest => Assert.True(_log.Opens(epoch, guest.Device)));
 
         void JoinAndPost(User guest)
@@ -50,7 +50,7 @@ public sealed class GroupCostTests
         _log.Join(_bob, "link");
         _log.Tend(Ann);
         _log.Post(_bob);
-        Assert.Null(_log.Sealed.EntryAt(_log.Log.Count - 1).Keys);
+        Assert.Null(_log.Outer.EntryAt(_log.Log.Count - 1).Keys);
     }
 
     [Fact]
@@ -98,17 +98,17 @@ public sealed class GroupCostTests
     public void A_further_revocation_does_not_judge_the_earlier_grants_again()
     {
         var start = _log.Add(_eve, Right.Read);
-        for (int i = 0; i < 60; i++) _log.Decide(Ann.Device, start, new Change.GrantRight(_eve.Person.Id, Right.Manage));
+        for (int i = 0; i < 60; i++) _log.Decide(Ann.Device, start, new AccessChange.GrantRight(_eve.Person.Id, Right.Manage));
         var appointments = _log.Heads;
         start = _log.Add(_bob, Right.Read);
-        for (int i = 0; i < 60; i++) _log.Decide(_eve.Device, start, new Change.GrantRight(_bob.Person.Id, Right.Write));
+        for (int i = 0; i < 60; i++) _log.Decide(_eve.Device, start, new AccessChange.GrantRight(_bob.Person.Id, Right.Write));
         // The search ends at a valid grant, so only void grants are all judged.
-        _log.Decide(Ann.Device, _log.Heads, [.. appointments.Select(appointment => new Change.UndoEntry(appointment))]);
+        _log.Decide(Ann.Device, _log.Heads, [.. appointments.Select(appointment => new AccessChange.UndoEntry(appointment))]);
         long[] work = [.. Enumerable.Range(0, 4).Select(_ => WorkOf(() => _log.Decide(_bob.Device, _log.Heads, InventedStrike(_bob))))];
         Assert.InRange(work[^1], 0, work[0] / 3);
     }
 
-    private Change.Strikes InventedStrike(User by) => new(DeviceRevocation.Create(by.Person, $"{_log.NewHash()}"));
+    private AccessChange.Strikes InventedStrike(User by) => new(DeviceRevocation.Create(by.Person, $"{_log.NewHash()}"));
 
     // Whether an entry of one kind counts depends on all entries of the next kind.
     private long WorkOfNestedChanges(int count)
@@ -118,11 +118,11 @@ public sealed class GroupCostTests
         log.Add(_bob, Right.Manage);
         log.Add(tablet, Right.Read);
         var start = log.Invite("link");
-        var demotions = Repeat(() => log.Decide(log.Ann.Device, start, new Change.Takes(_bob.Person.Id, Right.Manage)));
+        var demotions = Repeat(() => log.Decide(log.Ann.Device, start, new AccessChange.Takes(_bob.Person.Id, Right.Manage)));
         Repeat(() => log.JoinOn(start, _eve, "link"));
-        Repeat(() => log.Decide(_bob.Device, start, new Change.Closes(User.SecretOf("link").Id)));
+        Repeat(() => log.Decide(_bob.Device, start, new AccessChange.Closes(User.SecretOf("link").Id)));
         Repeat(() => log.Decide(_bob.Person, start, _bob.Strike));
-        Repeat(() => log.Decide(tablet.Device, demotions, [.. demotions.Select(demotion => new Change.UndoEntry(demotion))]));
+        Repeat(() => log.Decide(tablet.Device, demotions, [.. demotions.Select(demotion => new AccessChange.UndoEntry(demotion))]));
         Repeat(() => log.Decide(log.Ann.Person, start, tablet.Strike));
         return WorkOf(() => log.Sign(_eve.Device, log.Heads, log.NewHash()));
 

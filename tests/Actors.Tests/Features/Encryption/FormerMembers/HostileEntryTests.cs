@@ -17,8 +17,8 @@ public sealed class HostileEntryTests
         var start = _log.Heads;
         foreach (var (one, other) in new[] { (_bob, _eve), (_eve, _bob) })
         {
-            var admitted = _log.Decide(Ann.Device, start, new Change.GrantRight(one.Person.Id, Right.Manage), new Change.AddDevice(one.Card));
-            _log.Decide(one.Device, admitted, new Change.Takes(other.Person.Id, Right.Write));
+            var admitted = _log.Decide(Ann.Device, start, new AccessChange.GrantRight(one.Person.Id, Right.Manage), new AccessChange.AddDevice(one.Card));
+            _log.Decide(one.Device, admitted, new AccessChange.Takes(other.Person.Id, Right.Write));
             _log.Decide(one.Person, admitted, one.Strike);
         }
         Assert.Equal((Right.Manage, Right.Manage), (RightOf(_bob), RightOf(_eve)));
@@ -46,7 +46,7 @@ public sealed class HostileEntryTests
         var opened = _log.Invite("link");
         User[] names = [_eve, new(_bob.Person, _eve.Device)];
         foreach (var name in names) _log.JoinOn(opened, name, "link");
-        _log.Decide(names[bringer].Person, _log.Heads, new Change.AddDevice(names[bringer].Card));
+        _log.Decide(names[bringer].Person, _log.Heads, new AccessChange.AddDevice(names[bringer].Card));
         Assert.True(_log.ViewOf(_eve).MayWrite);
     }
 
@@ -69,7 +69,7 @@ public sealed class HostileEntryTests
         _log.Add(member, Right.Read);
         var old = _log.Add(_eve, Right.Read);
         _log.Remove(_eve);
-        _log.Decide(_eve.Device, old, new Change.AddDevice(twin.Card));
+        _log.Decide(_eve.Device, old, new AccessChange.AddDevice(twin.Card));
         _log.Post(Ann);
         Assert.False(_log.Opens(_log.Post(Ann), twin.Device));
         Assert.Equal(2, _log.Epochs);
@@ -146,5 +146,5 @@ public sealed class HostileEntryTests
         Assert.True(_log.Opens(epoch.Name, Ann.Device));
     }
 
-    private Right RightOf(User user) => _log.Sealed.JudgeFrom(_log.Log.FrontierVersion).OfPerson(user.Person.Id, _log.Log.FrontierVersion);
+    private Right RightOf(User user) => _log.Outer.JudgeFrom(_log.Log.FrontierVersion).OfPerson(user.Person.Id, _log.Log.FrontierVersion);
 }

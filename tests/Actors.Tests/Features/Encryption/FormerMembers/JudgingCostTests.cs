@@ -27,8 +27,8 @@ public sealed class JudgingCostTests
     [Fact]
     public void Concurrent_demotions_of_one_member_take_at_most_four_times_the_work_of_concurrent_grants()
     {
-        long afterGrants = WorkOfRightAfter(new Change.GrantRight(_bob.Person.Id, Right.Write));
-        long afterDemotions = WorkOfRightAfter(new Change.Takes(_bob.Person.Id, Right.Write));
+        long afterGrants = WorkOfRightAfter(new AccessChange.GrantRight(_bob.Person.Id, Right.Write));
+        long afterDemotions = WorkOfRightAfter(new AccessChange.Takes(_bob.Person.Id, Right.Write));
         Assert.InRange(afterDemotions, 0, 4 * afterGrants);
     }
 
@@ -39,7 +39,7 @@ public sealed class JudgingCostTests
         var start = log.Add(_eve, Right.Read);
         var appointments = Branch(log, log.Ann.Device, start, Appointment, count: 9);
         UndoAll(log, [.. appointments[..4], .. appointments[5..]]);
-        var judge = log.Sealed.JudgeFrom(log.Log.FrontierVersion);
+        var judge = log.Outer.JudgeFrom(log.Log.FrontierVersion);
 
         // The repeated searches make the judge drop the undone entries.
         for (int round = 0; round < 3; round++) Assert.Equal([appointments[4]], appointments.Where(IsManagerAt));
@@ -48,7 +48,7 @@ public sealed class JudgingCostTests
         bool IsManagerAt(Position version) => judge.OfPerson(_eve.Person.Id, log.VersionOf(version)) == Right.Manage;
     }
 
-    private Change Appointment => new Change.GrantRight(_eve.Person.Id, Right.Manage);
+    private AccessChange Appointment => new AccessChange.GrantRight(_eve.Person.Id, Right.Manage);
 
     // Each grant to Bob depends on all of Eve's appointments.
     private long WorkAfter(string kind, int grants)
@@ -58,11 +58,11 @@ public sealed class JudgingCostTests
         var start = log.Add(_eve, Right.Read);
         Branch(log, owner, start, Appointment, grants);
         var appointed = log.Add(_bob, Right.Read);
-        Branch(log, _eve.Device, appointed, new Change.GrantRight(_bob.Person.Id, Right.Write), grants);
+        Branch(log, _eve.Device, appointed, new AccessChange.GrantRight(_bob.Person.Id, Right.Write), grants);
         var merged = Merge(log);
-        if (kind == "undo") log.Decide(owner, merged, new Change.UndoEntry(merged[0]));
-        else if (kind == "revocation") log.Decide(_eve.Device, start, new Change.Strikes(DeviceRevocation.Create(_eve.Person, $"{log.NewHash()}")));
-        else log.Decide(owner, start, new Change.Takes(_eve.Person.Id, Right.Manage));
+        if (kind == "undo") log.Decide(owner, merged, new AccessChange.UndoEntry(merged[0]));
+        else if (kind == "revocation") log.Decide(_eve.Device, start, new AccessChange.Strikes(DeviceRevocation.Create(_eve.Person, $"{log.NewHash()}")));
+        else log.Decide(owner, start, new AccessChange.Takes(_eve.Person.Id, Right.Manage));
         return WorkOfBobsEntry(log);
     }
 
@@ -72,22 +72,22 @@ public sealed class JudgingCostTests
         log.Add(_bob, Right.Read);
         var start = log.Add(_eve, Right.Read);
         var appointments = Branch(log, log.Ann.Device, start, Appointment, count);
-        var grants = Branch(log, _eve.Device, Merge(log), new Change.GrantRight(_bob.Person.Id, Right.Write), count);
+        var grants = Branch(log, _eve.Device, Merge(log), new AccessChange.GrantRight(_bob.Person.Id, Right.Write), count);
         Merge(log);
         if (cause == "undone appointments") UndoAll(log, appointments);
         else if (cause == "undone grants") UndoAll(log, grants);
         else if (cause == "revoked appointer") log.Decide(log.Ann.Person, start, log.Ann.Strike);
-        else if (cause == "overruled grants") log.Decide(log.Ann.Device, start, new Change.Takes(_bob.Person.Id, Right.Write));
-        else Branch(log, log.Ann.Device, start, new Change.Takes(_eve.Person.Id, Right.Manage), count);
+        else if (cause == "overruled grants") log.Decide(log.Ann.Device, start, new AccessChange.Takes(_bob.Person.Id, Right.Write));
+        else Branch(log, log.Ann.Device, start, new AccessChange.Takes(_eve.Person.Id, Right.Manage), count);
         return WorkOfBobsEntry(log);
     }
 
-    private long WorkOfRightAfter(Change change)
+    private long WorkOfRightAfter(AccessChange change)
     {
         var log = new SignedLog();
         Branch(log, log.Ann.Device, log.Add(_bob, Right.Write), change, count: 200);
         var heads = log.Log.FrontierVersion;
-        var judge = log.Sealed.JudgeFrom(heads);
+        var judge = log.Outer.JudgeFrom(heads);
         // The first question fills the judge's cache.
         judge.OfPerson(_bob.Person.Id, heads);
         long before = GC.GetAllocatedBytesForCurrentThread();
@@ -107,14 +107,14 @@ public sealed class JudgingCostTests
         return WorkOfBobsEntry(log);
     }
 
-    private static Position[] Branch(SignedLog log, MemberSecret by, Position on, Change change, int count) =>
+    private static Position[] Branch(SignedLog log, MemberSecret by, Position on, AccessChange change, int count) =>
         [.. Enumerable.Range(0, count).Select(_ => log.Decide(by, on, change))];
 
     private static Position Merge(SignedLog log) => log.Sign(log.Ann.Device, log.Heads, log.NewHash());
 
     private static void UndoAll(SignedLog log, Position[] entries)
     {
-        var undos = entries.Select(entry => new Change.UndoEntry(entry[0]));
+        var undos = entries.Select(entry => new AccessChange.UndoEntry(entry[0]));
         foreach (var changes in AccessChangeRules.SplitIntoEntries(undos)) log.Decide(log.Ann.Device, log.Heads, changes);
     }
 

@@ -52,7 +52,7 @@ public sealed class LateRevocationTests
     public void A_demoted_manager_cannot_end_a_dispute_with_her_phrase()
     {
         var added = AddMaxBesideRevocation();
-        _log.Decide(_log.Ann.Device, _log.Heads, new Change.Takes(_eve.Person.Id, Right.Manage));
+        _log.Decide(_log.Ann.Device, _log.Heads, new AccessChange.Takes(_eve.Person.Id, Right.Manage));
 
         _log.Decide(_eve.Person, added, _eve.Strike);
 
@@ -122,7 +122,7 @@ public sealed class LateRevocationTests
         return _log.Decide(_eve.Device, appointed, AdditionOfMax);
     }
 
-    private Change[] AdditionOfMax => [new Change.GrantRight(_max.Person.Id, Right.Write), new Change.AddDevice(_max.Card)];
+    private AccessChange[] AdditionOfMax => [new AccessChange.GrantRight(_max.Person.Id, Right.Write), new AccessChange.AddDevice(_max.Card)];
 
     private bool MaxReadsNewPost() => _log.Opens(_log.Post(_log.Ann), _max.Device);
 }

@@ -37,7 +37,7 @@ public sealed class PartialLogTests
         var ann = new UpkeepDevice(_log);
         _log.Add(_bob, Right.Manage);
         var opened = _log.Run(_bob, new MemberMessages.Decide(_log.Opening("club")));
-        _log.Run(_log.Ann, new MemberMessages.Decide(new Change.Takes(_bob.Person.Id, Right.Manage)));
+        _log.Run(_log.Ann, new MemberMessages.Decide(new AccessChange.Takes(_bob.Person.Id, Right.Manage)));
         ann.Receive();
         _log.JoinOn(opened, _carl, "club");
         ann.Report(isSynced: false);

@@ -13,7 +13,7 @@ public sealed class RemovalSecrecyTests
 
     private User Ann => _log.Ann;
 
-    private MemberRoster Roster => new(_log.Sealed, _log.Log.FrontierVersion);
+    private MemberRoster Roster => new(_log.Outer, _log.Log.FrontierVersion);
 
     [Fact]
     public void An_invitation_that_a_void_removal_has_reopened_gets_no_key_and_is_closed_again()
@@ -52,7 +52,7 @@ public sealed class RemovalSecrecyTests
         var opened = _log.Invite("link");
         _log.Join(_bob, "link");
         _log.Remove(_max);
-        _log.Decide(_max.Device, opened, new Change.Closes(_link.Id));
+        _log.Decide(_max.Device, opened, new AccessChange.Closes(_link.Id));
         AssertNextPostIsSecret();
         Assert.True(_log.Opens(_log.Post(Ann), _bob.Device));
     }
@@ -99,7 +99,7 @@ public sealed class RemovalSecrecyTests
     {
         _log.Add(_eve, Right.Manage);
         DecideOnLostTablet(_eve.Removal);
-        _log.Decide(_eve.Device, _log.Heads, [new Change.GrantRight(_eve.Person.Id, Right.Write), _log.Opening("link"), .. Admission(_alias, Right.Read)]);
+        _log.Decide(_eve.Device, _log.Heads, [new AccessChange.GrantRight(_eve.Person.Id, Right.Write), _log.Opening("link"), .. Admission(_alias, Right.Read)]);
         AssertNextPostIsSecret();
     }
 
@@ -107,7 +107,7 @@ public sealed class RemovalSecrecyTests
     public void A_member_whose_admission_was_undone_on_a_lost_device_gets_no_key()
     {
         var admitted = _log.Decide(Ann.Device, _log.Heads, Admission(_eve, Right.Read));
-        DecideOnLostTablet(new Change.UndoEntry(admitted[0]));
+        DecideOnLostTablet(new AccessChange.UndoEntry(admitted[0]));
         AssertNextPostIsSecret();
     }
 
@@ -152,7 +152,7 @@ public sealed class RemovalSecrecyTests
         var old = _log.Add(_eve, Right.Read);
         for (int i = 0; i < 10; i++) _log.Decide(_eve.Device, old, new User(_eve.Person, User.SecretOf($"{i}")).Strike);
         var removal = _log.Decide(Ann.Device, old, _eve.Removal);
-        Assert.True(_log.Log.Includes(_log.Sealed.LimitHeads(_log.Log.FrontierVersion, 4, ownEntry: -1), _log.VersionOf(removal)));
+        Assert.True(_log.Log.Includes(_log.Outer.LimitHeads(_log.Log.FrontierVersion, 4, ownEntry: -1), _log.VersionOf(removal)));
     }
 
     [Fact]
@@ -198,7 +198,7 @@ public sealed class RemovalSecrecyTests
     public void A_thiefs_undo_of_a_promotion_does_not_shut_out_the_people_whom_that_manager_adds()
     {
         _log.Add(_max, Right.Write);
-        DecideOnLostTablet(new Change.UndoEntry(_log.Add(_max, Right.Manage)[0]));
+        DecideOnLostTablet(new AccessChange.UndoEntry(_log.Add(_max, Right.Manage)[0]));
         _log.Run(_max, new MemberMessages.LetIn(_bob.Card, Right.Read));
         Assert.True(_log.Opens(_log.Post(Ann), _bob.Device));
     }
@@ -242,9 +242,9 @@ public sealed class RemovalSecrecyTests
     {
         var tablet = AddTablet();
         var opened = _log.Invite("link");
-        var closed = _log.Decide(Ann.Device, opened, new Change.Closes(_link.Id));
+        var closed = _log.Decide(Ann.Device, opened, new AccessChange.Closes(_link.Id));
         _log.Decide(Ann.Device, closed, tablet.Strike);
-        _log.Decide(tablet.Device, closed, new Change.UndoEntry(closed[0]));
+        _log.Decide(tablet.Device, closed, new AccessChange.UndoEntry(closed[0]));
         _log.JoinOn(opened, _eve, "link");
         AssertNextPostIsSecret();
     }
@@ -258,7 +258,7 @@ public sealed class RemovalSecrecyTests
         _log.Invite("link");
         _log.Join(_bob, "link");
         old = _log.Decide(_max.Device, old, [_log.Opening("link"), .. Admission(_bob, Right.Read)]);
-        _log.Decide(_max.Device, old, aimsAtGuest ? _bob.Removal : new Change.Closes(_link.Id));
+        _log.Decide(_max.Device, old, aimsAtGuest ? _bob.Removal : new AccessChange.Closes(_link.Id));
         Assert.Empty(Roster.SpentLinks);
         Assert.True(_log.Opens(_log.Post(Ann), _bob.Device));
     }
@@ -280,7 +280,7 @@ public sealed class RemovalSecrecyTests
         var demotion = _log.Log.HashOf(_log.Log.Count - 1);
         _log.JoinOn(opened, _alias, "link");
         _log.Remove(_eve);
-        Assert.Null(new LateTextRecovery(_log.Sealed, _log.Log.FrontierVersion).Plan([demotion], out string? why));
+        Assert.Null(new LateTextRecovery(_log.Outer, _log.Log.FrontierVersion).Plan([demotion], out string? why));
         Assert.Contains(_alias.Person.Id, why, StringComparison.Ordinal);
     }
 
@@ -290,7 +290,7 @@ public sealed class RemovalSecrecyTests
         var old = _log.Add(_max, Right.Manage);
         var removal = _log.Decide(Ann.Device, _log.Decide(_max.Device, old, Admission(_bob, Right.Write)), _max.Removal);
         _log.Decide(_max.Person, old, _max.Strike);
-        Assert.Null(new LateTextRecovery(_log.Sealed, _log.Log.FrontierVersion).Plan([removal[0]], out _));
+        Assert.Null(new LateTextRecovery(_log.Outer, _log.Log.FrontierVersion).Plan([removal[0]], out _));
     }
 
     // Returns a version at which the invitation is open, and has no guest.
@@ -301,11 +301,11 @@ public sealed class RemovalSecrecyTests
         _log.Join(_bob, "link");
         var joined = _log.Join(_eve, "link");
         _log.Run(_max, new LinkMessages.SendAway(_eve.Person.Id));
-        _log.Decide(Ann.Device, joined, new Change.Takes(_max.Person.Id, Right.Manage));
+        _log.Decide(Ann.Device, joined, new AccessChange.Takes(_max.Person.Id, Right.Manage));
         return opened;
     }
 
-    private void DecideOnLostTablet(Change change)
+    private void DecideOnLostTablet(AccessChange change)
     {
         var tablet = AddTablet();
         var before = _log.Heads;
@@ -320,7 +320,7 @@ public sealed class RemovalSecrecyTests
         return tablet;
     }
 
-    private static Change[] Admission(User user, Right right) => [new Change.GrantRight(user.Person.Id, right), new Change.AddDevice(user.Card)];
+    private static AccessChange[] Admission(User user, Right right) => [new AccessChange.GrantRight(user.Person.Id, right), new AccessChange.AddDevice(user.Card)];
 
     private void AssertNextPostIsSecret() => Assert.False(_log.Opens(_log.Post(Ann), _eve.Device, _alias.Device, _link));
 }

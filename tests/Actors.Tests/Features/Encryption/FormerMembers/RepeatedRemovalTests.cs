@@ -90,5 +90,5 @@ public sealed class RepeatedRemovalTests
         Assert.Equal(repeated, _log.Tend(_log.Ann));
     }
 
-    private void MaxTakes(Right right) => _log.Run(_max, new MemberMessages.Decide(new Change.Takes(_eve.Person.Id, right)));
+    private void MaxTakes(Right right) => _log.Run(_max, new MemberMessages.Decide(new AccessChange.Takes(_eve.Person.Id, right)));
 }

@@ -21,9 +21,9 @@ internal sealed record User(MemberSecret Person, MemberSecret Device)
 
     public Card Card => field ??= Card.Create(Person, Device);
 
-    public Change Strike => new Change.Strikes(DeviceRevocation.Create(Person, Device.Id));
+    public AccessChange Strike => new AccessChange.Strikes(DeviceRevocation.Create(Person, Device.Id));
 
-    public Change Removal => new Change.Takes(Person.Id, Right.Read);
+    public AccessChange Removal => new AccessChange.Takes(Person.Id, Right.Read);
 
     public static byte[] SeedOf(string name) => ContentHash.Of(Encoding.UTF8.GetBytes(name)).ToBytes();
 
@@ -40,14 +40,14 @@ internal sealed class SignedLog : IPayloadSource
 
     public SignedLog()
     {
-        var payload = SealedWriter.Create(RecordPayloads.Create("map"), Ann.Device, [Owner.Create(Ann.Person)], Ann.Card, new byte[32]);
+        var payload = PrivateWriter.Create(RecordPayloads.Create("map"), Ann.Device, [Owner.Create(Ann.Person)], Ann.Card, new byte[32]);
         _replica = Replica.Empty(Entry.Make(payload, Position.Empty).Hash, this, TypeRegistry.BuiltIn);
         Append(payload, Position.Empty);
     }
 
     public User Ann { get; } = new("Ann");
 
-    public SealedObject Sealed => (SealedObject)_replica.Object!;
+    public PrivateObject Outer => (PrivateObject)_replica.Object!;
 
     public DagLog Log => _replica.Log;
 
@@ -55,11 +55,11 @@ internal sealed class SignedLog : IPayloadSource
 
     public long Bytes { get; private set; }
 
-    public int Epochs => Enumerable.Range(0, Log.Count).Count(entry => Sealed.EntryAt(entry).Keys?.Carries is not null);
+    public int Epochs => Enumerable.Range(0, Log.Count).Count(entry => Outer.EntryAt(entry).Keys?.Carries is not null);
 
     public Literal.Map PayloadOf(ContentHash entry) => (Literal.Map)_entries[entry].Payload;
 
-    public MemberView ViewOf(User user) => _views.TryGetValue(user.Device.Id, out var view) ? view : _views[user.Device.Id] = new(Sealed, user.Device);
+    public MemberView ViewOf(User user) => _views.TryGetValue(user.Device.Id, out var view) ? view : _views[user.Device.Id] = new(Outer, user.Device);
 
     /// <summary>Runs a command, on the latest version or a given one.</summary>
     public Position Run(User by, IMemberCommand command, Position? on = null)
@@ -85,22 +85,22 @@ internal sealed class SignedLog : IPayloadSource
     public Position JoinOn(Position on, User guest, string link)
     {
         var secret = User.SecretOf(link);
-        string proof = SignedStatement.Sign(Change.JoinStatement(guest.Device.Id, Sealed.Id, on), Change.JoinProtocol, secret.Signing);
-        return Decide(guest.Device, on, new Change.Joins(secret.Id, guest.Card, proof, Right.Write));
+        string proof = SignedStatement.Sign(AccessChange.JoinStatement(guest.Device.Id, Outer.Id, on), AccessChange.JoinProtocol, secret.Signing);
+        return Decide(guest.Device, on, new AccessChange.Joins(secret.Id, guest.Card, proof, Right.Write));
     }
 
-    public Change Opening(string link, int uses = 1000)
+    public AccessChange Opening(string link, int uses = 1000)
     {
         var secret = User.SecretOf(link);
-        string proof = SignedStatement.Sign(Change.OpeningStatement(Sealed.Id, Right.Write, uses), Change.OpeningProtocol, secret.Signing);
-        return new Change.OpenLink(secret.Signing.PublicKey, secret.Boxes, Right.Write, uses, proof);
+        string proof = SignedStatement.Sign(AccessChange.OpeningStatement(Outer.Id, Right.Write, uses), AccessChange.OpeningProtocol, secret.Signing);
+        return new AccessChange.OpenLink(secret.Signing.PublicKey, secret.Boxes, Right.Write, uses, proof);
     }
 
     /// <summary>Writes an item, and returns the epoch that encrypts it.</summary>
     public ContentHash Post(User by)
     {
         foreach (var payload in ViewOf(by).Entries(RecordPayloads.Set(("item", "text")), [], () => Log.FrontierVersion)) Append(payload, Heads);
-        return Sealed.EntryAt(Log.Count - 1).Content!.Epoch;
+        return Outer.EntryAt(Log.Count - 1).Content!.Epoch;
     }
 
     /// <summary>Returns true if the secrets together open an epoch from the log.</summary>
@@ -108,12 +108,12 @@ internal sealed class SignedLog : IPayloadSource
 
     public Keyring KeysOf(params MemberSecret[] secrets)
     {
-        var keys = new Keyring(Sealed, secrets);
+        var keys = new Keyring(Outer, secrets);
         keys.CatchUp();
         return keys;
     }
 
-    public Position Decide(MemberSecret by, Position on, params Change[] changes) =>
+    public Position Decide(MemberSecret by, Position on, params AccessChange[] changes) =>
         Sign(by, on, NewHash(), ("change", new Literal.Array([.. changes.Select(change => (Literal)change.ToLiteral())])));
 
     public Position Request(User by, Position on, params ContentHash[] names) =>
@@ -136,14 +136,14 @@ internal sealed class SignedLog : IPayloadSource
     }
 
     public byte[] BoxFor(User reader, ForgedEpoch epoch) =>
-        KeyBox.CreateLong(epoch.By.Device, epoch.Salt, new(reader.Device.Signing.KeyId.Hash, reader.Device.Boxes), epoch.Seed, epoch.Name, Sealed.Id);
+        KeyBox.CreateLong(epoch.By.Device, epoch.Salt, new(reader.Device.Signing.KeyId.Hash, reader.Device.Boxes), epoch.Seed, epoch.Name, Outer.Id);
 
     public ContentHash NewHash() => ContentHash.Of(BitConverter.GetBytes(++_salts));
 
     public Position Sign(MemberSecret by, Position on, ContentHash salt, params (string, Literal)[] parts)
     {
         var payload = Literal.Map.Of([("action", "seal"), ("salt", salt.ToString()), .. parts]);
-        return Append(BoundSignature.Sign(payload, by.Signing, Sealed.Scope, Sealed.TypeId, on), on);
+        return Append(BoundSignature.Sign(payload, by.Signing, Outer.Scope, Outer.TypeId, on), on);
     }
 
     public DagVersion VersionOf(Position heads) => Log.TryVersion(heads, out var version) ? version : throw new ArgumentException("unknown heads");

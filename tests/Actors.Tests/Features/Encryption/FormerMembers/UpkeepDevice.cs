@@ -30,17 +30,17 @@ internal sealed class UpkeepDevice
 
     public DagLog Log => Machine.Local.Replica.Log;
 
-    private SealedObject Sealed => (SealedObject)Machine.Local.Replica.Object!;
+    private PrivateObject Outer => (PrivateObject)Machine.Local.Replica.Object!;
 
-    public Right RightOf(User user) => Sealed.JudgeFrom(Log.FrontierVersion).Of(user.Device.Id, Log.FrontierVersion);
+    public Right RightOf(User user) => Outer.JudgeFrom(Log.FrontierVersion).Of(user.Device.Id, Log.FrontierVersion);
 
-    public bool IsOpen(string link) => Sealed.JudgeFrom(Log.FrontierVersion).IsOpen(User.SecretOf(link).Id, Log.FrontierVersion);
+    public bool IsOpen(string link) => Outer.JudgeFrom(Log.FrontierVersion).IsOpen(User.SecretOf(link).Id, Log.FrontierVersion);
 
-    public bool Counts(Position entry) => Log.TryIndex(entry.Single(), out int number) && Sealed.JudgeFrom(Log.FrontierVersion).Counts(number);
+    public bool Counts(Position entry) => Log.TryIndex(entry.Single(), out int number) && Outer.JudgeFrom(Log.FrontierVersion).Counts(number);
 
     public void Restart()
     {
-        var (id, key) = (_source.Sealed.Id, _source.Ann.Device.Signing);
+        var (id, key) = (_source.Outer.Id, _source.Ann.Device.Signing);
         var payloads = new PayloadStore(id, _journal, 1 << 20);
         var replica = ReplicaStorage.Load(id, _journal, payloads, TypeRegistry.BuiltIn, NoForeignObjects.Instance, SystemRandom.Instance);
         var local = new LocalObject(replica, payloads) { DecryptionKey = key };
@@ -101,7 +101,7 @@ internal sealed class UpkeepDevice
     private void Store()
     {
         if (Machine.Local.TakeUnstored() is not { Count: > 0 } batch) return;
-        _journal.Append([new(_source.Sealed.Id, batch)]);
+        _journal.Append([new(_source.Outer.Id, batch)]);
         Machine.Stored(batch);
     }
 

@@ -62,7 +62,7 @@ public sealed class VoidClosingTests
         Assert.True(_log.Opens(_log.Post(_log.Ann), _eve.Device));
     }
 
-    private Change DemotionOfMax => new Change.Takes(_max.Person.Id, Right.Manage);
+    private AccessChange DemotionOfMax => new AccessChange.Takes(_max.Person.Id, Right.Manage);
 
     private (Position Open, Position Joined) CloseBesideJoin()
     {
@@ -78,6 +78,6 @@ public sealed class VoidClosingTests
         var epoch = _log.Post(_log.Ann);
         Assert.False(_log.Opens(epoch, _eve.Device, _link));
         Assert.True(_log.Opens(epoch, _bob.Device));
-        Assert.Equal([_eve.Person.Id], new MemberRoster(_log.Sealed, _log.Log.FrontierVersion).ShutOutMembers);
+        Assert.Equal([_eve.Person.Id], new MemberRoster(_log.Outer, _log.Log.FrontierVersion).ShutOutMembers);
     }
 }

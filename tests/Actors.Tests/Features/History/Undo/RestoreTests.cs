@@ -141,7 +141,7 @@ public sealed class RestoreTests : IAsyncLifetime
         var added = await copy.IncrementAsync(5);
         await Eventually.Holds(async () => await counter.ValueAsync() == 5, "Bob's write is here");
         var writer = (await copy.Object.MembersAsync()).Single(member => member.Right == MemberRight.Write);
-        var removal = new Change.Takes(writer.Person.ToString(), Right.Write);
+        var removal = new AccessChange.Takes(writer.Person.ToString(), Right.Write);
         await counter.Object.At(before).ApplyAsync(new MemberMessages.Decide(removal));
         Assert.Equal(0, await counter.ValueAsync());
 

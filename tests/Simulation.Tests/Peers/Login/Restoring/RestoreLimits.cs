@@ -9,7 +9,7 @@ internal sealed class RestoreLimits(ServerWorld world)
     // The saved writes that a restored server has refused, with the number of restores at that time.
     private readonly Dictionary<TrackedWrite, int> _refusedAfterSaving = [];
 
-    public void OnRefused(ItemChange change)
+    public void OnRefused(StoredItemChange change)
     {
         if (world.Backups.RestoreCount == 0) return;
         foreach (var write in world.Writes.Where(write => world.Saved.WasSaved(write) && write.IsMadeBy(change)))

@@ -81,14 +81,14 @@ internal sealed class CheatSteps(Town town, Random random)
     {
         var manager = town.Devices.Find(device => device.Cheats && device.Right >= Right.Manage) ?? cheater;
         var victim = (random.Next(2) == 0 ? new WriteSteps(town, random).Sealer() : null) ?? random.Pick(town.Devices);
-        var removal = new MemberMessages.Decide(new Change.Takes(victim.Person.Id, Right.Write));
+        var removal = new MemberMessages.Decide(new AccessChange.Takes(victim.Person.Id, Right.Write));
         if (manager.Open() is not null) manager.Write(new ObjectMessages.At(OldVersionOf(manager), removal), _ => town.Counters.Add("back-dated removals"));
     }
 
     // The device's own admission refuses an entry on a version at which the device could not write.
     private Position OldVersionOf(TownPeer cheater)
     {
-        var obj = (SealedObject)cheater.Open()!.Replica.Object!;
+        var obj = (PrivateObject)cheater.Open()!.Replica.Object!;
         var log = obj.Scope.Log;
         int[] entries = [.. Enumerable.Range(0, log.Count)];
         random.Shuffle(entries);

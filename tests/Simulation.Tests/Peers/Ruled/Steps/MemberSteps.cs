@@ -24,8 +24,8 @@ internal sealed class MemberSteps(Town town, Random random)
         byte[] secret = new byte[SecretKey.SeedBytes];
         random.NextBytes(secret);
         var link = new MemberSecret(SecretKey.FromSeed(secret));
-        string signature = SignedStatement.Sign(Change.OpeningStatement(town.Id, Right.Write, 1), Change.OpeningProtocol, link.Signing);
-        manager.Write(new MemberMessages.Decide(new Change.OpenLink(link.Signing.PublicKey, link.Boxes, Right.Write, 1, signature)));
+        string signature = SignedStatement.Sign(AccessChange.OpeningStatement(town.Id, Right.Write, 1), AccessChange.OpeningProtocol, link.Signing);
+        manager.Write(new MemberMessages.Decide(new AccessChange.OpenLink(link.Signing.PublicKey, link.Boxes, Right.Write, 1, signature)));
         guest.Invitation = link.Id;
         Use(triesLeft: 10);
 
@@ -39,7 +39,7 @@ internal sealed class MemberSteps(Town town, Random random)
     /// <summary>A person whose removal has turned out to be void gets no new keys, until a manager confirms her. The owner does so.</summary>
     public void ConfirmShutOutMembers()
     {
-        var obj = (SealedObject)town.Founder.Open()!.Replica.Object!;
+        var obj = (PrivateObject)town.Founder.Open()!.Replica.Object!;
         foreach (var member in MemberList.Of(obj, obj.Scope.Log.FrontierVersion).Persons.Where(member => member.IsShutOut))
             Write("members confirmed after a void removal", town.Founder, new MemberMessages.LetInKnown(member.Person, member.Right));
     }
@@ -48,7 +48,7 @@ internal sealed class MemberSteps(Town town, Random random)
     {
         if (town.Devices.Skip(Town.Founding.Length).FirstOrDefault(device => device.Invitation is null && device.Right == Right.None) is not { } next) return;
         if (town.Devices.Count(device => device.Person == next.Person) == 1) Invite(manager, next);
-        else Write("second devices", next, new MemberMessages.Decide(new Change.AddDevice(next.Card)) { By = next.Person });
+        else Write("second devices", next, new MemberMessages.Decide(new AccessChange.AddDevice(next.Card)) { By = next.Person });
     }
 
     private void Decide(string step, TownPeer manager, TownPeer member)
@@ -61,7 +61,7 @@ internal sealed class MemberSteps(Town town, Random random)
                 break;
             case Demote:
                 var taken = member.Right == Right.Manage ? Right.Manage : Right.Write;
-                Write("demotions", town.Founder, new MemberMessages.Decide(new Change.Takes(member.Person.Id, taken)));
+                Write("demotions", town.Founder, new MemberMessages.Decide(new AccessChange.Takes(member.Person.Id, taken)));
                 if (random.Next(2) == 0) LetInLater(member);
                 break;
             case Promote:
@@ -81,14 +81,14 @@ internal sealed class MemberSteps(Town town, Random random)
 
     private void RevokeDevice(TownPeer lost)
     {
-        var revocation = new MemberMessages.Decide(new Change.Strikes(DeviceRevocation.Create(lost.Person, lost.Key.Id))) { By = lost.Person };
+        var revocation = new MemberMessages.Decide(new AccessChange.Strikes(DeviceRevocation.Create(lost.Person, lost.Key.Id))) { By = lost.Person };
         Write("revoked devices", town.Devices.Find(other => other != lost && other.Person == lost.Person) ?? town.Founder, revocation);
     }
 
     private void UndoRevocation()
     {
         if (town.Entries.Revocations.Where(town.Founder.Stored.Contains).TakeLast(2).ToArray() is not [_, ..] latest) return;
-        var undo = new MemberMessages.Decide(new Change.UndoEntry(random.Pick(latest))) { By = random.Next(2) == 0 ? town.Founder.Person : null };
+        var undo = new MemberMessages.Decide(new AccessChange.UndoEntry(random.Pick(latest))) { By = random.Next(2) == 0 ? town.Founder.Person : null };
         Write("undone revocations", town.Founder, undo);
     }
 

@@ -21,14 +21,14 @@ internal sealed record UncheckedWrite(Literal.Map Operation, int Hashes, Random?
         why = default;
         if (members.At(on()) is not { At.Tips.Length: > 0 }) return MemberMessages.Refuse("the device has no key", out why);
         if (Withholding is not null) return [WithKeyForFew(members, on(), Withholding)];
-        var heads = members.Sealed.Scope.Log.PositionOf(on());
+        var heads = members.Outer.Scope.Log.PositionOf(on());
         var candidates = Enumerable.Range(0, Hashes).Select(_ => members.Entries(Operation, [], on).First());
-        return [candidates.MinBy(payload => Rank.Of(0, members.Sealed.Id, Entry.Make(payload, heads).Hash))!];
+        return [candidates.MinBy(payload => Rank.Of(0, members.Outer.Id, Entry.Make(payload, heads).Hash))!];
     }
 
     private Literal.Map WithKeyForFew(MemberView members, DagVersion on, Random random)
     {
-        var (obj, own, salt) = (members.Sealed, members.WritingKey, ContentHash.Parse(PrivateOperations.Name(random)));
+        var (obj, own, salt) = (members.Outer, members.WritingKey, ContentHash.Parse(PrivateOperations.Name(random)));
         var (contents, shown) = members.At(on)!.Value;
         // With the usual label, the device derives the key again, and answers requests for it. With another, only the few readers ever can.
         byte[] seed = own.Derive(random.Pick(["seed", "forgotten"]), salt.ToBytes());
