@@ -2,7 +2,6 @@ using System.IO.Compression;
 using System.Text;
 using Hhs.Actors.Node;
 using Hhs.Files.Archives;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Files;
 

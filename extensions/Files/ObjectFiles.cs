@@ -4,8 +4,6 @@ using Hhs.Actors.Node;
 using Hhs.Files.Exporting;
 using Hhs.Files.Reading;
 using Hhs.Files.Writing;
-using Hhs.Model;
-using Hhs.Model.Types;
 using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;

@@ -4,7 +4,6 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Model.Json;
 using Hhs.Protocols.Invitation;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

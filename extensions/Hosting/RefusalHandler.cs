@@ -1,5 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Model;
 using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Http;
 

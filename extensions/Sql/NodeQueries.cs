@@ -2,7 +2,6 @@ using System.Data.Common;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model;
 using Hhs.Sql.Sqlite;
 using Microsoft.Data.Sqlite;
 

@@ -5,7 +5,6 @@ using System.Text.Json;
 using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Model.Hashing;
 using Hhs.Sql.Kept;
 using Hhs.Sql.Postgres;
 

@@ -2,8 +2,6 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Model;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Space;
 using Hhs.Sql.Kept;
 

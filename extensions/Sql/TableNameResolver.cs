@@ -1,5 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Model.Hashing;
 using Hhs.Sql.Kept;
 
 namespace Hhs.Sql;

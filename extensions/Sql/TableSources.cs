@@ -1,8 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Sql.Kept;
 
 namespace Hhs.Sql;

@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
 using Hhs.Actors.Journal;
-using Hhs.Model.Hashing;
 
 // The classes that this project shares with src/Tab find the names of their modules in their own namespace.
 namespace Hhs.Tab;

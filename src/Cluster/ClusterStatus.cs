@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
 using Hhs.Cluster.Placement;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster;
 

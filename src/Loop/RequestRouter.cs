@@ -1,5 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
 using Hhs.Peer.Objects;
 using Hhs.Peer.Sessions;
 

@@ -1,8 +1,5 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Private;
-using Hhs.Model;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 using Hhs.Peer.Login;

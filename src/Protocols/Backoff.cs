@@ -1,5 +1,3 @@
-using Hhs.Model;
-
 namespace Hhs.Protocols;
 
 /// <summary>Exponential back-off: a delay that doubles up to a maximum.</summary>

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices.JavaScript;
 using System.Threading.Channels;
-using Hhs.Model;
 using Hhs.Peer.Sessions;
 
 namespace Hhs.Tab;

@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using System.Runtime.InteropServices.JavaScript;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Tab;
 

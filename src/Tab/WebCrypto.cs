@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices.JavaScript;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Authority;
 
 namespace Hhs.Tab;

@@ -81,7 +81,7 @@ public sealed partial class FolderTests
             (Path, Folder) = (path, FolderOf(path));
             Namespace = NamespaceLine().Match(code).Groups[1].Value;
             string project = Folder.Split('/')[0];
-            var ofProject = UsingItem().Matches(Repository.Read($"{Repository.ProjectFolder(project)}/Hhs.{project}.csproj"));
+            var ofProject = UsingItem().Matches(Repository.Read($"{Repository.ProjectFolder(project)}/Hhs.{project}.csproj") + Repository.Read(SharedUsings));
             _usings = [.. UsingLine().Matches(code).Concat(ofProject).Select(m => m.Groups[1].Value)];
             Declared = [.. Declaration().Matches(code).Select(m => m.Groups[1].Value)];
             Named = [.. Name().Matches(UsingLine().Replace(code, "")).Select(m => m.Value).Distinct()];
@@ -113,6 +113,8 @@ public sealed partial class FolderTests
             else yield return line.Groups["folder"].Value is var folder && folder == "." ? project : $"{project}/{folder}";
         }
     }
+
+    private const string SharedUsings = "build/ModelUsings.props";
 
     [GeneratedRegex(@"^## (?<project>\w+)|(?<=^## (?s:.*))`(?<folder>[\w./]+)`", RegexOptions.Multiline)]
     private static partial Regex HeadingOrFolder();

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Model;
 using Hhs.Model.Types.Record;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Logging;

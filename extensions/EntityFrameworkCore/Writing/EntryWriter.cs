@@ -1,5 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model;
 
 namespace Hhs.EntityFrameworkCore;
 

@@ -2,9 +2,6 @@ using System.IO.Compression;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 
 namespace Hhs.Files.Archives;
 

@@ -1,6 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Json;
-
 namespace Hhs.Files.Archives;
 
 /// <summary>Reads an archive line by line. Each line is a JSON value of limited length.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Files;
 
 /// <summary>Contents of an archive that was written or read.</summary>

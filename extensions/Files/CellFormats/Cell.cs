@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Files.Reading;
 
 /// <summary>A cell of a table.</summary>

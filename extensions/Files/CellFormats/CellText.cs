@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Hhs.Model.Json;
 
 namespace Hhs.Files.Spelling;
 

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using Hhs.Files.Reading;
-using Hhs.Model.Json;
 
 namespace Hhs.Files.Spelling;
 

@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Files.Reading;
 
 /// <summary>A row of a table, before its cells are converted to values.</summary>

@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Hhs.Files.Reading;
-using Hhs.Model.Json;
 
 namespace Hhs.Files.Writing;
 

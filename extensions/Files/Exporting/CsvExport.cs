@@ -2,7 +2,6 @@ using CsvHelper;
 using Hhs.Actors.Collections;
 using Hhs.Files.Spelling;
 using Hhs.Files.Writing;
-using Hhs.Model.Json;
 
 namespace Hhs.Files.Exporting;
 

@@ -3,8 +3,6 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Files.Writing;
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Runtime.Serialization;
 using System.Text.Json;
-using Hhs.Model.Json;
 
 namespace Hhs.Files;
 

@@ -1,8 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Hhs.Files.Spelling;
-using Hhs.Model;
-using Hhs.Model.Json;
 
 namespace Hhs.Files.Reading;
 

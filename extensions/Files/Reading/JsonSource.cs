@@ -1,8 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Hhs.Actors.Collections;
-using Hhs.Model;
-using Hhs.Model.Json;
 
 namespace Hhs.Files.Reading;
 

@@ -1,6 +1,4 @@
 using Hhs.Files.Spelling;
-using Hhs.Model;
-using Hhs.Model.Json;
 
 namespace Hhs.Files.Reading;
 

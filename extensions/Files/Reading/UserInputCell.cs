@@ -1,6 +1,5 @@
 using System.Globalization;
 using Hhs.Files.Spelling;
-using Hhs.Model.Json;
 
 namespace Hhs.Files.Reading;
 

@@ -1,6 +1,5 @@
 using Hhs.Actors.Collections;
 using Hhs.Files.Spelling;
-using Hhs.Model.Json;
 
 namespace Hhs.Files.Writing;
 

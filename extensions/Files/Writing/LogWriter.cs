@@ -4,8 +4,6 @@ using System.Runtime.CompilerServices;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Files.Reading;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
 
 namespace Hhs.Files.Writing;

@@ -4,8 +4,6 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Files.Reading;
 using Hhs.Files.Spelling;
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Files.Writing;

@@ -1,7 +1,5 @@
 using System.Globalization;
 using Hhs.Files.Reading;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 
 namespace Hhs.Files.Writing;
 

@@ -1,8 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Files.Reading;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Types.GrowSet;
 
 namespace Hhs.Files.Writing;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Hhs.Files.Reading;
 using Hhs.Files.Spelling;
-using Hhs.Model.Json;
 
 namespace Hhs.Files.Writing;
 

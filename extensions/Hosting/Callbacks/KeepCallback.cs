@@ -1,6 +1,5 @@
 using System.Security.Claims;
 using Hhs.Actors.Node;
-using Hhs.Model;
 
 namespace Hhs.Hosting;
 

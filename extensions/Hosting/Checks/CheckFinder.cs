@@ -1,7 +1,6 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Capabilities;
 using Microsoft.Extensions.DependencyInjection;

@@ -5,7 +5,6 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;

@@ -5,10 +5,6 @@ using System.Text;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 

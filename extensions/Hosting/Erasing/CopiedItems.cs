@@ -1,9 +1,6 @@
 using System.Text.Json;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Hosting;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Collections;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Hosting;
 

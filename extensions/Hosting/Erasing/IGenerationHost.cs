@@ -1,9 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;

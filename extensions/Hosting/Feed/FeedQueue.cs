@@ -2,8 +2,6 @@ using System.Diagnostics;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Model;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Hosting;
 

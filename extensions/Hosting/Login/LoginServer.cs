@@ -1,7 +1,5 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Mesh;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 
 namespace Hhs.Hosting;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Model.Hashing;
 using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;

@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 
 namespace Hhs.Actors.Replay;

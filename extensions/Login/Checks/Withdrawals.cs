@@ -1,6 +1,5 @@
 using System.Text;
 using Hhs.Actors.Collections;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Replay;

@@ -1,4 +1,3 @@
-using Hhs.Model.Hashing;
 using Hhs.Peer.Objects;
 
 namespace Hhs.Peer.Login;

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Model;
 using Hhs.Peer.Objects;
 using Hhs.Protocols.Login;
 

@@ -1,5 +1,4 @@
 using Hhs.Actors.Collections;
-using Hhs.Model.Dag;
 using Hhs.Peer.Objects;
 
 namespace Hhs.Peer.Login;

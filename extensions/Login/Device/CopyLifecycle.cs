@@ -1,8 +1,5 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Peer.Objects;
 using Hhs.Protocols.Login;
 

@@ -4,8 +4,6 @@ using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
-using Hhs.Model;
-using Hhs.Model.Hashing;
 using Hhs.Peer.Objects;
 
 namespace Hhs.Peer.Login;

@@ -1,6 +1,5 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Model;
 using Hhs.Peer.Objects;
 using Hhs.Protocols.Login;
 

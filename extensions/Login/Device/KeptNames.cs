@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Peer.Login;
 
 /// <summary>A downloaded collection of a kept family, with its whole name.</summary>

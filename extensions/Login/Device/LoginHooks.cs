@@ -1,9 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
-using Hhs.Model;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Peer.Objects;
 
 namespace Hhs.Peer.Login;

@@ -1,6 +1,5 @@
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Model.Json;
 using Hhs.Peer.Objects;
 using Hhs.Protocols.Login;
 

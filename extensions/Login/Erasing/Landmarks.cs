@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Actors.Objects;
 
 /// <summary>Chooses a few entries of a log that is about to be dropped. A device can later tell by them which of its entries the server had.</summary>

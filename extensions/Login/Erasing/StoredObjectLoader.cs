@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Journal;
-using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 

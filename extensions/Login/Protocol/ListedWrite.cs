@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Protocols.Login;
 
 /// <summary>A saved write that a restored server has lost, for the report of its recovery.</summary>

@@ -1,9 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Hhs.Actors.Collections;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Authority;
 
 namespace Hhs.Protocols.Login;

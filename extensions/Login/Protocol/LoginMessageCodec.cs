@@ -1,10 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using Hhs.Actors.Collections;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
 using static Hhs.Protocols.Login.LoginMessage;
 

@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Text;
 

@@ -1,6 +1,4 @@
 using Hhs.Actors.Collections;
-using Hhs.Model.Identity;
-using Hhs.Model.Types;
 
 namespace Hhs.Actors.Replay;
 

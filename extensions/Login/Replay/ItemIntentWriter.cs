@@ -1,7 +1,4 @@
 using Hhs.Actors.Collections;
-using Hhs.Model;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Replay;

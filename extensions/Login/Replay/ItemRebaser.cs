@@ -1,5 +1,4 @@
 using Hhs.Actors.Collections;
-using Hhs.Model.Json;
 
 namespace Hhs.Actors.Replay;
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
 using Hhs.Model.Types.Authority;
 
 namespace Hhs.Actors.Replay;

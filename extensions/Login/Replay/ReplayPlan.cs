@@ -1,6 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
 
 namespace Hhs.Actors.Replay;
 

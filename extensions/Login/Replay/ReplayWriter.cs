@@ -1,9 +1,5 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 

@@ -2,10 +2,7 @@ using System.Runtime.CompilerServices;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.Settling;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Space;
 

@@ -1,8 +1,6 @@
 using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
 
 namespace Hhs.Actors.Replay;
 

@@ -1,7 +1,6 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Json;
 
 namespace Hhs.Actors.Replay;
 

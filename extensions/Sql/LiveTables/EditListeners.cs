@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Hhs.Actors.Node;
-using Hhs.Model;
 
 namespace Hhs.Sql.Kept;
 

@@ -1,9 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Types.GrowSet;
 
 namespace Hhs.Sql.Kept;

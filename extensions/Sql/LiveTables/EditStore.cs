@@ -1,7 +1,6 @@
 using System.Data.Common;
 using System.Globalization;
 using Hhs.Actors.Collections;
-using Hhs.Model.Json;
 
 namespace Hhs.Sql.Kept;
 

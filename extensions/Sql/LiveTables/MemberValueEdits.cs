@@ -2,9 +2,7 @@ using System.Numerics;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Json;
 using Hhs.Model.Parts;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Register;
 
 namespace Hhs.Sql.Kept;

@@ -1,9 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Model;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 
 namespace Hhs.Sql.Kept;
 

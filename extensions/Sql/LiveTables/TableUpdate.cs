@@ -2,7 +2,6 @@ using System.Data.Common;
 using System.Globalization;
 using System.Text.Json;
 using Hhs.Actors.Node;
-using Hhs.Model.Dag;
 
 namespace Hhs.Sql.Kept;
 

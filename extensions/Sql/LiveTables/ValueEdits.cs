@@ -2,8 +2,6 @@ using System.Numerics;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Model.Parts;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Register;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Hhs.Model.Json;
 
 namespace Hhs.Sql.Postgres;
 

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Hhs.Model.Json;
 
 namespace Hhs.Sql.Postgres;
 

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Model.Json;
 
 namespace Hhs.Sql;
 

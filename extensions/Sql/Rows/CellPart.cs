@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Collections;
-using Hhs.Model.Json;
 
 namespace Hhs.Sql;
 

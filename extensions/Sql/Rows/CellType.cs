@@ -4,7 +4,6 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
-using Hhs.Model.Json;
 
 namespace Hhs.Sql;
 

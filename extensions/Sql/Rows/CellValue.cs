@@ -1,7 +1,5 @@
 using System.Text;
 using Hhs.Actors.Collections;
-using Hhs.Model;
-using Hhs.Model.Json;
 
 namespace Hhs.Sql;
 

@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Sql;
 
 /// <summary>Statistics about the values of one column, collected while its table is filled.</summary>

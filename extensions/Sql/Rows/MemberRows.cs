@@ -2,10 +2,6 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Space;
 

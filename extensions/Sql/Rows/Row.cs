@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Sql;
 
 /// <summary>Row of an object's table.</summary>

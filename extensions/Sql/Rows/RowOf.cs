@@ -1,7 +1,6 @@
 using System.Globalization;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Log;
 
 namespace Hhs.Sql;

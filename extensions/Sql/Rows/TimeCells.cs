@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Hhs.Model.Json;
 
 namespace Hhs.Sql;
 

@@ -1,7 +1,6 @@
 using System.Buffers.Text;
 using System.Globalization;
 using Hhs.Actors.Collections;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Sql;

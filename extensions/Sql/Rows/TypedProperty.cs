@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Model.Json;
 
 namespace Hhs.Sql;
 

@@ -1,5 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Model;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
 

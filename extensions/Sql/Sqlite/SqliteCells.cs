@@ -1,6 +1,5 @@
 using System.Globalization;
 using Hhs.Actors.Collections;
-using Hhs.Model.Json;
 using Microsoft.Data.Sqlite;
 
 namespace Hhs.Sql.Sqlite;

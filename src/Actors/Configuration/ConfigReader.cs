@@ -1,5 +1,4 @@
 using Akka.Configuration;
-using Hhs.Model.Types;
 
 namespace Hhs.Actors.Configuration;
 

@@ -1,4 +1,3 @@
-using Hhs.Model.Dag;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
 

@@ -5,9 +5,6 @@ using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Passivation;
 using Hhs.Actors.Telemetry;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
 

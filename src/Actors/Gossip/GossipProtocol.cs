@@ -1,7 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-
 namespace Hhs.Actors.Gossip;
 
 /// <summary>Events that the syncing actors of objects publish on Akka's event stream.</summary>

@@ -1,8 +1,6 @@
 using Akka.Actor;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Telemetry;
-using Hhs.Model;
-using Hhs.Model.Identity;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
 

@@ -1,5 +1,4 @@
 using System.Runtime.Serialization;
-using Hhs.Model.Json;
 
 namespace Hhs.Actors.Journal;
 

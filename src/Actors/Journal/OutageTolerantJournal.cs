@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Journal.Postgres;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Journal;
 

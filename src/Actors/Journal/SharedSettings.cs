@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Actors.Journal;
 
 /// <summary>Messages about the settings that several nodes share in one store.</summary>

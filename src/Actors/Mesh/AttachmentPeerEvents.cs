@@ -1,6 +1,3 @@
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-
 namespace Hhs.Actors.Mesh;
 
 /// <summary>Events that a node's sessions raise for its attachment manager when a peer has joined or has asked for an attachment.</summary>

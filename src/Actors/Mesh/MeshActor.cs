@@ -6,8 +6,6 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
-using Hhs.Model;
-using Hhs.Model.Hashing;
 using Hhs.Protocols;
 using Hhs.Protocols.Doors;
 using Hhs.Protocols.Handshake;

@@ -1,9 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols;
 using Hhs.Protocols.PeerExchange;
 using Hhs.Protocols.Pool;

@@ -1,7 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols;
 
 namespace Hhs.Actors.Mesh;

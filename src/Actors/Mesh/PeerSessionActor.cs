@@ -4,8 +4,6 @@ using Akka.Event;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
-using Hhs.Model;
-using Hhs.Model.Hashing;
 using Hhs.Protocols;
 using Hhs.Protocols.Handshake;
 using Hhs.Protocols.Mux;

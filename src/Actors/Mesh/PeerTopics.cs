@@ -1,7 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Attachments;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Mesh;

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Akka.Actor;
-using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Mesh;
 

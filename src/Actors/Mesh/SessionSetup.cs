@@ -3,7 +3,6 @@ using Akka.Actor;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Transport;
-using Hhs.Model;
 using Hhs.Protocols.Handshake;
 using Hhs.Protocols.Mux;
 using Hhs.Protocols.Pool;

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Mesh;
 

@@ -2,8 +2,6 @@ using System.Threading.Channels;
 using Akka.Actor;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Telemetry;
-using Hhs.Model;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Node;
 

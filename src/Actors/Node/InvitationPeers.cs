@@ -1,7 +1,6 @@
 using Akka.Event;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.Node;

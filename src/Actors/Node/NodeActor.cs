@@ -12,7 +12,6 @@ using Hhs.Actors.PeerExchange;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
-using Hhs.Model.Identity;
 using Hhs.Model.States;
 
 namespace Hhs.Actors.Node;

@@ -4,7 +4,6 @@ using Hhs.Actors.Mesh;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tracker;
 using Hhs.Actors.Transport;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.Node;

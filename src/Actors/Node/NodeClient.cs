@@ -11,9 +11,6 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Telemetry;
-using Hhs.Model;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Presence;
 
 namespace Hhs.Actors.Node;

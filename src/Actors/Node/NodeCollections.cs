@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Hhs.Actors.Collections;
-using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Node;
 

@@ -4,7 +4,6 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Transport;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Handshake;
 
 namespace Hhs.Actors.Node;

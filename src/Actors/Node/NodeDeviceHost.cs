@@ -10,11 +10,6 @@ using Hhs.Actors.Parts;
 using Hhs.Actors.PeerExchange;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Tracker;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Ruled;
 using Hhs.Protocols.Invitation;
 

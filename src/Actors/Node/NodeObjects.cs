@@ -1,10 +1,6 @@
 using Akka.Actor;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 
 namespace Hhs.Actors.Node;

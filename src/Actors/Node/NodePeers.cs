@@ -9,8 +9,6 @@ using Hhs.Actors.PeerExchange;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tracker;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Relay;
 
 namespace Hhs.Actors.Node;

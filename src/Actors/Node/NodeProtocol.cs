@@ -5,8 +5,6 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Tracker;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.States;
 
 namespace Hhs.Actors.Node;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Node;
 

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Telemetry;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Node;
 

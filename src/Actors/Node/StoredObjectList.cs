@@ -1,7 +1,5 @@
 using System.Collections.ObjectModel;
 using System.Text.Json.Serialization;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Json.Converters;
 
 namespace Hhs.Actors.Node;

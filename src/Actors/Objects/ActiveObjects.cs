@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Hhs.Actors.Journal;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Objects;
 

@@ -1,7 +1,5 @@
 using Akka.Actor;
 using Hhs.Actors.Telemetry;
-using Hhs.Model;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Objects;
 

@@ -8,10 +8,6 @@ using Hhs.Actors.Mesh;
 using Hhs.Actors.Passivation;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Telemetry;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Types;
 using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Objects;

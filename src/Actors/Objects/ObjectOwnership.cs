@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Passivation;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Objects;
 

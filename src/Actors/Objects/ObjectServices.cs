@@ -4,10 +4,6 @@ using Akka.Actor;
 using Hhs.Actors.Gossip;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
-using Hhs.Model;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.Types;
 using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Objects;

@@ -8,8 +8,6 @@ using Hhs.Actors.Passivation;
 using Hhs.Actors.Private;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Telemetry;
-using Hhs.Model;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Objects;
 

@@ -1,8 +1,6 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Parts;
 using Hhs.Actors.Private;
-using Hhs.Model.Hashing;
-using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 

@@ -1,8 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 

@@ -1,5 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Objects;
 

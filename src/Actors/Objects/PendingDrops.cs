@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Objects;
 

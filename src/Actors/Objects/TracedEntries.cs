@@ -1,8 +1,4 @@
 using Hhs.Actors.Telemetry;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 

@@ -1,6 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Protocols;
 
 namespace Hhs.Actors.Passivation;

@@ -1,4 +1,3 @@
-using Hhs.Model.Hashing;
 using Hhs.Protocols;
 
 namespace Hhs.Actors.Passivation;

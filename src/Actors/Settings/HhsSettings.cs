@@ -10,8 +10,6 @@ using Hhs.Actors.Relay;
 using Hhs.Actors.Singletons;
 using Hhs.Actors.Tracker;
 using Hhs.Actors.Transport;
-using Hhs.Model.Identity;
-using Hhs.Model.Types;
 using Hhs.Protocols.Sync;
 using Hhs.Protocols.Tracker;
 

@@ -3,8 +3,6 @@ using System.Runtime.Versioning;
 using System.Text;
 using System.Text.Json;
 using Hhs.Actors.Journal;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Argon2Parameters = NSec.Cryptography.Argon2Parameters;
 
 namespace Hhs.Actors.Settings;

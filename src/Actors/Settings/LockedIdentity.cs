@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using ADRaffy.ENSNormalize;
-using Hhs.Model.Identity;
 using NSec.Cryptography;
 
 namespace Hhs.Actors.Settings;

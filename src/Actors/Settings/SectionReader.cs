@@ -6,7 +6,6 @@ using Hhs.Actors.Discovery;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Tracker;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Invitation;
 using Hhs.Protocols.Sync;
 using Hhs.Protocols.Tracker;

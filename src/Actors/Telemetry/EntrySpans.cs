@@ -1,10 +1,5 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.Types;
 
 namespace Hhs.Actors.Telemetry;
 

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Telemetry;
 

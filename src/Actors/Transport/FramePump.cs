@@ -2,7 +2,6 @@ using System.Net;
 using System.Threading.Channels;
 using Akka.Actor;
 using Hhs.Actors.Telemetry;
-using Hhs.Model;
 
 namespace Hhs.Actors.Transport;
 

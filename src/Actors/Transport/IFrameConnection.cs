@@ -1,7 +1,5 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
-using Hhs.Model;
-using Hhs.Model.Json;
 
 namespace Hhs.Actors.Transport;
 

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Hhs.Actors.Telemetry;
-using Hhs.Model;
 
 namespace Hhs.Actors.Transport;
 

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Hhs.Actors.Telemetry;
-using Hhs.Model;
 using Hhs.Protocols.Handshake;
 using Hhs.Protocols.Session;
 

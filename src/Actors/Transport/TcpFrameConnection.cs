@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Net.Sockets;
 using Hhs.Actors.Telemetry;
-using Hhs.Model;
 
 namespace Hhs.Actors.Transport;
 

@@ -1,6 +1,5 @@
 using System.Net.WebSockets;
 using Hhs.Actors.Telemetry;
-using Hhs.Model;
 
 namespace Hhs.Actors.Transport;
 

@@ -6,8 +6,6 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Journal.Postgres;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Telemetry;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Microsoft.Data.Sqlite;
 
 namespace Hhs.Cluster.Journal;

@@ -1,6 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Journal;
 

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Journal;
 

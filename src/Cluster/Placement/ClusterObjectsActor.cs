@@ -11,7 +11,6 @@ using Hhs.Cluster.Remoting;
 using Hhs.Cluster.Sessions;
 using Hhs.Cluster.Telemetry;
 using Hhs.Cluster.Wire;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Placement;
 

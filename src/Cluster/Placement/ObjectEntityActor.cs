@@ -6,7 +6,6 @@ using Hhs.Actors.Telemetry;
 using Hhs.Cluster.Sessions;
 using Hhs.Cluster.Telemetry;
 using Hhs.Cluster.Wire;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Placement;
 

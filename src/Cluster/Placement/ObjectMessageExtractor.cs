@@ -1,6 +1,5 @@
 using Akka.Cluster.Sharding;
 using Hhs.Cluster.Wire;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Placement;
 

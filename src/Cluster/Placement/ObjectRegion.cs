@@ -6,7 +6,6 @@ using Akka.Configuration;
 using Akka.Event;
 using Hhs.Actors;
 using Hhs.Cluster.Members;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Placement;
 

@@ -5,7 +5,6 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
 using Hhs.Actors.Transport;
-using Hhs.Model;
 
 namespace Hhs.Cluster.Remoting;
 

@@ -3,7 +3,6 @@ using Akka.Actor;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Telemetry;
 using Hhs.Cluster.Wire;
-using Hhs.Model.Hashing;
 using Hhs.Protocols;
 using Hhs.Protocols.Wire;
 

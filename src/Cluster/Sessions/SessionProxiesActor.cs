@@ -3,7 +3,6 @@ using Akka.Event;
 using Hhs.Actors;
 using Hhs.Actors.Telemetry;
 using Hhs.Cluster.Wire;
-using Hhs.Model.Hashing;
 using Hhs.Protocols;
 
 namespace Hhs.Cluster.Sessions;

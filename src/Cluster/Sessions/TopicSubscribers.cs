@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Cluster.Sessions;
 
 /// <summary>Subscribers of topics, indexed in both directions. The cost of removing a subscriber depends only on the number of its own topics.</summary>

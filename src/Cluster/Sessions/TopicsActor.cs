@@ -8,7 +8,6 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Telemetry;
 using Hhs.Cluster.Members;
 using Hhs.Cluster.Wire;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Sessions;
 

@@ -2,12 +2,6 @@ using Akka.Actor;
 using Akka.Serialization;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hyperion;
 using Hyperion.Internal;
 

@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-
 namespace Hhs.Cluster.Wire;
 
 /// <summary>Extensions of <c>BinaryWriter</c> and <c>BinaryReader</c> for the hashes, lists and enums in messages between nodes.</summary>

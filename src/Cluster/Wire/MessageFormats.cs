@@ -1,5 +1,4 @@
 using System.Text;
-using Hhs.Model;
 
 namespace Hhs.Cluster.Wire;
 

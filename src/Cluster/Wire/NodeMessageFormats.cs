@@ -1,8 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Protocols;
 using static Hhs.Cluster.Wire.MessageFormat;
 

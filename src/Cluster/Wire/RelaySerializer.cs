@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Serialization;
 using Hhs.Cluster.Telemetry;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Wire;
 

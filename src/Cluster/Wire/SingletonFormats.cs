@@ -4,7 +4,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Tracker;
-using Hhs.Model.Dag;
 using Hhs.Protocols.Mux;
 using Hhs.Protocols.Relay;
 using Hhs.Protocols.Session;

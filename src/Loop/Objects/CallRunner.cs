@@ -1,8 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Model;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Peer.Objects;
 

@@ -1,5 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model;
 using Hhs.Peer.App;
 
 namespace Hhs.Peer.Objects;

@@ -1,6 +1,5 @@
 using System.Threading.Channels;
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Peer.Objects;
 

@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Model;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Peer.Objects;
 

@@ -1,8 +1,5 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Sealed;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;

@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Peer.Objects;
 
 /// <summary>Validates the whole logs that a server has sent together, permissions before data, and stores them in one commit.</summary>

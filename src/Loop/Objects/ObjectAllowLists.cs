@@ -1,7 +1,5 @@
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Journal;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 
 namespace Hhs.Peer.Objects;
 

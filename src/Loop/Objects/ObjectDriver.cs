@@ -1,9 +1,6 @@
 using System.Diagnostics;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Model;
-using Hhs.Model.Hashing;
-using Hhs.Model.Types;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
 

@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-
 namespace Hhs.Peer.Objects;
 
 /// <summary>Ends the wait for an object that is never in sync with its peers, because somebody keeps writing. Use it on the event loop.</summary>

@@ -1,5 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
 using Hhs.Protocols.Sync;
 using Hhs.Protocols.Wire;
 

@@ -2,7 +2,6 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Peer.Objects;

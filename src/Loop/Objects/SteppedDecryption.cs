@@ -1,5 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model;
 using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Peer.Objects;

@@ -1,9 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Protocols.Sync;
 
 namespace Hhs.Peer.Objects;

@@ -1,5 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Peer.Objects;
 

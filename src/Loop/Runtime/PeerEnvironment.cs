@@ -4,8 +4,6 @@ using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
-using Hhs.Model;
-using Hhs.Model.Identity;
 using Hhs.Peer.App;
 using Hhs.Protocols.Mux;
 using Hhs.Protocols.Pool;

@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Peer.Sessions;
 
 /// <summary>Describes how a connection was established, and which objects to request on it.</summary>

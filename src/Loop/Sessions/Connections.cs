@@ -1,7 +1,4 @@
 using Hhs.Actors.Mesh;
-using Hhs.Model;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Peer.Objects;
 using Hhs.Protocols;
 using Hhs.Protocols.Doors;

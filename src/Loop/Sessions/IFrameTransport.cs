@@ -1,4 +1,3 @@
-using Hhs.Model;
 using Hhs.Protocols.Sync;
 
 namespace Hhs.Peer.Sessions;

@@ -1,9 +1,6 @@
 using System.IO.Compression;
 using System.Runtime.InteropServices;
 using Hhs.Actors.Journal;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Packing;
 
 namespace Hhs.Peer.Store;

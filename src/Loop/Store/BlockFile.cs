@@ -1,5 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Model.Json;
 
 namespace Hhs.Peer.Store;
 

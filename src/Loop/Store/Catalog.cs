@@ -1,6 +1,3 @@
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-
 namespace Hhs.Peer.Store;
 
 /// <summary>Encodes the state of a store at a checkpoint: the objects with their blocks, and all else as changes to replay.</summary>

@@ -1,7 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Journal;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Peer.Store;

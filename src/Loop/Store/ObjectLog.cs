@@ -1,7 +1,5 @@
 using System.Runtime.InteropServices;
 using Hhs.Actors.Journal;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Peer.Store;
 

@@ -1,8 +1,6 @@
 using System.Buffers.Text;
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Peer.Store;

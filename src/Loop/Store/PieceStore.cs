@@ -1,8 +1,5 @@
 using System.Diagnostics;
 using Hhs.Actors.Journal;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Peer.Store;

@@ -1,9 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Packing;
 using Hhs.Model.Types.Attachments;
 

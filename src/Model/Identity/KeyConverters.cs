@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Hhs.Model.Identity;
 
 namespace Hhs.Model.Json.Converters;
 

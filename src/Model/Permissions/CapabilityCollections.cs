@@ -1,5 +1,4 @@
 using System.Text;
-using Hhs.Model.Identity;
 using Hhs.Model.States;
 using Hhs.Model.Types.Members;
 

@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Model.Types.Capabilities;
 
 /// <summary>The parsed create payload of a capability object: its creators and its initial capabilities.</summary>

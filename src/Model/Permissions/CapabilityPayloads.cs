@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Model.Types.Capabilities;
 
 /// <summary>Builds the unsigned payloads of a capability object. <see cref="ReplicatedCapabilities.Sign"/> signs them.</summary>

@@ -1,4 +1,3 @@
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Capabilities;
 
 namespace Hhs.Model.Types.Authority;

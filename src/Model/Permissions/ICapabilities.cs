@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Authority;
 

@@ -1,6 +1,5 @@
 using Hhs.Model.Types.Conditions;
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model.Identity;
 using Hhs.Model.States;
 using Hhs.Model.Types.Authority;
 

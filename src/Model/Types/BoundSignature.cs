@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Model.Types.Authority;
 
 /// <summary>Signs and verifies the payloads of this library's own data types. A signature is valid only for one object and one set of predecessors.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Model.Types.Authority;
 
 /// <summary>A cache of signatures that were verified ahead of their batch of entries. Validation checks it before it verifies a signature.</summary>

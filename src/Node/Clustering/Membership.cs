@@ -6,7 +6,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Cluster;
 using Hhs.Cluster.Placement;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Clustering;
 

@@ -1,4 +1,3 @@
-using Hhs.Model.Json;
 using Hhs.Node.Control;
 using Hhs.Node.Demo.Nodes;
 

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using Hhs.Actors.Journal;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 using Hhs.Node.Demo.Nodes;

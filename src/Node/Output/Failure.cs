@@ -7,7 +7,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Transport;
-using Hhs.Model;
 using Hhs.Model.Settling;
 
 namespace Hhs.Node.Output;

@@ -1,5 +1,3 @@
-using Hhs.Model;
-
 namespace Hhs.Node.Output;
 
 /// <summary>Shortens long arguments that an error message quotes, because they would push the reason off the screen.</summary>

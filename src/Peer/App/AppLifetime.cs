@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Node;
-using Hhs.Model.Identity;
 
 namespace Hhs.Peer.App;
 

@@ -1,7 +1,6 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
 using Hhs.Protocols.Invitation;
 

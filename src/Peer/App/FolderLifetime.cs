@@ -1,7 +1,6 @@
 using System.Runtime.Versioning;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Model.Identity;
 
 namespace Hhs.Peer.App;
 

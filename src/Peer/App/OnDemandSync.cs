@@ -3,8 +3,6 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
-using Hhs.Model;
-using Hhs.Model.Hashing;
 using Hhs.Peer.Login;
 using Hhs.Peer.Objects;
 

@@ -2,9 +2,6 @@ using System.Buffers;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Model;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Attachments;
 using static Hhs.Peer.Calls.PageCall;
 

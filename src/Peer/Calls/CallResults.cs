@@ -1,8 +1,4 @@
 using Hhs.Actors.Collections;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 
 namespace Hhs.Peer.Calls;
 

@@ -3,8 +3,6 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Model.Settling;
 
 namespace Hhs.Peer.Calls;

@@ -1,6 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Json;
-
 namespace Hhs.Peer.Calls;
 
 /// <summary>The options of a page's creating calls. JavaScript has no compiler that would find a misspelled or wrongly typed one.</summary>

@@ -1,9 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Spaces;
-using Hhs.Model;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Ruled;

@@ -1,8 +1,6 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
 using Hhs.Peer.Login;
 using static Hhs.Peer.Calls.PageCall;
 

@@ -3,7 +3,6 @@ using System.Threading.Channels;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
 using Hhs.Peer.Login;
 
 namespace Hhs.Peer.Calls;

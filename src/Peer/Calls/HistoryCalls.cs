@@ -1,9 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;

@@ -1,9 +1,6 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Replay;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Peer.Login;
 using Hhs.Protocols.Login;
 using static Hhs.Peer.Calls.PageCall;

@@ -1,7 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Model;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Sealed;
 using static Hhs.Peer.Calls.PageCall;
 

@@ -1,7 +1,5 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Model;
-using Hhs.Model.Json;
 
 namespace Hhs.Peer.Calls;
 

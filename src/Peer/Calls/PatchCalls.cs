@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
 using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;

@@ -2,8 +2,6 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 using Hhs.Peer.Sessions;

@@ -1,7 +1,5 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Private;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;

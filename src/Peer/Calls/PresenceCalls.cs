@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Node;
-using Hhs.Model.Json;
 using Hhs.Protocols.Presence;
 using static Hhs.Peer.Calls.PageCall;
 

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Text;
 using Hhs.Actors.Collections;
-using Hhs.Model.Json;
 
 namespace Hhs.Peer.Calls;
 

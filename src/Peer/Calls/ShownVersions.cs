@@ -1,7 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 
 namespace Hhs.Peer.Calls;
 

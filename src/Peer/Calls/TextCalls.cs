@@ -1,6 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Text;
 using static Hhs.Peer.Calls.PageCall;

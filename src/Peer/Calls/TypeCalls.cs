@@ -1,8 +1,5 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;

@@ -1,5 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Attachments;
 using Hhs.Peer.Store;
 

@@ -1,5 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Model.Identity;
 using Hhs.Peer.Store;
 
 namespace Hhs.Peer.App;

@@ -1,6 +1,4 @@
 using System.Buffers.Binary;
-using Hhs.Model;
-using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Channel;
 

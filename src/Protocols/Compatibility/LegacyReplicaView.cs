@@ -1,7 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Protocols.Sync;
 

@@ -1,4 +1,3 @@
-using Hhs.Model;
 using Hhs.Protocols.Channel;
 
 namespace Hhs.Protocols.Handshake;

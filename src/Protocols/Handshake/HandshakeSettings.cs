@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Protocols.Handshake;
 
 /// <summary>The identity and the key agreements of this node, used both as initiator and as responder of a handshake.</summary>

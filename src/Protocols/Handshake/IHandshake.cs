@@ -1,5 +1,3 @@
-using Hhs.Model;
-
 namespace Hhs.Protocols.Handshake;
 
 /// <summary>The result of one step of a handshake.</summary>

@@ -1,7 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
-
 namespace Hhs.Protocols.Handshake;
 
 /// <summary>The handshake of the side that dialled. It reveals its own identity only after it has authenticated the responder.</summary>

@@ -1,6 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Identity;
-
 namespace Hhs.Protocols.Handshake;
 
 /// <summary>Verifies that a peer owns the public key in handshake message 2 or 3, by checking its signature of the transcript.</summary>

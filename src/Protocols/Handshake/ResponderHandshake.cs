@@ -1,6 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Json;
-
 namespace Hhs.Protocols.Handshake;
 
 /// <summary>The handshake of the side that accepted the connection. It proves its own identity first, and then authenticates the initiator.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Protocols.Handshake;
 
 /// <summary>An authenticated peer, which has proved in this connection's handshake that it owns a key. Only a handshake creates one.</summary>

@@ -1,7 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
-using Hhs.Model;
-using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Handshake;
 

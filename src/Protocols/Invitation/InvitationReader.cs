@@ -1,7 +1,5 @@
 using System.Buffers.Binary;
 using System.Text;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Invitation;
 

@@ -1,5 +1,4 @@
 using System.Buffers.Text;
-using Hhs.Model;
 
 namespace Hhs.Protocols.Invitation;
 

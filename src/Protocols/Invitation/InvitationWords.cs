@@ -1,5 +1,3 @@
-using Hhs.Model;
-
 namespace Hhs.Protocols.Invitation;
 
 /// <summary>The word form of an invitation, which can be read aloud and typed. Two words encode three bytes.</summary>

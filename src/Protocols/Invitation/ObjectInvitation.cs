@@ -1,6 +1,3 @@
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-
 namespace Hhs.Protocols.Invitation;
 
 /// <summary>An invitation to an object: the object's id, and the peers and trackers through which to fetch the object.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model;
-
 namespace Hhs.Protocols.Mux;
 
 /// <summary>The state of a topic negotiation. <see cref="ITopicNegotiation"/> returns each state, and the caller stores it.</summary>

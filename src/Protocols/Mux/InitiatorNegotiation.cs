@@ -1,5 +1,3 @@
-using Hhs.Model;
-
 namespace Hhs.Protocols.Mux;
 
 /// <summary>Topic negotiation for the side that dialled. It requests one topic, and the next frame must accept or reject that topic.</summary>

@@ -1,9 +1,6 @@
 using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Text;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Packing;
 using Hhs.Protocols.Pool;
 using Hhs.Protocols.Relay;

@@ -1,5 +1,3 @@
-using Hhs.Model;
-
 namespace Hhs.Protocols.Mux;
 
 /// <summary>Topic negotiation for the side that accepted the connection. It waits for one topic request, and asks its caller to decide.</summary>

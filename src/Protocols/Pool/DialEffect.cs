@@ -1,6 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Identity;
-
 namespace Hhs.Protocols.Pool;
 
 /// <summary>An action that a <see cref="Dialler"/> asks its driver to perform.</summary>

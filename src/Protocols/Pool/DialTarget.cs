@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Protocols.Pool;
 
 /// <summary>An address to dial, and the key id that the peer at that address must prove.</summary>

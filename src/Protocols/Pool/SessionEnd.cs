@@ -1,5 +1,3 @@
-using Hhs.Model;
-
 namespace Hhs.Protocols.Pool;
 
 /// <summary>The facts about a closed session that determine when to redial.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Protocols.Session;
 
 /// <summary>The whole log of a small object, ready to be sent to a device that has none of it.</summary>

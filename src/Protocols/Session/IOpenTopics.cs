@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Protocols.Session;
 
 /// <summary>The topics (object ids) on this node that the peer of one session is allowed to sync.</summary>

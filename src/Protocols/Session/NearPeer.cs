@@ -1,4 +1,3 @@
-using Hhs.Model.Identity;
 using Hhs.Protocols.Mux;
 
 namespace Hhs.Protocols.Session;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Hhs.Actors.Mesh;
-using Hhs.Model;
 using Hhs.Protocols.Channel;
 using Hhs.Protocols.Handshake;
 using Hhs.Protocols.Mux;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model;
 using Hhs.Protocols.Channel;
 using Hhs.Protocols.Handshake;
 

@@ -1,6 +1,4 @@
 using Hhs.Actors.Mesh;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Mux;
 using Hhs.Protocols.Relay;
 

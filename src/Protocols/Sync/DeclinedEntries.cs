@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-
 namespace Hhs.Protocols.Sync;
 
 /// <summary>The valid entries of one peer that the object has not taken, with their successors. The peer is not asked for them for a while.</summary>

@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-
 namespace Hhs.Protocols.Sync;
 
 /// <summary>Cache of deferred entries. An entry is deferred if its validation needs missing entries of another object, such as its permissions.</summary>

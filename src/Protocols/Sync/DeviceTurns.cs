@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Protocols.Sync;
 
 /// <summary>On an app's server, chooses the logged-in devices from which <see cref="Fetcher"/> may request entries.</summary>

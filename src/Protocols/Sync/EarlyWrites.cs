@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-
 namespace Hhs.Protocols.Sync;
 
 /// <summary>On an app's server, keeps a device's first writes for a moment, until the grant that came with them is stored in the permissions.</summary>

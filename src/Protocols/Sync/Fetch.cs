@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-
 namespace Hhs.Protocols.Sync;
 
 /// <summary>A request that this node has sent to a peer, and whose response is not complete yet.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;

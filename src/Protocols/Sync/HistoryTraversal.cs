@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Protocols.Sync;
 
 /// <summary>Traversals of a replica's history from newer to older entries. They return the entries' indices.</summary>

@@ -1,6 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Identity;
-
 namespace Hhs.Protocols.Sync;
 
 /// <summary>

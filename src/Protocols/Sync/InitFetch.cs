@@ -1,7 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Protocols.Parts;
 using Hhs.Protocols.Wire;
 

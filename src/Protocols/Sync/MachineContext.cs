@@ -1,5 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;

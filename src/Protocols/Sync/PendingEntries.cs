@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-
 namespace Hhs.Protocols.Sync;
 
 /// <summary>Buffer of incoming entries whose headers have arrived. Each waits for its payload, its predecessors and validation by the object.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Protocols.Sync;
 
 /// <summary>Tracks which peers have each pending entry. A peer that has an entry also has all of its predecessors.</summary>

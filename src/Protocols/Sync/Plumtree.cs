@@ -1,4 +1,3 @@
-using Hhs.Model.Dag;
 using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;

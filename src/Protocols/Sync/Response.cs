@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Protocols.Sync;
 
 /// <summary>A response that is being sent to a peer. It refers to entries by their indices in the replica.</summary>

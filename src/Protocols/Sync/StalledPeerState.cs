@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Protocols.Sync;
 
 /// <summary>The state of the recovery of one stalled TypeScript peer. See <see cref="StalledPeerRecovery"/>.</summary>

@@ -1,6 +1,4 @@
 using System.Buffers.Binary;
-using Hhs.Model;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;

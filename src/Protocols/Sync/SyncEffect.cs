@@ -1,7 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Model.Parts;
 using Hhs.Model.States;
 using Hhs.Protocols.Parts;

@@ -1,7 +1,4 @@
 using System.Diagnostics;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;

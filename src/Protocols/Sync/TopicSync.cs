@@ -1,8 +1,4 @@
 using System.Diagnostics;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Parts;
 using Hhs.Protocols.Wire;
 

@@ -1,8 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Packing;
 using Hhs.Model.Types.Attachments;
 

@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Packing;
 
 namespace Hhs.Protocols.Wire;

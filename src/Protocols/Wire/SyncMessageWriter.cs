@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 
 namespace Hhs.Protocols.Wire;
 

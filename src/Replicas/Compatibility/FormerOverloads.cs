@@ -1,10 +1,6 @@
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;

@@ -2,7 +2,6 @@ using Hhs.Actors.Configuration;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Model;
 using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Attachments;

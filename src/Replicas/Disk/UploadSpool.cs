@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Model;
 using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Sealed;
 

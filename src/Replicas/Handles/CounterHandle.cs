@@ -1,7 +1,6 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
 using Hhs.Model.Types.Counter;
 
 namespace Hhs.Actors.Node;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Hhs.Actors.Objects;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Actors.Node;

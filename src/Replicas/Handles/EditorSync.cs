@@ -1,6 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Dag;
 using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Node;

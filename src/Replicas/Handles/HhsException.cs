@@ -1,6 +1,4 @@
 using System.Runtime.Serialization;
-using Hhs.Model;
-using Hhs.Model.Json;
 
 namespace Hhs.Actors.Node;
 

@@ -1,6 +1,5 @@
 using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Objects;
-using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Node;
 

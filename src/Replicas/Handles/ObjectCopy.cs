@@ -1,8 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sequence;

@@ -1,5 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Node;

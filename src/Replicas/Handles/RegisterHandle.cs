@@ -1,8 +1,5 @@
 using System.Runtime.InteropServices;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Register;
 
 namespace Hhs.Actors.Node;

@@ -1,7 +1,5 @@
 using System.Runtime.InteropServices;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Text;
 

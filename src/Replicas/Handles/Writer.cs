@@ -1,5 +1,3 @@
-using Hhs.Model;
-
 namespace Hhs.Actors.Node;
 
 /// <summary>

@@ -1,5 +1,4 @@
 using System.Numerics;
-using Hhs.Model.Dag;
 using Hhs.Model.Packing;
 
 namespace Hhs.Actors.Journal;

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Hhs.Model.Dag;
 
 namespace Hhs.Actors.Journal;
 

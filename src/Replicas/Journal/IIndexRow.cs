@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Actors.Journal;
 
 /// <summary>An index record as read from the store, not checked yet. Its spans are valid until the store reads the next record.</summary>

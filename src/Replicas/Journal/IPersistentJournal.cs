@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Actors.Journal;
 
 /// <summary>A store that outlives its process. It loads logs quickly, keeps track of damage, and erases a recovery phrase securely.</summary>

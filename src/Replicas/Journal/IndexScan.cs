@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Actors.Journal;
 
 /// <summary>One integrity scan over an object's index records. It yields the intact records, and lists the others.</summary>

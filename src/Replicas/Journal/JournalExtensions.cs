@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Actors.Journal;
 
 /// <summary>Reads that work on every store. They use one of the <see cref="JournalRoles"/> if the store has it, and otherwise plain calls.</summary>

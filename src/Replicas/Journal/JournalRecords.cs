@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Actors.Journal;
 
 /// <summary>A validated entry in the form that the store takes.</summary>

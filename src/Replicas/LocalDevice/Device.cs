@@ -7,10 +7,6 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
 using Hhs.Actors.PeerExchange;
 using Hhs.Actors.Private;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.LocalDevice;

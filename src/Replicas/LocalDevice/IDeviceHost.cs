@@ -2,8 +2,6 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Parts;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.LocalDevice;

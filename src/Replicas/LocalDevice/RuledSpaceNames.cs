@@ -1,6 +1,5 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Actors.LocalDevice;

@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json.Serialization;
-using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Audiences;
 

@@ -1,7 +1,6 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Settings;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Doors;
 
 namespace Hhs.Actors.BlindRelay;

@@ -1,6 +1,4 @@
 using Hhs.Actors.Mesh;
-using Hhs.Model;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.Node;

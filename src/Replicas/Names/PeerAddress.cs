@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using Hhs.Model;
 using Hhs.Protocols.Pool;
 
 namespace Hhs.Actors.Mesh;

@@ -1,7 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Actors.Objects;

@@ -1,8 +1,5 @@
 using System.Buffers.Binary;
 using Hhs.Actors.Journal;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 

@@ -1,5 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Model;
 
 namespace Hhs.Actors.Objects;
 

@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Types;
 using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Objects;

@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
-
 namespace Hhs.Actors.Objects;
 
 /// <summary>A command that is written as several operations if it exceeds the limits of one.</summary>

@@ -1,12 +1,7 @@
 using System.Diagnostics;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Private;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.Parts;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Opaque;
 using Hhs.Model.Types.Record;

@@ -1,9 +1,5 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Replay;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 

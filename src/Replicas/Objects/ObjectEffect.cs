@@ -1,5 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Model;
 using Hhs.Protocols;
 using Hhs.Protocols.Parts;
 

@@ -1,9 +1,5 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Spaces;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 using Hhs.Protocols;
 using Hhs.Protocols.Parts;

@@ -1,7 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
-
 namespace Hhs.Actors.Objects;
 
 /// <summary>The base of the state machines for full and partial copies: it answers or queues requests, and notifies subscribers.</summary>

@@ -1,7 +1,4 @@
 using System.Collections.Concurrent;
-using Hhs.Model;
-using Hhs.Model.Identity;
-using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 

@@ -1,11 +1,6 @@
 using System.Diagnostics;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Objects;

@@ -1,6 +1,4 @@
 using Hhs.Actors.Spaces;
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Ruled;
 using Hhs.Protocols.Sync;
 

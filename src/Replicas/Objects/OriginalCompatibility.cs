@@ -1,7 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
-
 namespace Hhs.Actors.Objects;
 
 /// <summary>Checks whether an object can be synced with a given release of the TypeScript implementation.</summary>

@@ -1,8 +1,5 @@
 using System.Diagnostics;
 using Hhs.Actors.Journal;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Objects;

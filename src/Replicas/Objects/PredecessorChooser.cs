@@ -1,9 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
-
 namespace Hhs.Actors.Objects;
 
 /// <summary>Chooses the predecessors of a new entry when there are more heads (tips) than an entry may list.</summary>

@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
-
 namespace Hhs.Actors.Objects;
 
 /// <summary>The release of the TypeScript implementation that an object is compatible with.</summary>

@@ -1,6 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
 using Hhs.Protocols.Session;
 using Hhs.Protocols.Wire;
 

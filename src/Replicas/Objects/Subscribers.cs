@@ -1,7 +1,4 @@
-using Hhs.Model;
-using Hhs.Model.Dag;
 using Hhs.Model.Parts;
-using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Journal;
 

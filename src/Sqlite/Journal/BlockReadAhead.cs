@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Actors.Journal;
 
 /// <summary>Unpacks the next block on another thread while a device reads a log in order, as it does for a map's first query.</summary>

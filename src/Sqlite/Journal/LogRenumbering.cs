@@ -1,5 +1,4 @@
 using System.Buffers;
-using Hhs.Model.Dag;
 using Hhs.Model.Packing;
 
 namespace Hhs.Actors.Journal;

@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-
 namespace Hhs.Actors.Journal;
 
 /// <summary>The heads that repairs have taken from an object in a device's store. Once they are all back, the object is whole again.</summary>

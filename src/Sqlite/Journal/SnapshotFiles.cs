@@ -1,5 +1,4 @@
 using Hhs.Actors.Private;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Journal;
 

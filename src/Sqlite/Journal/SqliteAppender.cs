@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Journal;

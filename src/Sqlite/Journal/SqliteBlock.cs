@@ -1,8 +1,4 @@
 using System.Buffers;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Packing;
 
 namespace Hhs.Actors.Journal;

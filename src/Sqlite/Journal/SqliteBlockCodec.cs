@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.IO.Compression;
-using Hhs.Model.Dag;
 using Hhs.Model.Packing;
 
 namespace Hhs.Actors.Journal;

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Journal;
 

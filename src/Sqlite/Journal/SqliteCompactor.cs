@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Actors.Journal;
 
 /// <summary>Compaction of a SQLite store: replaces the oldest rows of an object with one compressed block.</summary>

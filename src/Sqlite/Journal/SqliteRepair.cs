@@ -1,6 +1,4 @@
 using Hhs.Actors.Telemetry;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Journal;
 

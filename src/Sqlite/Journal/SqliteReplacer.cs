@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-
 namespace Hhs.Actors.Journal;
 
 /// <summary>Removes entries from a stored log. It cuts the log before the first of them, and the later entries that stay are appended again.</summary>

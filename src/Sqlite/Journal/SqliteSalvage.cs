@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Actors.Journal;
 
 /// <summary>Copies the intact data of a corrupt SQLite store into a new store.</summary>

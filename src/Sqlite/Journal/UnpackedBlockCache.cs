@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Actors.Journal;
 
 /// <summary>A cache of the most recently used decompressed blocks, so that reading a log in order unpacks each block once. Thread-safe.</summary>

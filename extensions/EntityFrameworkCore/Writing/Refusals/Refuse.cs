@@ -1,5 +1,3 @@
-using Hhs.Model;
-
 namespace Hhs.EntityFrameworkCore;
 
 /// <summary>The package's refusals, each with its text and its code. Source: docs/rows/refusals.md#refused-writes.</summary>

@@ -1,10 +1,5 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 
 namespace Hhs.Hosting;

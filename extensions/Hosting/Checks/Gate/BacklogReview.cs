@@ -1,6 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Hosting;

@@ -1,8 +1,5 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Types;
 
 namespace Hhs.Hosting;
 

@@ -1,6 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Space;
 

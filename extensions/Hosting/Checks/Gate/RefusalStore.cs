@@ -1,8 +1,6 @@
 using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 
 namespace Hhs.Hosting;
 

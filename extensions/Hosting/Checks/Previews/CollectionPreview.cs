@@ -1,11 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;

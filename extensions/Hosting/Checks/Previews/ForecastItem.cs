@@ -1,5 +1,4 @@
 using Hhs.Actors.Collections;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Hosting;

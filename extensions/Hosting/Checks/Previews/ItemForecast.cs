@@ -1,7 +1,5 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 

@@ -1,7 +1,4 @@
 using Hhs.Actors.Collections;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 using static Hhs.Actors.Collections.HiddenValues;
 

@@ -1,6 +1,5 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Dag;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Hosting;

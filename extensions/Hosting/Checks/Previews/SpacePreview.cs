@@ -1,9 +1,5 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Hosting;

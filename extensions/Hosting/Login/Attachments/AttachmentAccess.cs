@@ -1,8 +1,5 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 
 namespace Hhs.Hosting;
 

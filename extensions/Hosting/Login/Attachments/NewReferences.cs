@@ -1,6 +1,4 @@
 using Hhs.Actors.Attachments;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Hosting;

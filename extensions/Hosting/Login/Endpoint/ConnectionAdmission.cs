@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Hosting;
 
 /// <summary>Limits the connections that are in their handshake and first opening, so that a rush does not starve the connected devices.</summary>

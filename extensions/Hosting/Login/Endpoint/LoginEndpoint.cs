@@ -6,7 +6,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Attachments;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Builder;

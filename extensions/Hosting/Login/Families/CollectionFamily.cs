@@ -4,8 +4,6 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Text;
 
 namespace Hhs.Hosting;

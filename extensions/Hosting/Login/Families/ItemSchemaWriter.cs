@@ -3,7 +3,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Model.Json;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;

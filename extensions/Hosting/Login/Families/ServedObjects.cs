@@ -4,8 +4,6 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Hosting;

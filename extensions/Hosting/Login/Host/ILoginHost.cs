@@ -1,8 +1,6 @@
 using System.Security.Claims;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;

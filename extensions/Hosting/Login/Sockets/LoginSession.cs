@@ -1,8 +1,5 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Model;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Login;
 using Microsoft.Extensions.Logging;
 

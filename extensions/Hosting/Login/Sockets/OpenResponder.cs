@@ -1,7 +1,4 @@
 using Hhs.Actors.Collections;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;

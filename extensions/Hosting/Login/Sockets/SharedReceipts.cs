@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Login;
 using Hhs.Protocols.Wire;
 

@@ -1,5 +1,4 @@
 using Hhs.Actors.Transport;
-using Hhs.Model;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;

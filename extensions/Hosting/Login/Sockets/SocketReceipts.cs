@@ -1,7 +1,5 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Login;
 using Hhs.Protocols.Sync;
 

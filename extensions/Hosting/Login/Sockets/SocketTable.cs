@@ -1,6 +1,4 @@
 using System.Collections.Immutable;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 
 namespace Hhs.Hosting;
 

@@ -1,4 +1,3 @@
-using Hhs.Model;
 using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;

@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Text;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Hosting;
 

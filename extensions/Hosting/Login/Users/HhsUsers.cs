@@ -4,8 +4,6 @@ using Hhs.Actors;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Telemetry;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting;

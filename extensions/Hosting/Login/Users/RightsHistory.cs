@@ -1,7 +1,5 @@
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 
 namespace Hhs.Hosting;
 

@@ -1,8 +1,6 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;

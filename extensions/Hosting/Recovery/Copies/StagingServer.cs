@@ -1,7 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
 using Hhs.Protocols.Login;
 

@@ -2,7 +2,6 @@ using System.Text;
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Model.Identity;
 
 namespace Hhs.Hosting;
 

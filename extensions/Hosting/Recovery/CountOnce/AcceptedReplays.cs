@@ -1,9 +1,5 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Space;

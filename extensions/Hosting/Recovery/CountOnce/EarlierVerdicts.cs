@@ -2,10 +2,6 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Space;
 

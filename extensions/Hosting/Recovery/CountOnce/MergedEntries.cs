@@ -1,6 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 
 namespace Hhs.Hosting;
 

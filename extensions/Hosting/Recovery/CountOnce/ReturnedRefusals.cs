@@ -2,7 +2,6 @@ using System.Text;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Hosting;

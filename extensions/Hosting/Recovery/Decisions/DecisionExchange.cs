@@ -1,7 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Transport;
-using Hhs.Model;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Hosting;
 

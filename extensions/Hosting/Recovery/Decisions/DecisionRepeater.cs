@@ -1,7 +1,6 @@
 using System.Globalization;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Model.Hashing;
 using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;

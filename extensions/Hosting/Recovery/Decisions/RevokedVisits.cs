@@ -1,7 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Identity;
 
 namespace Hhs.Hosting;
 

@@ -1,8 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Login;
 using Microsoft.Extensions.Logging;
 

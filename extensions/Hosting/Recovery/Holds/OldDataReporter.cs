@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Space;
 using Microsoft.Extensions.Logging;
 

@@ -3,8 +3,6 @@ using System.Text;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Authority;
 
 namespace Hhs.Hosting;

@@ -1,6 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Login;
 using Microsoft.Extensions.Logging;
 

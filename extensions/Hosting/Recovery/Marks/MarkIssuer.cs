@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Hhs.Actors.Journal;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Bounds;
 using Hhs.Protocols.Login;
 

@@ -1,5 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Bounds;
 using Hhs.Protocols.Login;
 using Hhs.Protocols.Wire;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Serialization.Metadata;
-using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 

@@ -2,8 +2,6 @@ using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Attachments;
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;

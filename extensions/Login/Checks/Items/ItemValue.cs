@@ -1,6 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Json;
-
 namespace Hhs.Actors.Collections;
 
 /// <summary>A node in the JSON of a changed item: the item itself, or a value inside it.</summary>

@@ -1,6 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Json;
-
 namespace Hhs.Actors.Collections;
 
 /// <summary>A value in the JSON of an item, together with the value that the app's class has made of it.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Actors.Collections;
 
 /// <summary>Converts a proposed change to the app's class, and refuses an item that does not fit the class.</summary>

@@ -1,7 +1,5 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Replay;
-using Hhs.Model.Hashing;
-using Hhs.Model.Types;
 using Hhs.Peer.Objects;
 using Hhs.Protocols.Login;
 

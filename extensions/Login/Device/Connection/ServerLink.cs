@@ -1,5 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Model.Identity;
 using Hhs.Peer.Objects;
 using Hhs.Peer.Sessions;
 using Hhs.Protocols.Login;

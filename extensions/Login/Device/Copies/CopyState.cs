@@ -1,5 +1,4 @@
 using Hhs.Actors.Collections;
-using Hhs.Model.Dag;
 
 namespace Hhs.Peer.Login;
 

@@ -1,7 +1,6 @@
 using System.Text;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Peer.Login;
 

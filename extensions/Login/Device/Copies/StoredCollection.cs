@@ -1,8 +1,6 @@
 using System.Text;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Peer.Login;
 

@@ -1,7 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
 using Hhs.Peer.Objects;
 using Hhs.Protocols.Login;
 

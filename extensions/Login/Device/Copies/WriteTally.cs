@@ -1,8 +1,5 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Replay;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using Hhs.Actors.Replay;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Peer.Login;

@@ -1,8 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Peer.Objects;
 using Hhs.Protocols.Login;

@@ -2,10 +2,6 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Peer.Login;

@@ -2,7 +2,6 @@ using System.Text;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Model.Hashing;
 using Hhs.Peer.Objects;
 
 namespace Hhs.Peer.Login;

@@ -1,6 +1,5 @@
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Peer.Login;
 

@@ -1,8 +1,5 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Types;
 using Hhs.Peer.Objects;
 using Hhs.Protocols.Sync;
 

@@ -1,5 +1,4 @@
 using Hhs.Actors.Collections;
-using Hhs.Model.Dag;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Peer.Login;

@@ -1,7 +1,5 @@
 using System.Runtime.ExceptionServices;
 using Hhs.Actors.Collections;
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Text;
 

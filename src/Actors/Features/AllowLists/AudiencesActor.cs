@@ -5,8 +5,6 @@ using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Actors.Telemetry;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Audiences;
 

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Singletons;
 using Hhs.Actors.Telemetry;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Node;
 

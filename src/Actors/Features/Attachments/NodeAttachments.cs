@@ -3,7 +3,6 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Mux;
 
 namespace Hhs.Actors.Node;

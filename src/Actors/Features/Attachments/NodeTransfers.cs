@@ -3,9 +3,6 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Singletons;
-using Hhs.Model;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Node;

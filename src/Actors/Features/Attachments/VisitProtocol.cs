@@ -1,6 +1,4 @@
 using Hhs.Actors.Singletons;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Mesh;

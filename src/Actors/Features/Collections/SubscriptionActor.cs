@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Node;
 using Hhs.Actors.Telemetry;
-using Hhs.Model;
 
 namespace Hhs.Actors.Collections;
 

@@ -2,8 +2,6 @@ using System.Diagnostics;
 using Akka.Actor;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Telemetry;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Swarm;
 
 namespace Hhs.Actors.Discovery;

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Swarm;
 
 namespace Hhs.Actors.Discovery;

@@ -1,5 +1,4 @@
 using Hhs.Actors.Singletons;
-using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Mesh;
 

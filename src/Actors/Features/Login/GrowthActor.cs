@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Hhs.Actors.Singletons;
 using Hhs.Actors.Telemetry;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Mesh;
 

@@ -1,7 +1,6 @@
 using System.Threading.Channels;
 using Akka.Actor;
 using Hhs.Actors.Telemetry;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Mesh;
 

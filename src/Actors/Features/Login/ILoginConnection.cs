@@ -2,8 +2,6 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Hhs.Actors.Singletons;
 using Hhs.Actors.Transport;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Mesh;
 

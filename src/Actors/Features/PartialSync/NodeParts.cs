@@ -1,9 +1,6 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.States;
 
 namespace Hhs.Actors.Node;

@@ -6,10 +6,6 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Parts;
 using Hhs.Actors.Telemetry;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Protocols.Parts;
 using Hhs.Protocols.Sync;
 

@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Hhs.Actors.Telemetry;
-using Hhs.Model;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Presence;
 
 namespace Hhs.Actors.Mesh;

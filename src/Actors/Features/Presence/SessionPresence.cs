@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Mesh;

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Telemetry;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Relay;
 

@@ -11,9 +11,6 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Actors.Singletons;
 using Hhs.Actors.Telemetry;
-using Hhs.Model;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Relay;
 
 namespace Hhs.Actors.Relay;

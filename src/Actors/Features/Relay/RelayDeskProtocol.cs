@@ -1,7 +1,5 @@
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Singletons;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Relay;
 
 namespace Hhs.Actors.Relay;

@@ -1,6 +1,4 @@
 using Hhs.Actors.Singletons;
-using Hhs.Model;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Relay;
 
 namespace Hhs.Actors.Relay;

@@ -2,8 +2,6 @@ using System.Globalization;
 using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Relay;
 
 namespace Hhs.Actors.Relay;

@@ -1,7 +1,6 @@
 using Akka.Event;
 using Hhs.Actors.Node;
 using Hhs.Actors.Telemetry;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Spaces;
 

@@ -1,7 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 

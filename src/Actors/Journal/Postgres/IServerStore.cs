@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Actors.Journal.Postgres;
 
 /// <summary>

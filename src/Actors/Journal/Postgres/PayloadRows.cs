@@ -1,4 +1,3 @@
-using Hhs.Model.Hashing;
 using Npgsql;
 
 namespace Hhs.Actors.Journal.Postgres;

@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Hhs.Model.Hashing;
 using Npgsql;
 
 namespace Hhs.Actors.Journal.Postgres;

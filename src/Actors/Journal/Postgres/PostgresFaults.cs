@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text.RegularExpressions;
-using Hhs.Model.Hashing;
 using Npgsql;
 
 namespace Hhs.Actors.Journal.Postgres;

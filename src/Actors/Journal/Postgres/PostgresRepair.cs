@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Telemetry;
-using Hhs.Model.Hashing;
 using Npgsql;
 
 namespace Hhs.Actors.Journal.Postgres;

@@ -1,5 +1,4 @@
 using Hhs.Actors.Attachments;
-using Hhs.Model.Hashing;
 using Hhs.Peer.Objects;
 using Hhs.Peer.Store;
 using Hhs.Protocols.Session;

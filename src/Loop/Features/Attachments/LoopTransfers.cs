@@ -1,8 +1,6 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Session;
 
 namespace Hhs.Peer.Sessions;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
 using Hhs.Peer.Objects;
 
 namespace Hhs.Peer.Sessions;

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Hhs.Model;
 using Hhs.Protocols.Doors;
 using Hhs.Protocols.Handshake;
 using Hhs.Protocols.Pool;

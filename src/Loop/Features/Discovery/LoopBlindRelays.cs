@@ -1,7 +1,5 @@
 using Hhs.Actors.BlindRelay;
 using Hhs.Actors.Mesh;
-using Hhs.Model;
-using Hhs.Model.Identity;
 using Hhs.Peer.Objects;
 using Hhs.Protocols;
 using Hhs.Protocols.Doors;

@@ -1,8 +1,6 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.PeerExchange;
 using Hhs.Actors.Private;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Peer.Objects;
 using Hhs.Protocols;
 using Hhs.Protocols.PeerExchange;

@@ -1,6 +1,5 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Sync;
 
 namespace Hhs.Peer.Objects;

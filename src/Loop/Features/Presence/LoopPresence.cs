@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Presence;
 using Hhs.Protocols.Session;
 

@@ -1,4 +1,3 @@
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Presence;
 using static Hhs.Protocols.Presence.PresenceRequest;
 

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Numerics;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Model.Types.Attachments;

@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>A change to the members, devices, invitation links or rights of an end-to-end encrypted object.</summary>

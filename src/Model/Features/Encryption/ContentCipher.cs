@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using System.Numerics;
-using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Sealed;
 

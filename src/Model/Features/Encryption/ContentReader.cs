@@ -1,5 +1,4 @@
 using System.Text.Unicode;
-using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Sealed;
 

@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Knows which entries of a private object name each device and its person. That saves the searches for an ordinary writer's right.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>A person's signed statement that a device is no longer theirs, also called a strike. It is permanent, and valid in every object.</summary>

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Security.Cryptography;
-using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Sealed;
 

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Sealed;
 

@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>A parsed entry of a private object: its unencrypted parts and its ciphertext.</summary>

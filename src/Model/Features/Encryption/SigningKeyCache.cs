@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Finds the keys of received entries' authors before validation, so that their signatures can be verified in batches.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Creates and verifies the requests with which a reader proves that she has an invitation to write.</summary>

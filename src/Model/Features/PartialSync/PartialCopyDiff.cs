@@ -1,7 +1,5 @@
 using System.Diagnostics;
-using Hhs.Model.Identity;
 using Hhs.Model.States;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Sequence;

@@ -1,6 +1,5 @@
 using System.Text;
 using Hhs.Model.States;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Set;

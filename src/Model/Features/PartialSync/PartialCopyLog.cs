@@ -1,6 +1,4 @@
-using Hhs.Model.Identity;
 using Hhs.Model.States;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Parts;

@@ -1,9 +1,7 @@
 using System.Globalization;
 using System.Numerics;
 using System.Text;
-using Hhs.Model.Identity;
 using Hhs.Model.States;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Log;

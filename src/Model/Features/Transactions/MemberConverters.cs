@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Model.Json.Converters;

@@ -1,4 +1,3 @@
-using Hhs.Model.Identity;
 using Hhs.Model.Packing;
 using Hhs.Model.Settling;
 using Hhs.Model.States;

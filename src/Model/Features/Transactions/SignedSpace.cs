@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Hhs.Model.Identity;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Authority;
 

@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Model.Types.Space;
 
 /// <summary>Options of a new space.</summary>

@@ -1,4 +1,3 @@
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Space;

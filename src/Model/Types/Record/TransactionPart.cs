@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Model.Types.Record;
 
 /// <summary>The place of an entry in a transaction that needs several. Source: docs/protocol/row-transactions.md#parts.</summary>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Conditions;
 using Hhs.Model.Types.Members;

@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model.Identity;
 using Hhs.Model.States;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Conditions;

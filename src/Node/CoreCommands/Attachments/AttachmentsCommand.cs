@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Attachments;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Node.Commands.Files;

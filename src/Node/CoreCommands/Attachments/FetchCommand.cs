@@ -2,8 +2,6 @@ using System.Diagnostics;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Model;
-using Hhs.Model.Hashing;
 using Hhs.Node.Commands.Files;
 using Hhs.Node.Control;
 

@@ -3,7 +3,6 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Configuration;
 using Hhs.Actors.Node;
 using Hhs.Files;
-using Hhs.Model.Json;
 
 namespace Hhs.Node.Commands.Files;
 

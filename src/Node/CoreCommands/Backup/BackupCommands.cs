@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Settings;
 using Hhs.Files;
-using Hhs.Model.Identity;
 using Hhs.Node.Control;
 
 namespace Hhs.Node.Commands.Files;

@@ -1,4 +1,3 @@
-using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 using Hhs.Node.Commands.Spaces;
 

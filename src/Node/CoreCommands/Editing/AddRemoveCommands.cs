@@ -3,8 +3,6 @@ using System.Threading.Channels;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Set;

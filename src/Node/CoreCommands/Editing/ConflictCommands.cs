@@ -2,8 +2,6 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
 using Hhs.Node.Commands.Spaces;
 
 namespace Hhs.Node.Commands.Objects;

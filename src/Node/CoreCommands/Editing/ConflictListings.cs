@@ -1,7 +1,5 @@
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Commands.Objects;
 

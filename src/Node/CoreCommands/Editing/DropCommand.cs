@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Parts;
-using Hhs.Model.Hashing;
 using Hhs.Sql;
 using Hhs.Sql.Postgres;
 

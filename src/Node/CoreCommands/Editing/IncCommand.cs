@@ -1,8 +1,6 @@
 using System.Globalization;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Model;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Record;
 

@@ -1,8 +1,6 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Text;
 using Hhs.Node.Commands.Files;

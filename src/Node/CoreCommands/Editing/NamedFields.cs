@@ -4,9 +4,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Files;
 using Hhs.Files.Reading;
-using Hhs.Model;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 
 namespace Hhs.Node.Commands.Objects;
 

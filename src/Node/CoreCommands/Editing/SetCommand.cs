@@ -1,7 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Model;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
 using Hhs.Node.Commands.Files;

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Model;
 using Hhs.Model.Types.Sealed;
 using Hhs.Node.Commands.Nodes;
 

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
-using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands.Members;
 

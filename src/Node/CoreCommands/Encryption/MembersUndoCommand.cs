@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Node.Commands.Members;

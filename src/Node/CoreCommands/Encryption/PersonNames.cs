@@ -1,5 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands.Members;
 

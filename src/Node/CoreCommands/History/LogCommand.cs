@@ -1,10 +1,6 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Node.Commands.Objects;

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Settings;
-using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands.Nodes;
 

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Objects;
-using Hhs.Model.Types;
 
 namespace Hhs.Node.Commands.Objects;
 

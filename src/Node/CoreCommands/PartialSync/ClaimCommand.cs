@@ -4,8 +4,6 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Model.States;
 
 namespace Hhs.Node.Commands.Parts;

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Commands.Parts;
 

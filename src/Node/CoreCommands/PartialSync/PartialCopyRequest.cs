@@ -1,8 +1,6 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Parts;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands.Parts;
 

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands.Nodes;
 

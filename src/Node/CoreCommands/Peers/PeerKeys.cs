@@ -1,6 +1,5 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Private;
-using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands.Nodes;
 

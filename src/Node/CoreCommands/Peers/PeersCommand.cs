@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Mesh;
-using Hhs.Model.Identity;
 using Hhs.Node.Health;
 using Hhs.Protocols;
 

@@ -1,8 +1,5 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Parts;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Space;
 

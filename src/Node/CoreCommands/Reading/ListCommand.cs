@@ -4,7 +4,6 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
 using Hhs.Actors.Private;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Commands.Objects;
 

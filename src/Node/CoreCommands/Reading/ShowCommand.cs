@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
 using Hhs.Node.Commands.Parts;
 
 namespace Hhs.Node.Commands.Objects;

@@ -1,4 +1,3 @@
-using Hhs.Model.Json;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Ruled;
 

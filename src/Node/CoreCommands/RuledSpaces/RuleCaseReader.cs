@@ -1,7 +1,5 @@
 using System.Text.Json;
 using Hhs.Actors.Collections;
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Node.Commands.Spaces;

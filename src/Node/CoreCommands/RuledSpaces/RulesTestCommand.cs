@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Node.Commands.Spaces;

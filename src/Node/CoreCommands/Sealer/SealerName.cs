@@ -2,7 +2,6 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Ruled;
 using Hhs.Node.Commands.Spaces;

@@ -3,7 +3,6 @@ using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Ruled;
 using Hhs.Node.Control;
 using Hhs.Protocols.Invitation;

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands.Nodes;
 

@@ -1,6 +1,5 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Relay;
-using Hhs.Model.Identity;
 using Hhs.Node.Control;
 using Hhs.Node.Health;
 

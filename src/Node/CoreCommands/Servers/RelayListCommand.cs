@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Relay;
-using Hhs.Model.Identity;
 using Hhs.Node.Health;
 using Hhs.Protocols.Relay;
 

@@ -3,7 +3,6 @@ using Hhs.Actors.Discovery;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Private;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Swarm;
 
 namespace Hhs.Node.Commands.Nodes;

@@ -1,7 +1,6 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Commands.Nodes;
 

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Hhs.Actors.Node;
 using Hhs.Actors.Private;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Node.Commands.Nodes;

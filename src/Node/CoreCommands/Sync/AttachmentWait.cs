@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Commands.Nodes;
 

@@ -2,8 +2,6 @@ using System.Diagnostics;
 using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands.Nodes;
 

@@ -1,7 +1,6 @@
 using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Node.Commands.Nodes;

@@ -1,6 +1,5 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Relay;
 using Hhs.Protocols.Sync;
 

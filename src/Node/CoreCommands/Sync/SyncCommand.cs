@@ -4,8 +4,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
 using Hhs.Actors.Settings;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Node.Control;
 
 namespace Hhs.Node.Commands.Nodes;

@@ -3,8 +3,6 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Node.Control;
 using Hhs.Protocols.Sync;
 

@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
-using Hhs.Model;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Node.Commands.Spaces;

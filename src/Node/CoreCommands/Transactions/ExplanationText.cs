@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Space;
 

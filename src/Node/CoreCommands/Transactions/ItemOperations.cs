@@ -2,7 +2,6 @@ using System.Text.Json;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Ruled;
 

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Hhs.Model.Json;
 
 namespace Hhs.Node.Commands.Spaces;
 

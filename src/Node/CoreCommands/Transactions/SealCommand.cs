@@ -1,8 +1,6 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 using Hhs.Node.Commands.Members;

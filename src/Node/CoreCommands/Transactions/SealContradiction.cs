@@ -2,8 +2,6 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Node.Commands.Spaces;

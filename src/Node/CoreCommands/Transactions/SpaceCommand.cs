@@ -1,5 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Node.Commands.Spaces;

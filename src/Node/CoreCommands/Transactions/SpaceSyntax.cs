@@ -1,8 +1,5 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
-using Hhs.Model;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Node.Commands.Spaces;

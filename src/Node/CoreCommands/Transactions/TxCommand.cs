@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Json;
 
 namespace Hhs.Node.Commands.Spaces;
 

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Model.Json;
 
 namespace Hhs.Node.Demo.Nodes;
 

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using Hhs.Actors.Settings;
-using Hhs.Model.Hashing;
 using Hhs.Node.Commands.Files;
 using Hhs.Node.Control;
 

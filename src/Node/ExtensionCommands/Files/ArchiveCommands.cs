@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Files;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Commands.Files;
 

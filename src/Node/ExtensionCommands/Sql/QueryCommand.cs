@@ -6,7 +6,6 @@ using CsvHelper;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Files.Spelling;
-using Hhs.Model;
 using Hhs.Sql;
 
 namespace Hhs.Node.Commands.Objects;

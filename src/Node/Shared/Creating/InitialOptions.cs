@@ -1,6 +1,4 @@
 using System.Globalization;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 
 namespace Hhs.Node.Commands;
 

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Private;
-using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands;
 

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Node.Commands.Nodes;

@@ -7,8 +7,6 @@ using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Tracker;
-using Hhs.Model;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Commands.Nodes;
 

@@ -1,6 +1,5 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
-using Hhs.Model.Json;
 
 namespace Hhs.Node.Commands;
 

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Hhs.Model.Types;
 
 namespace Hhs.Node.Commands;
 

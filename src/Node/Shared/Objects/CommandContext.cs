@@ -7,7 +7,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
-using Hhs.Model.Identity;
 using Hhs.Node.Clustering;
 using Hhs.Node.Control;
 

@@ -1,7 +1,6 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Model.Identity;
 using Hhs.Peer.App;
 using Hhs.Peer.Store;
 using Hhs.Peer.Login;

@@ -4,8 +4,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Node.Commands;

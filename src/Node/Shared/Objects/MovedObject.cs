@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Commands;
 

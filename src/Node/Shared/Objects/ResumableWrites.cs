@@ -2,8 +2,6 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Set;
 

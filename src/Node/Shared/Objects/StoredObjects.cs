@@ -4,8 +4,6 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Peer;
 
 namespace Hhs.Node.Commands;

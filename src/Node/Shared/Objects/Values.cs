@@ -1,6 +1,4 @@
 using System.Text;
-using Hhs.Model;
-using Hhs.Model.Json;
 
 namespace Hhs.Node.Commands;
 

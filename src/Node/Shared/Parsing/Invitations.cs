@@ -1,8 +1,6 @@
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tracker;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Node.Commands;

@@ -1,9 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Node;
 using Hhs.Actors.Private;
-using Hhs.Model;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands;
 

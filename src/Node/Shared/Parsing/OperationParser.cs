@@ -1,8 +1,6 @@
 using System.Globalization;
 using System.Numerics;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 
 namespace Hhs.Node.Commands;
 

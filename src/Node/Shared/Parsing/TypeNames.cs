@@ -1,6 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;

@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.Versioning;
 using Hhs.Actors.Journal;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Peer.App;
 

@@ -2,7 +2,6 @@ using System.Runtime.Versioning;
 using Hhs.Actors.Configuration;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Private;
-using Hhs.Model.Identity;
 using Hhs.Peer.Store;
 
 namespace Hhs.Peer.App;

@@ -1,8 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Peer.App;

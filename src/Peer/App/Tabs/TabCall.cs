@@ -1,5 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Model;
 using Hhs.Peer.Objects;
 
 namespace Hhs.Peer.App;

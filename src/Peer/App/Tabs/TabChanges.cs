@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Peer.App;
 

@@ -2,8 +2,6 @@ using System.Collections.Concurrent;
 using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Presence;
 
 namespace Hhs.Peer.App;

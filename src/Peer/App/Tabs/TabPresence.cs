@@ -1,5 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Presence;
 using static Hhs.Protocols.Presence.PresenceRequest;
 

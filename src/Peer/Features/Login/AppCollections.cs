@@ -2,8 +2,6 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Peer.Login;
 using Hhs.Protocols.Invitation;
 

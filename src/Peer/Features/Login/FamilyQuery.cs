@@ -2,9 +2,6 @@ using System.Runtime.CompilerServices;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
 using Hhs.Peer.Login;
 
 namespace Hhs.Peer.App;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Net;
 using System.Text.Json;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Peer.App;

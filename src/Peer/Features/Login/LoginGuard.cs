@@ -1,7 +1,6 @@
 using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Model;
 using Hhs.Peer.Objects;
 
 namespace Hhs.Peer.App;

@@ -5,7 +5,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 using Hhs.Peer.App;
 using Hhs.Peer.Objects;

@@ -1,4 +1,3 @@
-using Hhs.Model;
 using Hhs.Protocols.Channel;
 using Hhs.Protocols.Mux;
 

@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Protocols.Session;
 
 /// <summary>

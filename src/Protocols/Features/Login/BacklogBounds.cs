@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Protocols.Login;
 
 /// <summary>A device's description of its unsaved entries from a held one on. The server cannot verify it, and a false one harms only that device.</summary>

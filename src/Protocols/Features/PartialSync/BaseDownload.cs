@@ -1,9 +1,5 @@
 using System.Diagnostics;
 using System.Numerics;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Parts;
 using Hhs.Model.States;
 using Hhs.Protocols.Sync;

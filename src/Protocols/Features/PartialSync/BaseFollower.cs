@@ -1,6 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Sync;
 using Hhs.Protocols.Wire;
 

@@ -1,4 +1,3 @@
-using Hhs.Model;
 using Hhs.Protocols.Sync;
 using Hhs.Protocols.Wire;
 

@@ -1,5 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Dag;
 using Hhs.Protocols.Sync;
 
 namespace Hhs.Protocols.Parts;

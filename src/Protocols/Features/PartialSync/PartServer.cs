@@ -1,11 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.States;
-using Hhs.Model.Types;
 
 namespace Hhs.Protocols.Parts;
 

@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using Hhs.Model;
-using Hhs.Model.Identity;
 using Hhs.Model.States;
 using Hhs.Protocols.Sync;
 using Hhs.Protocols.Wire;

@@ -1,4 +1,3 @@
-using Hhs.Model;
 using Hhs.Model.Parts;
 using Hhs.Model.States;
 

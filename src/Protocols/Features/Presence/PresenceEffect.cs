@@ -1,6 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Hashing;
-
 namespace Hhs.Protocols.Presence;
 
 /// <summary>

@@ -1,7 +1,5 @@
 using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Protocols.Presence;
 

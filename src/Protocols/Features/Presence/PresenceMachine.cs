@@ -1,8 +1,5 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Protocols.Presence;

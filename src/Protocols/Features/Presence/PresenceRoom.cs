@@ -1,4 +1,3 @@
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Protocols.Presence;

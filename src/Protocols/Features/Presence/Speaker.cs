@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Protocols.Presence;
 
 /// <summary>A local publisher of presence in one object: a web page or an object handle.</summary>

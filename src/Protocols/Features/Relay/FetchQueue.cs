@@ -1,6 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Relay;
 

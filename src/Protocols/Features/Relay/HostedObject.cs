@@ -1,6 +1,3 @@
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-
 namespace Hhs.Protocols.Relay;
 
 /// <summary>An object that a relay hosts or is fetching.</summary>

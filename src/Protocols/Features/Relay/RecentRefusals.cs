@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Protocols.Relay;
 
 /// <summary>A key id whose request the relay has refused because of a quota. Refusals are not kept across restarts.</summary>

@@ -1,7 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-
 namespace Hhs.Protocols.Relay;
 
 /// <summary>Registry of the objects that a relay hosts. It applies the allow list, the quotas and the retention period.</summary>

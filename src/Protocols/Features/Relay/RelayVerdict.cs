@@ -1,6 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Hashing;
-
 namespace Hhs.Protocols.Relay;
 
 /// <summary>A relay's decision about a request to host an object.</summary>

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Hhs.Model.Json;
 using Hhs.Model.Json.Converters;
 
 namespace Hhs.Actors.Attachments;

@@ -1,9 +1,6 @@
 using System.Globalization;
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Objects;

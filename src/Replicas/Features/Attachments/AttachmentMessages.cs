@@ -1,6 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Objects;

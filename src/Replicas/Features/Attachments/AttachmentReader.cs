@@ -1,6 +1,5 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model;
 using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Attachments;

@@ -1,5 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Sealed;
 

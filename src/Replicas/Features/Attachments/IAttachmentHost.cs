@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Actors.Attachments;
 
 /// <summary>Services of a node or peer that are needed to add and read attachments.</summary>

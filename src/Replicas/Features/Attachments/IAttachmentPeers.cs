@@ -1,4 +1,3 @@
-using Hhs.Model.Identity;
 using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Attachments;

@@ -1,7 +1,5 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;

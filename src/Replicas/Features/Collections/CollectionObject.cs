@@ -1,9 +1,6 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 using Hhs.Protocols.Invitation;

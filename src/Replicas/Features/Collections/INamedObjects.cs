@@ -1,5 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Model.Json;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.Collections;

@@ -1,7 +1,5 @@
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Node;
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;

@@ -1,6 +1,4 @@
 using Hhs.Actors.Attachments;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;

@@ -7,8 +7,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Log;
 
 namespace Hhs.Actors.Collections;

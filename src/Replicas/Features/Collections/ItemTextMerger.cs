@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 

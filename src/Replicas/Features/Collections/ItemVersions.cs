@@ -1,6 +1,5 @@
 using System.Buffers.Text;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;

@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Hhs.Actors.Node;
-using Hhs.Model.Dag;
 
 namespace Hhs.Actors.Collections;
 

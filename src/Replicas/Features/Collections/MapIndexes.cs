@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Actors.Collections;
 
 /// <summary>The indexes of one map. The first query that needs an index builds it.</summary>

@@ -1,8 +1,6 @@
 using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
 using Hhs.Protocols.Invitation;
 

@@ -1,5 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Model;
 
 namespace Hhs.Actors.Collections;
 

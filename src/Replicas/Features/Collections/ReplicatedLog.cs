@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
 using Hhs.Model.Types.Log;
 
 namespace Hhs.Actors.Collections;

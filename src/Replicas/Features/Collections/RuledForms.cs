@@ -1,7 +1,5 @@
 using System.Buffers.Text;
 using Hhs.Actors.Node;
-using Hhs.Model;
-using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 

@@ -1,6 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;

@@ -1,7 +1,5 @@
 using System.Security.Cryptography;
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;

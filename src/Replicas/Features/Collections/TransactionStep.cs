@@ -1,6 +1,4 @@
 using System.Text.Json;
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;

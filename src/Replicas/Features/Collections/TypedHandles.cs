@@ -1,8 +1,5 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.GrowSet;

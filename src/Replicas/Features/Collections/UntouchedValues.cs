@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization.Metadata;
-using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 

@@ -2,8 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Node;
-using Hhs.Model;
-using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 

@@ -1,6 +1,5 @@
 using System.Runtime.Serialization;
 using System.Text.Json;
-using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 

@@ -1,6 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Identity;
-
 namespace Hhs.Actors.Objects;
 
 /// <summary>Describes how a device's access to a private object ended.</summary>

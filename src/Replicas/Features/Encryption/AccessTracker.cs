@@ -1,7 +1,5 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Private;

@@ -1,8 +1,5 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Settings;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Private;

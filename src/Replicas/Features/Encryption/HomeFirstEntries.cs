@@ -1,7 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Private;

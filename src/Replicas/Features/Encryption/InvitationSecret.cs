@@ -1,8 +1,6 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using Hhs.Actors.Settings;
-using Hhs.Model;
-using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Private;
 

@@ -3,8 +3,6 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Settings;
-using Hhs.Model;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Private;

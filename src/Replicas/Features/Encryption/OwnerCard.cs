@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Text;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Private;

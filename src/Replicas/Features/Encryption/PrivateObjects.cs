@@ -1,9 +1,5 @@
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Model;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;

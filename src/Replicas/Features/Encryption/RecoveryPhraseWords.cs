@@ -1,7 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Settings;
-using Hhs.Model;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.Private;

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.IO.Compression;
 using System.Text;
 using Hhs.Actors.Settings;
-using Hhs.Model.Identity;
 using Hhs.Model.Packing;
 using Hhs.Model.Types.Sealed;
 

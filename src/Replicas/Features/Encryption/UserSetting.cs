@@ -1,6 +1,5 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Settings;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Private;

@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Objects;
 

@@ -1,6 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Dag;
 
 namespace Hhs.Actors.Node;
 

@@ -1,4 +1,3 @@
-using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Space;

@@ -1,6 +1,4 @@
 using System.Text.Json.Serialization;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Objects;
 

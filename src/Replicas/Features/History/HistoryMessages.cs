@@ -1,7 +1,4 @@
 using System.Text;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Text;

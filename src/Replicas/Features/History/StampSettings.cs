@@ -1,5 +1,3 @@
-using Hhs.Model.Types;
-
 namespace Hhs.Actors.Objects;
 
 /// <summary>

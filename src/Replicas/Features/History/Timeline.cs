@@ -1,6 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 

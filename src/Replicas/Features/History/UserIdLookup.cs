@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Actors.Objects;
 
 /// <summary>Finds the logged-in users behind the signing keys of one object. Only an app's server knows them.</summary>

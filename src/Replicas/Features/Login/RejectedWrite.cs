@@ -1,6 +1,5 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
-using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 

@@ -1,8 +1,5 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 
 namespace Hhs.Actors.Objects;

@@ -1,8 +1,5 @@
 using System.Globalization;
 using System.Text;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 

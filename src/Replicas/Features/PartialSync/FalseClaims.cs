@@ -1,6 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.States;
 
 namespace Hhs.Actors.Parts;

@@ -1,12 +1,7 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.Parts;
 using Hhs.Model.States;
-using Hhs.Model.Types;
 using Hhs.Protocols.Parts;
 using Hhs.Protocols.Sync;
 

@@ -1,6 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Dag;
 using Hhs.Protocols.Parts;
 using Hhs.Protocols.Sync;
 

@@ -1,9 +1,6 @@
 using System.Globalization;
 using System.Text;
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Model.States;
-using Hhs.Model.Types;
 
 namespace Hhs.Actors.Parts;
 

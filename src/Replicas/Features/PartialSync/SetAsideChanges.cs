@@ -1,6 +1,5 @@
 using System.Globalization;
 using Hhs.Actors.Journal;
-using Hhs.Model.Json;
 
 namespace Hhs.Actors.Parts;
 

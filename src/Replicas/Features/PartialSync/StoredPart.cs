@@ -1,13 +1,8 @@
 using System.Globalization;
 using Hhs.Actors.Journal;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.Packing;
 using Hhs.Model.Parts;
 using Hhs.Model.States;
-using Hhs.Model.Types;
 
 namespace Hhs.Actors.Parts;
 

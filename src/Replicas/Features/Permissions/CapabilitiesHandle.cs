@@ -1,6 +1,5 @@
 using System.Collections.ObjectModel;
 using Hhs.Actors.Objects;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Space;
 

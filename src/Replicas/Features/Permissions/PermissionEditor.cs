@@ -1,7 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Model;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Objects;

@@ -1,8 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
-using Hhs.Model;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Protocols.Presence;
 
 namespace Hhs.Actors.Node;

@@ -1,5 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
 using Hhs.Model.Types.Sealed;
 using Hhs.Protocols.Presence;
 

@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Actors.Node;
 
 /// <summary>A person who has an object open now.</summary>

@@ -1,8 +1,6 @@
 using System.Text;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Actors.Spaces;

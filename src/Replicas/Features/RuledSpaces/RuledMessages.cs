@@ -1,8 +1,4 @@
 using Hhs.Actors.Spaces;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;

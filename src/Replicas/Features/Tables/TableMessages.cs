@@ -1,9 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Record;

@@ -1,5 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;

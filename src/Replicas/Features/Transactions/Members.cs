@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Numerics;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Log;

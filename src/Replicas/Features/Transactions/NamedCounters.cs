@@ -1,6 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Members;
 

@@ -1,7 +1,5 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Json;
 
 namespace Hhs.Actors.Spaces;
 

@@ -1,4 +1,3 @@
-using Hhs.Model.Json;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;

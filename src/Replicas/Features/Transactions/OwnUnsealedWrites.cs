@@ -1,6 +1,4 @@
 using System.Runtime.CompilerServices;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 

@@ -1,5 +1,4 @@
 using Hhs.Actors.Spaces;
-using Hhs.Model.Dag;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Objects;

@@ -1,6 +1,4 @@
 using Hhs.Actors.Private;
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;

@@ -1,11 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.Settling;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;

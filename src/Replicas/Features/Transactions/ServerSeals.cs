@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;

@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Model.Settling;
 
 namespace Hhs.Actors.Spaces;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Hhs.Model.Json;
 using Hhs.Model.Json.Converters;
 
 namespace Hhs.Actors.Spaces;

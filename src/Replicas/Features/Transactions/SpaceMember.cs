@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Log;

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Ruled;

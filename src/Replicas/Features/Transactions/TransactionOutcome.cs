@@ -1,6 +1,5 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Space;
 

@@ -1,7 +1,5 @@
 using System.Runtime.Serialization;
 using Hhs.Actors.Node;
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Model.Settling;
 
 namespace Hhs.Actors.Spaces;

@@ -1,4 +1,3 @@
-using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;

@@ -1,4 +1,3 @@
-using Hhs.Model.Dag;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Text;
 

@@ -1,10 +1,5 @@
 using System.Text.Json.Serialization;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.Json.Converters;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Set;
 
 namespace Hhs.Actors.Objects;

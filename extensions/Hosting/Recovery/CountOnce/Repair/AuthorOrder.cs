@@ -1,7 +1,5 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
-using Hhs.Model.Identity;
-using Hhs.Model.Types;
 
 namespace Hhs.Hosting;
 

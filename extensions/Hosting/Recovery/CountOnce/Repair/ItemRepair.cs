@@ -1,7 +1,4 @@
 using Hhs.Actors.Replay;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Hosting;

@@ -1,6 +1,5 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
-using Hhs.Model.Dag;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Hosting;

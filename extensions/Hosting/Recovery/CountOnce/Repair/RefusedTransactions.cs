@@ -1,7 +1,5 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Hosting;

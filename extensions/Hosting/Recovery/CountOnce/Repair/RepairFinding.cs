@@ -1,5 +1,4 @@
 using Hhs.Actors.Replay;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Hosting;
 

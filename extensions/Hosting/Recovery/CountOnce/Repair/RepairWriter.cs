@@ -1,9 +1,6 @@
 using System.Text;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Space;
 

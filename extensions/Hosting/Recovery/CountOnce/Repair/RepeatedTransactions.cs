@@ -1,7 +1,4 @@
 using Hhs.Actors.Replay;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Record;

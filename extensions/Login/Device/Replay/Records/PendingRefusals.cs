@@ -1,7 +1,5 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Hashing;
 using Hhs.Peer.Objects;
 
 namespace Hhs.Peer.Login;

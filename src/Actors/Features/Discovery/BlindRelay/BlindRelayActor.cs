@@ -2,8 +2,6 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
-using Hhs.Model;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Doors;
 using Hhs.Protocols.Handshake;
 

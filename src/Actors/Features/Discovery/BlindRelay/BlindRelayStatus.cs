@@ -1,5 +1,4 @@
 using Hhs.Actors.Mesh;
-using Hhs.Model;
 
 namespace Hhs.Actors.BlindRelay;
 

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Transport;
-using Hhs.Model;
 using Hhs.Protocols.Doors;
 using Hhs.Protocols.Handshake;
 

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Hhs.Actors.Transport;
-using Hhs.Model;
 using Hhs.Protocols.Doors;
 using Hhs.Protocols.Handshake;
 

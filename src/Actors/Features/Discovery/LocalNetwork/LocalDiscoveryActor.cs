@@ -7,9 +7,6 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
-using Hhs.Model;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols.LocalDiscovery;
 
 namespace Hhs.Actors.LocalDiscovery;

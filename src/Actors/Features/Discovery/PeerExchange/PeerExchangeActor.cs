@@ -8,8 +8,6 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols;
 using Hhs.Protocols.PeerExchange;
 

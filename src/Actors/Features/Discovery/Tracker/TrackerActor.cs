@@ -2,8 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
-using Hhs.Model;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Channel;
 using Hhs.Protocols.Handshake;
 using Hhs.Protocols.Tracker;

@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization;
 using Hhs.Actors.Mesh;
-using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Tracker;
 

@@ -5,7 +5,6 @@ using Hhs.Actors.Discovery;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
-using Hhs.Model;
 using Hhs.Protocols.Handshake;
 using Hhs.Protocols.Tracker;
 

@@ -1,8 +1,5 @@
 using Akka.Actor;
 using Hhs.Actors.Transport;
-using Hhs.Model;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Protocols.Handshake;
 using Hhs.Protocols.Tracker;
 

@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using Hhs.Model;
 
 namespace Hhs.Actors.Telemetry;
 

@@ -1,6 +1,4 @@
 using Akka.Actor;
-using Hhs.Model;
-using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Tracker;
 

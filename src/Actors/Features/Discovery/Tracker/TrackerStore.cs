@@ -1,8 +1,6 @@
 using System.Globalization;
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Protocols.Tracker;
 
 namespace Hhs.Actors.Tracker;

@@ -6,7 +6,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.PeerExchange;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tracker;
-using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Discovery;
 

@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model.Types;
 
 namespace Hhs.Model.States;
 

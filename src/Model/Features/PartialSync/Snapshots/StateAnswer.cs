@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
-using Hhs.Model.Types;
 
 namespace Hhs.Model.States;
 

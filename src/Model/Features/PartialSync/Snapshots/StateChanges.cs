@@ -1,5 +1,4 @@
 using Hhs.Model.Packing;
-using Hhs.Model.Types;
 
 namespace Hhs.Model.States;
 

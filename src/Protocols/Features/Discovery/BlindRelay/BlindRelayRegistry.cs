@@ -1,5 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Tracker;
 
 namespace Hhs.Protocols.Doors;

@@ -1,7 +1,4 @@
 using System.Buffers.Text;
-using Hhs.Model;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Doors;
 

@@ -1,8 +1,6 @@
 using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Swarm;
 
 namespace Hhs.Protocols.LocalDiscovery;

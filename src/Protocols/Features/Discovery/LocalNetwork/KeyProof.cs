@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.LocalDiscovery;
 

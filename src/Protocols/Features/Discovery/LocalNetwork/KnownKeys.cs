@@ -1,6 +1,3 @@
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-
 namespace Hhs.Protocols.LocalDiscovery;
 
 /// <summary>Least-recently-used cache of the keys that local discovery recognizes, each with the objects that it syncs.</summary>

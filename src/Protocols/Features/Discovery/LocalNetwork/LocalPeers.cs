@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Swarm;
 
 namespace Hhs.Protocols.LocalDiscovery;

@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Bounds;
 using Hhs.Protocols.Swarm;
 using Hhs.Protocols.Tracker;

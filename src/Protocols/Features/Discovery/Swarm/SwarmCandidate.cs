@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Protocols.Swarm;
 
 /// <summary>A peer that may be dialled to sync an object: a key id and one address. It comes from a source such as a tracker or a static list.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Protocols.Swarm;
 
 /// <summary>An input to a <c>TopicSwarm</c>, the state machine that finds peers for one object (its topic).</summary>

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
-using Hhs.Model;
 
 namespace Hhs.Protocols.Tracker;
 

@@ -1,5 +1,3 @@
-using Hhs.Model;
-
 namespace Hhs.Protocols.Tracker;
 
 /// <summary>Limits on the messages between a tracker and its clients.</summary>

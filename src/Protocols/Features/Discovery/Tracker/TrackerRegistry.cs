@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using Hhs.Model;
-using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Tracker;
 

@@ -1,8 +1,5 @@
 using System.Buffers.Text;
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 
 namespace Hhs.Protocols.Tracker;
 

@@ -1,9 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text;
-using Hhs.Model;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 
 namespace Hhs.Protocols.Tracker;
 

@@ -1,6 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model;
-using Hhs.Model.Json;
 
 namespace Hhs.Protocols.Tracker;
 

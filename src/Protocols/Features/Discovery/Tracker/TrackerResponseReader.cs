@@ -1,7 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 
 namespace Hhs.Protocols.Tracker;
 

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Hhs.Model;
 using Hhs.Protocols.Bounds;
 using Hhs.Protocols.Swarm;
 

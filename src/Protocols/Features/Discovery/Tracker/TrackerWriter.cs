@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Hhs.Model.Json;
 
 namespace Hhs.Protocols.Tracker;
 

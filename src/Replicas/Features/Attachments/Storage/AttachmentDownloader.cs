@@ -1,7 +1,5 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Model;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Attachments;

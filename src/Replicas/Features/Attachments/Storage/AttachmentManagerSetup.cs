@@ -1,7 +1,5 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Model.Identity;
-using Hhs.Model.Types;
 using Hhs.Protocols.Mux;
 
 namespace Hhs.Actors.Attachments;

@@ -1,6 +1,3 @@
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
-
 namespace Hhs.Actors.Attachments;
 
 /// <summary>

@@ -1,7 +1,5 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Attachments;
 using Hhs.Protocols.Session;
 

@@ -1,6 +1,5 @@
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Journal;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Attachments;

@@ -1,5 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Attachments;
 

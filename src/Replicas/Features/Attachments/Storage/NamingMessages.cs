@@ -1,9 +1,6 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
 using Hhs.Model.States;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;

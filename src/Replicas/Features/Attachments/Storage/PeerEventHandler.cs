@@ -1,6 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Model;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Mux;
 
 namespace Hhs.Actors.Attachments;

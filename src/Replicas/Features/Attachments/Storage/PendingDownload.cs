@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Actors.Attachments;
 
 /// <summary>Pending download of an attachment that is referenced or opened, but incomplete on this device.</summary>

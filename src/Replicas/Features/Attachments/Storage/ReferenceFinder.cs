@@ -1,8 +1,6 @@
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Model.Json;
 using Hhs.Model.States;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Attachments;

@@ -3,8 +3,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
 using Hhs.Actors.Private;
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Attachments;

@@ -1,6 +1,4 @@
 using Hhs.Actors.Spaces;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;

@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Actors.Attachments;
 
 /// <summary>Cached result of the last scan of an object that may refer to attachments.</summary>

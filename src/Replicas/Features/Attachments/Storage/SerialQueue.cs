@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Model;
 
 namespace Hhs.Actors.Attachments;
 

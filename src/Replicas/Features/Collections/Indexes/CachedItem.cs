@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Actors.Collections;
 
 /// <summary>An item in the cache of a map: its JSON text, and its fields in the record. A field's number is that of its tag in the log.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Actors.Collections;
 
 /// <summary>The comparison operators of a condition. An ordering comparison holds only between values of the same kind, and never for null.</summary>

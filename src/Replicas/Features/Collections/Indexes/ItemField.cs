@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Actors.Collections;
 
 /// <summary>

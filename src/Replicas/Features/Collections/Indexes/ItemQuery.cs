@@ -1,5 +1,3 @@
-using Hhs.Model;
-
 namespace Hhs.Actors.Collections;
 
 /// <summary>A query over the items of a map. It is plain data, because the map can live on another node.</summary>

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Text;
-using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 

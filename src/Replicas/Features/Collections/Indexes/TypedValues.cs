@@ -4,7 +4,6 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
-using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 

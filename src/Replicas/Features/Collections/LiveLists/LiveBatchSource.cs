@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model;
 
 namespace Hhs.Actors.Collections;
 

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Node;
 

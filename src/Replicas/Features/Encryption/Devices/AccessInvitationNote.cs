@@ -1,7 +1,3 @@
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
-
 namespace Hhs.Actors.Node;
 
 /// <summary>

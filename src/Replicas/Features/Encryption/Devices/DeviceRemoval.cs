@@ -1,6 +1,5 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;

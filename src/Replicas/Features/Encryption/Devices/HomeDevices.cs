@@ -1,6 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Private;
-using Hhs.Model;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.Node;

@@ -1,7 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
 
 namespace Hhs.Actors.Node;
 

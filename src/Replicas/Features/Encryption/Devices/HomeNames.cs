@@ -1,7 +1,4 @@
 using System.Globalization;
-using Hhs.Model;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 
 namespace Hhs.Actors.Node;
 

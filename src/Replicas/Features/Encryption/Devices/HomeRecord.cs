@@ -1,6 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 
 namespace Hhs.Actors.Node;
 

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Node;
 

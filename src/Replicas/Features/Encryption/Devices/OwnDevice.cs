@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Actors.Node;
 
 /// <summary>One of your devices, as far as this device knows.</summary>

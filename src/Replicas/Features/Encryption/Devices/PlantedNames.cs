@@ -1,6 +1,5 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Private;
-using Hhs.Model.Dag;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;

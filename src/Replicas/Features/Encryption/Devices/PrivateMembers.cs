@@ -1,7 +1,5 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Settings;
-using Hhs.Model.Identity;
-using Hhs.Model.Types;
 
 namespace Hhs.Actors.Node;
 

@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;

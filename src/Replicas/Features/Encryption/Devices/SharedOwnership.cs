@@ -1,8 +1,5 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Private;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 
 namespace Hhs.Actors.Node;
 

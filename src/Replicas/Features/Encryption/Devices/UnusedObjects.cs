@@ -2,11 +2,6 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 

@@ -1,5 +1,4 @@
 using Hhs.Actors.Private;
-using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Node;
 

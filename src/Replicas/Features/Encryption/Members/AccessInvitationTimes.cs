@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using Hhs.Actors.Journal;
-using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Node;
 

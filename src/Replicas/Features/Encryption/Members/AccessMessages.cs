@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
-
 namespace Hhs.Actors.Objects;
 
 /// <summary>Queries for a device that has lost its access to a private object.</summary>

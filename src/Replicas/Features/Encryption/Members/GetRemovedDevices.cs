@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;

@@ -1,6 +1,3 @@
-using Hhs.Model;
-using Hhs.Model.Dag;
-
 namespace Hhs.Actors.Objects;
 
 /// <summary>Handles the requests to a private object that concern its seals. Versions are those of the encrypted log.</summary>

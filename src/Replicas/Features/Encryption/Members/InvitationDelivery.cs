@@ -1,7 +1,6 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Objects;
-using Hhs.Model;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.Node;

@@ -1,10 +1,6 @@
 using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Sealed;
 using Hhs.Protocols.Sync;
 

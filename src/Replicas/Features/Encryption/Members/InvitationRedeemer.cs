@@ -2,8 +2,6 @@ using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Private;
-using Hhs.Model;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
 using Hhs.Protocols.Invitation;
 

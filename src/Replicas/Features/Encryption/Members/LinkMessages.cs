@@ -1,9 +1,4 @@
 using Hhs.Actors.Private;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;

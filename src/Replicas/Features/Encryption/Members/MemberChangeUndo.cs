@@ -1,8 +1,6 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
-using Hhs.Model.Identity;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;

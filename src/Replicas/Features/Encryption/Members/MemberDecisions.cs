@@ -1,6 +1,4 @@
 using Hhs.Actors.Private;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
 
 namespace Hhs.Actors.Objects;
 

@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Actors.Node;
 
 /// <summary>Outcome of undoing membership changes in a private object.</summary>

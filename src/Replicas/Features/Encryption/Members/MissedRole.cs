@@ -1,8 +1,5 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 

@@ -1,7 +1,6 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Private;
-using Hhs.Model.Dag;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;

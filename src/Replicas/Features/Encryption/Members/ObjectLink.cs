@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Actors.Node;
 
 /// <summary>Access invitation, with which people can join a private object.</summary>

@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization;
 using Hhs.Actors.Objects;
-using Hhs.Model.Identity;
 using Hhs.Model.Json.Converters;
 
 namespace Hhs.Actors.Node;

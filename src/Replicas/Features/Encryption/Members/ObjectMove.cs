@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Actors.Objects;
 
 /// <summary>Notice in a private object that it was replaced by another object.</summary>

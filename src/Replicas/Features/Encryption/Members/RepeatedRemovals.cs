@@ -1,5 +1,4 @@
 using Hhs.Actors.Private;
-using Hhs.Model.Dag;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;

@@ -1,7 +1,5 @@
 using System.Buffers.Binary;
 using Hhs.Actors.Journal;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Private;

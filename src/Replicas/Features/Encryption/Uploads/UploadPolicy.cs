@@ -1,7 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Sealed;
 using Hhs.Protocols.Sync;
 

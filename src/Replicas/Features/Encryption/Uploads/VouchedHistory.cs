@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Actors.Private;
 
 /// <summary>Finds the skipped entries that a trusted key has built on, so that they are taken when they arrive again.</summary>

@@ -1,8 +1,5 @@
 using System.Text.Json;
 using Hhs.Actors.Replay;
-using Hhs.Model;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Hhs.Model.Dag;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;

@@ -1,7 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 

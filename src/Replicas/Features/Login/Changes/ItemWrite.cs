@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;

@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
-
 namespace Hhs.Actors.Collections;
 
 /// <summary>The place that an entry would take in the log.</summary>

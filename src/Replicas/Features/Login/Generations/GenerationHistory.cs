@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-
 namespace Hhs.Actors.Collections;
 
 /// <summary>The server's facts about a generation, which devices keep for it. A restored server needs them to take that generation back.</summary>

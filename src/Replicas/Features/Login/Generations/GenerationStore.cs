@@ -2,8 +2,6 @@ using System.Globalization;
 using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Collections;
 

@@ -1,5 +1,4 @@
 using System.Text;
-using Hhs.Model.Dag;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 

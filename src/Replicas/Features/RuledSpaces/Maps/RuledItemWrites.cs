@@ -1,7 +1,5 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Ruled;
 

@@ -1,4 +1,3 @@
-using Hhs.Model.Dag;
 using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Actors.Objects;

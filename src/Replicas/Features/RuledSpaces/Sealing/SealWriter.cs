@@ -1,10 +1,6 @@
 using System.Diagnostics;
 using Hhs.Actors.Node;
 using Hhs.Actors.Private;
-using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;

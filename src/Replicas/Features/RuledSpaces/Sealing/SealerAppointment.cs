@@ -1,8 +1,6 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
-using Hhs.Model.Identity;
-using Hhs.Model.Types;
 
 namespace Hhs.Actors.Node;
 

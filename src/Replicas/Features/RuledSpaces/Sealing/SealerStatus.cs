@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Actors.Node;
 
 /// <summary>The device that makes the transactions of a space with rules final, as far as this device knows.</summary>

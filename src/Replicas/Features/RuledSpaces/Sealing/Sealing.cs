@@ -1,5 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 

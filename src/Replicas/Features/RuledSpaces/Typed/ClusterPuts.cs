@@ -1,7 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Ruled;
 

@@ -1,6 +1,5 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Collections;
 

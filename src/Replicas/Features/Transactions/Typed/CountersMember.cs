@@ -1,8 +1,6 @@
 using System.Globalization;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
-using Hhs.Model;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Space;
 

@@ -1,8 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
-using Hhs.Model;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
 

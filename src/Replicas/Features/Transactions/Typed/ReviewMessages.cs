@@ -1,7 +1,5 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Dag;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;

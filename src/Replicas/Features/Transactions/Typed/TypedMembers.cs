@@ -1,7 +1,6 @@
 using System.Linq.Expressions;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
