@@ -25,7 +25,7 @@ public sealed partial class FolderTests
     {
         var found = Uses().Where(use => use.Feature is not null).Select(use => $"{use.Feature}: {Path.GetFileNameWithoutExtension(use.File.Path)}").Some();
         string[] listed = [.. FeatureRow().Matches(Repository.Read("docs/internals/folders.md")).SelectMany(row =>
-            row.Groups["file"].Captures.Select(file => $"{row.Groups["project"]}/Features/{row.Groups["feature"]}: {file}"))];
+            row.Groups["file"].Captures.Select(file => $"{row.Groups["project"]}/{row.Groups["feature"]}: {file}"))];
         Rule.NoneOf(found.Except(listed), "move the code into the feature's folder, or add the file to the table in docs/internals/folders.md");
         Rule.NoneOf(listed.Except(found), "the file no longer uses the feature: remove it from the table in docs/internals/folders.md");
     }
@@ -61,11 +61,12 @@ public sealed partial class FolderTests
     /// <summary>A file names a type that is declared in <paramref name="Folder"/>.</summary>
     private sealed record Use(SourceFile File, string Name, string Folder)
     {
-        /// <summary>The feature's folder if a core file uses a feature of its own project; otherwise null.</summary>
+        /// <summary>The project and feature, if the page must list this use in its table; otherwise null.</summary>
         public string? Feature => (File.Folder.Split('/'), Folder.Split('/')) switch
         {
             ([_, "Features" or "Compatibility", ..], _) => null,
-            ([var own, ..], [var project, "Features", var feature, ..]) when own == project => $"{project}/Features/{feature}",
+            ([var own, ..], [var project, "Features", var feature, ..]) when own == project => $"{project}/{feature}",
+            (["Model", "Types"], ["Model", "History" or "Permissions" or "States"]) => Folder,
             _ => null,
         };
     }

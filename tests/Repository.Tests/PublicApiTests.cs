@@ -39,12 +39,12 @@ public sealed class PublicApiTests
             .Select(method => $"{type}.{method.Name}");
     }
 
-    // Read from the projects, so that a new package cannot be forgotten here. The tool is no library.
+    // Read from the projects, so that a new package cannot be forgotten here. The tool is no library, and Login has no public types.
     internal static IEnumerable<string> Packages() => Repository.ProductFiles
         .Where(file => file.EndsWith(".csproj", StringComparison.Ordinal))
         .Where(project => Repository.Read(project).Contains("Package.targets", StringComparison.Ordinal))
         .Select(project => Path.GetFileNameWithoutExtension(project))
-        .Except(["Hhs.Node"])
+        .Except(["Hhs.Node", "Hhs.Login"])
         .Some();
 
     private static string ApprovedFile(string library) => $"tests/Repository.Tests/Approved/{library}.txt";

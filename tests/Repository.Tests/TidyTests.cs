@@ -10,6 +10,7 @@ public sealed partial class TidyTests
     [Theory]
     [InlineData("src/Model")]
     [InlineData("src/Protocols")]
+    [InlineData("extensions/Login/Protocol")]
     [Refuses("src/Model/Bad.cs", "var now = DateTime.UtcNow;", For = "src/Model")]
     [Refuses("src/Protocols/Bad.cs", "await Send();", For = "src/Protocols")]
     public void Model_and_Protocols_use_no_clock_randomness_threads_or_IO(string layer)
@@ -43,10 +44,11 @@ public sealed partial class TidyTests
     public void Code_shared_with_the_browser_uses_no_actors_sockets_files_or_databases()
     {
         const string Disk = "src/Replicas/Disk/";   // for nodes and apps. It is the highest folder, so nothing that a page runs uses it
-        var found = Repository.Sources("src/Replicas").Some().Where(file => !file.StartsWith(Disk, StringComparison.Ordinal)).SelectMany(file => Repository.Code(file)
+        string[] shared = ["src/Replicas", "extensions/Login/Checks", "extensions/Login/Erasing", "extensions/Login/Replay"];
+        var found = shared.SelectMany(Repository.Sources).Some().Where(file => !file.StartsWith(Disk, StringComparison.Ordinal)).SelectMany(file => Repository.Code(file)
             .Where(line => NotEverywhere().IsMatch(line.Text))
             .Select(line => $"{file}:{line.Number}: {line.Text.Trim()}"));
-        NoneOf(found, "src/Replicas runs in browsers, too");
+        NoneOf(found, "this code runs in browsers, too");
     }
 
     [Fact]
@@ -147,7 +149,7 @@ public sealed partial class TidyTests
                 .Descendants("ProjectReference").Select(r => ((string)r.Attribute("Include")!).Replace('\\', '/').Split('/')[^2]);
             found.AddRange(references.Except(allowed).Select(extra => $"{project} refers to {extra}"));
         }
-        NoneOf(found, "Model knows nobody, Protocols knows Model, Replicas knows both, Actors knows the three, Cluster and Hosting know Actors, Node knows them all");
+        NoneOf(found, "a project may refer only to those below it in docs/architecture.md");
     }
 
     [Fact]
@@ -171,23 +173,31 @@ public sealed partial class TidyTests
     [InlineData("Protocols")]
     [InlineData("Replicas")]
     [InlineData("Actors")]
+    [InlineData("Loop")]
+    [InlineData("Login")]
     [InlineData("Peer")]
     [InlineData("Hosting")]
     [Refuses("src/Model/Untested/Bad.cs", "", For = "Model")]
     public void Every_folder_of_sources_has_its_folder_of_tests(string project)
     {
-        string prefix = $"src/{project}/";
-        var folders = Repository.Sources($"src/{project}")
+        string prefix = $"{Repository.ProjectFolder(project)}/";
+        var folders = Repository.Sources(Repository.ProjectFolder(project))
             .Select(f => Path.GetDirectoryName(f)!.Replace('\\', '/')[(prefix.Length - 1)..].TrimStart('/'))
             .Select(folder => folder.StartsWith("Features/", StringComparison.Ordinal) ? string.Join('/', folder.Split('/')[..2]) : folder)
             .Where(folder => folder.Length > 0).Distinct().Some();
         string[] listed = [.. Repository.Read("tests/README.md").Split('`').Where(name => name.StartsWith($"{project}/", StringComparison.Ordinal))];
+        string suite = project switch
+        {
+            "Replicas" => "tests/Actors.Tests",   // Replicas needs a driver, so it is tested over a node.
+            "Loop" => "tests/Peer.Tests",
+            "Hosting" or "Login" => "extensions/Hosting.Tests",
+            _ => $"tests/{project}.Tests",
+        };
         var found = new List<string>();
         foreach (string folder in folders)
         {
-            string suite = project == "Replicas" ? "Actors" : project;   // Replicas needs a driver, so it is tested over a node
             bool isListed = listed.Any(name => $"{project}/{folder}/".StartsWith($"{name}/", StringComparison.Ordinal));
-            if (!isListed && !Repository.Sources($"tests/{suite}.Tests/{folder}").Any()) found.Add($"{prefix}{folder}");
+            if (!isListed && !Repository.Sources($"{suite}/{folder}").Any()) found.Add($"{prefix}{folder}");
         }
         NoneOf(found, "add a folder of the same name to the project's suite, or name the folder's tests in tests/README.md");
     }
@@ -229,10 +239,12 @@ public sealed partial class TidyTests
         ("Replicas", ["Model", "Protocols"]),
         ("Sqlite", ["Model", "Protocols", "Replicas"]),
         ("Actors", ["Model", "Protocols", "Replicas", "Sqlite"]),
-        ("Peer", ["Model", "Protocols", "Replicas", "Sqlite"]),
+        ("Loop", ["Model", "Protocols", "Replicas"]),
+        ("Login", ["Loop"]),
+        ("Peer", ["Model", "Protocols", "Replicas", "Sqlite", "Loop", "Login"]),
         ("Node", ["Model", "Protocols", "Replicas", "Actors", "Peer", "Cluster", "Files", "Sql"]),
         ("Cluster", ["Actors"]),
-        ("Hosting", ["Actors"]),
+        ("Hosting", ["Actors", "Login"]),
         ("EntityFrameworkCore", ["Hosting"]),
         ("Files", ["Actors"]),
         ("Sql", ["Actors"]),

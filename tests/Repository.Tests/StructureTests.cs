@@ -1,0 +1,65 @@
+using System.Reflection;
+using System.Text.RegularExpressions;
+using static Hhs.Repository.Tests.Rule;
+
+namespace Hhs.Repository.Tests;
+
+/// <summary><c>src</c> is the decentralized system, and a reader may skip <c>extensions</c>.</summary>
+public sealed partial class StructureTests
+{
+    [Fact]
+    [Refuses("src/Loop/Hhs.Loop.csproj", "../../extensions/Login/", Instead = "../Protocols/")]
+    public void The_core_projects_refer_to_no_extension()
+    {
+        string[] core = ["Model", "Protocols", "Replicas", "Sqlite", "Actors", "Loop"];
+        var projects = core.Select(name => $"src/{name}/Hhs.{name}.csproj").Intersect(Repository.Files).Some();
+        NoneOf(projects.Where(file => Repository.Read(file).Contains("extensions/", StringComparison.Ordinal)), "only a host may use an extension");
+    }
+
+    [Fact]
+    [Refuses("src/Model/Features/Login/Bad.cs", "")]
+    [Refuses("src/Replicas/Features/Login/Bad.cs", "\n", Times = LoginLinesMax)]
+    public void The_login_has_four_small_folders_in_src()
+    {
+        string[] files = [.. Repository.Sources("src").Where(file => file.Contains("/Login/", StringComparison.Ordinal)).Some()];
+        var folders = files.Select(file => file[..file.IndexOf("/Login/", StringComparison.Ordinal)]).Distinct();
+        Assert.Equal(["src/Actors/Features", "src/Peer/Features", "src/Protocols/Features", "src/Replicas/Features"], folders.Order(StringComparer.Ordinal));
+        Assert.InRange(files.Sum(file => Repository.Lines(file).Count()), 1, LoginLinesMax);
+    }
+
+    [Fact]
+    [Refuses("src/Replicas/Features/Erasing/Bad.cs", "")]
+    public void No_folder_of_src_is_named_for_a_part_of_the_login()
+    {
+        string[] names = ["Rules", "RejectedWrites", "Erasing", "Feed"];
+        NoneOf(Repository.Sources("src").Some().Where(file => file.Split('/').Intersect(names).Any()), "it belongs in extensions/Login or extensions/Hosting");
+    }
+
+    [Fact]
+    [Refuses("docs/internals/folders.md", "| Model | Encryption | `Bad` |\n", Times = FeatureUsesMax + 1)]
+    public void Few_core_files_use_a_feature()
+    {
+        var rows = Repository.Lines("docs/internals/folders.md").Where(line => line.StartsWith('|')).Some();
+        Assert.InRange(rows.Sum(row => row.Count('`') / 2), 1, FeatureUsesMax);
+    }
+
+    [Fact]
+    [Refuses("src/Model/Bad.cs", "internal sealed class SealedText;")]
+    public void No_type_is_named_sealed_because_that_word_means_final() =>
+        NoneOf(Repository.ProductSources.Some().Where(file => SealedTypeName().IsMatch(Repository.Read(file))), "say private, encrypted or locked");
+
+    [Fact]
+    [OwnSamples]
+    public void The_login_has_no_public_types_and_Peer_forwards_those_of_Loop()
+    {
+        Assert.Empty(Assembly.Load("Hhs.Login").GetExportedTypes());
+        Assert.Equal(NamesOf(Assembly.Load("Hhs.Loop").GetExportedTypes()), NamesOf(Assembly.Load("Hhs.Peer").GetForwardedTypes()));
+
+        static IEnumerable<string?> NamesOf(Type[] types) => types.Select(type => type.FullName).Order(StringComparer.Ordinal);
+    }
+
+    private const int LoginLinesMax = 4_500, FeatureUsesMax = 130;
+
+    [GeneratedRegex(@"\b(class|record|struct|interface|enum) Sealed\w*")]
+    private static partial Regex SealedTypeName();
+}
