@@ -56,7 +56,7 @@ public sealed class BlazorSampleTests(ChromiumFixture chromium) : IClassFixture<
         string[] arguments =
         [
             "publish", Checkout.At("samples/Blazor"), "-o", "site", "--artifacts-path", _folder, "--disable-build-servers", "-m:1",
-            "-p:CompressionEnabled=false", "-p:AnalyzeOnly=Hhs.Samples.Blazor",
+            "-p:CompressionEnabled=false", "-p:Analyze=Hhs.Samples.Blazor",
         ];
         var start = new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = _folder, RedirectStandardOutput = true };
         // "dotnet test" tells its children by these which build they are in.
