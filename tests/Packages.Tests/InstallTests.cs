@@ -14,7 +14,8 @@ public sealed class InstallTests(Packed packed)
         string project = Repository.Tests.Repository.At("samples/Templates");
 
         for (int run = 0; run < 2; run++)
-            await DotnetAsync("msbuild", project, "-t:InstallHhs", $"-p:PackageOutputPath={feed}", $"-p:VersionSuffix={Packed.Suffix}");
+            await DotnetAsync("msbuild", project, "-t:InstallHhs", $"-p:PackageOutputPath={feed}", $"-p:VersionSuffix={Packed.Suffix}",
+                "-p:CompileAhead=false");   // That would build in the checkout, while other tests use it.
 
         Assert.Contains(feed, await DotnetAsync("nuget", "list", "source"), StringComparison.Ordinal);
         Assert.Contains("hhs-group", await DotnetAsync("new", "list", "hhs"), StringComparison.Ordinal);
