@@ -1,5 +1,3 @@
-using Hhs.Actors.Objects;
-using Hhs.Actors.Replay;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting;

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;

@@ -1,4 +1,3 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Protocols.Login;

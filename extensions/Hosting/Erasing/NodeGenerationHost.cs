@@ -1,5 +1,4 @@
 using Hhs.Actors.Audiences;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;

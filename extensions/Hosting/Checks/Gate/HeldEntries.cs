@@ -1,4 +1,3 @@
-using Hhs.Actors.Objects;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;

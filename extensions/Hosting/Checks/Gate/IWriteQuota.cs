@@ -1,5 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
 
 namespace Hhs.Hosting;
 

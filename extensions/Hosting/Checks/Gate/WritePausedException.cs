@@ -1,5 +1,3 @@
-using Hhs.Actors.Objects;
-
 namespace Hhs.Hosting;
 
 /// <summary>Fails <see cref="IObjectCheck.CheckAsync"/> for one author, whose write then waits as with <see cref="IObjectCheck.IsPaused"/>.</summary>

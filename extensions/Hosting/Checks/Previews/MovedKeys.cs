@@ -1,4 +1,3 @@
-using Hhs.Actors.Collections;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;

@@ -1,5 +1,4 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Objects;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;

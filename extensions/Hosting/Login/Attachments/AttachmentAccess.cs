@@ -1,5 +1,4 @@
 using Hhs.Actors.Attachments;
-using Hhs.Actors.Objects;
 
 namespace Hhs.Hosting;
 

@@ -1,4 +1,3 @@
-using Hhs.Actors.Objects;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Hosting;

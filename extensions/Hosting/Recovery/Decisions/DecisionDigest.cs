@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Hhs.Actors.Collections;
 
 namespace Hhs.Hosting;
 

@@ -1,6 +1,5 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
 using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;

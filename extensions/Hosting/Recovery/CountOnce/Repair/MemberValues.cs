@@ -1,4 +1,3 @@
-using Hhs.Actors.Replay;
 using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;

@@ -1,5 +1,3 @@
-using Hhs.Actors.Replay;
-
 namespace Hhs.Hosting;
 
 /// <summary>The state of a saved write after a <see cref="HistoryRepair"/>.</summary>

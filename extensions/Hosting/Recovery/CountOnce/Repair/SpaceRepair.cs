@@ -1,4 +1,3 @@
-using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Settling;
