@@ -36,7 +36,8 @@ internal sealed class CheckReporter(DeviceLink link, LoginSession session, OpenC
     /// <summary>Repeats a recent failure, because a device forgets it when the server answers its next request.</summary>
     public Task RepeatFailureAsync(string name)
     {
-        // A waiting answer's own reason makes the device keep its copy, so it must not be replaced.
+        // During a recovery, a waiting request has been answered with a trouble that makes the device keep its copy.
+        // The check's failure must not replace that trouble.
         bool isWaiting = collections.ByName.GetValueOrDefault(name) is { IsWaiting: true };
         return !isWaiting && FindFailure(name) is { } why ? link.SendAsync(new LoginMessage.Trouble(name, why)) : Task.CompletedTask;
     }
@@ -59,10 +60,10 @@ internal sealed class CheckReporter(DeviceLink link, LoginSession session, OpenC
         return Task.CompletedTask;
     }
 
-    // The list is empty, because the device has not said yet which of its writes may be refused.
+    // Makes the gate fetch the writes that a recovery has paused. The list is empty, because the device has not said yet which of them may be refused.
     private Task FetchPausedAsync(string name) => RecheckAsync(name, new(name, []));
 
-    // An older device cannot report on its earlier writes, so its refusals do not wait.
+    // A device of an earlier release cannot say when its writes to other collections are judged. So its held entry is checked again at once.
     private Task SendHeldAsync(string name, ContentHash entry) =>
         link.Version >= LoginMessage.Held.MinVersion ? link.SendAsync(new LoginMessage.Held(name, entry)) : RecheckAsync(name, answer: null);
 
@@ -83,7 +84,7 @@ internal sealed class CheckReporter(DeviceLink link, LoginSession session, OpenC
 
     private async Task SendRefusalsAsync(string name, RefusalRound round)
     {
-        // The device must learn first whether it may repeat these writes with a new key.
+        // The writes were refused because their key is retired. A new response must first tell the device whether it may replay them with a new key.
         if (round.IsKeyRetired) await session.ReopenAsync(name).On(link.Loop);
         if (!round.HasMore) link.Transport.ExpectLeaves(1);   // The refusals make the device reopen the object.
         foreach (var (index, refusal) in round.Refusals.Index())
@@ -120,14 +121,15 @@ internal sealed class CheckReporter(DeviceLink link, LoginSession session, OpenC
     {
         bool isKnown = FindFailure(name) == why;
         _failures[name] = (why, until);
-        // A device asks again after each report, and gets the failure repeated then.
+        // A known failure is not sent again here. The device repeats its request after each trouble, and gets the failure with the response.
         return isKnown ? Task.CompletedTask : RepeatFailureAsync(name);
     }
 
     private Task SendSuccessAsync(string name)
     {
         if (!_failures.Remove(name) || collections.ByName.GetValueOrDefault(name) is not { IsWaiting: false } open) return Task.CompletedTask;
-        // Without its move, the response would make a device of an earlier release take the new generation, and drop its unsaved writes.
+        // The device's copy has an older generation, so the name is opened again, which also sends Moved.
+        // With the response alone, a device of an earlier release would take the new generation, and drop its unsaved writes.
         return open.Request.Copy?.Generation < open.Generation.Number ? session.ReopenAsync(name) : link.SendAsync(open.Response);
     }
 

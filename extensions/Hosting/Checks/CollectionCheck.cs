@@ -68,7 +68,7 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
             if (applied > 0) EndFailure(author);
             return applied;
         }
-        // The single check of the failing write meets the same error, and reports it.
+        // The gate now checks these additions one by one. The failing one then meets the same error, and reports it.
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
             return 0;
@@ -150,7 +150,7 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
     private async Task<List<ItemRefusal>> AskAboutItemsAsync(
         IReadOnlyList<IProposedChange> changes, string userId, ClaimsPrincipal user, Action<string> beginItem, CancellationToken cancel)
     {
-        // Such a check applies each item by itself, so it could not take the earlier ones back.
+        // A check that runs once for each write applies each item as it approves it. It could not take those back if it refused a later item.
         if (IsOncePerWrite && IsTransaction(changes)) return [new(changes[0].Key, "This collection does not accept transactions.")];
         var refusals = new List<ItemRefusal>();
         var approved = new OrderedDictionary<string, object>(StringComparer.Ordinal);

@@ -42,7 +42,8 @@ internal sealed partial class WriteQuota(IServiceProvider services) : IWriteQuot
         if (!IsEnabled) return null;
         ForgetEarlierDays();
         if (_byDevice.TryGetValue(device, out var account)) return account;
-        // A connected device has no owner on record after a copy of it has signed out.
+        // Two stores can have the same device key, for example after a backup was restored on another phone. If one signs out, the server deletes
+        // the record of the key's user, although the other may still be connected. Its socket then tells the user.
         if ((new LoginRecords(journal).OwnerOf(device) ?? Users.UserOf(device)) is not { } user) return null;
         return _byDevice[device] = _byUser.GetOrAdd(user, _ => new(user, journal, this));
     }
@@ -64,7 +65,7 @@ internal sealed partial class WriteQuota(IServiceProvider services) : IWriteQuot
     public void ReportMergesToOperator(ContentHash user, ContentHash objectId, LoginRecords records) =>
         LogMergesExceeded(Log, records.DescribeUser(user, Users.Options.UserId), MergeBytesMax, records.NameOf(objectId) ?? $"{objectId}");
 
-    // So memory holds only the users who have written today.
+    // Drops the accounts when a new day begins, so that memory holds only the users who have written today.
     private void ForgetEarlierDays()
     {
         long today = Today;

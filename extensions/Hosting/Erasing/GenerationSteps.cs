@@ -98,7 +98,8 @@ internal sealed class GenerationSteps(IGenerationHost host)
             var found = await FinishAsync(name).ConfigureAwait(false);
             var state = found.Generation;
             if (state.Number >= record.State.Number || state.Origin != record.State.Origin) return found;
-            // After two restores, neither generation may descend from the other. The server's own then moves ahead, and devices list their writes.
+            // After two restores, the returning generation may not descend from the server's. The server then forgets the history under a number
+            // above both. Devices move to that generation, and list the writes that it lacks for the report.
             long next = record.DescendsFrom(state.Number) || found.Id is null ? record.State.Number : Math.Max(NextNumber(state), record.State.Number + 1);
             await TryReplaceAsync(name, state, state with { Pending = new(name, next, [found.Id ?? _ids.Of(name, state).Data]) }).ConfigureAwait(false);
         }
@@ -136,7 +137,8 @@ internal sealed class GenerationSteps(IGenerationHost host)
         return await FinishAsync(name).ConfigureAwait(false);
     }
 
-    // Only the heads serve as landmarks here, because a deletion must not depend on reading the log.
+    // Stores the landmarks by which devices later tell which entries the server had. A deletion must not depend on reading the log,
+    // so it uses only the heads.
     private void NoteHeads(string name, NameGeneration state)
     {
         if (!_names.TryFind(name, out var id) || !host.Journal.TryGetSummary(id, out var summary) || summary.Frontier is not { } heads) return;
@@ -164,7 +166,7 @@ internal sealed class GenerationSteps(IGenerationHost host)
             var (own, permissions) = _ids.Of(name, state);
             if (id == own) return new(state, id, permissions);
 
-            // A slow instance may have changed the name for a step that was finished long ago.
+            // The name does not lead to the object of its generation. A slow instance may have changed it for a step that was finished long ago.
             ContentHash? right = host.Journal.Contains(own, own) ? own : null;
             bool isOutdated = id is null ? right is not null : FrozenObjects.Contains(host.Journal, named);
             if (!isOutdated) return new(state, id, null);

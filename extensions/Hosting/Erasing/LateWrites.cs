@@ -73,7 +73,8 @@ internal sealed record LateWrites(
         var counts = source.Counts(log.FrontierVersion);
         var writers = record.Forgotten.FirstOrDefault(each => each.Number == generation)?.Writers;
         var reapplied = new ReappliedWrites();
-        // A correction can be as old as the record, so the write that it applies again takes its place.
+        // Corrections are left out, because one can be as old as the generation's record, and would then not count as late.
+        // The ignored write that a correction applies again is taken instead.
         var late = Enumerable.Range(0, log.Count)
             .Where(entry => WriteListing.IsWrite(source, entry) && !Corrections.IsCorrection(source, entry) && IsLate(entry))
             .ToLookup(entry => counts?.Invoke(entry) != false);
@@ -84,11 +85,13 @@ internal sealed record LateWrites(
         {
             if (!KeyId.TryParse(source.AuthorOf(entry), out var author)) return false;
             long time = source.Scope.StampOf(entry)?.Time ?? 0;
-            // The record is older than the restore. Only this class makes replays with the server's key, and they keep their originals' times.
+            // The generation's record is older than the restore, so the server's own write is late if it is newer than the record.
+            // A replay with the server's key keeps its original's time. But only this class makes those, so it is always late.
             if (author == server) return time > record.Time || WriteIds.InReplay(source.Scope.PayloadOf(entry)) is not null;
             if (generation < record.CompleteFrom) return time > record.Time;
             if (writers?.GetValueOrDefault(author) is not { } last) return true;
-            // A key's entries form a chain. If its last copied entry is not back, only a restored device can have sent a later one.
+            // One key's entries form a chain, and the record names the last one that was copied. If the log has that entry, all after it are late.
+            // Otherwise only a device that was itself restored can have sent a later one, and the times decide.
             return log.TryVersion(last.Entries, out var copied) ? !log.Includes(copied, entry) : time > (last.Time ?? record.Time);
         }
     }

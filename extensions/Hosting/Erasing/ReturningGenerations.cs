@@ -37,7 +37,7 @@ internal sealed class ReturningGenerations(IGenerationHost host)
     public async Task<ServedCollection> BeginAsync(string name, GenerationHistory record)
     {
         var payloads = host.PayloadsOf(name, record.State.Origin, record.State.Number);
-        // The record comes first, because a deletion finds the object by it.
+        // The generation's record is stored before its objects are created, because a deletion finds them by that record.
         await host.WithStoreAsync(() => _former.AddReturning(name, record)).ConfigureAwait(false);
         await host.CreateAsync(name, payloads).ConfigureAwait(false);
         return new(record.State, GenerationSteps.IdOf(payloads[^1]), GenerationSteps.IdOf(payloads[0]));
@@ -70,7 +70,8 @@ internal sealed class ReturningGenerations(IGenerationHost host)
         return record.State;
     }
 
-    // The restored server can have refused writes that it had saved, if their device lacked the receipt. They come back within the copied items.
+    // The restored server can have refused a write that it had saved before the restore, if the device lacked the receipt.
+    // The returning generation's items can include such a write, so the report lists it.
     private void ReportRefusedWrites(string name, ContentHash formerId, long generation, GenerationHistory record)
     {
         var refusals = new RefusalStore(host.Journal, formerId);

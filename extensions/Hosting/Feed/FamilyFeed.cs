@@ -133,7 +133,8 @@ internal sealed class FamilyFeed<T>(string family, HostedNode host, Func<string,
         return (new(name, from, page.To.ToString(), changes) { IsReset = page.IsReset || hasMissed, MayHaveMissedChanges = hasMissed }, page.HasMore);
     }
 
-    // An unknown object is a lost generation, or belongs to another server. Only a device can tell, so the feed gives the devices time to reconnect.
+    // A worker's cursor names an object that the store has never had. Either a restore has lost that generation, or the cursor is from
+    // another server. Only a device can prove a restore, so the feed gives the devices time to reconnect.
     private async Task<bool> TryWaitForProofAsync(HhsNode node, ContentHash id, CancellationToken cancel)
     {
         // An erased object stays marked as frozen.

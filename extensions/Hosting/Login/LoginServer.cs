@@ -108,7 +108,7 @@ internal sealed class LoginServer
         {
             Interlocked.Increment(ref _changeCount);
             if (rights.HasRevoked) _ = RecheckEverywhereAsync(user);
-            // The recovery can have ended just before the change was stored.
+            // A change that was postponed for a recovery is made when that ends. It may have ended just before this change was stored, and so missed it.
             if (rights.HasPostponed && !Host.Recovery.Policy.HoldsAccessChanges) _ = PendingRights.FinishAsync(user);
         }
     }
@@ -131,7 +131,7 @@ internal sealed class LoginServer
         foreach (var socket in _sockets.OfDevice(report.Device)) socket.Loop.Post(() => socket.Checks.Report(report));
     }
 
-    // The rights end first, so that the waiting writes of their keys are refused.
+    // Runs when a recovery has ended. The postponed revocations come first, so that the paused writes of their keys are refused.
     private async Task ResumeAsync()
     {
         await PendingRights.FinishAsync().ConfigureAwait(false);

@@ -71,7 +71,7 @@ internal sealed class DeviceCatchUp(
         if (!link.Host.Journal.TryGetSummary(id, out var summary)) return false;
         var announced = progress.HeadsOf(id);
         bool isEqual = announced is not null && summary.Frontier is { } own && DeviceProgress.HashOf(announced) == DeviceProgress.HashOf(own);
-        // New checked writes wait for the recovery's end, so there the receipts tell which writes were saved.
+        // In a checked collection, the device's heads can include new writes, which the recovery pauses. There it is enough to have its receipts' heads.
         if (!isEqual && !IsStored(id, announced) && !IsStored(id, AwaitedHeadsOf(open.Request.Name, id))) return false;
         if (recovery.IsAhead && link.Host.Journal.TryGetSummary(id, out summary) && summary.EntryCount > open.EntryCount)
             link.Host.Recovery.Report(RecoveryFindingKind.WritesReturned, open.Request.Name, "Devices have sent writes that the restored store lacked.");

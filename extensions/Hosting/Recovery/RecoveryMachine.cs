@@ -52,7 +52,7 @@ internal static class RecoveryMachine
             (_, Declared declared) => Start(state, declared.Cause, issued: default, now),
             // An older proof belongs to a restore that has had its recovery, so a user cannot start another one with it.
             (_, DatedProof proof) when proof.Issued <= state.CoveredUntil => state,
-            // The writes that wait already are not reported again, so their time goes on.
+            // The recovery starts over. The writes that are paused already are not reported again, so the start of their wait is kept.
             (HoldingWrites, DatedProof proof) => Start(state, proof.Cause, proof.Issued, now) with { FirstWait = state.FirstWait },
             (_, DatedProof proof) => Start(state, proof.Cause, proof.Issued, now),
             (None, UndatedProof proof) => Start(state, proof.Cause, issued: default, now),

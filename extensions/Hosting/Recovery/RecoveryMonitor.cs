@@ -133,7 +133,8 @@ internal sealed partial class RecoveryMonitor(LoginServer server)
         foreach (var socket in synced) socket.CatchUp.DoneFor = state.CoveredUntil;
     }
 
-    // The mark of a later device can name such a device, which may have left again by then.
+    // Records the devices that have connected without any copy. A later device's mark can name one of them as active when it has left again,
+    // and the recovery must not wait for it then.
     private async Task NoteEmptyAsync(RecoveryState state, List<LoginSocket> sockets)
     {
         var answered = await FindAsync(sockets, catchUp => !catchUp.HasCopies && catchUp.HasSynced()).ConfigureAwait(false);

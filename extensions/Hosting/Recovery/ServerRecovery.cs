@@ -59,7 +59,7 @@ internal sealed partial class ServerRecovery(ILoginHost host)
         bool isServersBackup = isBackup && (hasEndpoint || new LoginRecords(host.Journal).AllDevices().Any());
         byte[]? staging = host.Staging is null ? null : Encoding.UTF8.GetBytes(host.Staging);
         bool isNewStaging = staging is not null && !_settings.Holds(ServerKeys.Staging, staging);
-        if (isNewStaging) Apply(new RecoveryInput.EndCalled());   // The original's devices will never come.
+        if (isNewStaging) Apply(new RecoveryInput.EndCalled());   // A staging server is a copy, to which the original's devices never come.
         else if (isNewLabel && !hasNewKey) Apply(new RecoveryInput.Declared($"{RecoveryState.SettingCause} '{label}'"));
         else if (isServersBackup && !hasNewKey) Apply(new RecoveryInput.Declared(RecoveryState.BackupCause));
         else if (_state.IsRunning) LogContinued(host.Log, _state.Started);

@@ -33,14 +33,14 @@ internal sealed class CleanCopies(CollectionTable collections, ServerLink link, 
     {
         if (!collections.ById.TryGetValue(id, out var collection)) return true;
         if (states.IsRefreshing(collection)) return false;
-        // Collections that have arrived together are unloaded together, so their marks share one commit.
+        // Collections that have arrived together are unloaded together, so they are marked as clean in one commit.
         if (_changed.Contains(collection)) MarkChanged();
         if (!TryMark(collection)) return false;
         states.OnUnloading(collection);
         return true;
     }
 
-    // The next connection needs a checkpoint of this version. Storing it now spares that connection a commit.
+    // Each connection needs a checkpoint of this version, by which VoidedWrites finds writes that a restore voids. Storing it now saves a commit then.
     private void TryMarkWithCheckpoint(ServerCollection collection)
     {
         if (TryMark(collection)) collection.Voided.Dismiss(objects.FindOpen(collection.Id!.Value)!.Local!.Replica.Log.Frontier);

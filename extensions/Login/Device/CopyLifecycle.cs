@@ -36,7 +36,8 @@ internal sealed class CopyLifecycle(
 
         var records = new AttachmentRecords(objects.Journal);
         var held = report.MissingFiles.Select(records.Find).OfType<AttachmentRecord>().Where(record => record.IsComplete).ToList();
-        // The server may fetch only a file of one of its collections, and no scan can find the reference after a wipe.
+        // The server may fetch only a file that one of its collections refers to. After the copy is erased, no scan could find that reference,
+        // so it is recorded now.
         foreach (var record in held.Where(record => !record.Referrers.Contains(id)))
             OpenObjects.TryStore(() => records.Put(record with { Referrers = [.. record.Referrers, id] }));
         collection.MissingFiles.IsPartial = report.MissingFiles.Count == LoginMessage.Saved.FilesMax;
@@ -76,7 +77,7 @@ internal sealed class CopyLifecycle(
     /// <summary>Begins to sync the objects that the server has named for a collection.</summary>
     public Reject? OnOpened(ServerCollection collection, LoginMessage.Opened opened)
     {
-        // Without a report, the server needs no file any more, for example because the collection was deleted.
+        // The access is lost, and the server has sent no report of the saved writes. So it needs no file any more, for example after a deletion.
         if (opened.Access == Access.None && !collection.Answer.HasFinalReport) eraser.SetMissingFiles(collection, null);
         var announced = collection.Answer.TakeAnnouncedMove();
         if (opened.Objects is not [var id, ..]) return mover.Cancel(collection);
@@ -84,10 +85,11 @@ internal sealed class CopyLifecycle(
         // The server announces the move of an erased copy only once. A further answer, after a change of access, must keep its generation.
         if (collection.IsGone) move ??= mover.FindMoveTo(id) ?? new(collection.Name, 0, id, Position.Empty);
         bool mustMove = move is not null && id != collection.Id && collection.IsNamed;
-        // The message may have crossed the report of an earlier move. Heads of another generation would replay saved writes.
+        // The server may have sent Moved before it heard of this device's last move. Its heads then belong to another generation,
+        // and moving by them would replay saved writes. So the device asks again.
         if (mustMove && !collection.IsGone && move!.From != collection.Generation)
         {
-            // An earlier release of the server can repeat its answer alone. That must not replace the copy without a replay.
+            // A server of an earlier release can repeat Opened without Moved. The move is kept, so that the copy is not replaced without a replay.
             collection.Answer.OnMoved(move);
             collection.Answer.Outdate();
             link.RequestOpen(collection);
@@ -102,7 +104,8 @@ internal sealed class CopyLifecycle(
         if (move?.Record is { } record) OpenObjects.TryStore(() => objects.Settings.Write([StoredGeneration.SettingFor(id, record)]));
         collection.OnSyncing(opened.Objects);
         foreach (var objectId in opened.Objects.Where(objectId => objects.Unloaded.Find(objectId) is null)) objects.Request(objectId);
-        // A request without a copy names no former keys. The server needs them for the heads of a later move.
+        // The device had no copy, so its request named no former keys. It asks again, because after a forgetting the server must report
+        // the last saved entries of those keys too.
         if (hadNoCopy && !mustMove && collection.Keys.Ids.Count > 1) link.RequestOpen(collection);
         return null;
     }

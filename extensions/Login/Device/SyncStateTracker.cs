@@ -307,7 +307,8 @@ internal sealed class SyncStateTracker(
         return keys.Update(map, collection.Tally.FindUnsaved(map).Entries);
     }
 
-    // Other heads than the stored ones count only after the object is loaded, because they may mean that the server has lost writes.
+    // Returns true if the server's heads are known. For an unloaded object, they must be the stored ones.
+    // Other heads may mean that the server has lost writes, which only the loaded log can show.
     private bool HasServerHeads(ContentHash id) =>
         objects.Unloaded.Find(id)?.IsConfirmedBy(link.Server)
         ?? (objects.Find(id) as FullCopyDriver)?.Sync?.AnnouncedBy(link.Server) is not null;
@@ -347,7 +348,7 @@ internal sealed class SyncStateTracker(
         Signal(collection);
     }
 
-    // When the access returns to a wiped copy, only its entries keep their files from being freed.
+    // When the access returns to an erased copy, its files are safe from being freed only after the entries that refer to them have arrived again.
     private bool HasAllEntriesAgain(ServerCollection collection) =>
         collection is { Access: not Access.None, IsGone: false, Answer.HasFinalReport: false }
         && HasServerAnnounced(collection)

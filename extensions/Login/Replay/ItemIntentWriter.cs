@@ -22,7 +22,7 @@ internal static class ItemIntentWriter
             }
             int bytes = JsonText.Write(Literal.Map.Of([.. fields])).Length;
             if (batchFields.Count + fields.Count > RecordPayloads.FieldsMax || batchBytes + bytes > Patch.OperationBytesMax) Flush();
-            if (batch is [var first, ..] && first.ReplacesUnseen != intent.ReplacesUnseen) Flush();   // The mark applies to a whole entry.
+            if (batch is [var first, ..] && first.ReplacesUnseen != intent.ReplacesUnseen) Flush();   // One flag covers the whole entry: see UnseenValues.
             batch.Add(intent);
             batchFields.AddRange(fields);
             batchBytes += bytes;

@@ -84,7 +84,8 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
 
     private DagLog NewLog => writer.Target.Scope.Log;
 
-    // An original that stays in the log must be void where its replay is written. After a restore, that can take several changes of permissions.
+    // An original that was signed with a retired key can stay in the log. Its replay must follow the revocation that voids it, or both would count.
+    // After a restore, that can take several changes of permissions.
     private int[] VoidingEntries => field ??= plan.Originals.Count > plan.Removed.Count && writer.Target is GuardedObject { Authority: { } authority }
         ? [.. authority.Advances(NewLog.FrontierVersion)]
         : [];
@@ -135,7 +136,7 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
         foreach (var intent in intents)
         {
             string? reason = refusals.Find(refusal => refusal.Key == intent.Key).Reason;
-            // The server has judged the whole undo, so its verdict says nothing about the rest.
+            // The server has refused the whole undo, but the parts that take back rejected writes are left out now. The rest is a new write, with a new id.
             if (reason is not null && intent is ItemPut { IsReduced: true })
             {
                 writer.ReviseWriteId();
@@ -149,7 +150,7 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
         if (remaining.Count > 0) rules.Write(remaining, writer);
     }
 
-    // Only the item at fault gets the column.
+    // A refusal can reject several items. Only the item that it names gets the database column at fault.
     private static RefusalDetail? DetailOf(WriteIntent intent, string reason, List<EntryRefusal> refusals) =>
         refusals.Find(refusal => refusal.Key == intent.Key && refusal.Reason == reason).Detail
         ?? refusals.Find(refusal => refusal.Reason == reason).Detail?.WithoutColumn();

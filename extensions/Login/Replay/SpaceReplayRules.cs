@@ -31,7 +31,8 @@ internal sealed class SpaceReplayRules : IReplayRules
         return from entry in now.State.Open.Keys.Order()
                where now.IsFinal(entry) && keys.Contains(AuthorOf(space, entry))
                let intent = IntentOf(space, entry)
-               where space.LiveEntryOf(intent.Original) is null   // A teammate can bring back the original of a replayed transaction.
+               // A restored server can have both a transaction and its replay. If one counts, none is rejected.
+               where space.LiveEntryOf(intent.Original) is null
                select (entry, intent.ToRejected(Restored));
     }
 
@@ -77,7 +78,7 @@ internal sealed class SpaceReplayRules : IReplayRules
         var nameOf = SpaceText.NamesIn(space);
         var description = Literal.Map.Of(
             ("require", Texts("require", condition => SpaceText.Condition(condition, nameOf))), ("operations", Operations(change => change)));
-        // Preconditions quote the values of the space.
+        // After an erasure, a rejected transaction may keep only the user's own values. Its preconditions quote values of the space, so they are left out.
         var ownValues = Literal.Map.Of(("require", new Literal.Array()), ("operations", Operations(WithoutEditedValues)));
         return new(space.Scope.Log.HashOf(entry), payload, description, ownValues);
 

@@ -55,7 +55,8 @@ internal static class TransactionReplay
     private static string? AddPut(ItemPut put, ReplicatedRecord record, RecordView view, List<(string, Literal)> written)
     {
         var stored = ItemHistory.FieldsOf(record, view, put.Key);
-        // The mark for unseen values covers the whole entry, so the server could not tell this edit from the transaction's additions.
+        // The item is gone, so this edit would become an addition. The flag of UnseenValues covers the whole entry,
+        // so the server could not tell it from the transaction's true additions.
         if (stored.Itself is null && put is { Edit: not null, ReplacesUnseen: true }) return DeviceRejections.ItemIsGone;
         return ItemIntentWriter.AddFields(put, stored, view, written)?.Detail;
     }

@@ -46,7 +46,8 @@ internal sealed class AdditionRuns(Func<ReplicatedObject> target, IObjectCheck c
         if (applied == 0) _failed = [.. run.Select(offer => offer.Entry.Hash)];
         foreach (var offer in run.Take(applied))
         {
-            // The user pays at once, because a modified client's entry may turn out to be invalid, and is then never admitted.
+            // The app has applied this addition, so it counts towards the user's quota now.
+            // A modified client's entry may turn out to be invalid, and would then never be admitted and counted.
             offer.PaidBytes = offer.Entry.CanonicalText!.Length + JournalEntry.OverheadBytes;
             offer.Quota?.Add(offer.PaidBytes);
         }

@@ -60,7 +60,7 @@ internal sealed class BacklogReview
         }
         catch (Exception)
         {
-            // Only a descendant is undecided. It is judged when its device has written it again.
+            // The first refusal stands, and the failure concerns only a later write of the backlog. That one is judged when its device has replayed it.
             IsFinished = true;
         }
         return IsFinished ? null : _steps.Current;
@@ -78,7 +78,7 @@ internal sealed class BacklogReview
         var deadline = _now() + DurationMax;
         _forecast.Preview(_cursor.Current, _cursor.MayBeUndo);
         Assume(Root.Proposal, Root.Refusals);
-        // The descendants of a saved write may be saved too, so assuming them would count them twice.
+        // The first entry may be refused because it repeats a saved write. The later ones may then be saved too, and previews would count them twice.
         bool repeatsSavedWrites = AlreadySaved.EntryIn(Root.Refusals[0].Reason) is not null;
         while (IsWorthContinuing && _now() < deadline && !(repeatsSavedWrites && _mayLackWrites))
         {
@@ -93,7 +93,8 @@ internal sealed class BacklogReview
         }
     }
 
-    // If most refusals are doubtful, each round would ask the app about the whole backlog for little gain.
+    // A refusal is doubtful if it may depend on an assumed write, and is then left to a later round.
+    // If most are, each round would ask the app about the whole backlog for little gain.
     private bool IsWorthContinuing => !Round.IsFull && _doubtfulRefusals <= Round.Entries.Count;
 
     private IEnumerable<Task> JudgeCurrent()
@@ -119,7 +120,8 @@ internal sealed class BacklogReview
         Assume(proposal, refusals);
     }
 
-    // An assumed write can still be refused after its replay, for example because another user has taken the last pen meanwhile.
+    // The app has refused this write after the backlog's earlier writes, which are only assumed to be saved. One of those can still be refused,
+    // for example because another user has taken the last pen meanwhile. So the refusal counts only if it also holds without them.
     private IEnumerable<Task> RefuseIfConfirmed(ProposedWrite proposal, IReadOnlyList<ItemRefusal> refusals)
     {
         var alone = _mayLackWrites ? WithEarlierVerdicts(_forecast.PreviewAlone()) : proposal;
@@ -143,7 +145,7 @@ internal sealed class BacklogReview
         return proposal.NeedsCheck ? _check.CheckAsync(Root.Author, proposal.Changes) : Task.FromResult(proposal.Refusals);
     }
 
-    // Returns true if the last answer has not come from data that still lacks earlier writes of the device.
+    // Returns false if the app's last answer may rest on data that still lacks earlier writes of the device, in this collection or in another.
     private bool IsReliable(ProposedWrite asked)
     {
         if (!asked.NeedsCheck) return true;

@@ -72,7 +72,8 @@ internal sealed class EntryReview(ReplicatedObject target, IObjectCheck check, O
         return _answer;
     }
 
-    // An answer that the app has applied gives way only to the refusal of the whole entry: its key is retired, or its write is saved already.
+    // Returns true if the app need not be asked again. A check that runs once for each write has already applied it, so its answer stays
+    // even if the proposal has changed. Only a refusal of the whole entry replaces it: the key is retired, or the write is saved already.
     private bool IsAnswered(ProposedWrite proposal) =>
         _proposal is not null && (_proposal.IsSameAs(proposal) || (check.IsOncePerWrite && proposal.Refusals is not [{ Key: "" }]));
 

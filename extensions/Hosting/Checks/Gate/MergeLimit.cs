@@ -52,5 +52,5 @@ internal sealed class MergeLimit(LocalObject local, IWriteQuota quota, KeyId ser
     }
 
     private const int FreeBytes = 1024;
-    private const int FreeChainsMax = 128;   // A whole clock of so many chains takes less than the free bytes.
+    private const int FreeChainsMax = 128;   // A merge's vector clock for this many branches is smaller than FreeBytes.
 }

@@ -51,7 +51,7 @@ internal sealed class RefusalStore(IJournal journal, ContentHash id, int bytesPe
     /// <summary>Stores the parts of a round, and returns their size. They are durable when the call returns.</summary>
     public int Add(KeyId author, IReadOnlyList<RefusalRound> parts, DateTimeOffset now)
     {
-        // The first part comes last, because it makes the round count.
+        // A round is found by its first part. That part is stored last, so that a crash cannot leave an incomplete round that counts.
         var stored = parts.Reverse().Select(part => (part.Root, Bytes: part.ToBytes())).ToList();
         var index = IndexOf(author);
         // A write that throws may have been stored all the same. The index is then read again.

@@ -107,7 +107,8 @@ internal sealed class ServerChecks : IServerChecks
     // Returns false if the entry must wait. Its stored size is known only after its admission, so the last entry before the limit may exceed it.
     private bool TryJudge(Entry entry, object from, Func<Entry, Judgement>? admit, KeyId device, IQuotaAccount quota, bool isLaterPart)
     {
-        // Without a check there are no receipts, so any entry or piece of a file may be one that a restore has lost.
+        // After a restore, devices send lost data again, which must not use up their daily quota.
+        // Only a checked collection has receipts to prove which data that is. Here, any entry or piece of a file may be such data.
         bool mayBeLost = quota.MayReturnData;
         if (!mayBeLost && !isLaterPart && !quota.RequestRoom(device, _local.Replica.Id)) return false;
         if (!_merges!.RequestRoom(entry, device, out var payer)) return false;

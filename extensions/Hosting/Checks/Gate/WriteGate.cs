@@ -49,11 +49,11 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     private readonly Dictionary<KeyId, BacklogReview> _backlogs = [];   // By device. Each belongs to the first entry in the device's queue.
     private readonly HashSet<KeyId> _paused = [];   // The devices whose entries wait for the end of a recovery.
     private EntryReview? _review;
-    private BacklogReview? _backlog;   // The one whose turn it is.
+    private BacklogReview? _backlog;   // The review of the device whose turn it is.
     private (KeyId Author, int LogLength) _lastApproved;
     private object? _sync;   // The sender of the entries, which gets the results.
     private Phase _phase;
-    private List<int> _returned = [];   // The entries that were admitted without a check, and that have not been repaired yet.
+    private List<int> _returned = [];   // The entries that came back after a restore and needed no check, until they are repaired.
     private int _historyEnd;   // The length of the log after the last entries without a check, or 0 once they are stored.
 
     private enum Phase
@@ -316,7 +316,8 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         _lastApproved = (author, local.Replica.Log.Count);   // The author may still write, because only the server changes rights.
     }
 
-    // A withdrawal can follow the merge, if its device has replayed it with a new key.
+    // After a restore, lost entries have merged with newer ones. An entry needs a repair if its device had not seen that merge.
+    // So does a withdrawal, which can follow the merge if its device has replayed it with a new key.
     private bool NeedsRepair(int approved) =>
         _history.HasMerged && (_history.IsConcurrentWithMerge(approved) || Withdrawals.IsWithdrawal(Target.Scope.PayloadOf(approved)));
 
@@ -327,7 +328,8 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         if (needsRepair && local.Replica.Log.TryIndex(offer.Entry.Hash, out int entry)) _returned.Add(entry);
     }
 
-    // Each device uploads this entry of the server with its first write. A repair would visit the whole log each time.
+    // A deferred grant is signed by the server, but is no lost history: each device uploads one with its first write.
+    // It gets no repair, which would visit the whole log each time.
     private bool IsDeferredGrant(Entry entry) => _history.IsEmpty
         && entry.Header.PrevEntryHashes.Equals(Position.Of([local.Replica.Id]))
         && (entry.Payload as Literal.Map)?.Text("action") == ObjectAuthority.RefAdvance;
@@ -375,7 +377,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         try
         {
             var parts = round.Build();
-            // The round is stored last, because a stored round is sent again without another review.
+            // The verdicts are stored before the round, because a stored round is sent again without another review.
             _verdicts.Add(offer.Device, parts, round.Entries);
             int bytes = _refusals.Add(review.Author, parts, check.Time.GetUtcNow());
             offer.Quota?.Add(2 * bytes);   // The verdicts take about as much space again.

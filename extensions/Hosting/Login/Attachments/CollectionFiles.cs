@@ -29,7 +29,8 @@ internal sealed class CollectionFiles(IServerObjects server)
         NoteMissingFiles(frozen, heir, authors);
     }
 
-    // The copy has no authors. But a user who loses her access must still be able to upload the files of her saved writes.
+    // After a forgetting, the new object no longer shows who attached a file. So the user of each file that the server lacks is recorded here.
+    // She can then still upload the files of her saved writes if she loses her access.
     private void NoteMissingFiles(ContentHash frozen, ContentHash heir, Dictionary<ContentHash, string?> authors)
     {
         var earlier = _records.MissingFilesOf(frozen).ToDictionary();

@@ -82,7 +82,8 @@ internal sealed partial class LoginEndpoint(HostedNode host, HhsUsers users, Con
         await WriteJsonAsync(http, new() { ["user"] = StagingServer.UserFor(server.Staging, login.User), ["collections"] = reports }).ConfigureAwait(false);
     }
 
-    // A report calls the app like a first opening, so it takes a place too. The page's socket meets the same failure, and logs it.
+    // An access report calls the app's callback like a socket's first opening, so it also waits for a place in ConnectionAdmission.
+    // A failure is not logged here, because the page's socket meets the same one, and logs it.
     private async Task<JsonObject?> TryReportAsync(AccessReport report, List<string> names, HhsNode node, ContentHash user, CancellationToken cancel)
     {
         using var place = await admission.EnterAsync(user, cancel).ConfigureAwait(false);

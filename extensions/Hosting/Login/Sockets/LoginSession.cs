@@ -182,7 +182,8 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginServer serve
         await RunGuardedAsync(name, work).On(Loop);
     }
 
-    // In a cluster, the news of a replaced collection can be lost. Finding one costs a row of a query, so the names take turns.
+    // In a cluster, the news that a collection was deleted or has a new generation can be lost, so the regular check also reads the generations.
+    // Each name costs a row of a query, so each check reads only some of the names.
     private async Task CheckRegularlyAsync()
     {
         int turns = 1 + (Collections.ByName.Count / GenerationsPerCheck);
@@ -193,7 +194,8 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginServer serve
         if (!Link.IsClosed) socket.Progress.Save(isConnected: true);
     }
 
-    // The device's key may have been retired even if its access is the same. So only a right that is still on record needs no answer.
+    // A change of the user's rights can retire this device's key although its access stays the same.
+    // So each open collection is answered again, unless its right is still on record with the same key.
     private Task ApplyChangedRightsAsync()
     {
         _haveRightsChanged = false;

@@ -175,7 +175,7 @@ internal sealed class LoginSocket
                 Recovery.OnCompared(Session);
                 break;
             case LoginMessage.DecisionDigest digest:
-                Recovery.TryJudge(null);   // A mark would have preceded the digest.
+                Recovery.TryJudge(null);   // A device sends its mark before its digest, so one that has sent none by now has none.
                 Decisions.OnDigest(digest, after: Recovery.Judged);
                 _ = Session.EnqueueAsync("", Decisions.ExchangeAsync);
                 break;

@@ -71,7 +71,8 @@ internal sealed class LostAccessReporter(DeviceLink link, LoginServer server)
         foreach (var report in _reports.Values) _ = EndTransfersAsync(report);
     }
 
-    // The device may have heard of its retired key on an earlier connection. A forgetting erases the authors, but keeps the permissions.
+    // Returns true if the device must move to a new generation, and its first key is retired. It may have heard of that on an earlier connection.
+    // The permissions are asked, because a forgetting keeps them, while it erases the authors of entries.
     private async Task<bool> IsFirstKeyRetiredAsync(LoginMessage.Open request, ServedCollection collection)
     {
         if (request.Copy is not { FormerWriters.Count: > 0 } copy || collection.Generation.FateOf(copy.Generation) != CopyFate.Moved) return false;

@@ -67,7 +67,8 @@ internal sealed class OpenResponder(LoginSocket socket, ILoginHost host)
         return open with { IsWaiting = true };
     }
 
-    // A key whose grant is on record gets Retired instead. The mark ignores whether the collection exists, which must stay secret.
+    // A device without access may still hold a grant. If the server knew of that grant, it would have answered with Retired instead.
+    // IsGrantUnknown tells the device so. It is set whether or not the collection exists, because that must stay secret.
     private LoginMessage ResponseTo(OpenCollection open) => open switch
     {
         { IsWaiting: true } => new LoginMessage.Trouble(open.Request.Name, RecoveryTrouble.Access),

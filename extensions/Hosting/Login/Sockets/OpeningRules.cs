@@ -43,7 +43,7 @@ internal static class OpeningRules
     /// <summary>Returns true if the collection was deleted or replaced since the last response, and the device must hear of it.</summary>
     public static bool IsOutdated(Access allowed, long? copyGeneration, NameGeneration answered, NameGeneration current)
     {
-        // A response after a move would show a user without access that the collection exists.
+        // A user without access hears only that her copy is deleted. A new response after a forgetting would show her that the collection exists.
         if (allowed == Access.None) return IsCopyDeleted(copyGeneration, current);
         return current.Pending is not null || (current.Number, current.IsDeleted) != (answered.Number, answered.IsDeleted);
     }

@@ -50,7 +50,8 @@ internal sealed partial class RevokedLoginCloser(LoginSocket socket, LoginServer
     private async Task WaitAsync()
     {
         foreach (var request in Requests) socket.Upload.Start(request);
-        // Otherwise the device would take the first Ended as final, and reject the writes whose receipts it has missed.
+        // The trouble tells the device that a report of its saved writes follows after the recovery.
+        // Otherwise it would take this Ended as final, and reject the saved writes whose receipts it has missed.
         foreach (var request in Requests.Where(request => request.Copy is not null))
             await socket.Link.SendEvenIfClosedAsync(new LoginMessage.Trouble(request.Name, RecoveryTrouble.Access)).On(socket.Loop);
         await socket.Decisions.SendFarewellAsync(new LoginMessage.Ended()).On(socket.Loop);

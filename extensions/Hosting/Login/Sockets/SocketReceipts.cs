@@ -28,7 +28,11 @@ internal sealed class SocketReceipts(DeviceLink link, SocketRecovery recovery)
         await handle.SendAsync<ObjectProtocol.Applied>(new ObjectProtocol.ShowReceipt(link.Device.Key, heads), CancellationToken.None).On(link.Loop);
     }
 
-    /// <summary>Starts a recovery if the device's receipts prove a restore. Call it before a right ends.</summary>
+    /// <summary>Starts a recovery if the device's receipts name saved entries that the store lacks, which proves that a backup was restored.</summary>
+    /// <remarks>
+    /// Call it before the server revokes a key of the device. The revocation would void the saved writes that have not come back yet,
+    /// and a recovery postpones it.
+    /// </remarks>
     public void NoticeRestore(ContentHash id, IEnumerable<LoginMessage.Receipt> shown) =>
         FindLostHeads(id, shown.Where(receipt => _issuer.Verify(id, receipt)));
 
@@ -51,7 +55,8 @@ internal sealed class SocketReceipts(DeviceLink link, SocketRecovery recovery)
             if (!_byTopic.TryGetValue(topic, out var collection)) continue;
             foreach (var receipt in SharedReceipts.IssueFor(_issuer, collection.Name, collection.Id, message))
             {
-                // A response still gets the receipt that the device has shown, because a full store may have kept it only in memory.
+                // The device has shown this receipt, so an announcement of heads need not repeat it.
+                // A response with entries does, because a device with a full store may have kept the receipt only in memory.
                 if (receipt == collection.Shown && ObjectSync.IsFrontier(message.Span)) continue;
                 if (receipt != collection.LastReceipt) receipts.Add(receipt);
                 collection.LastReceipt = receipt;
@@ -65,7 +70,8 @@ internal sealed class SocketReceipts(DeviceLink link, SocketRecovery recovery)
     {
         var heads = Position.Of([.. valid.SelectMany(receipt => receipt.Heads).Distinct()]);
         if (heads.All(head => link.Host.Journal.Contains(id, head))) return null;
-        // The device repairs damage without a recovery. Another device can have done so since the first look.
+        // If the store has quarantined damaged entries, the device sends them again, and that needs no recovery.
+        // The heads are looked up again, because another device can have repaired the damage meanwhile.
         if (link.Host.Journal.QuarantinedOf(id) > 0 || heads.All(head => link.Host.Journal.Contains(id, head))) return heads;
         // Otherwise the store lacks accepted entries only after a restore, or if a deletion or a forgetting has just dropped the whole object.
         if (!link.Host.Journal.Contains(id, id)) return null;

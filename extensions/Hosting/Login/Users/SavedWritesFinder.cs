@@ -44,7 +44,8 @@ internal sealed class SavedWritesFinder(IServerObjects objects, LoginDevice devi
     private IEnumerable<ContentHash> EarlierFilesOf(ContentHash id) =>
         _records.MissingFilesOf(id).Where(missing => missing.User == device.User).Select(missing => missing.File);
 
-    // A forgetting erases the authors. So only a key that the device has proved shows that this user was a writer.
+    // Returns the last entries of the device's keys that a forgetting has copied. The new object no longer shows their authors.
+    // So a user who is no known writer gets them only if her device has proved that it has a key which wrote there.
     private ContentHash[] ForgottenHeadsOf(LoginMessage.Open request, NameGeneration generation, bool isKnownWriter)
     {
         if (request.Copy is not { } copy || generation.FateOf(copy.Generation) != CopyFate.Moved) return [];
@@ -54,7 +55,8 @@ internal sealed class SavedWritesFinder(IServerObjects objects, LoginDevice devi
         return [.. store.LastEntriesOf(request.Name, copy.Generation, keys)];
     }
 
-    // A transfer works in both directions. So a reference that was copied from another collection must not start one.
+    // Returns true if the server should fetch a file from the device. That transfer would also let the device download the file,
+    // so a reference that the user has only copied from another collection must not start one.
     private bool IsMissing(ContentHash file, ContentHash collection)
     {
         var attachments = new AttachmentRecords(objects.Journal);

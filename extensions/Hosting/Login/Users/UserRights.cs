@@ -63,7 +63,8 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
     /// <inheritdoc cref="BindAsync" path="/exception"/>
     public async Task BeginBatchAsync(LoginDevice device, IReadOnlyCollection<KeyId> connected, IEnumerable<DeviceRight> requested)
     {
-        // A connected device loses its record if a copy of it signs out, or if another instance evicts it.
+        // The server deletes a device's record if another store with the same key signs out, or if another instance evicts the device.
+        // This one is still connected, so it is registered again.
         if (!_records.HasDevice(user, device.Key)) await BindAgainAsync(device, connected).ConfigureAwait(false);
         _records.StartBuffering();
         _records.Prefetch(user, requested);
@@ -88,7 +89,8 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
         var overtaken = _recorded.FindAll(right => frozen.Contains(right.Object));
         foreach (var right in overtaken)
         {
-            // The step's cleanup may have missed these records. Wait for its end, and remove them. The next try corrects the right.
+            // A deletion or a forgetting has frozen the object meanwhile, and its cleanup may have missed the records of this batch.
+            // Wait for its end, and remove them. The request is then repeated, which corrects the right.
             await host.FindAsync(right.Name).ConfigureAwait(false);
             _records.DeleteNameAndAuthor(right);
         }
@@ -180,7 +182,7 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
     {
         var (name, writer) = (request.Name, request.Writer!);
         bool isRecovering = IsHeld;
-        // Otherwise a new login could use a key that has lost its right during the recovery.
+        // The revocations that have waited for a recovery's end come first. Otherwise a new login could use a key that has lost its right meanwhile.
         if (!isRecovering) await RevokePendingAsync(DueRevocations.Where(due => due.Name == name)).ConfigureAwait(false);
         var old = _records.FindRight(user, name, device.Key);
         if (access != Access.Write) await LowerAsync(device, name, access, old, isRecovering).ConfigureAwait(false);
@@ -203,7 +205,7 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
             DeferredKey = isDeferred ? writer.ToBase64() : old?.DeferredKey,
         };
         if (isRecovering && access == Access.Read && !type.IsChecked) new ViewerWrites(host, user).Watch(name, id, CountEntries(id));
-        // A lowered device's key stays on record until it is revoked.
+        // The device may now only read, but no key is revoked during a recovery. So its key stays on record until then.
         if (isRecovering && access == Access.Read && old is { Writer: not null }) right = old with { Object = id, ClosedAt = null };
         Record(right, device.UserId!, type.IsChecked);
         // A space holds its own permissions.
@@ -245,12 +247,12 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
 
     private Task RevokePendingAsync(IEnumerable<DeviceRight> revocations) => ForEachAsync(revocations, async right =>
     {
-        // A new recovery stores the record again, so it must then stay.
+        // If a new recovery has begun, the revocation is postponed again, and its record must stay.
         await RevokeWritersAsync(right, mayReplay: false).ConfigureAwait(false);
         if (!HasPostponed) Pending.DeleteRevocation(right);
     });
 
-    // The device may sync as the response says, but is not told so yet.
+    // During a recovery, the device may sync as the response says, but gets a trouble instead of the response. So it keeps its copy.
     private LoginMessage.Opened Wait(LoginMessage.Opened response)
     {
         WaitingNames.Add(response.Name);
@@ -260,14 +262,14 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
     // The callback is asked again afterwards, because it may read the rights from data that has not come back yet.
     private void PostponeRefresh() => (Pending.NeedsRefresh, HasPostponed) = (true, true);
 
-    // A device can lose its connection before it has used a permit, and the user can lose the right meanwhile.
-    // So the keys that still wait for their replay are checked again too.
+    // Returns the message that one of the device's keys is retired, or null. A permit lets a device replay the unsaved writes of a retired key.
+    // The user can lose her right before the device has done so. So the earlier keys that still wait for their replay are checked again too.
     private async Task<LoginMessage.Retired?> FindRetiredAsync(WritePermissions permissions, LoginMessage.Open request, Access access)
     {
         var (name, writer) = (request.Name, request.Writer!.KeyId);
         if (await permissions.IsRetiredAsync(writer).ConfigureAwait(false))
             return new(name, writer) { MayReplay = access == Access.Write && Permits.Has(name, writer) };
-        // The device must stop using a key whose new writes are sure to be rejected.
+        // The key's revocation waits for the recovery's end, and has no permit. Its new writes are sure to be rejected, so the device must stop now.
         if (IsHeld && Pending.IsRevoked(name, writer) && !Permits.Has(name, writer)) return new(name, writer);
         if (access != Access.Write || request.Copy is not { } copy) return null;
         foreach (var former in copy.FormerWriters.TakeLast(copy.ReplacedCount))
@@ -410,7 +412,7 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
         }
         var deferred = writer == right.Device && PublicKey.TryDecodeBase64(right.DeferredKey, out var key, out _) ? key : null;
         if (deferred is not null) await permissions.AppendDeferredGrantAsync(deferred).ConfigureAwait(false);
-        // The permit comes first, because a device on another instance can learn of the revocation at once.
+        // The permit to replay is stored before the revocation, because a device on another instance can learn of the revocation at once.
         if (mayReplay && !await permissions.IsRetiredAsync(writer).ConfigureAwait(false))
             _records.Put(user, new ReplayPermit(right.Device, right.Name, writer));
         await permissions.RevokeAsync(writer).ConfigureAwait(false);

@@ -60,7 +60,7 @@ internal sealed class EarlierVerdicts(LocalObject local)
         foreach (var part in parts)
         {
             byte[] stored = ToBytes(part, entries);
-            // Memory comes first, because a write that throws may have been stored all the same.
+            // The refusals go into memory before the store, because a call of the store that throws may have stored them all the same.
             ReadInto(ReasonsOf(device), stored);
             if (Indexes.TryGetValue(local, out var index)) AddTo(index, stored);
             settings.Add(new(PrefixOf(device) + part.Root, stored));

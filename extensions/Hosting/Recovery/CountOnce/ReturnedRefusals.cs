@@ -53,7 +53,8 @@ internal sealed class ReturnedRefusals
         _unstored.Clear();
     }
 
-    // A replay drops the redo of a refused write, so the server has no refusal for that redo.
+    // Returns true if the entry follows a returned refused write of the same author and item, as the redo of that write does.
+    // The device's replay drops such a redo, so the server has no refusal for it.
     private bool FollowsOwn(ReplicatedRecord record, int entry, string key)
     {
         var log = record.Scope.Log;

@@ -80,7 +80,7 @@ internal sealed class DecisionExchange(DeviceLink link, OpenCollections collecti
 
     private async Task<bool> TryRepeatAsync()
     {
-        // The wait holds up the checks of access, so no collection may be open.
+        // Waiting for the device's records holds up the socket's checks of access. So it is allowed only while no collection is open.
         if (collections.ByName.Count > 0) return false;
         var returned = (_returning = new()).Task;
         await link.SendAsync(new LoginMessage.DecisionRequest()).On(link.Loop);
@@ -114,10 +114,11 @@ internal sealed class DecisionExchange(DeviceLink link, OpenCollections collecti
         if (recent == _sent || (_sent is null && !hasReturnedAll && (_returning is not null || MayLackRecords(recent)))) return [];
         List<ListedDecision> missing = [.. FindMissing(recent)];
         int start = _sent is null ? _shown!.Count : _count;
-        // The device cannot tell the kinds apart. So when it is full, the server's lists replace its records.
+        // The records are encrypted, so a device cannot choose which to drop. When it has no room left, the server's lists replace all its records.
         bool replaces = hasReturnedAll || missing.Count > LoginMessage.Decisions.CountMax - start;
         if (replaces) (start, missing) = (0, [.. recent.All]);
-        // A waiting erasure is in no list yet. With its record and the old digest, the device can bring it to a second restore too.
+        // An erasure that waits for the operator is in none of the server's lists yet. The device keeps its record and the old digest,
+        // so that it can bring the erasure back after a second restore too.
         if (replaces) missing.AddRange(_waiting.Take(LoginMessage.Decisions.CountMax - missing.Count).Select(erasure => new ListedDecision(0, erasure)));
         string digest = _waiting.Count > 0 ? _shown!.Digest : recent.Digest;
         (_sent, _count) = (recent, start + missing.Count);

@@ -47,7 +47,8 @@ internal sealed class DecisionRecords(IJournal journal)
 
     public void RemoveDue(Decision forgetting) => journal.PutSetting(DueKeyOf(forgetting), null);
 
-    // A deleted user leaves no other trace than a revoked one, and a repeated forgetting may find no collection. So these kinds need a mark.
+    // The store's other data does not show whether these two kinds were carried out: a deleted user looks like a revoked one,
+    // and a repeated forgetting may find no collection. So a setting notes their time.
     private void Add(SettingsBuffer settings, Decision decision, DateTimeOffset now)
     {
         bool needsMark = decision.Kind is DecisionKind.UserDeletion or DecisionKind.Forgetting && !IsMarked(decision);

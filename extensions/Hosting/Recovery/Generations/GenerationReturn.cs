@@ -68,7 +68,7 @@ internal sealed class GenerationReturn(LoginSocket socket, ILoginHost host)
         foreach (var receipt in shown) socket.ShownReceipts.Add(receipt);
         // The device announces its heads during the upload, and may have no reason to repeat them. The recovery's end waits for them.
         socket.Progress.SetOpen(name, id);
-        // With the old state, the change of the generation makes the session answer the request again.
+        // The collection is recorded with the server's old generation. When the name gets the returning one, the session answers the request again.
         socket.Collections.Set([new(decision.Request, new(name, decision.Allowed, type.Kind, [id, returning.Permissions!.Value]), decision.Allowed, old)]);
         if (!isWatched) socket.CatchUp.WaitFor(AdoptAfterUploadAsync(name, id, record, old));
     }

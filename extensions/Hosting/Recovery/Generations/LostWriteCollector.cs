@@ -34,7 +34,8 @@ internal sealed partial class LostWriteCollector(DeviceLink link, SocketRecovery
         if (generation < _former.SettledOf(name) && !IsLostBranch(name, generation, fate)) return;
         if (await QuestionForAsync(name, generation, fate).On(link.Loop) is not { } question) return;
 
-        // A check can refuse the replay of a saved write, so only a collection without one may rely on the replay.
+        // A device that moves to a new generation replays its own lost writes, so it need not list them.
+        // That holds only without a check, because a check can refuse the replay of a saved write.
         bool replaysOwn = fate == CopyFate.Moved && allowed == Access.Write && link.Host.RegistrationOf(name) is { IsChecked: false };
         var reply = await questions.AskForWritesAsync(question with { SkipsOwn = replaysOwn }).On(link.Loop);
         List<ListedWrite> listed = [.. reply.SelectMany(part => part.Writes)];
@@ -95,7 +96,8 @@ internal sealed partial class LostWriteCollector(DeviceLink link, SocketRecovery
         bool TryTake((string, string) item) => counts.GetValueOrDefault(item) > 0 && counts[item]-- > 0;
     }
 
-    // A forgetting leaves no trace of an earlier removal, so the device cannot list that write.
+    // The device lists only the writes that its copy shows, and a forgetting leaves no trace of an earlier removal.
+    // So the report names the items that the server has and the device's list lacks: the restore may have brought removed items back.
     private void ReportAbsentItems(string name, List<ListedWrite> listed, ContentHash id)
     {
         if (!new StoredObjectLoader(link.Host.Journal).TryGet(id, out var present)) return;

@@ -30,13 +30,14 @@ internal sealed partial class PendingRights(LoginServer server)
     public async Task<LoginDevice> FindWriterAsync(string name, ContentHash id, KeyId key)
     {
         var login = ReadLogin(name, id, key) ?? throw CannotCheck($"the user of the key {key} is unknown until its device connects again");
-        // The checks resume before the revocations that wait for the recovery's end.
+        // A recovery can resume the checks before it ends, while revocations wait for its end. A write of such a key must not be approved meanwhile.
         if (await IsEndingAsync(login, name, key).ConfigureAwait(false))
             throw CannotCheck($"the key {key} of the user '{login.UserId}' has lost its right during a recovery, and is about to be revoked");
         return login;
     }
 
-    // A failure would also give back the device's other entries, which may be saved writes that the server has lost.
+    // During a recovery, only this write is paused. A failure would also postpone the device's other entries, which may be saved writes
+    // that the server has lost.
     private Exception CannotCheck(string why) => Host.Recovery.Policy.MayPauseWrites ? new WritePausedException(why) : new InvalidOperationException(why);
 
     private LoginDevice? ReadLogin(string name, ContentHash id, KeyId key)

@@ -123,7 +123,7 @@ internal sealed class MarkIssuer(ILoginHost host, OldDataReporter oldData)
         // Even if the clock goes back, a new mark must be later than those of this line, and those that the last recovery covers.
         var earlier = new[] { last?.Time ?? default, host.Recovery.Current.CoveredUntil }.Max();
         var time = now > earlier ? now : earlier.AddTicks(1);
-        // Two clocks in ticks make the name unique, and a simulation stays repeatable.
+        // The first mark of this run names its line. The time and the uptime make that name unique without randomness, so a simulation stays repeatable.
         string line = last?.Line ?? $"{now.UtcTicks:x}.{host.Elapsed.Ticks:x}";
         lock (_lock)
         {

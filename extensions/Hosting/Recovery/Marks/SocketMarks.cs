@@ -42,7 +42,8 @@ internal sealed class SocketMarks(DeviceLink link, SocketRecovery recovery, Devi
     {
         if (_awaitsDownload || !EntriesMessage.IsAnnouncement(message.Span)) OnSyncMessage(message);
         else if (EntriesMessage.HasEntries(message)) (_needed, _needsSharedMark) = (Math.Max(_needed, issuer.NumberCovering(message)), true);
-        // Heads alone may confirm a write. The mark that followed the write's arrival can be older than its commit.
+        // A message with only heads may confirm the device's write, and then needs a new mark.
+        // The mark that was issued when the write arrived can be older than the write's commit.
         else _needsNewMark |= _hasWritten;
     }
 
@@ -69,7 +70,7 @@ internal sealed class SocketMarks(DeviceLink link, SocketRecovery recovery, Devi
         return mark;
     }
 
-    // Frames carry no mark meanwhile, so an older mark never follows a newer one.
+    // Tries again to send a mark that was not stored in time. Sync frames carry no mark meanwhile, so an older one never follows a newer one.
     private async Task RetryAsync()
     {
         _isWaiting = true;
@@ -95,11 +96,11 @@ internal sealed class SocketMarks(DeviceLink link, SocketRecovery recovery, Devi
     // IsSettled is false if the device needs a later mark than the result, so that the caller must try again.
     private async Task<(LoginMessage.StoreMark? Mark, bool IsSettled)> TakeAsync()
     {
-        // A lost mark proves that the device may have lost writes, so the device keeps it until the store has them all.
+        // A device whose mark the store lacks gets no new one yet. The old mark is its proof of the restore, until the store has all its saved writes.
         if (recovery.IsReturning) await link.Loop.RunAsync(CheckCatchUpAsync).On(link.Loop);
         if (recovery.IsReturning || !MayGetMark) return (null, true);
         NoteActivity(link.Key!.Value);
-        // A device of an earlier release takes no mark, but the marks of the others name it.
+        // A device of an earlier release gets no mark. But other devices' marks now name it as active, so a restored server waits for it too.
         if (link.Version < LoginMessage.RecoveryVersion) return (null, true);
         long needed = _needed;
         if (!issuer.HasReached(needed))

@@ -38,6 +38,6 @@ internal sealed record StoreMark(string Line, DateTimeOffset Time, IReadOnlyList
 
     private const int UsualLength = 512;
 
-    // An earlier release takes the visit for a device that has left, and so still accepts the mark.
+    // A mark lists the visit among its devices. With this prefix, an earlier release reads it as a device that has left, and still accepts the mark.
     private const string VisitPrefix = "-@";
 }

@@ -56,7 +56,8 @@ internal sealed class UnsavedWrites(CollectionTable collections, ISyncStates sta
 
     private static bool HasTrouble(ServerCollection collection) => collection.Answer.Error is not null;
 
-    // The check gets another chance on each connection, because the error is then unknown.
+    // A write whose collection has had trouble for too long no longer delays the refusal of a held write.
+    // A new connection clears the trouble, so the server's check then gets another chance.
     private bool HasFailedTooLong(UnsavedWrite write, TimeSpan inTrouble) => HasTrouble(write.Collection) && inTrouble >= TroubleTimeout;
 
     private UnsavedWrite? FindFirst(ServerCollection collection)

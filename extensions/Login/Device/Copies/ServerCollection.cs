@@ -220,7 +220,8 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
     public void OnOpened(LoginMessage.Opened opened)
     {
         Answer.OnOpened(opened);
-        // Without access, the server's mark is needed: a server also retires no key for a name that the app no longer registers.
+        // A restored server may not know this device's grant, and then denies writing without retiring the key. Without any access, only IsGrantUnknown
+        // shows that, because a server also retires no key for a name that the app no longer registers.
         bool expectsNoGrant = opened.Access == Access.Read || opened.IsGrantUnknown;
         _hasForgottenGrant = expectsNoGrant && DescribeCopy() is { HasGrant: true } && HasPermissions();
         (Access, IsAwaitingReport) = (opened.Access, false);

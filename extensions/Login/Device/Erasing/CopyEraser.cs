@@ -157,7 +157,7 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
     {
         var missing = collection.MissingFiles;
         if (collection.Answer.HasFinalReport && (!missing.IsPartial || missing.Ids!.Contains(file))) return false;
-        // A negative answer does not count, because the server also gives one for a file that it has just erased.
+        // The server's answer that it lacks a file does not count, because it also says so of a file that it has just erased.
         return new AttachmentRecords(Journal).Find(file) is { IsComplete: true, StoredPieces: > 0, Peers: [] };
     }
 

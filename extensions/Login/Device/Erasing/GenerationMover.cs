@@ -150,10 +150,10 @@ internal sealed class GenerationMover(
         ServerCollection collection, ReplicatedObject source, LoginMessage.Moved move, UndoRecords undos, LocalObject target)
     {
         var (old, writer) = (new OldCopy(collection, source, undos), new ReplayWriter(target, collection.Keys.Current));
-        // An unknown head was written by a copy of this store. It may follow unconfirmed writes, so a replay could count them twice.
-        // But no copy has saved a write that is newer than all saved writes of this device.
+        // The move names this device's last entries that the new generation includes. If the log lacks one, another store with this key has written it.
+        // That store may have saved this one's unconfirmed writes, so a replay could count them twice. Only writes newer than its last are safe.
         var missing = old.MissingFrom(source.Scope.Log.TryVersion(move.Heads, out var copied) ? copied : old.Confirmed);
-        // A restore can have lost such a write even after its confirmation.
+        // The new generation lacks those newer writes even if the server has confirmed them, because a restore can have lost them since.
         if (copied is null && !GenerationStore.IsGap(collection.Name, move.Heads)) missing = [.. missing.Union(old.OwnEntries.Where(IsNewer)).Order()];
         missing.RemoveAll(entry => old.IsCopied(entry, move.Heads));
         missing = [.. missing.Except(old.FindRepeated(missing, move.Heads))];

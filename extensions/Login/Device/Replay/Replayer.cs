@@ -105,7 +105,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
     private bool HasEarlierReplays(FullCopyDriver driver)
     {
         if (!_isConnected || collection.Access == Access.None) return true;   // Nothing can arrive, and the user must be able to go on.
-        if (driver.Substitute is not null) return true;   // The server's heads are in the substitute.
+        if (driver.Substitute is not null) return true;   // A replay in windows syncs another log, which has the server's heads.
         var log = driver.Local.Replica.Log;
         if (_refusals.Any(refusal => AlreadySaved.EntryIn(refusal.Reason) is { } saved && !log.Contains(saved))) return false;
         var announced = driver.Sync?.AnnouncedByLastPeer;   // The server is the only peer of its collections.
@@ -175,7 +175,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
         objects.Hooks?.OnSyncActivity(collection.Id!.Value);
     }
 
-    // The replay at the end of the windows was not stored, so it has not reopened the object.
+    // The windows have ended, but the final replay was not stored, and so has not reopened the object. This makes the stored log sync again.
     private void SyncStoredLog()
     {
         var driver = (FullCopyDriver)objects.FindOpen(collection.Id!.Value)!;

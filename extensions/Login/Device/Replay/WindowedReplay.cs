@@ -143,7 +143,8 @@ internal sealed class WindowedReplay : ISubstituteLog
         if (_pending.Add(_driver.Id, refusals) is not null) return false;
         refusals.ForEach(_plan.Add);
         GoBackTo(refused.Min(each => each.Position));
-        // The next refusal is expected after the same distance. The distances add up to the backlog, which keeps the work linear.
+        // The next window is as long as the distance between the last two refusals, plus a minimum.
+        // Those distances add up to the backlog, so the work stays linear.
         int last = Math.Max(_lastRefused, refused.Max(each => each.Position));
         (_windowSize, _lastRefused) = (WindowSizeMin + last - _lastRefused, last);
         return ++_rounds < RoundsMax;

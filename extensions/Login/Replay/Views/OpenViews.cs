@@ -31,7 +31,7 @@ internal sealed class OpenViews
         var log = local.Replica.Log;
         var kept = removed is null ? FirstVersionOf(log) : log.VersionWithout(removed, log.Count);
         _kept = removed is null ? null : log.PositionOf(kept);
-        old.CatchUpSubscribers();   // The way back must not start before the kept version.
+        old.CatchUpSubscribers();   // Each subscriber's change is computed from its last version back to the kept one, so it must not be behind.
         foreach (var (subscriber, delta, told) in old.Subscriptions) _subscribers.Add((subscriber, new(delta, local, told, kept)));
         _forms = new(local.Replica.Object!, _removed);
     }

@@ -60,7 +60,7 @@ internal sealed class ViewChange
         object? MergeBatches(object? back, object? next) => Merge(back, next) is { } change ? (change, position) : null;
     }
 
-    // An item that the way forward does not mention stays as it is in the kept version.
+    // "back" leads from the old log to the entries that are kept, and "forward" from there to the new log. An item in both gets its forward value.
     private static StoredItem[] MergeItems(IEnumerable<StoredItem> back, IEnumerable<StoredItem> forward) =>
         [.. back.ExceptBy(forward.Select(item => item.Key), item => item.Key, StringComparer.Ordinal), .. forward];
 

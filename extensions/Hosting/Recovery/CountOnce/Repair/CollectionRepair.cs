@@ -69,7 +69,8 @@ internal sealed class CollectionRepair(GuardedObject target, MergedEntries merge
         RemoveRepeatedKeys(record);
     }
 
-    // Returns the fields of an ignored edit whose replay has added the item anew. The returned item would hide the values of that replay.
+    // The device has replayed an ignored edit as a new item, whose main field has the edit's values. Returns the fields that the edit has written
+    // separately. If the restore brings the original item back, it would hide the replay's values of those fields.
     private IEnumerable<string> FindInlinedFields(ReplicatedRecord record, int entry) =>
         from replay in _counts(entry) ? [] : CountingCopiesOf(entry)
         where !_log.Precedes(entry, replay)

@@ -107,7 +107,7 @@ internal sealed class SavedValues(ReplicatedRecord record, AcceptedReplays repla
 
     private bool Replaces(int later, int earlier, string field)
     {
-        // A replay differs from its original if it was written without a refused write. Its device has gone on from the replay.
+        // Of a write and its replay, the replay wins. They differ if it was written without a refused write, and its device has gone on from the replay.
         if (WriteIds.Of(record, later) == WriteIds.Of(record, earlier)) return WriteIds.InReplay(record.Scope.PayloadOf(earlier)) is null;
         if (CopiesOf(earlier).Any(copy => _log.Precedes(copy, later))) return true;
         if (refused.Replaces(later, earlier, field)) return true;

@@ -28,7 +28,8 @@ internal sealed record AuthoredWrite(string Id, bool IsEdit, bool IsSeenErased, 
         if (write.Main is not null && !write.Main.Equals(seenMain)) AddWholeItem();
         foreach (var (name, property) in write.Properties) values[name] = property.Value;
 
-        // The mark for unseen values covers a whole entry. A transaction's additions are still true ones, because its replay rejects an edit of a removed item.
+        // A replay flags its whole entry if it replaces a value that its author has not seen. In a transaction, an addition is still a true one,
+        // because the replay of a transaction rejects an edit of a removed item instead of adding the item.
         bool isAddedByTransaction = seenMain is null && write.Main is not null && ItemTransaction.IsTransaction(payload);
         bool isSeenErased = WriteIds.HasUnseenMark(payload) && !isAddedByTransaction;
         KeyValuePair<string, Literal>[] seen = seenMain is null || isSeenErased ? [] : [.. values.Keys.Select(SeenPropertyOf)];

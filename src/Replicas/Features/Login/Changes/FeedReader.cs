@@ -38,8 +38,8 @@ internal sealed class FeedReader(FeedSource source, DagVersion stored)
         return Read(first: 0, skip: 0) with { IsReset = true, IsBehindCursor = !hasLast };
     }
 
-    // Reads the entries that a restored server stored before the passed ones came back. Returns null if they need more than one page,
-    // because a cursor cannot describe a log with gaps.
+    // A restored server can get the entries that a cursor has passed back after newer ones. This reads those newer entries, which the worker has missed.
+    // Returns null if they need more than one page, because a cursor cannot describe a log with gaps.
     private FeedMessages.Page? ReadGaps(DagVersion passed)
     {
         var (version, end) = (passed, passed.Tips[^1] + 1);

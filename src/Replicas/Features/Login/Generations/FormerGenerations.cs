@@ -24,7 +24,8 @@ internal sealed class FormerGenerations(IJournal journal)
         journal.PutSetting(LandmarksKey(name, generation), Encoding.UTF8.GetBytes($"{entries.Count} {string.Join(' ', entries)}"));
         long[] numbers = [.. NumbersOf(name).OrderDescending()];
         if (numbers.Length <= GenerationsMax) return;
-        // Without landmarks, a device would list erased data as lost writes. So its generation is settled first.
+        // The oldest landmarks are dropped. Without them, a device with such an old copy would list erased data as lost writes.
+        // So those generations are first marked as settled, and their devices are no longer asked.
         SetSettled(GenerationStore.HashOf(name), numbers[GenerationsMax - 1]);
         new SettingsBuffer(journal).Write(numbers[GenerationsMax..].Select(old => (LandmarksKey(name, old), (byte[]?)null)));
     }
