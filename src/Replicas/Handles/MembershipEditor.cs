@@ -144,8 +144,8 @@ internal sealed class MembershipEditor(ObjectHandle handle)
     {
         if (right is not (MemberRight.Read or MemberRight.Write))
             throw new ArgumentOutOfRangeException(nameof(right), right, "an invitation gives access to read or to write");
-        if (uses is < 1 or > AccessChange.UsesMax) throw new ArgumentOutOfRangeException(nameof(uses), uses,
-            $"an invitation is for 1 to {AccessChange.UsesMax} people");
+        if (uses is < 1 or > AccessChange.UsesMax)
+            throw new ArgumentOutOfRangeException(nameof(uses), uses, $"an invitation is for 1 to {AccessChange.UsesMax} people");
         if (expires <= TimeSpan.Zero) throw new ArgumentOutOfRangeException(nameof(expires), expires, "an invitation must expire in the future");
     }
 

@@ -13,9 +13,8 @@ internal sealed class AccessChangeRules(PrivateObject obj, DagVersion at)
     public string? Validate(PrivateEntry entry)
     {
         var right = _judge.Of(entry.Author, at);
-        if (entry.Changes is [AccessChange.Joins join] && entry is { Content: null, Needs.Count: 0 }) return right == Right.None
-            ? ValidateJoin(join, entry.Author)
-            : "a device that already has access cannot join by a link";
+        if (entry.Changes is [AccessChange.Joins join] && entry is { Content: null, Needs.Count: 0 })
+            return right == Right.None ? ValidateJoin(join, entry.Author) : "a device that already has access cannot join by a link";
         if (entry.Content is not null && entry.Changes.Count > 0) return "an entry that changes rights cannot also have content";
         if (entry.Content is not null && right < Right.Write) return "the author may not write";
         // A device has no right that its person lacks, so the remaining rules cannot refuse a device's content.
@@ -81,8 +80,8 @@ internal sealed class AccessChangeRules(PrivateObject obj, DagVersion at)
     {
         if (right < Right.Manage) return "only a manager can open a link";
         if (IsKeyUsed(opens.Id)) return "the link's key is already used in this object";
-        bool isSigned = SignedStatement.IsSigned(AccessChange.OpeningStatement(obj.Id, opens.Right, opens.Uses), AccessChange.OpeningProtocol, opens.ByLink,
-            opens.Link);
+        var statement = AccessChange.OpeningStatement(obj.Id, opens.Right, opens.Uses);
+        bool isSigned = SignedStatement.IsSigned(statement, AccessChange.OpeningProtocol, opens.ByLink, opens.Link);
         return isSigned ? null : "the link has not signed this";
     }
 
@@ -126,9 +125,8 @@ internal sealed class AccessChangeRules(PrivateObject obj, DagVersion at)
             return "a removed person or device cannot join again by a link: a manager must add them";
         if (_judge.OpenLinkAt(join.Link, at) is not { } link || link.Right != join.Right) return "the link is not open any more";
         if (obj.EntriesTagged(at, PrivateTags.Joined, join.Link).Count >= link.Uses) return $"the link is not open any more: it was for {link.Uses}";
-        return SignedStatement.IsSigned(AccessChange.JoinStatement(author, obj.Id, obj.Scope.Log.PositionOf(at)), AccessChange.JoinProtocol, join.ByLink,
-            link.Link) ? null
-            : "the link has not signed this";
+        var statement = AccessChange.JoinStatement(author, obj.Id, obj.Scope.Log.PositionOf(at));
+        return SignedStatement.IsSigned(statement, AccessChange.JoinProtocol, join.ByLink, link.Link) ? null : "the link has not signed this";
     }
 
     // Returns true if the key is already used in this object, as the key of an owner, a member, a device or an invitation link.

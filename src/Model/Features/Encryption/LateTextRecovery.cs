@@ -76,7 +76,7 @@ internal sealed class LateTextRecovery(PrivateObject obj, DagVersion at)
     private IEnumerable<int> VoidDecisions(string person) => obj.EntriesTagged(at, PrivateTags.CardPerson, person).SelectMany(obj.CardsIn)
         .Where(card => card.Person.KeyId.ToString() == person).Select(card => card.Device.KeyId.ToString()).Distinct()
         .SelectMany(device => obj.EntriesTagged(at, PrivateTags.Author, device))
-            .Intersect(obj.EntriesTagged(at, PrivateTags.Plain.Key, PrivateTags.Plain.Value))
+        .Intersect(obj.EntriesTagged(at, PrivateTags.Plain.Key, PrivateTags.Plain.Value))
         .Where(entry => obj.EntryAt(entry).Content is null && obj.JoinIn(entry) is null && !_judge.Counts(entry) && !_judge.IsUndone(entry));
 
     // Checks a device that joined too late: its invitation link was closed concurrently, so the join is ignored.

@@ -78,7 +78,7 @@ internal sealed class MemberRoster(PrivateObject obj, DagVersion at)
     /// </summary>
     public IEnumerable<AccessChange.Joins> JoinsOf(string key) =>
         obj.EntriesTagged(at, PrivateTags.Person, key).Concat(obj.EntriesTagged(at, PrivateTags.Guest, key))
-        .Select(obj.JoinIn).OfType<AccessChange.Joins>().Where(join => !IsDeviceRevoked(join.Card));
+            .Select(obj.JoinIn).OfType<AccessChange.Joins>().Where(join => !IsDeviceRevoked(join.Card));
 
     /// <summary>
     /// Returns the key id of the person that <paramref name="key"/> belongs to.

@@ -29,8 +29,8 @@ internal static class LinkMessages
                 ?? obj.EntriesTagged(at, PrivateTags.Link, link.Id).Select(entry => obj.OpeningIn(entry, link.Id)).FirstOrDefault();
             why = opened is null && right == Right.None ? NotOpened : default;
             if (opened is null || right >= opened.Right) return why == default ? [] : null;
-            string byLink = SignedStatement.Sign(AccessChange.JoinStatement(device, obj.Id, obj.Scope.Log.PositionOf(at)), AccessChange.JoinProtocol,
-                link.Signing);
+            var statement = AccessChange.JoinStatement(device, obj.Id, obj.Scope.Log.PositionOf(at));
+            string byLink = SignedStatement.Sign(statement, AccessChange.JoinProtocol, link.Signing);
             return members.WithInvitation(link).Entries(null, [new AccessChange.Joins(link.Id, Card, byLink, opened.Right)], on);
         }
     }
