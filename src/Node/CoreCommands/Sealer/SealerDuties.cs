@@ -12,7 +12,7 @@ internal enum SealerDuty { Connect, Decrypt, Deliver, Seal }
 internal sealed class SealerDuties
 {
     /// <summary>How long a duty may stay undone. A seal normally takes a second.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan OverdueAfter = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<SealerDuty, TimeSpan> _doneAt = [];
     private int? _sealedEntries;
@@ -42,7 +42,7 @@ internal sealed class SealerDuties
 
     /// <summary>Returns the first duty that is overdue, or null if there is none.</summary>
     public SealerDuty? FindOverdue(TimeSpan now) =>
-        All.Where(duty => now - _doneAt.GetValueOrDefault(duty) >= Patience).Cast<SealerDuty?>().FirstOrDefault();
+        All.Where(duty => now - _doneAt.GetValueOrDefault(duty) >= OverdueAfter).Cast<SealerDuty?>().FirstOrDefault();
 
     private static readonly SealerDuty[] All = Enum.GetValues<SealerDuty>();
 }

@@ -13,7 +13,7 @@ internal sealed class SealerMonitor(HhsNode node, ObjectHandle space)
     private readonly SealerDuties _duties = new();
     private readonly Stopwatch _clock = new();
 
-    /// <summary>Reads until the sealer has shown that it works, or has a trouble. That takes up to <see cref="SealerDuties.Patience"/>.</summary>
+    /// <summary>Reads until the sealer has shown that it works, or has a trouble. That takes up to <see cref="SealerDuties.OverdueAfter"/>.</summary>
     public async Task<SealerState> ReadSettledAsync(CancellationToken cancel)
     {
         for (; ; await Task.Delay(PollInterval, cancel))

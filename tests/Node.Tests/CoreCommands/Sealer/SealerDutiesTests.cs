@@ -29,13 +29,13 @@ public sealed class SealerDutiesTests
     private static SealerDuty? OverdueAfter(Func<int, (ObjectProtocol.Status, SealerStatus, SyncProgress)> read)
     {
         var duties = new SealerDuties();
-        for (int second = 0; second < SealerDuties.Patience.TotalSeconds; second++)
+        for (int second = 0; second < SealerDuties.OverdueAfter.TotalSeconds; second++)
         {
             var (status, sealer, progress) = read(second);
             duties.Record(status, sealer, progress, TimeSpan.FromSeconds(second));
             Assert.Null(duties.FindOverdue(TimeSpan.FromSeconds(second)));
         }
-        var overdue = duties.FindOverdue(SealerDuties.Patience);
+        var overdue = duties.FindOverdue(SealerDuties.OverdueAfter);
         Assert.Equal(overdue is null, duties.WereAllDone);
         return overdue;
     }
