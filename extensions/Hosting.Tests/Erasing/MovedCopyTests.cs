@@ -30,7 +30,7 @@ public sealed class MovedCopyTests
         }
         file = new() { Bytes = unconfirmed };
         Actors.Attachments.Attachment photo;
-        await using (var offline = new Peer.LoopPeer(new FileJournal(file), _ => throw new IOException("no network")))
+        await using (var offline = new LoopPeer(new FileJournal(file), _ => throw new IOException("no network"), createLogin: PeerLogin.Create))
         {
             var parts = new ReplicatedMap<Part>(Map, offline.Device, new(ItemOptions.ForWeb<Part>(null)));
             photo = await offline.AttachmentWriter.AddAsync(

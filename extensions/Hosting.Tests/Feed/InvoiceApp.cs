@@ -17,7 +17,7 @@ internal sealed class InvoiceApp : IDisposable
     public InvoiceApp(string folder, IEnumerable<string> settings)
     {
         var built = new DirectoryInfo(AppContext.BaseDirectory);
-        string program = Path.GetFullPath($"../../../../Support/InvoiceApp/bin/{built.Parent!.Name}/{built.Name}/Hhs.InvoiceApp", built.FullName);
+        string program = Path.GetFullPath($"../../../../../tests/Support/InvoiceApp/bin/{built.Parent!.Name}/{built.Name}/Hhs.InvoiceApp", built.FullName);
         string[] common = ["urls=http://127.0.0.1:0", "Logging:LogLevel:Default=Warning", "Logging:LogLevel:Microsoft=None"];
         _process = Process.Start(new ProcessStartInfo(program, [.. common, .. settings])
         {

@@ -24,7 +24,7 @@ internal sealed class BoardApp : IDisposable
         get
         {
             var built = new DirectoryInfo(AppContext.BaseDirectory);
-            return Path.GetFullPath($"../../../../Support/BoardApp/bin/{built.Parent!.Name}/{built.Name}/Hhs.BoardApp", built.FullName);
+            return Path.GetFullPath($"../../../../../tests/Support/BoardApp/bin/{built.Parent!.Name}/{built.Name}/Hhs.BoardApp", built.FullName);
         }
     }
 

@@ -54,7 +54,7 @@ public sealed class NewKeyReplayTests
         var backup = new MemoryFile { Bytes = await phone.Peer.Loop.GetAsync(() => file.Bytes) };
         await phone.Peer.Login.SignOutAsync(lose: true);
         await server.AllGoneAsync("ann");
-        await using (var offline = new Peer.LoopPeer(new FileJournal(backup), _ => throw new IOException("no network")))
+        await using (var offline = new LoopPeer(new FileJournal(backup), _ => throw new IOException("no network"), createLogin: PeerLogin.Create))
             await new ReplicatedMap<Part>(Map, offline.Device, new(ItemOptions.ForWeb<Part>(null))).AddStockAsync("pen", 3);
 
         for (int restore = 1; restore <= 2; restore++)
