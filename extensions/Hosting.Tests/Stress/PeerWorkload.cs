@@ -33,6 +33,7 @@ internal sealed partial class PeerWorkload(HhsPeer app, PeerWorkload.Friend frie
         Of(() => app.OpenAsync()),
         Sync(ReadPauseState),
         Sync(() => (app.KeyId, app.PublicKey, app.Connections.Count)),
+        Of(() => app.ForgetPeerAsync($"{app.KeyId}@ws://127.0.0.1:1")),
         Of(() => app.SyncAsync(Hang.Wait)),
         Of(() => app.SyncAsync(TimeSpan.Zero)),
         Of(() => app.SyncStatesAsync(BoardName).FirstAsync().AsTask()),
