@@ -32,18 +32,21 @@ internal sealed class OldCopy(ServerCollection collection, ReplicatedObject sour
         && collection.Rules.AuthorOf(source, last) == collection.Rules.AuthorOf(source, entry)
         && Log.Includes(Log.VersionOf(last), entry));
 
-    /// <summary>Returns the replays among the entries whose write is copied too. After a restore, another device can have brought that write back.</summary>
-    public List<int> FindRepeated(IEnumerable<int> entries, Position heads)
+    /// <summary>Returns the entries whose write the new generation has from another entry.</summary>
+    /// <remarks>
+    /// After a restore of the server, another device can have brought back the write that an entry replays.
+    /// After a restore of this device, its log can have both an unsaved write and the replay that it saved before that restore.
+    /// </remarks>
+    public List<int> FindRepeated(List<int> entries, Position heads)
     {
-        var replays = entries.Where(IsReplay).ToList();
-        if (replays.Count == 0) return replays;
-        var ids = replays.Select(WriteIdOf).ToHashSet();
+        if (entries.Count == 0) return [];
+        var ids = entries.Select(WriteIdOf).ToHashSet();
         var own = Enumerable.Range(0, Log.Count).Where(entry => RoleOf(entry) != KeyRole.Foreign);
         var copied = own.Where(entry => ids.Contains(WriteIdOf(entry)) && IsCopied(entry, heads)).ToLookup(WriteIdOf);
-        return replays.FindAll(replay =>
+        return entries.FindAll(unsaved =>
         {
-            var keys = copied[WriteIdOf(replay)].Where(entry => !IsEarlierPart(entry, replay)).SelectMany(KeysOf).ToHashSet();
-            return keys.Count > 0 && keys.IsSupersetOf(KeysOf(replay));
+            var keys = copied[WriteIdOf(unsaved)].Where(entry => !IsEarlierPart(entry, unsaved)).SelectMany(KeysOf).ToHashSet();
+            return keys.Count > 0 && keys.IsSupersetOf(KeysOf(unsaved));
         });
     }
 
@@ -102,11 +105,11 @@ internal sealed class OldCopy(ServerCollection collection, ReplicatedObject sour
 
     private IEnumerable<string> KeysOf(int entry) => collection.Rules.Read(source, entry).Select(intent => intent.Key);
 
-    // One replay can take several entries, which share the write's id.
-    private bool IsEarlierPart(int entry, int replay) =>
-        IsReplay(entry)
-        && collection.Rules.AuthorOf(source, entry) == collection.Rules.AuthorOf(source, replay)
-        && Log.Includes(Log.VersionOf(replay), entry);
+    // One transaction or one replay can take several entries, which share the write's id.
+    private bool IsEarlierPart(int entry, int later) =>
+        IsReplay(entry) == IsReplay(later)
+        && collection.Rules.AuthorOf(source, entry) == collection.Rules.AuthorOf(source, later)
+        && Log.Includes(Log.VersionOf(later), entry);
 
     private bool IsIgnored(int entry) => _lacksPermission(entry) && !_reapplied.Includes(source, entry);
 
