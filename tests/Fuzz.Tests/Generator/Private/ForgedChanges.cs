@@ -16,7 +16,8 @@ internal static class ForgedChanges
     public static Step? Admit(Situation now)
     {
         var user = now.Dice.OneIn(2) ? Cast.Carl : now.Outsider(Cast.HostileLink);
-        return Decide(now.Author(Right.Manage), $"admits {user}", new AccessChange.GrantRight(user.Person.Id, Right.Write), new AccessChange.AddDevice(user.Card));
+        return Decide(now.Author(Right.Manage), $"admits {user}",
+            new AccessChange.GrantRight(user.Person.Id, Right.Write), new AccessChange.AddDevice(user.Card));
     }
 
     public static Step? Take(Situation now)

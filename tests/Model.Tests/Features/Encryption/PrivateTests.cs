@@ -145,7 +145,7 @@ public sealed class PrivateTests
         Assert.Contains("only its person", thief.Decide(new AccessChange.AddDevice(thief.Card)), StringComparison.Ordinal);
         Assert.NotNull(thief.Say("!"));
         bob.Hear(thief);
-        Assert.Null(bob.Decide(new AccessChange.AddDevice(thief.Card)));   // he has found it again
+        Assert.Null(bob.Decide(new AccessChange.AddDevice(thief.Card)));   // Bob adds his lost device again.
         thief.Hear(bob);
         Assert.Null(thief.Say("!"));
     }

@@ -99,7 +99,8 @@ public sealed class RemovalSecrecyTests
     {
         _log.Add(_eve, Right.Manage);
         DecideOnLostTablet(_eve.Removal);
-        _log.Decide(_eve.Device, _log.Heads, [new AccessChange.GrantRight(_eve.Person.Id, Right.Write), _log.Opening("link"), .. Admission(_alias, Right.Read)]);
+        _log.Decide(_eve.Device, _log.Heads,
+            [new AccessChange.GrantRight(_eve.Person.Id, Right.Write), _log.Opening("link"), .. Admission(_alias, Right.Read)]);
         AssertNextPostIsSecret();
     }
 
@@ -320,7 +321,8 @@ public sealed class RemovalSecrecyTests
         return tablet;
     }
 
-    private static AccessChange[] Admission(User user, Right right) => [new AccessChange.GrantRight(user.Person.Id, right), new AccessChange.AddDevice(user.Card)];
+    private static AccessChange[] Admission(User user, Right right) =>
+        [new AccessChange.GrantRight(user.Person.Id, right), new AccessChange.AddDevice(user.Card)];
 
     private void AssertNextPostIsSecret() => Assert.False(_log.Opens(_log.Post(Ann), _eve.Device, _alias.Device, _link));
 }
