@@ -1,0 +1,43 @@
+using Hhs.Actors.Journal;
+using Hhs.Protocols;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>The services that an <see cref="IGroupMachine"/> gets from its object. Call them only on the object's thread.</summary>
+internal interface IGroupHost
+{
+    /// <summary>The only entry of the group's object. It is durable, and its hash is the group's id.</summary>
+    Entry Create { get; }
+
+    /// <summary>The driver's settings, with the node's key.</summary>
+    ObjectMachineSetup Setup { get; }
+
+    /// <summary>The journal, for member keys, settings and snapshots.</summary>
+    IJournal Journal { get; }
+
+    IGroupStore Store { get; }
+
+    /// <summary>The wall clock.</summary>
+    DateTimeOffset UtcNow { get; }
+
+    /// <summary>True if a relay's quota has no room for further transactions.</summary>
+    bool IsFull { get; }
+
+    /// <summary>The refusal for a write if the store takes none, and otherwise null.</summary>
+    Reject? WhyReadOnly { get; }
+
+    /// <summary>Stores all changes of <see cref="Store"/> atomically, and then calls <paramref name="done"/> on the object's thread.</summary>
+    /// <remarks>Only one commit may run at a time. If it fails, the machine is ended, and the object is loaded from the store again.</remarks>
+    void Commit(Action done);
+
+    /// <summary>Sends at most <see cref="MessageBytesMax"/> bytes. Messages arrive in order, or the peer is reported as left or as joined again.</summary>
+    void Send(PeerId peer, ReadOnlyMemory<byte> message);
+
+    /// <summary>Has <see cref="IGroupMachine.TimerFired"/> called after a delay. This replaces a running timer.</summary>
+    void ArmTimer(TimeSpan after);
+
+    /// <summary>Carries out an answer, a notification, a warning, or the wait for a task.</summary>
+    void Do(ObjectEffect effect);
+
+    const int MessageBytesMax = 800_000;
+}

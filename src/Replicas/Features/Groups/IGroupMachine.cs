@@ -1,0 +1,33 @@
+using Hhs.Protocols;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>The state machine of a group. The group's <see cref="ObjectMachine"/> owns it, and passes requests and messages on to it.</summary>
+/// <remarks>Not thread-safe: only the object's actor or event loop calls it. The project <c>Hhs.Groups</c> implements it.</remarks>
+internal interface IGroupMachine
+{
+    /// <summary>True if unloading the object would lose subscribers, connected peers, a commit or scheduled work.</summary>
+    bool MustStayLoaded { get; }
+
+    /// <summary>Handles an <see cref="ObjectProtocol"/> request, and responds now or later. Returns false if the ordinary machine must handle it.</summary>
+    bool TrySubmit(object message, object caller);
+
+    /// <summary>Removes the subscription and the waiting requests of a caller that is gone.</summary>
+    void RemoveCaller(object caller);
+
+    /// <summary>Handles a peer that has the group's topic open. A known peer may be reported again, after messages were lost.</summary>
+    /// <param name="peer">The connection.</param>
+    /// <param name="key">The key that the peer has proved in the handshake.</param>
+    void PeerJoined(PeerId peer, KeyId key);
+
+    void PeerLeft(PeerId peer);
+
+    /// <summary>Handles the untrusted bytes that a joined peer has passed to <see cref="IGroupHost.Send"/>.</summary>
+    void Receive(PeerId peer, ReadOnlyMemory<byte> message);
+
+    /// <summary>Handles the timer of <see cref="IGroupHost.ArmTimer"/>.</summary>
+    void TimerFired();
+
+    /// <summary>Refuses all waiting requests, and ends all subscriptions.</summary>
+    void End(Reject why, Reject forSubscribers);
+}
