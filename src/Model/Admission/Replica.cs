@@ -1,5 +1,6 @@
 using Hhs.Model.Parts;
 using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Groups;
 using Hhs.Model.Types.Opaque;
 
 namespace Hhs.Model.Types;
@@ -157,7 +158,9 @@ namespace Hhs.Model.Types;
         string typeId = create.Text("type") ?? "";
         // If the object's data type was unknown when the object was stored, keep treating the object as opaque data, even if the type is
         // known now. Its stored entries were never validated against the type's rules.
-        IReplicatedType? type = replica.Log.TagsOf(0).Contains(OpaqueObject.MarkerTag) ? new OpaqueType(typeId) : null;
+        // A group is the exception, because only its create entry has a meaning.
+        bool isOpaque = replica.Log.TagsOf(0).Contains(OpaqueObject.MarkerTag) && !(GroupType.IsCreate(create) && types.TryGet(typeId, out _));
+        IReplicatedType? type = isOpaque ? new OpaqueType(typeId) : null;
         if (type is null && !types.TryGet(typeId, out type))
             throw new ArgumentException("the type of the object is not known", nameof(types));
         if (RuleSet.IsTypeScriptType(typeId))

@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;
+using Hhs.Model.Types.Groups;
 using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Opaque;
@@ -24,7 +25,7 @@ public sealed partial class TypeRegistry
     public static TypeRegistry BuiltIn { get; } = new(
         new SetType(), CapabilityType.Original, CapabilityType.Ours,
         new CounterType(), new GrowSetType(), new LogType(), new NativeSetType(), new RecordType(), new RegisterType(), new PrivateType(), new SequenceType(),
-            new SpaceType(), new TextType(), new AttachmentType());
+            new SpaceType(), new TextType(), new AttachmentType(), new GroupType());
 
     /// <summary>Returns the type with an id if a private object can contain it, and otherwise null.</summary>
     /// <remarks>A space with rules is in no registry, because it cannot exist outside a private object.</remarks>
