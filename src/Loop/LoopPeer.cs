@@ -161,7 +161,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
         get
         {
             _objects.Commit();   // Commit first, so that the result includes earlier writes.
-            return Journal.Objects;
+            return Journal.ReplicatedObjects();
         }
     }
 
@@ -201,7 +201,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
         Loop.End(() =>
         {
             if (!_objects.IsOffline) SetOnline(false);   // Check again, because a sync on another thread may have put the peer back online.
-            _objects.Commit();
+            _objects.CommitLast();
             _objects.Hooks?.BeforeStop();
             _calls.End();
             _objects.End(CallRunner.StoreClosed);

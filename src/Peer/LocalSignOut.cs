@@ -35,7 +35,11 @@ internal sealed class LocalSignOut(LoopPeer peer)
         }
     }
 
-    private Task<long> CountEntriesAsync() => peer.Loop.GetAsync(() => peer.Objects.Sum(stored => stored.EntryCount));
+    private Task<long> CountEntriesAsync() => peer.Loop.GetAsync(() =>
+    {
+        peer.Replicas.Commit();
+        return peer.Journal.Objects.Sum(stored => stored.EntryCount);   // The logs of groups count too.
+    });
 
     // Right after a start, no peer has had the chance to confirm its copies.
     private async Task WaitForDialsAsync()

@@ -7,6 +7,7 @@ using Hhs.Actors.Passivation;
 using Hhs.Actors.Telemetry;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
+using Hhs.Protocols.Wire;
 
 namespace Hhs.Actors.Gossip;
 
@@ -14,6 +15,7 @@ namespace Hhs.Actors.Gossip;
 /// <remarks>
 /// Phases: Idle (the object has no entries), Fetching (peers are asked for the create entry), Syncing, and Leaving (the object is being passivated, and
 /// the passivation actor takes over its peers). The parent <c>ObjectActor</c> validates and stores entries, and its results come back as inputs.
+/// For a group, the parent also gets the peers and the group's own messages.
 /// Source: docs/protocol/sync-messages.md, docs/internals/sync.md.
 /// </remarks>
 internal sealed class GossipActor : HandlerActor, IWithTimers
@@ -38,7 +40,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     // The number of received entries that got trace spans. It is capped at TracedMax, and reset whenever few entries are pending.
     private int _tracedCount;
     private int? _piecesMax;   // If the object is being fetched only as an attachment, the maximum number of pieces that it may have. Otherwise null.
-    private bool _owesProgress;
+    private bool _owesProgress, _isGroup;
     private Position[] _reportedHeads = [];
     private ObjectSync _sync;
     private TopicSync? _machine;   // The sync state machine. Null until the object's first entry is stored.
@@ -50,7 +52,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     {
         (_replica, _deliveries, _setup, _topic) = (replica, deliveries, setup, replica.Id.ToString());
         (_peers, _sync) = (new(_topic), new(replica.Id));
-        _waiters = new ProgressWaiters(keys => _machine?.ProgressAt(Now, keys) ?? default, (caller, progress) => ((IActorRef)caller).Tell(progress),
+        _waiters = new ProgressWaiters(ProgressWith, (caller, progress) => ((IActorRef)caller).Tell(progress),
             after => Timers.StartSingleTimer(nameof(WaitersTick), WaitersTick.Instance, after));
         if (replica.Count == 0) Become(_note.Enter(Idle));
         else StartSyncing();
@@ -92,6 +94,12 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     /// <summary>The latest heads of all peers, for the <see cref="DeliveryTracker"/>.</summary>
     internal sealed record Announced(Position[] Heads);
 
+    /// <summary>Messages of a group to its peers, in order.</summary>
+    internal sealed record SendToGroupPeers(IReadOnlyList<ObjectEffect.SendToGroupPeer> Messages);
+
+    /// <summary>This actor has restarted, and has forgotten its peers.</summary>
+    internal sealed record PeersLost;
+
     private sealed record HandOverTick
     {
         public static readonly HandOverTick Instance = new();
@@ -115,6 +123,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         Context.Parent.Tell(Stays.Instance);
         // It may also have lost a request for the progress. An empty report makes the parent ask again.
         Context.Parent.Tell(default(SyncProgress));
+        if (_replica.IsGroup) Context.Parent.Tell(new PeersLost());
         if (_replica.Count == 0) Context.Parent.Tell(new FetchFailed(new(RejectCode.TimedOut, "the fetch failed on this node, whose log says why")));
     }
 
@@ -173,6 +182,9 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         Receive<WaitersTick>(_ => _waiters.Answer(isTimeUp: true));
     }
 
+    // A caller may have begun to wait before a group arrived. Without progress it asks again, and then reaches the group.
+    private SyncProgress ProgressWith(ContentHash[]? keys) => _machine is null || _replica.IsGroup ? default : _machine.ProgressAt(Now, keys);
+
     private void OnGaveUp(Reject why)
     {
         Become(_note.Enter(Idle));
@@ -186,6 +198,8 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     {
         Become(_note.Enter(Syncing));
         _machine = new TopicSync(_replica, _setup.Random, _setup.Sync, _setup.WaitingRoom);
+        _isGroup = _replica.IsGroup;
+        foreach (var joined in _peers.Joins) TellGroup(joined);
         CarryOutAll(_sync.Start(_machine.Advance, Now));
         OpenTopic(Self);
     }
@@ -197,6 +211,11 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         Receive<ObjectProtocol.Judged>(OnJudged);
         ReceiveWaiters();
         Receive<ObjectEffect.SendToPartialCopy>(tell => Advance(new SyncInput.PartResponse(tell.Peer, tell.Message, Now) { Duration = tell.Took }));
+        Receive<SendToGroupPeers>(send =>
+        {
+            foreach (var (peer, message) in send.Messages) _peers.Send(peer, message);
+            _peers.Flush();
+        });
         Receive<ObjectEffect.ReportProgress>(_ =>
         {
             _owesProgress = true;
@@ -209,7 +228,8 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
 
     private void OnLeave(Leave leave)
     {
-        if (!_machine!.IsIdle || _handOver.HasPending || Now - _machine.LastActive < leave.IdleFor)
+        bool isGroupInUse = _isGroup && _peers.All.Count > 0;
+        if (isGroupInUse || !_machine!.IsIdle || _handOver.HasPending || Now - _machine.LastActive < leave.IdleFor)
         {
             Context.Parent.Tell(Stays.Instance);
             return;
@@ -259,7 +279,24 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     private void Process(PeerId peer, IReadOnlyList<ReadOnlyMemory<byte>> messages)
     {
         if (!_handOver.IsPending(_topic, peer) && _deferredJoins.Take(peer, Now) is { } join) Advance(join);
-        foreach (var message in messages) Advance(new SyncInput.MessageArrived(peer, message, Now));
+        foreach (var message in messages) Process(new(_topic, peer, message, Release: () => { }));
+    }
+
+    // The parent releases a group's message when it has processed it, so that a peer cannot fill the parent's mailbox.
+    private void Process(MeshProtocol.TopicMessage message)
+    {
+        if (_isGroup && GroupMessage.IsGroupMessage(message.Message.Span))
+        {
+            TellGroup(message);
+            return;
+        }
+        Advance(new SyncInput.MessageArrived(message.Peer, message.Message, Now));
+        message.Release();
+    }
+
+    private void TellGroup(object message)
+    {
+        if (_isGroup) Context.Parent.Tell(message);
     }
 
     private void ReceivePeers()
@@ -267,6 +304,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         Receive<MeshProtocol.PeerJoined>(joined =>
         {
             var join = _peers.Add(joined, Now);
+            TellGroup(joined);
             bool isHandedOver = _setup.Passivation.Equals(joined.Before);
             if (isHandedOver && joined.IsLogin) _deferredJoins.Add(join);
             else Advance(join);
@@ -277,6 +315,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         Receive<MeshProtocol.PeerLeft>(left =>
         {
             _peers.Remove(left.Peer);
+            TellGroup(left);
             _handOver.TakeMessages(left.Topic, left.Peer);
             _deferredJoins.Take(left.Peer, Now);
             if (left.Next is { } next && next.Equals(_setup.Passivation)) next.Tell(new PassivationProtocol.HandedOver(_topic, left.Peer, []), Self);
@@ -285,9 +324,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         });
         Receive<MeshProtocol.TopicMessage>(message =>
         {
-            if (_handOver.TryHold(message)) return;
-            Advance(new SyncInput.MessageArrived(message.Peer, message.Message, Now));
-            message.Release();
+            if (!_handOver.TryHold(message)) Process(message);
         });
         Receive<MeshProtocol.TopicDrained>(drained => Advance(new SyncInput.Drained(drained.Peer, drained.Bytes, Now)));
         Receive<SyncTimer>(timer => Advance(new SyncInput.TimerFired(timer, Now)));

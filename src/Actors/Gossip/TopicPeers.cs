@@ -15,6 +15,9 @@ internal sealed class TopicPeers(string topic)
 
     public IReadOnlyCollection<PeerId> All => _all.Keys;
 
+    /// <summary>The message with which each peer has joined.</summary>
+    public IReadOnlyCollection<MeshProtocol.PeerJoined> Joins => _all.Values;
+
     /// <summary>Adds a peer, and returns the input that reports the peer to the sync state machine.</summary>
     public SyncInput.PeerJoined Add(MeshProtocol.PeerJoined joined, TimeSpan now)
     {

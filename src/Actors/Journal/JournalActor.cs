@@ -58,7 +58,12 @@ namespace Hhs.Actors.Journal;
         internal static readonly Compact Instance = new();
     }
 
-    private readonly record struct PendingAppend(IActorRef Sender, JournalProtocol.Append Append, long Bytes);
+    private readonly record struct PendingAppend(IActorRef Sender, JournalProtocol.Append Append, long Bytes)
+    {
+        public IEnumerable<ObjectBatch> Batches => Append.More.Prepend(Append.Batch);
+
+        public int EntryCount => Append.Batch.Entries.Count + Append.More.Sum(batch => batch.Entries.Count);
+    }
 
     private void Writing()
     {
@@ -172,7 +177,7 @@ namespace Hhs.Actors.Journal;
 
     private void Enqueue(JournalProtocol.Append append)
     {
-        long bytes = BatchBytes.Of(append.Batch);
+        long bytes = BatchBytes.Of(append.Batch) + append.More.Sum(BatchBytes.Of);
         if (_pendingBytes + bytes > _settings.PendingBytesMax && _pending.Count > 0)
         {
             Sender.Tell(new JournalProtocol.AppendFailed(append.Tag, JournalFault.Overloaded, $"{_pendingBytes} bytes are waiting to be written already"));
@@ -188,7 +193,7 @@ namespace Hhs.Actors.Journal;
         while (_failed is null && _pending.Count > 0) CommitNext();
         try
         {
-            if (_failed is null) _journal.Drop(drop.ObjectId);
+            if (_failed is null) GroupLogs.DropWithLogs(_journal, drop.ObjectId);
         }
         catch (JournalException e) when (e.Fault == JournalFault.Fenced || e.IsTransient)
         {
@@ -208,7 +213,7 @@ namespace Hhs.Actors.Journal;
         long entries = 0, bytes = 0;
         while (_pending.TryPeek(out var next))
         {
-            int count = next.Append.Batch.Entries.Count;
+            int count = next.EntryCount;
             bool isTooMuch = entries + count > _settings.CommitEntriesMax || bytes + next.Bytes > _settings.CommitBytesMax;
             if (isTooMuch && group.Count > 0) break;
             group.Add(_pending.Dequeue());
@@ -222,7 +227,7 @@ namespace Hhs.Actors.Journal;
         long started = Stopwatch.GetTimestamp();
         try
         {
-            _journal.Append([.. group.Select(w => w.Append.Batch)]);
+            _journal.Append([.. group.SelectMany(w => w.Batches)]);
         }
         catch (JournalException e) when (e.Fault is JournalFault.MissingPredecessor or JournalFault.Fenced)
         {
@@ -246,12 +251,14 @@ namespace Hhs.Actors.Journal;
         JournalMetrics.Committed(entries, bytes, Stopwatch.GetElapsedTime(started));
         foreach (var pending in group) pending.Sender.Tell(new JournalProtocol.Appended(pending.Append.Tag));
         if (_watcher.IsNobody()) return;
-        foreach (var id in group.Select(w => w.Append.Batch.ObjectId).Distinct()) _watcher.Tell(new JournalProtocol.ObjectGrew(id, _journal.BytesOf(id)));
+        // A group reports the size of its logs itself.
+        var grown = group.Select(w => w.Append.Batch.ObjectId).Where(id => !GroupLogs.IsLog(id));
+        foreach (var id in grown.Distinct()) _watcher.Tell(new JournalProtocol.ObjectGrew(id, _journal.BytesOf(id)));
     }
 
     private void CommitAlone(PendingAppend pending)
     {
-        if (_failed is null) Commit([pending], pending.Append.Batch.Entries.Count, pending.Bytes);
+        if (_failed is null) Commit([pending], pending.EntryCount, pending.Bytes);
         else pending.Sender.Tell(Refusal(pending.Append));
     }
 

@@ -8,7 +8,11 @@ namespace Hhs.Actors.Journal;
     /// </summary>
     /// <param name="Batch">The entries of one object.</param>
     /// <param name="Tag">Any value. The response returns it unchanged.</param>
-    public sealed record Append(ObjectBatch Batch, object Tag);
+    public sealed record Append(ObjectBatch Batch, object Tag)
+    {
+        /// <summary>Further batches, which are stored in the same commit.</summary>
+        internal IReadOnlyList<ObjectBatch> More { get; init; } = [];
+    }
 
     /// <summary>Response to <see cref="Append"/>: the entries are durable.</summary>
     public sealed record Appended(object Tag);

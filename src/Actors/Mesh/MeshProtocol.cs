@@ -243,6 +243,9 @@ public static class MeshProtocol
         /// <summary>Whether the peer can read entries whose payloads are hashed in the canonical JSON form of RFC 8785.</summary>
         public bool TakesRfc8785 { get; init; }
 
+        /// <summary>Whether the peer reads the messages of groups.</summary>
+        public bool TakesGroups { get; init; }
+
         /// <summary>Whether the peer's hello has the rank of a relay.</summary>
         public bool IsRelay { get; init; }
 

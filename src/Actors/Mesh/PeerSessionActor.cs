@@ -48,7 +48,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         _session = new(handshake, new(setup.Instance)
         {
             TakesEntries = true, TakesParts = true, TakesWide = true, TakesRfc8785 = true, TakesIntroductions = setup.TakesIntroductions,
-            TakesPresence = setup.TakesPresence, TakesAttachments = true, TakesJoins = setup.Logs is not null, Rank = setup.Rank,
+            TakesPresence = setup.TakesPresence, TakesAttachments = true, TakesJoins = setup.Logs is not null, TakesGroups = true, Rank = setup.Rank,
         }, SettingsOf(setup));
         _presence = new(setup, _session, Self, IsUploadOnly);
         _subscriptions = setup.Logins is { } logins ? new(logins, Self) : null;
@@ -388,6 +388,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
             TakesParts = abilities.TakesParts,
             TakesWide = abilities.TakesWide,
             TakesRfc8785 = abilities.TakesRfc8785,
+            TakesGroups = abilities.TakesGroups,
             IsRelay = abilities.Rank == CopyRank.Relay,
             IsLogin = IsLogin,
             PeerHeads = joined?.PeerHeads,

@@ -180,6 +180,8 @@ namespace Hhs.Actors.Node;
             IsOnDemand = _node.IsOnDemand,
             ConfiguredPeers = [.. _settings.Peers.Select(peer => new KeyId(peer.KeyId))],
             AddedPeers = _addedPeers,
+            Clock = clock,
+            NewGroup = _settings.NewGroup,
             StampFor = _ => stamps.Now(clock),
         };
         _node.Objects = StartEssential(_settings.Registry(_features.AddTo(services)), "objects");

@@ -74,6 +74,7 @@ internal sealed class NodeFeatures
     {
         Mesh = _relay.Actor.IsNobody() ? objects.Mesh : _relay.Actor,
         Relay = _relay.Actor,
+        Groups = _relay.Groups,
         Logins = _logins,
         MayName = _attachmentEvents.Notice,
         Checks = _node.Settings.Checks,

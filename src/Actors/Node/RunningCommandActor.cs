@@ -47,7 +47,9 @@ internal sealed class RunningCommandActor : HandlerActor, IWithTimers
     private static Grown GrownSince(IReadOnlyList<ObjectSummary> before, IJournal journal)
     {
         var counts = before.ToDictionary(summary => summary.ObjectId, summary => summary.EntryCount);
-        return new([.. journal.Objects.Where(current => current.EntryCount > counts.GetValueOrDefault(current.ObjectId)).Select(current => current.ObjectId)]);
+        var grown = journal.Objects.Where(current => current.EntryCount > counts.GetValueOrDefault(current.ObjectId)).Select(current => current.ObjectId);
+        var groupOfLog = GroupLogs.All(journal).SelectMany(logs => logs).ToDictionary(log => log.Id, log => log.Group);
+        return new([.. grown.Select(id => groupOfLog.GetValueOrDefault(id, id)).Distinct()]);
     }
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);

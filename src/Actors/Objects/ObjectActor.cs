@@ -8,6 +8,7 @@ using Hhs.Actors.Mesh;
 using Hhs.Actors.Passivation;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Telemetry;
+using Hhs.Model.Types.Groups;
 using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Objects;
@@ -53,6 +54,7 @@ namespace Hhs.Actors.Objects;
     private TracedEntries _traced = null!;
     private IActorRef _gossip = ActorRefs.Nobody;
     private SealWatcher _seals = null!;
+    private ActiveGroup? _group;   // Null unless the object is a stored group.
     private readonly EntryIntake _intake;
     private IReadOnlyList<JournalEntry>? _storing;
     private readonly HashSet<IActorRef> _followers = [];
@@ -127,11 +129,13 @@ namespace Hhs.Actors.Objects;
             if (awaited.IsLate) return true;
             message = awaited.Question;
         }
-        bool countsAsUse = message is ObjectProtocol.Offered || ObjectProtocol.IsRequest(message);
+        bool countsAsUse = message is ObjectProtocol.Offered or MeshProtocol.TopicMessage || ObjectProtocol.IsRequest(message);
         if (countsAsUse) _lastUsed = Stopwatch.GetTimestamp();
         try
         {
-            return base.AroundReceive(receive, message);
+            bool isHandled = base.AroundReceive(receive, message);
+            _group?.Flush();
+            return isHandled;
         }
         catch (Exception failure)
         {
@@ -147,6 +151,7 @@ namespace Hhs.Actors.Objects;
     {
         SaveIndex();
         CountPartFollowers(0);
+        _group?.OnStopped();
         _machine?.End(_stopReason, forSubscribers: new(RejectCode.Declined, $"{_stopReason.Detail}: subscribe again"));
         if (_machine is { IsFrozen: true }) _stopReason = FrozenObjects.Refusal;
         _intake.End();
@@ -186,7 +191,8 @@ namespace Hhs.Actors.Objects;
     private Opened Load()
     {
         // Become the object's only writer before reading it, so that no other node can add entries after the read.
-        var epoch = _services.Journal.Acquire(_id);
+        // A peer's data can name a group's log, whose writer must not be fenced by that.
+        var epoch = GroupLogs.IsLog(_id) ? default : _services.Journal.Acquire(_id);
         var replica = ReplicaStorage.Load(_id, _services.Journal, _payloads, _services.Types, _observed, _services.Random);
         _observed.Observe(replica.References);
         AttachmentIndex.Add(_services.Journal, replica.Object);
@@ -195,6 +201,7 @@ namespace Hhs.Actors.Objects;
 
     private void Opening()
     {
+        Receive<Opened>(AwaitEarlierCommit, opened => opened.Replica.Object is GroupObject);
         Receive<Opened>(OnOpened);
         Receive<OpenFailed>(failed => OnOpenFailed(failed.Cause));
         Receive<OpenAgain>(_ => StartLoading());
@@ -205,6 +212,17 @@ namespace Hhs.Actors.Objects;
         {
             if (_outageReason is not null && ObjectProtocol.IsRequest(message)) Sender.Tell(Refusal(RejectCode.NotStored, _outageReason));
             else Stash.Stash();
+        });
+    }
+
+    // An earlier actor of a group may have left a commit in the journal actor's queue. Appending beside that commit would fork a log.
+    private void AwaitEarlierCommit(Opened opened)
+    {
+        _services.JournalActor.Tell(new JournalProtocol.Drain(ObjectId: default));
+        Become(() =>
+        {
+            Receive<JournalProtocol.Drained>(_ => OnOpened(opened));
+            ReceiveAny(_ => Stash.Stash());
         });
     }
 
@@ -241,6 +259,7 @@ namespace Hhs.Actors.Objects;
         _gossip = Context.StartActor(GossipActor.Props(Durable, _machine.Local.Deliveries, _services.ForGossip).OnStoreThreads(_services.Journal), "gossip");
         if (_observed.Ids.Count > 0) StartFollowing();
         Stash.UnstashAll();
+        if (_machine.IsGroup) StartGroup();
         if (_machine.MayNeedUpkeep) Self.Tell(CheckUpkeep.Instance);
     }
 
@@ -250,6 +269,7 @@ namespace Hhs.Actors.Objects;
         ReceiveReferences();
         ReceiveRuleChanges();
         ReceivePassivation();
+        ReceiveGroup();
         Receive<Terminated>(terminated =>
         {
             _machine.RemoveCaller(terminated.ActorRef);
@@ -264,9 +284,9 @@ namespace Hhs.Actors.Objects;
 
     private void ReceiveInputs()
     {
-        Receive<ObjectProtocol.GetProgress>(_ => _gossip.Forward(new ObjectProtocol.AwaitProgress(SyncGoal.None, null)));
-        Receive<ObjectProtocol.GetProgressWith>(get => _gossip.Forward(new ObjectProtocol.AwaitProgress(SyncGoal.None, get.Keys)));
-        Receive<ObjectProtocol.AwaitProgress>(question => _gossip.Forward(question));
+        Receive<ObjectProtocol.GetProgress>(_ => AskForProgress(new(SyncGoal.None, null)));
+        Receive<ObjectProtocol.GetProgressWith>(get => AskForProgress(new(SyncGoal.None, get.Keys)));
+        Receive<ObjectProtocol.AwaitProgress>(AskForProgress);
         Receive<GossipActor.FetchFailed>(failed => _machine.FetchFailed(failed.Why));
         Receive<SyncEffect.PartRequested>(request =>
         {
@@ -294,6 +314,11 @@ namespace Hhs.Actors.Objects;
             if (message is ObjectProtocol.Subscribe) _sentChanges.Add(Context.Watch(Sender));
             return _machine.Submit(_currentMessage!, Sender);
         });
+    }
+
+    private void AskForProgress(ObjectProtocol.AwaitProgress question)
+    {
+        if (!_machine.IsGroup || !_machine.Submit(_currentMessage!, Sender)) _gossip.Forward(question);
     }
 
     private void CarryOut(ObjectEffect effect)
@@ -330,6 +355,10 @@ namespace Hhs.Actors.Objects;
             case ObjectEffect.SendToPartialCopy or ObjectEffect.ReportProgress: _gossip.Tell(effect); break;
             case ObjectEffect.Warn(var warning): Context.GetLogger().Warning("Object {0}: {1}", _id, warning); break;
             case ObjectEffect.Wrote: break;
+            case ObjectEffect.StartGroup: StartGroup(); break;
+            case ObjectEffect.StoreGroup: _group!.BeginCommit(); break;
+            case ObjectEffect.SendToGroupPeer message: _group!.Send(message); break;
+            case ObjectEffect.GroupFailed: break;   // The exception itself stops or restarts this actor.
             // Reached only if a new kind of ObjectEffect was added without a case in this switch.
             default: throw new UnreachableException(effect.GetType().Name);
         }
@@ -362,6 +391,35 @@ namespace Hhs.Actors.Objects;
         _partFollowers = count;
     }
 
+    // A group gets its peers and their messages from the gossip actor. After a restart, the mailbox can hold those of the former gossip actor.
+
+    private void ReceiveGroup()
+    {
+        Receive<MeshProtocol.PeerJoined>(joined => GroupOfSender?.OnPeerJoined(joined));
+        Receive<MeshProtocol.PeerLeft>(left => GroupOfSender?.OnPeerLeft(left.Peer));
+        Receive<GossipActor.PeersLost>(_ => GroupOfSender?.OnPeersLost());
+        Receive<MeshProtocol.TopicMessage>(message =>
+        {
+            if (GroupOfSender is not null) _machine.Group!.OnMessage(message.Peer, message.Message);
+            message.Release();
+        });
+    }
+
+    private ActiveGroup? GroupOfSender => Sender.Equals(_gossip) && _machine.Group is not null ? _group : null;
+
+    private void StartGroup()
+    {
+        _group ??= new(_id, _machine, _services, Self, _gossip, _note);
+        _group.Start(_intake.IsPaused);
+    }
+
+    private void OnGroupStored()
+    {
+        ResumeWriting();
+        _group!.OnStored();
+        StopIfReleased();
+    }
+
     // Writing: entries wait in the intake queue, the machine validates them, and the journal stores them.
 
     private void ReceiveWriting()
@@ -382,10 +440,24 @@ namespace Hhs.Actors.Objects;
         });
         Receive<ValidateNext>(_ => _intake.ProcessNext());
         // The tag identifies the batch that was written. Ignore a reply for another batch, because it belongs to a write from before this actor restarted.
-        Receive<JournalProtocol.Appended>(stored => { if (stored.Tag == _storing) OnStored(); });
+        Receive<JournalProtocol.Appended>(stored =>
+        {
+            if (stored.Tag == _storing) OnStored();
+            else if (stored.Tag == _group?.CommitTag) OnGroupStored();
+        });
         Receive<JournalProtocol.AppendFailed>(OnAppendFailed);
-        Receive<StoreAgain>(_ => Append());
-        Receive<ResumeIntake>(_ => _intake.Resume());
+        Receive<StoreAgain>(_ =>
+        {
+            if (_group is null) Append();
+            else _group.Append();
+        });
+        Receive<ResumeIntake>(_ => ResumeWriting());
+    }
+
+    private void ResumeWriting()
+    {
+        _intake.Resume();
+        _group?.Resume();
     }
 
     // A single write is validated at once if nothing waits. It also overtakes a long backlog on which it does not depend.
@@ -399,7 +471,7 @@ namespace Hhs.Actors.Objects;
     // The actor may then write to the store directly: there is nothing to batch the write with, and blocking delays no other message.
     private bool HasNoBacklog => ((ActorCell)Context).NumberOfMessages == 0 && _intake.IsEmpty;
 
-    private bool IsAllStored => _storing is null && !_machine.Local.HasUnstored;
+    private bool IsAllStored => _storing is null && !_machine.Local.HasUnstored && _group?.CommitTag is null;
 
     private void StoreNext(bool mayStoreInline)
     {
@@ -439,7 +511,7 @@ namespace Hhs.Actors.Objects;
 
     private void OnAppendFailed(JournalProtocol.AppendFailed failed)
     {
-        if (failed.Tag != _storing) return;   // The reply belongs to a write from before a restart.
+        if (failed.Tag != _storing && failed.Tag != _group?.CommitTag) return;   // The reply belongs to a write from before a restart.
         if (failed.Fault == JournalFault.Overloaded)
         {
             // Other objects have filled the journal's write queue, so retry shortly.

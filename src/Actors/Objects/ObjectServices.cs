@@ -4,6 +4,7 @@ using Akka.Actor;
 using Hhs.Actors.Gossip;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
+using Hhs.Groups;
 using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Objects;
@@ -81,6 +82,14 @@ public sealed record ObjectServices(
     /// <inheritdoc cref="ObjectMachineSetup.SyncedSpaces"/>
     internal ConcurrentDictionary<ContentHash, ContentHash> SyncedSpaces { get; } = [];
 
+    internal NodeGroups Groups { get; init; } = new();
+
+    /// <summary>Makes the machine of a group, for tests. Null for the real machine.</summary>
+    internal Func<IGroupHost, IGroupMachine>? NewGroup { get; init; }
+
+    /// <inheritdoc cref="ObjectMachineSetup.Clock"/>
+    internal TimeProvider Clock { get; init; } = TimeProvider.System;
+
     internal GossipSetup ForGossip => new(Mesh, Passivation, Random, Sync, WaitingRoom, Settings.FetchTimeout);
 
     /// <summary>Returns the dependencies of one object's state machine, with a clock that starts now.</summary>
@@ -94,6 +103,9 @@ public sealed record ObjectServices(
             SyncedSpaces = SyncedSpaces,
             Snapshots = IsShared ? null : SnapshotPolicy.Default,   // Another node could delete the object, and leave this node's file.
             StampFor = StampFor,
+            NewGroup = NewGroup ?? (host => new GroupMachine(host)),
+            IsGroupFull = Groups.IsFull,
+            Clock = Clock,
             OnAttachmentReferences = MayName,
             Checks = Checks ?? (IsShared ? CheckedObjects.RequireUnchecked : null),
         };

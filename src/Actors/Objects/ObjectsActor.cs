@@ -76,8 +76,9 @@ namespace Hhs.Actors.Objects;
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(DeadLetter));
-        var passivationProps = PassivationActor.Props(new(_services.Journal, _services.Settings, _services.Sync, _services.IsShared, _services.IsOnDemand));
-        _services = _services with { Passivation = Context.StartActor(passivationProps, "sleepers") };
+        var passivation = new PassivationSetup(_services.Journal, _services.Settings, _services.Sync, _services.IsShared, _services.IsOnDemand);
+        passivation = passivation with { IsGroup = _services.Groups.Contains };
+        _services = _services with { Passivation = Context.StartActor(PassivationActor.Props(passivation), "sleepers") };
         if (_services.IsShared) _ownership = new(this, Context, Timers, _services);
         if (_services.IsOnDemand) OpenAttachments();
         else OpenAllStored();
@@ -131,8 +132,9 @@ namespace Hhs.Actors.Objects;
     {
         // List the stored objects, but skip those without usable entries, which count as missing.
         // A cluster node lists none, because it takes ownership of each object separately when the object is assigned to it.
-        ObjectSummary[] stored = _services.IsShared ? [] : [.. _services.Journal.Objects.Where(active => active.EntryCount > 0)];
+        ObjectSummary[] stored = _services.IsShared ? [] : [.. _services.Journal.ReplicatedObjects().Where(active => active.EntryCount > 0)];
         foreach (var summary in stored) _passivated.Add(summary.ObjectId);
+        if (stored.Length > 0) foreach (var logs in GroupLogs.All(_services.Journal)) _services.Groups.Add(logs.Key);
         _services.Passivation.Tell(new PassivationProtocol.Asleep(stored));
         var quiet = stored.Length == 0 ? [] : AttachmentIndex.All(_services.Journal).Keys.ToHashSet();
         var inOrder = PrivateObjects.HomeAndSmallestFirst(stored, _services.Journal);
@@ -155,7 +157,7 @@ namespace Hhs.Actors.Objects;
     }
 
     // Lists the objects on a store thread, so that active objects keep working during a database outage.
-    private void ListStored(IJournal journal) => StoreThreads.RunAsync(Context.System, () => journal.Objects).PipeTo(
+    private void ListStored(IJournal journal) => StoreThreads.RunAsync(Context.System, journal.ReplicatedObjects).PipeTo(
         Sender,
         success: stored => new ObjectsProtocol.Objects(stored.OrderBy(one => one.ObjectId).Select(one => (one.ObjectId, one.EntryCount)).ToArray()),
         failure: cause => new ObjectProtocol.Refused(new(RejectCode.NotStored, cause.Message)));
@@ -235,6 +237,7 @@ namespace Hhs.Actors.Objects;
     {
         _passivated.Remove(id);
         _failed.Remove(id);
+        _services.Groups.Remove(id);
         Forget(id);
     }
 
@@ -378,7 +381,8 @@ namespace Hhs.Actors.Objects;
     }
 
     // Each logged-in device adds room for one collection and its permissions. Otherwise the devices that keep writing could starve all others.
-    private int ActiveMax => int.CreateSaturating(_services.Settings.ActiveMax + (2L * _services.Logins.SessionCount));
+    // Groups do not count for the same reason: they stay loaded while they have peers.
+    private int ActiveMax => int.CreateSaturating(_services.Settings.ActiveMax + (2L * _services.Logins.SessionCount) + _services.Groups.LoadedCount);
 
     // Returns the limit of active objects that applies to an activation with this cause.
     // The last quarter of the limit is reserved for answering requests from peers.

@@ -215,7 +215,9 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
 
     private void Greet(ContentHash id, MeshProtocol.PeerJoined joined, PassivatedObject passivated)
     {
-        if (joined.SentHeads is { } sent && sent.Equals(passivated.Frontier)) _ungreeted.Remove((id, joined.Peer));
+        // A group's frontier says nothing about its data. It takes the slot of a request, because its object never grows.
+        if (_setup.IsGroup(id) && TryWake(id, joined.Peer, WakeCause.Asked)) _held.AddWaiter(id, joined.Peer);
+        else if (joined.SentHeads is { } sent && sent.Equals(passivated.Frontier)) _ungreeted.Remove((id, joined.Peer));
         else if (joined.Kind == PeerKind.Native && passivated.Frontier is { } frontier && (!passivated.IsLarge || frontier.Equals(joined.PeerHeads)))
             AnnounceFrontier(id, joined.Peer, joined.Session, frontier);
         else if (TryWake(id, joined.Peer, WakeCause.Joined)) _held.AddWaiter(id, joined.Peer);
@@ -278,7 +280,7 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
     {
         var id = ContentHash.Parse(topic);
         ReadIfUnknown(id);
-        if (PartMessage.IsPartMessage(bytes.Span))
+        if (PartMessage.IsPartMessage(bytes.Span) || GroupMessage.IsGroupMessage(bytes.Span))
         {
             if (_passivated.ContainsKey(id)) HoldAndWake(id, peer, WakeCause.Asked, bytes, isFrontier: false);
             else Hold(id, peer, bytes, isFrontier: false);
@@ -441,4 +443,8 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
 /// <param name="Sync">The limits of the sync protocol.</param>
 /// <param name="IsShared">Whether other nodes use the same store.</param>
 /// <param name="IsOnDemand">Whether the actor reads summaries from the store, instead of being told all of them at the start.</param>
-internal sealed record PassivationSetup(IJournal Journal, ObjectSettings Settings, SyncSettings Sync, bool IsShared, bool IsOnDemand);
+internal sealed record PassivationSetup(IJournal Journal, ObjectSettings Settings, SyncSettings Sync, bool IsShared, bool IsOnDemand)
+{
+    /// <summary>Returns true for a group, which is activated whenever a peer joins.</summary>
+    public Predicate<ContentHash> IsGroup { get; init; } = _ => false;
+}

@@ -38,6 +38,9 @@ public sealed record HhsSettings
     /// <summary>Finds the app's rules for entries from peers. Null if no app hosts this node.</summary>
     internal FindChecks? Checks { get; init; }
 
+    /// <summary>Makes the machine of a group, for tests. Null for the real machine.</summary>
+    internal Func<IGroupHost, IGroupMachine>? NewGroup { get; init; }
+
     /// <summary>Implements <c>NodeLogin.TryOpenInFamilyAsync</c>. Null if no app hosts this node.</summary>
     internal Func<string, Task<bool>>? TryOpenInFamily { get; init; }
 

@@ -127,7 +127,8 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         route.RetryAt = Now + (JoinRetryDelay * (1 << Math.Min(route.JoinAttempts++, DoublingsMax)));
         var peer = route.Peer;
         var join = new Join(route.Topic, route.Number, peer.Peer, peer.KeyId, peer.Kind, peer.TakesEntries, peer.TakesParts, peer.TakesWide, peer.TakesRfc8785);
-        _region.Tell(new ToEntity(route.Topic, join with { IsLogin = peer.IsLogin, PeerHeads = peer.PeerHeads, SentHeads = peer.SentHeads }));
+        join = join with { TakesGroups = peer.TakesGroups, IsLogin = peer.IsLogin, PeerHeads = peer.PeerHeads, SentHeads = peer.SentHeads };
+        _region.Tell(new ToEntity(route.Topic, join));
     }
 
     private void OnJoined(Joined joined)

@@ -118,7 +118,7 @@ internal sealed class SessionProxyActor : ReceiveActor, IWithTimers
         next.Tell(new MeshProtocol.PeerJoined(name, _self, _peer.KeyId, _peer.Kind, Self, before, _outbox)
         {
             TakesEntries = _peer.TakesEntries, TakesParts = _peer.TakesParts, TakesWide = _peer.TakesWide, TakesRfc8785 = _peer.TakesRfc8785,
-            IsLogin = _peer.IsLogin, PeerHeads = subscription.Request?.PeerHeads, SentHeads = subscription.Request?.SentHeads,
+            TakesGroups = _peer.TakesGroups, IsLogin = _peer.IsLogin, PeerHeads = subscription.Request?.PeerHeads, SentHeads = subscription.Request?.SentHeads,
         }, Self);
         subscription.Request = null;
         foreach (var buffered in subscription.Buffered) Deliver(buffered, subscription, next);

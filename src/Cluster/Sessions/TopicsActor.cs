@@ -188,7 +188,7 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers, IWithUnboundedSta
         if (_isPolling) return;
         _isPolling = true;
         var (journal, from) = (_journal, _polls++ % PollsPerFullScan == 0 ? 0 : Math.Max(0, _highestNumber - Overlap));
-        StoreThreads.RunAsync(Context.System, () => new StoreListing(journal.ObjectsFrom(from))).PipeTo(Self);
+        StoreThreads.RunAsync(Context.System, () => new StoreListing(journal.ReplicatedObjectsFrom(from))).PipeTo(Self);
     }
 
     private void OnPolled()

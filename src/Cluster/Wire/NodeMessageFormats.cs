@@ -31,14 +31,22 @@ internal static class NodeMessageFormats
             {
                 to.Put(m.Topic); to.Write(m.Route); to.Write(m.Peer.Text); to.Put(m.KeyId.Hash);
                 to.Write((byte)m.Kind);
-                foreach (bool takes in (bool[])[m.TakesEntries, m.TakesParts, m.TakesWide, m.TakesRfc8785]) to.Write(takes);
+                foreach (bool takes in (bool[])[m.TakesEntries, m.TakesParts, m.TakesWide]) to.Write(takes);
+                // Nodes without groups read this byte as a boolean, so they can run in the same cluster during an update.
+                to.Write((byte)(m.TakesGroups ? 2 : m.TakesRfc8785 ? 1 : 0));
                 to.Write(m.IsLogin); to.PutHeads(m.PeerHeads); to.PutHeads(m.SentHeads);
             },
-            from => new(
-                from.ReadHash(), from.ReadInt64(), new(from.ReadString()), new KeyId(from.ReadHash()),
-                from.ToEnum<PeerKind>(from.ReadByte()), from.ReadBoolean(), from.ReadBoolean(), from.ReadBoolean(), from.ReadBoolean())
+            from =>
             {
-                IsLogin = from.ReadBoolean(), PeerHeads = from.ReadHeads(), SentHeads = from.ReadHeads(),
+                var join = new Join(
+                    from.ReadHash(), from.ReadInt64(), new(from.ReadString()), new KeyId(from.ReadHash()),
+                    from.ToEnum<PeerKind>(from.ReadByte()), from.ReadBoolean(), from.ReadBoolean(), from.ReadBoolean());
+                byte level = from.ReadByte();
+                return join with
+                {
+                    TakesRfc8785 = level > 0, TakesGroups = level > 1,
+                    IsLogin = from.ReadBoolean(), PeerHeads = from.ReadHeads(), SentHeads = from.ReadHeads(),
+                };
             }),
         Of<Joined>("joined-1", (m, to) => { to.Put(m.Topic); to.Write(m.Route); }, from => new(from.ReadHash(), from.ReadInt64())),
         Of<Leave>("leave-1", (m, to) => { to.Put(m.Topic); to.Write(m.Route); }, from => new(from.ReadHash(), from.ReadInt64())),

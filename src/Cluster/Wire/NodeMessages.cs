@@ -44,6 +44,9 @@ internal sealed record Join(
     ContentHash Topic, long Route, PeerId Peer, KeyId KeyId, PeerKind Kind, bool TakesEntries = false, bool TakesParts = false, bool TakesWide = false,
     bool TakesRfc8785 = false) : IRelayMessage
 {
+    /// <summary>True if the peer reads the messages of groups. Such a peer also takes RFC 8785.</summary>
+    public bool TakesGroups { get; init; }
+
     /// <summary>True if the peer is a device that has logged in to the app.</summary>
     public bool IsLogin { get; init; }
 

@@ -3,6 +3,7 @@ using Hhs.Actors.Objects;
 using Hhs.Model.Types.Sealed;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
+using Hhs.Protocols.Wire;
 
 namespace Hhs.Peer.Objects;
 
@@ -39,11 +40,15 @@ internal sealed class FullCopyDriver : ObjectDriver
         if (IsStored) StartSyncing();
         else Seek();
         if (Machine.MayNeedUpkeep) Loop.Post(() => RunInBackground(Machine.CheckUpkeep, maySeal: false));
+        Machine.StartGroup();
     }
 
     public override ObjectMachine Machine { get; }
 
     public override LocalObject Local => Machine.Local;
+
+    /// <summary>Null unless the object is a group.</summary>
+    public GroupDriver? Group => Machine.IsGroup ? field ??= new(this, Objects) : null;
 
     /// <summary>Null unless the peer runs on a browser's UI thread.</summary>
     public SteppedDecryption? Decryption { get; }
@@ -55,6 +60,9 @@ internal sealed class FullCopyDriver : ObjectDriver
     public ISubstituteLog? Substitute { get => _syncedLog.Substitute; set => _syncedLog.Substitute = value; }
 
     public override bool IsRequested => !IsStored && !_isCreatedLocally;
+
+    /// <summary>The sync progress with all peers; null if the object does not sync.</summary>
+    public SyncProgress? Progress => Machine.Group?.Machine.Progress ?? Sync?.ProgressAt(Loop.Now);
 
     /// <summary>Whether the object came as a whole log. Other objects then use it at once, so that their logs can share its commit.</summary>
     public bool IsImported { get; private set; }
@@ -82,6 +90,8 @@ internal sealed class FullCopyDriver : ObjectDriver
 
     public override void Handle(object message, object sender)
     {
+        bool asksForProgress = message is ObjectProtocol.GetProgress or ObjectProtocol.GetProgressWith or ObjectProtocol.AwaitProgress;
+        if (asksForProgress && Group is not null && Machine.Submit(message, sender)) return;
         if (message is ObjectProtocol.Apply or ObjectProtocol.ApplyAll or ObjectProtocol.Ask && TryHold(message, sender)) return;
         if (Decryption is not null && TryDefer(message, sender)) return;
         // A Take request imports existing entries. Register the call as a writer in the next commit, so that the call fails if the store
@@ -93,6 +103,7 @@ internal sealed class FullCopyDriver : ObjectDriver
 
     public override int CountUndelivered()
     {
+        if (Group is not null) return base.CountUndelivered();
         Local.Deliveries.Start();
         ReportHeads();
         var entries = Local.Deliveries.Undelivered();
@@ -105,11 +116,25 @@ internal sealed class FullCopyDriver : ObjectDriver
         base.RemoveCaller(caller);
     }
 
+    public override void OnPeerJoined(ISyncConnection connection)
+    {
+        base.OnPeerJoined(connection);
+        // Sending can close the connection.
+        if (FindPeer(connection.Peer) is not null) Group?.OnPeerJoined(connection);
+    }
+
+    public override void OnMessage(PeerId peer, ReadOnlyMemory<byte> message)
+    {
+        if (Group is { } group && GroupMessage.IsGroupMessage(message.Span)) group.OnMessage(peer, message);
+        else base.OnMessage(peer, message);
+    }
+
     public override void OnPeerLeft(PeerId peer)
     {
         Machine.PeerLeft(peer);
         _received.Remove(peer);
         base.OnPeerLeft(peer);
+        Group?.OnPeerLeft(peer);
     }
 
     /// <summary>Creates the object from the first entry of a whole log. Returns false if the entry is invalid.</summary>
@@ -133,6 +158,8 @@ internal sealed class FullCopyDriver : ObjectDriver
         // Report the entries before they are sent, so that the server's answer cannot overtake the refresh of the sync state.
         Objects.Hooks?.OnSyncActivity(Id);
         Objects.OnSyncChanged(Id);
+        Group?.OnAppended();
+        if (Group is not null && entries.Count == 0) return;
         _isInCommit = true;
         Machine.Stored(entries);
         _isInCommit = false;
@@ -151,10 +178,12 @@ internal sealed class FullCopyDriver : ObjectDriver
         Decryption?.End(why, Respond);
         base.End(why);
         Sync?.Release();
+        Group?.Unload();
     }
 
     protected override SyncProgress GetProgress(ContentHash[]? keys)
     {
+        if (Group is not null) return Machine.Group?.Machine.Progress ?? default;
         ReportHeads();
         var progress = Sync?.ProgressAt(Loop.Now, keys) ?? default;
         // The stored log exchanges no entries while it has a substitute.
@@ -173,6 +202,7 @@ internal sealed class FullCopyDriver : ObjectDriver
 
     protected override void Execute(ObjectEffect effect)
     {
+        if (Group?.TryExecute(effect) == true) return;
         switch (effect)
         {
             case ObjectEffect.ArmTimer(var timer, var after): _timers.Arm(timer, after); break;

@@ -60,6 +60,9 @@ internal abstract class ObjectDriver : ISyncTarget
     /// </summary>
     public virtual bool IsRequested => !IsStored;
 
+    /// <summary>Returns the connection to a peer that syncs the object, or null.</summary>
+    public ISyncConnection? FindPeer(PeerId peer) => _peers.GetValueOrDefault(peer);
+
     /// <summary>Handles a request of <see cref="ObjectProtocol"/>, and sends the response to <paramref name="sender"/>.</summary>
     public virtual void Handle(object message, object sender)
     {
@@ -86,7 +89,7 @@ internal abstract class ObjectDriver : ISyncTarget
     /// <inheritdoc cref="ObjectMachineBase.RemoveCaller"/>
     public virtual void RemoveCaller(object caller) => Machine.RemoveCaller(caller);
 
-    public void OnPeerJoined(ISyncConnection connection)
+    public virtual void OnPeerJoined(ISyncConnection connection)
     {
         _peers[connection.Peer] = connection;
         Advance(connection.CreateJoinedInput(Loop.Now));
@@ -98,7 +101,7 @@ internal abstract class ObjectDriver : ISyncTarget
         Advance(new SyncInput.PeerLeft(peer, Loop.Now));
     }
 
-    public void OnMessage(PeerId peer, ReadOnlyMemory<byte> message) => Advance(new SyncInput.MessageArrived(peer, message, Loop.Now));
+    public virtual void OnMessage(PeerId peer, ReadOnlyMemory<byte> message) => Advance(new SyncInput.MessageArrived(peer, message, Loop.Now));
 
     /// <summary>Closes the object, for example because it is reloaded or deleted, or because the peer has stopped.</summary>
     public virtual void End(Reject why)

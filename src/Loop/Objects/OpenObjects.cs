@@ -2,7 +2,9 @@ using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
+using Hhs.Groups;
 using Hhs.Model.Types.Attachments;
+using Hhs.Peer.App;
 using Hhs.Peer.Store;
 using Hhs.Protocols.Mux;
 using Hhs.Protocols.Sync;
@@ -94,6 +96,8 @@ internal sealed class OpenObjects(
         WarnsOfContradictions = true,
         IsChosenPeer = key => IsChosenPeer(key),
         Checks = environment.Checks,
+        NewGroup = environment.NewGroup ?? (host => new GroupMachine(host)),
+        Clock = environment.Time,
         Snapshots = environment.Snapshots,
         OnAttachmentReferences = id => MayReferenceAttachments?.Invoke(id),
         WriterOf = id => Hooks is null ? identity : Hooks.WriterOf(id),
@@ -189,7 +193,8 @@ internal sealed class OpenObjects(
     }
 
     /// <summary>Returns the sync progress of a full copy, without loading it if possible. Returns null if there is no such copy.</summary>
-    public SyncProgress? ProgressOf(ContentHash id) => Unloaded.Find(id)?.Progress ?? (Find(id) as FullCopyDriver)?.Sync?.ProgressAt(loop.Now);
+    public SyncProgress? ProgressOf(ContentHash id) =>
+        Unloaded.Find(id) is { IsGroup: false } unloaded ? unloaded.Progress : (Find(id) as FullCopyDriver)?.Progress;
 
     /// <summary>Returns whether an open object needs the given one for validation.</summary>
     public bool HasDependents(ContentHash id) => _dependents.TryGetValue(id, out var dependents) && dependents.Count > 0;
@@ -264,7 +269,7 @@ internal sealed class OpenObjects(
         return TryStore(() =>
         {
             ObjectSettingsCleanup.DeleteBeforeEntries(journal, id);
-            journal.Drop(id);
+            GroupLogs.DropWithLogs(journal, id);
             AttachmentIndex.Remove(journal, id);
             AttachmentIds.Remove(id);
         });
@@ -401,6 +406,20 @@ internal sealed class OpenObjects(
         return null;
     }
 
+    /// <summary>Commits like <see cref="Commit"/>, and lets the groups answer their callers. Call it when no later work item will run.</summary>
+    public void CommitLast()
+    {
+        for (int round = 0; round < LastCommitsMax; round++)
+        {
+            Commit();
+            var groups = _open.Values.OfType<FullCopyDriver>().Select(driver => driver.Group).ToArray();
+            if (groups.Count(group => group?.TryFinishCommit() == true) == 0) return;
+        }
+    }
+
+    /// <summary>In a browser's tab, returns the commit that makes all appended entries durable. Otherwise returns null, because they are.</summary>
+    public Task<CommitFailure?>? WhenCommittedInTabAsync() => environment.TabStore?.WhenCommittedAsync();
+
     // Attachments. They are committed separately from other objects.
     // They are closed when idle, because a web page can have thousands of them.
     // The code calls them "quiet", because connections do not announce them to peers.
@@ -489,7 +508,7 @@ internal sealed class OpenObjects(
     private Reject? Store(FullCopyDriver[] stored, CallWrites[] writers)
     {
         var batches = Array.ConvertAll(stored, changedObject => new ObjectBatch(changedObject.Id, changedObject.Local.TakeUnstored()));
-        if (TryStore(() => journal.Append(batches)) is { } reason)
+        if (TryStore(() => Append(stored, batches)) is { } reason)
         {
             foreach (var call in writers) call.StoreError = reason;
             foreach (var lost in stored) Reload(lost, reason);
@@ -503,10 +522,17 @@ internal sealed class OpenObjects(
         return null;
     }
 
+    private void Append(FullCopyDriver[] stored, ObjectBatch[] batches)
+    {
+        if (Array.Exists(stored, driver => driver.Group is not null))
+            batches = [.. batches.Where(batch => batch.Entries.Count > 0), .. stored.SelectMany(driver => driver.Group?.PrepareCommit() ?? [])];
+        if (batches.Length > 0) journal.Append(batches);
+    }
+
     // Call it right after the append. A later commit could fail although the call's entries are stored, and the call would be repeated.
     private void TrackCommit(CallWrites call)
     {
-        if (environment.TabStore is { } store) call.OnAppended(store.WhenCommittedAsync());
+        if (WhenCommittedInTabAsync() is { } commit) call.OnAppended(commit);
     }
 
     private void NotifyDependents(FullCopyDriver[] changedObject)
@@ -584,6 +610,7 @@ internal sealed class OpenObjects(
     // When a web page lists an object's log, only these entries are flagged as written by this peer.
     private const int OwnEntriesMax = 16_384;
     private const int TotalDependenciesMax = 4096;
+    private const int LastCommitsMax = 8;   // A group that learns of its commit may begin the next one.
     private const int OpenAttachmentsMax = 16;   // Up to this many attachments stay open even when they are idle.
     private static readonly TimeSpan IdleAfter = TimeSpan.FromSeconds(2);
 }

@@ -9,7 +9,7 @@ internal sealed class PeerSyncGoal(OpenObjects objects, ContentHash id)
 
     public bool IsMet()
     {
-        if (objects.FindOpen(id) is not FullCopyDriver { HasCaughtUp: true } driver) return false;
+        if (objects.FindOpen(id) is not FullCopyDriver { HasCaughtUp: true, Group: null } driver) return false;
         if (objects.ProgressOf(id) is not { Peers: > 0, Unheard: 0 }) return false;
         _ownHeads ??= driver.Local.Replica.Log.Frontier;
         if (!driver.IsIncluded(_ownHeads, driver.ReceivedHeads)) return false;

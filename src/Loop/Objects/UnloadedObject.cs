@@ -17,6 +17,9 @@ internal sealed class UnloadedObject(ContentHash id, Position heads, long entryC
 
     public Position Heads => heads;
 
+    /// <summary>Whether the object is a group. Its heads say nothing about its data, so each peer that joins has it loaded.</summary>
+    public bool IsGroup { get; init; }
+
     /// <summary>Whether a peer has sent a message that only the loaded object can handle.</summary>
     public bool HasMessages => _peers.Exists(peer => peer.Messages.Count > 0);
 
@@ -40,7 +43,7 @@ internal sealed class UnloadedObject(ContentHash id, Position heads, long entryC
 
     public void OnPeerJoined(ISyncConnection connection)
     {
-        _peers.Add(new(connection, objects.Loop.Now));
+        _peers.Add(new(connection, objects.Loop.Now) { HasRequest = IsGroup });
         Announce(connection, IsStaged ? HeadsAndRoot : heads);
     }
 

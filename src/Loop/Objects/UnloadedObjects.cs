@@ -1,3 +1,4 @@
+using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 
 namespace Hhs.Peer.Objects;
@@ -22,7 +23,8 @@ internal sealed class UnloadedObjects(OpenObjects objects)
     public void OnUnloaded(FullCopyDriver driver)
     {
         if (driver.Machine.Translator is { } translator) _translators[driver.Id] = translator;
-        var unloaded = _unloaded[driver.Id] = new(driver.Id, driver.Local.Durable.Frontier, driver.Local.Durable.Count, objects);
+        var durable = driver.Local.Durable;
+        var unloaded = _unloaded[driver.Id] = new(driver.Id, durable.Frontier, durable.Count, objects) { IsGroup = durable.IsGroup };
         unloaded.TakeOver(driver);
     }
 
@@ -41,10 +43,11 @@ internal sealed class UnloadedObjects(OpenObjects objects)
 
     private void ReadHeads()
     {
-        foreach (var (id, entryCount, heads) in objects.Journal.Objects)
+        var logs = GroupLogs.All(objects.Journal);
+        foreach (var (id, entryCount, heads) in objects.Journal.ReplicatedObjects())
         {
             if (heads is not { Count: > 0 } || objects.IsQuiet(id) || objects.FindOpen(id) is not null) continue;
-            _unloaded.TryAdd(id, new(id, heads, entryCount, objects));
+            _unloaded.TryAdd(id, new(id, heads, entryCount, objects) { IsGroup = logs.Contains(id) });
         }
         _isRead = true;
     }

@@ -58,7 +58,9 @@ internal sealed class EventLoop
     public bool Post(Action work)
     {
         if (!_queue.Writer.TryWrite(work)) return false;
-        if (IsSerial && !IsOnLoop) lock (_serialLock) Step();
+        if (!IsSerial || IsOnLoop) return true;
+        // The idle callback can post further work, which no other thread would run.
+        lock (_serialLock) do Step(); while (HasWork);
         return true;
     }
 

@@ -69,6 +69,9 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
     /// <summary>Finds an app's rules for entries from peers. Simulations set it for the peer that acts as the app's server.</summary>
     public FindChecks? Checks { get; init; }
 
+    /// <summary>Makes the machine of a group, for tests. Null for the real machine.</summary>
+    public Func<IGroupHost, IGroupMachine>? NewGroup { get; init; }
+
     /// <inheritdoc cref="AttachmentManagerSetup.IsShared"/>
     public bool IsStoreShared { get; init; }
 

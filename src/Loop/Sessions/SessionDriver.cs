@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Hhs.Actors.Attachments;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Private;
 using Hhs.Peer.Objects;
@@ -47,7 +48,7 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
             : new ResponderHandshake(handshakeSettings, _objects.Random);
         _session = new(handshake, new(owner.Instance)
         {
-            TakesEntries = true, TakesParts = true, TakesWide = true, TakesRfc8785 = true,
+            TakesEntries = true, TakesParts = true, TakesWide = true, TakesRfc8785 = true, TakesGroups = true,
             TakesIntroductions = owner.Features.Any(feature => feature.TakesIntroductions),
             TakesPresence = true, TakesAttachments = true, TakesJoins = frames.RemoteRole != PeerRole.Mesh, Rank = _objects.Rank,
         }, new MeshSettings());
@@ -133,6 +134,7 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
             TakesParts = abilities.TakesParts,
             TakesWide = abilities.TakesWide,
             TakesRfc8785 = abilities.TakesRfc8785,
+            TakesGroups = abilities.TakesGroups,
             IsRelay = abilities.Rank == CopyRank.Relay,
             KeyId = Remote.KeyId,
             Role = RemoteRole,
@@ -197,7 +199,7 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
         get
         {
             var indexId = PrivateObjects.HomeIn(_objects.Journal);
-            var stored = _objects.Journal.Objects.OrderBy(summary => summary.EntryCount).Select(summary => summary.ObjectId);
+            var stored = _objects.Journal.ReplicatedObjects().OrderBy(summary => summary.EntryCount).Select(summary => summary.ObjectId);
             return _objects.Open.Select(open => open.Id).Concat(stored).Where(IsAnnounced).OrderBy(id => id != indexId).Select(id => id.ToString());
         }
     }

@@ -470,7 +470,7 @@ internal sealed class FileJournal : IPersistentJournal, IReplacingJournal
     // Looking for missing predecessors is not enough, because TypeScript data types allow later entries without predecessors.
     private bool IsCreateEntryLost(ObjectBatch batch)
     {
-        if (_missing.IsEmpty || _logs.BytesOf(batch.ObjectId) > 0) return false;
+        if (_missing.IsEmpty || _logs.BytesOf(batch.ObjectId) > 0 || GroupLogs.IsLog(batch.ObjectId)) return false;
         return batch.Entries is [var first, ..] && first.Entry != batch.ObjectId;
     }
 

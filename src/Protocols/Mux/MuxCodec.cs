@@ -184,7 +184,7 @@ namespace Hhs.Protocols.Mux;
             TakesWide = (abilities & TakesWide) != 0, TakesRfc8785 = (abilities & TakesRfc8785) != 0,
             TakesIntroductions = (abilities & TakesIntroductions) != 0, TakesPresence = (abilities & TakesPresence) != 0,
             TakesAttachments = (abilities & TakesAttachments) != 0,
-            Rank = (CopyRank)(further & RankBits), TakesJoins = (further & TakesJoins) != 0,
+            Rank = (CopyRank)(further & RankBits), TakesJoins = (further & TakesJoins) != 0, TakesGroups = (further & TakesGroups) != 0,
         };
     }
 
@@ -198,7 +198,8 @@ namespace Hhs.Protocols.Mux;
         | (hello.TakesAttachments ? TakesAttachments : 0)
         | (FurtherByteOf(hello) != 0 ? HasFurtherByte : 0));
 
-    private static byte FurtherByteOf(MuxFrame.Hello hello) => (byte)((byte)hello.Rank | (hello.TakesJoins ? TakesJoins : 0));
+    private static byte FurtherByteOf(MuxFrame.Hello hello) =>
+        (byte)((byte)hello.Rank | (hello.TakesJoins ? TakesJoins : 0) | (hello.TakesGroups ? TakesGroups : 0));
 
     private static byte[] WriteControl(byte sub, string topic)
     {
@@ -231,7 +232,7 @@ namespace Hhs.Protocols.Mux;
     private const byte PresenceSub = 0x15, BundleSub = 0x16, JoinSub = 0x17, LogSub = 0x18;
     private const byte TakesEntries = 1, TakesParts = 2, TakesWide = 4, TakesRfc8785 = 8, TakesIntroductions = 16, TakesPresence = 32;
     private const byte TakesAttachments = 64, HasFurtherByte = 128;
-    private const byte RankBits = 3, TakesJoins = 4;   // The bits of the further byte.
+    private const byte RankBits = 3, TakesJoins = 4, TakesGroups = 8;   // The bits of the further byte.
 
     private static readonly MuxFrame.Dropped
         Empty = new("empty frame"), UnknownType = new("unknown frame type"),

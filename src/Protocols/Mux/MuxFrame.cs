@@ -57,6 +57,9 @@ namespace Hhs.Protocols.Mux;
         /// <summary>Whether the node reads bundles, joins and logs. Only a device and its login server say so.</summary>
         internal bool TakesJoins { get; init; }
 
+        /// <summary>Whether the node reads the messages of groups.</summary>
+        internal bool TakesGroups { get; init; }
+
         /// <summary>The node's rank, which decides whether other nodes may rely on its copies of attachments.</summary>
         internal CopyRank Rank { get; init; }
     }

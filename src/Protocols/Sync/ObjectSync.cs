@@ -48,6 +48,8 @@ internal sealed class ObjectSync(ContentHash id)
     /// <summary>Processes one input, and returns the effects that the caller must carry out in order.</summary>
     public IReadOnlyList<SyncEffect> Advance(SyncInput input)
     {
+        // A peer greets a group before it knows whether this side has it, or has a full copy. That is no fault.
+        if (input is SyncInput.MessageArrived arrived && GroupMessage.IsGroupMessage(arrived.Message.Span)) return [];
         if (_machine is not null) return _machine(input);
         BufferInput(input);
         var effects = _fetch?.Advance(input) ?? [];

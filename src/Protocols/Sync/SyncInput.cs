@@ -68,6 +68,9 @@ namespace Hhs.Protocols.Sync;
         /// </summary>
         internal bool TakesRfc8785 { get; init; }
 
+        /// <summary>Whether the peer reads the messages of groups.</summary>
+        internal bool TakesGroups { get; init; }
+
         /// <summary>Whether the peer's hello has the rank of a relay.</summary>
         internal bool IsRelay { get; init; }
 

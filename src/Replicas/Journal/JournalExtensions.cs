@@ -3,6 +3,13 @@ namespace Hhs.Actors.Journal;
 /// <summary>Reads that work on every store. They use one of the <see cref="JournalRoles"/> if the store has it, and otherwise plain calls.</summary>
 internal static class JournalExtensions
 {
+    /// <summary>Returns <see cref="IJournal.Objects"/> without the logs of groups. Only work on the store as a whole, such as a backup, needs those.</summary>
+    public static IReadOnlyList<ObjectSummary> ReplicatedObjects(this IJournal journal) => [.. journal.Objects.Where(one => !GroupLogs.IsLog(one.ObjectId))];
+
+    /// <summary>Returns <see cref="IJournal.ObjectsFrom"/> without the logs of groups.</summary>
+    public static IReadOnlyList<NumberedObject> ReplicatedObjectsFrom(this IJournal journal, long number) =>
+        [.. journal.ObjectsFrom(number).Where(one => !GroupLogs.IsLog(one.ObjectId))];
+
     /// <inheritdoc cref="IPersistentJournal.ReadLog"/>
     public static StoredLog ReadLog(this IJournal journal, ContentHash objectId) =>
         journal.Persistent is { } store ? store.ReadLog(objectId) : new(StoredLogData.Empty, journal.ReadIndex(objectId));

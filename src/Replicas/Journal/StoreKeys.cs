@@ -79,6 +79,9 @@ internal static class StoreKeys
     /// <summary>Key prefix, followed by a space's id. The setting lists the transactions that the user gave up before their rollback was final.</summary>
     public const string GivenUp = "given-up/";
 
+    /// <summary>Key prefix, followed by a group's id, a number and a name. The setting lists one log of the group. See <see cref="GroupLogs"/>.</summary>
+    public const string GroupLog = "group-log/";
+
     /// <summary>
     /// Key prefix, followed by the key id of a blind relay. The setting holds the secret from which this device's address at that relay is derived.
     /// </summary>

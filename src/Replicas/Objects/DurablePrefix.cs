@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Model.Types.Attachments;
+using Hhs.Model.Types.Groups;
 using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Objects;
@@ -41,6 +42,9 @@ internal sealed class DurablePrefix(Replica replica, PayloadStore payloads) : IS
 
     /// <inheritdoc/>
     public bool IsAttachment => _count > 0 && replica.Object is AttachmentObject;
+
+    /// <summary>True if the object is a group, and its create entry is durable.</summary>
+    public bool IsGroup => _count > 0 && replica.Object is GroupObject;
 
     /// <summary>The heads of the durable entries, as a version of the log. Use it only on the object's own thread.</summary>
     public DagVersion Version

@@ -95,6 +95,24 @@ internal abstract record ObjectEffect
         public static readonly Store AtOnce = new(true), Later = new(false);
     }
 
+    /// <summary>The create entry of a group has become durable. Call <see cref="ObjectMachine.StartGroup"/>, but not during a commit.</summary>
+    public sealed record StartGroup : ObjectEffect
+    {
+        public static readonly StartGroup Instance = new();
+    }
+
+    /// <summary>Asks the driver to store the batches of <see cref="GroupHost.PrepareCommit"/> in one commit.</summary>
+    public sealed record StoreGroup : ObjectEffect
+    {
+        public static readonly StoreGroup Instance = new();
+    }
+
+    /// <summary>Sends a message of a group on the object's topic.</summary>
+    public sealed record SendToGroupPeer(PeerId Peer, ReadOnlyMemory<byte> Message) : ObjectEffect;
+
+    /// <summary>A group's machine is throwing an exception, and takes no more inputs. <c>IsDamage</c> is true if the store has lost records.</summary>
+    public sealed record GroupFailed(bool IsDamage) : ObjectEffect;
+
     /// <summary>Sends a change to a subscriber.</summary>
     public sealed record Notify(object To, object Change) : ObjectEffect;
 
@@ -138,4 +156,7 @@ internal enum ObjectTimer
 
     /// <summary>Fires regularly while a private object's snapshot is due. See <see cref="SnapshotSaver"/>.</summary>
     Snapshot,
+
+    /// <summary>The timer of a group's machine. See <see cref="IGroupHost.ArmTimer"/>.</summary>
+    Group,
 }

@@ -1,5 +1,6 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Spaces;
+using Hhs.Model.Types.Groups;
 using Hhs.Model.Types.Record;
 using Hhs.Protocols;
 using Hhs.Protocols.Parts;
@@ -47,7 +48,13 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
 
     public override LocalObject Local => local;
 
-    public override object Status => local.Status;
+    public override object Status => Group?.Machine.Status ?? local.Status;
+
+    /// <summary>True if the object is a group, even if its create entry is not durable yet.</summary>
+    public bool IsGroup => Replica.Object is GroupObject && Setup.NewGroup is not null;
+
+    /// <summary>The running group, to which the driver passes the group's peers and messages. Null before <see cref="StartGroup"/>.</summary>
+    public GroupHost? Group { get; private set; }
 
     /// <summary>The reason why the journal accepts no more writes, or null if it accepts them.</summary>
     public string? ReadOnlyReason { get => Admission.ReadOnlyReason; init => Admission.ReadOnlyReason = value; }
@@ -77,7 +84,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     {
         get
         {
-            bool hasListeners = HasSubscribers || HasWaiting || PartFollowers > 0;
+            bool hasListeners = HasSubscribers || HasWaiting || PartFollowers > 0 || Group is { MustStayLoaded: true };
             bool isAllStored = Durable.Count > 0 && Durable.Count == Replica.Log.Count;
             return hasListeners || !isAllStored || Upkeep.IsPending || ReadOnlyReason is not null || Admission.Checks is { HasPendingEntries: true };
         }
@@ -103,6 +110,34 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         if (Replica.Log.Count == 0 && !TryAdmitCreate(create, caller)) return;
         if (caller is not null) Acknowledge(caller, new(Replica.Id));
         StoreNext(ObjectEffect.Store.Later);
+    }
+
+    /// <summary>Makes the machine of a group whose create entry is durable, and passes the waiting callers to it. Call it after loading too.</summary>
+    public void StartGroup()
+    {
+        if (!IsGroup || Group is not null || Admission.IsClosed) return;
+        var group = new GroupHost(local, Setup, () => Admission.WhyReadOnly, Do);
+        group.Start();
+        Group = group;
+        group.Flush();
+        foreach (var (subscriber, subscribe) in TakeSubscribers()) Submit(subscribe, subscriber);
+        RetryWaiting();
+    }
+
+    public override bool Submit(object message, object caller)
+    {
+        if (Group is not null) return Group.TrySubmit(message, caller) || base.Submit(message, caller);
+        var request = new Request(message, caller);
+        bool needsGroup = IsGroup && ObjectProtocol.IsRequest(message) && request.Unwrapped is not (ObjectProtocol.CreateWith or ObjectProtocol.Take);
+        if (!needsGroup) return base.Submit(message, caller);
+        Wait(request, ObjectProtocol.NotHere(Replica.Id));
+        return true;
+    }
+
+    public override void RemoveCaller(object caller)
+    {
+        Group?.RemoveCaller(caller);
+        base.RemoveCaller(caller);
     }
 
     /// <summary>Validates entries that a peer has sent, and asks the driver to store the valid ones.</summary>
@@ -140,6 +175,12 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         // If the write granted a permission, the caller may use that permission on a dependent object right after the acknowledgement.
         Do(new ObjectEffect.NotifyDependents(entries));
         AcknowledgeDurable();
+        if (IsGroup)
+        {
+            Admission.OnStored();
+            Do(ObjectEffect.StartGroup.Instance);
+            return;
+        }
         // If these are the first durable entries, the object has just arrived, so retry the requests that waited for it.
         if (Durable.Count == entries.Count) RetryWaiting();
         if (HasSubscribers && TryDeferRead?.Invoke(TellSubscribers) != true) TellSubscribers();
@@ -180,6 +221,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         else if (timer == ObjectTimer.Parts) PartialTransactions.OnTimer();
         else if (timer == ObjectTimer.SyncPoll) Do(ObjectEffect.ReportProgress.Instance);
         else if (timer == ObjectTimer.Snapshot) Snapshots.OnTimer();
+        else if (timer == ObjectTimer.Group) Group?.OnTimer();
         else RunUpkeep(timer);
     }
 
@@ -202,7 +244,11 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     /// Stops accepting entries from peers, and stops the automatic writes for keys, invitations and seals.
     /// The pending entries can then all be stored, so that the object can shut down.
     /// </summary>
-    public void Close() => Admission.Close();
+    public void Close()
+    {
+        Admission.Close();
+        Group?.Close();
+    }
 
     public override void End(Reject why, Reject forSubscribers)
     {
@@ -216,6 +262,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         if (IsFrozen) why = forSubscribers = FrozenObjects.Refusal;
         foreach (var held in Admission.Checks?.TakeHeld() ?? []) Refuse(held.Caller, why);
         base.End(why, forSubscribers);
+        Group?.End(Group.IsCommitting ? unstored : why, forSubscribers);
     }
 
     protected override bool Handle(Request request)

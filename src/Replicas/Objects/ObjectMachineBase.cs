@@ -57,7 +57,7 @@ internal abstract class ObjectMachineBase
     /// </summary>
     /// <param name="message">The request, which may be wrapped in an <see cref="ObjectProtocol.Awaited"/>.</param>
     /// <param name="caller">Identifies the caller. It is passed back in the effects.</param>
-    public bool Submit(object message, object caller)
+    public virtual bool Submit(object message, object caller)
     {
         if (message is ChangeBacklog.Pause or ChangeBacklog.Resume)
         {
@@ -87,7 +87,7 @@ internal abstract class ObjectMachineBase
     }
 
     /// <summary>Removes the subscription and the waiting requests of a caller that is gone.</summary>
-    public void RemoveCaller(object caller)
+    public virtual void RemoveCaller(object caller)
     {
         _subscribers.Remove(caller);
         _waiting.Remove(caller);

@@ -39,6 +39,15 @@ internal sealed record ObjectMachineSetup(IForeignObjects Foreign, SecretKey Ide
     /// <summary>Returns true for a peer that the settings, the app or an invitation names, and false for a discovered or unknown one.</summary>
     public Predicate<KeyId> IsChosenPeer { get; init; } = _ => false;
 
+    /// <summary>Makes the machine of a group. If this is null, a group is only an object with one entry.</summary>
+    public Func<IGroupHost, IGroupMachine>? NewGroup { get; init; }
+
+    /// <summary>Returns true for a group that has reached a quota of this relay.</summary>
+    public Predicate<ContentHash> IsGroupFull { get; init; } = _ => false;
+
+    /// <summary>The wall clock.</summary>
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
+
     /// <summary>Throws if another node has taken the object over. Null if that cannot happen.</summary>
     public Action? RequireOwnership { get; init; }
 

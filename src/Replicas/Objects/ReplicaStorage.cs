@@ -20,7 +20,8 @@ internal static class ReplicaStorage
         IForeignObjects? foreign = null,
         IRandomSource? random = null)
     {
-        var stored = journal.ReadLog(id);
+        // A peer's data can name any id. A group's log then counts as an object that is not here, and never arrives.
+        var stored = GroupLogs.IsLog(id) ? StoredLog.Empty : journal.ReadLog(id);
         Replica? replica = null;
         var findPayloadHash = stored.FindPayloadHash;
         var log = new DagLog(stored.Start, (entry, prev) =>

@@ -138,7 +138,7 @@ internal sealed class AudiencesActor : HandlerActor, IWithTimers
     private void ListStored(object? then)
     {
         // Objects are listed first, because an object's allow list is stored before its first entry.
-        var objects = _journal.ObjectsFrom(0).Select(stored => stored.ObjectId).ToHashSet();
+        var objects = _journal.ReplicatedObjectsFrom(0).Select(stored => stored.ObjectId).ToHashSet();
         var lists = new Dictionary<ContentHash, byte[]>();
         foreach (var (id, text) in _journal.SettingsById(StoreKeys.Audience))
         {

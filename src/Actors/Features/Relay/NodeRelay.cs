@@ -3,6 +3,7 @@ using Hhs.Actors.Discovery;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 
 namespace Hhs.Actors.Relay;
 
@@ -12,19 +13,25 @@ internal sealed class NodeRelay(NodeContext node)
     /// <summary>The node's <see cref="RelayDeskActor"/>, or <see cref="ActorRefs.Nobody"/> if the node is not a relay.</summary>
     public IActorRef Actor { get; private set; } = ActorRefs.Nobody;
 
+    /// <summary>The node's groups. The relay marks those that have reached a quota.</summary>
+    public NodeGroups Groups { get; } = new();
+
     public void Start(IActorRef discovery)
     {
         var settings = node.Settings;
         if (!settings.Relay.Enabled) return;
         var journal = OutageTolerantJournal.Of(node.Journal);
         var hosted = RelayRecord.Load(journal);
+        var setup = new RelaySetup(
+            journal, node.JournalActor, node.Mesh, discovery, settings.Relay, settings.Objects.FetchTimeout, settings.Clock, hosted, settings.Singletons)
+        {
+            Groups = Groups,
+        };
         foreach (var record in hosted)
         {
             if (RelayActor.PolicyOf(record.Id, journal, settings.Relay) is { } policy) node.Mesh.Tell(policy);
-            discovery.Tell(new DiscoveryActor.SetMode(record.Id, RelayActor.ModeOf(record, settings.Relay)));
+            discovery.Tell(new DiscoveryActor.SetMode(record.Id, setup.Apply(record.Id, RelayActor.ModeOf(record, settings.Relay))));
         }
-        var setup = new RelaySetup(
-            journal, node.JournalActor, node.Mesh, discovery, settings.Relay, settings.Objects.FetchTimeout, settings.Clock, hosted, settings.Singletons);
         Actor = node.Actor.StartActor(RelayDeskActor.Props(setup), "relay");
         node.Mesh.Tell(new MeshProtocol.SetRelay(new(Actor, RelayActor.Allowed(settings.Relay), setup.Stopped)));
     }

@@ -66,6 +66,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         _book = new RelayBook(Allowed(setup.Settings), quotas)
         {
             IsHome = id => PrivateObjects.IsHome(setup.Journal, id),
+            IsGroup = id => StoredGroups.IsGroup(setup.Journal, id),
             IsRemoved = _removed.Contains,
             HasOtherObjects = key => _removed.MayUseAny(key, DataObjects()),
             RetentionGrace = quotas.Retain / 100,
@@ -236,7 +237,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private Fetch? TryRequest(ContentHash id, KeyId key, ContentHash? by, out RelayLimit? limit)
     {
         limit = null;
-        if (IsOperatorObject(id)) return null;
+        if (GroupLogs.IsLog(id) || IsOperatorObject(id)) return null;
         var now = ReadClock();
         var verdict = _book.Ask(id, key, now, ExpiryTime(now));
         foreach (var dropped in verdict.Dropped) Drop(dropped);
@@ -289,7 +290,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         if (ended.IsAvailable)
         {
             RelayMetrics.Requested("accepted");
-            OnGrew(ended.Id, _setup.Journal.BytesOf(ended.Id));
+            OnGrew(ended.Id, GroupLogs.BytesOf(_setup.Journal, ended.Id, GroupLogs.Of(_setup.Journal, ended.Id)));
         }
         // Forget the object only if nothing of it is stored. With stored bytes, the fetch succeeded and only starting its actor failed.
         else if (_setup.Journal.BytesOf(ended.Id) == 0)
@@ -356,7 +357,9 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     {
         bool isFirst = _book.Find(id) is { Bytes: 0 };
         if (isFirst && AttachmentIndex.PiecesOf(_setup.Journal, id) is { } pieces) _book.MarkAsAttachment(id, pieces);
+        bool hasShrunk = _book.Find(id) is { Pieces: null } before && bytes < before.Bytes;   // A group has dropped a log.
         var stop = _book.Grew(id, bytes, ReadClock());
+        if (hasShrunk) foreach (var resumed in _book.Resume()) PublishMode(resumed, TopicMode.Passive);
         if (_book.Find(id) is { Pieces: null, Bytes: > 0 }) _removed.OnGrew(id);
         if (_book.Find(id) is { Stopped: null } grown && _book.ExceedsRemovedShare(grown)) WarnOfFiles(grown.Owner);
         UpdateMetrics();
@@ -382,7 +385,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private IEnumerable<ContentHash> DataObjects()
     {
         foreach (var hosted in _book.Hosted.Where(hosted => hosted is { Pieces: null, Bytes: > 0 })) yield return hosted.Id;
-        foreach (var id in _setup.Journal.Objects.Select(summary => summary.ObjectId).Where(IsOperatorObject))
+        foreach (var id in _setup.Journal.ReplicatedObjects().Select(summary => summary.ObjectId).Where(IsOperatorObject))
         {
             if (AttachmentIndex.PiecesOf(_setup.Journal, id) is null) yield return id;
         }
@@ -427,7 +430,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     {
         var why = new Reject(RejectCode.OverLimit, $"{hosted.Bytes} bytes of object {hosted.Id} are stored, which exceeds {SettingName(quota)}");
         RelayMetrics.Stopped(quota.ToString());
-        _log.Warning("Object {0} is no longer synced: {1}", hosted.Id, why);
+        if (StoredGroups.IsGroup(_setup.Journal, hosted.Id)) _log.Warning("Group {0} takes no more transactions: {1}", hosted.Id, why);
+        else _log.Warning("Object {0} is no longer synced: {1}", hosted.Id, why);
         PublishMode(hosted.Id, TopicMode.Dormant);
         Context.System.EventStream.Publish(new RelayProtocol.Stopped(hosted.Id, why));
     }
@@ -619,4 +623,21 @@ internal sealed record RelaySetup(
 {
     /// <summary>The ids of the hosted objects that have exceeded a quota. See <see cref="RelayAccess.Stopped"/>.</summary>
     public ConcurrentDictionary<string, bool> Stopped { get; } = new(StringComparer.Ordinal);
+
+    public NodeGroups Groups { get; init; } = new();
+
+    /// <summary>Records whether a hosted object has exceeded a quota, and returns the mode of its topic on this node.</summary>
+    /// <remarks>
+    /// Call it before the syncing ends, because sessions read <see cref="Stopped"/> to tell their peers the reason.
+    /// A full group keeps syncing, so that its members can still read it, remove others and make room.
+    /// </remarks>
+    public TopicMode Apply(ContentHash id, TopicMode mode)
+    {
+        bool isFullGroup = mode == TopicMode.Dormant && StoredGroups.IsGroup(Journal, id);
+        Groups.SetFull(id, isFullGroup);
+        if (isFullGroup) mode = TopicMode.Passive;
+        if (mode == TopicMode.Dormant) Stopped[id.ToString()] = true;
+        else Stopped.TryRemove(id.ToString(), out _);
+        return mode;
+    }
 }

@@ -42,7 +42,7 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
         ActorNote.Begin(Context, "asks the relay for sessions, counts who takes part");
         _setup = setup;
         _hosted = setup.Hosted.ToDictionary(o => o.Id, o => RelayActor.ModeOf(o, setup.Settings));
-        foreach (var (id, mode) in _hosted) UpdateStopped(id, mode);
+        foreach (var (id, mode) in _hosted) setup.Apply(id, mode);
         Receive<RelayProtocol.Begin>(begin =>
         {
             _relayProxy = setup.Singletons.Start(Context, "relay", RelayActor.Props(setup, begin.Objects));
@@ -188,9 +188,9 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
     {
         bool isNew = !_hosted.ContainsKey(id);
         _hosted[id] = mode;
-        UpdateStopped(id, mode);
+        var topicMode = _setup.Apply(id, mode);
         if (isNew && RelayActor.PolicyOf(id, _setup.Journal, _setup.Settings) is { } policy) _setup.Mesh.Tell(policy);
-        _setup.Discovery.Tell(new DiscoveryActor.SetMode(id, mode));
+        _setup.Discovery.Tell(new DiscoveryActor.SetMode(id, topicMode));
         if (isNew && _users.TryGetValue(id, out var users)) _relay?.Tell(new RelayDeskProtocol.Users([(id, users.Count)], IsAll: false));
     }
 
@@ -200,17 +200,9 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
         // The relay has begun to host it again, and its message about that has not arrived yet.
         if (!_hosted.ContainsKey(id) || RelayRecord.Exists(_setup.Journal, id)) return;
         _hosted.Remove(id);
-        UpdateStopped(id, TopicMode.Active);
+        _setup.Apply(id, TopicMode.Active);
         _setup.Discovery.Tell(new DiscoveryActor.SetMode(id, TopicMode.Active));
         if (!_setup.Journal.TryGetSetting(StoreKeys.Audience + id, out _)) _setup.Mesh.Tell(new MeshProtocol.SetPolicy(id, TopicPolicy.Everyone));
-    }
-
-    // Updates the shared set of objects that are stopped for exceeding a quota.
-    // Call this before their syncing ends, because sessions read the set to tell their peers the reason.
-    private void UpdateStopped(ContentHash id, TopicMode mode)
-    {
-        if (mode == TopicMode.Dormant) _setup.Stopped[id.ToString()] = true;
-        else _setup.Stopped.TryRemove(id.ToString(), out _);
     }
 
     private void OnWanted(RelayDeskProtocol.Wanted wanted)

@@ -16,11 +16,12 @@ internal static class RelayRecord
     {
         var hosted = new List<HostedObject>();
         var attachments = AttachmentIndex.All(journal);
+        var logs = GroupLogs.All(journal);
         foreach (var (name, text) in journal.Settings(StoreKeys.Relay))
         {
             if (TryRead(name, text) is not { } parsed) continue;
             if (attachments.TryGetValue(parsed.Id, out int pieces)) parsed = parsed with { Pieces = pieces };
-            hosted.Add(parsed.WithStoredBytes(journal.BytesOf(parsed.Id)));
+            hosted.Add(parsed.WithStoredBytes(GroupLogs.BytesOf(journal, parsed.Id, logs[parsed.Id])));
         }
         return hosted;
     }

@@ -1,3 +1,4 @@
+using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.PeerExchange;
 using Hhs.Actors.Private;
@@ -107,7 +108,7 @@ internal sealed class LoopPeerExchange : ConnectionFeature
     private void Update()
     {
         _nextUpdateAt = TimeSpan.MaxValue;
-        var localIds = _objects.Journal.Objects.Select(stored => stored.ObjectId).Concat(_objects.Open.Select(open => open.Id));
+        var localIds = _objects.Journal.ReplicatedObjects().Select(stored => stored.ObjectId).Concat(_objects.Open.Select(open => open.Id));
         _introducer.SetObjects(localIds.Where(id => !_objects.IsQuiet(id)), Now);
         // Pass an empty list of local networks, because a web page cannot find out which networks it is in.
         // As a result, private IP addresses are never dialled.

@@ -42,7 +42,7 @@ internal static class ListCommand
         var privateIds = PrivateObjects.In(journal).ToHashSet();
         var parts = StoredPart.All(journal).ToDictionary(id => id, id => new StoredPart(journal, id));
         var hidden = UnlistedObjects.In(journal);
-        var fullCopies = journal.Objects.Where(o => !hidden.Contains(o.ObjectId) && !parts.ContainsKey(o.ObjectId));
+        var fullCopies = journal.ReplicatedObjects().Where(o => !hidden.Contains(o.ObjectId) && !parts.ContainsKey(o.ObjectId));
         ListedObject[] all = [.. fullCopies.Select(o => new ListedObject(o.ObjectId, o.EntryCount, null)),
             .. parts.Select(part => new ListedObject(part.Key, part.Value.Head?.Claim.Head.Entries ?? 0, part.Value.Head?.Holds ?? "nothing yet"))];
         if (context.Report.Json)

@@ -58,7 +58,8 @@ internal sealed class SealerNode(CommandContext context, HhsSettings configured,
         });
     }
 
-    private static HashSet<ContentHash> ListedObjects(IJournal journal) => [.. journal.Objects.Select(one => one.ObjectId).Except(UnlistedObjects.In(journal))];
+    private static HashSet<ContentHash> ListedObjects(IJournal journal) =>
+        [.. journal.ReplicatedObjects().Select(one => one.ObjectId).Except(UnlistedObjects.In(journal))];
 
     private static HhsSettings WithPeersOf(ObjectInvitation? source, HhsSettings settings)
     {

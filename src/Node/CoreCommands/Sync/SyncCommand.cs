@@ -70,7 +70,8 @@ internal static class SyncCommand
     {
         var names = new ObjectNames(journal);
         var namesById = names.All.ToLookup(one => one.Id, one => one.Name);
-        var stored = journal.Objects.Select(one => one.ObjectId).Concat(StoredPart.All(journal).Where(id => new StoredPart(journal, id).Head is not null));
+        var stored = journal.ReplicatedObjects().Select(one => one.ObjectId)
+            .Concat(StoredPart.All(journal).Where(id => new StoredPart(journal, id).Head is not null));
         var ids = requested.Length > 0 ? requested.Select(names.Resolve) : stored.Except(UnlistedObjects.In(journal));
         return ids.Distinct().Select(id => (id, namesById[id].FirstOrDefault() ?? $"{id}"));
     }

@@ -132,7 +132,7 @@ internal sealed class ObjectNames(IJournal journal)
     {
         if (_names.TryFind(text, out var named)) return named;
         if (text.Length is < PrefixLengthMin or >= ContentHash.TextLength) return null;
-        var all = journal.Objects.Select(o => o.ObjectId).Union(StoredPart.All(journal));
+        var all = journal.ReplicatedObjects().Select(o => o.ObjectId).Union(StoredPart.All(journal));
         ContentHash[] matching = [.. all.Where(id => id.ToString().StartsWith(NameNormalizer.Clean(text), StringComparison.Ordinal))];
         return matching switch
         {

@@ -16,7 +16,7 @@ namespace Hhs.Protocols.Relay;
 {
     private readonly Dictionary<ContentHash, HostedObject> _hosted = [];
     private readonly Dictionary<KeyId, QuotaUsage> _usageByKey = [];
-    private readonly HashSet<ContentHash> _homes = [];
+    private readonly HashSet<ContentHash> _homes = [], _groups = [];
     private readonly RelayQuotaSettings _quotas = allowed is null ? quotas : quotas.ForKnownKeys();
     private QuotaUsage _totalUsage;
 
@@ -28,6 +28,9 @@ namespace Hhs.Protocols.Relay;
     /// So an expired home object is kept while there is capacity.
     /// </remarks>
     internal Func<ContentHash, bool> IsHome { get; init; } = _ => false;
+
+    /// <summary>Returns whether an expired object is a group. Like a home object, it is kept while there is capacity.</summary>
+    internal Func<ContentHash, bool> IsGroup { get; init; } = _ => false;
 
     /// <summary>Returns whether a key without a quota was removed from a private object. Its attachments get half of the room that others leave.</summary>
     internal Func<KeyId, bool> IsRemoved { get; init; } = _ => false;
@@ -92,6 +95,7 @@ namespace Hhs.Protocols.Relay;
     {
         if (_hosted.Remove(id, out var removed)) UpdateUsage(removed, -1);
         _homes.Remove(id);
+        _groups.Remove(id);
     }
 
     /// <summary>Records a use of the object, which restarts its retention period.</summary>
@@ -163,7 +167,7 @@ namespace Hhs.Protocols.Relay;
     /// <summary>
     /// Returns the objects to drop because their retention period has expired, oldest first. Objects that a connected peer syncs are excluded.
     /// </summary>
-    public IReadOnlyList<ContentHash> Due(DateTimeOffset now) => [.. ExpiredObjects(now).Where(o => !IsProtectedHome(o)).Select(o => o.Id)];
+    public IReadOnlyList<ContentHash> Due(DateTimeOffset now) => [.. ExpiredObjects(now).Where(o => !IsKeptWhileThereIsRoom(o)).Select(o => o.Id)];
 
     /// <summary>
     /// Returns true if any attachment's retention period has expired.
@@ -183,10 +187,10 @@ namespace Hhs.Protocols.Relay;
             _ => false,
         });
 
-    /// <summary>Resumes the stopped objects that fit into the per-key and total quotas again. Returns their ids.</summary>
+    /// <summary>Resumes the stopped objects that fit into the quotas again. Returns their ids.</summary>
     public IReadOnlyList<ContentHash> Resume()
     {
-        var resumed = _hosted.Values.Where(o => o.Stopped is RelayStop.AllBytes or RelayStop.KeyBytes && ExceededLimit(o) is null).Select(o => o.Id).ToList();
+        var resumed = _hosted.Values.Where(o => o.Stopped is not null && ExceededLimit(o) is null).Select(o => o.Id).ToList();
         foreach (var id in resumed) Resume(id);
         return resumed;
     }
@@ -204,12 +208,18 @@ namespace Hhs.Protocols.Relay;
         return _homes.Contains(hosted.Id);
     }
 
-    // Removes expired home objects (which are kept for account recovery) until there is enough capacity.
+    private bool IsKeptWhileThereIsRoom(HostedObject hosted)
+    {
+        if (_groups.Contains(hosted.Id) || IsProtectedHome(hosted)) return true;
+        return hosted.Pieces is null && IsGroup(hosted.Id) && _groups.Add(hosted.Id);
+    }
+
+    // Removes expired groups and home objects (which are kept for account recovery) until there is enough capacity.
     // freesCapacity says whether removing an object of the given owner would help. For example, removing Bob's object frees nothing in Ann's quota.
     private List<ContentHash> ForgetHomes(DateTimeOffset now, Func<bool> lacksCapacity, Func<KeyId, bool> freesCapacity)
     {
         var forgotten = new List<ContentHash>();
-        foreach (var home in ExpiredObjects(now).Where(IsProtectedHome).ToList())
+        foreach (var home in ExpiredObjects(now).Where(IsKeptWhileThereIsRoom).ToList())
         {
             if (!lacksCapacity()) break;
             if (!freesCapacity(home.Owner)) continue;

@@ -21,7 +21,7 @@ internal sealed class NewPrivateObjects(IJournal journal)
 
     private List<ContentHash> FindFrom(long number)
     {
-        NumberedObject[] unseen = [.. journal.ObjectsFrom(number).Where(one => !_examined.Contains(one.Number) && HasCreateEntry(one.ObjectId))];
+        NumberedObject[] unseen = [.. journal.ReplicatedObjectsFrom(number).Where(one => !_examined.Contains(one.Number) && HasCreateEntry(one.ObjectId))];
         List<ContentHash> found = [.. unseen.Select(one => one.ObjectId).Where(id => PrivateObjects.IsPrivate(journal, id))];
         // Only now, so that the next call finds the same objects if a read has failed.
         _examined.UnionWith(unseen.Select(one => one.Number));

@@ -11,7 +11,7 @@ internal static class PrivateObjects
 {
     /// <summary>Returns the ids of all private objects in the store.</summary>
     public static IReadOnlyList<ContentHash> In(IJournal journal) =>
-        [.. journal.Objects.Select(summary => summary.ObjectId).Where(id => IsPrivate(journal, id))];
+        [.. journal.ReplicatedObjects().Select(summary => summary.ObjectId).Where(id => IsPrivate(journal, id))];
 
     /// <summary>
     /// Returns the id of the home object (the user's private list of devices and objects), or null if there is none.

@@ -4,6 +4,7 @@ using Hhs.Protocols;
 namespace Hhs.Actors.Objects;
 
 /// <summary>The services that an <see cref="IGroupMachine"/> gets from its object. Call them only on the object's thread.</summary>
+/// <remarks>Messages, effects and commits are carried out in order after the machine's current call has returned. So no call interrupts another.</remarks>
 internal interface IGroupHost
 {
     /// <summary>The only entry of the group's object. It is durable, and its hash is the group's id.</summary>

@@ -1,4 +1,5 @@
 using Hhs.Protocols;
+using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Objects;
 
@@ -8,6 +9,12 @@ internal interface IGroupMachine
 {
     /// <summary>True if unloading the object would lose subscribers, connected peers, a commit or scheduled work.</summary>
     bool MustStayLoaded { get; }
+
+    /// <summary>The answer to <see cref="ObjectProtocol.GetStatus"/>, for the event loop, which cannot always wait for it.</summary>
+    ObjectProtocol.Status Status { get; }
+
+    /// <summary>The answer to <see cref="ObjectProtocol.GetProgress"/>, for the same reason.</summary>
+    SyncProgress Progress { get; }
 
     /// <summary>Handles an <see cref="ObjectProtocol"/> request, and responds now or later. Returns false if the ordinary machine must handle it.</summary>
     bool TrySubmit(object message, object caller);
@@ -20,12 +27,15 @@ internal interface IGroupMachine
     /// <param name="key">The key that the peer has proved in the handshake.</param>
     void PeerJoined(PeerId peer, KeyId key);
 
+    /// <summary>Handles a peer that has the topic open, but runs a release without groups. It gets no messages, and leaves like any peer.</summary>
+    void PeerIsTooOld(PeerId peer, KeyId key);
+
     void PeerLeft(PeerId peer);
 
     /// <summary>Handles the untrusted bytes that a joined peer has passed to <see cref="IGroupHost.Send"/>.</summary>
     void Receive(PeerId peer, ReadOnlyMemory<byte> message);
 
-    /// <summary>Handles the timer of <see cref="IGroupHost.ArmTimer"/>.</summary>
+    /// <summary>Handles the timer of <see cref="IGroupHost.ArmTimer"/>. It is also called when <see cref="IGroupHost.IsFull"/> has changed.</summary>
     void TimerFired();
 
     /// <summary>Refuses all waiting requests, and ends all subscriptions.</summary>

@@ -12,7 +12,7 @@ internal static class Dependents
     /// <summary>Returns the id of one object that depends on the given object, or null if there is none.</summary>
     public static ContentHash? FirstOf(ContentHash id, IJournal journal, CancellationToken cancel = default)
     {
-        foreach (var other in journal.Objects.Select(o => o.ObjectId).Where(other => other != id))
+        foreach (var other in journal.ReplicatedObjects().Select(o => o.ObjectId).Where(other => other != id))
         {
             cancel.ThrowIfCancellationRequested();
             if (DependsOn(other, id, journal)) return other;

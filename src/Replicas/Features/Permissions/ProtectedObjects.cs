@@ -134,7 +134,8 @@ internal sealed class ProtectedObjects(IPersonHost host, Func<Action, Cancellati
 
     private List<Found> FindProtected(ContentHash permissions)
     {
-        var whole = host.Journal.Objects.Select(stored => (Id: stored.ObjectId, Create: ReadCreate(stored.ObjectId), IsEmpty: stored.EntryCount == 1));
+        var whole = host.Journal.ReplicatedObjects()
+            .Select(stored => (Id: stored.ObjectId, Create: ReadCreate(stored.ObjectId), IsEmpty: stored.EntryCount == 1));
         var parts = partialCopies().Select(create => (Id: create.Hash, Create: create.Payload as Literal.Map, IsEmpty: false));
         var names = new LocalNames(host.Journal).All.ToLookup(named => named.Id, named => named.Name);
         return [.. whole.Concat(parts)

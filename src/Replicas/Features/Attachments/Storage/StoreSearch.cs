@@ -55,7 +55,7 @@ internal sealed class StoreSearch(AttachmentManagerSetup setup, SerialQueue queu
     {
         if (!IsPending) return;
         var (attachments, saved) = (records.StoredIds, queue.Now);
-        foreach (var (number, id) in Journal.ObjectsFrom(NextObjectNumber))
+        foreach (var (number, id) in Journal.ReplicatedObjectsFrom(NextObjectNumber))
         {
             await throttle.AfterWork(ObjectWork);
             if (attachments.Contains(id) || setup.IsOnlyHosted(id)) continue;
@@ -80,7 +80,7 @@ internal sealed class StoreSearch(AttachmentManagerSetup setup, SerialQueue queu
     public async Task<bool> MarkAllAsync(IReadOnlyList<ContentHash> searchedIds, ISet<ContentHash> withTexts, ScanThrottle throttle)
     {
         var (attachments, finder, isFullyRead) = (records.StoredIds, new ReferenceFinder(searchedIds), true);
-        foreach (var id in Journal.Objects.Select(stored => stored.ObjectId).Where(id => !attachments.Contains(id)))
+        foreach (var id in Journal.ReplicatedObjects().Select(stored => stored.ObjectId).Where(id => !attachments.Contains(id)))
         {
             await throttle.AfterWork(ObjectWork);
             isFullyRead &= await queue.Resume(MarkAsync(id, finder, throttle, withTexts));
