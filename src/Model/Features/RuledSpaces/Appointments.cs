@@ -9,7 +9,7 @@ namespace Hhs.Model.Types.Ruled;
 /// The first entry appoints the device that wrote it. A later appointment is a seal that names a device, written with an owner's own key.
 /// No removal voids a seal, or a manager could undo finality by back-dating a removal. Source: docs/protocol/ruled-spaces.md#seals.
 /// </remarks>
-internal sealed class Appointments(ObjectScope scope, EntryAuthors authors, Func<int, Rank> rankOf)
+internal sealed class Appointments(ObjectScope scope, IEntryAuthors authors, Func<int, Rank> rankOf)
 {
     private readonly DagLog _log = scope.Log;
     private readonly Dictionary<int, string> _appointed = new() { [0] = authors.Founder };

@@ -4,7 +4,7 @@ namespace Hhs.Model.Types.Ruled;
 
 /// <summary>Tells which device and person wrote an entry of a space with rules, and with which right. It asks the private object around the space.</summary>
 /// <remarks>The numbers and versions that callers pass are those of the decrypted log. Source: docs/protocol/ruled-spaces.md#authors.</remarks>
-internal sealed class EntryAuthors(DecryptedContents contents)
+internal sealed class EntryAuthors(DecryptedContents contents) : IEntryAuthors
 {
     private readonly PrivateObject _outer = contents.Outer;
     private readonly Dictionary<string, RuleAuthor?> _byDevice = new(StringComparer.Ordinal);   // For entries that know all of _cachedJudge's version.
@@ -12,13 +12,10 @@ internal sealed class EntryAuthors(DecryptedContents contents)
     private RightsJudge? _cachedJudge, _historyJudge;
     private (DagVersion? From, RightsJudge Judge) _latest;   // All entries under one seal are judged from the same version.
 
-    /// <summary>The device that created the space.</summary>
     public string Founder => _outer.AuthorOf(0);
 
-    /// <summary>The key id with which this device writes, or null if it only reads.</summary>
     public string? WritingDevice => contents.WritingDevice?.Invoke();
 
-    /// <summary>The author of an entry that this device would write now. Null if the device may not write.</summary>
     public RuleAuthor? Own
     {
         get
@@ -28,9 +25,6 @@ internal sealed class EntryAuthors(DecryptedContents contents)
         }
     }
 
-    /// <summary>Returns an entry's author as the rules see her, or null if her device may not write.</summary>
-    /// <param name="entry">The entry.</param>
-    /// <param name="from">The version whose revocations count. They can be concurrent with the entry.</param>
     public RuleAuthor? Of(int entry, DagVersion from)
     {
         var at = _outer.Scope.Log.VersionOf(contents.OuterNumberOf(entry));
@@ -46,11 +40,18 @@ internal sealed class EntryAuthors(DecryptedContents contents)
 
     public string DeviceOf(int entry) => _outer.AuthorOf(contents.OuterNumberOf(entry));
 
-    /// <summary>Returns the person who wrote an entry, even if she was removed later.</summary>
     public string PersonOf(int entry) => _outer.PersonOf(contents.OuterNumberOf(entry));
 
-    /// <summary>Returns true for an owner's own key, which comes from her recovery phrase.</summary>
     public bool IsOwnerKey(string key) => _outer.Owners.ContainsKey(key);
+
+    public string OwnPerson
+    {
+        get
+        {
+            string device = WritingDevice!;
+            return _outer.CardsOf(device, _outer.Scope.Log.FrontierVersion).FirstOrDefault()?.Person.KeyId.ToString() ?? device;
+        }
+    }
 
     /// <summary>Returns the author of a device's entry at a version of the encrypted log, or null if the device may not write there.</summary>
     public RuleAuthor? Find(string device, DagVersion at, RightsJudge judge)

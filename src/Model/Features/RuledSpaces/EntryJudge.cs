@@ -8,7 +8,7 @@ namespace Hhs.Model.Types.Ruled;
 /// Every verdict starts here. A transaction is live if its author may write, its conditions hold, its operations apply,
 /// and <see cref="RuleJudge"/> accepts each changed item. Source: docs/protocol/ruled-spaces.md#verdicts.
 /// </remarks>
-internal sealed class EntryJudge(RuledEntryReader reader, MapNames maps, EntryAuthors authors)
+internal sealed class EntryJudge(RuledEntryReader reader, MapNames maps, IEntryAuthors authors)
 {
     /// <summary>Returns the verdict on an entry, and the state after it.</summary>
     /// <param name="entry">The entry.</param>
@@ -21,9 +21,9 @@ internal sealed class EntryJudge(RuledEntryReader reader, MapNames maps, EntryAu
         var after = before;
         var reason = author is null ? MayNotWrite : entry switch
         {
-            SpaceEntry.Transact transaction => Transact(transaction, author, ref after),
+            SpaceEntry.Transact transaction => Transact(transaction, author, maps, ref after),
             SpaceEntry.Resolve resolve => Resolve(resolve, author, ref after),
-            RuledEntry.Amendment amendment => Amend(amendment, author, ref after),
+            RuledEntry.Amendment amendment => Amend(amendment, author, maps, ref after),
             _ => null,
         };
         if (reason is null) return (SettledVerdict.Live, after);
@@ -32,17 +32,33 @@ internal sealed class EntryJudge(RuledEntryReader reader, MapNames maps, EntryAu
         return (new(lost.IsReviewed ? Fate.Pending : Fate.Void, reason), before with { Open = before.Open.SetItem(number, place) });
     }
 
-    /// <summary>Returns the state in which the given rules count, and all their maps exist.</summary>
-    public RuledState WithRules(RuledState state, RuleBook rules) => (state with { Rules = rules }).WithMaps(rules.Maps.Keys.Select(name => maps[name]));
+    /// <summary>Judges a transaction or an amendment that belongs to no log. A refusal leaves the state as it was.</summary>
+    public static (SettledVerdict Verdict, RuledState After) JudgeChange(SpaceEntry entry, RuleAuthor? author, MapNames maps, RuledState before)
+    {
+        var after = before;
+        var reason = author is null ? MayNotWrite : entry switch
+        {
+            SpaceEntry.Transact transaction => Transact(transaction, author, maps, ref after),
+            _ => Amend((RuledEntry.Amendment)entry, author, maps, ref after),
+        };
+        if (reason is null) return (SettledVerdict.Live, after);
+        return (new(entry is SpaceEntry.Transact { IsReviewed: true } ? Fate.Pending : Fate.Void, reason), before);
+    }
 
-    private SettledReason? Transact(SpaceEntry.Transact transaction, RuleAuthor author, ref RuledState state)
+    /// <summary>Returns the state in which the given rules count, and all their maps exist.</summary>
+    public RuledState WithRules(RuledState state, RuleBook rules) => WithRules(state, rules, maps);
+
+    private static RuledState WithRules(RuledState state, RuleBook rules, MapNames maps) =>
+        (state with { Rules = rules }).WithMaps(rules.Maps.Keys.Select(name => maps[name]));
+
+    private static SettledReason? Transact(SpaceEntry.Transact transaction, RuleAuthor author, MapNames maps, ref RuledState state)
     {
         var before = state;
         if (FindUndeclaredMap(transaction, before.Rules) is { } undeclared) return new SettledReason.RuleFails(undeclared, "", RuleJudge.NoMap);
         if (FindFailedCondition(transaction, before) is { } failed) return failed;
         if (Apply(transaction, ref state) is { } inapplicable) return inapplicable;
         var touched = transaction.Ops.Select(operation => (operation.Target.Name, RuledPayloads.KeyOf(operation.Payload)));
-        return RuleJudge.JudgeTransaction(before.Rules, author, MapsOf(before), MapsOf(state), touched);
+        return RuleJudge.JudgeTransaction(before.Rules, author, MapsOf(before, maps), MapsOf(state, maps), touched);
     }
 
     // A dismissal only clears the review. Until it is final, the transaction can still come back to life, and the dismissal is then void.
@@ -52,17 +68,17 @@ internal sealed class EntryJudge(RuledEntryReader reader, MapNames maps, EntryAu
         if (state.Closed.Contains(resolve.Transaction)) return new SettledReason.Resolved();
         if (!state.Open.ContainsKey(resolve.Transaction)) return new SettledReason.Revived();
         if (resolve.IsRetried && state.FailedRetries.GetValueOrDefault(resolve.Transaction) >= FailedRetriesMax) return TooManyRetries;
-        if (resolve.IsRetried && Transact((SpaceEntry.Transact)reader.EntryAt(resolve.Transaction), author, ref state) is { } reason) return reason;
+        if (resolve.IsRetried && Transact((SpaceEntry.Transact)reader.EntryAt(resolve.Transaction), author, maps, ref state) is { } reason) return reason;
         state = state with { Open = state.Open.Remove(resolve.Transaction), Closed = state.Closed.Add(resolve.Transaction) };
         return null;
     }
 
     private bool IsOwnTransaction(SpaceEntry.Resolve resolve, RuleAuthor? author) => authors.PersonOf(resolve.Transaction) == author?.Person;
 
-    private SettledReason.RuleFails? Amend(RuledEntry.Amendment amendment, RuleAuthor author, ref RuledState state)
+    private static SettledReason.RuleFails? Amend(RuledEntry.Amendment amendment, RuleAuthor author, MapNames maps, ref RuledState state)
     {
-        if (RuleJudge.JudgeAmendment(state.Rules, author, MapsOf(state), amendment.Key, amendment.Rules.Text) is { } reason) return reason;
-        state = WithRules(state, amendment.Rules);
+        if (RuleJudge.JudgeAmendment(state.Rules, author, MapsOf(state, maps), amendment.Key, amendment.Rules.Text) is { } reason) return reason;
+        state = WithRules(state, amendment.Rules, maps);
         return state.Members.Count > MapsEverMax ? TooManyMaps : null;
     }
 
@@ -92,7 +108,7 @@ internal sealed class EntryJudge(RuledEntryReader reader, MapNames maps, EntryAu
         return null;
     }
 
-    private Func<string, ItemMap> MapsOf(RuledState state) => name => state.ItemsOf(maps[name]);
+    private static Func<string, ItemMap> MapsOf(RuledState state, MapNames maps) => name => state.ItemsOf(maps[name]);
 
     /// <summary>The maximum number of maps of a space, including those that the rules no longer declare. An amendment beyond it is void.</summary>
     public const int MapsEverMax = 256;

@@ -13,6 +13,12 @@ internal sealed class MapNames
 
     public MemberDefinition this[string name] => _byName.GetValueOrDefault(name) ?? Add(name);
 
+    /// <summary>The maps, in the order in which their names were first used.</summary>
+    public IReadOnlyList<MemberDefinition> All => _all;
+
+    /// <summary>Returns a member that no state has, for a name that is not worth keeping.</summary>
+    public static MemberDefinition Unknown(string name) => new(int.MinValue, default, name, Type, Create, NoPermissions);
+
     public MemberDefinition At(int number) => _all[~number];
 
     public MemberDefinition? Find(string name) => _byName.GetValueOrDefault(name);

@@ -25,6 +25,7 @@ internal sealed class ReviewCache(RuledSpace space, RuledOrder order)
     {
         var items = ItemMap.Empty;
         if (!ItemsReadBy(entry).Any(item => item.Map == map)) return items;
+        if (space.Given is { } given) return given.ItemsSeenBy(entry, map);
         if (_items.Find(entry) is not { } bytes) return space.MapAt(map, _log.VersionBefore(entry)) ?? items;
         for (var reader = new SnapshotReader(bytes); !reader.IsAtEnd;)
         {

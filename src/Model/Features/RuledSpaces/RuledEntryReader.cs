@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Hhs.Model.Types.Conditions;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Model.Types.Ruled;
@@ -7,6 +6,7 @@ namespace Hhs.Model.Types.Ruled;
 /// <summary>Parses the payloads of a space with rules. The result depends only on the payload and its history, and never on the rules.</summary>
 internal sealed class RuledEntryReader(ObjectScope scope, MapNames maps)
 {
+    private readonly Func<string, MemberDefinition> _mapNamed = name => maps[name];
     private readonly Dictionary<int, Parsed> _recent = [];
     // The JSON of new entries that left _recent before a seal came. They are judged later, and would be decrypted again for that.
     private Dictionary<int, byte[]> _backlog = [];
@@ -70,7 +70,7 @@ internal sealed class RuledEntryReader(ObjectScope scope, MapNames maps)
         if (why != default) return null;
         return payload.Text("action") switch
         {
-            "transact" => ReadTransaction(payload, out why),
+            "transact" => RuledTransactionReader.Read(payload, _mapNamed, out why),
             "resolve" => ReadResolve(payload, at, out why),
             "rules" => RuleBook.TryRead(payload.Text("text")!, out why) is { } rules ? new RuledEntry.Amendment(rules, payload.Text("key")) : null,
             _ => payload.Text("sealer") is { } device ? new RuledEntry.Appointment(device) : new SpaceEntry.Seal(""),
@@ -86,40 +86,6 @@ internal sealed class RuledEntryReader(ObjectScope scope, MapNames maps)
         byte[] text = JsonText.Write(parsed.Payload);
         _backlog[number] = text;
         _backlogBytes += text.Length;
-    }
-
-    private SpaceEntry.Transact? ReadTransaction(Literal.Map payload, out Reject why)
-    {
-        if (ReadConditions((Literal.Array)payload["require"]!, out why) is not { } conditions) return null;
-        var written = ((Literal.Array)payload["ops"]!).Items;
-        var operations = new (MemberDefinition, Literal.Map)[written.Length];
-        if (operations.Length == 0) why = new(RejectCode.InvalidOperation, "a transaction has at least one operation");
-        for (int i = 0; i < operations.Length && why == default; i++)
-        {
-            var each = (Literal.Map)written[i];
-            var operation = (Literal.Map)each["payload"]!;
-            why = RuledFormats.CheckOperation(operation) ?? default;
-            operations[i] = (maps[each.Text("member")!], operation);
-        }
-        return why == default ? new("", conditions, operations, payload.Text("onConflict") == "review") : null;
-    }
-
-    private SpaceCondition[]? ReadConditions(Literal.Array require, out Reject why)
-    {
-        why = default;
-        if (require.Items.IsEmpty) return [];
-        why = ConditionReader<SpaceCondition>.CheckSize(require) ?? default;
-        var conditions = new SpaceCondition[require.Items.Length];
-        for (int i = 0; i < conditions.Length && why == default; i++)
-            conditions[i] = ConditionReader<SpaceCondition>.Read(require.Items[i], ReadCondition, SpaceCondition.Compose, out why)!;
-        return why == default ? conditions : null;
-    }
-
-    private SpaceCondition? ReadCondition(Literal.Map condition)
-    {
-        if (condition.Count != 2 || condition["member"] is not Literal.String name || !RuledFormats.MapName(name)) return null;
-        var (kind, argument) = condition.Without("member").Entries[0];
-        return ItemConditions.Of(kind, argument) is null ? null : new SpaceCondition.OnMember(maps[name.Value], kind, argument);
     }
 
     private SpaceEntry.Resolve? ReadResolve(Literal.Map payload, DagVersion at, out Reject why)

@@ -12,12 +12,12 @@ internal sealed class RuledOrder
 {
     private readonly ObjectScope _scope;
     private readonly RuledEntryReader _reader;
-    private readonly EntryAuthors _authors;
+    private readonly IEntryAuthors _authors;
     private readonly EntryJudge _judge;
     private readonly RuledState _first;
     private readonly List<(int[] Appointments, Settler<SpaceState> Settler)> _settlers = [];   // The most recently used is last.
 
-    public RuledOrder(ObjectScope scope, RuledEntryReader reader, EntryAuthors authors, EntryJudge judge, RuleBook firstRules)
+    public RuledOrder(ObjectScope scope, RuledEntryReader reader, IEntryAuthors authors, EntryJudge judge, RuleBook firstRules)
     {
         (_scope, _reader, _authors, _judge) = (scope, reader, authors, judge);
         _first = judge.WithRules(new(firstRules), firstRules);

@@ -19,18 +19,18 @@ internal sealed class RuledSpace : ISpaceFormat
     private readonly RuleBook _firstRules;
     private readonly MapNames _maps = new();
     private readonly RuledEntryReader _reader;
-    private readonly EntryAuthors _authors;
+    private readonly IEntryAuthors _authors;
     private readonly EntryJudge _judge;
     private readonly RuledOrder _order;
     private readonly RuledSnapshot _snapshot;
     private (Literal.Map? Payload, SpaceEntry? Entry) _lastChecked;
     private int _backlogCount;   // The entries that were appended since SettleSealedBacklog last judged any.
 
-    public RuledSpace(ObjectScope scope, RuleBook firstRules)
+    public RuledSpace(ObjectScope scope, RuleBook firstRules, IGivenRuledOrder? given = null)
     {
-        (_scope, _firstRules) = (scope, firstRules);
+        (_scope, _firstRules, Given) = (scope, firstRules, given);
         _reader = new(scope, _maps);
-        _authors = new((DecryptedContents)scope.ExternalPermissions!);
+        _authors = (IEntryAuthors?)given ?? new EntryAuthors((DecryptedContents)scope.ExternalPermissions!);
         _judge = new(_reader, _maps, _authors);
         _order = new(scope, _reader, _authors, _judge, firstRules);
         Create = SpaceCreate.WithRules(_authors.Founder);
@@ -46,14 +46,22 @@ internal sealed class RuledSpace : ISpaceFormat
 
     public ReviewCache Review { get; }
 
+    /// <summary>The order and the authors, if the space only presents the state of a group. Otherwise null.</summary>
+    public IGivenRuledOrder? Given { get; }
+
+    public MapNames Maps => _maps;
+
     /// <summary>The indexes that the next snapshot includes. The code that answers queries sets them.</summary>
     public IMapIndexSource? Indexes { get; set; }
 
     /// <summary>Called with the number of rows that the first query of an index has sorted. A new snapshot would spare the next start that work.</summary>
     public Action<long>? OnIndexSorted { get; set; }
 
-    /// <inheritdoc cref="EntryAuthors.Own"/>
+    /// <inheritdoc cref="IEntryAuthors.Own"/>
     public RuleAuthor? OwnAuthor => _authors.Own;
+
+    /// <inheritdoc cref="IEntryAuthors.OwnPerson"/>
+    public string OwnPerson => OwnAuthor?.Person ?? _authors.OwnPerson;
 
     public RuleBook RulesAt(DagVersion at) => (Space.Settle(at).State as RuledState)?.Rules ?? _firstRules;
 
@@ -68,6 +76,7 @@ internal sealed class RuledSpace : ISpaceFormat
     {
         var (old, now) = (ItemsOf(name, start) ?? ItemMap.Empty, ItemsOf(name, end) ?? ItemMap.Empty);
         if (old == now) return [];
+        if (start.Given is { HasOnlyState: true } || end.Given is { HasOnlyState: true }) return now.KeysDifferingFrom(old);
         // Entries that have left the cache would have to be decrypted again, which costs more than comparing all items.
         if (old.Count == 0 || now.Count == 0 || Math.Abs(end.Last!.Place - start.Last!.Place) > RetainedEntries) return now.KeysDifferingFrom(old);
         var written = end.DivergingOperations(start)[_maps[name].Entry].Select(RuledPayloads.KeyOf);
@@ -119,11 +128,13 @@ internal sealed class RuledSpace : ISpaceFormat
 
     public SpaceAuthority? Authority => null;
 
-    public SpaceEntry EntryAt(int number) => _reader.EntryAt(number);
+    public IGivenOrder? GivenOrder => Given;
+
+    public SpaceEntry EntryAt(int number) => Given?.EntryAt(number) ?? _reader.EntryAt(number);
 
     public Literal.Map PayloadOf(int entry) => _reader.PayloadOf(entry);
 
-    public IEnumerable<int> NotLiveAt(int entry) => Review.NotLiveAt(entry);
+    public IEnumerable<int> NotLiveAt(int entry) => Given is null ? Review.NotLiveAt(entry) : [];
 
     public IEnumerable<int> WinnersAgainst(Settled<SpaceState> lost) => Review.Winners.Of(lost);
 
@@ -149,6 +160,7 @@ internal sealed class RuledSpace : ISpaceFormat
 
     public IReadOnlyList<int> LatestSeals(DagVersion at)
     {
+        if (Given is not null) return [];
         int[] appointments = _order.Appointments.In(at);
         return _scope.Log.Cover(at, ReplicatedSpace.Seals, entry => _order.Appointments.IsSeal(entry, appointments));
     }
@@ -179,6 +191,17 @@ internal sealed class RuledSpace : ISpaceFormat
     /// <summary>Returns the payload unchanged. The encrypted entry around it has the signature, and a salt in place of a nonce.</summary>
     public Literal.Map Sign(Literal.Map payload, DagVersion at, SecretKey author) => payload;
 
+    /// <summary>Returns the index tags of a well-formed payload.</summary>
+    public IEnumerable<Tag> TagsOf(Literal.Map payload) => payload.Text("action") switch
+    {
+        "transact" => [RuledEntryReader.TransactionTag, .. SpacePayloads.MembersIn(payload).Distinct().Select(CachedTagOf), .. StartTagOf(payload)],
+        "resolve" when payload.Text("how") == "retry" && _scope.Log.TryIndex(ContentHash.Parse(payload.Text("transaction")!), out int retried) =>
+            [.. _scope.TagsOf(retried, ReplicatedSpace.MemberKey).Take(EntryJudge.MapsEverMax)],
+        "seal" when payload.Text("sealer") is { } device => [ReplicatedSpace.SealTag, new(Appointments.SealerKey, device)],
+        "seal" => [ReplicatedSpace.SealTag],
+        _ => [],
+    };
+
     // While a long log is loaded, this judges its sealed entries before they leave the cache. No later entry makes that work useless.
     private void SettleSealedBacklog()
     {
@@ -190,16 +213,6 @@ internal sealed class RuledSpace : ISpaceFormat
         _reader.Evict(entry => entry < last - RetainedEntries && _scope.Log.Precedes(entry, last));
         _backlogCount = 0;
     }
-
-    private IEnumerable<Tag> TagsOf(Literal.Map payload) => payload.Text("action") switch
-    {
-        "transact" => [RuledEntryReader.TransactionTag, .. SpacePayloads.MembersIn(payload).Distinct().Select(CachedTagOf), .. StartTagOf(payload)],
-        "resolve" when payload.Text("how") == "retry" && _scope.Log.TryIndex(ContentHash.Parse(payload.Text("transaction")!), out int retried) =>
-            [.. _scope.TagsOf(retried, ReplicatedSpace.MemberKey).Take(EntryJudge.MapsEverMax)],
-        "seal" when payload.Text("sealer") is { } device => [ReplicatedSpace.SealTag, new(Appointments.SealerKey, device)],
-        "seal" => [ReplicatedSpace.SealTag],
-        _ => [],
-    };
 
     private static Tag[] StartTagOf(Literal.Map payload) => payload.Text("nonce") == StartTag.Key ? [StartTag] : [];
 

@@ -13,6 +13,9 @@ internal interface ISpaceFormat
     /// <summary>The permissions in the space's own log, or null.</summary>
     SpaceAuthority? Authority { get; }
 
+    /// <summary>The order, if it does not follow from the log. Otherwise null.</summary>
+    IGivenOrder? GivenOrder => null;
+
     /// <summary>Returns the parsed entry with the given number.</summary>
     SpaceEntry EntryAt(int number);
 

@@ -32,6 +32,7 @@ public sealed class ReplicatedSpace : ReplicatedObject
     /// </summary>
     public Settlement Settle(DagVersion at)
     {
+        if (Format.GivenOrder is { } given) return given.Settle(at);
         var settler = Format.SettlerAt(at);
         var last = settler.At(at);
         return new(this, at, last, last is null ? SpaceState.Empty : settler.StateOf(last));
@@ -152,7 +153,7 @@ public sealed class ReplicatedSpace : ReplicatedObject
 
     /// <inheritdoc/>
     public override SpaceDelta Delta(DagVersion start, DagVersion end) =>
-        SpaceDelta.Between(Settle(start), Settle(end), this, ObjectDelta.BoundOf(Scope.Log, start, end));
+        Format.GivenOrder?.Delta(start, end) ?? SpaceDelta.Between(Settle(start), Settle(end), this, ObjectDelta.BoundOf(Scope.Log, start, end));
 
     internal override IEnumerable<StateCollection> StateAt(DagVersion at)
     {

@@ -51,7 +51,7 @@ public sealed class Settlement
     public int EquivocationCount => _finality.Value.EquivocationCount;
 
     /// <summary>Returns the verdict on an entry, or null if the entry is not in this version.</summary>
-    public SettledVerdict? VerdictOf(ContentHash entry) => Find(entry)?.Verdict;
+    public SettledVerdict? VerdictOf(ContentHash entry) => Find(entry)?.Verdict ?? Given?.ExplainForgotten(entry)?.Verdict;
 
     /// <summary>
     /// Returns true if no later entry can change whether this entry is applied or rolled back.
@@ -63,7 +63,7 @@ public sealed class Settlement
     public MemberState? Member(ContentHash id) => _space.Format.NumberOfMember(id) is { } number ? _state.Members.GetValueOrDefault(number) : null;
 
     /// <summary>Returns an entry's outcome and the reasons for it, or null if the entry is not in this version.</summary>
-    public Explanation? Explain(ContentHash entry) => Find(entry) is { } node ? _explainer.Explain(node) : null;
+    public Explanation? Explain(ContentHash entry) => Find(entry) is { } node ? _explainer.Explain(node) : Given?.ExplainForgotten(entry);
 
     /// <summary>The number of rolled-back transactions that nobody has retried or dismissed yet.</summary>
     public int OpenCount => _state.Open.Count;
@@ -80,17 +80,21 @@ public sealed class Settlement
 
     internal ReplicatedSpace Space => _space;
 
+    /// <summary>The verdicts, if the space has an <see cref="IGivenOrder"/>. Otherwise null.</summary>
+    internal IGivenVerdicts? Given { get; init; }
+
     internal SpaceState State => _state;
 
     /// <summary>Returns the same order with the state that a previewed transaction would leave, so that the next one can be previewed.</summary>
-    internal Settlement With(SpaceState state) => new(_space, Version, _last, state);
+    internal Settlement With(SpaceState state) => new(_space, Version, _last, state) { Given = Given };
 
     internal Settled<SpaceState>? Last => _last;
 
-    internal bool IsFinal(int entry) => _space.Scope.Log.Includes(FinalVersion, entry);
+    internal bool IsFinal(int entry) => Given?.IsFinal(entry) ?? _space.Scope.Log.Includes(FinalVersion, entry);
 
     internal Settled<SpaceState>? Find(int entry)
     {
+        if (Given is not null) return Given.Find(entry);
         if (!_space.Scope.Log.Includes(Version, entry)) return null;
         if (_last!.Entry == entry) return _last;
         _byEntry ??= new(_last, _space.Scope.Log.Count);
@@ -101,7 +105,8 @@ public sealed class Settlement
 
     // A seal's authority combines the histories of all seals up to that one. If it has one head, the last seal follows all others,
     // and the earlier seals need not be compared.
-    internal DagVersion FinalVersion => _last?.Seal?.Authority is { Tips.Length: 1 } history ? history : _finality.Value.FinalVersion;
+    internal DagVersion FinalVersion =>
+        Given?.FinalVersion ?? (_last?.Seal?.Authority is { Tips.Length: 1 } history ? history : _finality.Value.FinalVersion);
 
     /// <summary>
     /// Returns the operations that can make two orders of a space's entries give different states. Both orders start with the same entries.

@@ -1,6 +1,5 @@
 using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Objects;
@@ -22,16 +21,10 @@ internal static class RuledMessages
     }
 
     /// <summary>A query for the key id of this device's person, as a string.</summary>
+    /// <remarks>The rules never see a reader or a removed member, but her app still wants to know her items.</remarks>
     public sealed record GetAuthor : Query
     {
-        protected override object AnswerFor(ReplicatedSpace space, RuledSpace ruled, DagVersion at)
-        {
-            if (ruled.OwnAuthor is { } writer) return writer.Person;
-            // The rules never see a reader or a removed member, but her app still wants to know her items.
-            var contents = (DecryptedContents)space.Scope.ExternalPermissions!;
-            string device = contents.WritingDevice!();
-            return contents.Outer.CardsOf(device, contents.Outer.Scope.Log.FrontierVersion).FirstOrDefault()?.Person.KeyId.ToString() ?? device;
-        }
+        protected override object AnswerFor(ReplicatedSpace space, RuledSpace ruled, DagVersion at) => ruled.OwnPerson;
     }
 
     /// <summary>A query that judges a transaction without writing it. It returns the <see cref="SpaceRefusal"/>, or true if there is none.</summary>
@@ -88,7 +81,7 @@ internal static class RuledMessages
             if (lost < 0 || IsFulfilledRemoval(lost, ruled, now)) return false;
             if (HasWinnersValue(log.HashOf(lost), ruled, now)) return true;
             var later = log.EntriesBetween(log.VersionOf(lost), now.Version, TagFilter.Of(onMap));
-            return !later.Any(entry => log.Precedes(lost, entry) && IsOwnWrite(entry) && now.Find(entry)!.Verdict.IsLive);
+            return !later.Any(entry => log.Precedes(lost, entry) && IsOwnWrite(entry) && now.Find(entry) is { Verdict.IsLive: true });
 
             bool IsOwnWrite(int entry) => ruled.AuthorOf(entry) == person && ruled.Writes(entry, Map, Key);
         }

@@ -53,8 +53,7 @@ internal sealed class RollbackWatch(Action<ContentHash, string> onGivenUp)
 
     private static bool Repeats(ReplicatedSpace space, SpaceEntry.Transact repeat, int entry)
     {
-        var lost = (SpaceEntry.Transact)space.Format.EntryAt(entry);
-        if (lost.Ops.Length != repeat.Ops.Length) return false;
+        if (space.Format.EntryAt(entry) is not SpaceEntry.Transact lost || lost.Ops.Length != repeat.Ops.Length) return false;
         return lost.Ops.Zip(repeat.Ops).All(pair => pair.First.Target.Id == pair.Second.Target.Id && Resemble(pair.First.Payload, pair.Second.Payload));
 
         bool Resemble(Literal.Map one, Literal.Map other)

@@ -30,7 +30,7 @@ internal static class RuledReferences
 
     private static IEnumerable<int> RestoredSince(DagVersion? before, Settlement now)
     {
-        bool hasRemovals = now.Space.Scope.ExternalPermissions!.Counts(now.Version) is not null;
+        bool hasRemovals = now.Space.Scope.ExternalPermissions?.Counts(now.Version) is not null;
         if (before is null || !hasRemovals) return [];
         var (then, still) = (now.Space.Settle(before).State.Unauthorized, now.State.Unauthorized);
         return then == still ? [] : then.Keys.Where(entry => !still.ContainsKey(entry));
@@ -38,7 +38,7 @@ internal static class RuledReferences
 
     private static void SearchSettled(RuledSpace ruled, Settlement settled, HashSet<int> searched, ReferenceFinder finder)
     {
-        bool mayHaveAny = finder.SearchesIds || ContentsOf(ruled.Space).AttachmentMentions > 0;
+        bool mayHaveAny = finder.SearchesIds || ContentsOf(ruled.Space) is not { AttachmentMentions: 0 };
         foreach (var map in mayHaveAny ? settled.Members : [])
         {
             foreach (var item in ((ItemMap)settled.Member(map.Id)!).ToSorted())
@@ -53,9 +53,10 @@ internal static class RuledReferences
 
     private static bool IsTransactionWithoutReference(ReplicatedSpace space, int entry) =>
         space.Scope.Log.TagsOf(entry).Contains(RuledEntryReader.TransactionTag)
-        && !ContentsOf(space).MayMentionAttachment(entry);
+        && ContentsOf(space)?.MayMentionAttachment(entry) == false;
 
-    private static DecryptedContents ContentsOf(ReplicatedSpace space) => (DecryptedContents)space.Scope.ExternalPermissions!;
+    // Null for the view of a group, which does not count the mentions.
+    private static DecryptedContents? ContentsOf(ReplicatedSpace space) => space.Scope.ExternalPermissions as DecryptedContents;
 
     // A retry has no operations of its own, and names the transaction that has them.
     private static void SearchEntry(RuledSpace ruled, int entry, HashSet<int> searched, ReferenceFinder finder)

@@ -6,8 +6,16 @@ namespace Hhs.Actors.Collections;
 internal sealed class RuledIndexes(RuledSpace space) : IMapIndexSource
 {
     private readonly Dictionary<string, RuledItemCache> _caches = new(StringComparer.Ordinal);
+    private RuledSpace _space = space;
 
     public static RuledIndexes Of(RuledSpace space) => (RuledIndexes)(space.Indexes ??= new RuledIndexes(space));
+
+    /// <summary>Hands the indexes over to a space that continues this one, as the next log of a group's view does.</summary>
+    public void MoveTo(RuledSpace next)
+    {
+        _space.Indexes = null;
+        (_space, next.Indexes) = (next, this);
+    }
 
     public IndexSearch Search(string map, DagVersion at, ItemQuery query)
     {
@@ -15,7 +23,7 @@ internal sealed class RuledIndexes(RuledSpace space) : IMapIndexSource
         ItemIndex[] known = [.. cache.Indexes.Built];
         var search = cache.Indexes.Search(query);
         var index = cache.Indexes.Built.First();
-        if (!known.Contains(index) && IsRecent(at) && cache.IsWorthSaving(index)) space.OnIndexSorted?.Invoke(index.PlacedCount);
+        if (!known.Contains(index) && IsRecent(at) && cache.IsWorthSaving(index)) _space.OnIndexSorted?.Invoke(index.PlacedCount);
         return search;
     }
 
@@ -32,14 +40,14 @@ internal sealed class RuledIndexes(RuledSpace space) : IMapIndexSource
     {
         // The cache is put back afterwards, so that one whose move has failed halfway is never used again.
         if (!_caches.Remove(map, out var cache)) cache = new();
-        cache.MoveTo(space, map, at);
+        cache.MoveTo(_space, map, at);
         // The names of empty maps are not kept, because a caller can make up any number of them.
         if (cache.KeyCount > 0) _caches.Add(map, cache);
         return cache;
     }
 
     // A snapshot keeps only the order of the latest items, so it would not help a query of an old version.
-    private bool IsRecent(DagVersion at) => space.Space.Scope.Log.Count - space.Space.Scope.Log.HistorySizeOf(at) <= RecentEntries;
+    private bool IsRecent(DagVersion at) => _space.Space.Scope.Log.Count - _space.Space.Scope.Log.HistorySizeOf(at) <= RecentEntries;
 
     private const int RecentEntries = 16;
 }

@@ -40,14 +40,15 @@ internal sealed class RuledItemCache : IItemTexts
 
     public void MoveTo(RuledSpace space, string map, DagVersion at)
     {
-        if (_at is not null && at.Tips.SequenceEqual(_at.Version.Tips)) return;
-        var settled = space.Space.Settle(at);
+        bool isSameLog = _at?.Space == space.Space;
+        if (isSameLog && at.Tips.SequenceEqual(_at!.Version.Tips)) return;
+        var (settled, items) = (space.Space.Settle(at), space.MapAt(map, at) ?? ItemMap.Empty);
         if (_at is not null)
         {
-            Indexes.BeginMove(_at.Version);
-            foreach (string key in space.ChangedKeys(map, _at, settled)) Indexes.Outdate(key, TextOf(key));
+            Indexes.BeginMove(isSameLog ? _at.Version : DagVersion.Empty);
+            foreach (string key in isSameLog ? space.ChangedKeys(map, _at, settled) : items.KeysDifferingFrom(_items)) Indexes.Outdate(key, TextOf(key));
         }
-        (_at, _items) = (settled, space.MapAt(map, at) ?? ItemMap.Empty);
+        (_at, _items) = (settled, items);
     }
 
     // A saved order holds only for the code that has sorted it. These libraries can change while the model stays the same.

@@ -1,0 +1,31 @@
+using Hhs.Model.Settling;
+
+namespace Hhs.Model.Types.Space;
+
+/// <summary>The order of a space whose log only names writes that were ordered elsewhere, as in a group. It replaces the settler.</summary>
+internal interface IGivenOrder
+{
+    /// <inheritdoc cref="ReplicatedSpace.Settle"/>
+    Settlement Settle(DagVersion at);
+
+    /// <summary>Returns the difference between two versions.</summary>
+    SpaceDelta Delta(DagVersion start, DagVersion end);
+}
+
+/// <summary>The verdicts of one version of an <see cref="IGivenOrder"/>. They do not follow from the predecessors in the log.</summary>
+internal interface IGivenVerdicts
+{
+    /// <summary>The version that has only the final entries.</summary>
+    DagVersion FinalVersion { get; }
+
+    /// <summary>True if the order lacks the entries that led to the state, so that only the states of two versions tell their difference.</summary>
+    bool HasOnlyState { get; }
+
+    /// <summary>Returns an entry's node, or null if the order lacks the entry.</summary>
+    Settled<SpaceState>? Find(int entry);
+
+    bool IsFinal(int entry);
+
+    /// <summary>Explains a final entry that the order no longer lists. Returns null if the entry is unknown.</summary>
+    Explanation? ExplainForgotten(ContentHash entry);
+}
