@@ -1,0 +1,113 @@
+using System.Buffers.Binary;
+using System.Collections.Immutable;
+using System.Text;
+using System.Text.Unicode;
+using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Ruled;
+
+namespace Hhs.Groups;
+
+/// <summary>Reads the untrusted bytes of <see cref="BaseCodec"/>. Most items are only scanned, and are parsed when they are first used.</summary>
+internal ref struct BaseReader(ReadOnlySpan<byte> bytes)
+{
+    private ReadOnlySpan<byte> _rest = bytes;
+
+    public GroupState? Read()
+    {
+        if (!TryReadText(out var text) || text.Length > RuleBook.TextBytesMax) return null;
+        if (RuleBook.TryRead(Encoding.UTF8.GetString(text), out _) is not { } rules) return null;
+        if (ReadNumbers() is not { } numbers || ReadMaps() is not { } maps || !_rest.IsEmpty) return null;
+        var items = GroupItems.Of(rules, maps);
+        return rules.Maps.Keys.All(name => items[name] is not null) ? new(items, numbers) : null;
+    }
+
+    private ImmutableDictionary<KeyId, long>? ReadNumbers()
+    {
+        if (!TryReadCount(ContentHash.SizeBytes + sizeof(long), out int count)) return null;
+        var numbers = ImmutableDictionary.CreateBuilder<KeyId, long>();
+        for (ReadOnlySpan<byte> previous = []; count > 0; count--)
+        {
+            var device = Take(ContentHash.SizeBytes);
+            if (device.SequenceCompareTo(previous) <= 0) return null;
+            numbers.Add(new(ContentHash.FromDigest(device)), BinaryPrimitives.ReadInt64BigEndian(Take(sizeof(long))));
+            previous = device;
+        }
+        return numbers.ToImmutable();
+    }
+
+    private List<(string Name, ItemMap Items)>? ReadMaps()
+    {
+        if (!TryReadCount(1, out int count) || count > EntryJudge.MapsEverMax) return null;
+        List<(string, ItemMap)> maps = new(count);
+        for (string previous = ""; count > 0; count--)
+        {
+            if (!TryReadText(out var text) || text.Length > RuleBook.NameCharactersMax) return null;
+            string name = Encoding.UTF8.GetString(text);
+            if (string.CompareOrdinal(name, previous) <= 0 || !char.IsAsciiLetter(name[0]) || !name.All(RuleLexer.IsWordUnit)) return null;
+            if (ReadItems() is not { } items) return null;
+            maps.Add((name, items));
+            previous = name;
+        }
+        return maps;
+    }
+
+    private ItemMap? ReadItems()
+    {
+        if (!TryReadCount(ShortestItemBytes, out int count)) return null;
+        if (count == 0) return ItemMap.Empty;
+        var (keys, texts) = (new StringBuilder(), new JsonBuffer());
+        int[] keyStarts = new int[count + 1], textStarts = new int[count + 1], masks = new int[count];
+        string previous = "";
+        for (int row = 0; row < count; row++)
+        {
+            if (!TryReadText(out var keyText) || !TryReadText(out var item) || !IsItem(item)) return null;
+            string key = Encoding.UTF8.GetString(keyText);
+            if (key.Length >= RecordPayloads.NameUnitsMax || string.CompareOrdinal(key, previous) <= 0) return null;
+            keys.Append(previous = key);
+            texts.Add(item);
+            (keyStarts[row + 1], textStarts[row + 1], masks[row]) = (keys.Length, texts.Length, 1);
+        }
+        return new ItemTable(new(keys.ToString(), keyStarts, texts.Written.ToArray(), textStarts), masks, [count], []).ToMaps()[0];
+    }
+
+    // The scanner declines a few canonical texts, such as those with long arrays. The parser decides on those.
+    private static bool IsItem(ReadOnlySpan<byte> text)
+    {
+        if (text is not [(byte)'{', ..]) return false;
+        if (CanonicalScanner.FindEnd(text, 0, Limits.JsonDepthMax) == text.Length) return true;
+        if (!LiteralReader.TryRead(text, int.MaxValue, out var item, out _)) return false;
+        return FitsDepth(item, Limits.JsonDepthMax) && text.SequenceEqual(JsonText.Write(item));
+    }
+
+    private static bool FitsDepth(Literal value, int depthLeft) => value switch
+    {
+        Literal.Array array => depthLeft > 0 && array.Items.ToArray().All(item => FitsDepth(item, depthLeft - 1)),
+        Literal.Map map => depthLeft > 0 && map.Entries.ToArray().All(entry => FitsDepth(entry.Value, depthLeft - 1)),
+        _ => true,
+    };
+
+    private bool TryReadText(out ReadOnlySpan<byte> text)
+    {
+        text = [];
+        if (!TryReadCount(1, out int length)) return false;
+        text = Take(length);
+        return Utf8.IsValid(text);
+    }
+
+    // A count must fit the remaining bytes, so that it cannot make the reader allocate much more than its input.
+    private bool TryReadCount(int bytesEach, out int count)
+    {
+        if (!BinaryPrimitives.TryReadInt32BigEndian(_rest, out count)) return false;
+        _rest = _rest[sizeof(int)..];
+        return count >= 0 && count <= _rest.Length / bytesEach;
+    }
+
+    private ReadOnlySpan<byte> Take(int length)
+    {
+        var taken = _rest[..length];
+        _rest = _rest[length..];
+        return taken;
+    }
+
+    private const int ShortestItemBytes = 11;   // Two lengths, a key of one byte, and {}.
+}

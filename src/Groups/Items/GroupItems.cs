@@ -1,0 +1,56 @@
+using Hhs.Model.Settling;
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Groups;
+
+/// <summary>The rules of a group, and the items of all its maps. It is immutable. Source: docs/protocol/ruled-spaces.md#verdicts.</summary>
+internal sealed class GroupItems
+{
+    private readonly MapNames _names;   // Exactly the maps of the state. States share it, so it never changes.
+    private readonly RuledState _state;
+
+    private GroupItems(MapNames names, RuledState state) => (_names, _state) = (names, state);
+
+    /// <summary>The rules that judge the next transaction.</summary>
+    public RuleBook Rules => _state.Rules;
+
+    /// <summary>The maps that the rules declare or once declared. States with the same instance of this list have the same maps.</summary>
+    public IReadOnlyList<MemberDefinition> Maps => _names.All;
+
+    /// <summary>Returns the items of a map, or null if no rules have declared it.</summary>
+    public ItemMap? this[string map] => _names.Find(map) is { } found ? _state.ItemsOf(found) : null;
+
+    public static GroupItems Empty(RuleBook rules) => Of(rules, rules.Maps.Keys.Select(name => (name, ItemMap.Empty)));
+
+    /// <summary>Builds a state from distinct maps, which include all that the rules declare.</summary>
+    public static GroupItems Of(RuleBook rules, IEnumerable<(string Name, ItemMap Items)> maps)
+    {
+        var (names, state) = (new MapNames(), new RuledState(rules));
+        foreach (var (name, items) in maps) state = state with { Members = state.Members.Add(names[name].Entry, items) };
+        return new(names, state);
+    }
+
+    /// <inheritdoc cref="GroupTransactions.CheckForm"/>
+    public static Reject? CheckForm(Literal.Map transaction) => GroupTransactions.CheckForm(transaction);
+
+    /// <summary>Judges a transaction that has passed <see cref="CheckForm"/>. A refusal returns this state.</summary>
+    /// <param name="transaction">The transaction.</param>
+    /// <param name="author">Its author, or null if her device may not write.</param>
+    public (SettledVerdict Verdict, GroupItems After) Judge(Literal.Map transaction, RuleAuthor? author)
+    {
+        var entry = GroupTransactions.Parse(transaction, name => _names.Find(name) ?? MapNames.Unknown(name));
+        var names = entry is RuledEntry.Amendment amendment ? NamesFor(amendment.Rules) : _names;
+        var (verdict, after) = EntryJudge.JudgeChange(entry, author, names, _state);
+        return (verdict, verdict.IsLive ? new(names, after) : this);
+    }
+
+    // The judge adds the names of new maps, so it gets a copy.
+    private MapNames NamesFor(RuleBook rules)
+    {
+        if (rules.Maps.Keys.All(name => _names.Find(name) is not null)) return _names;
+        var copy = new MapNames();
+        foreach (var map in Maps) _ = copy[map.Name];
+        return copy;
+    }
+}

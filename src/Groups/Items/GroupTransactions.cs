@@ -1,0 +1,42 @@
+using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Groups;
+
+/// <summary>Checks and parses the JSON of a group's transactions. Source: docs/protocol/ruled-spaces.md#payloads.</summary>
+internal static class GroupTransactions
+{
+    // A transaction is mostly judged right after its check, and parsing rules is costly.
+    [ThreadStatic] private static (Literal.Map? Transaction, RuleBook? Rules) _lastChecked;
+
+    /// <summary>Returns the reason why untrusted JSON is neither a well-formed <c>transact</c> nor well-formed <c>rules</c>, or null.</summary>
+    public static Reject? CheckForm(Literal.Map transaction)
+    {
+        if (ReferenceEquals(transaction, _lastChecked.Transaction)) return null;
+        if (transaction.Text("action") is not ("transact" or "rules")) return OtherAction;
+        if ((PayloadBounds.Check(transaction) ?? RuledFormats.CheckEntry(transaction)) is { } malformed) return malformed;
+        RuleBook? rules = null;
+        Reject why;
+        if (IsAmendment(transaction)) rules = RuleBook.TryRead(transaction.Text("text")!, out why);
+        else RuledTransactionReader.Read(transaction, MapNames.Unknown, out why);
+        if (why != default) return why;
+        _lastChecked = (transaction, rules);
+        return null;
+    }
+
+    /// <summary>Parses a transaction that has passed <see cref="CheckForm"/>.</summary>
+    public static SpaceEntry Parse(Literal.Map transaction, Func<string, MemberDefinition> mapNamed)
+    {
+        if (!IsAmendment(transaction)) return RuledTransactionReader.ReadChecked(transaction, mapNamed);
+        var rules = ReferenceEquals(transaction, _lastChecked.Transaction) ? _lastChecked.Rules : RuleBook.TryRead(transaction.Text("text")!, out _);
+        return new RuledEntry.Amendment(rules!, transaction.Text("key"));
+    }
+
+    /// <summary>Returns true if a transaction only gives a missing number its first value. Its refusal loses nothing, so no review shows it.</summary>
+    public static bool IsCounterStart(Literal.Map transaction) => transaction.Text(GuardedObject.Nonce) == RuledSpace.StartTag.Key;
+
+    private static bool IsAmendment(Literal.Map transaction) => transaction.Text("action") == "rules";
+
+    private static readonly Reject OtherAction = new(RejectCode.InvalidOperation, "a write to a group has the action transact or rules");
+}
