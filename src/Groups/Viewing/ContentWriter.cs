@@ -1,0 +1,151 @@
+using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
+using Hhs.Actors.Spaces;
+using Hhs.Model.Settling;
+using Hhs.Model.Types.Ruled;
+
+namespace Hhs.Groups;
+
+/// <summary>Turns the commands of a space with rules into the writes of a group. A write that would be refused now never enters the outbox.</summary>
+/// <param name="view">The view, on which commands build their transactions.</param>
+/// <param name="outbox">Takes the transactions.</param>
+/// <param name="identity">The key that commands are given. Nothing is signed with it.</param>
+/// <param name="warn">Gets the warnings for the app.</param>
+internal sealed class ContentWriter(GroupView view, IOutbox outbox, SecretKey identity, Action<string> warn)
+{
+    private readonly RollbackWatch _rollbacks = new((_, warning) => warn(warning));
+
+    /// <summary>True while the outbox is being changed. An exception may leave that half done, so the group must then be loaded again.</summary>
+    public bool IsChangingOutbox { get; private set; }
+
+    /// <summary>Writes commands in order, and stops at the first that is refused. Returns that refusal, or null.</summary>
+    /// <param name="commands">The commands.</param>
+    /// <param name="written">Receives the id of each new write. A dismissal adds the id that it dismisses.</param>
+    public ObjectProtocol.Refused? Write(IReadOnlyList<IObjectCommand> commands, List<ContentHash> written)
+    {
+        if (!view.IsReady) return new(LocalObject.NoReadAccess);
+        if (Plan(ref commands) is { } why) return new(why);
+        foreach (var command in commands)
+        {
+            if (WriteOrSplit(command, written) is { } refused) return refused;
+        }
+        return null;
+    }
+
+    private Reject? Plan(ref IReadOnlyList<IObjectCommand> commands)
+    {
+        if (commands is [PatchMessages.Patching or ObjectMessages.At { Command: PatchMessages.Patching }]) return CommandPlanner.NoUndoWithRules;
+        if (commands is not [IConcurrentCommand request]) return null;
+        var (now, operations) = (view.Show(), new List<IObjectCommand>());
+        commands = operations;
+        try
+        {
+            return request.Plan(now.Space, now.Version, operations, unseenEntries: []);
+        }
+        catch (Exception error) when (LocalObject.IsCallerError(error))
+        {
+            return Reject.Of(error);
+        }
+    }
+
+    private ObjectProtocol.Refused? WriteOrSplit(IObjectCommand command, List<ContentHash> written)
+    {
+        var refused = WriteOne(command, written);
+        if (refused?.Why.Code != RejectCode.OverLimit || command is not ISplittableCommand large) return refused;
+        var now = view.Show();
+        var parts = large.Split(now.Space, now.Version, MemberView.OperationBytesMax);
+        return parts.Count < 2 ? refused : parts.Select(part => WriteOne(part, written)).FirstOrDefault(each => each is not null);
+    }
+
+    private ObjectProtocol.Refused? WriteOne(IObjectCommand command, List<ContentHash> written)
+    {
+        var now = view.Show();
+        var basis = now;
+        if (command is ObjectMessages.At(var seen, var inner))
+        {
+            if (view.FindFrame(seen) is not { } frame) return new(ContentRequests.UnknownVersion(view.Id));
+            // The later commands of a call must see the earlier ones.
+            (command, basis) = (inner, written.Count == 0 ? frame : now);
+        }
+        if (command is SpaceMessages.Write(var payload) && payload.Text("action") == "resolve") return Resolve(payload, now, written);
+        if (outbox.WhyNotWritable is { } unwritable) return new(unwritable);
+        if (LocalObject.Build(command, basis.Space, basis.Version, identity, out var why) is not Literal.Map transaction)
+            return new(why) { More = Explain(command, basis) };
+        if ((WhyTooLarge(transaction) ?? GroupItems.CheckForm(transaction)) is { } malformed) return new(malformed);
+        if (basis != now && RefusalAt(now, transaction) is { } refused) return refused;
+        Add(transaction, written);
+        return null;
+    }
+
+    private ObjectProtocol.Refused? Resolve(Literal.Map resolve, ViewFrame now, List<ContentHash> written)
+    {
+        if (RuledFormats.CheckEntry(resolve) is { } malformed) return new(malformed);
+        var id = ContentHash.Parse(resolve.Text("transaction")!);
+        if (view.Writes.FindInReview(id) is not { Write.Transaction: var transaction }) return WhyNotResolvable(id, now);
+        if (resolve.Text("how") == "dismiss")
+        {
+            written.Add(id);
+        }
+        else
+        {
+            if (outbox.WhyNotWritable is { } unwritable) return new(unwritable);
+            if (RefusalAt(now, transaction) is { } refused) return refused;
+            Add(transaction, written);
+        }
+        IsChangingOutbox = true;
+        outbox.Dismiss(id);
+        IsChangingOutbox = false;
+        return null;
+    }
+
+    private ObjectProtocol.Refused WhyNotResolvable(ContentHash id, ViewFrame now) => now.Settlement.Explain(id) switch
+    {
+        null => new(new(RejectCode.InvalidOperation, $"the group has no transaction {id} here")),
+        { Verdict.IsLive: true } => RefusalOf(new(new SettledReason.Revived(), null, "the transaction is live: there is nothing to resolve")),
+        { Author: var person } when person != view.OwnPerson => RefusalOf(NotOwn),
+        { IsFinal: false } => RefusalOf(NotFinal),
+        _ => RefusalOf(new(new SettledReason.Resolved(), null, "the transaction has been resolved already, or another of your devices wrote it")),
+    };
+
+    private void Add(Literal.Map transaction, List<ContentHash> written)
+    {
+        IsChangingOutbox = true;
+        var id = outbox.Add(transaction);
+        IsChangingOutbox = false;
+        written.Add(id);
+        var after = view.Show();
+        after.Log.NameAfter(id, after);
+        _rollbacks.OnWritten(after.Settlement, id);
+    }
+
+    private object? Explain(IObjectCommand command, ViewFrame basis)
+    {
+        try
+        {
+            return command.Explain(basis.Space, basis.Version, identity);
+        }
+        catch (Exception error) when (LocalObject.IsCallerError(error))
+        {
+            return null;   // The command could not be built, which the refusal says already.
+        }
+    }
+
+    private ObjectProtocol.Refused? RefusalAt(ViewFrame now, Literal.Map transaction) =>
+        SpaceMessages.Command.RefusalOf(now.Space, transaction, now.Version, identity.KeyId) is { } refusal ? RefusalOf(refusal) : null;
+
+    private static ObjectProtocol.Refused RefusalOf(SpaceRefusal refusal) => new(new(RejectCode.InvalidOperation, refusal.Text)) { More = refusal };
+
+    private static Reject? WhyTooLarge(Literal.Map transaction)
+    {
+        const int BytesMax = MemberView.OperationBytesMax;
+        if (PayloadBounds.IsCertainlyWithin(transaction, BytesMax) || JsonText.Write(transaction).Length <= BytesMax) return null;
+        return new(RejectCode.OverLimit, $"a transaction in a group has at most {BytesMax:N0} bytes");
+    }
+
+    private static SpaceRefusal BuiltInRefusal(string text) => new(EntryJudge.Refusal(text), null, text);
+
+    private static readonly SpaceRefusal NotOwn = BuiltInRefusal("Only its author may retry or dismiss a transaction.");
+
+    private static readonly SpaceRefusal NotFinal =
+        BuiltInRefusal("The rollback is not final, so the transaction can still count. Retry or dismiss it once it is final.");
+}

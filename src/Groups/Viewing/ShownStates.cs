@@ -1,0 +1,39 @@
+using Hhs.Model.Types.Ruled;
+
+namespace Hhs.Groups;
+
+/// <summary>The items of one group at the versions that were shown last. It outlives a view, so that the next one can tell what has changed since.</summary>
+/// <remarks>Thread-safe. The states share most of their items.</remarks>
+internal sealed class ShownStates
+{
+    private readonly Lock _lock = new();
+    private readonly RecentCache<Position, ShownState> _recent = new(RecentCount);
+    private readonly RecentCache<Position, ShownState> _awaited = new(AwaitedCount);
+
+    public void Add(Position version, ShownState state)
+    {
+        lock (_lock) _recent.Set(version, state);
+    }
+
+    /// <summary>Adds a state from which a reader is likely to resume. Further changes do not displace it.</summary>
+    public void Keep(Position version, ShownState state)
+    {
+        lock (_lock) _awaited.Set(version, state);
+    }
+
+    public ShownState? Find(Position version)
+    {
+        lock (_lock) return _awaited.Find(version) ?? _recent.Find(version);
+    }
+
+    private const int RecentCount = 256, AwaitedCount = 64;
+}
+
+/// <summary>The rules and items that a view has shown, apart from the log in which it did so.</summary>
+internal sealed record ShownState(RuleBook Rules, (string Name, ItemMap Items)[] Maps);
+
+/// <summary>The version that a reader has seen last.</summary>
+/// <param name="Version">The heads that the reader knows.</param>
+/// <param name="State">The items at that version.</param>
+/// <param name="Frame">The order and verdicts at that version, or null if they are forgotten.</param>
+internal sealed record Baseline(Position Version, ShownState State, ViewFrame? Frame);
