@@ -18,7 +18,8 @@ public sealed class BaseCodecTests
         var items = Empty.After(Put("\uE000", 1), Put("😀", 2), RuledPayloads.Rules(RulesWith("A")));
         byte[] expected =
         [
-            .. Text(RulesWith("A")), 0, 0, 0, 2, .. DeviceOf(1).Hash.ToBytes(), 0, 0, 0, 0, 0, 0, 0, 1, .. DeviceOf(0xFF).Hash.ToBytes(), 0, 0, 0, 0, 0, 0, 1, 2,
+            .. Text(RulesWith("A")),
+            0, 0, 0, 2, .. DeviceOf(1).Hash.ToBytes(), 0, 0, 0, 0, 0, 0, 0, 1, .. DeviceOf(0xFF).Hash.ToBytes(), 0, 0, 0, 0, 0, 0, 1, 2,
             0, 0, 0, 2, .. Text("A"), 0, 0, 0, 0, .. Text(Stock), 0, 0, 0, 2, .. Text("😀"), .. Text("""{"n":2}"""), .. Text("\uE000"), .. Text("""{"n":1}"""),
         ];
 

@@ -41,5 +41,5 @@ internal static class Shop
         string.Join(' ', (items[map] ?? ItemMap.Empty).Items.Select(item => $"{item.Key}{item.Value}"));
 
     private const string Declaration =
-        """{"fields":{"n":"int","tags":"list?"},"add":{},"edit":{},"remove":{},"check":{"No stock is negative.":"after.n >= 0"}}""";
+        """{"fields":{"n":"int","sold":"int?","tags":"list?"},"add":{},"edit":{},"remove":{},"check":{"No stock is negative.":"after.n >= 0"}}""";
 }

@@ -1,6 +1,6 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Settings;
 using Hhs.Groups.Tests.Items;
 using Hhs.Model;
 using Hhs.Model.Dag;

@@ -7,6 +7,7 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Packing;
 using Hhs.Model.Settling;
+using Hhs.Model.Types;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 using static Hhs.Groups.Tests.Items.Shop;
@@ -200,6 +201,37 @@ public sealed class GroupViewTests
     }
 
     [Fact]
+    public void The_start_of_a_missing_counter_is_a_write_of_its_own_that_no_review_shows()
+    {
+        _group.Seal(Put("pen", 1));
+        var sale = new RuledMapMessages.Write(Stock, new AdditionMessages.Add("pen", [("sold", 2)]));
+
+        var applied = (ObjectProtocol.Applied)_group.Apply(sale);
+        _group.Seal(Transact(Stock, RuledPayloads.Update("pen", Literal.Map.Of(("sold", 5)))));
+
+        Assert.Equal([true, false], _group.Pending.Select(write => GroupTransactions.IsCounterStart(write.Transaction)));
+        Assert.Equal([false, true, false], _group.Ask<bool[]>(new ObjectMessages.Counting([_group.Pending[0].Id, applied.Entry, ContentHash.Of([])])));
+        Assert.Equal("""pen{"n":1,"sold":7}""", _group.Stock());
+        Assert.Empty(Review());
+    }
+
+    [Fact]
+    public void The_general_queries_of_a_space_see_a_pending_amendment()
+    {
+        _group.Write(Put("pen", 1));
+        _group.Seal(Put("ink", 1));
+        Assert.IsType<ObjectProtocol.Applied>(_group.Apply(new RuledMessages.SetRules(RulesWith("Other", Stock), null)));
+
+        Assert.Equal([Stock, "Other"], _group.Ask<IReadOnlyList<SpaceMember>>(new SpaceMessages.GetMembers()).Select(map => map.Name));
+        Assert.Equal(RulesWith("Other", Stock), _group.Ask<string>(new RuledMessages.GetRules()));
+        Assert.Equal(_group.View.Version, _group.Ask<SpaceSnapshot>(new SpaceMessages.Read([])).Version);
+        Assert.Empty(_group.Ask<IReadOnlyList<ContentHash>>(new SpaceMessages.ContradictingSeals()));
+        Assert.Empty(_group.Ask<string[]>(new RollbackMessages.GetNotices()));
+        Assert.Empty(_group.Ask<NamingMessages.Naming>(new NamingMessages.GetNamed(null, [], InFull: false)).Ids);
+        Assert.Equal(Verdict.Valid, _group.View.Show().Space.Check(Put("pen", 2), _group.View.Show().Version));
+    }
+
+    [Fact]
     public void An_exception_in_a_delta_ends_only_its_subscription()
     {
         var (failing, changes) = (_group.Subscribe(new Failing()), _group.Subscribe(StockChanges));
@@ -282,6 +314,6 @@ public sealed class GroupViewTests
 
     private sealed record Failing : IObjectDelta
     {
-        public object? Between(Model.Types.ReplicatedObject target, DagVersion before, DagVersion after) => throw new InvalidOperationException();
+        public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) => throw new InvalidOperationException();
     }
 }
