@@ -144,6 +144,9 @@ internal sealed class PageNames(LoopPeer peer)
 
     // Returns true if the name belongs to another object that has been written to.
     // An unwritten object does not block its name: apps create empty objects at startup, and may later join a shared object under the same name.
-    private bool IsTaken(string name, ContentHash id) =>
-        _names.TryFind(name, out var namedId) && namedId != id && peer.Objects.Any(stored => stored.ObjectId == namedId && stored.EntryCount > 1);
+    private bool IsTaken(string name, ContentHash id)
+    {
+        if (!_names.TryFind(name, out var namedId) || namedId == id) return false;
+        return peer.Objects.Any(stored => stored.ObjectId == namedId && stored.EntryCount > 1) || GroupLogs.Of(peer.Journal, namedId).Count > 0;
+    }
 }

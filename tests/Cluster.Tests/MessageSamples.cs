@@ -39,6 +39,7 @@ internal static class MessageSamples
         new Join(Id, 9, new("session-1"), new KeyId(Other), PeerKind.Original),
         new Join(Id, 9, new("session-1"), new KeyId(Other), PeerKind.Native) { IsLogin = true, PeerHeads = Model.Dag.Position.Of(Id, Other) },
         new Join(Id, 9, new("session-1"), new KeyId(Other), PeerKind.Native) { SentHeads = Model.Dag.Position.Of(Id) },
+        new Join(Id, 9, new("session-1"), new KeyId(Other), PeerKind.Native, TakesRfc8785: true) { TakesGroups = true },
         new Joined(Id, 9), new Leave(Id, 9), new Parted(-1), new Processed(9, 10),
         SettingsChanged.Instance,
         new ToPeers(new byte[] { 0, 255 }, [new(Route: 9, Number: 1, Channel: 2), new(Route: 1L << 40, Number: 300, Channel: 1)]),

@@ -12,9 +12,9 @@ namespace Hhs.Packages.Tests;
 public sealed partial class PackageTests(Packed packed)
 {
     [Fact]
-    public void Packing_produces_exactly_fourteen_libraries_the_templates_and_the_tool() => Assert.Equal(
-        ["Hhs.Actors", "Hhs.Blazor", "Hhs.Cluster", "Hhs.EntityFrameworkCore", "Hhs.Files", "Hhs.Hosting", "Hhs.Login", "Hhs.Loop", "Hhs.Model",
-            "Hhs.Peer", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Sql", "Hhs.Sqlite", "Hhs.Templates", "hhs"],
+    public void Packing_produces_exactly_fifteen_libraries_the_templates_and_the_tool() => Assert.Equal(
+        ["Hhs.Actors", "Hhs.Blazor", "Hhs.Cluster", "Hhs.EntityFrameworkCore", "Hhs.Files", "Hhs.Groups", "Hhs.Hosting", "Hhs.Login", "Hhs.Loop",
+            "Hhs.Model", "Hhs.Peer", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Sql", "Hhs.Sqlite", "Hhs.Templates", "hhs"],
         packed.Packages.Keys.Order(StringComparer.Ordinal));
 
     [Fact]
@@ -47,6 +47,7 @@ public sealed partial class PackageTests(Packed packed)
     [InlineData("Hhs.Model")]
     [InlineData("Hhs.Protocols")]
     [InlineData("Hhs.Replicas")]
+    [InlineData("Hhs.Groups")]
     [InlineData("Hhs.Sqlite")]
     [InlineData("Hhs.Loop")]
     [InlineData("Hhs.Login")]
@@ -95,12 +96,13 @@ public sealed partial class PackageTests(Packed packed)
     [InlineData("Hhs.Model", "BouncyCastle.Cryptography", "libsodium")]
     [InlineData("Hhs.Protocols", "Hhs.Model")]
     [InlineData("Hhs.Replicas", "ADRaffy.ENSNormalize", "Hhs.Model", "Hhs.Protocols")]
-    [InlineData("Hhs.Loop", "Hhs.Model", "Hhs.Protocols", "Hhs.Replicas")]
+    [InlineData("Hhs.Groups", "Hhs.Model", "Hhs.Protocols", "Hhs.Replicas")]
+    [InlineData("Hhs.Loop", "Hhs.Groups", "Hhs.Model", "Hhs.Protocols", "Hhs.Replicas")]
     [InlineData("Hhs.Login", "Hhs.Loop")]
     [InlineData("Hhs.Peer", "Hhs.Login", "Hhs.Loop", "Hhs.Model", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Sqlite")]
     [InlineData("Hhs.Blazor", "Hhs.Peer", "Microsoft.Extensions.DependencyInjection.Abstractions")]
     [InlineData("Hhs.Sqlite", "Hhs.Model", "Hhs.Replicas", "SQLitePCLRaw.bundle_e_sqlite3", "SQLitePCLRaw.core")]
-    [InlineData("Hhs.Actors", "Akka", "Hhs.Model", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Sqlite",
+    [InlineData("Hhs.Actors", "Akka", "Hhs.Groups", "Hhs.Model", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Sqlite",
         "Microsoft.Data.Sqlite", "NSec.Cryptography", "Npgsql", "SQLitePCLRaw.bundle_e_sqlite3", "SQLitePCLRaw.core")]
     [InlineData("Hhs.Cluster", "Akka.Cluster.Sharding", "Akka.Persistence.Sql", "Hhs.Actors", "Hyperion", "LightningDB", "System.Linq.Async")]
     [InlineData("Hhs.Hosting", "Akka.Hosting", "Hhs.Actors", "Hhs.Login")]

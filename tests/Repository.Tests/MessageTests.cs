@@ -11,7 +11,7 @@ public sealed partial class MessageTests
     [Refuses("src/Peer/Bad.cs", "why = \"give --peer with an address\";")]
     public void Error_messages_for_apps_mention_no_CLI_command_or_option()
     {
-        string[] layers = ["src/Model", "src/Protocols", "src/Replicas", "src/Loop", "src/Peer", "extensions/Login", "extensions/Hosting"];
+        string[] layers = ["src/Model", "src/Protocols", "src/Replicas", "src/Groups", "src/Loop", "src/Peer", "extensions/Login", "extensions/Hosting"];
         string[] onlyForOperators = ["src/Replicas/Handles/ObjectCopy.cs", "src/Replicas/Features/Transactions/SpaceText.cs"];
         var found = layers.SelectMany(Repository.Sources).Except(onlyForOperators).Some().SelectMany(file => Repository.Code(file)
             .Where(line => CommandOrOption().IsMatch(line.Text))

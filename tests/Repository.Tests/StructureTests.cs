@@ -11,7 +11,7 @@ public sealed partial class StructureTests
     [Refuses("src/Loop/Hhs.Loop.csproj", "../../extensions/Login/", Instead = "../Protocols/")]
     public void The_core_projects_refer_to_no_extension()
     {
-        string[] core = ["Model", "Protocols", "Replicas", "Sqlite", "Actors", "Loop"];
+        string[] core = ["Model", "Protocols", "Replicas", "Groups", "Sqlite", "Actors", "Loop"];
         var projects = core.Select(name => $"src/{name}/Hhs.{name}.csproj").Intersect(Repository.Files).Some();
         NoneOf(projects.Where(file => Repository.Read(file).Contains("extensions/", StringComparison.Ordinal)), "only a host may use an extension");
     }

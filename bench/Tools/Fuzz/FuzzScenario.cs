@@ -48,5 +48,6 @@ internal static class FuzzScenario
     }
 
     private static readonly string[] Instrumented =
-        ["Hhs.Model", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Sqlite", "Hhs.Loop", "Hhs.Login", "Hhs.Peer", "Hhs.Files", "Hhs.Actors", "Hhs.Cluster", "hhs"];
+        ["Hhs.Model", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Groups", "Hhs.Sqlite", "Hhs.Loop", "Hhs.Login", "Hhs.Peer", "Hhs.Files", "Hhs.Actors",
+            "Hhs.Cluster", "hhs"];
 }

@@ -21,7 +21,7 @@ internal sealed class SourceCopy
     }
 
     /// <summary>The projects that the world runs, each behind those that it builds on.</summary>
-    public static readonly string[] Projects = ["src/Model", "src/Protocols", "src/Replicas", "src/Loop", "extensions/Login", "src/Peer"];
+    public static readonly string[] Projects = ["src/Model", "src/Protocols", "src/Replicas", "src/Groups", "src/Loop", "extensions/Login", "src/Peer"];
 
     /// <summary>The text of a file as it is in the repository.</summary>
     public string Read(string file) => File.ReadAllText(Path.Combine(_root, file));

@@ -81,7 +81,8 @@ internal sealed class DataLossCheck(CollectionTable table, ServerLink link, Sync
     {
         foreach (var id in ids)
         {
-            bool isAtPeer = await Loop.GetAsync(() => objects.Unloaded.Find(id)?.Progress is { Peers: > 0, Untaken: 0 }).ConfigureAwait(false);
+            bool isAtPeer = await Loop.GetAsync(() => objects.Unloaded.Find(id) is { IsGroup: false, Progress: { Peers: > 0, Untaken: 0 } })
+                .ConfigureAwait(false);
             if (isAtPeer && await device.Attachments.LocalOnlyAsync(id, default).ConfigureAwait(false) is []) continue;
             if (await device.LossByDropAsync(id, default).ConfigureAwait(false) is not null) return id;
         }
@@ -122,14 +123,16 @@ internal sealed class DataLossCheck(CollectionTable table, ServerLink link, Sync
 
     // Returns the objects that the app's server does not store: local, encrypted and invited objects.
     // Attachments are skipped, because they are checked together with the objects that use them.
-    // An object with only one entry is skipped, because it was never written to.
+    // An object with only one entry is skipped, because it was never written to. The entries of a group include those of its logs.
     // The user's index of encrypted objects is skipped, because it has no data of its own.
     private List<(ContentHash Id, long Entries)> OtherObjects()
     {
         var skipped = AttachmentIndex.All(Journal).Keys.Concat(PrivateObjects.HomesIn(Journal)).ToHashSet();
+        var groupOfLog = GroupLogs.GroupsByLog(Journal);
         return
         [
-            .. Journal.Objects.Select(stored => (Id: stored.ObjectId, Entries: stored.EntryCount))
+            .. Journal.Objects.GroupBy(stored => groupOfLog.GetValueOrDefault(stored.ObjectId, stored.ObjectId), stored => stored.EntryCount)
+                .Select(counts => (Id: counts.Key, Entries: counts.Sum()))
                 .Where(item => item.Entries > 1 && !skipped.Contains(item.Id) && !IsOfServer(item.Id)),
         ];
     }

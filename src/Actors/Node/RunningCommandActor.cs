@@ -48,7 +48,7 @@ internal sealed class RunningCommandActor : HandlerActor, IWithTimers
     {
         var counts = before.ToDictionary(summary => summary.ObjectId, summary => summary.EntryCount);
         var grown = journal.Objects.Where(current => current.EntryCount > counts.GetValueOrDefault(current.ObjectId)).Select(current => current.ObjectId);
-        var groupOfLog = GroupLogs.All(journal).SelectMany(logs => logs).ToDictionary(log => log.Id, log => log.Group);
+        var groupOfLog = GroupLogs.GroupsByLog(journal);
         return new([.. grown.Select(id => groupOfLog.GetValueOrDefault(id, id)).Distinct()]);
     }
 

@@ -100,9 +100,10 @@ internal sealed class RelaySyncStates(LoopPeer peer)
     private static Access AccessOf(ObjectDriver driver)
     {
         if (driver.Object is null) return Access.None;
-        if (driver.Local!.Members is not { } members) return Access.Write;
-        return members.AccessAt(driver.Local.Replica.Log.FrontierVersion).Access switch
+        var ofGroup = (driver as FullCopyDriver)?.Machine.Group?.Machine.Status.Access;
+        return (ofGroup ?? driver.Local!.Members?.AccessAt(driver.Local.Replica.Log.FrontierVersion).Access) switch
         {
+            null => Access.Write,
             >= MemberAccess.Write => Access.Write,
             MemberAccess.Read => Access.Read,
             _ => Access.None,

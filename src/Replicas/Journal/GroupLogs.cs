@@ -35,6 +35,10 @@ internal static class GroupLogs
     /// <summary>Returns the logs of all groups, by group.</summary>
     public static ILookup<ContentHash, Listed> All(IJournal journal) => Read(journal, StoreKeys.GroupLog).ToLookup(log => log.Group);
 
+    /// <summary>Maps the id of each log to the id of its group.</summary>
+    public static Dictionary<ContentHash, ContentHash> GroupsByLog(IJournal journal) =>
+        Read(journal, StoreKeys.GroupLog).ToDictionary(log => log.Id, log => log.Group);
+
     /// <summary>Lists new logs. Call it before their first entries are stored.</summary>
     public static void Add(IJournal journal, IEnumerable<Listed> logs) =>
         journal.PutSettings([.. logs.Select(log => new KeyValuePair<string, ReadOnlyMemory<byte>?>(log.Setting, new byte[] { 1 }))]);

@@ -7,6 +7,7 @@ using Hhs.Model.Tests.Json;
 using Hhs.Model.Tests.Types.Attachments;
 using Hhs.Model.Tests.Types.Capabilities;
 using Hhs.Model.Tests.Types.Conditions;
+using Hhs.Model.Tests.Types.Groups;
 using Hhs.Model.Tests.Types.Ruled;
 using Hhs.Model.Tests.Types.Sealed;
 using Hhs.Model.Tests.Types.Space;
@@ -140,6 +141,7 @@ public sealed class PayloadLimitTests
         ["LateTextRecovery.RemovalsMax"] =
             nameof(GuestTests.Writes_concurrent_with_the_removal_of_their_author_can_be_restored_for_at_most_16_removals_at_once),
         ["PieceCodec.FileBytesMax"] = nameof(AttachmentTypeTests.An_attachment_of_the_maximum_size_has_the_maximum_number_of_pieces),
+        ["GroupType.EntryBytesMax"] = nameof(GroupTypeTests.The_first_entry_of_a_group_has_at_most_96_KiB),
         ["ItemMap.PropertiesMax"] = nameof(RuledCostTests.An_update_cannot_give_an_item_more_than_128_properties),
         ["EntryJudge.FailedRetriesMax"] = nameof(RuledCostTests.After_four_failed_retries_by_its_author_a_transaction_can_only_be_dismissed),
         ["DecryptedContents.InheritedHeadsMax"] = nameof(RuledReadingTests.An_entry_that_inherits_more_than_16_further_heads_without_naming_them_is_ignored),

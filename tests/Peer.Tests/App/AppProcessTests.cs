@@ -46,8 +46,8 @@ public sealed class AppProcessTests : Apps
         string[] libraries = [.. needs.RootElement.GetProperty("libraries").EnumerateObject().Select(library => library.Name.Split('/')[0])];
         string[] managed =
         [
-            "ADRaffy.ENSNormalize", "BouncyCastle.Cryptography", "Hhs.DeviceProgram", "Hhs.Login", "Hhs.Loop", "Hhs.Model", "Hhs.Peer", "Hhs.Protocols",
-            "Hhs.Replicas", "Hhs.Sqlite",
+            "ADRaffy.ENSNormalize", "BouncyCastle.Cryptography", "Hhs.DeviceProgram", "Hhs.Groups", "Hhs.Login", "Hhs.Loop", "Hhs.Model", "Hhs.Peer",
+            "Hhs.Protocols", "Hhs.Replicas", "Hhs.Sqlite",
         ];
         Assert.Equal([.. managed, "libsodium"], libraries.Where(name => !name.StartsWith("SQLite", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
 

@@ -16,8 +16,6 @@ internal sealed class GroupHost : IGroupHost
     private readonly Func<Reject?> _whyReadOnly;
     private readonly Queue<ObjectEffect> _effects = [];
     private readonly GroupPeers _peers;
-    private GroupStore _store = null!;
-    private IGroupMachine _machine = null!;
     private (GroupStore.Changes Changes, Action Done)? _commit;
     private HashSet<KeyId> _inviters = [];
     private bool _isClosed, _isStopped;
@@ -38,16 +36,16 @@ internal sealed class GroupHost : IGroupHost
 
     public IJournal Journal { get; }
 
-    public GroupStore Store => _store;
+    public GroupStore Store { get; private set; } = null!;
 
-    public IGroupMachine Machine => _machine;
+    public IGroupMachine Machine { get; private set; } = null!;
 
     public bool IsCommitting => _commit is not null;
 
     /// <summary>A group with peers stays loaded, because it would otherwise miss the messages that arrive while it is being unloaded.</summary>
-    public bool MustStayLoaded => IsCommitting || !_peers.IsEmpty || _machine.MustStayLoaded;
+    public bool MustStayLoaded => IsCommitting || !_peers.IsEmpty || Machine.MustStayLoaded;
 
-    IGroupStore IGroupHost.Store => _store;
+    IGroupStore IGroupHost.Store => Store;
 
     DateTimeOffset IGroupHost.UtcNow => Setup.Clock.GetUtcNow();
 
@@ -63,8 +61,8 @@ internal sealed class GroupHost : IGroupHost
         {
             try
             {
-                _store = new(Journal, Create.Hash, Setup.RequireOwnership);
-                _machine = Setup.NewGroup!(this);
+                Store = new(Journal, Create.Hash, Setup.RequireOwnership);
+                Machine = Setup.NewGroup!(this);
                 return;
             }
             // The store has quarantined the end of a log, so the next attempt gets further.
@@ -87,34 +85,34 @@ internal sealed class GroupHost : IGroupHost
     {
         if (_isStopped && ObjectProtocol.IsRequest(message)) _carryOut(new ObjectEffect.Answer(caller, new ObjectProtocol.Refused(Stopped)));
         bool isHandled = true;
-        Run(() => isHandled = _machine.TrySubmit(message, caller));
+        Run(() => isHandled = Machine.TrySubmit(message, caller));
         return isHandled;
     }
 
-    public void RemoveCaller(object caller) => Run(() => _machine.RemoveCaller(caller));
+    public void RemoveCaller(object caller) => Run(() => Machine.RemoveCaller(caller));
 
     /// <summary>Handles a peer that has joined the topic. The machine learns of it when the peer's group has greeted.</summary>
     public void OnPeerJoined(PeerId peer, KeyId key, bool takesGroups) => RunIfOpen(() =>
     {
         if (!Setup.IsChosenPeer(key)) ReadInviters();
-        _peers.OnJoined(_machine, peer, key, takesGroups);
+        _peers.OnJoined(Machine, peer, key, takesGroups);
     });
 
-    public void OnPeerLeft(PeerId peer) => Run(() => _peers.OnLeft(_machine, peer));
+    public void OnPeerLeft(PeerId peer) => Run(() => _peers.OnLeft(Machine, peer));
 
-    public void OnMessage(PeerId peer, ReadOnlyMemory<byte> message) => RunIfOpen(() => _peers.OnMessage(_machine, peer, message));
+    public void OnMessage(PeerId peer, ReadOnlyMemory<byte> message) => RunIfOpen(() => _peers.OnMessage(Machine, peer, message));
 
-    public void OnTimer() => RunIfOpen(_machine.TimerFired);
+    public void OnTimer() => RunIfOpen(Machine.TimerFired);
 
     /// <summary>Returns the batches of the running commit. The driver appends them together, and then calls <see cref="OnStored"/>.</summary>
     /// <exception cref="JournalException">The commit has failed.</exception>
-    public IReadOnlyList<ObjectBatch> PrepareCommit() => _commit is var (changes, _) && !_isStopped ? _store.Prepare(changes) : [];
+    public IReadOnlyList<ObjectBatch> PrepareCommit() => _commit is var (changes, _) && !_isStopped ? Store.Prepare(changes) : [];
 
     public void OnStored() => Run(() =>
     {
         var (changes, done) = _commit!.Value;
         _commit = null;
-        _store.Finish(changes);
+        Store.Finish(changes);
         done();
     });
 
@@ -125,7 +123,7 @@ internal sealed class GroupHost : IGroupHost
     public void End(Reject why, Reject forSubscribers)
     {
         _isStopped = true;
-        _machine.End(why, forSubscribers);
+        Machine.End(why, forSubscribers);
         Flush();
     }
 
@@ -133,7 +131,7 @@ internal sealed class GroupHost : IGroupHost
     {
         if (_isStopped) return;
         if (IsCommitting) throw new InvalidOperationException("a commit of the group is running");
-        _commit = (_store.Take(), done);
+        _commit = (Store.Take(), done);
         _effects.Enqueue(ObjectEffect.StoreGroup.Instance);
     }
 
