@@ -1,5 +1,6 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Journal.Postgres;
+using Hhs.Actors.Objects;
 using static Hhs.Tests.Contracts.SampleLog;
 
 namespace Hhs.Tests.Contracts;
@@ -30,6 +31,25 @@ public abstract class FencingContract
         Append(Old, newest, chain[3]);
         Fenced(() => Append(New, newer, Entry("late", chain[2].Entry)));
         Assert.Equal(chain.Select(e => e.Entry), New.Names(ObjectId(1)));
+    }
+
+    [Fact]
+    public void The_logs_of_a_group_have_one_writer_and_are_dropped_with_the_group()
+    {
+        var older = new GroupStore(Old, ObjectId(1));
+        for (byte number = 0; number < 3; number++) older.Append("log", new[] { number });
+        Old.Append(older.Prepare(older.Take()));
+        var newer = new GroupStore(New, ObjectId(1));
+        older.Append("log", new byte[] { 8 });
+        Fenced(() => Old.Append(older.Prepare(older.Take())));
+
+        Assert.Equal(3, newer.Append("log", new byte[] { 9 }));
+        New.Append(newer.Prepare(newer.Take()));
+        var reopened = new GroupStore(New, ObjectId(1));
+        Assert.Equal([0, 1, 2, 9], Enumerable.Range(0, reopened.CountOf("log")).Select(position => (int)reopened.Read("log", position).Span[0]));
+        Assert.Empty(New.VerifyAll().NewlyQuarantined);
+        GroupLogs.DropWithLogs(New, ObjectId(1));
+        Assert.Empty(New.ObjectsFrom(0));
     }
 
     [Fact]
