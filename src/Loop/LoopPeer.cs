@@ -490,6 +490,9 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
     async Task<bool> IPersonHost.HasPeersAsync() =>
         Peers.Count > 0 || await Loop.GetAsync(() => Peers.Count > 0 || Sessions.Count > 0).ConfigureAwait(false);
 
+    // This includes the peers of invitations. A guest's page often has no other relay.
+    Task<IReadOnlyList<KeyId>> IDeviceHost.ConfiguredPeersAsync() => Loop.GetAsync(() => _connections.PermanentKeys);
+
     Task<bool> IPersonHost.IsConnectedAsync() => Loop.GetAsync(() => Sessions.Count > 0);
 
     // Maintenance goes through all private objects, so it must not keep them loaded.
@@ -565,7 +568,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
         bool isReachable = others.Count > 0 || blindRelays.Any(blindRelay => blindRelay.IsOpen);
         if (!isReachable) throw new HhsException(new(RejectCode.InvalidOperation, NoPeerMessage ?? DescribeNoPeer(blindRelays)));
         var ownAddresses = blindRelays.Select(blindRelay => blindRelay.Address).Take(InvitationCodec.EndpointsMax);
-        return new(status.TypeId, [.. others.Take(InvitationCodec.PeersMax - 1), .. ownAddresses], []);
+        return new(status.InvitedTypeId, [.. others.Take(InvitationCodec.PeersMax - 1), .. ownAddresses], []);
     }
 
     void IDeviceHost.LogFailure(string what, Exception failure)

@@ -13,6 +13,7 @@ using Hhs.Actors.Mesh;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Telemetry;
+using Hhs.Groups;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;
@@ -154,6 +155,9 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
     /// Manages the members (users) of end-to-end encrypted objects. It gives members names, and undoes a member's changes after a removal or a theft.
     /// </summary>
     public PrivateMembers Members => field ??= new(Runtime.Host, Runtime.Client, Runtime.Client.ThrowIfStopped);
+
+    /// <summary>Founds, opens and joins groups: encrypted maps with rules, whose relay makes writes final without reading them.</summary>
+    public UserGroups Groups => field ??= new(_ => Task.FromResult(new DeviceGroups(Device)), CallScope.Direct);
 
     /// <summary>Adds and reads photos, PDFs and other files that items refer to.</summary>
     public AttachmentStore Attachments => field ??= new(Runtime.Host);

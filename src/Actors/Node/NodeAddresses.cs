@@ -38,7 +38,7 @@ internal sealed class NodeAddresses(NodeClient client, NodeProtocol.Ready ready,
         bool isFoundOtherwise = addresses.Length + trackers.Count > 0 || IsOnLan;
         if (!HasExplicitAddress && status.Part is null)
             addresses = [.. addresses, .. await Holders.FindAsync(id, !isFoundOtherwise, cancel).ConfigureAwait(false)];
-        if (addresses.Length > 0 || isFoundOtherwise) return new(status.TypeId, addresses, trackers, IsOnLan);
+        if (addresses.Length > 0 || isFoundOtherwise) return new(status.InvitedTypeId, addresses, trackers, IsOnLan);
         throw HhsException.Invalid("an invitation would not work, since no peer of this node has the object: "
             + "have the node listen (hhs.listen), or give it a relay (hhs.peers) or a tracker (hhs.trackers)");
     }

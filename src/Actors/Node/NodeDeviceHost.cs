@@ -10,6 +10,7 @@ using Hhs.Actors.Parts;
 using Hhs.Actors.PeerExchange;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Tracker;
+using Hhs.Model.Types.Groups;
 using Hhs.Model.Types.Ruled;
 using Hhs.Protocols.Invitation;
 
@@ -50,6 +51,13 @@ internal sealed class NodeDeviceHost(NodeRuntime node) : IDeviceHost
 
     public async Task<bool> IsConnectedAsync() => (await node.Peers.ListAsync().ConfigureAwait(false)).Count > 0;
 
+    // Joining adds the inviters too, but the app has not chosen those.
+    public Task<IReadOnlyList<KeyId>> ConfiguredPeersAsync() => EnterStoreAsync(() =>
+    {
+        var added = _client.AddedPeers.Keys.Select(peer => peer.KeyId).Except(new StoredInviters(Journal).Keys);
+        return Task.FromResult<IReadOnlyList<KeyId>>([.. node.Settings.Peers.Select(peer => peer.KeyId).Union(added).Select(key => new KeyId(key))]);
+    });
+
     public void Dial(ObjectInvitation invitation)
     {
         KeyId[] keys = [.. invitation.Peers.Select(peer => new KeyId(peer.KeyId))];
@@ -87,9 +95,11 @@ internal sealed class NodeDeviceHost(NodeRuntime node) : IDeviceHost
         string seed = node.IsShared
             ? (await _client.AskAsync<NodeProtocol.Seed>(new NodeProtocol.GetSeed(name), null, cancel).ConfigureAwait(false)).Text
             : HhsNode.NewSeed();
-        var request = new ObjectsProtocol.Create(create(seed)) { Rules = rules, IsPrivate = isPrivate };
+        var payload = create(seed);
+        var request = new ObjectsProtocol.Create(payload) { Rules = rules, IsPrivate = isPrivate };
         // Ignore cancellation here. A cancelled call could still create the object, but the caller would not get to store its name.
-        return await node.Objects.CreateAsync(request, CancellationToken.None).ConfigureAwait(false);
+        var created = await node.Objects.CreateAsync(request, CancellationToken.None).ConfigureAwait(false);
+        return node.IsShared && GroupType.IsCreate(payload) ? await AgreeOnAsync(name, created).ConfigureAwait(false) : created;
     }
 
     public Task DropAsync(ContentHash id) => node.Device.DropAsync(id);
@@ -105,8 +115,6 @@ internal sealed class NodeDeviceHost(NodeRuntime node) : IDeviceHost
         await node.Peers.OfferToAsync(id, new Audience.Everyone()).ConfigureAwait(false);
     }
 
-    // The id of an encrypted object cannot be derived from its name, so nodes that get the same request at once create different objects.
-    // They agree on the first one that gets the name. The others stay empty and without a name.
     private async Task<ObjectHandle> CreatePrivateInClusterAsync(string name, Literal.Map payload)
     {
         // The hhs tool creates every other private object, but an app has its rules in its own code.
@@ -114,6 +122,13 @@ internal sealed class NodeDeviceHost(NodeRuntime node) : IDeviceHost
             throw HhsException.Invalid(
                 $"'{name}' does not exist, and a cluster cannot create a private object on demand: create it once with 'hhs create ... {name} --private'");
         var created = await node.Objects.CreateAsync(new ObjectsProtocol.Create(payload) { IsPrivate = true }, CancellationToken.None).ConfigureAwait(false);
+        return await AgreeOnAsync(name, created).ConfigureAwait(false);
+    }
+
+    // The id of an encrypted object cannot be derived from its name, so nodes that get the same request at once create different objects.
+    // They agree on the first one that gets the name. The others stay empty and without a name.
+    private async Task<ObjectHandle> AgreeOnAsync(string name, ObjectHandle created)
+    {
         var (setting, value) = new LocalNames(Journal).SettingFor(name, created.Id);
         var first = created.Id;
         await WithStoreAsync(() => first = ContentHash.Parse(Encoding.ASCII.GetString(FirstSetting.ReadOrCreate(Journal, setting, () => value!).Span)))

@@ -68,6 +68,9 @@ internal sealed class Connections
     /// <summary>The connection state of each peer that this peer stays connected to. Any thread may read it.</summary>
     public IReadOnlyList<PeerState> States { get; private set; } = [];
 
+    /// <summary>The keys of the peers that this peer stays connected to.</summary>
+    public IReadOnlyList<KeyId> PermanentKeys => [.. PermanentTargets.Select(target => target.Where.KeyId).Distinct()];
+
     /// <summary>Adds a feature, and returns it. Call it before the first session starts.</summary>
     public T Register<T>(T feature) where T : ConnectionFeature
     {

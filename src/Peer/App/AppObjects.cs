@@ -1,6 +1,7 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Groups;
 using Hhs.Model.Types.Authority;
 using Hhs.Protocols.Invitation;
 
@@ -73,6 +74,15 @@ internal sealed class AppObjects(HhsPeer app) : INamedObjects
         {
             var peer = await app.Lifetime.OpenForUserAsync(cancel);
             return (peer, peer.PrivateIndex);
+        }, Scope);
+    }
+
+    public UserGroups CreateGroups()
+    {
+        app.Lifetime.OpenInBackground();
+        return new(async cancel => new((await app.Lifetime.OpenForUserAsync(cancel)).Device)
+        {
+            ConfiguredPeers = [.. app.Peers.Select(address => new KeyId(AppAddresses.Parse(address).KeyId))],
         }, Scope);
     }
 

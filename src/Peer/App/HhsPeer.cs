@@ -6,6 +6,7 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
+using Hhs.Groups;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;
@@ -167,6 +168,9 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
 
     /// <summary>Manages the members of your private (end-to-end encrypted) objects.</summary>
     public PrivateMembers Members => LazyInitializer.EnsureInitialized(ref field, Objects.CreateMembers);
+
+    /// <summary>Founds, opens and joins groups: encrypted maps with rules, whose relay makes writes final without reading them.</summary>
+    public UserGroups Groups => LazyInitializer.EnsureInitialized(ref field, Objects.CreateGroups);
 
     // Typed collections, as in HhsNode. The methods for maps, lists and logs are synchronous, because an app's startup code cannot await.
     // The collection is opened later, on its first use.

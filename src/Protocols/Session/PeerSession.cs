@@ -98,7 +98,7 @@ internal sealed class PeerSession : SecureLink
         bool isSource = SupportsAttachments && (topic is null ? Topics.WantsAll : Topics.IsJoined(topic));
         if (!isSource) return null;
         var roundTrip = Quiet.RoundTrip ?? TimeSpan.MaxValue;
-        return new(Remote!.KeyId, isThroughDoor, roundTrip, Abilities.Rank, Abilities.Instance.Low);
+        return new(Remote!.KeyId, isThroughDoor, roundTrip, Abilities.Rank, Abilities.Instance.Low) { LacksGroups = !Abilities.TakesGroups };
     }
 
     /// <summary>Processes a received frame, which is decrypted in place.</summary>

@@ -8,6 +8,7 @@ namespace Hhs.Actors.Node;
 /// <remarks>
 /// A membership change can be stored and still have no effect, because a conflicting change wins.
 /// So the methods that add a member, remove a member or close an invitation read the result back, and throw if the change had no effect.
+/// In a group, a change returns once it is sealed: see <see cref="GroupWait"/>.
 /// A nested object has the members of its root object. Source: docs/protocol/private.md.
 /// </remarks>
 internal sealed class MembershipEditor(ObjectHandle handle)
@@ -19,8 +20,7 @@ internal sealed class MembershipEditor(ObjectHandle handle)
     public async Task<MembershipResult> AddAsync(Card card, MemberRight right, CancellationToken cancel)
     {
         string person = card.Person.KeyId.ToString(), device = card.Device.KeyId.ToString();
-        await WriteDeviceRevocationsAsync(person, device, cancel).ConfigureAwait(false);
-        var entry = await handle.RootHandle.ApplyAsync(new MemberMessages.LetIn(card, (Right)right), cancel).ConfigureAwait(false);
+        var entry = await AdmitAsync(new MemberMessages.LetIn(card, (Right)right), person, device, cancel).ConfigureAwait(false);
         var listed = await handle.RootHandle.AskAsync<MemberList>(new MemberMessages.GetMembers { Only = person }, null, cancel).ConfigureAwait(false);
         var member = listed.Member(person);
         if (member is { IsShutOut: false } && member.Right >= (Right)right && member.Devices.Contains(device)) return new(entry, member);
@@ -33,8 +33,7 @@ internal sealed class MembershipEditor(ObjectHandle handle)
     public async Task<MembershipResult> AddAsync(KeyId key, MemberRight? right, CancellationToken cancel)
     {
         string person = (await handle.AllPeopleAsync(cancel).ConfigureAwait(false)).AnyKnown(key.ToString())?.Person ?? key.ToString();
-        await WriteDeviceRevocationsAsync(person, "", cancel).ConfigureAwait(false);
-        var entry = await handle.RootHandle.ApplyAsync(new MemberMessages.LetInKnown(key.ToString(), (Right)(right ?? 0)), cancel).ConfigureAwait(false);
+        var entry = await AdmitAsync(new MemberMessages.LetInKnown(key.ToString(), (Right)(right ?? 0)), person, "", cancel).ConfigureAwait(false);
         var member = (await handle.AllPeopleAsync(cancel).ConfigureAwait(false)).Member(key.ToString());
         if (member is { IsShutOut: false } && member.Right >= (Right)(right ?? 0)) return new(entry, member);
         throw ConflictError($"{key} has no access");
@@ -64,11 +63,12 @@ internal sealed class MembershipEditor(ObjectHandle handle)
     {
         var member = (await handle.AllPeopleAsync(cancel).ConfigureAwait(false)).Member(key.ToString())
             ?? throw HhsException.Invalid($"{key} is neither a member nor a member's device, as far as this device knows: add or invite the person");
-        if (member.Right == Right.Own) throw HhsException.Invalid($"{key} belongs to an owner, and an owner stays for good");
+        if (member.Right == Right.Own && !await IsGroupAsync(cancel).ConfigureAwait(false))
+            throw HhsException.Invalid($"{key} belongs to an owner, and an owner stays for good");
         if (member.Right <= (Right)right) return await AddAsync(key, right, cancel).ConfigureAwait(false);
         // Take only the rights above the new one. Taking a right voids the concurrent entries that need it.
         var lowering = new MemberMessages.Decide(new AccessChange.Takes(member.Person, (Right)right + 1));
-        var entry = await handle.RootHandle.ApplyAsync(lowering, cancel).ConfigureAwait(false);
+        var entry = await WriteAsync(lowering, cancel).ConfigureAwait(false);
         var after = (await handle.AllPeopleAsync(cancel).ConfigureAwait(false)).Member(member.Person);
         await Sealing.WarnIfSealerIsGoneAsync(handle, Warn).ConfigureAwait(false);
         return after?.Right == (Right)right ? new(entry, after) : throw ConflictError($"{key} has another role");
@@ -113,9 +113,10 @@ internal sealed class MembershipEditor(ObjectHandle handle)
     {
         if (terms.For is { } name && await handle.WithNotesAsync(notes => Task.FromResult(notes.ValidateName(name))).ConfigureAwait(false) is { } why)
             throw new HhsException(new(RejectCode.InvalidOperation, why));
-        string signature = SignedStatement.Sign(AccessChange.OpeningStatement(handle.Root, (Right)terms.Right, terms.Uses), AccessChange.OpeningProtocol, link);
-        var opening = new AccessChange.OpenLink(link.PublicKey, new MemberSecret(link).Boxes, (Right)terms.Right, terms.Uses, signature);
-        await handle.RootHandle.ApplyAsync(new MemberMessages.Decide(opening), cancel).ConfigureAwait(false);
+        var opening = await IsGroupAsync(cancel).ConfigureAwait(false)
+            ? new GroupMessages.OpenLink(InvitationSecret.SeedOf(link), (Right)terms.Right, terms.Uses)
+            : SignOpening(link, terms);
+        await WriteAsync(opening, cancel).ConfigureAwait(false);
         await handle.Host.Scope.RunAsync(SaveAsync, CancellationToken.None).ConfigureAwait(false);
 
         Task SaveAsync(CancellationToken _) => handle.Host.Notes.SaveInvitationAsync(handle.Root, link.KeyId, terms.For, terms.Expires);
@@ -124,7 +125,7 @@ internal sealed class MembershipEditor(ObjectHandle handle)
     /// <summary>Closes an invitation, and checks that it is closed afterwards.</summary>
     public async Task<ContentHash> CloseLinkAsync(KeyId link, CancellationToken cancel)
     {
-        var entry = await handle.RootHandle.ApplyAsync(new LinkMessages.Close(link.ToString()), cancel).ConfigureAwait(false);
+        var entry = await WriteAsync(new LinkMessages.Close(link.ToString()), cancel).ConfigureAwait(false);
         var closed = (await handle.AllInvitationsAsync(cancel).ConfigureAwait(false)).Find(link);
         return closed is { IsOpen: false } ? entry : throw ConflictError($"the invitation {link} is still open");
     }
@@ -151,7 +152,7 @@ internal sealed class MembershipEditor(ObjectHandle handle)
 
     private async Task<MembershipResult> RemoveAsync(KeyId key, LinkMessages.SendAway removal, CancellationToken cancel)
     {
-        var entry = await handle.RootHandle.ApplyAsync(removal, cancel).ConfigureAwait(false);
+        var entry = await WriteAsync(removal, cancel).ConfigureAwait(false);
         var people = await handle.AllPeopleAsync(cancel).ConfigureAwait(false);
         var remaining = people.Member(key.ToString());
         if (remaining is not null && !await IsOwnAsync(remaining).ConfigureAwait(false))
@@ -161,13 +162,32 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         return new(entry, people.AnyKnown(key.ToString()) ?? new(key.ToString(), Right.None, []));
     }
 
-    // Copies the known revocations of a person's devices into the object. Call it before adding the person.
-    // Otherwise a revoked device of that person could get the encryption key.
-    private async Task WriteDeviceRevocationsAsync(string person, string device, CancellationToken cancel)
+    private IObjectCommand SignOpening(SecretKey link, AccessInvitationTerms terms)
+    {
+        string signature = SignedStatement.Sign(AccessChange.OpeningStatement(handle.Root, (Right)terms.Right, terms.Uses), AccessChange.OpeningProtocol, link);
+        return new MemberMessages.Decide(new AccessChange.OpenLink(link.PublicKey, new MemberSecret(link).Boxes, (Right)terms.Right, terms.Uses, signature));
+    }
+
+    private async Task<ContentHash> WriteAsync(IObjectCommand command, CancellationToken cancel)
+    {
+        var written = await handle.RootHandle.ApplyAsync(command, cancel).ConfigureAwait(false);
+        if (!await IsGroupAsync(CancellationToken.None).ConfigureAwait(false)) return written;
+        return await new GroupWait(handle.RootHandle, command).RunAsync(written, cancel).ConfigureAwait(false);
+    }
+
+    private async Task<bool> IsGroupAsync(CancellationToken cancel) => (await handle.StatusAsync(cancel).ConfigureAwait(false)).IsGroup;
+
+    // The object must learn the known revocations of the person's devices first. Otherwise a revoked device could get the encryption key.
+    private async Task<ContentHash> AdmitAsync(IObjectCommand admission, string person, string device, CancellationToken cancel)
     {
         var known = await handle.WithNotesAsync(notes => notes.RevocationsAsync()).ConfigureAwait(false);
         DeviceRevocation[] revocations = [.. known.Where(revocation => revocation.Person.KeyId.ToString() == person)];
-        if (revocations.Length > 0) await handle.RootHandle.ApplyAsync(MemberMessages.BringAlong.Of(revocations, device), cancel).ConfigureAwait(false);
+        if (revocations.Length == 0) return await WriteAsync(admission, cancel).ConfigureAwait(false);
+        // A group takes revocations only for its members.
+        if (await IsGroupAsync(cancel).ConfigureAwait(false))
+            return await WriteAsync(new GroupMessages.Excluding(admission, [.. revocations.Select(each => each.Device)]), cancel).ConfigureAwait(false);
+        await handle.RootHandle.ApplyAsync(MemberMessages.BringAlong.Of(revocations, device), cancel).ConfigureAwait(false);
+        return await WriteAsync(admission, cancel).ConfigureAwait(false);
     }
 
     private Task<bool> IsOwnAsync(MemberList.Listed person) =>

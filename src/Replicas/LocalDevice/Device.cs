@@ -7,6 +7,7 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
 using Hhs.Actors.PeerExchange;
 using Hhs.Actors.Private;
+using Hhs.Model.Types.Groups;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.LocalDevice;
@@ -79,6 +80,12 @@ internal sealed class Device : INamedObjects
     /// <summary>The component that applies grants and revocations to the objects on this device.</summary>
     public ProtectedObjects Protected { get; }
 
+    /// <summary>The node or peer.</summary>
+    public IDeviceHost Host => _host;
+
+    /// <summary>The connected peers, with their roles.</summary>
+    public IAttachmentPeers Peers => _setup.Peers;
+
     private IJournal Journal => _host.Journal;
 
     /// <summary>Starts the background work.</summary>
@@ -115,7 +122,7 @@ internal sealed class Device : INamedObjects
     /// </summary>
     public Task<NameBinding> OpenAsync(
         string name, Func<string, Literal.Map> create, RuleSet? rules, bool isPrivate, CancellationToken cancel) =>
-        ResolveNameAsync(name, async () =>
+        ResolveNonGroupAsync(name, async () =>
         {
             if (isPrivate) await PrivateIndex.Home.PlantedNames.RepairAsync(name).ConfigureAwait(false);
             if (_names.TryFind(name, out var id)) return await ResumeAsync(id, cancel).ConfigureAwait(false);
@@ -126,7 +133,7 @@ internal sealed class Device : INamedObjects
 
     /// <inheritdoc/>
     public Task<NameBinding> OpenRuledAsync(string name, Literal.Map? create, IReadOnlyCollection<string> ownerCards, CancellationToken cancel) =>
-        ResolveNameAsync(name, async () =>
+        ResolveNonGroupAsync(name, async () =>
         {
             var spaces = new RuledSpaceNames(_host, PrivateIndex.Home, Entrance);
             if (await spaces.FindStoredAsync(name, isFounding: create is not null, ownerCards).ConfigureAwait(false) is { } id)
@@ -135,6 +142,28 @@ internal sealed class Device : INamedObjects
             PrivateIndex.RequestUpdate();
             return space;
         }, cancel);
+
+    /// <summary>Opens the object that has a name here or on another of the user's devices, or else creates a group. The caller checks the type.</summary>
+    /// <param name="name">The local name.</param>
+    /// <param name="replacesRefused">True if a group whose join was refused gives up the name.</param>
+    /// <param name="create">Returns the create payload of a new group, or throws to create none.</param>
+    /// <param name="finishAsync">Gets the named object, before any other call can open it.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    public async Task<ObjectHandle> OpenGroupAsync(
+        string name, bool replacesRefused, Func<Literal.Map> create, Func<ObjectHandle, Task> finishAsync, CancellationToken cancel)
+    {
+        ObjectHandle? found = null;
+        await ResolveNameAsync(name, async () => found = await FindAsync().ConfigureAwait(false), cancel, () => finishAsync(found!)).ConfigureAwait(false);
+        return found!;
+
+        async Task<ObjectHandle> FindAsync()
+        {
+            var names = new RuledSpaceNames(_host, PrivateIndex.Home, Entrance);
+            if (await names.FindStoredAsync(name, replacesRefused, ownerCards: []).ConfigureAwait(false) is { } id)
+                return await ResumeAsync(id, cancel).ConfigureAwait(false);
+            return await names.FetchOrFoundGroupAsync(name, create, cancel).ConfigureAwait(false);
+        }
+    }
 
     /// <summary>Opens the object with the given name, or returns null if there is none. It never writes the name, which another instance may change.</summary>
     public Task<NameBinding?> TryOpenAsync(string name) => RunSerializedAsync(async () =>
@@ -184,6 +213,7 @@ internal sealed class Device : INamedObjects
         PartTerms? terms = null;
         if (part is not null)
         {
+            if (invitation.TypeName == GroupType.Id) throw HhsException.Invalid("a group has no partial copies: join it without a selection");
             if (!PartSelection.TryParse(part, out var selection, out string why)) throw HhsException.Invalid(why);
             terms = new([selection], [.. invitation.Peers.Select(peer => new KeyId(peer.KeyId))]);
         }
@@ -316,6 +346,14 @@ internal sealed class Device : INamedObjects
         if (!isStored) return null;
         bool isConnected = await _host.IsConnectedAsync().ConfigureAwait(false);
         return await LastCopy.DescribeLossAsync(new(_setup.Objects, id), Attachments, isConnected, cancel).ConfigureAwait(false);
+    }
+
+    // A group answers the messages of a space with rules, but the calls for spaces would promise what it cannot do.
+    private async Task<NameBinding> ResolveNonGroupAsync(string name, Func<Task<ObjectHandle>> find, CancellationToken cancel)
+    {
+        var named = await ResolveNameAsync(name, find, cancel).ConfigureAwait(false);
+        bool isGroup = await GroupWait.IsKnownGroupAsync(named.Current.Object, cancel).ConfigureAwait(false);
+        return isGroup ? throw HhsException.Invalid($"'{name}' is a group: open it with {GroupMessages.OpenAdvice}") : named;
     }
 
     // Assigns the name to the object that find returns. Collections that were opened by this name switch to that object.

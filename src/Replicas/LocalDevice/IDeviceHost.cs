@@ -14,6 +14,9 @@ internal interface IDeviceHost : IPersonHost, IAttachmentHost
     /// <summary>The reasons why the host's connections fail. It is empty for a host that logs them itself. Any thread may read it.</summary>
     IEnumerable<string> ConnectionErrors => [];
 
+    /// <summary>Returns the keys of the peers that the app has chosen to stay connected to.</summary>
+    Task<IReadOnlyList<KeyId>> ConfiguredPeersAsync();
+
     /// <summary>Throws if the host has stopped.</summary>
     /// <exception cref="ObjectDisposedException">The host has stopped.</exception>
     void ThrowIfStopped();

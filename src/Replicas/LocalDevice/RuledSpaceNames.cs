@@ -40,6 +40,18 @@ internal sealed class RuledSpaceNames(IDeviceHost host, PersonHome home, Invitat
         return await host.CreateAsync(name, _ => create, null, isPrivate: true, cancel).ConfigureAwait(false);
     }
 
+    /// <summary>Returns the object that has a free name on another of the user's devices, or else the object of a new group.</summary>
+    public async Task<ObjectHandle> FetchOrFoundGroupAsync(string name, Func<Literal.Map> create, CancellationToken cancel)
+    {
+        bool isReplacing = _names.TryFind(name, out var replaced);
+        if (await home.Fetch.FollowNamedAsync(name, except: replaced).ConfigureAwait(false) is { } own) return own;
+        var payload = create();
+        if (isReplacing) await host.WithStoreAsync(() => _names.Remove(name), cancel).ConfigureAwait(false);
+        var created = await host.CreateAsync(name, _ => payload, null, isPrivate: false, cancel).ConfigureAwait(false);
+        created.TypeId = RuledSpaceType.Id;
+        return created;
+    }
+
     // After a refusal in the background, the user would take a new space for the joined one. So that name stays, and its calls throw the reason.
     private async Task<bool> IsRefusedJoinAsync(string name, ContentHash id)
     {

@@ -10,6 +10,10 @@ namespace Hhs.Actors.Node;
 /// </summary>
 internal sealed class StoredInviters(IJournal journal)
 {
+    /// <summary>The keys of the peers in all stored invitations.</summary>
+    public IEnumerable<ContentHash> Keys =>
+        journal.SettingsById(StoreKeys.Invited).ToList().SelectMany(setting => Of(setting.Item1)?.Peers ?? []).Select(peer => peer.KeyId);
+
     /// <summary>Returns the stored invitation to an object, or null if there is none.</summary>
     public ObjectInvitation? Of(ContentHash id)
     {

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Model.Types.Groups;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 using Hhs.Protocols.Invitation;
@@ -122,6 +123,7 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
     public async Task JoinAsync(string invitation, IObjectQuery count, string? part, CancellationToken cancel, bool withItems = false)
     {
         var parsed = ObjectInvitations.Read(invitation);
+        if (parsed.TypeName == GroupType.Id) throw new HhsException(GroupMessages.InvitationIsToGroup);
         if (parsed.TypeName is { Length: > 0 } type && type != typeId && type != PrivateType.Id)
             throw new HhsException(new(RejectCode.InvalidOperation, $"the invitation is to a {Reject.Excerpt(type)}, and '{name}' is a {typeId}"));
         bool isOther = (await OpenAsync(cancel).ConfigureAwait(false)).Id != parsed.Object;

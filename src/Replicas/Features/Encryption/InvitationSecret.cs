@@ -28,15 +28,28 @@ internal static class InvitationSecret
     /// <summary>Returns the reason why an invitation has expired, or null if it has not.</summary>
     public static Reject? WhyExpired(SecretKey link, DateTimeOffset now)
     {
+        if (EndOf(link) is not { } end || now.ToUnixTimeSeconds() < end) return null;
+        string time = DateTimeOffset.FromUnixTimeSeconds(end).ToString("u", CultureInfo.InvariantCulture);
+        return new(RejectCode.InvalidOperation, $"the invitation has expired at {time}: ask for a new one");
+    }
+
+    /// <summary>Returns the expiry time in seconds since 1970, or null if there is none.</summary>
+    public static long? EndOf(SecretKey link)
+    {
         Span<byte> seed = stackalloc byte[SecretKey.SeedBytes];
         link.CopySeedTo(seed);
         if (!seed.EndsWith(Mark)) return null;
         Span<byte> seconds = stackalloc byte[sizeof(long)];
         seed.Slice(RandomBytes, TimeBytes).CopyTo(seconds[^TimeBytes..]);
-        long end = BinaryPrimitives.ReadInt64BigEndian(seconds);
-        if (now.ToUnixTimeSeconds() < end) return null;
-        string time = DateTimeOffset.FromUnixTimeSeconds(end).ToString("u", CultureInfo.InvariantCulture);
-        return new(RejectCode.InvalidOperation, $"the invitation has expired at {time}: ask for a new one");
+        return BinaryPrimitives.ReadInt64BigEndian(seconds);
+    }
+
+    /// <summary>Returns the bytes of a secret, for a message to its object.</summary>
+    public static byte[] SeedOf(SecretKey link)
+    {
+        byte[] seed = new byte[SecretKey.SeedBytes];
+        link.CopySeedTo(seed);
+        return seed;
     }
 
     private static ReadOnlySpan<byte> Mark => "ends"u8;

@@ -20,17 +20,22 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
     private readonly ObjectHandle _root = handle.RootHandle;
     private volatile string _awaited = "";
     private volatile bool _lacksInvitation, _isEntering, _isDownloading;
+    private volatile GroupWait? _groupWait;
     private long _storedBytes;
+
+    /// <summary>The text that follows "waiting for". Any thread may read it.</summary>
+    public string Awaited => (_groupWait?.Awaited ?? _awaited) + DescribeTrouble(host);
 
     /// <exception cref="HhsException">The invitation is closed, used up or expired, or this person may not use it.</exception>
     public Task RunAsync(CancellationToken cancel) =>
-        WaitNotice.AwaitAsync(JoinAsync(cancel), handle.Host, () => _awaited + DescribeTrouble(host), HasAdvanced, cancel);
+        WaitNotice.AwaitAsync(JoinAsync(cancel), handle.Host, () => Awaited, HasAdvanced, cancel);
 
     /// <summary>Returns true if the stored entries show that the invitation has nothing more to give to this device. It asks no peer.</summary>
     public async Task<bool> IsDoneAsync(CancellationToken cancel)
     {
         if (handle.TypeId.Length == 0) return false;
         var status = await _root.StatusAsync(cancel).ConfigureAwait(false);
+        if (status.IsGroup) return false;   // A group itself answers at once if nothing is left to do.
         if (status.Access < MemberAccess.Read || status.TypeId == PrivateType.Id) return false;
         if ((await _root.AllInvitationsAsync(cancel).ConfigureAwait(false)).Find(link.KeyId) is not { } opened) return false;
         return await IsAdmittedAsync(status, opened, cancel).ConfigureAwait(false);
@@ -55,7 +60,6 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
     // On a slow line or device, many seconds pass before the entries of one answer are stored.
     private async Task DownloadAsync(CancellationToken cancel)
     {
-        await handle.WhenHereAsync(cancel).ConfigureAwait(false);
         await new SyncWait(SyncGoal.WeHaveTheirs) { ShouldStopAsync = OnProgressAsync }.WaitAsync(handle, cancel).ConfigureAwait(false);
         _isDownloading = false;
 
@@ -69,6 +73,14 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
     private async Task JoinAsync(CancellationToken cancel)
     {
         _user.GetOrCreate();
+        _awaited = DescribeSource(_root.Id);
+        await handle.WhenHereAsync(cancel).ConfigureAwait(false);
+        if ((await _root.StatusAsync(cancel).ConfigureAwait(false)).IsGroup)
+        {
+            _groupWait = new(_root, new LinkMessages.ComeIn(Seed(), _user.GetOrCreate().Card)) { Timeout = TimeSpan.MaxValue };
+            await _groupWait.PollAsync(ticket: null, cancel).ConfigureAwait(false);
+            return;
+        }
         if (await WaitForOpeningAsync(cancel).ConfigureAwait(false) is not { } opened) return;
         _isEntering = true;
         _awaited = $"a peer to confirm that this device has joined object {_root.Id}";
@@ -99,7 +111,6 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
     // Each round first syncs with the connected peers, to learn whether the invitation has been closed in the meantime.
     private async Task<LinkList.Listed?> WaitForOpeningAsync(CancellationToken cancel)
     {
-        _awaited = DescribeSource(_root.Id);
         for (var backoff = InitialBackoff; ; backoff = backoff < MaxBackoff ? 2 * backoff : backoff)
         {
             await DownloadAsync(cancel).ConfigureAwait(false);
@@ -185,12 +196,7 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
     // In a cluster the object may run on another node, and a phrase never leaves its process.
     private MemberSecret? Phrase() => !handle.Host.Runtime.IsCluster && _user.Secret is { } secret ? new(secret) : null;
 
-    private byte[] Seed()
-    {
-        var seed = new byte[SecretKey.SeedBytes];
-        link.CopySeedTo(seed);
-        return seed;
-    }
+    private byte[] Seed() => InvitationSecret.SeedOf(link);
 
     // Returns false if the object's rules refuse the command, for example because the device has a card already.
     private static async Task<bool> TryAsync(ObjectHandle target, IObjectCommand command, CancellationToken cancel)

@@ -1,6 +1,8 @@
+using System.Collections.Concurrent;
 using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Model.Types.Sealed;
 using Hhs.Protocols.Invitation;
@@ -13,6 +15,7 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
 {
     // The latest attempt to join each object. The dictionary is its own lock.
     private readonly Dictionary<ContentHash, (Task Done, CancellationTokenSource End)> _attempts = [];
+    private readonly ConcurrentDictionary<ContentHash, InvitationJoin> _running = [];
 
     /// <summary>The objects for which an unused invitation is stored.</summary>
     public IReadOnlyList<ContentHash> Pending =>
@@ -29,7 +32,7 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
     /// <exception cref="HhsException">The invitation does not give this device access.</exception>
     public Task JoinAsync(ObjectHandle handle, SecretKey? link, CancellationToken cancel) => link is null
         ? WaitNotice.AwaitAsync(handle.WhenHereAsync(cancel), handle.Host, () => InvitationJoin.DescribeSource(handle.Root) + Trouble, cancel)
-        : new InvitationJoin(host, handle, link).RunAsync(cancel);
+        : RunAsync(handle.Root, new(host, handle, link), cancel);
 
     /// <summary>Works like <see cref="JoinAsync"/>, but a member who opens an invitation again waits for no peer.</summary>
     public async Task JoinUnlessMemberAsync(ObjectHandle handle, SecretKey? link, CancellationToken cancel)
@@ -77,10 +80,12 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
     /// <exception cref="HhsException">The invitation does not give this device access.</exception>
     public async Task WaitForAccessAsync(ObjectHandle handle, CancellationToken cancel = default)
     {
+        if (AttemptFor(handle.Root) is not null && await TryWaitForGroupAsync(handle, cancel).ConfigureAwait(false)) return;
         if (handle.TypeId is not ("" or PrivateType.Id)) return;
         // A running attempt reports its own wait.
         var arrival = AttemptFor(handle.Root) is { IsCompleted: false } ? handle.WhenHereAsync(cancel) : JoinAsync(handle, null, cancel);
         await arrival.ConfigureAwait(false);
+        if (await TryWaitForGroupAsync(handle, cancel).ConfigureAwait(false)) return;
         if (handle.TypeId == PrivateType.Id) Resume(handle);
         // Poll while the object is still unreadable. Give up only after two polls in a row find no sync or join in progress, because a peer
         // may be just about to announce the entry that makes this device a member.
@@ -112,10 +117,16 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
             handle.Host.Runtime.Warn($"this device {state} object {handle.Root} yet. It joins as soon as a peer that has the invitation is connected{Trouble}");
             return;
         }
-        if (AttemptFor(handle.Root) is { IsFaulted: true } failed) await failed.ConfigureAwait(false);
-        if (RefusalFor(handle.Root) is not { } refusal) return;
-        await host.WithStoreAsync(() => host.Journal.PutSetting(StoreKeys.LinkRefusalReported + handle.Root, ReadOnlyMemory<byte>.Empty), cancel)
-            .ConfigureAwait(false);
+        await WhenJoinedAsync(handle.Root, cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>Waits without a timeout until the background attempt to join an object has ended.</summary>
+    /// <exception cref="HhsException">The invitation does not give this device access.</exception>
+    public async Task WhenJoinedAsync(ContentHash id, CancellationToken cancel)
+    {
+        await WhenEndedAsync(id, cancel).ConfigureAwait(false);
+        if (RefusalFor(id) is not { } refusal) return;
+        await host.WithStoreAsync(() => host.Journal.PutSetting(StoreKeys.LinkRefusalReported + id, ReadOnlyMemory<byte>.Empty), cancel).ConfigureAwait(false);
         throw refusal;
     }
 
@@ -134,6 +145,42 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
 
     /// <inheritdoc cref="InvitationJoin.DescribeTrouble"/>
     public string Trouble => InvitationJoin.DescribeTrouble(host);
+
+    private async Task RunAsync(ContentHash id, InvitationJoin join, CancellationToken cancel)
+    {
+        _running[id] = join;
+        try
+        {
+            await join.RunAsync(cancel).ConfigureAwait(false);
+        }
+        finally
+        {
+            _running.TryRemove(new(id, join));
+        }
+    }
+
+    private async Task WhenEndedAsync(ContentHash id, CancellationToken cancel)
+    {
+        while (AttemptFor(id) is { IsCompleted: false } attempt)
+        {
+            await ((Task)Task.WhenAny(attempt)).WaitAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (cancel.IsCancellationRequested)
+                throw WaitNotice.Cancelled(_running.GetValueOrDefault(id)?.Awaited ?? InvitationJoin.DescribeSource(id), null, cancel);
+        }
+        if (AttemptFor(id) is { IsFaulted: true } failed) await failed.ConfigureAwait(false);
+    }
+
+    // Returns false for another object. A group shows its type to strangers too, so only its items prove the access.
+    private async Task<bool> TryWaitForGroupAsync(ObjectHandle handle, CancellationToken cancel)
+    {
+        if (!await GroupWait.IsKnownGroupAsync(handle, cancel).ConfigureAwait(false)) return false;
+        if (await GroupWait.HasItemsAsync(handle, cancel).ConfigureAwait(false)) return true;
+        Resume(handle);
+        await WhenEndedAsync(handle.Root, cancel).ConfigureAwait(false);
+        if (RefusalFor(handle.Root) is { } refusal) throw refusal;
+        await new SyncWait(SyncGoal.WeHaveTheirs) { TimeoutWithoutPeers = TimeSpan.Zero }.WaitAsync(handle, cancel).ConfigureAwait(false);
+        return true;
+    }
 
     // Completes when this device is a member, or the stored invitation has been refused.
     private async Task AttemptAsync(ObjectHandle handle, CancellationToken replaced)

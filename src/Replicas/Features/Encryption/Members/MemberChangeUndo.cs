@@ -1,6 +1,7 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
+using Hhs.Model.Types.Groups;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
@@ -156,8 +157,12 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
         return new(replica, payloads) { ReadsUnstored = true, DecryptionKey = device };
     }
 
-    private static PrivateObject PrivateIn(LocalObject copy) =>
-        copy.Replica.Object as PrivateObject ?? throw HhsException.Invalid("the object is not here, or is not private: only private ones have members");
+    private static PrivateObject PrivateIn(LocalObject copy) => copy.Replica.Object switch
+    {
+        PrivateObject obj => obj,
+        GroupObject => throw new HhsException(GroupMessages.NoUndo),
+        _ => throw HhsException.Invalid("the object is not here, or is not private: only private ones have members"),
+    };
 
     // Returns whether a membership change can be undone. Adding a device can never be undone.
     // A device's revocation can be undone only if the recovery phrase signed its entry.

@@ -34,7 +34,8 @@ internal static class ItemClassFit
         return missing is null ? null : $"{item.Type.Name} lacks the property '{missing}', which {map} requires";
     }
 
-    private static string? FieldTypeOf(JsonPropertyInfo property) => property.CustomConverter is null
+    /// <summary>Returns the type in <c>fields</c> whose values a property can hold, or null if that is unknown.</summary>
+    public static string? FieldTypeOf(JsonPropertyInfo property) => property.CustomConverter is null
         ? FieldTypeOf(property.Options.GetTypeInfo(QueryExpressions.NonNullable(property.PropertyType)))
         : null;
 

@@ -28,6 +28,9 @@ internal sealed class RuledShape<T> where T : class
 
     public T Maps { get; }
 
+    /// <summary>Returns the map that the class declares under a name, or null.</summary>
+    public DeclaredMap? Find(string name) => Array.Find(_maps, each => each.Name == name).Map;
+
     /// <summary>Checks the app's text of the rules, if it has one, and returns the text to store.</summary>
     /// <exception cref="HhsException">The rules have a mistake, or the class does not fit them.</exception>
     public string? RequireFit(string? rules)

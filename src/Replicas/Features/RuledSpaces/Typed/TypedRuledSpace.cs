@@ -3,6 +3,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Spaces;
+using Hhs.Model.Types.Groups;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 using Hhs.Protocols.Invitation;
@@ -77,6 +78,7 @@ internal class TypedRuledSpace<T> : TypedSpace<T>, IRuledSpace<T> where T : clas
     public override async Task JoinAsync(string invitation, CancellationToken cancel = default)
     {
         var parsed = ObjectInvitations.Read(invitation);
+        if (parsed.TypeName == GroupType.Id) throw new HhsException(GroupMessages.InvitationIsToGroup);
         if (parsed.TypeName is { Length: > 0 } type and not (PrivateType.Id or RuledSpaceType.Id))
             throw HhsException.Invalid($"the invitation is to a {Reject.Excerpt(type)}, not to a space with rules");
         bool exists = await ExistsAsync(cancel).ConfigureAwait(false);

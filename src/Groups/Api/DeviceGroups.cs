@@ -1,0 +1,154 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.LocalDevice;
+using Hhs.Actors.Mesh;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
+using Hhs.Actors.Settings;
+using Hhs.Actors.Spaces;
+using Hhs.Model.Types.Groups;
+using Hhs.Model.Types.Ruled;
+using Hhs.Protocols.Invitation;
+
+namespace Hhs.Groups;
+
+/// <summary>Founds, opens and joins the groups of one device by their local names. Apps, pages and commands share it.</summary>
+/// <remarks>Founding has three steps: the object, its name, and its rules. Opening the name with rules finishes an interrupted founding.</remarks>
+/// <param name="device">The device.</param>
+internal sealed class DeviceGroups(Device device)
+{
+    /// <summary>The refusal of a call that may only open a group.</summary>
+    public static readonly Reject NoGroup = new(RejectCode.Declined, "this device has no group of that name");
+
+    /// <summary>The peers among which the default sealer is found, or null for those that the host stays connected to.</summary>
+    public IReadOnlyList<KeyId>? ConfiguredPeers { get; init; }
+
+    private IDeviceHost Host => device.Host;
+
+    /// <summary>Opens the group that has a name on this or another of the user's devices, or else founds it.</summary>
+    /// <param name="name">The local name.</param>
+    /// <param name="rules">The rules of a new group.</param>
+    /// <param name="sealer">The address or key id of a new group's sealer. Null chooses a configured relay, or this device if there is none.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The rules have a mistake, the name belongs to another type, or no sealer can be chosen.</exception>
+    public async Task<ObjectHandle> FoundOrOpenAsync(string name, string rules, string? sealer = null, CancellationToken cancel = default)
+    {
+        string text = RuledCalls.ReadRules(rules).Text;
+        var choice = sealer is null ? null : SealerChoice.Parse(sealer);
+        if (await FindAsync(name, text, cancel).ConfigureAwait(false) is { } found) return await RequireGroupAsync(name, found, cancel).ConfigureAwait(false);
+
+        // This can wait for a relay, so it must not hold up the opening of other names.
+        choice ??= await SealerChoice.FindAsync(device, ConfiguredPeers ?? await Host.ConfiguredPeersAsync().ConfigureAwait(false), cancel)
+            .ConfigureAwait(false);
+        bool isNew = false;
+        var group = await device.OpenGroupAsync(name, replacesRefused: true, Create, FinishAsync, cancel).ConfigureAwait(false);
+        device.PrivateIndex.RequestUpdate();
+        return await RequireGroupAsync(name, group, cancel).ConfigureAwait(false);
+
+        Literal.Map Create()
+        {
+            isNew = true;
+            return NewPayload(choice.Key);
+        }
+
+        async Task FinishAsync(ObjectHandle named)
+        {
+            if (isNew && choice.Address is { } address) await RememberAsync(named.Id, address).ConfigureAwait(false);
+            await WriteFirstRulesAsync(named, text).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Opens the group that has a name on this or another of the user's devices. It may not have arrived yet.</summary>
+    /// <exception cref="HhsException">There is no such name, with <see cref="NoGroup"/> as the reason, or it belongs to another type.</exception>
+    public async Task<ObjectHandle> OpenAsync(string name, CancellationToken cancel = default)
+    {
+        var found = await FindAsync(name, rules: null, cancel).ConfigureAwait(false)
+            ?? throw new HhsException(NoGroup, $"this device has no group '{name}': join it by an invitation, or pass its rules to found it");
+        return await RequireGroupAsync(name, found, cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>Joins a group, and returns when this device has its items. After a cancellation or a restart, the join continues by itself.</summary>
+    /// <exception cref="HhsException">The invitation is invalid or admits nobody, or the name belongs to another object that is in use.</exception>
+    public async Task<ObjectHandle> JoinAsync(string name, string invitation, CancellationToken cancel = default)
+    {
+        var parsed = ObjectInvitations.Read(invitation);
+        if (parsed.TypeName is { Length: > 0 } type and not GroupType.Id) throw NotAGroup("the invitation is to", type, "join it with JoinSpaceAsync");
+        var former = await FindAsync(name, rules: null, cancel).ConfigureAwait(false);
+        var group = former is null || former.Id == parsed.Object
+            ? await JoinUnderNameAsync(name, parsed, cancel).ConfigureAwait(false)
+            : await ReplaceAsync(name, former, parsed, cancel).ConfigureAwait(false);
+        device.PrivateIndex.RequestUpdate();
+        return await RequireGroupAsync(name, group, cancel).ConfigureAwait(false);
+    }
+
+    private async Task<ObjectHandle?> FindAsync(string name, string? rules, CancellationToken cancel)
+    {
+        try
+        {
+            return await device.OpenGroupAsync(name, rules is not null, () => throw new HhsException(NoGroup), FinishAsync, cancel).ConfigureAwait(false);
+        }
+        catch (HhsException refused) when (refused.Why == NoGroup)
+        {
+            return null;
+        }
+
+        Task FinishAsync(ObjectHandle named) => rules is null ? Task.CompletedTask : WriteFirstRulesAsync(named, rules);
+    }
+
+    private async Task<ObjectHandle> JoinUnderNameAsync(string name, ObjectInvitation invitation, CancellationToken cancel)
+    {
+        var group = await device.JoinAsync(invitation, name, null, cancel).ConfigureAwait(false);
+        if (invitation.Link is not null) await device.Entrance.WhenJoinedAsync(group.Id, cancel).ConfigureAwait(false);
+        await device.Entrance.JoinAsync(group, link: null, cancel).ConfigureAwait(false);
+        return group;
+    }
+
+    // An app may found its own group at the first start, before the user opens an invitation. The name moves last, so that a refusal costs nothing.
+    private async Task<ObjectHandle> ReplaceAsync(string name, ObjectHandle former, ObjectInvitation invitation, CancellationToken cancel)
+    {
+        await RequireGroupAsync(name, former, cancel).ConfigureAwait(false);
+        if (await CollectionObject.OrDefaultAsync(new GroupHandle(former).SelfAsync(cancel)).ConfigureAwait(false) is { HasNothing: false })
+            throw HhsException.Invalid($"'{name}' is another group, which joining would hide. Two groups never merge: join under another name");
+        var group = await device.JoinAsMemberAsync(invitation, cancel).ConfigureAwait(false);
+        await RequireGroupAsync(name, group, cancel).ConfigureAwait(false);
+        await device.MoveNameAsync(name, group.Id).ConfigureAwait(false);
+        return group;
+    }
+
+    private Literal.Map NewPayload(KeyId sealer)
+    {
+        var (card, owner) = new DeviceUser(Host.Journal, Host.Identity).GetOrCreate();
+        byte[] secret = new byte[SecretBytes];
+        SystemRandom.Instance.Fill(secret);
+        var own = new MemberKeys(Host.Journal, Host.Identity).Find(card.Device.KeyId)!;
+        throw new NotSupportedException($"no group can be founded yet: {own.Id} {owner.Count} {sealer}");
+    }
+
+    // Like an inviter, the sealer is then dialled whenever the group is opened, also by the user's other devices.
+    private Task RememberAsync(ContentHash group, PeerAddress sealer) => Host.WithStoreAsync(() =>
+    {
+        if (sealer.KeyId == Host.Identity.KeyId.Hash) return;
+        var inviters = new StoredInviters(Host.Journal);
+        inviters.Add(group, GroupType.Id, [sealer], [], sealer.KeyId);
+        if (inviters.Of(group) is { } stored) Host.DialInviters(stored, isNew: true);
+    });
+
+    private static async Task WriteFirstRulesAsync(ObjectHandle group, string rules)
+    {
+        if (!await GroupWait.IsKnownGroupAsync(group, default).ConfigureAwait(false)) return;
+        if (await GroupWait.HasItemsAsync(group, default).ConfigureAwait(false)) return;
+        await group.ApplyAsync(new GroupMessages.Found(rules)).ConfigureAwait(false);
+    }
+
+    private static async Task<ObjectHandle> RequireGroupAsync(string name, ObjectHandle found, CancellationToken cancel)
+    {
+        if (found.TypeId.Length == 0 || await GroupHandle.IsGroupAsync(found, cancel).ConfigureAwait(false)) return found;
+        throw NotAGroup($"'{name}' is", found.TypeId, "open it with RuledSpaceAsync, or take another name");
+    }
+
+    private static HhsException NotAGroup(string subject, string type, string adviceForSpace) => HhsException.Invalid(type == RuledSpaceType.Id
+        ? $"{subject} a space with rules, not a group: {adviceForSpace}"
+        : $"{subject} a {Reject.Excerpt(type)}, not a group");
+
+    private const int SecretBytes = 32;
+}

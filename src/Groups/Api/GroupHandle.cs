@@ -1,0 +1,72 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Groups;
+
+/// <summary>The calls on a group that apps, pages and commands share. Items, members and invitations use the object's handle, as in a space.</summary>
+/// <param name="handle">The group's object.</param>
+internal sealed class GroupHandle(ObjectHandle handle)
+{
+    public ObjectHandle Object => handle;
+
+    /// <summary>Returns true if an object is a group. The object must have arrived.</summary>
+    public static async Task<bool> IsGroupAsync(ObjectHandle handle, CancellationToken cancel = default) =>
+        (await handle.StatusAsync(cancel).ConfigureAwait(false)).IsGroup;
+
+    public Task<GroupStatus> StatusAsync(CancellationToken cancel = default) => handle.AskAsync<GroupStatus>(new GroupMessages.GetStatus(), null, cancel);
+
+    /// <summary>Streams the status now, and after each change. It waits for a group that has not arrived.</summary>
+    public IAsyncEnumerable<GroupStatus> WatchStatus(CancellationToken cancel = default) => LiveQuery.RepeatAsync<GroupStatus>(
+        stop => handle.ChangesAsync<object>(new ObjectMessages.Something(), Position.Empty, stop), StatusAsync!, Equals, cancel);
+
+    /// <summary>Returns the key id of this device's person, also before the group has arrived.</summary>
+    public async Task<string> MeAsync(CancellationToken cancel = default)
+    {
+        var self = await CollectionObject.OrDefaultAsync(SelfAsync(cancel)).ConfigureAwait(false);
+        return self?.Person ?? await handle.WithNotesAsync(notes => notes.Host.EnterStoreAsync(() => PersonOf(notes.Host))).ConfigureAwait(false);
+
+        static Task<string> PersonOf(IPersonHost host) => Task.FromResult($"{new DeviceUser(host.Journal, host.Identity).GetOrCreate().Card.Person.KeyId}");
+    }
+
+    public Task<GroupSelf> SelfAsync(CancellationToken cancel = default) => handle.AskAsync<GroupSelf>(new GroupMessages.GetSelf(), null, cancel);
+
+    /// <summary>Raises or lowers a member's right, and returns the seal.</summary>
+    /// <param name="person">The key id of the person, or of one of her devices.</param>
+    /// <param name="right">The new right.</param>
+    /// <param name="words">An owner's recovery phrase, which a change of the owners needs. With null, the stored phrase is used.</param>
+    /// <param name="cancel">Cancels the wait. The request stays queued.</param>
+    /// <exception cref="HhsException">The change is refused, or the sealer has not sealed it within a minute.</exception>
+    public Task<ContentHash> SetRightAsync(string person, MemberRight right, string? words = null, CancellationToken cancel = default) =>
+        right is >= MemberRight.Read and <= MemberRight.Own
+            ? ChangeAsync(person, (Right)right, words, cancel)
+            : throw new ArgumentOutOfRangeException(nameof(right), right, "a member may read, write, manage or own");
+
+    /// <summary>Removes a member with all her devices, and returns the seal. To leave, pass your own id.</summary>
+    /// <inheritdoc cref="SetRightAsync"/>
+    public Task<ContentHash> RemoveAsync(string person, string? words = null, CancellationToken cancel = default) =>
+        ChangeAsync(person, Right.None, words, cancel);
+
+    /// <summary>Describes the newest seals of the roster and the newest final writes, at most <paramref name="most"/> of each.</summary>
+    public Task<GroupEvents> LogAsync(int most = int.MaxValue, CancellationToken cancel = default) =>
+        handle.AskAsync<GroupEvents>(new GroupMessages.GetEvents(most), null, cancel);
+
+    /// <summary>Parses the id of a person, device or invitation that an app has passed in.</summary>
+    public static KeyId ParseKey(string text) =>
+        KeyId.TryParse(ArgumentChecks.NotNull(text), out var key) ? key : throw HhsException.Invalid($"'{Reject.Excerpt(text)}' is not a key id");
+
+    private async Task<ContentHash> ChangeAsync(string person, Right right, string? words, CancellationToken cancel)
+    {
+        var command = new GroupMessages.SetRight($"{ParseKey(person)}", right) { By = words is null ? null : ReadPhrase(words) };
+        return await new GroupWait(handle, command).RunAsync(ticket: null, cancel).ConfigureAwait(false);
+    }
+
+    private MemberSecret ReadPhrase(string words)
+    {
+        if (handle.Host.Runtime.IsCluster)
+            throw HhsException.Invalid("a cluster takes no recovery phrase, because the group may run on another node: change the owners on a device");
+        return RecoveryPhraseWords.TryRead(words, out var phrase, out var why) ? new(phrase) : throw new HhsException(why);
+    }
+}

@@ -1,0 +1,59 @@
+using System.Text.Json.Serialization;
+using Hhs.Actors.Node;
+using Hhs.Model.Json.Converters;
+
+namespace Hhs.Groups;
+
+/// <summary>The state of a group, as far as this device knows.</summary>
+/// <param name="Access">This device's right. It is <see cref="MemberAccess.Ended"/> after a removal.</param>
+/// <param name="Sealer">The key id of the relay or device that makes writes final.</param>
+/// <param name="IsSealer">True if this device is the sealer.</param>
+/// <param name="IsReady">True if this device has the rules and the items. Until then, reads and writes throw.</param>
+/// <param name="Unsent">The number of this device's writes that no other peer has yet.</param>
+/// <param name="Unsealed">The number of writes that are not final yet.</param>
+/// <param name="Troubles">The problems that the app should show. Usually there are none.</param>
+public sealed record GroupStatus(
+    MemberAccess Access, string Sealer, bool IsSealer, bool IsReady, int Unsent, int Unsealed, IReadOnlyList<GroupTrouble> Troubles)
+{
+    /// <summary>Returns true if all values are equal, including the troubles.</summary>
+    public bool Equals(GroupStatus? other) => other is not null && Values == other.Values && Troubles.SequenceEqual(other.Troubles);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => Values.GetHashCode();
+
+    private (MemberAccess, string, bool, bool, int, int) Values => (Access, Sealer, IsSealer, IsReady, Unsent, Unsealed);
+}
+
+/// <summary>A problem of a group.</summary>
+/// <param name="Kind">The kind of problem.</param>
+/// <param name="Text">A sentence for the user, in English.</param>
+public sealed record GroupTrouble(GroupTroubleKind Kind, string Text);
+
+/// <summary>The problems that a group can have.</summary>
+[JsonConverter(typeof(NamedEnumConverter<GroupTroubleKind>))]
+public enum GroupTroubleKind
+{
+    /// <summary>The sealer has contradicted itself, so nothing becomes final until an owner's device has repaired that. Writes are kept.</summary>
+    Paused,
+
+    /// <summary>This device keeps its writes to itself, because a removal is not sealed yet, or it doubts a member.</summary>
+    HoldingBack,
+
+    /// <summary>Somebody is in the group whom this device has reason to distrust, such as a removed member who is back.</summary>
+    Doubts,
+
+    /// <summary>A member says that the items with which this device started are false.</summary>
+    Contested,
+
+    /// <summary>A peer, usually the relay, has no room for further writes.</summary>
+    Full,
+
+    /// <summary>A peer runs a release without groups.</summary>
+    OldPeer,
+
+    /// <summary>The group uses a newer format, so this app needs an update.</summary>
+    UnknownFormat,
+
+    /// <summary>A removal has closed invitations that had uses left, and nobody has made a new one since. Only managers see this.</summary>
+    LinksClosed,
+}

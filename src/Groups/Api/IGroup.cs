@@ -1,0 +1,132 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Spaces;
+
+namespace Hhs.Groups;
+
+/// <summary>End-to-end encrypted maps, whose rules every member's device enforces. A relay or a device, the sealer, makes the writes final.</summary>
+/// <remarks>
+/// <para>
+/// A write works offline, and shows at once. If it breaks a rule, it throws a <see cref="TransactionRefusedException"/> with the rule's reason.
+/// If it breaks one only in the sealer's order, it is rolled back, and waits in this device's review.
+/// </para>
+/// <para>
+/// A change of members returns once it is sealed. If you cancel it, or the sealer stays away for a minute, the exception says what the call
+/// has waited for. The request then stays queued, also after a restart.
+/// </para>
+/// <para>An instance is thread-safe. It stays with its group, even if another group gets the name. Source: docs/peer-to-peer/groups.md.</para>
+/// </remarks>
+/// <typeparam name="T">
+/// A class whose constructor takes maps of the rules, by their exact names: <c>record Forum(MapMember&lt;Post&gt; Posts)</c>.
+/// The properties of items are stored in camelCase.
+/// </typeparam>
+public interface IGroup<T> where T : class
+{
+    /// <summary>The group's id, which is the same for all members.</summary>
+    ContentHash Id { get; }
+
+    /// <summary>Your id, as the rules see it in <c>author</c>. It is the same on all your devices.</summary>
+    string Me { get; }
+
+    /// <summary>Shows which members have the group open now, and shares values such as cursors.</summary>
+    ObjectPresence Presence { get; }
+
+    // Items and rules.
+
+    /// <inheritdoc cref="IRuledSpace{T}.Map"/>
+    IReplicatedMap<TItem> Map<TItem>(Func<T, MapMember<TItem>> map) where TItem : notnull;
+
+    /// <summary>Applies several operations atomically if all conditions and rules hold, and returns once the transaction is stored here.</summary>
+    /// <param name="build">Builds the transaction, and is called once.</param>
+    /// <param name="onConflict">Determines whether a rolled-back transaction waits in the review.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <returns>The outcome. Await its <see cref="TransactionOutcome.WhenFinalAsync"/> before you rely on the write.</returns>
+    /// <exception cref="TransactionRefusedException">A condition or a rule does not hold in the local copy.</exception>
+    Task<TransactionOutcome> TransactAsync(Action<T, Transaction> build, OnConflict onConflict = OnConflict.Review, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="IReplicatedSpace{T}.TransactAsync(Action{T, Transaction}, CancellationToken)"/>
+    Task<TransactionOutcome> TransactAsync(Action<T, Transaction> build, CancellationToken cancel);
+
+    /// <inheritdoc cref="IRuledSpace{T}.WhyRefusedAsync"/>
+    Task<string?> WhyRefusedAsync(Action<T, Transaction> build, CancellationToken cancel = default);
+
+    /// <summary>Reads all maps at one version: <c>(club, now) => now.ItemOf(club.Seats, "12")</c>.</summary>
+    Task<TResult> ReadAsync<TResult>(Func<T, SpaceSnapshot, TResult> read, CancellationToken cancel = default);
+
+    /// <summary>Returns the items of one map. Items that cannot be deserialized are omitted.</summary>
+    Task<IReadOnlyDictionary<string, TItem>> ReadAsync<TItem>(Func<T, MapMember<TItem>> map, CancellationToken cancel = default) where TItem : notnull;
+
+    /// <summary>Reads all maps with only the final transactions. Trust a payment only when it shows here.</summary>
+    Task<TResult> ReadFinalAsync<TResult>(Func<T, SpaceSnapshot, TResult> read, CancellationToken cancel = default);
+
+    /// <summary>Returns the items of one map with only the final transactions. Items that cannot be deserialized are omitted.</summary>
+    Task<IReadOnlyDictionary<string, TItem>> ReadFinalAsync<TItem>(Func<T, MapMember<TItem>> map, CancellationToken cancel = default) where TItem : notnull;
+
+    /// <inheritdoc cref="IRuledSpace{T}.IsFinalAsync"/>
+    Task<bool> IsFinalAsync<TItem>(Func<T, MapMember<TItem>> map, string key, CancellationToken cancel = default) where TItem : notnull;
+
+    /// <summary>Returns this device's rolled-back transactions that are neither retried nor dismissed. Both work once the rollback is final.</summary>
+    /// <param name="skip">The number of results to skip.</param>
+    /// <param name="most">The maximum number of results.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    Task<IReadOnlyList<LostTransaction<T>>> ReviewAsync(int skip = 0, int most = 100, CancellationToken cancel = default);
+
+    /// <summary>Streams the first 100 results of <see cref="ReviewAsync"/>, now and after each change.</summary>
+    IAsyncEnumerable<IReadOnlyList<LostTransaction<T>>> WatchReviewAsync(CancellationToken cancel = default);
+
+    /// <inheritdoc cref="IRuledSpace{T}.RulesAsync"/>
+    Task<string> RulesAsync(CancellationToken cancel = default);
+
+    /// <inheritdoc cref="IRuledSpace{T}.SetRulesAsync"/>
+    Task<TransactionOutcome> SetRulesAsync(string rules, string? key = null, CancellationToken cancel = default);
+
+    // People.
+
+    /// <summary>Returns the members, ordered by their ids.</summary>
+    Task<IReadOnlyList<GroupMember>> MembersAsync(CancellationToken cancel = default);
+
+    /// <summary>Creates an invitation. It returns when a guest needs only the sealer to join, so the app may then close.</summary>
+    /// <remarks>Keep the invitation secret. Anyone who sees it can join before the intended guest, and can read the group while it is open.</remarks>
+    /// <param name="right">The guests' right: read or write.</param>
+    /// <param name="uses">The number of people who can use the invitation, at most 1,000.</param>
+    /// <param name="expires">The time after which the sealer refuses guests; null for never.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">You are no manager, or no guest could reach the group.</exception>
+    Task<string> InviteAsync(MemberRight right, int uses = 1, TimeSpan? expires = null, CancellationToken cancel = default);
+
+    /// <summary>Returns the invitations that are neither closed nor used up.</summary>
+    Task<IReadOnlyList<GroupInvitation>> LinksAsync(CancellationToken cancel = default);
+
+    /// <summary>Closes an invitation. The members who have joined by it stay.</summary>
+    /// <param name="link">The invitation's id, from <see cref="LinksAsync"/>.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">There is no such invitation, or you are no manager.</exception>
+    Task CloseLinkAsync(string link, CancellationToken cancel = default);
+
+    /// <summary>Raises or lowers a member's right. Only an owner appoints or demotes a manager. A group can have up to eight owners.</summary>
+    /// <param name="person">The member's id.</param>
+    /// <param name="right">The new right.</param>
+    /// <param name="words">An owner's recovery phrase, which a change of the owners needs. Null takes the phrase that is still stored on this device.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The person is no member, you may not make this change, or no owner would remain.</exception>
+    Task SetRightAsync(string person, MemberRight right, string? words = null, CancellationToken cancel = default);
+
+    /// <summary>Removes a member with all her devices, and closes the invitations that she made or used. To leave, pass <see cref="Me"/>.</summary>
+    /// <remarks>She keeps what she has read, but cannot read later writes or change an item. Her writes that were not sealed are refused.</remarks>
+    /// <param name="person">The member's id.</param>
+    /// <param name="words">An owner's recovery phrase, which the removal of an owner needs. Null takes the phrase that is still stored on this device.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The person is unknown, you may not remove her, or no owner would remain.</exception>
+    Task RemoveAsync(string person, string? words = null, CancellationToken cancel = default);
+
+    // The state of the sync.
+
+    /// <summary>Returns your right, the sealer, the number of writes that are not final, and any troubles.</summary>
+    Task<GroupStatus> StatusAsync(CancellationToken cancel = default);
+
+    /// <summary>Streams the status, now and after each change. Use it to learn that you were removed.</summary>
+    IAsyncEnumerable<GroupStatus> WatchStatusAsync(CancellationToken cancel = default);
+
+    /// <summary>Waits until a peer is connected, and this device has all that the connected peers have announced.</summary>
+    Task WhenSyncedAsync(CancellationToken cancel = default);
+}

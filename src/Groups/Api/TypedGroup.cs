@@ -1,0 +1,115 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Spaces;
+using Hhs.Model.Types.Ruled;
+using Hhs.Protocols.Invitation;
+
+namespace Hhs.Groups;
+
+/// <summary>Implements <see cref="IGroup{T}"/>. A group answers the messages of a space with rules, so that class reads and writes the items.</summary>
+internal sealed class TypedGroup<T> : IGroup<T> where T : class
+{
+    private readonly GroupHandle _group;
+    private readonly RuledShape<T> _shape;
+    private readonly TypedRuledSpace<T> _items;
+
+    private TypedGroup(string name, GroupHandle group, RuledShape<T> shape, string me) =>
+        (_group, _shape, _items, Me) = (group, shape, new(name, rules: null, new FixedName(group.Object), shape), me);
+
+    /// <summary>Returns the typed group, and warns if the app's rules or classes differ from the group's.</summary>
+    public static async Task<IGroup<T>> OpenAsync(string name, ObjectHandle handle, RuledShape<T> shape, string? rules, CancellationToken cancel)
+    {
+        var untyped = new GroupHandle(handle);
+        var group = new TypedGroup<T>(name, untyped, shape, await untyped.MeAsync(cancel).ConfigureAwait(false));
+        if (await CollectionObject.OrDefaultAsync(group.RulesAsync(cancel)).ConfigureAwait(false) is not { } stored || stored == rules) return group;
+        if (rules is not null && !RuledCalls.AreSameJson(rules, stored))
+            handle.Host.Runtime.Warn($"the app's rules differ from those of the group '{name}', which count. To change them, call SetRulesAsync");
+        if (shape.FindMisfit(RuleBook.TryRead(stored, out _)!) is { } misfit)
+            handle.Host.Runtime.Warn($"the app's classes do not fit the rules of the group '{name}': {misfit}");
+        return group;
+    }
+
+    public ContentHash Id => _group.Object.Id;
+
+    public string Me { get; }
+
+    public ObjectPresence Presence => _group.Object.Presence;
+
+    public IReplicatedMap<TItem> Map<TItem>(Func<T, MapMember<TItem>> map) where TItem : notnull => _items.Map(map);
+
+    public Task<TransactionOutcome> TransactAsync(
+        Action<T, Transaction> build, OnConflict onConflict = OnConflict.Review, CancellationToken cancel = default) =>
+        _items.TransactAsync(build, onConflict, cancel);
+
+    public Task<TransactionOutcome> TransactAsync(Action<T, Transaction> build, CancellationToken cancel) => TransactAsync(build, OnConflict.Review, cancel);
+
+    public Task<string?> WhyRefusedAsync(Action<T, Transaction> build, CancellationToken cancel = default) => _items.WhyRefusedAsync(build, cancel);
+
+    public Task<TResult> ReadAsync<TResult>(Func<T, SpaceSnapshot, TResult> read, CancellationToken cancel = default) => _items.ReadAsync(read, cancel);
+
+    public Task<IReadOnlyDictionary<string, TItem>> ReadAsync<TItem>(Func<T, MapMember<TItem>> map, CancellationToken cancel = default)
+        where TItem : notnull => _items.ReadAsync(map, cancel);
+
+    public Task<TResult> ReadFinalAsync<TResult>(Func<T, SpaceSnapshot, TResult> read, CancellationToken cancel = default) =>
+        _items.ReadFinalAsync(read, cancel);
+
+    public Task<IReadOnlyDictionary<string, TItem>> ReadFinalAsync<TItem>(Func<T, MapMember<TItem>> map, CancellationToken cancel = default)
+        where TItem : notnull => _items.ReadFinalAsync(map, cancel);
+
+    public Task<bool> IsFinalAsync<TItem>(Func<T, MapMember<TItem>> map, string key, CancellationToken cancel = default) where TItem : notnull =>
+        _items.IsFinalAsync(map, key, cancel);
+
+    public Task<IReadOnlyList<LostTransaction<T>>> ReviewAsync(int skip = 0, int most = 100, CancellationToken cancel = default) =>
+        _items.ReviewAsync(skip, most, cancel);
+
+    public IAsyncEnumerable<IReadOnlyList<LostTransaction<T>>> WatchReviewAsync(CancellationToken cancel = default) => _items.WatchReviewAsync(cancel);
+
+    public Task<string> RulesAsync(CancellationToken cancel = default) => _items.RulesAsync(cancel);
+
+    public async Task<TransactionOutcome> SetRulesAsync(string rules, string? key = null, CancellationToken cancel = default) =>
+        await _items.SetRulesAsync(RecordFields.AddTo(ArgumentChecks.NotNull(rules), _shape.Find), key, cancel).ConfigureAwait(false);
+
+    public async Task<IReadOnlyList<GroupMember>> MembersAsync(CancellationToken cancel = default) =>
+        (await _group.Object.MembersAsync(cancel).ConfigureAwait(false))
+            .Select(member => new GroupMember($"{member.Person}", member.Right, member.Devices.Select(device => $"{device}").ToArray(), member.Name))
+            .ToArray();
+
+    public Task<string> InviteAsync(MemberRight right, int uses = 1, TimeSpan? expires = null, CancellationToken cancel = default) =>
+        _group.Object.InviteAsync(right, uses, expires, cancel);
+
+    public async Task<IReadOnlyList<GroupInvitation>> LinksAsync(CancellationToken cancel = default) =>
+        (await _group.Object.LinksAsync(cancel).ConfigureAwait(false))
+            .Select(link => new GroupInvitation($"{link.Link}", link.Right, link.Uses, link.Used, $"{link.OpenedBy}"))
+            .ToArray();
+
+    public async Task CloseLinkAsync(string link, CancellationToken cancel = default) =>
+        await _group.Object.CloseLinkAsync(GroupHandle.ParseKey(link), cancel).ConfigureAwait(false);
+
+    public Task SetRightAsync(string person, MemberRight right, string? words = null, CancellationToken cancel = default) =>
+        _group.SetRightAsync(person, right, words, cancel);
+
+    public Task RemoveAsync(string person, string? words = null, CancellationToken cancel = default) => _group.RemoveAsync(person, words, cancel);
+
+    public Task<GroupStatus> StatusAsync(CancellationToken cancel = default) => _group.StatusAsync(cancel);
+
+    public IAsyncEnumerable<GroupStatus> WatchStatusAsync(CancellationToken cancel = default) => _group.WatchStatus(cancel);
+
+    public Task WhenSyncedAsync(CancellationToken cancel = default) => _group.Object.WhenSyncedAsync(cancel);
+
+    // Resolves the name to one group for ever, so that Id and Me stay true.
+    private sealed class FixedName(ObjectHandle group) : INamedObjects
+    {
+        private readonly Task<NameBinding> _binding = Task.FromResult(new NameBinding(group));
+
+        public CallScope Scope => group.Host.Scope;
+
+        public Task<NameBinding> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel) => _binding;
+
+        public Task<NameBinding> OpenRuledAsync(string name, Literal.Map? create, IReadOnlyCollection<string> ownerCards, CancellationToken cancel) => _binding;
+
+        public Task<ObjectHandle> JoinAsync(ObjectInvitation invitation, string? name, string? part, CancellationToken cancel) =>
+            throw new NotSupportedException();
+
+        public Task JoinWithItemsAsync(ObjectInvitation invitation, string name, CancellationToken cancel) => throw new NotSupportedException();
+    }
+}

@@ -1,0 +1,77 @@
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>The commands and queries that only a group has. It also answers those of <see cref="MemberMessages"/> and <see cref="LinkMessages"/>.</summary>
+/// <remarks>
+/// A change of members needs the sealer, which may be away. So the group stores the request, and responds at once with a ticket in place of an entry.
+/// <see cref="GetOutcome"/> then tells how the request has fared. Repeating a command does no harm.
+/// Secrets are arrays or keys, so that printing a message does not show them.
+/// </remarks>
+internal static class GroupMessages
+{
+    /// <summary>Writes the first rules, if this device has created the group and has not done that yet.</summary>
+    public sealed record Found(string Rules) : Command;
+
+    /// <summary>Opens an invitation. The outcome comes when a guest could read the group by it.</summary>
+    /// <param name="Link">The invitation's 32 secret bytes, which contain its expiry time.</param>
+    /// <param name="Right">The guests' right.</param>
+    /// <param name="Uses">The number of guests.</param>
+    public sealed record OpenLink(byte[] Link, Right Right, int Uses) : Command;
+
+    /// <summary>Raises or lowers a member's right. <c>Right.None</c> removes her.</summary>
+    /// <param name="Key">The key id of the person, or of one of her devices.</param>
+    /// <param name="Right">The new right.</param>
+    public sealed record SetRight(string Key, Right Right) : Command
+    {
+        /// <summary>The key of an owner's recovery phrase, or null for the stored one. It is never sent to another process.</summary>
+        public MemberSecret? By { get; init; }
+    }
+
+    /// <summary>Runs a command that admits a person, but keeps her revoked devices out.</summary>
+    public sealed record Excluding(IObjectCommand Admission, string[] Devices) : Command;
+
+    /// <summary>Query for the state of a command. The response is an <see cref="Outcome"/>, or the <see cref="Reject"/> of a failed command.</summary>
+    public sealed record GetOutcome(ContentHash Ticket) : Query;
+
+    /// <summary>The state of a command. Both values are null if the group was loaded again, and has forgotten the ticket.</summary>
+    /// <param name="Seal">The newest seal of the roster, if the command is done.</param>
+    /// <param name="Awaited">The text that follows "waiting for", if the command is pending.</param>
+    public sealed record Outcome(ContentHash? Seal, string? Awaited);
+
+    /// <summary>Query for whether this device has the group's items. The response is a <see cref="bool"/>.</summary>
+    public sealed record HasItems : Query;
+
+    /// <summary>Query for this device's place in the group. The response is a <c>GroupSelf</c>.</summary>
+    public sealed record GetSelf : Query;
+
+    /// <summary>Query for the group's status. The response is a <c>GroupStatus</c>.</summary>
+    public sealed record GetStatus : Query;
+
+    /// <summary>Query for the newest seals of the roster and the newest final writes, at most <c>Most</c> of each. The response is <c>GroupEvents</c>.</summary>
+    public sealed record GetEvents(int Most) : Query;
+
+    /// <summary>A command that other objects refuse.</summary>
+    public abstract record Command : IObjectCommand
+    {
+        /// <inheritdoc/>
+        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) => CommandHelpers.Refuse(NoGroup, out why);
+    }
+
+    /// <summary>A query that other objects refuse.</summary>
+    public abstract record Query : IObjectQuery
+    {
+        /// <inheritdoc/>
+        public object Answer(ReplicatedObject target, DagVersion at) => NoGroup;
+    }
+
+    /// <summary>The calls that open a group.</summary>
+    public const string OpenAdvice = "Groups.OpenAsync, or with hhs.group in a page";
+
+    public static readonly Reject NoGroup = new(RejectCode.InvalidOperation, "the object is not a group");
+
+    public static readonly Reject InvitationIsToGroup = new(RejectCode.InvalidOperation, "the invitation is to a group: join it with Groups.JoinAsync");
+
+    public static readonly Reject NoUndo =
+        new(RejectCode.InvalidOperation, "a group's decisions about members are final: add or remove the person again instead");
+}
