@@ -5,28 +5,52 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Groups;
 
-/// <summary>The state machine of a group. So far it holds nothing, and leaves all requests to the group's object.</summary>
-internal sealed class GroupMachine(IGroupHost host) : IGroupMachine
+/// <summary>A group in its object. <see cref="RunningGroup"/> does the work. If the group's first entry is invalid, all requests are refused.</summary>
+internal sealed class GroupMachine : IGroupMachine
 {
-    public bool MustStayLoaded => false;
+    private readonly IGroupHost _host;
+    private readonly RunningGroup? _group;
+    private readonly Reject _invalid;
 
-    public ObjectProtocol.Status Status => new(host.Create.Hash, GroupType.Id, Entries: 1, Position.Of([host.Create.Hash]));
+    /// <param name="host">The group's object.</param>
+    /// <param name="shown">The states that an earlier machine has shown to subscribers who now resume, or null.</param>
+    public GroupMachine(IGroupHost host, ShownStates? shown = null)
+    {
+        _host = host;
+        _group = RunningGroup.TryOpen(host, shown, out _invalid);
+    }
 
-    public SyncProgress Progress => default;
+    public bool MustStayLoaded => _group?.MustStayLoaded == true;
 
-    public bool TrySubmit(object message, object caller) => false;
+    public ObjectProtocol.Status Status => _group?.Statuses.Status ?? new(_host.Create.Hash, GroupType.Id, Entries: 1, Position.Of([_host.Create.Hash]));
 
-    public void RemoveCaller(object caller) { }
+    public SyncProgress Progress => _group?.Statuses.ProgressWith(null) ?? default;
 
-    public void PeerJoined(PeerId peer, KeyId key) { }
+    /// <summary>Returns the handlers of all requests that are not about items or the status.</summary>
+    public static IEnumerable<IGroupRequests> CreateHandlers(GroupContext context) =>
+    [
+    ];
 
-    public void PeerIsTooOld(PeerId peer, KeyId key) { }
+    public bool TrySubmit(object message, object caller)
+    {
+        object request = message is ObjectProtocol.Awaited awaited ? awaited.Question : message;
+        if (_group is not null) return _group.TrySubmit(request, caller);
+        if (request is not (ObjectProtocol.Apply or ObjectProtocol.ApplyAll or ObjectProtocol.Ask or ObjectProtocol.Subscribe)) return false;
+        _host.Do(new ObjectEffect.Answer(caller, new ObjectProtocol.Refused(_invalid)));
+        return true;
+    }
 
-    public void PeerLeft(PeerId peer) { }
+    public void RemoveCaller(object caller) => _group?.RemoveCaller(caller);
 
-    public void Receive(PeerId peer, ReadOnlyMemory<byte> message) { }
+    public void PeerJoined(PeerId peer, KeyId key) => _group?.SetPeer(peer, key);
 
-    public void TimerFired() { }
+    public void PeerIsTooOld(PeerId peer, KeyId key) => _group?.SetPeer(peer, key, isTooOld: true);
 
-    public void End(Reject why, Reject forSubscribers) { }
+    public void PeerLeft(PeerId peer) => _group?.SetPeer(peer, null);
+
+    public void Receive(PeerId peer, ReadOnlyMemory<byte> message) => _group?.Receive(peer, message);
+
+    public void TimerFired() => _group?.TimerFired();
+
+    public void End(Reject why, Reject forSubscribers) => _group?.End(why, forSubscribers);
 }

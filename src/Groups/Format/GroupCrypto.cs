@@ -1,0 +1,48 @@
+using System.Security.Cryptography;
+using System.Text;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Groups;
+
+/// <summary>The key derivation, hash and cipher of groups. Each use has a label of its own. Source: docs/protocol/groups.md#notation.</summary>
+internal static class GroupCrypto
+{
+    /// <summary>Starts the input of a hash, a derivation or a signature with its label.</summary>
+    public static FieldWriter Labelled(string label) => new FieldWriter().Fixed(Encoding.ASCII.GetBytes($"hhs-actors/group/1/{label}\0"));
+
+    public static ContentHash ToHash(this FieldWriter input) => ContentHash.Of(input.Written);
+
+    /// <summary>Returns HMAC-SHA256 of a labelled input. It serves as a key, a salt or a digest.</summary>
+    public static byte[] ToKey(this FieldWriter input, ReadOnlySpan<byte> key) => HMACSHA256.HashData(key, input.Written);
+
+    /// <summary>Returns the secret from which a holder derives all of its values in groups.</summary>
+    public static byte[] RootOf(MemberSecret holder) => holder.Derive("group");
+
+    /// <summary>Returns the key of a chapter. The group's secret travels only under X-Wing, so breaking X25519 alone opens nothing.</summary>
+    public static byte[] ChapterKey(ContentHash chapter, ReadOnlySpan<byte> seed, ReadOnlySpan<byte> groupSecret) =>
+        Labelled("key").Hash(chapter).Fixed(groupSecret).ToKey(seed);
+
+    public static ContentHash HashOfSecret(ReadOnlySpan<byte> groupSecret) => Labelled("secret").Fixed(groupSecret).ToHash();
+
+    /// <summary>Encrypts with a constant nonce, so the key must encrypt no other text.</summary>
+    public static byte[] Encrypt(byte[] key, ReadOnlySpan<byte> plain)
+    {
+        byte[] box = new byte[plain.Length + CipherBox.Overhead];
+        using var cipher = CipherBox.Create(key);
+        cipher.Seal(Nonce, plain, box);
+        return box;
+    }
+
+    public static byte[]? TryDecrypt(byte[] key, ReadOnlySpan<byte> box)
+    {
+        if (box.Length < CipherBox.Overhead) return null;
+        byte[] plain = new byte[box.Length - CipherBox.Overhead];
+        using var cipher = CipherBox.Create(key);
+        return cipher.TryOpen(Nonce, box, plain) ? plain : null;
+    }
+
+    /// <summary>The length of each key, seed and secret.</summary>
+    public const int KeyBytes = 32;
+
+    private static ReadOnlySpan<byte> Nonce => [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
+}

@@ -1,0 +1,170 @@
+using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
+using Hhs.Model.Settling;
+using Hhs.Protocols;
+
+namespace Hhs.Groups;
+
+/// <summary>Runs a valid group's <see cref="GroupReplica"/> in its object: it passes inputs on, advances the replica, and commits each step.</summary>
+internal sealed class RunningGroup
+{
+    private readonly GroupContext _context;
+    private readonly GroupEnvironment _environment;
+    private readonly CommitGate _gate;
+    private readonly SnapshotKeeper _snapshots;
+    private readonly DeferredMultiplier _multiplier;
+    private readonly MessageInbox _inbox;
+    private readonly ContentRequests _contents;
+    private readonly IReadOnlyList<IGroupRequests> _handlers;
+    private (ContentHash Head, ContentHash? Seed, GroupCondition Condition) _shown = (default, null, new());
+    private TimeSpan? _timerAt;
+    private bool _hasEnded;
+    private bool _isStepping;   // It stays true after an exception, whose state must not be saved.
+
+    private RunningGroup(GroupContext context, GroupEnvironment environment, CommitGate gate, SnapshotKeeper snapshots, DeferredMultiplier multiplier)
+    {
+        (_context, _environment, _gate, _snapshots, _multiplier) = (context, environment, gate, snapshots, multiplier);
+        _inbox = new(Replica.Sync, Host, Step);
+        _contents = new(context.View, new GuardedOutbox(Replica, Host), gate.Emit, Host.Setup.Identity)
+        {
+            CallFailed = failure => gate.Emit(new ObjectEffect.Warn($"a call has failed: {failure}")),
+        };
+        Statuses = new(context, () => !_inbox.IsEmpty || multiplier.IsRunning);
+        _handlers = [Statuses, .. GroupMachine.CreateHandlers(context)];
+        context.View.FindFinal = FindFinal;
+        context.View.OnIndexSorted = snapshots.OnIndexSorted;
+    }
+
+    public GroupReplica Replica => _context.Replica;
+
+    public StatusRequests Statuses { get; }
+
+    public bool MustStayLoaded => _contents.HasSubscribers || Replica.Sync.Peers.Count > 0 || !_gate.IsIdle || Replica.Parts.Wishes.Count > 0 || _timerAt is not null;
+
+    /// <summary>Loads a group. Returns null and the reason if its first entry is invalid.</summary>
+    public static RunningGroup? TryOpen(IGroupHost host, ShownStates? shown, out Reject why)
+    {
+        RunningGroup? group = null;
+        var (keys, gate) = (new MemberKeys(host.Journal, host.Setup.Identity), new CommitGate(host));
+        var (multiplier, snapshots) = (new DeferredMultiplier(host, () => group!.Step()), new SnapshotKeeper(host, keys.First));
+        var environment = new GroupEnvironment(() => keys.All, () => host.UtcNow, host.Setup.Now, host.Setup.Random, gate.Send)
+        {
+            IsChosenPeer = key => host.Setup.IsChosenPeer(key),
+            IsFull = () => host.IsFull,
+            Multiply = multiplier.Multiply,
+            Warn = message => gate.Emit(new ObjectEffect.Warn(message)),
+        };
+        var view = new GroupView(host.Create.Hash, host.Setup.Random, shown);
+        if (GroupReplica.TryOpen(host.Create, host.Store, view, environment, snapshots.Load(), out why) is not { } replica) return null;
+        group = new(new(replica, view, host, gate.Emit), environment, gate, snapshots, multiplier);
+        group.Step();
+        return group;
+    }
+
+    public bool TrySubmit(object request, object caller)
+    {
+        if (!_handlers.Any(handler => handler.TryHandle(request, caller)) && !_contents.TryHandle(request, caller)) return false;
+        Step();
+        return true;
+    }
+
+    public void RemoveCaller(object caller)
+    {
+        _contents.RemoveCaller(caller);
+        foreach (var handler in _handlers) handler.RemoveCaller(caller);
+    }
+
+    /// <summary>Handles a connection that begins, or with null one that ends.</summary>
+    public void SetPeer(PeerId peer, KeyId? key, bool isTooOld = false)
+    {
+        _inbox.Forget(peer);
+        _gate.Forget(peer);
+        Replica.Sync.Leave(peer);
+        Replica.SetTooOld(peer, isTooOld ? key : null);
+        if (key is { } node && !isTooOld && Host.WhyReadOnly is null) Replica.Sync.Join(peer, node);
+        Step();
+    }
+
+    public void Receive(PeerId peer, ReadOnlyMemory<byte> message)
+    {
+        _inbox.Add(peer, message);
+        Step();
+    }
+
+    public void TimerFired()
+    {
+        _timerAt = null;
+        Step();
+    }
+
+    public void End(Reject why, Reject forSubscribers)
+    {
+        if (_hasEnded) return;
+        _hasEnded = true;
+        if (_gate.IsIdle && !_isStepping && why.Code != RejectCode.NotStored) _snapshots.Close(Replica, _context.View);
+        _contents.End(forSubscribers);
+        foreach (var handler in _handlers) handler.End(why);
+        _gate.End(why);
+    }
+
+    private IGroupHost Host => _context.Host;
+
+    private void Step()
+    {
+        if (_hasEnded) return;
+        _isStepping = true;
+        if (Host.WhyReadOnly is null)
+        {
+            _inbox.Deliver();
+            if (_shown.Head != Replica.Roster.Head.Id && !Replica.Own.IsIn) Replica.ReloadKeys();
+            Replica.Advance();
+        }
+        ShowChanges();
+        _gate.Release();
+        _snapshots.Check(Replica, _context.View, _gate.IsIdle);
+        ArmTimer();
+        _isStepping = false;
+    }
+
+    private void ShowChanges()
+    {
+        var (head, own, view) = (Replica.Roster.Head, Replica.Own, _context.View);
+        if (own.Reader is { } device && (head.Id != _shown.Head || view.OwnDevice.Length == 0))
+            (view.OwnAuthor, view.OwnPerson, view.OwnDevice) = (Replica.Roster.AuthorAt(device.Key, head.Number), device.Person.ToString(), device.Key.ToString());
+        foreach (var handler in _handlers) handler.OnChanged();
+
+        var now = (Head: head.Id, Seed: Replica.Parts.Reader.PresentSeed?.Entry, Condition: _contents.HasSubscribers ? Replica.Condition : _shown.Condition);
+        bool hasChanged = (now.Head, now.Seed) != (_shown.Head, _shown.Seed) || !now.Condition.IsSameAs(_shown.Condition);
+        _shown = now;
+        if (hasChanged) _contents.NotifyChanged();
+        else _contents.NotifySubscribers();
+    }
+
+    // A timer that fires early only costs an idle step, so it is replaced only by an earlier one.
+    private void ArmTimer()
+    {
+        if (new[] { _environment.WakeUpAt, Statuses.PollsEndAt, _snapshots.DueAt }.Min() is not { } next || _timerAt <= next) return;
+        _timerAt = next;
+        var delay = next - Host.Setup.Now();
+        Host.ArmTimer(delay > TimerMin ? delay : TimerMin);
+    }
+
+    private (GroupWrite, SettledVerdict)? FindFinal(ContentHash id) =>
+        Replica.History().Where(each => each.Write.Id == id).Select(each => ((GroupWrite, SettledVerdict)?)each).FirstOrDefault();
+
+    private static readonly TimeSpan TimerMin = TimeSpan.FromMilliseconds(5);
+
+    // Refuses writes while the store takes none.
+    private sealed class GuardedOutbox(GroupReplica replica, IGroupHost host) : IOutbox
+    {
+        public Reject? WhyNotWritable => host.WhyReadOnly ?? replica.WhyNotWritable;
+
+        public ContentHash Add(Literal.Map transaction) => replica.Add(transaction);
+
+        public void Dismiss(ContentHash id)
+        {
+            if (host.WhyReadOnly is { } why) throw new ArgumentException(why.Detail);
+            replica.Dismiss(id);
+        }
+    }
+}

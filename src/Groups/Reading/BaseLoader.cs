@@ -1,0 +1,58 @@
+namespace Hhs.Groups;
+
+/// <summary>Gives a device the state from which it reads: its <see cref="Origin"/>, or else the newest base. Source: docs/protocol/groups.md#bases.</summary>
+internal sealed class BaseLoader(GroupLogs logs, ChapterSeeds seeds)
+{
+    private readonly HashSet<(ContentHash File, ContentHash Key)> _unreadable = [];
+    private (ContentHash Seal, Request.Base? Request) _newest;
+
+    public Origin? Origin { get; private set; } = Origin.In(logs.Diary);
+
+    /// <summary>True if the device gives up its own history for the newest base, because no peer has the chapters in between.</summary>
+    public bool MustSkip { get; set; }
+
+    /// <summary>The chapter of <see cref="Origin"/>, or null if the device needs a base.</summary>
+    public Chapter? FirstChapter => Origin is null || MustSkip ? null : logs.Roster.FindChapter(Origin.Chapter);
+
+    /// <summary>The request of the line's newest base, or null if there is none.</summary>
+    public Request.Base? Newest
+    {
+        get
+        {
+            if (logs.Roster.Bases is not [.., var seal]) return null;
+            if (_newest.Seal != seal.Id) _newest = (seal.Id, (Request.Base)logs.RosterLog.RequestAt(seal.Number).Body);
+            return _newest.Request;
+        }
+    }
+
+    public void SetOrigin(Origin origin)
+    {
+        origin.Save(logs.Diary);
+        (Origin, MustSkip) = (origin, false);
+    }
+
+    /// <summary>Returns the state of the origin, or null if its file is damaged. The device then needs a base.</summary>
+    public FinalState? TryLoadOrigin()
+    {
+        if (Origin!.TryLoad(logs.Files) is { } state) return new(Origin.Chapter, state);
+        MustSkip = true;
+        return null;
+    }
+
+    /// <summary>Makes the newest base the origin. Returns null while its file or its chapter's key is missing, or if it is malformed.</summary>
+    public FinalState? TryLoadNewest()
+    {
+        if (Newest is not { } request || !logs.Files.IsComplete(request)) return null;
+        var chapter = logs.Roster.ChapterAt(logs.Roster.Bases[^1].Number);
+        if (chapter.Format > GroupLimits.Format || seeds.Of(chapter) is not { Key: { } key } seed) return null;
+        if (_unreadable.Contains((request.File, seed.Entry))) return null;
+        var origin = new Origin(chapter.Id, request.File, request.Digest, key, _newest.Seal);
+        if (origin.TryLoad(logs.Files) is not { } state)
+        {
+            _unreadable.Add((request.File, seed.Entry));
+            return null;
+        }
+        SetOrigin(origin);
+        return new(chapter.Id, state);
+    }
+}

@@ -1,0 +1,114 @@
+namespace Hhs.Groups;
+
+/// <summary>The seed of a chapter, as far as this device knows it.</summary>
+/// <param name="Entry">The id of the true key, or all zeros if the chapter has none.</param>
+/// <param name="Bytes">The seed, or null if the chapter has none. An ended chapter without a seed is empty.</param>
+/// <param name="Key">The chapter's key, or null likewise.</param>
+/// <param name="IsCertain">False if the device has no box in the chapter, so that a further welcome can show an earlier true key.</param>
+internal sealed record Seed(ContentHash Entry, byte[]? Bytes, byte[]? Key, bool IsCertain);
+
+/// <summary>Finds each chapter's seed: that of its first true key in the sealed order. Source: docs/protocol/groups.md#keys.</summary>
+/// <remarks>The diary has the verdict on each checked key, because a check costs one X25519 for each reader.</remarks>
+internal sealed class ChapterSeeds(GroupLogs logs, ReceivedSecrets secrets, GroupEnvironment environment)
+{
+    private readonly Dictionary<ContentHash, (Situation When, Seed? Seed)> _known = [];
+    private bool _isComputing;
+
+    /// <summary>Returns a chapter's seed, or null while this device must wait for blocks, a welcome or the group's secret.</summary>
+    public Seed? Of(Chapter chapter)
+    {
+        var log = chapter.End is null ? logs.Chapters.Of(chapter) : logs.Chapters.FindComplete(chapter);
+        if (log is null || secrets.GroupSecret is not { } secret) return null;
+        var situation = new Situation(chapter.End?.Id, log.KeyBlocks.Count, secrets.Version, Roster.Head.Id);
+        if (_known.TryGetValue(chapter.Id, out var known) && situation.Keeps(known.When, known.Seed)) return known.Seed;
+        _isComputing = false;
+        var seed = Find(chapter, log, secret);
+        if (!_isComputing) _known[chapter.Id] = (situation, seed);
+        return seed;
+    }
+
+    /// <summary>Returns every key that this device has ever had for a chapter, also on a branch that was undone.</summary>
+    public IEnumerable<byte[]> AllKeysOf(ContentHash chapter) =>
+        TrueSeeds().Where(each => each.Chapter == chapter).Select(each => GroupCrypto.ChapterKey(chapter, each.Seed.Span, secrets.GroupSecret));
+
+    /// <summary>The chapters of which this device has had a seed.</summary>
+    public IEnumerable<ContentHash> OpenedChapters => TrueSeeds().Select(each => each.Chapter).Distinct();
+
+    /// <summary>Returns a new key entry for a chapter, or null while X25519 is still being computed.</summary>
+    public GroupEntry? TryCreateKey(Chapter chapter, Model.Types.Sealed.MemberSecret device)
+    {
+        byte[] seed = GroupCrypto.Labelled("seed").Hash(chapter.Id).ToKey(GroupCrypto.RootOf(device));
+        if (BoxesOf(chapter).TryCreate(seed) is not { } key) return null;
+        var entry = GroupEntry.Sign(logs.Group, key, device.Signing);
+        Record(entry, seed);
+        return entry;
+    }
+
+    /// <summary>Forgets the results, because the device can now read with another key.</summary>
+    public void CheckAgain() => _known.Clear();
+
+    private Roster Roster => logs.Roster;
+
+    private IEnumerable<(ContentHash Chapter, ReadOnlyMemory<byte> Seed)> TrueSeeds() =>
+        logs.Diary.All(Note.Seed).Where(note => note.Value.Length > HashBytes).Select(note => (new FieldReader(note.Value).Hash(), note.Value[HashBytes..]));
+
+    private Seed? Find(Chapter chapter, ChapterLog log, byte[] secret)
+    {
+        var blocks = log.KeyBlocks.TakeWhile(number => !(number > chapter.Last?.Count));
+        var boxes = new Lazy<KeyBoxes>(() => BoxesOf(chapter), isThreadSafe: false);
+        bool isCertain = true;
+        foreach (var entry in blocks.SelectMany(number => log.BlockAt(number).Entries).Where(entry => entry.Body is ChapterEntry.Key))
+        {
+            if (!logs.Diary.Has(Note.Seed, entry.Id)) Check(entry, chapter, boxes.Value);
+            if (_isComputing) return null;
+            var verdict = logs.Diary.Find(Note.Seed, entry.Id);
+            if (verdict is { Length: > HashBytes } note)
+                return new(entry.Id, note[HashBytes..].ToArray(), GroupCrypto.ChapterKey(chapter.Id, note.Span[HashBytes..], secret), isCertain);
+            isCertain &= verdict is not null;
+        }
+
+        // Only a reader with a box may conclude by herself that the present chapter needs a key.
+        if (chapter.End is null) return isCertain && FindBox(chapter) is not null ? new(default, null, null, IsCertain: true) : null;
+        bool isEmpty = isCertain || secrets.ToldSeedsOf(chapter).Any(told => !told.AsSpan().ContainsAnyExcept((byte)0));
+        return isEmpty ? new(default, null, null, isCertain) : null;
+    }
+
+    // A reader with a box gets a verdict on every key. Without one, a key has a verdict only if a welcome names its seed.
+    private void Check(GroupEntry entry, Chapter chapter, KeyBoxes boxes)
+    {
+        var key = (ChapterEntry.Key)entry.Body;
+        var box = FindBox(chapter);
+        foreach (byte[] seed in box is var (index, scalar) ? [boxes.Open(key, index, scalar)] : secrets.ToldSeedsOf(chapter))
+        {
+            bool? isTrue = boxes.IsTrue(key, seed);
+            _isComputing = isTrue is null;
+            if (isTrue == true) Record(entry, seed);
+            if (isTrue != false) return;
+        }
+        if (box is not null) Record(entry, []);
+    }
+
+    private void Record(GroupEntry key, byte[] seed) =>
+        logs.Diary.Put(Note.Seed, key.Id, new FieldWriter().Hash(((ChapterEntry)key.Body).Chapter).Fixed(seed).ToArray());
+
+    private (int Index, byte[] Scalar)? FindBox(Chapter chapter)
+    {
+        if (secrets.Keys().FirstOrDefault(key => Roster.ReaderAt(key.Signing.KeyId, chapter.Start) is not null) is not { } own) return null;
+        return (Roster.ReadersAt(chapter.Start).TakeWhile(reader => reader.Key != own.Signing.KeyId).Count(), own.Derive("x25519"));
+    }
+
+    private KeyBoxes BoxesOf(Chapter chapter)
+    {
+        var points = new FieldWriter();
+        foreach (var reader in Roster.ReadersAt(chapter.Start)) points.Fixed(reader.Point.Span);
+        return new(chapter.Id, points.ToArray(), environment.Multiply);
+    }
+
+    private const int HashBytes = ContentHash.SizeBytes;
+
+    /// <summary>The facts on which the search for a seed depends.</summary>
+    private sealed record Situation(ContentHash? End, int KeyBlocks, int Welcomes, ContentHash Head)
+    {
+        public bool Keeps(Situation earlier, Seed? seed) => seed is { Bytes: not null, IsCertain: true } ? End == earlier.End : this == earlier;
+    }
+}

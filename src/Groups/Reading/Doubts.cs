@@ -1,0 +1,105 @@
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Groups;
+
+/// <summary>A key that a device can doubt: as a reader or person, or only as an owner.</summary>
+internal readonly record struct Suspect(KeyId Key, bool AsOwner = false);
+
+/// <summary>The members that this device does not encrypt for, although the line has them. A takeover must not bring a removed person back unseen.</summary>
+/// <remarks>A doubt lasts until its subject is removed, or the user ends it. Source: docs/protocol/groups.md#doubts.</remarks>
+internal sealed class Doubts
+{
+    private readonly GroupLogs _logs;
+    private readonly OwnKeys _own;
+    private readonly HashSet<Suspect> _doubted = [];
+    private readonly HashSet<Suspect> _gone = [];   // Those that another line has removed, or that left while doubted. The present line has the others.
+
+    public Doubts(GroupLogs logs, OwnKeys own)
+    {
+        (_logs, _own) = (logs, own);
+        logs.Extending += OnExtending;
+        logs.Switched += OnSwitched;
+        if (logs.Diary.Find(Note.Doubts) is not { } note) return;
+        var reader = new FieldReader(note);
+        foreach (var set in new[] { _doubted, _gone }) set.UnionWith(reader.List(() => new Suspect(reader.KeyId(), reader.Flag())));
+    }
+
+    public IReadOnlyCollection<Suspect> Doubted => _doubted;
+
+    /// <summary>True while the device must encrypt nothing: it doubts somebody, or knows a removal that is not sealed yet.</summary>
+    public bool HoldsBack => _doubted.Count > 0 || _logs.Requests.Removals.Any();
+
+    /// <summary>Returns true if the device follows no takeover by this key.</summary>
+    public bool Suspects(KeyId author) => _doubted.Contains(new(author)) || _doubted.Contains(new(_logs.Roster.PersonOf(author), AsOwner: true));
+
+    /// <summary>Accepts all who are doubted now, on the user's word.</summary>
+    public void End()
+    {
+        _gone.ExceptWith(_doubted);
+        _doubted.Clear();
+        Save();
+    }
+
+    private void OnExtending(Decision decision)
+    {
+        if (_own.Device is null) return;
+        var (roster, before) = (_logs.Roster, (_doubted.Count, _gone.Count));
+        Suspect[] arrivals = [.. ArrivalsOf(decision)];
+        if (arrivals.Length > 0 && IsSuspicious(SponsorsOf(decision, roster))) _doubted.UnionWith(arrivals);
+        else _gone.ExceptWith(arrivals);
+        _gone.UnionWith(DeparturesOf(decision).Concat(decision.Spent.Select(link => new Suspect(link))).Where(_doubted.Remove).ToList());
+        if (before != (_doubted.Count, _gone.Count)) Save();
+    }
+
+    // A person who learns of her coming removal could quickly bring in another key of her own.
+    private bool IsSuspicious(Suspect[] sponsors) =>
+        _doubted.Overlaps(sponsors)
+        || _logs.Requests.Removals.SelectMany(removal => RemovalRules.SubjectsOf(_logs.Roster, removal)).Any(key => sponsors.Contains(new(key)));
+
+    private void OnSwitched(Roster old, IReadOnlyList<Decision> path)
+    {
+        var now = _logs.Roster;
+        if (_own.Device is null && !_own.All.Any(key => old.FindReader(key.Signing.KeyId) is not null)) return;
+        _gone.UnionWith(old.Line.SelectMany(DeparturesOf).Where(suspect => !IsPresent(suspect, old)));
+        HashSet<Suspect> suspects = [.. _gone, .. _doubted];
+        foreach (var decision in path.Where(decision => suspects.Overlaps(SponsorsOf(decision, now))))
+            suspects.UnionWith(ArrivalsOf(decision).Where(arrival => !IsPresent(arrival, old)));
+        _doubted.Clear();
+        _doubted.UnionWith(suspects.Where(suspect => IsPresent(suspect, now)));
+        _gone.UnionWith(suspects.Except(_doubted));
+        Save();
+    }
+
+    private static Suspect[] SponsorsOf(Decision decision, Roster roster)
+    {
+        if (decision.Kind == EntryKind.Join) return [new(decision.Links[0])];
+        return [new(decision.Author), new(roster.FindReader(decision.Author)?.Person ?? decision.Author, AsOwner: true)];
+    }
+
+    private static IEnumerable<Suspect> ArrivalsOf(Decision decision) =>
+    [
+        .. decision.Admitted.Select(reader => new Suspect(reader.Key)),
+        .. decision.Rights.Where(change => change.Before == Right.None).Select(change => new Suspect(change.Person)),
+        .. decision.Rights.Where(change => change.After == Right.Own).Select(change => new Suspect(change.Person, AsOwner: true)),
+    ];
+
+    private static IEnumerable<Suspect> DeparturesOf(Decision decision) =>
+    [
+        .. decision.Removed.Select(key => new Suspect(key)),
+        .. decision.Rights.Where(change => change.After == Right.None).Select(change => new Suspect(change.Person)),
+        .. decision.Rights.Where(change => change.Before == Right.Own).Select(change => new Suspect(change.Person, AsOwner: true)),
+    ];
+
+    private static bool IsPresent(Suspect suspect, Roster roster)
+    {
+        var right = roster.RightOf(suspect.Key);
+        return suspect.AsOwner ? right == Right.Own : right > Right.None || roster.FindReader(suspect.Key) is { IsIn: true };
+    }
+
+    private void Save()
+    {
+        var writer = new FieldWriter();
+        foreach (var set in new[] { _doubted, _gone }) writer.List(set, suspect => writer.KeyId(suspect.Key).Flag(suspect.AsOwner));
+        _logs.Diary.Put(Note.Doubts, default, writer.ToArray());
+    }
+}

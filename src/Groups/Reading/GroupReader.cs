@@ -1,0 +1,123 @@
+using Hhs.Model.Settling;
+
+namespace Hhs.Groups;
+
+/// <summary>Reads the sealed chapters of the line, as far as blocks and seeds have arrived. All that it has read is final.</summary>
+/// <remarks>
+/// It goes back only for two reasons: an owner's takeover has undone blocks, or a later welcome has shown that a chapter had another seed.
+/// Until the new line can be read, the device keeps showing the old state. Source: docs/protocol/groups.md#chapters.
+/// </remarks>
+internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader loader, BaseChecker bases)
+{
+    /// <summary>The state so far, or null if the device has none yet.</summary>
+    public FinalState? Final { get; private set; }
+
+    /// <summary>True if the device has read all that it has of the present chapter.</summary>
+    public bool IsCurrent { get; private set; }
+
+    /// <summary>The present chapter's seed, if <see cref="IsCurrent"/>.</summary>
+    public Seed? PresentSeed { get; private set; }
+
+    /// <summary>The newest roster seal of the chapter that is being read. A takeover by this device follows it.</summary>
+    public ContentHash At { get; set; }
+
+    /// <summary>The key entries with which chapters were read on the word of a welcome, by chapter.</summary>
+    public Dictionary<ContentHash, ContentHash> Guesses { get; } = [];
+
+    /// <summary>The entries and items that this instance has read, as a measure of the work that a snapshot saves.</summary>
+    public long Work { get; private set; }
+
+    /// <summary>Returns a transaction that was decrypted before its seal came, or null.</summary>
+    public Func<ContentHash, OpenedWrite?> FindOpened { get; set; } = _ => null;
+
+    public event OnJudged? Judged;
+
+    /// <summary>Raised when the state is replaced. The argument is true if blocks that were read may be undone.</summary>
+    public event Action<FinalState, bool>? Replaced;
+
+    /// <summary>The chapter that is being read, or null if the line lacks it.</summary>
+    public Chapter? Chapter => Final is null ? null : Roster.FindChapter(Final.Place.Chapter);
+
+    public void Replace(FinalState state, bool isRewind)
+    {
+        Final = state;
+        Replaced?.Invoke(state, isRewind);
+    }
+
+    public void Advance()
+    {
+        (IsCurrent, PresentSeed) = (false, null);
+        if (loader.FirstChapter is null && loader.TryLoadNewest() is { } loaded) Restart(loaded, isRewind: Final is not null);
+        if (Final is null && loader.FirstChapter is not null && loader.TryLoadOrigin() is { } saved) Restart(saved, isRewind: false);
+        if (Final is null) return;
+        if (MustReadAgain() && loader.TryLoadOrigin() is { } origin) Restart(origin, isRewind: true);
+        while (Chapter is { } chapter && TryFinish(chapter)) Final.Enter(Roster.Chapters[chapter.Index + 1]);
+    }
+
+    /// <summary>Reads the kept chapters again, and returns their writes with the verdicts, the oldest first.</summary>
+    public IEnumerable<(OpenedWrite Write, int At, SettledVerdict Verdict)> History()
+    {
+        if (loader.FirstChapter is not { } first || loader.Origin!.TryLoad(logs.Files) is not { } start) yield break;
+        var (replay, found) = (new FinalState(first.Id, start), new List<(OpenedWrite, int, SettledVerdict)>());
+        foreach (var chapter in Roster.Chapters.Skip(first.Index).TakeWhile(each => each.Index <= Chapter?.Index))
+        {
+            if (seeds.Of(chapter)?.Key is not { } key) continue;
+            for (int number = 1; number <= logs.Chapters.CountOf(chapter); number++)
+            {
+                var block = logs.Chapters.Of(chapter).BlockAt(number);
+                replay.Read(block, Roster, entry => OpenedWrite.TryOpen(logs.Group, entry, key), (write, at, verdict, _) => found.Add((write, at, verdict)));
+                foreach (var write in found) yield return write;
+                found.Clear();
+            }
+        }
+    }
+
+    private Roster Roster => logs.Roster;
+
+    private void Restart(FinalState state, bool isRewind)
+    {
+        Guesses.Clear();
+        Work += state.State.Items.Maps.Sum(map => state.State.Items[map.Name]!.Count);
+        Replace(state, isRewind);
+    }
+
+    private bool MustReadAgain()
+    {
+        if (loader.FirstChapter is not { } first) return false;
+        if (Chapter is null) return Roster.Chapters.Skip(first.Index).SkipLast(1).All(chapter => logs.Chapters.FindComplete(chapter) is not null);
+        return Guesses.Any(guess => Roster.FindChapter(guess.Key) is { } chapter && seeds.Of(chapter) is { } seed && seed.Entry != guess.Value);
+    }
+
+    // Reads one chapter as far as possible. Returns true if it has ended, and is read whole.
+    private bool TryFinish(Chapter chapter)
+    {
+        At = Roster.Line[(chapter.End?.Number ?? Roster.Line.Count) - 1].Id;
+        var log = chapter.End is null ? logs.Chapters.Of(chapter) : logs.Chapters.FindComplete(chapter);
+        if (log is null || chapter.Format > GroupLimits.Format) return false;
+        if (chapter.Last is { } last && (Final!.Place.Count > last.Count || !log.Reaches(Final.Place)))
+        {
+            // The sealer alone cannot undo a final write. The device waits for an owner's repair.
+            if (Roster.Reigns[^1].Number < chapter.End!.Number) return false;
+            Replace(new(chapter.Id, Final.Start), isRewind: true);
+        }
+
+        if (seeds.Of(chapter) is not { } seed) return false;
+        if (!seed.IsCertain) Guesses[chapter.Id] = seed.Entry;
+        bases.Check(chapter, Final!.Start, seed.Key);
+        if (seed.Key is { } key) ReadBlocks(log, logs.Chapters.CountOf(chapter), key);
+        if (chapter.End is null) (IsCurrent, PresentSeed) = (true, seed);
+        return chapter.End is not null;
+    }
+
+    private void ReadBlocks(ChapterLog log, int count, byte[] key)
+    {
+        while (Final!.Place.Count < count)
+        {
+            var block = log.BlockAt(Final.Place.Count + 1);
+            Final.Read(block, Roster, Open, Judged!);
+            Work += block.Entries.Count;
+        }
+
+        OpenedWrite? Open(GroupEntry entry) => FindOpened(entry.Id) ?? OpenedWrite.TryOpen(logs.Group, entry, key);
+    }
+}

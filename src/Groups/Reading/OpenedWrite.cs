@@ -1,0 +1,32 @@
+namespace Hhs.Groups;
+
+/// <summary>A decrypted write whose transaction is well formed.</summary>
+internal sealed record OpenedWrite(ContentHash Id, PlainWrite Plain, Literal.Map Transaction)
+{
+    public KeyId Device => Plain.Device;
+
+    public long Number => Plain.Number;
+
+    /// <summary>Returns null if the entry does not open with the key, or its text is no transaction. Every reader then skips it.</summary>
+    public static OpenedWrite? TryOpen(ContentHash group, GroupEntry entry, byte[] chapterKey) =>
+        TransactionCipher.TryDecrypt(entry, chapterKey) is { } plain ? TryParse(group, plain) : null;
+
+    public static OpenedWrite? TryParse(ContentHash group, PlainWrite plain)
+    {
+        if (!LiteralReader.TryRead(plain.Json.Span, out var literal, out _) || literal is not Literal.Map transaction) return null;
+        return GroupItems.CheckForm(transaction) is null ? new(plain.IdIn(group), plain, transaction) : null;
+    }
+
+    /// <summary>Reads a write from the diary.</summary>
+    public static OpenedWrite Read(ContentHash group, FieldReader reader) =>
+        TryParse(group, new(reader.KeyId(), reader.Long(), reader.Bytes())) ?? throw new InvalidDataException("a stored write of a group is damaged");
+
+    public FieldWriter Write(FieldWriter writer) => writer.KeyId(Device).Long(Number).Bytes(Plain.Json.Span);
+
+    /// <summary>Returns the write with its author's rights at a roster seal.</summary>
+    public GroupWrite At(Roster roster, int seal, bool isOwn)
+    {
+        var author = roster.AuthorAt(Device, seal);
+        return new(Id, Device, Number, Transaction, author?.Person ?? (roster.FindReader(Device)?.Person ?? Device).ToString(), author, isOwn);
+    }
+}

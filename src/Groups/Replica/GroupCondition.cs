@@ -1,0 +1,80 @@
+namespace Hhs.Groups;
+
+/// <summary>How a group is doing on this device: the work that waits, and the reasons why it waits.</summary>
+internal sealed record GroupCondition
+{
+    /// <summary>True once the device has a state to show.</summary>
+    public bool IsReady { get; init; }
+
+    /// <summary>True if it has also read all that it has received.</summary>
+    public bool IsCurrent { get; init; }
+
+    /// <summary>The own writes that no peer is known to have.</summary>
+    public int Unsent { get; init; }
+
+    /// <summary>The own writes that are not final, including the unsent ones.</summary>
+    public int Unsealed { get; init; }
+
+    /// <summary>The own changes of the roster that are not sealed.</summary>
+    public int Requests { get; init; }
+
+    /// <summary>True if this node is the sealer, or is connected to it.</summary>
+    public bool IsSealerConnected { get; init; }
+
+    /// <summary>True if the sealer has contradicted itself. It then seals nothing until an owner's device has repaired the group.</summary>
+    public bool HasFork { get; init; }
+
+    /// <summary>True while the device shares no writes, because it doubts somebody or knows a removal that is not sealed yet.</summary>
+    public bool IsHoldingBack { get; init; }
+
+    /// <summary>True if a connected relay has no room for further writes.</summary>
+    public bool IsPeerFull { get; init; }
+
+    /// <summary>True if the present chapter needs a newer release.</summary>
+    public bool HasUnknownFormat { get; init; }
+
+    /// <summary>The doubted people. A link stands for itself.</summary>
+    public IReadOnlyList<KeyId> Doubted { get; init; } = [];
+
+    /// <summary>The person whose base this device has loaded, if members contest it.</summary>
+    public KeyId? ContestedAuthor { get; init; }
+
+    public IReadOnlyList<KeyId> ContestedBy { get; init; } = [];
+
+    /// <summary>The connected peers that run a release without groups.</summary>
+    public IReadOnlyList<KeyId> TooOldPeers { get; init; } = [];
+
+    /// <summary>Compares the lists by their items, which a record does not.</summary>
+    public bool IsSameAs(GroupCondition other) =>
+        this with { Doubted = other.Doubted, ContestedBy = other.ContestedBy, TooOldPeers = other.TooOldPeers } == other
+        && Doubted.SequenceEqual(other.Doubted)
+        && ContestedBy.SequenceEqual(other.ContestedBy)
+        && TooOldPeers.SequenceEqual(other.TooOldPeers);
+
+    public static GroupCondition Of(GroupParts parts, IEnumerable<KeyId> tooOldPeers)
+    {
+        var (roster, sync, outbox) = (parts.Logs.Roster, parts.Sync, parts.Outbox);
+        var loaded = parts.Loader.Origin is { } origin ? roster.Find(origin.Seal) : null;
+        var contests = roster.Contests.Select(contest => (DecisionDetail.Contested)contest.Detail!).Where(contest => contest.BaseNumber == loaded?.Number);
+        KeyId[] contestedBy = [.. contests.Select(contest => contest.Person)];
+        return new()
+        {
+            IsReady = parts.Reader.Final is not null,
+            IsCurrent = parts.Reader.IsCurrent,
+            Unsent = outbox.Count > 0 && sync.Peers.Any(sync.HasDelivered) ? parts.PendingWrites.Unsent : outbox.Count,
+            Unsealed = outbox.Count,
+            Requests = parts.Wishes.Count,
+            IsSealerConnected = parts.Own.IsSealer || sync.Peers.Any(peer => peer.Known is not null && sync.Access.IsSealer(peer)),
+            HasFork = parts.Logs.Forks.Open.Count > 0,
+            IsHoldingBack = parts.Own.IsIn && parts.Doubts.HoldsBack,
+            IsPeerFull = sync.Peers.Any(peer => peer.Status is { IsFull: true } && (sync.Access.IsSealer(peer) || sync.Access.IsChosenRelay(peer))),
+            HasUnknownFormat = roster.Present.Format > GroupLimits.Format,
+            Doubted = [.. parts.Doubts.Doubted.Select(suspect => PersonOf(roster, suspect.Key)).Distinct().Order()],
+            ContestedAuthor = contestedBy.Length > 0 ? PersonOf(roster, loaded!.Author) : null,
+            ContestedBy = contestedBy,
+            TooOldPeers = [.. tooOldPeers],
+        };
+    }
+
+    private static KeyId PersonOf(Roster roster, KeyId key) => roster.FindReader(key) is { Kind: ReaderKind.Device } device ? device.Person : key;
+}

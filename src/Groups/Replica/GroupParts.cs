@@ -1,0 +1,75 @@
+namespace Hhs.Groups;
+
+/// <summary>Builds the components of a <see cref="GroupReplica"/>, each after those that it uses.</summary>
+internal sealed class GroupParts
+{
+    public GroupParts(GroupLogs logs, IWriteObserver observer, GroupEnvironment environment)
+    {
+        Logs = logs;
+        Own = new(logs, environment);
+        Secrets = new(logs, Own);
+        Seeds = new(logs, Secrets, environment);
+        Loader = new(logs, Seeds);
+        Bases = new(logs, Loader);
+        Reader = new(logs, Seeds, Loader, Bases);
+        Doubts = new(logs, Own);
+
+        Review = new(logs, observer);
+        Outbox = new(logs, Own, Review, observer, environment);
+        PendingWrites = new(logs, Own, Outbox, observer);
+        Undone = new(logs, Own, Seeds, Outbox, environment);
+        Wishes = new(logs, Own);
+        Joining = new(logs, Own, Wishes);
+        Welcomer = new(logs, Own, Secrets, Seeds, Loader);
+        BaseWriter = new(logs, Own, Bases);
+        Duties = new(logs, Own, Seeds, Reader, Welcomer, BaseWriter, environment);
+        Sealer = new(logs, Own, environment);
+        var lines = new LineChooser(logs, Own, Doubts, Joining);
+        Takeovers = new(logs, Own, Reader, lines, environment);
+
+        Holdings = new(logs, Own, Loader);
+        Sync = new(logs, Own, Holdings, lines, environment);
+    }
+
+    public GroupLogs Logs { get; }
+
+    public OwnKeys Own { get; }
+
+    public ReceivedSecrets Secrets { get; }
+
+    public ChapterSeeds Seeds { get; }
+
+    public BaseLoader Loader { get; }
+
+    public BaseChecker Bases { get; }
+
+    public GroupReader Reader { get; }
+
+    public Doubts Doubts { get; }
+
+    public Review Review { get; }
+
+    public Outbox Outbox { get; }
+
+    public PendingWrites PendingWrites { get; }
+
+    public UndoneWrites Undone { get; }
+
+    public Wishes Wishes { get; }
+
+    public Joining Joining { get; }
+
+    public Welcomer Welcomer { get; }
+
+    public BaseWriter BaseWriter { get; }
+
+    public Duties Duties { get; }
+
+    public Sealer Sealer { get; }
+
+    public TakeoverWriter Takeovers { get; }
+
+    public Holdings Holdings { get; }
+
+    public GroupSync Sync { get; }
+}

@@ -1,0 +1,206 @@
+using Hhs.Actors.Objects;
+using Hhs.Model.Settling;
+using Hhs.Model.Types.Sealed;
+using Hhs.Protocols;
+using Hhs.Protocols.Sync;
+
+namespace Hhs.Groups;
+
+/// <summary>One node's copy of a group, as a pure state machine. A relay, a sealing device and a member's device all run this class.</summary>
+/// <remarks>
+/// <para>
+/// Inputs: peers' messages (<see cref="Sync"/>), writes (<see cref="Add"/>) and decisions about members (<see cref="Actions"/>).
+/// After any input, and at <see cref="GroupEnvironment.WakeUpAt"/>, the owner calls <see cref="Advance"/>.
+/// </para>
+/// <para>
+/// Outputs: changes of the store, messages, and calls of the observer. The owner commits the store's changes of one step atomically,
+/// and lets nothing leave before that. So a crash loses only what nobody has seen.
+/// </para>
+/// <para>Not thread-safe. Source: docs/protocol/groups.md.</para>
+/// </remarks>
+internal sealed class GroupReplica : IOutbox
+{
+    private readonly GroupEnvironment _environment;
+    private readonly IWriteObserver _observer;
+    private readonly Dictionary<PeerId, KeyId> _tooOld = [];
+
+    private GroupReplica(GroupLogs logs, IWriteObserver observer, GroupEnvironment environment)
+    {
+        (_environment, _observer) = (environment, observer);
+        Parts = new(logs, observer, environment);
+        Actions = new(this, Parts, environment);
+        Parts.Reader.FindOpened = Parts.PendingWrites.Take;
+        Parts.Reader.Judged += OnJudged;
+        Parts.Reader.Replaced += OnReplaced;
+    }
+
+    public GroupParts Parts { get; }
+
+    public ContentHash Id => Parts.Logs.Group;
+
+    public Roster Roster => Parts.Logs.Roster;
+
+    public RosterLog RosterLog => Parts.Logs.RosterLog;
+
+    public OwnKeys Own => Parts.Own;
+
+    public MemberActions Actions { get; }
+
+    public GroupSync Sync => Parts.Sync;
+
+    public GroupCondition Condition => GroupCondition.Of(Parts, _tooOld.Values);
+
+    public ContentHash PresentChapter => Roster.Present.Id;
+
+    /// <summary>The present chapter's key, or null while the device lacks it or must not encrypt.</summary>
+    public byte[]? PresentKey => Own.IsIn && !Parts.Doubts.HoldsBack ? Parts.Reader.PresentSeed?.Key : null;
+
+    public Reject? WhyNotWritable
+    {
+        get
+        {
+            if (Own.WasRemoved) return Ruling.No("this device was removed from the group");
+            if (Own.Right < Right.Write) return Ruling.No("the author may not write");
+            if (Roster.Present.Format > GroupLimits.Format) return new(RejectCode.Unsupported, "the group has a newer format: update this app");
+            return HighestOwnNumber < FieldReader.LongMax / 2 ? null : Ruling.No("the group's base has a false number for this device: ask for a new base");
+        }
+    }
+
+    /// <summary>Opens a group from its store. Returns null and the reason if its first entry is invalid.</summary>
+    /// <param name="create">The first entry of the group's object.</param>
+    /// <param name="store">The group's logs.</param>
+    /// <param name="observer">Gets the writes and states to show.</param>
+    /// <param name="environment">Keys, clocks and the network.</param>
+    /// <param name="snapshot">A result of <see cref="GroupSnapshot.Save"/> by the same build, or null.</param>
+    /// <param name="why">Receives the reason.</param>
+    public static GroupReplica? TryOpen(Entry create, IGroupStore store, IWriteObserver observer, GroupEnvironment environment, byte[]? snapshot, out Reject why)
+    {
+        var entry = GroupCreate.TryRead(create.Payload);
+        var ruling = entry is null ? Ruling.No("the group's first entry is malformed") : RosterJudge.JudgeCreate(create.Hash, entry);
+        if (ruling.Decision is not null && store.Logs.Count == 0 && !entry!.IsSigned) ruling = GroupLogs.BadSignature;
+        why = ruling.Why;
+        if (ruling.Decision is not { } founding) return null;
+
+        var (roster, saved) = (new RosterLog(store, entry!, founding), snapshot is null ? null : new GroupSnapshot(snapshot));
+        if (saved?.TryRestoreRoster(roster) == false) (roster, saved) = (new(store, entry!, founding), null);
+        var (savedLine, savedReigns) = (roster.Roster, roster.Roster.Reigns.Count);
+        roster.Load();
+
+        var node = environment.Keys()[0];
+        var diary = new Diary(store, new(node, create.Hash, environment.Random), node.Signing.KeyId);
+        var replica = new GroupReplica(new(store, roster, diary, environment.Seconds), observer, environment);
+        saved?.Restore(replica.Parts, isSameLine: roster.Roster == savedLine && roster.Roster.Reigns.Count == savedReigns);
+        replica.Load();
+        return replica;
+    }
+
+    /// <summary>Does all work that the inputs since the last call have made possible.</summary>
+    public void Advance()
+    {
+        _environment.WakeUpAt = null;
+        for (long version = -1; version != Parts.Logs.Version;)
+        {
+            version = Parts.Logs.Version;
+            Parts.Logs.CheckRequests();
+            Parts.Wishes.Advance();
+            Parts.Joining.Advance();
+            if (Own.IsSealer && !Sync.AwaitsOwnSeals) Parts.Sealer.Run();
+            if (Read()) Write();
+        }
+        Sync.Advance();
+        Parts.Logs.Flush();
+    }
+
+    public ContentHash Add(Literal.Map transaction) => Parts.Outbox.Add(transaction, HighestOwnNumber);
+
+    public void Dismiss(ContentHash id) => Parts.Review.Dismiss(id);
+
+    public void ReloadKeys()
+    {
+        Own.Reload();
+        Parts.Seeds.CheckAgain();
+    }
+
+    /// <summary>Notes a connection to a release without groups, or with null its end.</summary>
+    public void SetTooOld(PeerId peer, KeyId? key)
+    {
+        if (key is { } node) _tooOld[peer] = node;
+        else _tooOld.Remove(peer);
+    }
+
+    /// <summary>Returns true if a reader can read the group without any member being online.</summary>
+    public bool IsReadableBy(KeyId reader) => Roster.FindReader(reader) is { IsIn: true } found && Parts.Welcomer.IsReadableBy(found);
+
+    /// <summary>Returns true if a node may get the group's ciphertext.</summary>
+    public bool MayServe(KeyId node) => Sync.Access.IsTrusted(Sync.Peers.FirstOrDefault(peer => peer.Node == node) ?? new(default, node, _environment.Send));
+
+    /// <summary>Returns true if a write is final, or a peer has stored it.</summary>
+    public bool IsDelivered(ContentHash write)
+    {
+        if (Parts.Outbox.Find(write) is not { } pending) return !Own.IsSealer || Sync.Peers.Any(Sync.HasDelivered);
+        return pending.Number <= Parts.PendingWrites.HighestOf(pending.Device) && Sync.Peers.Any(Sync.HasDelivered);
+    }
+
+    /// <summary>Returns the sync's progress. All is taken only when the outbox is encrypted, and a peer has it.</summary>
+    public SyncProgress ProgressWith(IReadOnlyCollection<ContentHash>? keys)
+    {
+        var progress = Sync.ProgressWith(keys);
+        bool hasUnsent = Parts.Outbox.Count > 0 && Parts.PendingWrites.Unsent > 0;
+        return hasUnsent ? progress with { Untaken = 1 } : progress;
+    }
+
+    /// <summary>Reads the kept chapters again, and returns their writes with the verdicts, the oldest first.</summary>
+    public IEnumerable<(GroupWrite Write, SettledVerdict Verdict)> History() =>
+        Parts.Reader.History().Select(each => (each.Write.At(Roster, each.At, Own.Find(each.Write.Device) is not null), each.Verdict));
+
+    private long HighestOwnNumber =>
+        Own.Reader?.Key is { } device ? Math.Max(Parts.Reader.Final?.NumberOf(device) ?? 0, Parts.PendingWrites.HighestOf(device)) : 0;
+
+    private void Load()
+    {
+        Parts.Logs.LoadPending();
+        Parts.Wishes.Load();
+        Parts.Outbox.Load();
+        Read();
+        Parts.Review.Load();
+    }
+
+    // Returns false on a relay, and on a new device that has not got the line which it waits for.
+    private bool Read()
+    {
+        bool hasOrigin = Parts.Loader.Origin is not null;
+        if (!hasOrigin && (Own.Device is null || !Parts.Joining.Accepts(Roster))) return false;
+        var reader = Parts.Reader;
+        reader.Advance();
+        Parts.PendingWrites.Advance(reader);
+        Parts.Outbox.GiveUpHopeless(reader.IsCurrent ? reader.Final : null);
+        if (reader.IsCurrent) Parts.Undone.Report();
+        if (reader.PresentSeed?.Key is not null) Own.Phrase = null;
+        return true;
+    }
+
+    private void Write()
+    {
+        Parts.Takeovers.Repair();
+        if (!Own.IsIn || Roster.Present.Format > GroupLimits.Format || Parts.Doubts.HoldsBack || !Sync.HasSyncedRoster) return;
+
+        // A repair has just begun a new chapter, which the next round reads first.
+        if (Parts.Reader.IsCurrent && Parts.Reader.Chapter != Roster.Present) return;
+        Parts.Duties.Run(hasWrites: Parts.Outbox.Count > 0);
+        if (Parts.Reader.PresentSeed?.Key is { } key && !Parts.Doubts.HoldsBack) Parts.PendingWrites.Send(Parts.Reader.Final!, key);
+    }
+
+    private void OnJudged(OpenedWrite write, int at, SettledVerdict verdict, GroupItems after)
+    {
+        bool isOwn = Own.Find(write.Device) is not null;
+        _observer.AddFinal(write.At(Roster, at, isOwn), verdict, after);
+        if (isOwn) Parts.Outbox.OnJudged(write, verdict);
+    }
+
+    private void OnReplaced(FinalState state, bool isRewind)
+    {
+        Parts.PendingWrites.Clear();
+        _observer.Reset(state.State.Items);
+        if (isRewind) Parts.Undone.TakeBack(state);
+    }
+}

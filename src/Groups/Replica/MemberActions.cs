@@ -1,0 +1,102 @@
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Groups;
+
+/// <summary>Turns a user's decisions about members into requests. Each returns at once, and its <see cref="Wish"/> is done when the request is sealed.</summary>
+internal sealed class MemberActions(GroupReplica replica, GroupParts parts, GroupEnvironment environment)
+{
+    /// <summary>Gives a new group its rules. Only the founder's device can, and only once. It writes the first base as soon as it may.</summary>
+    public Wish Found(string rules)
+    {
+        if (parts.Loader.Origin is not null || Roster.Bases.Count > 0) return Wish.Done();
+        if (Own.Find(Roster.Line[0].Author) is null) return Wish.Done(Ruling.No("the group's founder has not sent its rules yet"));
+        if (RuleBook.TryRead(rules, out var why) is not { } book) return Wish.Done(why);
+        parts.Loader.SetOrigin(Origin.Of(new(GroupItems.Empty(book), []), Roster.Chapters[0].Id, parts.Logs.Files, environment.Random));
+        return Wish.Done();
+    }
+
+    /// <summary>Raises a person's right. Admitting her needs her cards, and giving <c>own</c> needs an owner's phrase.</summary>
+    public Wish Give(KeyId person, Right right, IReadOnlyList<ReaderCard> cards, SecretKey? phrase = null, KeyId[]? links = null) =>
+        Ask(phrase, author => AdmissionsOf(author, cards) is { } admissions ? new Request.Give(Roster.Head.Id, person, right, links ?? [], admissions) : null);
+
+    /// <summary>Brings a member's device or phrase in. With her phrase, a new device brings itself in, and reads by the phrase until it has caught up.</summary>
+    public Wish AddCard(ReaderCard card, SecretKey? phrase = null)
+    {
+        if (phrase is not null && Own.Find(card.Reader) is not null && !replica.Condition.IsReady)
+        {
+            Own.Phrase = new(phrase);
+            parts.Seeds.CheckAgain();
+        }
+        if (Roster.FindReader(card.Reader) is { IsIn: true } known && known.Person == card.Person.KeyId) return Wish.Done();
+        return Ask(phrase, author => AdmissionsOf(author, [card]) is [var admission] ? new Request.Card(Roster.Head.Id, admission) : null);
+    }
+
+    public Wish OpenLink(SecretKey link, LinkTerms terms) => Ask(null, author =>
+    {
+        byte[] boxes = new MemberSecret(link).Boxes.Bytes;
+        var open = new Request.Open(Roster.Head.Id, link.PublicKey, boxes, terms, Envelope.Create(author, link.KeyId, boxes, SecretOrFiller()));
+        return open.SignedBy(link, parts.Logs.Group, author.Signing.KeyId);
+    });
+
+    /// <summary>Joins by a link, with this device's card and then that of its phrase.</summary>
+    public Wish Join(SecretKey link, ReaderCard[] cards) => parts.Joining.Begin(link, cards);
+
+    /// <summary>Lowers a person's right, or removes her with <see cref="Right.None"/>. Taking from an owner needs an owner's phrase.</summary>
+    public Wish Take(KeyId person, Right right, SecretKey? phrase = null) => Take([person], right, phrase);
+
+    /// <summary>Works like the other overload, and ends only one chapter for all the people.</summary>
+    public Wish Take(IReadOnlyList<KeyId> people, Right right, SecretKey? phrase = null) =>
+        Ask(phrase, _ => new Removal.Take([.. people.Select(person => new Removal.Item(person, SinceOf(person, right), right))]));
+
+    /// <summary>Puts a device out for ever. With the phrase, a device that is not in can do that too.</summary>
+    public Wish Strike(DeviceRevocation revocation, SecretKey? phrase = null)
+    {
+        var strike = Removal.Strike.Of(revocation);
+        return Roster.IsStruck(strike.Person.KeyId, strike.Device) ? Wish.Done() : Ask(phrase, _ => strike);
+    }
+
+    public Wish CloseLink(KeyId link) => Ask(null, _ => new Removal.Close(link));
+
+    public Wish EndChapter() => Ask(null, _ => new Request.End(Roster.Head.Id, Roster.Present.Format));
+
+    public Wish TakeOver(SecretKey phrase, KeyId sealer) => Wish.Done(parts.Takeovers.TakeOver(phrase, sealer, parts.Sync.HighestTerm));
+
+    public Wish EndDoubts()
+    {
+        parts.Doubts.End();
+        parts.Sync.AskAgain();
+        return Wish.Done();
+    }
+
+    /// <summary>Makes a device that has not read the group yet wait for a line with this seal.</summary>
+    public Wish Pin(ContentHash seal)
+    {
+        if (parts.Loader.Origin is null && !Roster.Has(seal)) parts.Joining.Pin(seal);
+        parts.Sync.AskAgain();
+        return Wish.Done();
+    }
+
+    private Roster Roster => parts.Logs.Roster;
+
+    private OwnKeys Own => parts.Own;
+
+    private Wish Ask(SecretKey? phrase, Func<MemberSecret, EntryBody?> build)
+    {
+        var author = phrase is null ? Own.Device : new MemberSecret(phrase);
+        if (author is null || (phrase is null && !Own.IsIn)) return Wish.Done(Ruling.No("this device is no member of the group"));
+        return build(author) is { } body ? parts.Wishes.Add(body, author.Signing) : Wish.Done(Ruling.No("the card's keys for encryption are unusable"));
+    }
+
+    private Admission[]? AdmissionsOf(MemberSecret author, IReadOnlyList<ReaderCard> cards) =>
+        cards.All(card => BoxKeyRules.AreUsable(card.Boxes.Span)) ? [.. cards.Select(card => Admission.Create(author, card, SecretOrFiller()))] : null;
+
+    // A person whose phrase has no card here cannot know the secret yet. Her new device then gets it with its welcome.
+    private byte[] SecretOrFiller() => parts.Secrets.GroupSecret ?? new byte[GroupCrypto.KeyBytes];
+
+    private ContentHash SinceOf(KeyId person, Right right)
+    {
+        var member = Roster.FindMember(person);
+        return (right == Right.None ? member?.Admitted : member?.Raised) ?? default;
+    }
+}

@@ -1,0 +1,56 @@
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Groups;
+
+/// <summary>A person who is or was a member. Only <see cref="Roster"/> changes it.</summary>
+internal sealed class Member(KeyId id)
+{
+    private readonly List<(int Number, Right Right, KeyId[] Links)> _history = new(1);
+
+    public KeyId Id => id;
+
+    public Right Right { get; private set; }
+
+    /// <summary>The links by which she has joined since her admission, as the rules see them.</summary>
+    public KeyId[] Links { get; private set; } = [];
+
+    /// <summary>The request that last admitted her.</summary>
+    public ContentHash Admitted { get; private set; }
+
+    /// <summary>The request that last raised her right.</summary>
+    public ContentHash Raised { get; private set; }
+
+    /// <summary>The number of the last seal that took a right from her, or -1.</summary>
+    public int TakenAt { get; private set; } = -1;
+
+    /// <summary>All stays of her devices and her phrase.</summary>
+    public List<Reader> Readers { get; } = new(2);
+
+    /// <summary>The links whose secret she knows, because she opened them or joined by them.</summary>
+    public List<Reader> KnownLinks { get; } = [];
+
+    public int OwnCards { get; set; }
+
+    public int UnknownStrikes { get; set; }
+
+    public int DeviceCount => Readers.Count(reader => reader is { IsIn: true, Kind: ReaderKind.Device });
+
+    public (Right Right, KeyId[] Links) At(int seal)
+    {
+        for (int i = _history.Count - 1; i >= 0; i--)
+        {
+            if (_history[i].Number <= seal) return (_history[i].Right, _history[i].Links);
+        }
+        return (Right.None, []);
+    }
+
+    public void Change(Right right, Decision decision)
+    {
+        if (Right == Right.None) (Admitted, Links) = (decision.Request, []);
+        if (right > Right) Raised = decision.Request;
+        else TakenAt = decision.Number;
+        if (decision.Links.Length > 0) Links = Links.Length == 0 ? decision.Links : [.. Links, .. decision.Links];
+        Right = right;
+        _history.Add((decision.Number, right, Links));
+    }
+}

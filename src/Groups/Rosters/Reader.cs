@@ -1,0 +1,46 @@
+namespace Hhs.Groups;
+
+internal enum ReaderKind
+{
+    Device,
+
+    /// <summary>A person's own key, which follows from her recovery phrase. It reads and decides, but writes nothing into chapters.</summary>
+    Phrase,
+
+    Link,
+}
+
+/// <summary>One stay of a device, phrase or link in the roster. A device that returns is a new reader with the same key.</summary>
+internal sealed class Reader(NewReader admitted, int number)
+{
+    public KeyId Key => admitted.Key;
+
+    public ReaderKind Kind => admitted.Kind;
+
+    /// <summary>The person of a device or phrase, or the one who opened a link.</summary>
+    public KeyId Person => admitted.Person;
+
+    /// <summary>The X25519 key for the reader's boxes.</summary>
+    public ReadOnlyMemory<byte> Point => admitted.Point;
+
+    /// <summary>The number of the seal that admitted the reader.</summary>
+    public int In => number;
+
+    /// <summary>The number of the seal that put the reader out, or the largest number while she is in.</summary>
+    public int Out { get; set; } = int.MaxValue;
+
+    public bool IsIn => Out == int.MaxValue;
+
+    /// <summary>The key's previous stay, or null.</summary>
+    public Reader? Earlier { get; init; }
+
+    /// <summary>The link by which the reader joined, or null.</summary>
+    public Reader? Link { get; init; }
+
+    /// <summary>The terms of a link. Null for other readers.</summary>
+    public LinkTerms? Terms { get; init; }
+
+    public int UsesLeft { get; set; }
+
+    public bool IsInAt(int seal) => number <= seal && seal < Out;
+}

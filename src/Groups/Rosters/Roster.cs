@@ -1,0 +1,206 @@
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Groups;
+
+/// <summary>The members, readers and chapters that follow from one line of seals.</summary>
+/// <remarks>
+/// It only grows, and keeps the numbers of the seals at which each fact held. So it also answers for earlier seals of its line.
+/// Another line gets another instance: see <see cref="UpTo"/>. Source: docs/protocol/groups.md#the-roster.
+/// </remarks>
+internal sealed class Roster
+{
+    private readonly List<Decision> _line = [], _reigns = [], _bases = [], _contests = [];
+    private readonly List<Reader> _stays = [], _openLinks = [];
+    private readonly List<Chapter> _chapters = [];
+    private readonly Dictionary<ContentHash, Decision> _byId = [];
+    private readonly Dictionary<KeyId, Member> _members = [];
+    private readonly Dictionary<KeyId, Reader> _readers = [];
+    private readonly HashSet<(KeyId Person, KeyId Device)> _struck = [];
+
+    /// <summary>One decision for each seal, starting with the group's first entry.</summary>
+    public IReadOnlyList<Decision> Line => _line;
+
+    public Decision Head => _line[^1];
+
+    /// <summary>The group's first entry, and the takeovers.</summary>
+    public IReadOnlyList<Decision> Reigns => _reigns;
+
+    public KeyId Sealer => Present.Sealer;
+
+    /// <summary>The term of the latest takeover by phrase, and that takeover's id, which decides between equal terms.</summary>
+    public (long Number, ContentHash Id) Term { get; private set; }
+
+    public IReadOnlyList<Chapter> Chapters => _chapters;
+
+    public Chapter Present => _chapters[^1];
+
+    public IReadOnlyList<Decision> Bases => _bases;
+
+    public IReadOnlyList<Decision> Contests => _contests;
+
+    /// <summary>The people who have a right.</summary>
+    public IEnumerable<Member> Members => _members.Values.Where(member => member.Right > Right.None);
+
+    /// <summary>The readers that are in, in the order of their admission.</summary>
+    public IEnumerable<Reader> Readers => _stays.Where(reader => reader.IsIn);
+
+    public IReadOnlyList<Reader> OpenLinks => _openLinks;
+
+    public int ReaderCount { get; private set; }
+
+    public int OwnerCount { get; private set; }
+
+    /// <summary>Returns the seal with an id, or null if it is not in this line.</summary>
+    public Decision? Find(ContentHash seal) => _byId.GetValueOrDefault(seal);
+
+    public bool Has(ContentHash seal) => _byId.ContainsKey(seal);
+
+    /// <summary>Returns a present or former member.</summary>
+    public Member? FindMember(KeyId person) => _members.GetValueOrDefault(person);
+
+    /// <summary>Returns the latest stay of a key, which may have ended.</summary>
+    public Reader? FindReader(KeyId key) => _readers.GetValueOrDefault(key);
+
+    /// <summary>Returns the key's stay at a seal, or null if it was not in.</summary>
+    public Reader? ReaderAt(KeyId key, int seal)
+    {
+        var reader = FindReader(key);
+        while (reader is not null && !reader.IsInAt(seal)) reader = reader.Earlier;
+        return reader;
+    }
+
+    public Reader? DeviceAt(KeyId key, int seal) => ReaderAt(key, seal) is { Kind: ReaderKind.Device } device ? device : null;
+
+    public IEnumerable<Reader> ReadersAt(int seal) => _stays.Where(reader => reader.IsInAt(seal));
+
+    public Chapter? FindChapter(ContentHash id) => Find(id) is { } seal && ChapterAt(seal.Number) is var chapter && chapter.Id == id ? chapter : null;
+
+    /// <summary>Returns the chapter that is the present one after a seal.</summary>
+    public Chapter ChapterAt(int seal)
+    {
+        int low = 0, high = _chapters.Count - 1;
+        while (low < high)
+        {
+            int middle = (low + high + 1) / 2;
+            if (_chapters[middle].Start <= seal) low = middle;
+            else high = middle - 1;
+        }
+        return _chapters[low];
+    }
+
+    /// <summary>Returns the person for whom a key acts: that of a device that is in, and otherwise the key itself.</summary>
+    public KeyId PersonOf(KeyId key) => DeviceAt(key, Head.Number)?.Person ?? key;
+
+    public Right RightOf(KeyId person) => FindMember(person)?.Right ?? Right.None;
+
+    /// <summary>Returns the right of a person's own key, or of a device that is in.</summary>
+    public Right PowerOf(KeyId key) => RightOf(PersonOf(key));
+
+    /// <summary>Returns the right of a device at a seal. A device that is not in has none.</summary>
+    public Right PowerAt(KeyId device, int seal) => DeviceAt(device, seal) is { } reader ? _members[reader.Person].At(seal).Right : Right.None;
+
+    /// <summary>Returns a device's person as the rules see her at a seal, or null if the device may not write there.</summary>
+    public RuleAuthor? AuthorAt(KeyId device, int seal)
+    {
+        if (DeviceAt(device, seal) is not { } reader) return null;
+        var (right, links) = _members[reader.Person].At(seal);
+        if (right < Right.Write) return null;
+        return new(reader.Person.ToString(), Rights.NameOf(right), [.. links.Select(link => link.ToString()).Distinct().Order(StringComparer.Ordinal)]);
+    }
+
+    public bool IsStruck(KeyId person, KeyId device) => _struck.Contains((person, device));
+
+    /// <summary>Returns a new roster with the seals of this line up to a number.</summary>
+    public Roster UpTo(int seal)
+    {
+        var roster = new Roster();
+        foreach (var decision in _line.Take(seal + 1)) roster.Apply(decision);
+        return roster;
+    }
+
+    /// <summary>Adds the next seal, which <see cref="RosterJudge"/> has accepted.</summary>
+    public void Apply(Decision decision)
+    {
+        bool isByManager = decision.Kind == EntryKind.Card && PowerOf(decision.Author) >= Right.Manage;
+        _line.Add(decision);
+        _byId.Add(decision.Id, decision);
+        foreach (var change in decision.Rights) ChangeRight(change, decision);
+        var link = decision.Kind == EntryKind.Join ? UseLink(decision) : null;
+        foreach (var reader in decision.Admitted) Admit(reader, decision, link);
+        if (decision.Kind == EntryKind.Card && !isByManager) _members[decision.Admitted[0].Person].OwnCards++;
+        foreach (var key in decision.Removed) PutOut(key, decision);
+        foreach (var key in decision.Spent) PutOut(key, decision);
+        if (decision.Detail is not null) ApplyDetail(decision);
+        if (decision.EndsChapter || decision.Number == 0) BeginChapter(decision);
+    }
+
+    private void ChangeRight(RightChange change, Decision decision)
+    {
+        if (!_members.TryGetValue(change.Person, out var member)) _members.Add(change.Person, member = new(change.Person));
+        member.Change(change.After, decision);
+        if (change.Before == Right.Own) OwnerCount--;
+        if (change.After == Right.Own) OwnerCount++;
+    }
+
+    private Reader UseLink(Decision join)
+    {
+        var link = _readers[join.Links[0]];
+        link.UsesLeft--;
+        _members[join.Rights[0].Person].KnownLinks.Add(link);
+        return link;
+    }
+
+    private void Admit(NewReader admitted, Decision decision, Reader? link)
+    {
+        var terms = (decision.Detail as DecisionDetail.Opened)?.Terms;
+        var reader = new Reader(admitted, decision.Number) { Earlier = FindReader(admitted.Key), Link = link, Terms = terms, UsesLeft = terms?.Uses ?? 0 };
+        _readers[admitted.Key] = reader;
+        _stays.Add(reader);
+        ReaderCount++;
+        var member = _members[admitted.Person];
+        (terms is null ? member.Readers : member.KnownLinks).Add(reader);
+        if (terms is not null) _openLinks.Add(reader);
+    }
+
+    private void PutOut(KeyId key, Decision decision)
+    {
+        var reader = _readers[key];
+        reader.Out = decision.Number;
+        ReaderCount--;
+        if (reader.Kind == ReaderKind.Link) _openLinks.Remove(reader);
+    }
+
+    private void ApplyDetail(Decision decision)
+    {
+        switch (decision.Detail)
+        {
+            case DecisionDetail.Reign reign:
+                _reigns.Add(decision);
+                if (!reign.IsRepair) Term = (reign.Term, decision.Id);
+                break;
+            case DecisionDetail.Struck(var person, var device):
+                _struck.Add((person, device));
+                if (FindReader(device)?.Person != person || FindReader(device)!.Kind != ReaderKind.Device) _members[person].UnknownStrikes++;
+                break;
+            case DecisionDetail.Based:
+                _bases.Add(decision);
+                Present.Bases.Add(decision);
+                break;
+            case DecisionDetail.Contested:
+                _contests.Add(decision);
+                break;
+        }
+    }
+
+    private void BeginChapter(Decision decision)
+    {
+        var ended = _chapters.LastOrDefault();
+        ended?.End = decision;
+        var sealer = (decision.Detail as DecisionDetail.Reign)?.Sealer ?? ended!.Sealer;
+        int format = (decision.Detail as DecisionDetail.Formatted)?.Format ?? ended?.Format ?? FirstFormat;
+        _chapters.Add(new(_chapters.Count, decision, sealer, format));
+    }
+
+    private const int FirstFormat = 1;
+}

@@ -1,0 +1,103 @@
+using Hhs.Model.Types.Sealed;
+using static Hhs.Groups.Ruling;
+
+namespace Hhs.Groups;
+
+/// <summary>Decides whether a request counts at the end of a line, and whether a seal extends that line.</summary>
+/// <remarks>
+/// A verdict depends only on the line and the entry, so all nodes agree. The caller verifies signatures afterwards, because those cost more.
+/// <see cref="GrantRules"/>, <see cref="RemovalRules"/> and <see cref="TakeoverRules"/> have the rules of the single actions.
+/// Source: docs/protocol/groups.md#the-roster.
+/// </remarks>
+internal static class RosterJudge
+{
+    /// <summary>Judges a group's first entry.</summary>
+    public static Ruling JudgeCreate(ContentHash group, GroupEntry entry)
+    {
+        var create = (Request.Create)entry.Body;
+        if (!create.Cards.Any(each => each.Card.Device?.KeyId == entry.Author)) return No("a group is founded by a device of its founder");
+        var founding = new Decision(entry.Id, EntryKind.Create, entry.Author, Time: 0)
+        {
+            Id = group,
+            Rights = [new(create.Cards[0].Card.Person.KeyId, Right.None, Right.Own)],
+            Detail = new DecisionDetail.Reign(create.Sealer, Term: 0, IsRepair: false),
+        };
+        return GrantRules.Admit(new(), founding, create.Cards);
+    }
+
+    /// <summary>Judges a block as the next one of the line.</summary>
+    public static Ruling JudgeBlock(Roster roster, Block block)
+    {
+        if (block.Seal.Body is not LineSeal seal) return No("this is no seal of a roster");
+        if (seal.After != roster.Head.Id || seal.Number != roster.Head.Number + 1) return No("the seal does not follow the line's newest seal");
+        if (seal is RosterSeal ordinary)
+        {
+            if (block.Seal.Author != roster.Sealer) return No("only the group's sealer may seal");
+            if (ordinary.Reign != roster.Reigns[^1].Id) return No("the seal names another takeover than the line's latest");
+        }
+
+        var ruling = Judge(roster, block.Request, seal.Time);
+        if (ruling.Decision is not { } decision) return ruling;
+        if (seal.Ending?.Chapter != (decision.EndsChapter ? roster.Present.Id : null)) return No("a seal names a last seal exactly if it ends that chapter");
+        return decision with { Id = block.Id, Number = seal.Number, Ending = seal.Ending };
+    }
+
+    /// <summary>Judges a request, or a takeover, as if it were sealed next at the given time.</summary>
+    public static Ruling Judge(Roster roster, GroupEntry request, long time)
+    {
+        var ruling = JudgeAction(roster, request.Body, new(request.Id, request.Body.Kind, request.Author, time));
+        if (ruling.Decision is not { EndsChapter: true } ending) return ruling;
+
+        // A link that can admit nobody must not get the next key.
+        var spent = roster.OpenLinks.Where(link => link.UsesLeft == 0 || time >= link.Terms!.Ends).Select(link => link.Key);
+        return ending with { Spent = [.. spent.Except(ending.Removed)] };
+    }
+
+    /// <summary>Returns true if a request names no seal of the present chapter, so that its author must ask again.</summary>
+    public static bool IsStale(Roster roster, Request request) => roster.Find(request.At) is not { } at || !roster.Present.Contains(at.Number);
+
+    private static Ruling JudgeAction(Roster roster, EntryBody body, Decision empty) => body switch
+    {
+        Request request when IsStale(roster, request) => No("the request is from another chapter"),
+        Request.Give give => GrantRules.Give(roster, give, empty),
+        Request.Card card => GrantRules.Card(roster, card, empty),
+        Request.Open open => GrantRules.Open(roster, open, empty),
+        Request.Join join => GrantRules.Join(roster, join, empty),
+        Request.Base request => Base(roster, request, empty),
+        Request.Contest contest => Contest(roster, contest, empty),
+        Request.End end => End(roster, end, empty),
+        Removal.Take take => RemovalRules.Take(roster, take, empty),
+        Removal.Strike strike => RemovalRules.Strike(roster, strike, empty),
+        Removal.Close close => RemovalRules.Close(roster, close, empty),
+        Takeover takeover => TakeoverRules.Judge(roster, takeover, empty),
+        _ => No("this is no request"),
+    };
+
+    private static Ruling Base(Roster roster, Request.Base request, Decision empty)
+    {
+        var power = roster.PowerOf(empty.Author);
+        if (power < Right.Manage) return No("only a manager writes a base");
+        if (request.IsNow && power < Right.Own) return No("only an owner lets the group forget at once");
+        if (roster.Bases is [.., var newest] && newest.Number > roster.Find(request.At)!.Number) return No("another base was sealed meanwhile");
+        return empty with { Detail = new DecisionDetail.Based(request.File, request.IsNow) };
+    }
+
+    private static Ruling Contest(Roster roster, Request.Contest contest, Decision empty)
+    {
+        if (roster.PowerOf(empty.Author) < Right.Read) return No("only a member contests a base");
+        if (roster.Line.ElementAtOrDefault(contest.BaseNumber)?.Kind != EntryKind.Base) return No("there is no such base");
+        if (contest.BaseNumber > roster.Find(contest.At)!.Number) return No("the contest is older than its base");
+        var detail = new DecisionDetail.Contested(contest.BaseNumber, roster.PersonOf(empty.Author));
+        if (roster.Contests.Any(earlier => earlier.Detail == detail)) return No("this person has contested the base already");
+        return empty with { Detail = detail };
+    }
+
+    private static Ruling End(Roster roster, Request.End end, Decision empty)
+    {
+        var power = roster.PowerOf(empty.Author);
+        if (power < Right.Manage) return No("only a manager ends a chapter");
+        if (end.Format < roster.Present.Format) return No("a group's format only rises");
+        if (end.Format > roster.Present.Format && power < Right.Own) return No("only an owner raises the format");
+        return empty with { EndsChapter = true, Detail = new DecisionDetail.Formatted(end.Format) };
+    }
+}

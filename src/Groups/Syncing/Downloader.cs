@@ -1,0 +1,181 @@
+using Hhs.Model.Types.Sealed;
+using static Hhs.Groups.GroupMessage;
+
+namespace Hhs.Groups;
+
+/// <summary>Asks peers for the blocks and pieces that this node lacks, and takes their answers.</summary>
+/// <remarks>
+/// Each peer has at most one unanswered request. Trusted peers take turns, so nothing is downloaded twice, but a slow one holds up the others
+/// only for <see cref="Patience"/>. A stranger is asked only for a roster that no trusted peer has, and holds up nobody.
+/// </remarks>
+internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings holdings, PeerAccess access, RelayRoom room, GroupEnvironment environment)
+{
+    public void Advance(IReadOnlyList<GroupPeer> peers)
+    {
+        var (next, wanted) = (holdings.Next, holdings.WantedBases.ToList());
+        foreach (var peer in peers.Where(peer => peer.Asked is null && peer.Known is not null && !peer.IsIgnored))
+        {
+            if (RequestFor(peer, next, wanted) is not { } request || !IsTurnOf(peer, request, peers)) continue;
+            peer.Asked = (request, environment.Elapsed());
+            peer.Send(request switch
+            {
+                GetRoster roster => MessageCodec.Write(roster),
+                GetChapter chapter => MessageCodec.Write(chapter),
+                _ => MessageCodec.Write((GetPiece)request),
+            });
+        }
+        if (holdings.CanSkip && peers.Any(HasDroppedNext) && !peers.Any(peer => access.IsTrusted(peer) && HasMoreOf(peer, next))) holdings.SkipToNewestBase();
+    }
+
+    /// <summary>Returns true if a peer has something that this node lacks, and has not failed to deliver it.</summary>
+    public bool IsBehind(GroupPeer peer) => !peer.IsIgnored && (peer.Asked is not null || RequestFor(peer, holdings.Next, holdings.WantedBases) is not null);
+
+    /// <summary>Returns true if a peer has shown a later seal of the present sealer, and is delivering it.</summary>
+    public bool AwaitsSealsFrom(GroupPeer peer, bool includesChapter)
+    {
+        if (peer is not { Status: { } status, IsIgnored: false } || (peer.Asked is var (_, at) && environment.HasCome(at + SealPatience))) return false;
+        if (HasOtherLine(peer) && IsSealerSigned(status.HeadSeal)) return true;
+        return includesChapter && HasMoreOf(peer, holdings.Next) && access.IsTrusted(peer) && IsSealerSigned(status.ChapterSeal);
+    }
+
+    public void Take(GroupPeer peer, Blocks blocks)
+    {
+        var asked = blocks.IsAnswer ? peer.Asked?.Request : null;
+        if (asked is not null) peer.Asked = null;
+        if (!room.MayDownload) return;
+        room.OnDownloaded(blocks.Items.Sum(block => block.Bytes.Length));
+        if (asked is GetRoster) TakeRoster(peer, blocks.Items);
+        else if (!TakeChapter(peer, blocks) && asked is GetChapter request) Fail(peer, request.Chapter);
+    }
+
+    public void Take(GroupPeer peer, Piece piece)
+    {
+        if (peer.Asked?.Request is not GetPiece(var file, var index))
+        {
+            peer.Strikes++;
+            return;
+        }
+        peer.Asked = null;
+        var request = holdings.WantedBases.FirstOrDefault(wanted => wanted.File == file);
+        if (request is not null && logs.Files.CountOf(file) == index && !logs.Files.TryAdd(request, piece.Bytes)) peer.Failed.Add(file);
+    }
+
+    private Roster Roster => logs.Roster;
+
+    private bool IsSealerSigned(GroupEntry? seal) => seal?.Author == Roster.Sealer && seal.IsSigned;
+
+    private GroupMessage? RequestFor(GroupPeer peer, Chapter next, IEnumerable<Request.Base> wanted)
+    {
+        if (peer.Known is null) return null;
+        if (HasOtherLine(peer) && room.MayDownload) return new GetRoster(KnownSeals(peer.Side?.Roster ?? Roster, peer.SkippedTo));
+        if (peer.Known.Next is null || !access.IsTrusted(peer)) return null;
+        if (HasMoreOf(peer, next) && room.MayDownload) return new GetChapter(next.Id, logs.Chapters.CountOf(next) - (IsOnWrongBranch(next) ? 1 : 0));
+        var files = wanted.Select(request => request.File).Where(file => !peer.Failed.Contains(file));
+        return files.Select(file => new GetPiece(file, logs.Files.CountOf(file))).FirstOrDefault();
+    }
+
+    private bool IsTurnOf(GroupPeer peer, GroupMessage request, IReadOnlyList<GroupPeer> peers)
+    {
+        bool isTrusted = access.IsTrusted(peer);
+        return !peers.Any(other => other.Asked is var (running, at) && running.GetType() == request.GetType() && access.IsTrusted(other)
+            && (isTrusted || other.Known!.Head == peer.Known!.Head) && !access.IsSealer(peer) && !environment.HasCome(at + Patience));
+    }
+
+    private bool HasOtherLine(GroupPeer peer) => !Roster.Has(peer.Known!.Head) && peer.Considered != LineOf(peer);
+
+    private static (ContentHash, bool) LineOf(GroupPeer peer) => (peer.Known!.Head, peer.Status!.ChapterSeal is not null);
+
+    private bool HasMoreOf(GroupPeer peer, Chapter chapter)
+    {
+        if (peer.Known?.Next is not { } place || peer.Failed.Contains(chapter.Id) || peer.Status!.FirstChapter > chapter.Start) return false;
+        if (place.Chapter == chapter.Id) return Math.Min(place.Count, chapter.Last?.Count ?? int.MaxValue) > logs.Chapters.CountOf(chapter);
+        return Roster.FindChapter(place.Chapter)?.Index > chapter.Index;
+    }
+
+    // A member could claim to have dropped chapters only to make this node load a false base.
+    private bool HasDroppedNext(GroupPeer peer)
+    {
+        bool isReliable = access.IsSealer(peer) || access.IsChosenRelay(peer) || (!holdings.IsDevice && access.RightOf(peer) >= Right.Manage);
+        return isReliable && peer.Known is { Next: not null } known && known.Head == Roster.Head.Id && peer.Status!.FirstChapter > holdings.Next.Start;
+    }
+
+    // The copy has as many blocks as the ended chapter, but another last one.
+    private bool IsOnWrongBranch(Chapter incomplete) => logs.Chapters.Of(incomplete).Count >= incomplete.Last?.Count;
+
+    // The newest seals, and then ever sparser ones, so that one round trip finds a recent common seal.
+    private static ContentHash[] KnownSeals(Roster line, int common)
+    {
+        List<ContentHash> known = [];
+        for (long back = 0; line.Head.Number - back > common; back = back < 8 ? back + 1 : back * 2) known.Add(line.Line[(int)(line.Head.Number - back)].Id);
+        return [.. known, line.Line[Math.Min(common, line.Head.Number)].Id, line.Line[0].Id];
+    }
+
+    private void TakeRoster(GroupPeer peer, Block[] blocks)
+    {
+        var before = (Roster.Head, peer.Side?.Roster.Head, peer.SkippedTo);
+        bool isValid = blocks.Length > 0 && Array.TrueForAll(blocks, block => TryTakeRosterBlock(peer, block));
+        bool hasAdvanced = isValid && before != (Roster.Head, peer.Side?.Roster.Head, peer.SkippedTo);
+        if (hasAdvanced && peer.Side?.Roster.Has(peer.Known!.Head) != true) return;
+        if (peer.Side is { } side) lines.Consider(side, peer.Status!.ChapterSeal);
+        (peer.Side, peer.SkippedTo, peer.Considered) = (null, 0, LineOf(peer));
+        if (!Roster.Has(peer.Known!.Head)) peer.Strikes += access.IsTrusted(peer) ? 1 : StrangerStrikes;
+    }
+
+    private bool TryTakeRosterBlock(GroupPeer peer, Block block)
+    {
+        if (peer.Side is null)
+        {
+            if (Roster.Find(block.Id) is { } known)
+            {
+                peer.SkippedTo = Math.Max(peer.SkippedTo, known.Number);
+                return true;
+            }
+            if (block.Seal.Body is not LineSeal seal || Roster.Find(seal.After) is not { } common) return false;
+            if (common == Roster.Head) return lines.TryExtend(block) is null;
+
+            // Building another line costs a replay, and a former sealer or owner can sign any number of them.
+            if (!access.IsTrusted(peer) && !lines.MayFollow(peer.Status!.Takeover)) return false;
+            peer.Side = new(Roster.UpTo(common.Number));
+        }
+        return peer.Side.Bytes < SideLineBytesMax && peer.Side.TryAdd(block) is null;
+    }
+
+    // Returns true if the chapter's copy has changed, or had these blocks already.
+    private bool TakeChapter(GroupPeer peer, Blocks blocks)
+    {
+        if (blocks.Items is not [{ Seal.Body: ChapterSeal first }, ..] || blocks.Items[^1].Seal.Body is not ChapterSeal last) return false;
+        var end = new ChapterPlace(first.After.Chapter, last.Number, blocks.Items[^1].Id);
+        if (peer.Known?.Next is { } known && known.Chapter == end.Chapter && known.Count < end.Count) peer.Known = peer.Known with { Next = end };
+        if (peer.Told?.Next is { } told && told.Chapter == end.Chapter && told.Count < end.Count) peer.Told = peer.Told with { Next = end };
+        if (Roster.FindChapter(end.Chapter) is not { } chapter || chapter.Index < holdings.First.Index) return false;
+        if (logs.Chapters.FindComplete(chapter) is not null) return true;
+
+        var log = logs.Chapters.Of(chapter);
+        foreach (var block in blocks.Items.SkipWhile(block => (block.Seal.Body as ChapterSeal)?.Number <= log.Count).TakeWhile(_ => !IsOnWrongBranch(chapter)))
+        {
+            if (logs.TryAppend(chapter, block) is not { } why) continue;
+            if (why == GroupLogs.BadSignature) peer.Strikes = GroupPeer.StrikesMax;
+            return TryStartAgain(peer, chapter, block);
+        }
+        if (logs.Chapters.FindComplete(chapter) is not null) return true;
+        return IsOnWrongBranch(chapter) ? TryStartAgain(peer, chapter, blocks.Items[^1]) : log.Reaches(end);
+    }
+
+    // Only a seal of the chapter's sealer shows that the copy is on a wrong branch.
+    private bool TryStartAgain(GroupPeer peer, Chapter chapter, Block block)
+    {
+        if (chapter.End is null || block.Seal.Author != chapter.Sealer || !block.Seal.IsSigned || !peer.Restarted.Add(chapter.Id)) return false;
+        logs.Chapters.StartAgain(chapter);
+        return true;
+    }
+
+    private static void Fail(GroupPeer peer, ContentHash wanted)
+    {
+        peer.Failed.Add(wanted);
+        peer.Strikes++;
+    }
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5), SealPatience = TimeSpan.FromSeconds(30);
+
+    private const int SideLineBytesMax = 64 << 20, StrangerStrikes = 32;
+}

@@ -1,0 +1,73 @@
+namespace Hhs.Groups;
+
+/// <summary>How far a node has got: its line's newest seal, and its place in the first chapter that it does not have whole.</summary>
+/// <param name="Head">The id of the seal.</param>
+/// <param name="Next">The place, or null if the receiver may not get chapters.</param>
+internal sealed record Progress(ContentHash Head, ChapterPlace? Next);
+
+/// <summary>A member key's statement that a node speaks for it. The connection proves the node's key.</summary>
+internal sealed record KeyProof(PublicKey Member, ReadOnlyMemory<byte> Signature)
+{
+    public static KeyProof Create(SecretKey member, ContentHash group, KeyId node) => new(member.PublicKey, member.Sign(MessageOf(group, node)));
+
+    public bool IsValid(ContentHash group, KeyId node) => new SignatureCheck(Member, MessageOf(group, node), Signature).IsValid;
+
+    private static byte[] MessageOf(ContentHash group, KeyId node) => GroupCrypto.Labelled("node").Hash(group).KeyId(node).ToArray();
+}
+
+/// <summary>A message between two nodes about one group. <see cref="MessageCodec"/> has the bytes. Source: docs/protocol/groups.md#sync.</summary>
+internal abstract record GroupMessage
+{
+    /// <summary>The entries that the receiver is likely to verify.</summary>
+    public virtual IEnumerable<GroupEntry> SignedEntries => [];
+
+    /// <summary>Announces the sender's progress. It is the first message, and follows each change that the receiver cannot infer.</summary>
+    public sealed record Status(Progress Progress) : GroupMessage
+    {
+        /// <summary>The seal of <see cref="Progress.Head"/>, or null for the group's first entry.</summary>
+        public GroupEntry? HeadSeal { get; init; }
+
+        /// <summary>The line's latest takeover, or null.</summary>
+        public GroupEntry? Takeover { get; init; }
+
+        /// <summary>The seal at <see cref="Progress.Next"/>, or null. Comparing seals reveals a fork.</summary>
+        public GroupEntry? ChapterSeal { get; init; }
+
+        /// <summary>The roster seal that began the oldest chapter which the sender has.</summary>
+        public int FirstChapter { get; init; }
+
+        public Fork[] Forks { get; init; } = [];
+
+        public KeyProof[] Proofs { get; init; } = [];
+
+        /// <summary>The bytes of all messages that the sender has received, and stored.</summary>
+        public long Received { get; init; }
+
+        /// <summary>True if the sender has had no room for an entry since its last status.</summary>
+        public bool HasDeclined { get; init; }
+
+        public bool IsFull { get; init; }
+    }
+
+    /// <summary>Asks for the roster's blocks after the first of these seals that the receiver's line has.</summary>
+    public sealed record GetRoster(ContentHash[] Known) : GroupMessage;
+
+    public sealed record GetChapter(ContentHash Chapter, int After) : GroupMessage;
+
+    public sealed record GetPiece(ContentHash File, int Index) : GroupMessage;
+
+    /// <summary>Answers <see cref="GetRoster"/> or <see cref="GetChapter"/>, or brings a chapter's new blocks unasked.</summary>
+    public sealed record Blocks(bool IsAnswer, Block[] Items) : GroupMessage
+    {
+        public override IEnumerable<GroupEntry> SignedEntries => Items.SelectMany(block => block.Entries.Append(block.Seal));
+    }
+
+    /// <summary>Answers <see cref="GetPiece"/>. It is empty if the sender lacks the piece.</summary>
+    public sealed record Piece(ReadOnlyMemory<byte> Bytes) : GroupMessage;
+
+    /// <summary>Passes on requests, or a chapter's entries, that wait for a seal.</summary>
+    public sealed record Unsealed(GroupEntry[] Entries) : GroupMessage
+    {
+        public override IEnumerable<GroupEntry> SignedEntries => Entries;
+    }
+}

@@ -1,0 +1,108 @@
+using Hhs.Protocols;
+
+namespace Hhs.Groups;
+
+/// <summary>All that this node knows about one connection, for one group.</summary>
+internal sealed class GroupPeer(PeerId id, KeyId node, Action<PeerId, byte[]> send)
+{
+    private readonly Dictionary<ContentHash, int> _served = [];
+    private long _confirmed;
+
+    public PeerId Id => id;
+
+    /// <summary>The key that the connection has proved.</summary>
+    public KeyId Node => node;
+
+    /// <summary>That key, and the member keys that it speaks for.</summary>
+    public List<KeyId> Keys { get; } = [node];
+
+    /// <summary>The peer's latest status, or null before its first.</summary>
+    public GroupMessage.Status? Status { get; set; }
+
+    /// <summary>The peer's progress: its status, moved on by the blocks that either side has sent since.</summary>
+    public Progress? Known { get; set; }
+
+    /// <summary>This node's progress as the peer knows it.</summary>
+    public Progress? Told { get; set; }
+
+    /// <summary>True if the peer must get a status, even if the progress is the same.</summary>
+    public bool NeedsStatus { get; set; } = true;
+
+    /// <summary>The unanswered request to this peer, and its time.</summary>
+    public (GroupMessage Request, TimeSpan At)? Asked { get; set; }
+
+    /// <summary>The heads, chapters and files that the peer has not delivered since its last status.</summary>
+    public HashSet<ContentHash> Failed { get; } = [];
+
+    /// <summary>The chapters for which this peer's blocks have started a second copy.</summary>
+    public HashSet<ContentHash> Restarted { get; } = [];
+
+    /// <summary>The part of the peer's line that differs from this node's, while it is being downloaded.</summary>
+    public SideLine? Side { get; set; }
+
+    /// <summary>The number of the newest seal that the download has shown to be in both lines.</summary>
+    public int SkippedTo { get; set; }
+
+    /// <summary>The peer's line as it was when this node last decided against it.</summary>
+    public (ContentHash Head, bool HasChapterSeal)? Considered { get; set; }
+
+    /// <summary>The numbers of the last pending request and the last pending entry that were passed on.</summary>
+    public (long Request, long Entry) Forwarded { get; set; }
+
+    /// <summary>The time at which to pass on the entries again that the peer had no room for.</summary>
+    public TimeSpan? RetryAt { get; set; }
+
+    public bool HasDeclined { get; set; }
+
+    public long Received { get; set; }
+
+    /// <summary>The value of <see cref="Received"/> in this node's last status.</summary>
+    public long ReceivedAsTold { get; set; }
+
+    public long Sent { get; private set; }
+
+    /// <summary>The value of <see cref="Sent"/> after the last blocks or entries.</summary>
+    public long SentData { get; private set; }
+
+    /// <summary>The messages that were of no use. A peer with too many is ignored until it connects again.</summary>
+    public int Strikes { get; set; }
+
+    public bool IsIgnored => Strikes >= StrikesMax;
+
+    /// <summary>The messages that came while the peer was not trusted.</summary>
+    public long StrangerMessages { get; set; }
+
+    /// <summary>True if the peer has stored all blocks and entries that it was sent.</summary>
+    public bool HasConfirmed => _confirmed >= SentData;
+
+    /// <summary>False while so much is unconfirmed that the peer gets only small messages.</summary>
+    public bool HasRoom => SentData - _confirmed < UnconfirmedBytesMax;
+
+    public void Confirm(long received) => _confirmed = received;
+
+    public void Send(byte[] message)
+    {
+        Sent += message.Length;
+        send(id, message);
+    }
+
+    public void SendData(byte[] message)
+    {
+        Send(message);
+        SentData = Sent;
+    }
+
+    /// <summary>Counts records of a log that the peer asks for. Returns false once it has had the whole log twice, which no honest peer needs.</summary>
+    public bool MayServe(ContentHash log, int records, int total)
+    {
+        _served[log] = _served.GetValueOrDefault(log) + Math.Max(records, 1);
+        return _served[log] <= (2L * total) + SpareRecords;
+    }
+
+    public const int StrikesMax = 256;
+
+    /// <summary>A receiver confirms after this many bytes at the latest.</summary>
+    public const int ConfirmBytes = 1 << 20;
+
+    private const int UnconfirmedBytesMax = 4 * ConfirmBytes, SpareRecords = 1_024;
+}

@@ -1,0 +1,234 @@
+using Hhs.Protocols;
+using Hhs.Protocols.Sync;
+using static Hhs.Groups.GroupMessage;
+
+namespace Hhs.Groups;
+
+/// <summary>Syncs one group with all connected peers: it handles their messages, and tells them of this node's progress.</summary>
+/// <remarks>
+/// The roster and each chapter are chains, so a status of a few hundred bytes says all that a node has.
+/// <see cref="Downloader"/> asks for the rest, and <see cref="Uploader"/> sends it. Source: docs/protocol/groups.md#sync.
+/// </remarks>
+internal sealed class GroupSync
+{
+    private readonly GroupLogs _logs;
+    private readonly OwnKeys _own;
+    private readonly Holdings _holdings;
+    private readonly GroupEnvironment _environment;
+    private readonly RelayRoom _room;
+    private readonly Downloader _downloader;
+    private readonly Uploader _uploader;
+    private readonly List<GroupPeer> _peers = [];
+    private readonly Dictionary<PeerId, GroupPeer> _byId = [];
+    private (int Forks, bool IsFull, int Keys, int MissingBases) _announced;
+    private (int Keys, KeyProof[] All) _proofs = (1, []);
+
+    public GroupSync(GroupLogs logs, OwnKeys own, Holdings holdings, LineChooser lines, GroupEnvironment environment)
+    {
+        (_logs, _own, _holdings, _environment) = (logs, own, holdings, environment);
+        (Access, _room) = (new(logs, environment), new(logs, environment));
+        _downloader = new(logs, lines, holdings, Access, _room, environment);
+        _uploader = new(logs, Access, environment);
+        logs.Switched += (_, _) => AskAgain();
+    }
+
+    public PeerAccess Access { get; }
+
+    public IReadOnlyList<GroupPeer> Peers => _peers;
+
+    /// <summary>True if a device may encrypt: a trusted peer has shown its roster, and none is delivering a later one.</summary>
+    public bool HasSyncedRoster =>
+        (_own.IsSealer || _peers.Exists(peer => peer.Known is not null && Access.IsTrusted(peer) && _logs.Roster.Has(peer.Known.Head)))
+        && !_peers.Exists(peer => _downloader.AwaitsSealsFrom(peer, includesChapter: false));
+
+    /// <summary>True if a peer has seals of this node that it lacks, as after a restore. Sealing before they have arrived would fork.</summary>
+    public bool AwaitsOwnSeals => _peers.Exists(peer => _downloader.AwaitsSealsFrom(peer, includesChapter: true));
+
+    /// <summary>The highest term of the trusted peers' lines.</summary>
+    public long HighestTerm => _peers.Where(Access.IsTrusted).Select(peer => (peer.Status?.Takeover?.Body as Takeover)?.Term ?? 0).DefaultIfEmpty().Max();
+
+    public void Join(PeerId id, KeyId node)
+    {
+        Leave(id);
+        var peer = _byId[id] = new(id, node, _environment.Send);
+
+        // The sealer is asked first, because it has everything.
+        _peers.Insert(Access.IsSealer(peer) ? 0 : _peers.Count, peer);
+    }
+
+    public void Leave(PeerId id)
+    {
+        if (_byId.Remove(id, out var peer)) _peers.Remove(peer);
+    }
+
+    /// <summary>Asks the peers again for the lines and chapters that this node did not want or get.</summary>
+    public void AskAgain()
+    {
+        foreach (var peer in _peers)
+        {
+            (peer.Considered, peer.SkippedTo) = (null, 0);
+            peer.Failed.Clear();
+        }
+    }
+
+    /// <summary>Parses a peer's message. Returns null if the peer is ignored, as it is from now on if the bytes are malformed.</summary>
+    public GroupMessage? Parse(PeerId id, ReadOnlyMemory<byte> bytes)
+    {
+        if (!_byId.TryGetValue(id, out var peer) || peer.IsIgnored) return null;
+        var message = MessageCodec.TryRead(_logs.Group, bytes, out _);
+        if (message is null) peer.Strikes = GroupPeer.StrikesMax;
+        return message;
+    }
+
+    /// <summary>Returns true if a message's signatures are worth verifying ahead, because it was asked for or comes from a trusted peer.</summary>
+    public bool IsExpected(PeerId id) => _byId.TryGetValue(id, out var peer) && (peer.Asked is not null || Access.IsTrusted(peer));
+
+    /// <summary>Handles a result of <see cref="Parse"/>, which had the given length.</summary>
+    public void Receive(PeerId id, GroupMessage message, int length)
+    {
+        if (!_byId.TryGetValue(id, out var peer) || peer.IsIgnored) return;
+        peer.Received += length;
+        if (message is Status status) OnStatus(peer, status);
+        else if (peer.Status is null) peer.Strikes = GroupPeer.StrikesMax;
+        else OnOther(peer, message);
+
+        // An honest stranger sends a few messages for each seal of the roster.
+        if (!Access.IsTrusted(peer) && ++peer.StrangerMessages > StrangerMessagesMin + (4L * _logs.Roster.Line.Count)) peer.Strikes = GroupPeer.StrikesMax;
+    }
+
+    /// <summary>Sends all that is due. Call it at the end of each step.</summary>
+    public void Advance()
+    {
+        if (_peers.Count == 0) return;
+        _downloader.Advance(_peers);
+        var news = (_logs.Forks.Version, _environment.IsFull(), _own.All.Count, _holdings.WantedBases.Count());
+        var full = _holdings.Progress;
+        var (rosterOnly, hasSealer) = (full with { Next = null }, _peers.Exists(peer => Access.IsSealer(peer) && IsTaking(peer)));
+        foreach (var peer in _peers.Where(peer => !peer.IsIgnored))
+        {
+            bool isTrusted = Access.IsTrusted(peer);
+            var own = isTrusted ? full : rosterOnly;
+            if (own != peer.Told && (_own.IsSealer || !_holdings.IsDevice)) _uploader.Push(peer, own);
+            bool mustConfirm = peer.Received - peer.ReceivedAsTold >= GroupPeer.ConfirmBytes;
+            if (own != peer.Told || peer.NeedsStatus || mustConfirm || news != _announced) SendStatus(peer, own);
+            if (!isTrusted || peer.Known is null) continue;
+            _uploader.ForwardRequests(peer, own);
+
+            // While the sealer is connected, the others get the entries from it, with their seals.
+            if (!hasSealer || Access.IsSealer(peer)) _uploader.ForwardEntries(peer, own);
+        }
+        _announced = news;
+    }
+
+    /// <summary>Returns true if a trusted peer has stored all blocks and pending entries of this node.</summary>
+    public bool HasDelivered(GroupPeer peer)
+    {
+        if (peer.Known != _holdings.Progress || peer.RetryAt is not null || !Access.IsTrusted(peer)) return false;
+        var (requests, entries) = (_logs.Requests.List, _logs.Entries.List);
+        if (requests.After(peer.Forwarded.Request).Any() || entries.After(peer.Forwarded.Entry).Any()) return false;
+        return peer.HasConfirmed || (Access.IsSealer(peer) && requests.Count + entries.Count == 0);
+    }
+
+    /// <summary>Returns the progress with the given peers, or with all. <c>Untaken</c> is 1 until one of them has all that this node has.</summary>
+    public SyncProgress ProgressWith(IReadOnlyCollection<ContentHash>? keys)
+    {
+        var peers = _peers.FindAll(peer => !peer.IsIgnored && keys?.Contains(peer.Node.Hash) != false);
+        int heard = peers.Count(peer => peer.Known is not null);
+        return new(heard, peers.Count - heard, peers.Count(_downloader.IsBehind), Waiting: 0, IsUnderWay: false) { Untaken = peers.Exists(HasDelivered) ? 0 : 1 };
+    }
+
+    private static bool IsTaking(GroupPeer peer) => peer is { IsIgnored: false, Status: { IsFull: false, Forks: [] } };
+
+    private void OnStatus(GroupPeer peer, Status status)
+    {
+        foreach (var proof in status.Proofs.Where(proof => !peer.Keys.Contains(proof.Member.KeyId)))
+        {
+            if (peer.Keys.Count <= 2 * MessageCodec.ProofsMax && proof.IsValid(_logs.Group, peer.Node)) peer.Keys.Add(proof.Member.KeyId);
+            else peer.Strikes++;
+        }
+        peer.Confirm(status.Received);
+
+        // A status that has crossed this node's blocks does not have them yet.
+        var (known, next) = (peer.Known?.Next, status.Progress.Next);
+        bool isOvertaken = !peer.HasConfirmed && known?.Chapter == next?.Chapter && known?.Count > next?.Count;
+        if (status.HasDeclined) peer.RetryAt = _environment.Elapsed() + RetryDelay;
+        if (peer.Status is { IsFull: true } && !status.IsFull) peer.RetryAt = _environment.Elapsed();
+        (peer.Status, peer.Known) = (status, isOvertaken ? status.Progress with { Next = known } : status.Progress);
+        peer.Failed.Clear();
+        FindForks(status);
+    }
+
+    private void FindForks(Status status)
+    {
+        var (roster, forks) = (_logs.Roster, _logs.Forks);
+        foreach (var fork in status.Forks) forks.Compare(fork.One, fork.Other);
+        if (status.HeadSeal?.Body is LineSeal head && head.Number <= roster.Head.Number && !roster.Has(status.HeadSeal.Id))
+            forks.Compare(status.HeadSeal, _logs.RosterLog.SealOf(roster.Line[head.Number]));
+        if (status.ChapterSeal?.Body is not ChapterSeal seal || roster.FindChapter(seal.After.Chapter) is not { } chapter) return;
+        if (chapter.End is { } end && seal.Number >= end.Ending!.Count) forks.Compare(_logs.RosterLog.SealOf(end), status.ChapterSeal);
+        if (_logs.Chapters.Of(chapter) is var log && seal.Number <= log.Count) forks.Compare(status.ChapterSeal, log.SealAt(seal.Number));
+    }
+
+    private void OnOther(GroupPeer peer, GroupMessage message)
+    {
+        switch (message)
+        {
+            case GetRoster request: _uploader.Answer(peer, request); break;
+            case GetChapter request: _uploader.Answer(peer, request); break;
+            case GetPiece request: _uploader.Answer(peer, request); break;
+            case Piece piece: _downloader.Take(peer, piece); break;
+            case Unsealed unsealed: OnUnsealed(peer, unsealed.Entries); break;
+            case Blocks blocks:
+                _downloader.Take(peer, blocks);
+
+                // A relay needs no confirmation, but a device wants to know when it may go offline.
+                peer.NeedsStatus |= Access.IsDevice(peer);
+                break;
+        }
+    }
+
+    private void OnUnsealed(GroupPeer peer, GroupEntry[] entries)
+    {
+        bool isTrusted = Access.IsTrusted(peer);
+        foreach (var entry in entries.TakeWhile(_ => !peer.IsIgnored))
+        {
+            var why = _room.Takes(entry) ? _logs.TryAddPending(entry, peer.Id) : PendingEntries.NoRoom;
+            if (why == GroupLogs.BadSignature) peer.Strikes = GroupPeer.StrikesMax;
+            else if (why == PendingEntries.NoRoom || why == PendingRequests.NoRoom) peer.HasDeclined = true;
+            else if (why is not null && !isTrusted) peer.Strikes++;
+        }
+
+        // The sealer's seal is its confirmation.
+        bool sealsAtOnce = _own.IsSealer && _logs.Forks.Open.Count == 0 && entries[0].Body is ChapterEntry;
+        peer.NeedsStatus |= peer.HasDeclined || !sealsAtOnce;
+    }
+
+    private void SendStatus(GroupPeer peer, Progress own)
+    {
+        var (roster, log) = (_logs.Roster, _logs.RosterLog);
+        peer.Send(MessageCodec.Write(new Status(own)
+        {
+            HeadSeal = log.SealOf(roster.Head),
+            Takeover = log.SealOf(roster.Reigns[^1]),
+            ChapterSeal = own.Next is null ? null : _logs.Chapters.Of(_holdings.Next).TipSeal,
+            FirstChapter = _holdings.First.Start,
+            Forks = [.. _logs.Forks.Open],
+            Proofs = Proofs(),
+            Received = peer.Received,
+            HasDeclined = peer.HasDeclined,
+            IsFull = _environment.IsFull(),
+        }));
+        (peer.Told, peer.ReceivedAsTold, peer.NeedsStatus, peer.HasDeclined) = (own, peer.Received, false, false);
+    }
+
+    private KeyProof[] Proofs()
+    {
+        var members = _own.All.Skip(1).TakeLast(MessageCodec.ProofsMax);
+        if (_proofs.Keys != _own.All.Count) _proofs = (_own.All.Count, [.. members.Select(key => KeyProof.Create(key.Signing, _logs.Group, _own.Node.KeyId))]);
+        return _proofs.All;
+    }
+
+    private const int StrangerMessagesMin = 1_024;
+
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
+}

@@ -1,0 +1,102 @@
+using static Hhs.Groups.GroupMessage;
+
+namespace Hhs.Groups;
+
+/// <summary>Writes and parses the messages of a group's sync. The first byte is the kind.</summary>
+internal static class MessageCodec
+{
+    public static byte[] Write(Status status)
+    {
+        var writer = new FieldWriter().Byte(StatusKind).Hash(status.Progress.Head);
+        ChapterPlace.WriteOptional(writer, status.Progress.Next);
+        foreach (var seal in new[] { status.HeadSeal, status.Takeover, status.ChapterSeal }) writer.Bytes(seal is null ? [] : seal.Bytes.Span);
+        writer.Int(status.FirstChapter).List(status.Forks, fork => fork.Write(writer));
+        writer.List(status.Proofs, proof => writer.Key(proof.Member).Fixed(proof.Signature.Span));
+        return writer.Long(status.Received).Flag(status.HasDeclined).Flag(status.IsFull).ToArray();
+    }
+
+    public static byte[] Write(GetRoster request)
+    {
+        var writer = new FieldWriter().Byte(GetRosterKind);
+        return writer.List(request.Known, seal => writer.Hash(seal)).ToArray();
+    }
+
+    public static byte[] Write(GetChapter request) => new FieldWriter().Byte(GetChapterKind).Hash(request.Chapter).Int(request.After).ToArray();
+
+    public static byte[] Write(GetPiece request) => new FieldWriter().Byte(GetPieceKind).Hash(request.File).Int(request.Index).ToArray();
+
+    public static byte[] Write(Piece piece) => new FieldWriter().Byte(PieceKind).Bytes(piece.Bytes.Span).ToArray();
+
+    /// <summary>Writes stored blocks without parsing them.</summary>
+    public static byte[] WriteBlocks(bool isAnswer, IReadOnlyCollection<ReadOnlyMemory<byte>> blocks) => WriteAll(new FieldWriter().Byte(BlocksKind).Flag(isAnswer), blocks);
+
+    public static byte[] WriteUnsealed(IReadOnlyCollection<ReadOnlyMemory<byte>> entries) => WriteAll(new FieldWriter().Byte(UnsealedKind), entries);
+
+    /// <summary>Returns the first items that fit into one message. One item always fits.</summary>
+    public static List<T> Fitting<T>(IEnumerable<T> items, Func<T, int> lengthOf)
+    {
+        int bytes = 0;
+        return [.. items.Take(ItemsMax).TakeWhile((item, index) => (bytes += lengthOf(item) + sizeof(int)) <= GroupLimits.BlockBytesMax || index == 0)];
+    }
+
+    /// <summary>Parses untrusted bytes. Returns null and the reason if they are malformed.</summary>
+    public static GroupMessage? TryRead(ContentHash group, ReadOnlyMemory<byte> bytes, out Reject why)
+    {
+        var reader = new FieldReader(bytes);
+        GroupMessage message = reader.Byte(StatusKind, UnsealedKind, "the kind of a message") switch
+        {
+            GetRosterKind => new GetRoster(reader.List(1, KnownSealsMax, "the number of known seals", reader.Hash)),
+            GetChapterKind => new GetChapter(reader.Hash(), reader.Int()),
+            GetPieceKind => new GetPiece(reader.Hash(), reader.Int()),
+            BlocksKind => new Blocks(reader.Flag(), reader.List(0, ItemsMax, "the number of blocks", () => ReadBlock(group, reader)!)),
+            PieceKind => new Piece(reader.Bytes()),
+            UnsealedKind => new Unsealed(reader.List(1, ItemsMax, "the number of entries", () => GroupEntry.Read(group, reader)!)),
+            _ => ReadStatus(group, reader),
+        };
+        why = reader.Error ?? default;
+        return reader.Error is null ? message : null;
+    }
+
+    private static byte[] WriteAll(FieldWriter writer, IReadOnlyCollection<ReadOnlyMemory<byte>> items) => writer.List(items, item => writer.Bytes(item.Span)).ToArray();
+
+    // The copy keeps a small entry from holding on to its whole message.
+    private static Block? ReadBlock(ContentHash group, FieldReader reader)
+    {
+        var block = Block.TryRead(group, reader.Bytes().ToArray(), out var why);
+        if (block is null) reader.Fail(why.Code, why.Detail);
+        return block;
+    }
+
+    private static Status ReadStatus(ContentHash group, FieldReader reader)
+    {
+        var status = new Status(new(reader.Hash(), ChapterPlace.ReadOptional(reader)))
+        {
+            HeadSeal = ReadOptional<LineSeal>(group, reader),
+            Takeover = ReadOptional<Takeover>(group, reader),
+            ChapterSeal = ReadOptional<ChapterSeal>(group, reader),
+            FirstChapter = reader.Int(),
+            Forks = reader.List(0, Forks.CountMax, "the number of forks", () => Fork.Read(reader, group)!),
+            Proofs = reader.List(0, ProofsMax, "the number of member keys", () => new KeyProof(reader.Key(), reader.Fixed(SignatureCheck.Bytes))),
+            Received = reader.Long(),
+            HasDeclined = reader.Flag(),
+            IsFull = reader.Flag(),
+        };
+        reader.Require(status.Progress.Head == (status.HeadSeal?.Id ?? group), "the status has another seal than it names");
+        return status;
+    }
+
+    private static GroupEntry? ReadOptional<T>(ContentHash group, FieldReader reader)
+    {
+        var bytes = reader.Bytes();
+        if (bytes.IsEmpty) return null;
+        var entry = GroupEntry.TryRead(group, bytes, out _);
+        reader.Require(entry?.Body is T, "the status has a malformed seal");
+        return entry;
+    }
+
+    public const int KnownSealsMax = 64, ProofsMax = 8;
+
+    private const int ItemsMax = 1_024;
+
+    private const int StatusKind = 1, GetRosterKind = 2, GetChapterKind = 3, GetPieceKind = 4, BlocksKind = 5, PieceKind = 6, UnsealedKind = 7;
+}

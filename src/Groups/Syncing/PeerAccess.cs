@@ -1,0 +1,26 @@
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Groups;
+
+/// <summary>Decides which peers get chapters, bases and unsealed entries. Anybody who knows a group's id gets its roster.</summary>
+internal sealed class PeerAccess(GroupLogs logs, GroupEnvironment environment)
+{
+    /// <summary>Returns true for the sealer, a device that is in, and a relay that this node has chosen.</summary>
+    public bool IsTrusted(GroupPeer peer) => IsSealer(peer) || RightOf(peer) > Right.None || IsChosenRelay(peer);
+
+    public bool IsSealer(GroupPeer peer) => peer.Node == Roster.Sealer;
+
+    /// <summary>A removed member's node is no relay, even if an old invitation names it.</summary>
+    public bool IsChosenRelay(GroupPeer peer) => !IsDevice(peer) && environment.IsChosenPeer(peer.Node);
+
+    public bool IsDevice(GroupPeer peer) => peer.Keys.Exists(key => Roster.FindReader(key) is not null);
+
+    public Right RightOf(GroupPeer peer)
+    {
+        var right = Right.None;
+        foreach (var key in peer.Keys) right = (Right)Math.Max((int)right, (int)Roster.PowerAt(key, Roster.Head.Number));
+        return right;
+    }
+
+    private Roster Roster => logs.Roster;
+}

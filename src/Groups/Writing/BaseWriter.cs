@@ -1,0 +1,56 @@
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Groups;
+
+/// <summary>Asks for a base when the group needs one, and contests the bases that differ from this device's state.</summary>
+/// <remarks>Source: docs/protocol/groups.md#bases.</remarks>
+internal sealed class BaseWriter(GroupLogs logs, OwnKeys own, BaseChecker bases)
+{
+    /// <summary>True if a newcomer should not have to trust the newest base, or there is none.</summary>
+    public bool IsDue
+    {
+        get
+        {
+            if (own.Right < Right.Manage || logs.Requests.List.Entries.Any(IsOwnBase)) return false;
+            if (Roster.Bases is not [.., var newest]) return true;
+
+            // One answer for each chapter is enough. Two managers who disagree would otherwise take turns for ever.
+            if (bases.IsDisputed(newest) && !Roster.Present.Bases.Exists(each => PersonOf(each.Author) == own.Person)) return true;
+            return Roster.Chapters.Skip(Roster.ChapterAt(newest.Number).Index + 1).Any(chapter => EndsTrust(Roster.Line[chapter.Start]));
+        }
+    }
+
+    /// <summary>Returns a request for the state at the present chapter's beginning, and stores its file for the sealer.</summary>
+    public Request.Base Create(GroupState start, byte[] key, bool isNow)
+    {
+        var computed = bases.Compute(start, key);
+        logs.Files.Add(computed);
+        return new(Roster.Head.Id, isNow, computed.Digest, computed.Hashes);
+    }
+
+    public void Write(GroupState start, byte[] key) => Ask(Create(start, key, isNow: false));
+
+    public void Contest()
+    {
+        var pending = logs.Requests.List.Entries.Where(entry => entry.Author == own.Reader!.Key).Select(entry => (entry.Body as Request.Contest)?.BaseNumber);
+        var done = Roster.Contests.Select(contest => (DecisionDetail.Contested)contest.Detail!).Where(contest => contest.Person == own.Person);
+        foreach (int number in bases.Disputed.Select(each => each.Number).Except(done.Select(each => each.BaseNumber)).Except(pending.OfType<int>()).ToList())
+            Ask(new Request.Contest(Roster.Head.Id, number));
+    }
+
+    private Roster Roster => logs.Roster;
+
+    private void Ask(Request request) => logs.TryAddPending(GroupEntry.Sign(logs.Group, request, own.Device!.Signing), null);
+
+    private bool IsOwnBase(GroupEntry entry) => entry.Body is Request.Base && entry.Author == own.Reader!.Key;
+
+    private KeyId PersonOf(KeyId author) => Roster.FindReader(author)?.Person ?? author;
+
+    // A takeover, or a removal of a manager or of her device, suggests that the newest base or its welcomes may be false.
+    private bool EndsTrust(Decision decision) => decision.Detail switch
+    {
+        DecisionDetail.Reign => true,
+        DecisionDetail.Struck(var person, _) => Roster.FindMember(person)!.At(decision.Number).Right >= Right.Manage,
+        _ => decision.Rights.Any(change => change.Before >= Right.Manage),
+    };
+}

@@ -1,0 +1,59 @@
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Groups;
+
+/// <summary>Decides when a member's device writes by itself: a key, welcomes, a base, contests, and the closing of expired links.</summary>
+/// <remarks>
+/// A device acts at once where it has caused the need, or is waiting itself. Work that any member could do waits for a random moment,
+/// so that mostly one device does it. The searches run only after the roster or the chapter's seed has changed.
+/// </remarks>
+internal sealed class Duties(
+    GroupLogs logs, OwnKeys own, ChapterSeeds seeds, GroupReader reader, Welcomer welcomer, BaseWriter baseWriter, GroupEnvironment environment)
+{
+    private (ContentHash Head, ContentHash? Seed, bool IsCurrent, bool IsLate) _doneFor;
+    private (ContentHash Head, TimeSpan At) _late;
+
+    /// <summary>True if work is scheduled for a later moment.</summary>
+    public bool IsWaiting => own.IsIn && !_doneFor.IsLate;
+
+    /// <summary>Does the work that is due. The caller has checked that the device may encrypt.</summary>
+    /// <param name="hasWrites">True if the outbox needs a key.</param>
+    public void Run(bool hasWrites)
+    {
+        if (_late.Head != Roster.Head.Id) _late = (Roster.Head.Id, _late.At > environment.Elapsed() ? _late.At : environment.Soon());
+        bool isLate = environment.HasCome(_late.At);
+        var seed = seeds.Of(Roster.Present);
+        if (seed is { Key: null } && (isLate || hasWrites || HasCausedNeed())) WriteKey();
+
+        var situation = (Roster.Head.Id, seed?.Entry, reader.IsCurrent, isLate);
+        if (situation == _doneFor) return;
+        _doneFor = situation;
+        foreach (var due in welcomer.Due(includesOthers: isLate))
+        {
+            // The next seal makes room.
+            if (!welcomer.TryWelcome(due) && !logs.Entries.HasRoomFor(own.Reader!.Key)) _doneFor = default;
+        }
+        if (reader.PresentSeed?.Key is { } key && (isLate || HasCausedNeed()) && baseWriter.IsDue) baseWriter.Write(reader.Final!.Start, key);
+        if (reader.IsCurrent) baseWriter.Contest();
+        if (isLate && own.Right >= Right.Manage) CloseExpiredLinks();
+    }
+
+    private Roster Roster => logs.Roster;
+
+    private bool HasCausedNeed() => IsOwn(Roster.Line[Roster.Present.Start]) || IsOwn(Roster.Head);
+
+    private bool IsOwn(Decision decision) => decision.Author == own.Reader!.Key || decision.Author == own.Person;
+
+    private void WriteKey()
+    {
+        bool hasCandidate = logs.Entries.Claims.HasKeyOf(own.Person!.Value);
+        if (!hasCandidate && seeds.TryCreateKey(Roster.Present, own.Device!) is { } key) logs.TryAddPending(key, null);
+    }
+
+    // The sealer checks a link's end only by its own clock, which it may misstate.
+    private void CloseExpiredLinks()
+    {
+        foreach (var link in Roster.OpenLinks.Where(link => link.UsesLeft > 0 && link.Terms!.Ends <= environment.Seconds()).Take(1).ToList())
+            logs.TryAddPending(GroupEntry.Sign(logs.Group, new Removal.Close(link.Key), own.Device!.Signing), null);
+    }
+}

@@ -1,0 +1,92 @@
+namespace Hhs.Groups;
+
+/// <summary>Redeems an invitation, and knows which line a new device may trust.</summary>
+/// <remarks>
+/// A former owner can show a newcomer a line from before her removal. That line lacks the newcomer's link, or the seal that her other devices pin.
+/// The invitation stays in the diary, so that the device joins again if a takeover undoes its admission.
+/// </remarks>
+internal sealed class Joining
+{
+    private readonly GroupLogs _logs;
+    private readonly OwnKeys _own;
+    private readonly Wishes _wishes;
+    private Invitation? _invitation;
+    private Wish? _asked;
+
+    public Joining(GroupLogs logs, OwnKeys own, Wishes wishes)
+    {
+        (_logs, _own, _wishes) = (logs, own, wishes);
+        if (logs.Diary.Find(Note.Invitation) is not { } note) return;
+        var reader = new FieldReader(note);
+        _invitation = new(reader.Bytes().ToArray(), reader.List(() => ReaderCard.Read(reader)), reader.Flag());
+    }
+
+    /// <summary>The outcome of the present invitation.</summary>
+    public Wish Result { get; private set; } = new();
+
+    public bool IsUnderWay => _invitation is { IsRedeemed: false };
+
+    /// <summary>Returns true if a line has the link and the seal that this device waits for.</summary>
+    public bool Accepts(Roster line)
+    {
+        if (_invitation is { IsRedeemed: false } && line.FindReader(_invitation.Link.KeyId) is null) return false;
+        return _logs.Diary.Find(Note.Pin) is not { } pin || line.Has(ContentHash.FromDigest(pin.Span));
+    }
+
+    public void Pin(ContentHash seal) => _logs.Diary.Put(Note.Pin, default, seal.ToBytes());
+
+    public Wish Begin(SecretKey link, ReaderCard[] cards)
+    {
+        if (cards.FirstOrDefault()?.Device is not { } device || _own.Find(device.KeyId) is null) return Wish.Done(Ruling.No("the card is not this device's"));
+        if (IsUnderWay && _invitation!.Link.KeyId == link.KeyId) return Result;
+        Result.Finish(Result.IsDone ? Result.Error : Ruling.No("another invitation has replaced this one"));
+        byte[] seed = new byte[SecretKey.SeedBytes];
+        link.CopySeedTo(seed);
+        (Result, _asked) = (new(), null);
+        Save(new(seed, cards, IsRedeemed: false));
+        return Result;
+    }
+
+    public void Advance()
+    {
+        if (!Accepts(Roster)) return;
+        _logs.Diary.Remove(Note.Pin);
+        if (_invitation is not { } invitation || Roster.FindReader(invitation.Link.KeyId) is not { Terms: { } terms }) return;
+        var device = invitation.Cards[0].Reader;
+        if (invitation.IsRedeemed && Roster.FindReader(device) is not null) return;
+        if (Roster.PowerAt(device, Roster.Head.Number) >= terms.Right)
+        {
+            Save(invitation with { IsRedeemed = true });
+            (Result, _asked) = (Result.Finish(null), null);
+            return;
+        }
+
+        if (_asked?.Error is null && !_wishes.Has(EntryKind.Join)) _asked = Ask(invitation);
+        if (_asked?.Error is not { } why) return;
+        Result.Finish(why);
+        (_invitation, _asked) = (null, null);
+        _logs.Diary.Remove(Note.Invitation);
+    }
+
+    private Roster Roster => _logs.Roster;
+
+    private Wish Ask(Invitation invitation)
+    {
+        if (_own.Find(invitation.Cards[0].Reader) is not { } device) return Wish.Done(Ruling.No("the invitation was opened with another key"));
+        var admissions = Array.ConvertAll(invitation.Cards, card => Admission.Create(device, card, invitation.Seed));
+        var join = new Request.Join(Roster.Head.Id, invitation.Link.PublicKey, admissions);
+        return _wishes.Add(join.SignedBy(invitation.Link, _logs.Group, device.Signing.KeyId), device.Signing);
+    }
+
+    private void Save(Invitation invitation)
+    {
+        _invitation = invitation;
+        var writer = new FieldWriter().Bytes(invitation.Seed);
+        _logs.Diary.Put(Note.Invitation, default, writer.List(invitation.Cards, card => card.Write(writer)).Flag(invitation.IsRedeemed).ToArray());
+    }
+
+    private sealed record Invitation(byte[] Seed, ReaderCard[] Cards, bool IsRedeemed)
+    {
+        public SecretKey Link { get; } = SecretKey.FromSeed(Seed);
+    }
+}

@@ -1,0 +1,118 @@
+using Hhs.Model.Settling;
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Groups;
+
+/// <summary>This device's writes that have no final verdict yet. They show at once, and are encrypted into each new chapter until one has them.</summary>
+/// <remarks>Source: docs/protocol/groups.md#writing.</remarks>
+internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteObserver observer, GroupEnvironment environment)
+{
+    private readonly Dictionary<ContentHash, OpenedWrite> _byId = [];
+    private readonly Dictionary<KeyId, SortedSet<OpenedWrite>> _byDevice = [];
+
+    public int Count => _byId.Count;
+
+    public IEnumerable<KeyId> Devices => _byDevice.Keys;
+
+    public OpenedWrite? Find(ContentHash write) => _byId.GetValueOrDefault(write);
+
+    public void Load()
+    {
+        foreach (var (_, note) in logs.Diary.All(Note.Outbox)) Show(OpenedWrite.Read(logs.Group, new(note)));
+    }
+
+    /// <summary>Adds a new write. Its number is the clock in milliseconds, so that a device that was restored from a backup repeats none.</summary>
+    /// <param name="transaction">A well-formed transaction.</param>
+    /// <param name="highest">The highest number of this device that the group is known to have.</param>
+    public ContentHash Add(Literal.Map transaction, long highest)
+    {
+        var device = own.Device!.Signing.KeyId;
+        long known = Math.Max(highest, _byDevice.GetValueOrDefault(device)?.Max?.Number ?? 0);
+        var plain = new PlainWrite(device, Math.Max(known + 1, environment.UtcNow().ToUnixTimeMilliseconds()), JsonText.Write(transaction));
+        var write = new OpenedWrite(plain.IdIn(logs.Group), plain, transaction);
+        Restore(write);
+        return write.Id;
+    }
+
+    /// <summary>Takes back an own write that a peer or an undone chapter has. Returns false if it is here already, or was refused.</summary>
+    public bool Restore(OpenedWrite write)
+    {
+        if (_byId.ContainsKey(write.Id) || review.WasRefused(write.Id)) return false;
+        logs.Diary.Put(Note.Outbox, write.Id, write.Write(new()).ToArray());
+        Show(write);
+        return true;
+    }
+
+    /// <summary>Returns a device's writes with a higher number, in order.</summary>
+    public IEnumerable<OpenedWrite> After(KeyId device, long number) =>
+        _byDevice[device] is var writes && number < writes.Max!.Number ? writes.GetViewBetween(Bound(number + 1), writes.Max) : [];
+
+    /// <summary>Handles the final verdict on a write of this device.</summary>
+    public void OnJudged(OpenedWrite write, SettledVerdict verdict)
+    {
+        Remove(write);
+        if (verdict.Reason is { } reason)
+        {
+            review.Add(write, reason, isShown: write.Transaction.Text("onConflict") != "void" && !GroupTransactions.IsCounterStart(write.Transaction));
+        }
+        else if (review.WasRefused(write.Id))
+        {
+            review.Withdraw(write.Id);
+            environment.Warn($"write {write.Id} was reported as refused, but it counts. If you have repeated it, check whether it counts twice");
+        }
+    }
+
+    /// <summary>Moves the writes that can never get a verdict to the review.</summary>
+    /// <param name="current">The state if the device has read up to the present, and otherwise null.</param>
+    public void GiveUpHopeless(FinalState? current)
+    {
+        foreach (var device in _byDevice.Keys.ToList())
+        {
+            if (logs.Roster.FindReader(device) is { IsIn: false }) GiveUp(device, long.MaxValue, Removed);
+            if (current is null) continue;
+
+            // Never guess: the write may have counted, or a restored backup may have used its number twice.
+            GiveUp(device, current.NumberOf(device), OutcomeUnknown);
+            if (logs.Roster.PowerAt(device, logs.Roster.Head.Number) == Right.Read) GiveUp(device, long.MaxValue, EntryJudge.MayNotWrite);
+        }
+    }
+
+    private void GiveUp(KeyId device, long numberMax, SettledReason reason)
+    {
+        while (_byDevice.GetValueOrDefault(device)?.Min is { } write && write.Number <= numberMax)
+        {
+            Remove(write);
+            if (GroupTransactions.IsCounterStart(write.Transaction)) observer.RemovePending(write.Id);
+            else review.Add(write, reason, isShown: true);
+        }
+    }
+
+    private void Show(OpenedWrite write)
+    {
+        _byId.Add(write.Id, write);
+        if (!_byDevice.TryGetValue(write.Device, out var writes)) _byDevice.Add(write.Device, writes = new(Order));
+        writes.Add(write);
+        observer.AddPending(write.At(logs.Roster, logs.Roster.Head.Number, isOwn: true));
+    }
+
+    private void Remove(OpenedWrite write)
+    {
+        if (!_byId.Remove(write.Id)) return;
+        logs.Diary.Remove(Note.Outbox, write.Id);
+        _byDevice[write.Device].Remove(write);
+        if (_byDevice[write.Device].Count == 0) _byDevice.Remove(write.Device);
+    }
+
+    private static OpenedWrite Bound(long number) => new(default, new(default, number, default), Literal.Map.Empty);
+
+    // The id is compared too, because a restored backup can give two writes the same number. A bound, which has no id, comes first.
+    private static readonly Comparer<OpenedWrite> Order =
+        Comparer<OpenedWrite>.Create((one, other) => (one.Number, one.Id != default, one.Id).CompareTo((other.Number, other.Id != default, other.Id)));
+
+    public static readonly SettledReason OutcomeUnknown =
+        EntryJudge.Refusal("The outcome is unknown: this device was away, or was restored from a backup. Look at the item before you write it again.");
+
+    public static readonly SettledReason Removed =
+        EntryJudge.Refusal("This device was removed. The write counts only if it was final before the removal, which this device cannot tell.");
+}

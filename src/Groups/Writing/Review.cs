@@ -1,0 +1,46 @@
+using Hhs.Model.Settling;
+
+namespace Hhs.Groups;
+
+/// <summary>This device's writes that are finally not in effect. Each stays until the user dismisses it, and none is ever sent again.</summary>
+internal sealed class Review(GroupLogs logs, IWriteObserver observer)
+{
+    /// <summary>Shows the stored review. Call it once, after a start.</summary>
+    public void Load()
+    {
+        foreach (var (_, note) in logs.Diary.All(Note.Review))
+        {
+            var reader = new FieldReader(note);
+            Show(OpenedWrite.Read(logs.Group, reader), ReasonCodec.Read(reader.Bytes().Span));
+        }
+    }
+
+    /// <summary>Returns true if a write has been refused, even if the user has dismissed it since.</summary>
+    public bool WasRefused(ContentHash write) => logs.Diary.Has(Note.Refused, write);
+
+    /// <summary>Records a refusal. A write that was read again, and refused again, does not come back to the review.</summary>
+    public void Add(OpenedWrite write, SettledReason reason, bool isShown)
+    {
+        if (WasRefused(write.Id)) return;
+        logs.Diary.Put(Note.Refused, write.Id, default);
+        if (!isShown) return;
+        logs.Diary.Put(Note.Review, write.Id, write.Write(new()).Bytes(ReasonCodec.Write(reason)).ToArray());
+        Show(write, reason);
+    }
+
+    public void Dismiss(ContentHash write)
+    {
+        if (!logs.Diary.Has(Note.Review, write)) return;
+        logs.Diary.Remove(Note.Review, write);
+        observer.RemoveFromReview(write);
+    }
+
+    /// <summary>Forgets a refusal, because a takeover has chosen a branch on which the write counts.</summary>
+    public void Withdraw(ContentHash write)
+    {
+        Dismiss(write);
+        logs.Diary.Remove(Note.Refused, write);
+    }
+
+    private void Show(OpenedWrite write, SettledReason reason) => observer.AddToReview(write.At(logs.Roster, logs.Roster.Head.Number, isOwn: true), reason);
+}

@@ -1,0 +1,44 @@
+namespace Hhs.Groups;
+
+/// <summary>Seals the pending entries and requests, if this node is the group's sealer. It needs no key of the group.</summary>
+/// <remarks>A seal shares one commit with its entries, and leaves the node only after that commit. Source: docs/protocol/groups.md#what-nodes-do.</remarks>
+internal sealed class Sealer(GroupLogs logs, OwnKeys own, GroupEnvironment environment)
+{
+    /// <summary>Seals all that counts. After its own fork it waits for an owner, because each further seal would deepen the split.</summary>
+    public void Run()
+    {
+        if (!own.IsSealer || logs.Forks.Open.Count > 0 || logs.Chapters.Of(Roster.Present).HasOtherRecords) return;
+        while (logs.Entries.List.Count > 0) SealEntries();
+        if (logs.Requests.List.Count == 0) return;
+        foreach (var request in logs.Requests.InOrder())
+        {
+            if (request.Body is not Request.Base wanted || logs.Files.IsComplete(wanted)) Seal(request);
+        }
+    }
+
+    private Roster Roster => logs.Roster;
+
+    private void SealEntries()
+    {
+        int bytes = 0;
+        var fitting = logs.Entries.List.Entries.Take(GroupLimits.ListMax).TakeWhile(entry => (bytes += entry.Bytes.Length + sizeof(int)) <= Block.EntryBytesMax);
+        GroupEntry[] entries = [.. fitting];
+        var seal = new ChapterSeal(logs.Chapters.Of(Roster.Present).Tip, Roster.Head.Id, ChapterSeal.OrderOf(entries));
+        if (logs.TryAppend(Roster.Present, Block.Of(GroupEntry.Sign(logs.Group, seal, own.Node), entries)) is { } why)
+            throw new System.Diagnostics.UnreachableException($"the sealer refuses its own seal: {why.Detail}");
+    }
+
+    private void Seal(GroupEntry request)
+    {
+        long time = environment.Seconds();
+        if (RosterJudge.Judge(Roster, request, time).Decision is not { } decision)
+        {
+            logs.Requests.List.Remove(request.Id);
+            return;
+        }
+        var ending = decision.EndsChapter ? logs.Chapters.Of(Roster.Present).Tip : null;
+        var seal = new RosterSeal(Roster.Head.Number + 1, Roster.Head.Id, time, ending, Roster.Reigns[^1].Id, request.Id);
+        var block = Block.Of(GroupEntry.Sign(logs.Group, seal, own.Node), [request]);
+        logs.Extend(block, RosterJudge.JudgeBlock(Roster, block).Decision!);
+    }
+}

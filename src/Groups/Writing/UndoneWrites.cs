@@ -1,0 +1,34 @@
+namespace Hhs.Groups;
+
+/// <summary>Returns this device's final writes to the outbox when it must read chapters again. Those that are found again leave it at once.</summary>
+internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds seeds, Outbox outbox, GroupEnvironment environment)
+{
+    private readonly List<ContentHash> _returned = [];
+
+    /// <summary>Takes back the own writes of all chapters that the state does not have yet, on any branch.</summary>
+    public void TakeBack(FinalState state)
+    {
+        int first = logs.Roster.FindChapter(state.Place.Chapter)!.Index;
+        var writes = seeds.OpenedChapters.Where(chapter => !(logs.Roster.FindChapter(chapter)?.Index < first)).SelectMany(OwnWritesIn);
+        foreach (var write in writes.Where(write => write.Number > state.NumberOf(write.Device)).OrderBy(write => write.Number).ToList())
+        {
+            if (outbox.Restore(write)) _returned.Add(write.Id);
+        }
+    }
+
+    /// <summary>Warns of the writes that reading again has not found. Call it once the device has read up to the present.</summary>
+    public void Report()
+    {
+        foreach (var write in _returned.Where(write => outbox.Find(write) is not null))
+            environment.Warn($"write {write} was final, but the group has gone back to an earlier state. The write is sent again, and may be refused");
+        _returned.Clear();
+    }
+
+    private IEnumerable<OpenedWrite> OwnWritesIn(ContentHash chapter)
+    {
+        List<byte[]> keys = [.. seeds.AllKeysOf(chapter)];
+        var entries = logs.Chapters.CopiesOf(chapter).SelectMany(copy => copy.AllEntries());
+        var written = entries.Where(entry => entry.Body is ChapterEntry.Transaction && own.Find(entry.Author) is not null);
+        return written.SelectMany(entry => keys.Select(key => OpenedWrite.TryOpen(logs.Group, entry, key))).OfType<OpenedWrite>();
+    }
+}
