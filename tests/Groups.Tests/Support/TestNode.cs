@@ -1,0 +1,134 @@
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Settling;
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Sealed;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Groups.Tests;
+
+/// <summary>A relay or a device that runs the real replica on a store in memory, and records all that the replica shows.</summary>
+internal sealed class TestNode : IWriteObserver
+{
+    private readonly TestNetwork _network;
+
+    public TestNode(TestNetwork network, string name, TestPerson? person)
+    {
+        (_network, Name, Person, Secret) = (network, name, person, TestPerson.SecretOf(name));
+        Environment = new(() => [Secret], () => network.UtcNow + ClockError, () => network.Elapsed, network, (peer, bytes) => network.Send(this, peer, bytes))
+        {
+            IsChosenPeer = network.IsRelay,
+            IsFull = () => IsFull,
+            Warn = Warnings.Add,
+        };
+        Restart();
+    }
+
+    public string Name { get; }
+
+    public TestPerson? Person { get; }
+
+    public MemberSecret Secret { get; }
+
+    public KeyId Key => Secret.Signing.KeyId;
+
+    public ReaderCard[] Cards => [Person!.CardOf(Secret), Person.PhraseCard];
+
+    public MemoryGroupStore Store { get; private set; } = new();
+
+    public GroupEnvironment Environment { get; }
+
+    public GroupReplica Replica { get; private set; } = null!;
+
+    public Roster Roster => Replica.Roster;
+
+    public MemberActions Actions => Replica.Actions;
+
+    public TimeSpan ClockError { get; set; }
+
+    public bool IsFull { get; set; }
+
+    public List<string> Warnings { get; } = [];
+
+    public GroupItems? Final { get; private set; }
+
+    public OrderedDictionary<ContentHash, GroupWrite> Pending { get; } = [];
+
+    public Dictionary<ContentHash, SettledReason> Review { get; } = [];
+
+    /// <summary>The final verdicts since the last start.</summary>
+    public Dictionary<ContentHash, SettledVerdict> Verdicts { get; } = [];
+
+    /// <summary>Who holds each seat, by the final writes.</summary>
+    public Dictionary<string, string> FinalSeats => SeatsIn(Final);
+
+    /// <summary>Who holds each seat, with the pending writes.</summary>
+    public Dictionary<string, string> Seats =>
+        SeatsIn(Pending.Values.Aggregate(Final, (items, write) => items?.Judge(write.Transaction, write.Author).After));
+
+    /// <summary>Loses the memory and all connections, and starts from a store: its own, or a backup.</summary>
+    public void Restart(MemoryGroupStore? store = null, byte[]? snapshot = null)
+    {
+        _network.Disconnect(this);
+        (Store, Final) = (store ?? Store, null);
+        Pending.Clear();
+        Review.Clear();
+        Verdicts.Clear();
+        Replica = GroupReplica.TryOpen(_network.Create, Store, this, Environment, snapshot, out var why) ?? throw new InvalidOperationException(why.Detail);
+        Replica.Advance();
+    }
+
+    public ContentHash Take(string seat, string note = "") =>
+        Write([SpacePayloads.Condition("Seats", "absent", seat + "/")], RuledPayloads.Put(seat, Literal.Map.Of(("by", Person!.Id.ToString()), ("note", note))));
+
+    public ContentHash Free(string seat) => Write([], RuledPayloads.Delete(seat));
+
+    public ContentHash Write(Literal[] require, Literal.Map operation)
+    {
+        var id = Replica.Add(SpacePayloads.Transact(require, [("Seats", operation)], isReviewed: true));
+        Replica.Advance();
+        return id;
+    }
+
+    /// <summary>Calls an action, and lets all connected nodes finish their work.</summary>
+    public Wish Do(Func<MemberActions, Wish> action)
+    {
+        var wish = action(Actions);
+        Replica.Advance();
+        _network.Settle();
+        return wish;
+    }
+
+    void IWriteObserver.Reset(GroupItems final) => Final = final;
+
+    void IWriteObserver.AddPending(GroupWrite write) => Pending[write.Id] = write;
+
+    void IWriteObserver.RemovePending(ContentHash id) => Pending.Remove(id);
+
+    void IWriteObserver.AddFinal(GroupWrite write, SettledVerdict verdict, GroupItems after)
+    {
+        Pending.Remove(write.Id);
+        (Verdicts[write.Id], Final) = (verdict, after);
+    }
+
+    void IWriteObserver.AddToReview(GroupWrite write, SettledReason reason)
+    {
+        Pending.Remove(write.Id);
+        Review[write.Id] = reason;
+    }
+
+    void IWriteObserver.RemoveFromReview(ContentHash id) => Review.Remove(id);
+
+    private static Dictionary<string, string> SeatsIn(GroupItems? items) =>
+        items?["Seats"]?.Items.ToDictionary(item => item.Key, item => item.Value.Text("by")!) ?? [];
+
+    /// <summary>A seat is taken only if it is free, and given up only by its holder.</summary>
+    public const string Rules = """
+        { "amend": { "Only an owner changes the rules.": "right == 'own'" },
+          "maps": { "Seats": {
+            "fields": { "by": "string", "note": "string" },
+            "add": { "Take a seat in your own name.": "after.by == author" },
+            "remove": { "Only its holder frees a seat.": "before.by == author" } } } }
+        """;
+}
