@@ -115,13 +115,13 @@ internal sealed class DeviceGroups(Device device)
         return group;
     }
 
-    private Literal.Map NewPayload(KeyId sealer)
+    public Literal.Map NewPayload(KeyId sealer)
     {
         var (card, owner) = new DeviceUser(Host.Journal, Host.Identity).GetOrCreate();
         byte[] secret = new byte[SecretBytes];
         SystemRandom.Instance.Fill(secret);
         var own = new MemberKeys(Host.Journal, Host.Identity).Find(card.Device.KeyId)!;
-        throw new NotSupportedException($"no group can be founded yet: {own.Id} {owner.Count} {sealer}");
+        return GroupCreate.PayloadOf(own, [ReaderCard.Of(card), ReaderCard.OfPhrase(owner)], sealer, secret);
     }
 
     // Like an inviter, the sealer is then dialled whenever the group is opened, also by the user's other devices.
@@ -142,8 +142,11 @@ internal sealed class DeviceGroups(Device device)
 
     private static async Task<ObjectHandle> RequireGroupAsync(string name, ObjectHandle found, CancellationToken cancel)
     {
-        if (found.TypeId.Length == 0 || await GroupHandle.IsGroupAsync(found, cancel).ConfigureAwait(false)) return found;
-        throw NotAGroup($"'{name}' is", found.TypeId, "open it with RuledSpaceAsync, or take another name");
+        if (found.TypeId.Length == 0) return found;
+        var status = await found.StatusAsync(cancel).ConfigureAwait(false);
+        if (!status.IsGroup) throw NotAGroup($"'{name}' is", status.TypeId, "open it with RuledSpaceAsync, or take another name");
+        found.TypeId = status.TypeId;   // It changes when the items arrive.
+        return found;
     }
 
     private static HhsException NotAGroup(string subject, string type, string adviceForSpace) => HhsException.Invalid(type == RuledSpaceType.Id

@@ -10,7 +10,7 @@ namespace Hhs.Groups;
 /// <param name="IsSealer">True if this device is the sealer.</param>
 /// <param name="IsReady">True if this device has the rules and the items. Until then, reads and writes throw.</param>
 /// <param name="Unsent">The number of this device's writes that no other peer has yet.</param>
-/// <param name="Unsealed">The number of writes that are not final yet.</param>
+/// <param name="Unsealed">The number of this device's writes that are not final yet, including the unsent ones.</param>
 /// <param name="Troubles">The problems that the app should show. Usually there are none.</param>
 public sealed record GroupStatus(
     MemberAccess Access, string Sealer, bool IsSealer, bool IsReady, int Unsent, int Unsealed, IReadOnlyList<GroupTrouble> Troubles)

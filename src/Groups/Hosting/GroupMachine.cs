@@ -29,6 +29,9 @@ internal sealed class GroupMachine : IGroupMachine
     /// <summary>Returns the handlers of all requests that are not about items or the status.</summary>
     public static IEnumerable<IGroupRequests> CreateHandlers(GroupContext context) =>
     [
+        new MemberCommands(context),
+        new MemberQueries(context),
+        new InapplicableRequests(context),
     ];
 
     public bool TrySubmit(object message, object caller)

@@ -269,7 +269,7 @@ internal sealed class OpenObjects(
         return TryStore(() =>
         {
             ObjectSettingsCleanup.DeleteBeforeEntries(journal, id);
-            GroupLogs.DropWithLogs(journal, id);
+            Actors.Journal.GroupLogs.DropWithLogs(journal, id);
             AttachmentIndex.Remove(journal, id);
             AttachmentIds.Remove(id);
         });

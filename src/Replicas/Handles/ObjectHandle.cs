@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
+using Hhs.Model.Types.Groups;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
@@ -691,7 +692,7 @@ public sealed partial class ObjectHandle
         // Skip the check for a private object that this device cannot decrypt yet. Its real type becomes visible only when the device is a member.
         if (typeId == PrivateType.Id) return;
         if (expected.Length == 0) return;
-        if (typeId == RuledSpaceType.Id && expected == SpaceType.Id) return;   // Both kinds of space have the same handle.
+        if (typeId is RuledSpaceType.Id or GroupType.Id && expected == SpaceType.Id) return;   // Spaces and groups have the same handle.
         if (TypeRegistry.BuiltIn.Describe(expected) is not { } type) return;
         if (TypeRegistry.BuiltIn.Describe(typeId) != type)
             throw new HhsException(new(RejectCode.InvalidOperation, $"object {id} is a {Reject.Excerpt(typeId)}, not {type.Title}"));

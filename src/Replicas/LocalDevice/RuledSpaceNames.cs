@@ -47,9 +47,7 @@ internal sealed class RuledSpaceNames(IDeviceHost host, PersonHome home, Invitat
         if (await home.Fetch.FollowNamedAsync(name, except: replaced).ConfigureAwait(false) is { } own) return own;
         var payload = create();
         if (isReplacing) await host.WithStoreAsync(() => _names.Remove(name), cancel).ConfigureAwait(false);
-        var created = await host.CreateAsync(name, _ => payload, null, isPrivate: false, cancel).ConfigureAwait(false);
-        created.TypeId = RuledSpaceType.Id;
-        return created;
+        return await host.CreateAsync(name, _ => payload, null, isPrivate: false, cancel).ConfigureAwait(false);
     }
 
     // After a refusal in the background, the user would take a new space for the joined one. So that name stays, and its calls throw the reason.

@@ -144,7 +144,7 @@ public static class ObjectProtocol
         /// <summary>The reason why the access ended. Meaningful only if <see cref="EndedBy"/> is set.</summary>
         internal AccessEnd.Causes EndCause { get => EndCauseBits & ~GroupBit; init => EndCauseBits = (EndCauseBits & GroupBit) | value; }
 
-        /// <summary>True if the object is a group. Its <see cref="TypeId"/> is that of a space with rules, whose messages it answers.</summary>
+        /// <summary>True if the object is a group. Once it is readable, its <see cref="TypeId"/> is that of a space with rules.</summary>
         internal bool IsGroup { get => EndCauseBits.HasFlag(GroupBit); init => EndCauseBits = value ? EndCause | GroupBit : EndCause; }
 
         /// <summary>The type that an invitation names. An earlier release then refuses an invitation to a group at once.</summary>

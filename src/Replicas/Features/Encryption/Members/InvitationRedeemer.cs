@@ -4,6 +4,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
+using Hhs.Model.Types.Groups;
 using Hhs.Model.Types.Sealed;
 using Hhs.Protocols.Invitation;
 
@@ -80,7 +81,8 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
     /// <exception cref="HhsException">The invitation does not give this device access.</exception>
     public async Task WaitForAccessAsync(ObjectHandle handle, CancellationToken cancel = default)
     {
-        if (AttemptFor(handle.Root) is not null && await TryWaitForGroupAsync(handle, cancel).ConfigureAwait(false)) return;
+        bool mayBeWaiting = handle.TypeId == GroupType.Id || AttemptFor(handle.Root) is not null;
+        if (mayBeWaiting && await TryWaitForGroupAsync(handle, cancel).ConfigureAwait(false)) return;
         if (handle.TypeId is not ("" or PrivateType.Id)) return;
         // A running attempt reports its own wait.
         var arrival = AttemptFor(handle.Root) is { IsCompleted: false } ? handle.WhenHereAsync(cancel) : JoinAsync(handle, null, cancel);
@@ -170,7 +172,7 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
         if (AttemptFor(id) is { IsFaulted: true } failed) await failed.ConfigureAwait(false);
     }
 
-    // Returns false for another object. A group shows its type to strangers too, so only its items prove the access.
+    // Returns false for another object.
     private async Task<bool> TryWaitForGroupAsync(ObjectHandle handle, CancellationToken cancel)
     {
         if (!await GroupWait.IsKnownGroupAsync(handle, cancel).ConfigureAwait(false)) return false;
@@ -179,6 +181,7 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
         await WhenEndedAsync(handle.Root, cancel).ConfigureAwait(false);
         if (RefusalFor(handle.Root) is { } refusal) throw refusal;
         await new SyncWait(SyncGoal.WeHaveTheirs) { TimeoutWithoutPeers = TimeSpan.Zero }.WaitAsync(handle, cancel).ConfigureAwait(false);
+        handle.TypeId = (await handle.StatusAsync(cancel).ConfigureAwait(false)).TypeId;
         return true;
     }
 

@@ -1,0 +1,190 @@
+using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Groups;
+
+/// <summary>Turns the commands about members and invitations into requests to the sealer, and tells how those have fared.</summary>
+/// <remarks>A command gets a ticket at once, as <see cref="GroupMessages"/> describes. Tickets are only in memory, whereas the requests are stored.</remarks>
+internal sealed class MemberCommands(GroupContext context) : IGroupRequests
+{
+    private readonly RecentCache<ContentHash, Change> _tickets = new(TicketsMax);
+
+    public bool TryHandle(object request, object caller)
+    {
+        object? response = request switch
+        {
+            ObjectProtocol.Ask { Query: GroupMessages.GetOutcome(var ticket) } => new ObjectProtocol.Answered(OutcomeOf(ticket)),
+            ObjectProtocol.Apply { Command: var command } when Plan(command, excluded: []) is { } begin => Begin(begin),
+            _ => null,
+        };
+        if (response is not null) context.Answer(caller, response);
+        return response is not null;
+    }
+
+    public void OnChanged() { }
+
+    public void RemoveCaller(object caller) { }
+
+    public void End(Reject why) { }
+
+    private GroupReplica Replica => context.Replica;
+
+    private Roster Roster => Replica.Roster;
+
+    private DeviceUser User => new(context.Host.Journal, Replica.Own.Node);
+
+    // Returns null for a command of another kind.
+    private Func<Change>? Plan(IObjectCommand command, string[] excluded) => command switch
+    {
+        GroupMessages.Excluding(var admission, var devices) => Plan(admission, devices),
+        GroupMessages.Found(var rules) => () => Found(rules),
+        GroupMessages.OpenLink open => () => OpenLink(open),
+        GroupMessages.SetRight set => () => WithPerson(set.Key, member => SetRight(member, set.Right, set.By)),
+        LinkMessages.Close(var link) => () => CloseLink(link),
+        LinkMessages.ComeIn(var link, var card) => () => Join(SecretKey.FromSeed(link), card),
+        LinkMessages.SendAway(var key) => () => WithPerson(key, member => SetRight(member, Right.None, by: null)),
+        MemberMessages.Decide { All.Items: [var only] } decide when AccessChange.Read(only, isVerified: true) is AccessChange.Takes(var person, var lost) =>
+            () => WithPerson(person, member => member.Right < lost ? Change.Done : SetRight(member, lost - 1, decide.By)),
+        MemberMessages.LetIn(var card, var right) => () => LetIn(card, right, excluded),
+        MemberMessages.LetInKnown(var key, var right) =>
+            () => WithPerson(key, member => Give(member.Id, right == Right.None ? Right.Write : right, FormerCardsOf(member, excluded), phrase: null)),
+        _ => null,
+    };
+
+    private object Begin(Func<Change> begin)
+    {
+        if (context.Host.WhyReadOnly is { } readOnly) return new ObjectProtocol.Refused(readOnly);
+        var change = begin();
+        if (change is { IsSealed: false, Error: { } why }) return new ObjectProtocol.Refused(why);
+        Span<byte> random = stackalloc byte[ContentHash.SizeBytes];
+        context.Host.Setup.Random.Fill(random);
+        var ticket = ContentHash.FromDigest(random);
+        _tickets.Set(ticket, change);
+        return new ObjectProtocol.Applied(ticket);
+    }
+
+    private object OutcomeOf(ContentHash ticket)
+    {
+        if (_tickets.Find(ticket) is not { } change) return new GroupMessages.Outcome(null, null);
+        if (change is { IsSealed: false, Error: { } why }) return why;
+        string? awaited = change.IsSealed ? change.AwaitedAfterSeal() : DescribeSealer();
+        return new GroupMessages.Outcome(awaited is null ? Roster.Head.Id : null, awaited);
+    }
+
+    private string DescribeSealer()
+    {
+        var condition = Replica.Condition;
+        string sealer = $"the sealer {Roster.Sealer}";
+        if (condition.HasFork) return $"{sealer}, which has contradicted itself and pauses until an owner's device is online";
+        if (condition.TooOldPeers.Contains(Roster.Sealer)) return $"{sealer}, which needs an update to a release with groups";
+        return condition.IsSealerConnected ? sealer : $"{sealer}, which is not connected";
+    }
+
+    private Change WithPerson(string key, Func<Member, Change> begin)
+    {
+        var member = KeyId.TryParse(key, out var id) ? Roster.FindMember(Roster.FindReader(id) is { Kind: ReaderKind.Device } device ? device.Person : id) : null;
+        return member is null ? Change.Refused($"{key} is neither a member nor a member's device, as far as this device knows") : begin(member);
+    }
+
+    // Any other device waits for the founder's rules.
+    private Change Found(string rules) => Replica.Own.Find(Roster.Line[0].Author) is null ? Change.Done : new(Replica.Actions.Found(rules));
+
+    private Change SetRight(Member member, Right right, MemberSecret? by)
+    {
+        if (member.Right == right) return Change.Done;
+        if (member.Right == Right.None) return Change.Refused($"{member.Id} is no member any more: invite the person again");
+        var phrase = right == Right.Own || member.Right == Right.Own ? by?.Signing ?? User.Secret : null;
+        return right > member.Right ? Give(member.Id, right, [], phrase) : new(Replica.Actions.Take(member.Id, right, phrase));
+    }
+
+    private Change LetIn(Card card, Right right, string[] excluded)
+    {
+        var (person, device) = (card.Person.KeyId, card.Device.KeyId);
+        if (excluded.Contains($"{device}")) return Change.Refused($"the card is of the device {device}, which {person} has removed. Ask for a new card");
+        if (Roster.RightOf(person) >= right) return new(Replica.Actions.AddCard(ReaderCard.Of(card))) { AwaitedAfterSeal = () => AwaitedFor([device]) };
+        var former = Roster.FindMember(person) is { } member ? FormerCardsOf(member, [.. excluded, $"{device}"]) : [];
+        return Give(person, right, [ReaderCard.Of(card), .. former], phrase: null);
+    }
+
+    private Change Give(KeyId person, Right right, ReaderCard[] cards, SecretKey? phrase) =>
+        new(Roster.RightOf(person) >= right ? Wish.Done() : Replica.Actions.Give(person, right, cards, phrase))
+        {
+            AwaitedAfterSeal = () => AwaitedFor(cards.Select(card => card.Reader)),
+        };
+
+    // Returns the cards of the devices and the phrase that left the group together with their person.
+    private ReaderCard[] FormerCardsOf(Member member, string[] excluded) =>
+    [
+        .. from reader in member.Readers
+           where member.Right == Right.None && reader.Out == member.TakenAt
+           where !Roster.IsStruck(member.Id, reader.Key) && !excluded.Contains($"{reader.Key}")
+           select Replica.RosterLog.AdmissionOf(reader).Card,
+    ];
+
+    private Change OpenLink(GroupMessages.OpenLink open)
+    {
+        var link = SecretKey.FromSeed(open.Link);
+        var terms = new LinkTerms(open.Right, open.Uses, InvitationSecret.EndOf(link) ?? LinkTerms.Never);
+        return new(Replica.Actions.OpenLink(link, terms))
+        {
+            IsFulfilled = () => Roster.FindReader(link.KeyId)?.Terms == terms, AwaitedAfterSeal = () => AwaitedFor([link.KeyId]),
+        };
+    }
+
+    private Change CloseLink(string key)
+    {
+        if (!KeyId.TryParse(key, out var id) || Roster.FindReader(id) is not { Kind: ReaderKind.Link } link)
+            return Change.Refused($"the group has no such invitation: {key}");
+        return link.IsIn ? new(Replica.Actions.CloseLink(id)) : Change.Done;
+    }
+
+    private string? AwaitedFor(IEnumerable<KeyId> newcomers) =>
+        newcomers.Any(key => Roster.FindReader(key) is { IsIn: true } && !Replica.IsReadableBy(key))
+            ? $"the newcomer's keys and the group's rules to reach {DescribeSealer()}"
+            : null;
+
+    private Change Join(SecretKey link, Card card)
+    {
+        // A page opens its invitation at each visit, also offline.
+        if (HasAllFrom(link.KeyId)) return new(Wish.Done()) { AwaitedAfterSeal = () => Replica.Condition.IsReady ? null : AwaitedItems };
+        ReaderCard[] phrase = User.Known is var (own, owner) && own.Person.Equals(card.Person) ? [ReaderCard.OfPhrase(owner)] : [];
+        return new(Replica.Actions.Join(link, [ReaderCard.Of(card), .. phrase]))
+        {
+            IsFulfilled = () => HasAllFrom(link.KeyId),
+            Explain = why => WasRemovedSince(link.KeyId, card.Person.KeyId) ? Ruling.No("you were removed from the group: ask for a new invitation") : why,
+            AwaitedAfterSeal = () => Replica.Condition is { IsReady: true, IsCurrent: true } && Replica.ProgressWith(null).Behind == 0 ? null : AwaitedItems,
+        };
+    }
+
+    // An invitation gives at most the right to write. A guest whose right was lowered since gets no more from hers.
+    private bool HasAllFrom(KeyId link) => Replica.Own is { IsIn: true, Person: { } person, Right: var right }
+        && (right >= (Roster.FindReader(link)?.Terms?.Right ?? Right.Write) || Roster.FindMember(person)!.Links.Contains(link));
+
+    private bool WasRemovedSince(KeyId link, KeyId person) =>
+        Roster.FindMember(person) is { Right: Right.None } member && member.TakenAt > Roster.FindReader(link)?.In;
+
+    private const string AwaitedItems = "the group's keys and items, from the sealer or from a member's device";
+
+    private const int TicketsMax = 256;
+
+    /// <summary>One command's request, and what its caller waits for afterwards.</summary>
+    private sealed class Change(Wish wish)
+    {
+        public static Change Done => new(Wish.Done());
+
+        /// <summary>Returns true if an equal request has had the effect, such as the one from before a restart.</summary>
+        public Func<bool> IsFulfilled { get; init; } = () => false;
+
+        /// <summary>Returns the text that follows "waiting for", or null if the change is complete.</summary>
+        public Func<string?> AwaitedAfterSeal { get; init; } = () => null;
+
+        public Func<Reject, Reject> Explain { get; init; } = why => why;
+
+        public bool IsSealed => wish is { IsDone: true, Error: null } || IsFulfilled();
+
+        public Reject? Error => wish.Error is { } why ? Explain(why) : null;
+
+        public static Change Refused(string why) => new(Wish.Done(Ruling.No(why)));
+    }
+}
