@@ -32,6 +32,7 @@ internal sealed class GroupReplica : IOutbox
         Parts.Reader.FindOpened = Parts.PendingWrites.Take;
         Parts.Reader.Judged += OnJudged;
         Parts.Reader.Replaced += OnReplaced;
+        Parts.Undone.WatchTakeovers();
     }
 
     public GroupParts Parts { get; }
@@ -89,6 +90,7 @@ internal sealed class GroupReplica : IOutbox
         var node = environment.Keys()[0];
         var diary = new Diary(store, new(node, create.Hash, environment.Random), node.Signing.KeyId);
         var replica = new GroupReplica(new(store, roster, diary, environment.Seconds), observer, environment);
+        replica.Parts.Outbox.Load();
         saved?.Restore(replica.Parts, isSameLine: roster.Roster == savedLine && roster.Roster.Reigns.Count == savedReigns);
         replica.Load();
         return replica;
@@ -101,7 +103,7 @@ internal sealed class GroupReplica : IOutbox
         for (long version = -1; version != Parts.Logs.Version;)
         {
             version = Parts.Logs.Version;
-            Parts.Logs.CheckRequests();
+            if (Parts.Logs.CheckRequests()) Parts.Logs.DropUnusedFiles(Parts.Loader.Origin?.File);
             Parts.Wishes.Advance();
             Parts.Joining.Advance();
             if (Own.IsSealer && !Sync.AwaitsOwnSeals) Parts.Sealer.Run();
@@ -160,7 +162,6 @@ internal sealed class GroupReplica : IOutbox
     {
         Parts.Logs.LoadPending();
         Parts.Wishes.Load();
-        Parts.Outbox.Load();
         Read();
         Parts.Review.Load();
     }
@@ -201,6 +202,6 @@ internal sealed class GroupReplica : IOutbox
     {
         Parts.PendingWrites.Clear();
         _observer.Reset(state.State.Items);
-        if (isRewind) Parts.Undone.TakeBack(state);
+        if (isRewind || Parts.Undone.IsUnchecked) Parts.Undone.TakeBack(state);
     }
 }

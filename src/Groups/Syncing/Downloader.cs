@@ -30,14 +30,6 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
     /// <summary>Returns true if a peer has something that this node lacks, and has not failed to deliver it.</summary>
     public bool IsBehind(GroupPeer peer) => !peer.IsIgnored && (peer.Asked is not null || RequestFor(peer, holdings.Next, holdings.WantedBases) is not null);
 
-    /// <summary>Returns true if a peer has shown a later seal of the present sealer, and is delivering it.</summary>
-    public bool AwaitsSealsFrom(GroupPeer peer, bool includesChapter)
-    {
-        if (peer is not { Status: { } status, IsIgnored: false } || (peer.Asked is var (_, at) && environment.HasCome(at + SealPatience))) return false;
-        if (HasOtherLine(peer) && IsSealerSigned(status.HeadSeal)) return true;
-        return includesChapter && HasMoreOf(peer, holdings.Next) && access.IsTrusted(peer) && IsSealerSigned(status.ChapterSeal);
-    }
-
     public void Take(GroupPeer peer, Blocks blocks)
     {
         var asked = blocks.IsAnswer ? peer.Asked?.Request : null;
@@ -62,8 +54,6 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
 
     private Roster Roster => logs.Roster;
 
-    private bool IsSealerSigned(GroupEntry? seal) => seal?.Author == Roster.Sealer && seal.IsSigned;
-
     private GroupMessage? RequestFor(GroupPeer peer, Chapter next, IEnumerable<Request.Base> wanted)
     {
         if (peer.Known is null) return null;
@@ -81,7 +71,7 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
             && (isTrusted || other.Known!.Head == peer.Known!.Head) && !access.IsSealer(peer) && !environment.HasCome(at + Patience));
     }
 
-    private bool HasOtherLine(GroupPeer peer) => !Roster.Has(peer.Known!.Head) && peer.Considered != LineOf(peer);
+    public bool HasOtherLine(GroupPeer peer) => !Roster.Has(peer.Known!.Head) && peer.Considered != LineOf(peer);
 
     private static (ContentHash, bool) LineOf(GroupPeer peer) => (peer.Known!.Head, peer.Status!.ChapterSeal is not null);
 
@@ -175,7 +165,7 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
         peer.Strikes++;
     }
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5), SealPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     private const int SideLineBytesMax = 64 << 20, StrangerStrikes = 32;
 }

@@ -18,6 +18,7 @@ internal sealed class GroupSync
     private readonly RelayRoom _room;
     private readonly Downloader _downloader;
     private readonly Uploader _uploader;
+    private readonly LaterSeals _laterSeals;
     private readonly List<GroupPeer> _peers = [];
     private readonly Dictionary<PeerId, GroupPeer> _byId = [];
     private (int Forks, bool IsFull, int Keys, int MissingBases) _announced;
@@ -29,6 +30,7 @@ internal sealed class GroupSync
         (Access, _room) = (new(logs, environment), new(logs, environment));
         _downloader = new(logs, lines, holdings, Access, _room, environment);
         _uploader = new(logs, Access, environment);
+        _laterSeals = new(logs, Access, _downloader, environment);
         logs.Switched += (_, _) => AskAgain();
     }
 
@@ -39,10 +41,10 @@ internal sealed class GroupSync
     /// <summary>True if a device may encrypt: a trusted peer has shown its roster, and none is delivering a later one.</summary>
     public bool HasSyncedRoster =>
         (_own.IsSealer || _peers.Exists(peer => peer.Known is not null && Access.IsTrusted(peer) && _logs.Roster.Has(peer.Known.Head)))
-        && !_peers.Exists(peer => _downloader.AwaitsSealsFrom(peer, includesChapter: false));
+        && !_peers.Exists(_laterSeals.AwaitsRoster);
 
     /// <summary>True if a peer has seals of this node that it lacks, as after a restore. Sealing before they have arrived would fork.</summary>
-    public bool AwaitsOwnSeals => _peers.Exists(peer => _downloader.AwaitsSealsFrom(peer, includesChapter: true));
+    public bool AwaitsOwnSeals => _peers.Exists(peer => _laterSeals.AwaitsRoster(peer) || _laterSeals.AwaitsChapter(peer));
 
     /// <summary>The highest term of the trusted peers' lines.</summary>
     public long HighestTerm => _peers.Where(Access.IsTrusted).Select(peer => (peer.Status?.Takeover?.Body as Takeover)?.Term ?? 0).DefaultIfEmpty().Max();
@@ -179,7 +181,9 @@ internal sealed class GroupSync
             case Piece piece: _downloader.Take(peer, piece); break;
             case Unsealed unsealed: OnUnsealed(peer, unsealed.Entries); break;
             case Blocks blocks:
+                long version = _logs.Version;
                 _downloader.Take(peer, blocks);
+                if (_logs.Version != version) _laterSeals.OnDelivered();
 
                 // A relay needs no confirmation, but a device wants to know when it may go offline.
                 peer.NeedsStatus |= Access.IsDevice(peer);

@@ -82,8 +82,12 @@ internal static class MessageCodec
             IsFull = reader.Flag(),
         };
         reader.Require(status.Progress.Head == (status.HeadSeal?.Id ?? group), "the status has another seal than it names");
+        reader.Require(IsSealOf(status.Progress.Next, status.ChapterSeal), "the status has another chapter seal than it names");
         return status;
     }
+
+    private static bool IsSealOf(ChapterPlace? place, GroupEntry? entry) =>
+        entry?.Body is ChapterSeal seal ? place == new ChapterPlace(seal.After.Chapter, seal.Number, entry.Id) : place is null or { Count: 0 };
 
     private static GroupEntry? ReadOptional<T>(ContentHash group, FieldReader reader)
     {

@@ -20,15 +20,14 @@ internal sealed class BaseWriter(GroupLogs logs, OwnKeys own, BaseChecker bases)
         }
     }
 
-    /// <summary>Returns a request for the state at the present chapter's beginning, and stores its file for the sealer.</summary>
-    public Request.Base Create(GroupState start, byte[] key, bool isNow)
+    /// <summary>Asks for a base of the state at the present chapter's beginning, and stores its file for the sealer.</summary>
+    public void Write(GroupState start, byte[] key)
     {
         var computed = bases.Compute(start, key);
+        if (computed.Pieces.Length > GroupLimits.PiecesMax) return;
         logs.Files.Add(computed);
-        return new(Roster.Head.Id, isNow, computed.Digest, computed.Hashes);
+        Ask(new Request.Base(Roster.Head.Id, IsNow: false, computed.Digest, computed.Hashes));
     }
-
-    public void Write(GroupState start, byte[] key) => Ask(Create(start, key, isNow: false));
 
     public void Contest()
     {

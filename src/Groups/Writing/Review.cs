@@ -1,4 +1,5 @@
 using Hhs.Model.Settling;
+using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Groups;
 
@@ -24,6 +25,9 @@ internal sealed class Review(GroupLogs logs, IWriteObserver observer)
         if (WasRefused(write.Id)) return;
         logs.Diary.Put(Note.Refused, write.Id, default);
         if (!isShown) return;
+
+        // A failed condition quotes the values that it has seen, and the note must fit into one record.
+        if (ReasonCodec.Write(reason).Length > ReasonBytesMax) reason = EntryJudge.Refusal("A condition does not hold.");
         logs.Diary.Put(Note.Review, write.Id, write.Write(new()).Bytes(ReasonCodec.Write(reason)).ToArray());
         Show(write, reason);
     }
@@ -43,4 +47,6 @@ internal sealed class Review(GroupLogs logs, IWriteObserver observer)
     }
 
     private void Show(OpenedWrite write, SettledReason reason) => observer.AddToReview(write.At(logs.Roster, logs.Roster.Head.Number, isOwn: true), reason);
+
+    private const int ReasonBytesMax = 16 << 10;
 }

@@ -5,6 +5,18 @@ internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds see
 {
     private readonly List<ContentHash> _returned = [];
 
+    /// <summary>True if the device has not read the new line since a takeover. After a restart, it then cannot tell what was undone.</summary>
+    public bool IsUnchecked => logs.Diary.Has(Note.TakenOver);
+
+    public void WatchTakeovers()
+    {
+        logs.Switched += (_, _) => OnTakeover();
+        logs.Extending += decision =>
+        {
+            if (decision.Kind == EntryKind.Takeover) OnTakeover();
+        };
+    }
+
     /// <summary>Takes back the own writes of all chapters that the state does not have yet, on any branch.</summary>
     public void TakeBack(FinalState state)
     {
@@ -22,7 +34,10 @@ internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds see
         foreach (var write in _returned.Where(write => outbox.Find(write) is not null))
             environment.Warn($"write {write} was final, but the group has gone back to an earlier state. The write is sent again, and may be refused");
         _returned.Clear();
+        logs.Diary.Remove(Note.TakenOver);
     }
+
+    private void OnTakeover() => logs.Diary.Put(Note.TakenOver, default, default);
 
     private IEnumerable<OpenedWrite> OwnWritesIn(ContentHash chapter)
     {

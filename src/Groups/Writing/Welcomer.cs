@@ -43,8 +43,8 @@ internal sealed class Welcomer(GroupLogs logs, OwnKeys own, ReceivedSecrets secr
         if (!includesOthers && !isAdmitter && !isRelative) return false;
         if (logs.Entries.Claims.HasWelcome(device.Key, reader.Key)) return false;
 
-        // A guest reads by her link, which has boxes from the chapter after its opening on.
-        if (reader.Link is { } link && !NeedsSeedsOf(link, reader)) return false;
+        // A guest reads by her link, which has boxes from the chapter after its opening on, and its opener's envelope.
+        if (reader.Link is { } link && !NeedsSeedsOf(link, reader) && Roster.PowerOf(Roster.Line[link.In].Author) >= Right.Manage) return false;
         List<KeyId> authors = [.. AuthorsFor(reader), .. reader.Link is null ? [] : AuthorsFor(reader.Link)];
         if (authors.Contains(device.Key)) return false;
 

@@ -82,4 +82,51 @@ public sealed class TakeoverTests
 
         Assert.All([ann, network.Relay], node => Assert.Single(node.Roster.Reigns));
     }
+
+    [Fact]
+    public void A_final_write_that_a_takeover_has_undone_is_sent_again_after_a_restart_in_between()
+    {
+        var network = TestNetwork.Started();
+        var (ann, bob) = (network.Ann, network.Join("bob1"));
+        var backup = network.Relay.Store.Copy();
+        network.Disconnect(ann);
+        bob.Take("b");
+        network.Settle();
+        network.Relay.Restart(backup);
+        network.Connect(ann, network.Relay);
+        ann.Take("a");
+        network.Settle();
+        ann.Do(actions => actions.TakeOver(ann.Person!.Phrase.Signing, network.Relay.Key));
+
+        network.Connect(bob, network.Relay);
+        while (bob.Roster.Reigns.Count == 1) Assert.True(network.DeliverOne());
+        bob.Restart();
+        network.Connect(bob, network.Relay);
+        network.Wait(TimeSpan.FromMinutes(1));
+
+        Assert.Equal(["a", "b"], ann.FinalSeats.Keys);
+    }
+
+    [Fact]
+    public void A_peer_that_shows_an_undone_seal_and_delivers_nothing_does_not_delay_the_sealer()
+    {
+        var network = TestNetwork.Started();
+        var ann = network.Ann;
+        var mia = network.Join("mia1", Right.Manage);
+        network.Disconnect(ann);
+        for (int i = 0; i < 5; i++) network.Invite(mia);
+        var undone = mia.Replica.RosterLog.SealOf(mia.Roster.Head)!;
+        network.Disconnect(mia);
+        ann.Do(actions => actions.TakeOver(ann.Person!.Phrase.Signing, network.Relay.Key));
+        network.Connect(ann, network.Relay);
+        network.Settle();
+
+        var (sync, silent) = (network.Relay.Replica.Sync, new Protocols.PeerId("silent"));
+        sync.Join(silent, mia.Key);
+        sync.Receive(silent, new GroupMessage.Status(new(undone.Id, null)) { HeadSeal = undone }, length: 1);
+        ann.Take("a");
+        network.Settle();
+
+        Assert.Equal(["a"], ann.FinalSeats.Keys);
+    }
 }
