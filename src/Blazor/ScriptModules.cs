@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
 using Hhs.Actors.Journal;
+using Hhs.Groups;
 
 // The classes that this project shares with src/Tab find the names of their modules in their own namespace.
 namespace Hhs.Tab;
@@ -29,6 +30,7 @@ internal static partial class ScriptModules
         }
         Install();
         HostCrypto.Installed = new ScriptCrypto();
+        BatchCrypto.Installed = new WebBatchCrypto();
     }
 
     [JSImport("install", Entry)] private static partial void Install();

@@ -3,6 +3,7 @@ using System.Runtime.Versioning;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Private;
+using Hhs.Groups;
 using Hhs.Peer;
 using Hhs.Peer.Calls;
 using Hhs.Peer.Store;
@@ -32,6 +33,7 @@ internal static partial class Page
     internal static string Open(bool hasKeyFile)
     {
         HostCrypto.Installed = new ScriptCrypto();
+        BatchCrypto.Installed = new WebBatchCrypto();
         if (hasKeyFile) _store!.RecoveryKey = new WorkerKey();
         var journal = _store ?? (IJournal)new MemoryJournal();
         new UserSetting(journal).Recover(Note);

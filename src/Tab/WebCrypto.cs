@@ -10,20 +10,25 @@ namespace Hhs.Tab;
 /// </remarks>
 internal static partial class WebCrypto
 {
-    public static async Task<IReadOnlyList<SignatureClaim>> VerifyAsync(IReadOnlyList<SignatureClaim> claims)
+    public static Task<IReadOnlyList<SignatureClaim>> VerifyAsync(IReadOnlyList<SignatureClaim> claims) =>
+        SelectValidAsync(claims, claim => claim.ReadSignature() is { } signature ? (claim.Key, signature, claim.Message) : (claim.Key, default, []));
+
+    /// <summary>Returns the items whose signatures the browser accepts. It is not asked about a weak one.</summary>
+    public static async Task<IReadOnlyList<T>> SelectValidAsync<T>(
+        IReadOnlyList<T> items, Func<T, (PublicKey Key, ReadOnlyMemory<byte> Signature, byte[] Message)> read)
     {
-        var submitted = new List<SignatureClaim>(claims.Count);
+        var submitted = new List<T>(items.Count);
         using var keys = new MemoryStream();
         using var signatures = new MemoryStream();
         using var messages = new MemoryStream();
-        var lengths = new List<int>(claims.Count);
-        foreach (var claim in claims)
+        var lengths = new List<int>(items.Count);
+        foreach (var item in items)
         {
-            if (claim.ReadSignature() is not { } signature || !Ed25519.MayDelegate(claim.Key, signature)) continue;
-            byte[] message = claim.Message;
-            submitted.Add(claim);
-            keys.Write(claim.Key.Key.Span);
-            signatures.Write(signature);
+            var (key, signature, message) = read(item);
+            if (!Ed25519.MayDelegate(key, signature.Span)) continue;
+            submitted.Add(item);
+            keys.Write(key.Key.Span);
+            signatures.Write(signature.Span);
             messages.Write(message);
             lengths.Add(message.Length);
         }

@@ -1,4 +1,4 @@
-// The imports of ScriptCrypto.cs and WebCrypto.cs, for the worker of hhs.js and for Hhs.Blazor.
+// The imports of ScriptCrypto.cs, WebCrypto.cs and WebBatchCrypto.cs, for the worker of hhs.js and for Hhs.Blazor.
 // noble.mjs bundles them into noble.js, because the service workers of apps name the runtime's files, and would not cache a new one.
 
 /**
@@ -15,6 +15,7 @@
  */
 export const makeCryptoCalls = (runtime, sha256, chacha20poly1305, hmacSha256) => ({
   verify,
+  multiplyAll,
   /** @type {(at: number, length: number, to: number) => void} */
   hashAt: (at, length, to) => runtime.localHeapViewU8().set(sha256(runtime.localHeapViewU8().subarray(at, at + length)), to),
   /** @type {(key: MemoryView, nonce: MemoryView, message: MemoryView, box: MemoryView) => void} */
@@ -98,3 +99,41 @@ async function verify(keys, signatures, messages, lengths) {
     return '';   // no Ed25519 here: the peer verifies itself
   }
 }
+
+// WebCrypto imports a secret key only with this header (RFC 8410, section 7).
+const ScalarHeader = [0x30, 0x2e, 0x02, 0x01, 0x00, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x6e, 0x04, 0x22, 0x04, 0x20];
+const PointBytes = 32;
+
+/**
+ * Writes X25519 of one scalar with each point. Returns false if the browser lacks X25519, or refuses a point.
+ * @type {(scalar: Bytes, points: Bytes, products: { set(bytes: Uint8Array): void, dispose?(): void }) => Promise<boolean>}
+ */
+async function multiplyAll(scalar, points, products) {
+  try {
+    const secret = await crypto.subtle.importKey('pkcs8', Uint8Array.from([...ScalarHeader, ...withLowestBit(scalar)]), 'X25519', false, ['deriveBits']);
+    const all = new Uint8Array(points.length);
+    await Promise.all(Array.from({ length: points.length / PointBytes }, async (_, i) => {
+      all.set(await multiply(secret, points.subarray(PointBytes * i, PointBytes * (i + 1))), PointBytes * i);
+    }));
+    products.set(all);
+    return true;
+  } catch {
+    return false;
+  } finally {
+    products.dispose?.();
+  }
+}
+
+/** @type {(secret: CryptoKey, point: Bytes) => Promise<Bytes>} */
+async function multiply(secret, point) {
+  const key = await crypto.subtle.importKey('raw', point, 'X25519', false, []);
+  const product = new Uint8Array(await crypto.subtle.deriveBits({ name: 'X25519', public: key }, secret, 8 * PointBytes));
+  if (product.length !== PointBytes || product.every(byte => byte === 0)) throw new RangeError('X25519 has no valid result');
+  return product;
+}
+
+/**
+ * WebKitGTK refuses a scalar that begins with a zero byte. X25519 ignores the lowest bit (RFC 7748, section 5), so setting it changes no result.
+ * @type {(scalar: Bytes) => number[]}
+ */
+const withLowestBit = scalar => [scalar[0] | 1, ...scalar.subarray(1)];

@@ -1,4 +1,5 @@
 using Hhs.Browser.Tests.Chromium;
+using Hhs.Groups;
 using Hhs.Model.Identity;
 using Hhs.Model.Tests.Identity;
 
@@ -18,7 +19,7 @@ public sealed class EdgeSignatureTests(ChromiumFixture chromium) : IClassFixture
         foreach (var edge in EdgeSignatures.All.Where(edge => Ed25519.MayDelegate(edge.Key, edge.Signature)))
         {
             if (await VerifyAsync(tab, edge) != "1") continue;
-            Assert.True(edge.Key.TryVerify(edge.Message, edge.Signature, out _), Convert.ToHexString(edge.Signature));
+            Assert.True(new SignatureCheck(edge.Key, edge.Message, edge.Signature).IsValid, Convert.ToHexString(edge.Signature));
         }
     }
 

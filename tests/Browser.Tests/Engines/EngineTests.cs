@@ -20,6 +20,7 @@ public sealed class EngineTests(ChromiumFixture chromium) : IClassFixture<Chromi
         await firefox.GoToAsync(Page);
         string keyId = await OpenAsync(firefox);
         await EdgeSignatureTests.CheckAsync(firefox);
+        await EdgePointTests.CheckAsync(firefox);
         Assert.Equal("first", await AddAsync("first"));
         await firefox.ReloadAsync();
         Assert.Equal(keyId, await OpenAsync(firefox));
@@ -62,6 +63,7 @@ public sealed class EngineTests(ChromiumFixture chromium) : IClassFixture<Chromi
         await tab.GoToAsync(Page);
         string keyId = await OpenAsync(tab);
         await EdgeSignatureTests.CheckAsync(tab);
+        await EdgePointTests.CheckAsync(tab);
         await tab.RunAsync("async () => { await (await h.set('drafts')).add('on no peer'); }");
         string invitation = await SyncAsync(tab, node);
         await tab.ReloadAsync();

@@ -1,0 +1,30 @@
+using System.Runtime.InteropServices.JavaScript;
+using Hhs.Groups;
+
+namespace Hhs.Tab;
+
+/// <summary>Verifies the signatures of groups, and computes X25519 for their keys, with the browser's WebCrypto.</summary>
+internal sealed partial class WebBatchCrypto : BatchCrypto
+{
+    public override async Task VerifyAsync(IReadOnlyList<SignatureCheck> checks)
+    {
+        var valid = await WebCrypto.SelectValidAsync(checks, check => (check.Key, check.Signature, check.Message)).ConfigureAwait(false);
+        foreach (var check in valid) check.MarkValid();
+    }
+
+    public override async Task<byte[]?> MultiplyAllAsync(byte[] scalar, byte[] points)
+    {
+        byte[] products = new byte[points.Length];
+        try
+        {
+            return await TryMultiplyAllAsync(scalar, points, products).ConfigureAwait(false) ? products : null;
+        }
+        catch (JSException)
+        {
+            return null;   // An app's service worker can still hold the noble.js of an earlier release.
+        }
+    }
+
+    [JSImport("multiplyAll", ScriptModules.Crypto)]
+    private static partial Task<bool> TryMultiplyAllAsync(byte[] scalar, byte[] points, [JSMarshalAs<JSType.MemoryView>] ArraySegment<byte> products);
+}
