@@ -18,7 +18,7 @@ internal sealed class ContentSubscribers(GroupView view, Action<ObjectEffect> em
         {
             var now = view.IsReady ? view.Show().Baseline : null;
             _subscriptions[subscriber] = new(request.Delta) { Seen = now, ChangeCount = view.ChangeCount };
-            emit(new ObjectEffect.Answer(subscriber, new ObjectProtocol.Subscribed(now?.Version ?? Position.Empty)));
+            emit(new ObjectEffect.Answer(subscriber, new ObjectProtocol.Subscribed(VersionOf(now))));
             return;
         }
         var seen = view.FindBaseline(from);
@@ -81,7 +81,7 @@ internal sealed class ContentSubscribers(GroupView view, Action<ObjectEffect> em
             return;
         }
         subscription.ChangeCount = view.ChangeCount;
-        if (change is not null) emit(new ObjectEffect.Notify(subscriber, change));
+        if (change is not null) emit(new ObjectEffect.Notify(subscriber, change) { Reached = VersionOf(subscription.Seen) });
     }
 
     // Presence and the stream of access changes need no items, so no pending write is judged for them.
@@ -98,6 +98,8 @@ internal sealed class ContentSubscribers(GroupView view, Action<ObjectEffect> em
         subscription.Seen = now.Baseline;
         return change;
     }
+
+    private Position VersionOf(Baseline? seen) => seen is null ? Position.Empty : view.States.Lend(seen);
 
     private void Refuse(object subscriber, ObjectProtocol.Refused why)
     {

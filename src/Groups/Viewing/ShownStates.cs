@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Groups;
@@ -9,6 +10,7 @@ internal sealed class ShownStates
     private readonly Lock _lock = new();
     private readonly RecentCache<Position, ShownState> _recent = new(RecentCount);
     private readonly RecentCache<Position, ShownState> _awaited = new(AwaitedCount);
+    private readonly ConditionalWeakTable<Position, ShownState> _held = [];
 
     public void Add(Position version, ShownState state)
     {
@@ -21,8 +23,17 @@ internal sealed class ShownStates
         lock (_lock) _awaited.Set(version, state);
     }
 
+    /// <summary>Returns the baseline's version, whose state is known for as long as a reader holds that very instance.</summary>
+    /// <remarks>A stream of a quiet map may resume from its last change after any number of writes to other maps.</remarks>
+    public Position Lend(Baseline baseline)
+    {
+        _held.TryAdd(baseline.Version, baseline.State);
+        return baseline.Version;
+    }
+
     public ShownState? Find(Position version)
     {
+        if (_held.TryGetValue(version, out var held)) return held;
         lock (_lock) return _awaited.Find(version) ?? _recent.Find(version);
     }
 

@@ -27,6 +27,12 @@ internal class ChangeSubscription(IObjectQuery? initialQuery)
     /// <summary>Adds the change that leads to the stored version of an object.</summary>
     public virtual void AddChange(object change, LocalObject local) => Enqueue(change);
 
+    /// <summary>Adds the change that leads to a version of a group's items.</summary>
+    public virtual void AddChange(object change, Position reached) => Enqueue(change);
+
+    /// <summary>Learns the version after which the changes begin.</summary>
+    public virtual void OnSubscribed(Position version) { }
+
     /// <summary>Adds the result of <see cref="InitialQuery"/>.</summary>
     public virtual void AddFirst(object result)
     {

@@ -152,6 +152,7 @@ internal abstract class ObjectDriver : ISyncTarget
             // RefuseSoon permits a short wait, because a local write in transit might still make the request answerable.
             // The event loop is single-threaded, so no write is ever in transit. Refuse at once.
             case ObjectEffect.RefuseSoon(var to, var refusal): Respond(to, refusal); break;
+            case ObjectEffect.Notify(ChangeSubscription to, var change) { Reached: { } reached }: to.AddChange(change, reached); break;
             case ObjectEffect.Notify(ChangeSubscription to, var change): to.AddChange(change, Local!); break;
             case ObjectEffect.Warn(var text): Objects.Log($"object {Id.Short}: {text}"); break;
             case ObjectEffect.Wrote(var entries, var by): Objects.OnWritten(this, entries, by); break;
@@ -177,7 +178,10 @@ internal abstract class ObjectDriver : ISyncTarget
         switch (to, message)
         {
             case (TaskCompletionSource<object> call, _): call.TrySetResult(message); break;
-            case (ChangeSubscription reader, ObjectProtocol.Subscribed): RunInitialQuery(reader); break;
+            case (ChangeSubscription reader, ObjectProtocol.Subscribed(var version)):
+                reader.OnSubscribed(version);
+                RunInitialQuery(reader);
+                break;
             case (ChangeSubscription reader, ObjectProtocol.Answered(var value)): reader.AddFirst(value); break;
             case (ChangeSubscription reader, ObjectProtocol.Refused refused): reader.Changes.Writer.TryComplete(Refusals.ExceptionOf(refused, Id)); break;
             default: throw new UnreachableException($"{message.GetType().Name} for {to.GetType().Name}");

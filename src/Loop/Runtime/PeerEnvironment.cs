@@ -69,7 +69,7 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
     /// <summary>Finds an app's rules for entries from peers. Simulations set it for the peer that acts as the app's server.</summary>
     public FindChecks? Checks { get; init; }
 
-    /// <summary>Makes the machine of a group, for tests. Null for the real machine.</summary>
+    /// <summary>Makes the machine of a group, for tests and for tabs that take turns. Null for the plain machine.</summary>
     public Func<IGroupHost, IGroupMachine>? NewGroup { get; init; }
 
     /// <inheritdoc cref="AttachmentManagerSetup.IsShared"/>

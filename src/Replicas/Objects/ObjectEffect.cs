@@ -114,7 +114,11 @@ internal abstract record ObjectEffect
     public sealed record GroupFailed(bool IsDamage) : ObjectEffect;
 
     /// <summary>Sends a change to a subscriber.</summary>
-    public sealed record Notify(object To, object Change) : ObjectEffect;
+    public sealed record Notify(object To, object Change) : ObjectEffect
+    {
+        /// <summary>For a group, the version after the change. Null for other objects, whose change leads to the stored version of their log.</summary>
+        public Position? Reached { get; init; }
+    }
 
     /// <summary>
     /// Sends a message through the sync machine to a peer that holds a partial copy. <c>Took</c> is the time spent on building the message.

@@ -15,6 +15,7 @@ internal sealed class TabLifetime : AppLifetime, ITurnOwner
     private readonly TabTurns _turns;
     private readonly TabObjectHost _host;
     private readonly TabNames _names;
+    private readonly TabGroups _groups = new();
     private volatile PublicKey? _key;
     private volatile string? _lastFailure;
     private LoginProgress _login;
@@ -114,6 +115,7 @@ internal sealed class TabLifetime : AppLifetime, ITurnOwner
     {
         _host.OnTurnStarted(turn);
         _names.OnTurnStarted(turn);
+        _groups.OnTurnStarted(turn);
         turn.Peer.Ended.Register(() => _login = turn.Running.LoginProgress);
     }
 
@@ -152,7 +154,7 @@ internal sealed class TabLifetime : AppLifetime, ITurnOwner
 
     private RunningPeer Start(TabTurn turn, AppAddresses addresses)
     {
-        var environment = PeerEnvironment.Default with { Tab = _tab, TabStore = turn, Names = _names.For(turn) };
+        var environment = PeerEnvironment.Default with { Tab = _tab, TabStore = turn, Names = _names.For(turn), NewGroup = _groups.NewMachine };
         var platform = new PeerPlatform(environment, _tab.Verify) { WrapConnection = frames => new TabFrames(frames, turn), Login = _login };
         return new(App, addresses, turn, Warn, platform);
     }

@@ -1,6 +1,7 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Model.Types.Groups;
 using Hhs.Peer.Login;
 using Hhs.Peer.Objects;
 
@@ -67,6 +68,14 @@ internal sealed class TurnSubscription(TabTurn turn, ContentHash id, IObjectDelt
 
     public override void AddChange(object change, LocalObject local) => Add(change, VersionOf(local));
 
+    public override void AddChange(object change, Position reached) => Add(change, new(reached));
+
+    // Only the group knows the version of its items.
+    public override void OnSubscribed(Position version)
+    {
+        if (IsGroup(Objects.FindOpen(CurrentId))) Add(null, new(version));
+    }
+
     public override void AddFirst(object result) => base.AddFirst(new Item(result, null, turn.WhenCommittedAsync()));
 
     public void Dispose()
@@ -77,10 +86,12 @@ internal sealed class TurnSubscription(TabTurn turn, ContentHash id, IObjectDelt
 
     private void Subscribe(ObjectDriver driver)
     {
-        _shown ??= VersionOf(driver.Local);
+        if (!IsGroup(driver)) _shown ??= VersionOf(driver.Local);
         if (from is { IsOfServer: true } && driver.Local is { } local && !local.Replica.Log.TryVersion(from.Heads, out _)) ResumeOnOtherLog(driver, from);
         else Objects.Recovery.Submit(driver, new ObjectProtocol.Subscribe(delta) { From = from?.Heads }, this);
     }
+
+    private static bool IsGroup(ObjectDriver? driver) => driver is FullCopyDriver { Group: not null };
 
     private void Add(object? value, ShownVersion? reached) => Enqueue(new Item(value, reached, turn.WhenCommittedAsync()));
 
@@ -116,7 +127,7 @@ internal sealed class TurnSubscription(TabTurn turn, ContentHash id, IObjectDelt
 
     private ShownVersion VersionOf(LocalObject? local)
     {
-        var contents = local?.Replica.Object is null ? null : local.ContentsAt(local.Durable.Version);
+        var contents = local?.Replica.Object is null or GroupObject ? null : local.ContentsAt(local.Durable.Version);
         return new(contents?.Object.Scope.Log.PositionOf(contents.Value.At) ?? Position.Empty) { IsOfServer = _isOfServer };
     }
 
