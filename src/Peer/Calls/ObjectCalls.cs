@@ -13,7 +13,8 @@ internal static class ObjectCalls
     [
         Idempotent("object.status", async call =>
             StatusToJson(call, await (await call.GetObjectAsync().ConfigureAwait(false)).StatusAsync().ConfigureAwait(false))),
-        Idempotent("object.whenHere", async call => call.Describe(await WaitForObjectAsync(call).ConfigureAwait(false))),
+        Idempotent("object.whenHere", async call =>
+            await GroupCalls.DescribeAnyAsync(call, await WaitForObjectAsync(call).ConfigureAwait(false)).ConfigureAwait(false)),
         Idempotent("object.isDelivered", async call =>
             await (await call.GetObjectAsync().ConfigureAwait(false)).IsDeliveredAsync(call.Id("entry")).ConfigureAwait(false)),
         Idempotent("object.whenSynced", async call =>

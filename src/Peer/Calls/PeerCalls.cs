@@ -2,6 +2,8 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Groups;
+using Hhs.Model.Types.Groups;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 using Hhs.Peer.Sessions;
@@ -21,7 +23,7 @@ internal static class PeerCalls
         Once("peer.create", CreateAsync),
         // If the call has an invitation, opens the object that the invitation refers to. Otherwise opens or creates the object with the given name.
         Idempotent("peer.named", call => call.TextOrNull("invitation") is { Length: > 0 } invitation ? OpenInvitedAsync(call, invitation) : OpenAsync(call)),
-        Idempotent("peer.open", async call => call.Describe(await call.Peer.FollowAsync(call.Id("id")).ConfigureAwait(false))),
+        Idempotent("peer.open", OpenByIdAsync),
         Once("peer.join", JoinAsync),
         Idempotent("peer.invite", async call => await (await call.GetObjectAsync().ConfigureAwait(false)).InviteAsync().ConfigureAwait(false)),
         Idempotent("peer.peers", call => Task.FromResult(CallResults.List(call.Peer.Peers.Select(PeerToJson)))),
@@ -47,7 +49,18 @@ internal static class PeerCalls
         string invitation = call.Text("invitation");
         string? name = call.TextOrNull("name");
         var joined = await call.Peer.Names.JoinAsync(invitation, name, call.TextOrNull("part")).ConfigureAwait(false);
-        return call.Describe(joined, name);
+        if (ObjectInvitations.Read(invitation).TypeName != GroupType.Id) return call.Describe(joined, name);
+        return await GroupCalls.DescribeAsync(joined, name).ConfigureAwait(false);
+    }
+
+    // The name of a group may stand in for its id.
+    private static async Task<Literal> OpenByIdAsync(CallArguments call)
+    {
+        string text = call.Text("id");
+        if (ContentHash.TryParse(text, out _) || !call.Peer.Names.All.Any(named => named.Name == text))
+            return await GroupCalls.DescribeAnyAsync(call, await call.Peer.FollowAsync(call.Id("id")).ConfigureAwait(false)).ConfigureAwait(false);
+        var group = await new DeviceGroups(call.Peer.Device).OpenAsync(text).ConfigureAwait(false);
+        return await GroupCalls.DescribeAnyAsync(call, group, text).ConfigureAwait(false);
     }
 
     private static async Task<Literal> OpenAsync(CallArguments call)

@@ -145,6 +145,14 @@ internal static class SpaceCalls
         return Literal.Map.FromPairs([.. ItemsOf(call, snapshot.FieldsOf(map))]);
     }
 
+    /// <summary>Returns the final items of all maps of a group, at one version.</summary>
+    public static async Task<Literal> ReadFinalMapsAsync(CallArguments call)
+    {
+        var snapshot = await call.AskAsync<SpaceSnapshot>(new RuledMessages.ReadFinal([])).ConfigureAwait(false);
+        var maps = snapshot.Members.OfType<RecordMember>();
+        return Literal.Map.FromPairs([.. maps.Select(map => KeyValuePair.Create(map.Name, (Literal)RecordToJson(call, snapshot.FieldsOf(map))))]);
+    }
+
     // A counter's sum stays a text, because it can be too large for a JSON number. The page converts it.
     private static async Task<Literal> ReadValuesAsync(CallArguments call)
     {

@@ -3,6 +3,7 @@
 import { Attachments, setFetchMax } from './attachments.js';
 import { checkedOptions, checkForFamily, checkForServer } from './create-options.js';
 import { MapFamily } from './family.js';
+import { Group, groupArguments } from './group.js';
 import { HhsError, OwnLink } from './link.js';
 import { followStoreSync } from './listen.js';
 import { LocalUser } from './local-user.js';
@@ -29,8 +30,9 @@ export { live } from './live.js';
 export { isCurrent } from './stored-results.js';
 export { HhsError, ReplicatedObject };
 
-// objects.js cannot import this class, because it needs map.js, which imports objects.js.
+// objects.js cannot import these classes, because they need map.js, which imports objects.js.
 kinds.space = RuledSpace;
+kinds.group = Group;
 
 /** Opens the store of this site, and starts a peer, or joins the one that another tab has started. */
 export async function open({
@@ -178,6 +180,12 @@ class Hhs {
   log(name, options) { return this.#named(name, 'log', options); }
   capabilities(name, options) { return this.#named(name, 'capabilities', options); }
   space(name, options) { return this.#named(name, 'space', options); }
+
+  /**
+   * @param {string} name
+   * @param {import('./group.js').GroupOptions} [options]
+   */
+  async group(name, options) { return this.#object(await this.#link.call('group.named', { ...groupArguments(options), name: normal(name) })); }
 
   async create(type, options) {
     const given = withRulesText(options, { name: options?.name, type });

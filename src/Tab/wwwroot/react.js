@@ -83,6 +83,11 @@ export function useIsFinal(map, key) {
   return useLive(useMemo(() => map && liveResult(map.place.space, () => map.isFinal(key)), [map, key]));
 }
 
+/** @param {import('./hhs.js').Group | null | undefined} group */
+export function useGroupStatus(group) {
+  return useLive(useMemo(() => group && live({ place: group.place, watch: (_, options) => group.watchStatus(options) }), [group]));
+}
+
 /** @param {import('./hhs.js').Live<unknown> | null | undefined} store */
 function useLive(store) {
   const read = () => store?.error ?? store?.value;

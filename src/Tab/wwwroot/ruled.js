@@ -141,7 +141,7 @@ export function withRulesText(options, own) {
 }
 
 /** @param {unknown} rules */
-function textOf(rules) {
+export function textOf(rules) {
   if (typeof rules === 'string') return rules;
   if (Object.prototype.toString.call(rules) === '[object Object]') return JSON.stringify(rules, null, 2);
   throw new HhsError('InvalidOperation', "'rules' is to be a JSON text, or the object that it stands for");

@@ -1,0 +1,92 @@
+using System.Runtime.CompilerServices;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
+using Hhs.Groups;
+using static Hhs.Peer.Calls.PageCall;
+
+namespace Hhs.Peer.Calls;
+
+/// <summary>Handles the calls of a page that only a group has. Its items, rules, members and invitations use the calls of a space with rules.</summary>
+internal static class GroupCalls
+{
+    public static readonly IReadOnlyList<PageCall> All =
+    [
+        Idempotent("group.named", OpenNamedAsync),
+        Idempotent("group.readFinal", SpaceCalls.ReadFinalMapsAsync),
+        Idempotent("group.status", async call => StatusToJson(await (await GetGroupAsync(call).ConfigureAwait(false)).StatusAsync().ConfigureAwait(false))),
+        Once("group.setRight", SetRightAsync),
+        Once("group.remove", RemoveAsync),
+    ];
+
+    /// <summary>Describes a group for a page, even if it has not arrived yet.</summary>
+    public static async Task<Literal> DescribeAsync(ObjectHandle group, string? name) => Literal.Map.Of(
+        ("id", CallResults.Of(group.Id)), ("type", "group"), ("name", CallResults.OrNull(name)),
+        ("me", await new GroupHandle(group).MeAsync().ConfigureAwait(false)));
+
+    /// <summary>Describes an object that may be a group.</summary>
+    public static async Task<Literal> DescribeAnyAsync(CallArguments call, ObjectHandle found, string? name = null) =>
+        await GroupWait.IsKnownGroupAsync(found, default).ConfigureAwait(false)
+            ? await DescribeAsync(found, name).ConfigureAwait(false)
+            : call.Describe(found, name);
+
+    /// <summary>Returns the messages for a listener to a group's status. It needs no access, so that a removed member gets them too.</summary>
+    public static async IAsyncEnumerable<Literal> StatusesAsync(CallArguments call, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        var group = await GetGroupAsync(call).ConfigureAwait(false);
+        await foreach (var status in group.WatchStatus(cancel).ConfigureAwait(false)) yield return Literal.Map.Of(("status", StatusToJson(status)));
+    }
+
+    private static async Task<GroupHandle> GetGroupAsync(CallArguments call) => new(await call.GetObjectAsync().ConfigureAwait(false));
+
+    private static async Task<Literal> OpenNamedAsync(CallArguments call)
+    {
+        var groups = new DeviceGroups(call.Peer.Device);
+        var (name, rules, sealer) = (call.Text("name"), call.TextOrNull("rules"), call.TextOrNull("sealer"));
+        var opening = call.TextOrNull("invitation") is { Length: > 0 } invitation ? groups.JoinAsync(name, invitation)
+            : rules is null ? groups.OpenAsync(name)
+            : groups.FoundOrOpenAsync(name, rules, sealer);
+        var group = await opening.ConfigureAwait(false);
+        if (rules is not null) await WarnIfRulesDifferAsync(group, name, rules).ConfigureAwait(false);
+        return await DescribeAsync(group, name).ConfigureAwait(false);
+    }
+
+    private static async Task WarnIfRulesDifferAsync(ObjectHandle group, string name, string rules)
+    {
+        string? stored = await CollectionObject.OrDefaultAsync(group.AskAsync<string>(new RuledMessages.GetRules())).ConfigureAwait(false);
+        if (stored is null || stored == rules || RuledCalls.AreSameJson(RuledCalls.ReadRules(rules).Text, stored)) return;
+        group.Host.Warn($"the page's rules differ from those of the group '{name}', which count. To change them, call setRules");
+    }
+
+    private static async Task<Literal> SetRightAsync(CallArguments call)
+    {
+        var right = call.Text("right") switch
+        {
+            "read" => MemberRight.Read,
+            "write" => MemberRight.Write,
+            "manage" => MemberRight.Manage,
+            "own" => MemberRight.Own,
+            _ => throw CallArguments.InvalidArgument("right", "is to be one of read, write, manage, own"),
+        };
+        var group = await GetGroupAsync(call).ConfigureAwait(false);
+        return await CallResults.DoneAsync(group.SetRightAsync(call.Text("person"), right, call.TextOrNull("words"))).ConfigureAwait(false);
+    }
+
+    private static async Task<Literal> RemoveAsync(CallArguments call)
+    {
+        var group = await GetGroupAsync(call).ConfigureAwait(false);
+        return await CallResults.DoneAsync(group.RemoveAsync(call.Text("person"), call.TextOrNull("words"))).ConfigureAwait(false);
+    }
+
+    private static Literal StatusToJson(GroupStatus status) => Literal.Map.Of(
+        ("access", NameOf(status.Access)), ("sealer", status.Sealer), ("isSealer", status.IsSealer), ("isReady", status.IsReady),
+        ("unsent", status.Unsent), ("unsealed", status.Unsealed),
+        ("troubles", CallResults.List(status.Troubles.Select(trouble => (Literal)Literal.Map.Of(("kind", NameOf(trouble.Kind)), ("text", trouble.Text))))));
+
+    private static string NameOf(Enum value)
+    {
+        string name = value.ToString();
+        return char.ToLowerInvariant(name[0]) + name[1..];
+    }
+}

@@ -1,0 +1,108 @@
+// Groups. An app asks for the types that follow from its rules with `hhs.group<typeof rules>(name, options)`.
+
+import type { Access, Account, Member, ReplicatedObject, Right, Rules, Space, SpaceTransaction, Value } from './hhs.js';
+import type { ItemOf, RuledSpace, RulesObject } from './rules.js';
+
+export interface GroupOptions {
+  /** The rules of a new group. A group that exists keeps its own, and the console gets a warning if they differ. */
+  rules?: Rules;
+  /** The address or key id of the relay that makes a new group's writes final. The default is a relay among `peers`, or this device if there is none. */
+  sealer?: string;
+  /**
+   * Joins by this invitation, or by a link that has it behind its `#`; an empty string is none. The call waits until the group's items are here.
+   * It fails if the invitation is used up, or if you use another group of that name.
+   */
+  invitation?: string | null;
+}
+
+/** The state of a group, as far as this device knows. */
+export interface GroupStatus {
+  /** Your right. It is 'ended' after your removal. */
+  access: Access;
+  /** The key id of the relay or device that makes writes final. */
+  sealer: string;
+  isSealer: boolean;
+  /** Whether this device has the rules and the items. Until then, reads and writes fail. */
+  isReady: boolean;
+  /** The number of this device's writes that no other peer has yet. */
+  unsent: number;
+  /** The number of writes that are not final yet. */
+  unsealed: number;
+  /** The problems that the page should show. `text` is a sentence for the user, in English. */
+  troubles: { kind: 'paused' | 'holdingBack' | 'doubts' | 'contested' | 'full' | 'oldPeer' | 'unknownFormat' | 'linksClosed'; text: string }[];
+}
+
+/**
+ * End-to-end encrypted maps, whose rules every member's device enforces. A relay or a device, the sealer, makes the writes final.
+ * A write works offline. If it breaks a rule, it fails with the code `RuleFails`. If it does so only in the sealer's order, it waits in the review.
+ * A change of members resolves once it is sealed. After a minute without the sealer it fails with `TimedOut`, and the request stays queued.
+ */
+export interface Group extends Pick<Space, 'explain' | 'map' | 'rules' | 'setRules' | 'transact' | 'whenFinal'>,
+  Pick<ReplicatedObject, 'id' | 'links' | 'name' | 'onSync' | 'presence'> {
+  readonly type: 'group';
+  /** Your id, which the rules see as `author`. It is the same on all your devices. */
+  readonly me: string;
+
+  /** The reason why `transact` would fail now, or `null`. It writes nothing. */
+  whyRefused(transaction: SpaceTransaction): Promise<string | null>;
+  /** The items of all maps at one version, by the names of the maps and the keys. */
+  read<T = Record<string, Record<string, Value>>>(): Promise<T>;
+  /** The same with only the final transactions. Trust a payment only when it shows here. */
+  readFinal<T = Record<string, Record<string, Value>>>(): Promise<T>;
+  /** Whether an item, or its absence, is the same in the final version. False if your last write of it was rolled back. */
+  isFinal(map: string, key: string): Promise<boolean>;
+  /** The first 100 of this device's transactions that were rolled back, and wait for `retry` or `dismiss`. */
+  review(): Promise<Account[]>;
+  /** The result of `review`, now and after each change. */
+  watchReview(options?: { signal?: AbortSignal }): AsyncIterable<Account[]>;
+  /** Runs a transaction of the review again, once its rollback is final. Returns the `entry` of the new attempt. */
+  retry(entry: string): Promise<string>;
+  /** Gives a transaction of the review up, once its rollback is final. */
+  dismiss(entry: string): Promise<void>;
+
+  /** The members, with their rights and devices. */
+  members(): Promise<Pick<Member, 'devices' | 'name' | 'person' | 'right'>[]>;
+  /**
+   * An invitation for as many people as `uses`, 1 by default. `for` is your name for the one guest. After `expires` seconds, the sealer refuses guests.
+   * It resolves when a guest needs only the sealer to join, so the page may then close. Keep the invitation secret.
+   */
+  invite(options: { right: 'read' | 'write'; uses?: number; for?: string; expires?: number }): Promise<string>;
+  /** Closes an invitation, by its `link` in `links`. The members who have joined by it stay. */
+  closeLink(link: string): Promise<void>;
+  /** Raises or lowers a member's right. A change of the owners needs an owner's recovery phrase: `words`, or the one that this store still has. */
+  setRight(person: string, right: Right, options?: { words?: string }): Promise<void>;
+  /** Removes a member with all her devices, and closes the invitations that she made or used. To leave, pass `me`. Removing an owner needs the phrase. */
+  remove(person: string, options?: { words?: string }): Promise<void>;
+
+  /** Your right, the sealer, the number of writes that are not final, and any troubles. */
+  status(): Promise<GroupStatus>;
+  /** The result of `status`, now and after each change. Use it to learn that you were removed. */
+  watchStatus(options?: { signal?: AbortSignal }): AsyncIterable<GroupStatus>;
+  /** Waits until the group can be read, after `hhs.join`. An invitation that is used up is refused. */
+  whenHere(): Promise<this>;
+  /** Waits as `whenHere` does, and until all is here that the connected peers have. Without a peer it waits for one. */
+  whenSynced(): Promise<void>;
+}
+
+/** A group whose maps, items and operations have the types that its rules declare. For an unchecked call, use it as a `Group`. */
+export interface RuledGroup<R extends RulesObject> extends Group {
+  map: RuledSpace<R>['map'];
+  transact: RuledSpace<R>['transact'];
+  review: RuledSpace<R>['review'];
+  explain: RuledSpace<R>['explain'];
+  /** The reason why `transact` would fail now, or `null`. It writes nothing. */
+  whyRefused(transaction: Parameters<RuledSpace<R>['transact']>[0]): Promise<string | null>;
+  /** The items of all maps at one version, by the names of the maps and the keys. */
+  read<T = MapsOf<R>>(): Promise<T>;
+  /** The same with only the final transactions. Trust a payment only when it shows here. */
+  readFinal<T = MapsOf<R>>(): Promise<T>;
+  /** Whether an item, or its absence, is the same in the final version. False if your last write of it was rolled back. */
+  isFinal(map: keyof R['maps'] & string, key: string): Promise<boolean>;
+  /** The result of `review`, now and after each change. */
+  watchReview(options?: { signal?: AbortSignal }): AsyncIterable<Awaited<ReturnType<RuledSpace<R>['review']>>>;
+}
+
+/** A plain `Group` if the compiler does not know the names of the maps. */
+export type GroupOf<R extends RulesObject> = string extends keyof R['maps'] ? Group : RuledGroup<R>;
+
+type MapsOf<R extends RulesObject> = { [Name in keyof R['maps'] & string]: Record<string, ItemOf<R, Name>> };

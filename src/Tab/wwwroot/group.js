@@ -1,0 +1,152 @@
+// Groups: encrypted maps with rules, whose sealer makes writes final. The peer's side is GroupCalls.cs. Types: group.d.ts.
+
+import { HhsError } from './link.js';
+import { RuledSpace, textOf } from './ruled.js';
+
+/**
+ * @typedef {import('./hhs.js').SpaceTransaction} SpaceTransaction
+ * @typedef {{ signal?: AbortSignal }} WatchOptions
+ */
+
+/** The peer presents a group's items as a space with rules. This class offers those calls of that space which a group has. */
+export class Group {
+  #space;
+
+  /**
+   * @param {import('./link.js').Link} link
+   * @param {{ id: string, name: string | null, me: string }} told
+   */
+  constructor(link, { id, name, me }) {
+    this.#space = new RuledSpace(link, /** @type {any} */ ({ id, name, type: 'group' }));
+    this.id = id;
+    this.name = name ?? null;
+    this.type = 'group';
+    this.me = me;
+  }
+
+  /**
+   * @param {string} name
+   * @param {{ version?: string }} [options]
+   */
+  map(name, options) { return this.#space.map(name, options); }
+
+  /** @param {SpaceTransaction} transaction */
+  transact(transaction) { return this.#space.transact(transaction); }
+
+  /** @param {SpaceTransaction} transaction */
+  async whyRefused(transaction) { return (await this.#space.check(transaction)).reason; }
+
+  read() { return this.#space.values(); }
+  readFinal() { return this.#space.ask('group.readFinal'); }
+
+  /**
+   * @param {string} map
+   * @param {string} key
+   */
+  isFinal(map, key) { return this.#space.ask('ruled.isFinal', { member: map, key }); }
+
+  /** @param {string} entry */
+  whenFinal(entry) { return this.#space.whenFinal(entry); }
+
+  /** @param {string} entry */
+  explain(entry) { return this.#space.explain(entry); }
+
+  review() { return this.#space.review(); }
+
+  /** @param {WatchOptions} [options] */
+  watchReview(options) { return this.#watch('any', () => this.review(), options?.signal); }
+
+  /** @param {string} entry */
+  retry(entry) { return this.#space.retry(entry); }
+
+  /** @param {string} entry */
+  async dismiss(entry) { await this.#space.dismiss(entry); }
+
+  rules() { return this.#space.rules(); }
+
+  /**
+   * @param {unknown} rules
+   * @param {{ key?: string }} [options]
+   */
+  setRules(rules, options) { return this.#space.setRules(rules, options); }
+
+  members() { return this.#space.members(); }
+
+  /** @param {{ right?: string }} [options] */
+  invite(options) { return this.#space.ask('members.invite', options); }
+
+  links() { return this.#space.links(); }
+
+  /** @param {string} link */
+  async closeLink(link) { await this.#space.closeLink(link); }
+
+  /**
+   * @param {string} person
+   * @param {string} right
+   * @param {{ words?: string }} [options]
+   */
+  async setRight(person, right, options) { await this.#space.ask('group.setRight', { person, right, words: options?.words }); }
+
+  /**
+   * @param {string} person
+   * @param {{ words?: string }} [options]
+   */
+  async remove(person, options) { await this.#space.ask('group.remove', { person, words: options?.words }); }
+
+  get presence() { return this.#space.presence; }
+
+  status() { return this.#space.ask('group.status'); }
+
+  /** @param {WatchOptions} [options] */
+  watchStatus(options) { return this.#watch('groupStatus', message => message.status, options?.signal); }
+
+  /** @param {(state: object) => void} report */
+  onSync(report) { return this.#space.onSync(report); }
+
+  whenSynced() { return this.#space.whenSynced(); }
+
+  async whenHere() {
+    await this.#space.whenHere();
+    return this;
+  }
+
+  // The hooks follow a group by the next two members, as they do any object.
+
+  get place() { return this.#space.place; }
+
+  /**
+   * @param {object} from
+   * @param {AbortSignal} [signal]
+   * @param {string} [as]
+   */
+  told(from, signal, as) { return this.#space.told(from, signal, as); }
+
+  /**
+   * Yields each value that differs from the one before. A tab that takes over the store repeats the last message.
+   * @param {string} as
+   * @param {(message: any) => unknown} read
+   * @param {AbortSignal} [signal]
+   */
+  async *#watch(as, read, signal) {
+    let shown;
+    for await (const [message, feed] of this.told({ all: true }, signal, as)) {
+      if (feed.length > 0) continue;
+      const value = await read(message), text = JSON.stringify(value);
+      if (signal?.aborted) return;
+      if (text !== shown) yield value;
+      shown = text;
+    }
+  }
+}
+
+/**
+ * Returns the options of `hhs.group` as the peer takes them. A misspelled `sealer` would found a group that this page seals, so it is refused.
+ * @param {unknown} options
+ */
+export function groupArguments(options) {
+  const given = options ?? {};
+  if (Object.prototype.toString.call(given) !== '[object Object]') throw new HhsError('InvalidOperation', 'the options are to be an object, such as { rules }');
+  const { rules, sealer, invitation, ...others } = /** @type {Record<string, unknown>} */ (given), [unknown] = Object.keys(others);
+  if (unknown) throw new HhsError('InvalidOperation', `'${unknown}' is not an option of a group, which has 'rules', 'sealer' and 'invitation'`);
+  return { rules: rules === undefined || rules === null ? undefined : textOf(rules), sealer, invitation };
+}

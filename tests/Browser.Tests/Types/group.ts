@@ -1,0 +1,39 @@
+// The types of a group.
+import { open, type Group, type GroupStatus, type RuledGroup } from '../../../src/Tab/wwwroot/hhs.js';
+import { useAll, useGroupStatus, useIsFinal, useMembers, usePresence, useReview, useSync } from '../../../src/Tab/wwwroot/react.js';
+
+type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false;
+declare function typeOf<Actual>(value: Actual): { is<Expected>(...proof: Same<Actual, Expected> extends true ? [] : [never]): void };
+
+const rules = { maps: { Seats: { fields: { by: 'string' }, add: {} } } } as const;
+type Seat = { by: string };
+
+const hhs = await open();
+const club = await hhs.group<typeof rules>('club', { rules, sealer: '', invitation: location.hash }), seats = club.map('Seats');
+const untyped: Group = club;
+
+typeOf(club).is<RuledGroup<typeof rules>>();
+typeOf(await hhs.group('club')).is<typeof untyped>();
+typeOf(await seats.get('12')).is<Seat | null>();
+typeOf((await club.readFinal()).Seats).is<Record<string, Seat>>();
+typeOf(await club.whyRefused({ do: [['Seats', 'put', '12', { by: club.me }]] })).is<string | null>();
+await untyped.transact({ do: [['Tables', 'delete', '1']] });
+await club.setRight(club.me, 'own', { words: '' });
+for await (const [lost] of club.watchReview()) typeOf(lost.do![0][0]).is<'Seats'>();
+
+typeOf(useAll(seats)).is<Map<string, Seat> | undefined>();
+typeOf(useIsFinal(seats, '12')).is<boolean | undefined>();
+typeOf(useGroupStatus(club)).is<GroupStatus | undefined>();
+typeOf(useMembers(club)![0].person).is<string>();
+typeOf(useReview(club)![0].do![0][0]).is<'Seats'>();
+typeOf(usePresence(club).length).is<number>();
+typeOf(useSync(club).unsaved).is<number>();
+
+// @ts-expect-error: the rules have no such map
+club.map('Tables');
+// @ts-expect-error: a seat needs `by`
+await club.transact({ do: [['Seats', 'put', '12', {}]] });
+// @ts-expect-error: an invitation needs a right
+await club.invite({});
+// @ts-expect-error: a group keeps no history
+await club.history();
