@@ -5,6 +5,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Spaces;
+using Hhs.Groups;
 using Hhs.Hosting.Tests.Login;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
@@ -81,6 +82,9 @@ internal sealed partial class PeerWorkload(HhsPeer app, PeerWorkload.Friend frie
             async (next, key) => await Notes(await next.RuledSpaceAsync<Town>("town")).GetAsync(key) is not null),
         Of(() => app.JoinSpaceAsync<Town>("other town", friend.Invitation)) with { Refusal = "not to a space with rules" },
         Of(() => app.JoinSpaceAsync<Town>("other town", friend.Invitation, WorkloadJson.Default)) with { Refusal = "not to a space with rules" },
+        Write(async key => await Notes(await app.Groups.OpenAsync<Town>("group", TownRules, sealer: $"{app.KeyId}")).PutAsync(key, new(key)),
+            async (next, key) => await Notes(await next.Groups.OpenAsync<Town>("group")).GetAsync(key) is not null),
+        Of(() => app.Groups.JoinAsync<Town>("other group", friend.Invitation, WorkloadJson.Default)) with { Refusal = "not a group" },
         Write(AttachAsync, async (next, key) => (await next.Attachments.StatusAsync((await Gifts(next).GetAsync(key))!.File!)).Here == FileBytes),
         Of(() => Task.WhenAll(_board.ToDictionaryAsync(), _board.CountAsync(), _board.ConflictsAsync(), _board.AuthorsAsync(), _board.UnreadableAsync())),
         Of(() => _gifts.OrderBy(card => card.Title).Take(3).WatchAsync().FirstAsync().AsTask()),
@@ -215,6 +219,8 @@ internal sealed partial class PeerWorkload(HhsPeer app, PeerWorkload.Friend frie
     private static IReplicatedLog<Card> Log(HhsPeer peer) => peer.Log("log", WorkloadJson.Default.Card, isPrivate: true);
 
     private static IReplicatedMap<Note> Notes(IRuledSpace<Town> town) => town.Map(maps => maps.Notes);
+
+    private static IReplicatedMap<Note> Notes(IGroup<Town> town) => town.Map(maps => maps.Notes);
 
     private static Task<TextHandle> Text(HhsPeer peer) => peer.TextAsync("text", isPrivate: true);
 

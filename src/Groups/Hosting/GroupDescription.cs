@@ -25,10 +25,13 @@ internal static class GroupDescription
         return new([.. roster.Line.TakeLast(most).Select(decision => Describe(decision, roster))], [.. writes.Select(Describe)]);
     }
 
+    /// <summary>Returns the person of a present or former device, and any other key as it is.</summary>
+    public static KeyId PersonOf(KeyId key, Roster roster) => roster.FindReader(key) is { Kind: ReaderKind.Device } device ? device.Person : key;
+
     private static IEnumerable<GroupTrouble> TroublesOf(GroupCondition condition)
     {
         if (condition.HasFork)
-            yield return new(GroupTroubleKind.Paused, "The sealer has contradicted itself, so the group is paused until an owner is online. Your writes are kept.");
+            yield return new(GroupTroubleKind.Paused, "The sealer has contradicted itself. The group pauses until an owner is online. Your writes are kept.");
         if (condition.Doubted.Count > 0)
             yield return new(GroupTroubleKind.Doubts, $"A removal was undone or overtaken, so this device distrusts {Join(condition.Doubted)}.");
         if (condition.IsHoldingBack)
@@ -51,11 +54,8 @@ internal static class GroupDescription
         return [.. removed.Where(key => roster.FindReader(key) is { UsesLeft: > 0, Terms.Ends: var ends } && ends > now.ToUnixTimeSeconds())];
     }
 
-    private static GroupEvents.Seal Describe(Decision decision, Roster roster)
-    {
-        var person = roster.FindReader(decision.Author) is { Kind: ReaderKind.Device } device ? device.Person : decision.Author;
-        return new(decision.Number, decision.Id, $"{decision.Kind}".ToLowerInvariant(), $"{person}", decision.Time, EffectOf(decision));
-    }
+    private static GroupEvents.Seal Describe(Decision decision, Roster roster) =>
+        new(decision.Number, decision.Id, $"{decision.Kind}".ToLowerInvariant(), $"{PersonOf(decision.Author, roster)}", decision.Time, EffectOf(decision));
 
     private static string EffectOf(Decision decision) => (decision.Kind, decision.Detail) switch
     {

@@ -83,7 +83,7 @@ internal sealed class MemberCommands(GroupContext context) : IGroupRequests
 
     private Change WithPerson(string key, Func<Member, Change> begin)
     {
-        var member = KeyId.TryParse(key, out var id) ? Roster.FindMember(Roster.FindReader(id) is { Kind: ReaderKind.Device } device ? device.Person : id) : null;
+        var member = KeyId.TryParse(key, out var id) ? Roster.FindMember(GroupDescription.PersonOf(id, Roster)) : null;
         return member is null ? Change.Refused($"{key} is neither a member nor a member's device, as far as this device knows") : begin(member);
     }
 

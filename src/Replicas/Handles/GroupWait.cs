@@ -5,7 +5,7 @@ using Hhs.Model.Types.Ruled;
 namespace Hhs.Actors.Node;
 
 /// <summary>Waits for the outcome of one command about a group's members. The group keeps the request, also if the wait ends early.</summary>
-/// <remarks>It polls, so that no request stays open while the sealer is away. An open request would hold up a node's shutdown, and a browser's other tabs.</remarks>
+/// <remarks>It polls, because a request that stays open would hold up a node's shutdown, and a browser's other tabs.</remarks>
 /// <param name="group">The group.</param>
 /// <param name="command">The command. It is sent again if the group has forgotten its ticket.</param>
 internal sealed class GroupWait(ObjectHandle group, IObjectCommand command)

@@ -113,7 +113,7 @@ internal sealed class MembershipEditor(ObjectHandle handle)
     {
         if (terms.For is { } name && await handle.WithNotesAsync(notes => Task.FromResult(notes.ValidateName(name))).ConfigureAwait(false) is { } why)
             throw new HhsException(new(RejectCode.InvalidOperation, why));
-        var opening = await IsGroupAsync(cancel).ConfigureAwait(false)
+        IObjectCommand opening = await IsGroupAsync(cancel).ConfigureAwait(false)
             ? new GroupMessages.OpenLink(InvitationSecret.SeedOf(link), (Right)terms.Right, terms.Uses)
             : SignOpening(link, terms);
         await WriteAsync(opening, cancel).ConfigureAwait(false);
@@ -162,10 +162,10 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         return new(entry, people.AnyKnown(key.ToString()) ?? new(key.ToString(), Right.None, []));
     }
 
-    private IObjectCommand SignOpening(SecretKey link, AccessInvitationTerms terms)
+    private MemberMessages.Decide SignOpening(SecretKey link, AccessInvitationTerms terms)
     {
         string signature = SignedStatement.Sign(AccessChange.OpeningStatement(handle.Root, (Right)terms.Right, terms.Uses), AccessChange.OpeningProtocol, link);
-        return new MemberMessages.Decide(new AccessChange.OpenLink(link.PublicKey, new MemberSecret(link).Boxes, (Right)terms.Right, terms.Uses, signature));
+        return new(new AccessChange.OpenLink(link.PublicKey, new MemberSecret(link).Boxes, (Right)terms.Right, terms.Uses, signature));
     }
 
     private async Task<ContentHash> WriteAsync(IObjectCommand command, CancellationToken cancel)

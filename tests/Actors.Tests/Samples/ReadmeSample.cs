@@ -17,21 +17,20 @@ public sealed class ReadmeSample
         string rules = """
             { "amend": { "Only an owner changes the rules.": "right == 'own'" },
               "maps": { "Posts": {
-                "fields": { "by": "string", "text": "string" },
                 "add": { "Post in your own name.": "after.by == author", "End the key with your id.": "key.endsWith(author)" },
                 "remove": { "Ask a manager.": "before.by == author || right != 'write'" } } } }
             """;
         await using var ann = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
-        var annsForum = await ann.RuledSpaceAsync<Forum>("forum", rules);
+        var annsForum = await ann.Groups.OpenAsync<Forum>("forum", rules);
         string invitation = await annsForum.InviteAsync(MemberRight.Write);
 
         await using var bob = await HhsNode.StartAsync(new());
-        var bobsForum = await bob.JoinSpaceAsync<Forum>("forum", invitation);
-        var posts = bobsForum.Map(forum => forum.Posts);
-        await posts.AddAsync(new Post(By: await bobsForum.AuthorAsync(), "Hello!"));
+        var forum = await bob.Groups.JoinAsync<Forum>("forum", invitation);
+        var posts = forum.Map(maps => maps.Posts);
+        await posts.AddAsync(new Post(By: forum.Me, "Hello!"));
         try
         {
-            await posts.AddAsync(new Post(By: await annsForum.AuthorAsync(), "I resign."));
+            await posts.AddAsync(new Post(By: annsForum.Me, "I resign."));
         }
         catch (TransactionRefusedException refusal)
         {
@@ -40,7 +39,7 @@ public sealed class ReadmeSample
 
         Assert.Equal("Post in your own name.", Console.ToString().Trim());
         Assert.Equal(1, await posts.CountAsync());
-        var arrived = await annsForum.Map(forum => forum.Posts).ChangesAsync(withAll: true).FirstAsync();
+        var arrived = await annsForum.Map(maps => maps.Posts).ChangesAsync(withAll: true).FirstAsync();
         Assert.Equal("Hello!", arrived.Item?.Text);
     }
 }

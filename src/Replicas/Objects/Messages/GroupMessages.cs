@@ -48,7 +48,7 @@ internal static class GroupMessages
     /// <summary>Query for the group's status. The response is a <c>GroupStatus</c>.</summary>
     public sealed record GetStatus : Query;
 
-    /// <summary>Query for the newest seals of the roster and the newest final writes, at most <c>Most</c> of each. The response is <c>GroupEvents</c>.</summary>
+    /// <summary>Query for the newest roster seals and final writes, at most <c>Most</c> of each. The response is <c>GroupEvents</c>.</summary>
     public sealed record GetEvents(int Most) : Query;
 
     /// <summary>A command that other objects refuse.</summary>
