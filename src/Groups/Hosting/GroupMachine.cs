@@ -20,6 +20,9 @@ internal sealed class GroupMachine : IGroupMachine
         _group = RunningGroup.TryOpen(host, shown, out _invalid);
     }
 
+    /// <summary>The parts of the group, for the checks of a simulation. Null if the group is invalid.</summary>
+    public GroupContext? Context => _group?.Context;
+
     public bool MustStayLoaded => _group?.MustStayLoaded == true;
 
     public ObjectProtocol.Status Status => _group?.Statuses.Status ?? new(_host.Create.Hash, GroupType.Id, Entries: 1, Position.Of([_host.Create.Hash]));

@@ -35,6 +35,8 @@ internal sealed class RunningGroup
         context.View.OnIndexSorted = snapshots.OnIndexSorted;
     }
 
+    public GroupContext Context => _context;
+
     public GroupReplica Replica => _context.Replica;
 
     public StatusRequests Statuses { get; }

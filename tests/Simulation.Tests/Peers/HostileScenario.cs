@@ -29,7 +29,7 @@ public static class HostileScenario
         Parallel.For(first, first + count, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, seed =>
         {
             var plan = draw(seed);
-            var found = seed >= Plan.FirstWithRuledSpace ? RuledRun.Of(plan, out string history, counters) : HostileRun.Of(plan, out history);
+            var found = HostileRun.Of(plan, out string history, counters);
             lock (to)
             {
                 if (++done % 100 == 0) to.WriteLine($"{done} of {count} runs, {failed} failed");

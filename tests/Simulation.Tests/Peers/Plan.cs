@@ -1,5 +1,6 @@
 using System.Globalization;
 using Hhs.Model.Types.Log;
+using Hhs.Simulation.Tests.Peers.Groups;
 using Hhs.Simulation.Tests.Peers.Login;
 using Hhs.Simulation.Tests.Peers.Ruled;
 
@@ -60,9 +61,13 @@ internal sealed record Plan(int Seed, int Honest, string Guarded, string Open, I
     /// <summary>The first seed whose runs have a ruled space with cheating members, and nothing else: see <see cref="RuledRun"/>.</summary>
     public const int FirstWithRuledSpace = 1_000_000_000;
 
+    /// <summary>The first seed whose runs have a group, and nothing else: see <see cref="GroupRun"/>.</summary>
+    public const int FirstWithGroup = 1_100_000_000;
+
     /// <summary>Draws two to six honest peers, which faults happen at all, up to three hostile roles, and how much is written.</summary>
     public static Plan Draw(int seed)
     {
+        if (seed >= FirstWithGroup) return GroupPlan.Draw(seed);
         if (seed >= FirstWithRuledSpace) return RuledPlan.Draw(seed);
         if (seed >= FirstWithServer) return ServerPlan.Draw(seed);
         if (seed >= FirstWithHub) return DrawWithHub(seed);

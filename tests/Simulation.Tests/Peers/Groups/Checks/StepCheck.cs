@@ -1,0 +1,28 @@
+using Hhs.Groups;
+using Hhs.Model.Hashing;
+
+namespace Hhs.Simulation.Tests.Peers.Groups;
+
+/// <summary>Checks one peer after each of its steps, and traces its progress.</summary>
+internal sealed class StepCheck(Club club, ClubPeer peer)
+{
+    private readonly ChangesCheck? _changes = peer.HasSubscriber ? new(club, peer) : null;
+    private (GroupContext? Group, long Changes, ContentHash Head, ChapterPlace? Place, int Forks) _seen;
+
+    public FinalCheck Final { get; } = new(club, peer);
+
+    public Violation? Look()
+    {
+        if (peer is not { IsDurable: true, Group: { Replica: var replica } group }) return null;
+        if (replica.Sync.Peers.FirstOrDefault(other => other.IsIgnored) is { } ignored)
+            return new("honest", $"{peer.Name} ignores {club.Peers.First(other => other.Key == ignored.Node).Name}");
+        var (head, forks) = (replica.Roster.Head, replica.Parts.Logs.Forks.Open.Count);
+        var now = (Group: group, Changes: group.View.ChangeCount, Head: head.Id, Place: replica.Parts.Reader.Final?.Place, Forks: forks);
+        if (now == _seen) return null;
+        if ((now.Head, now.Forks) != (_seen.Head, _seen.Forks)) club.Trace($"{peer.Name} is at {head.Number} {head.Kind} {head.Id.Short}, with {forks} forks");
+        _seen = now;
+        bool hasForked = forks > 0 || replica.Roster.Reigns.Count > 1;
+        if (hasForked && !club.WasSealerRestored) return new("fork", $"{peer.Name} knows of a fork, but the sealer was never restored");
+        return Final.Look(group) ?? _changes?.Look(group);
+    }
+}

@@ -1,0 +1,44 @@
+using Hhs.Actors.Objects;
+using Hhs.Groups;
+using Hhs.Model;
+
+namespace Hhs.Simulation.Tests.Peers.Groups;
+
+/// <summary>Checks in the end that each write either counts or is in its device's review, and that the device tells the truth about it.</summary>
+/// <param name="club">The settled club.</param>
+/// <param name="everFinal">The receipts of the writes that any device has shown as final.</param>
+internal sealed class WriteCheck(Club club, HashSet<string> everFinal)
+{
+    private readonly HashSet<string> _counted = ClubRules.ReceiptsIn(club.Founder.Group!.View.Final);
+
+    public Violation? FindWrong() =>
+        club.Writes.Select(write => WhatIsWrong(write) is { } what ? new Violation("write", $"{write} {what}") : null).FirstOrDefault(found => found is not null);
+
+    private string? WhatIsWrong(ClubWrite write)
+    {
+        bool counts = _counted.Contains(write.Receipt);
+        if (!counts && everFinal.Contains(write.Receipt) && !club.WasSealerRestored) return "was final, but does not count";
+        if (write.Id is not { } id) return counts && WasRefused(write) ? "was refused at once, but counts" : null;
+        if (write.Device.Group is not { View: var view, Replica.Own.IsIn: var isIn }) return "is on a device that cannot load the group";
+        if (view.Writes.FindInReview(id)?.Verdict?.Reason is not { } reason)
+        {
+            if (counts) return isIn && view.Show().Settlement.Explain(id) is { IsFinal: false } or { Verdict.IsLive: false } ? "counts unknown to its device" : Count("count");
+            if (write.IsAfterBackup) return Count("were lost with a restored disk");
+            return !isIn && club.WasSealerRestored ? Count("were undone after their device's removal") : "is lost";
+        }
+        if (reason == Outbox.Removed) return Count("are in the review of a removed device");
+        if (reason == Outbox.OutcomeUnknown) return MayBeUnknown(write.Device) ? Count("have an unknown outcome") : "has an unknown outcome without a cause";
+        return counts ? "is in the review, but counts" : Count("are in the review");
+    }
+
+    private bool MayBeUnknown(ClubPeer device) => device.Restores > 0 || device.MayReturn || club.WasSealerRestored;
+
+    private static bool WasRefused(ClubWrite write) =>
+        write.Response is { IsCompleted: true, Result: ObjectProtocol.Refused { Why.Code: not RejectCode.NotStored } };
+
+    private string? Count(string fate)
+    {
+        club.Counters.Add($"writes that {fate}");
+        return null;
+    }
+}

@@ -1,0 +1,86 @@
+using Hhs.Actors.Objects;
+using Hhs.Groups;
+using Hhs.Model.Hashing;
+using Hhs.Model.Types.Sealed;
+using Hhs.Simulation.Tests.Peers.Ruled;
+
+namespace Hhs.Simulation.Tests.Peers.Groups;
+
+/// <summary>The world of one run: a group, its members' devices, and a relay.</summary>
+internal sealed class Club
+{
+    public Club(Plan plan, PeerWorld world)
+    {
+        World = world;
+        var random = new Random(plan.Seed);
+        Relay = new(this, world.AddHonest("relay"), person: null);
+        string[] later = ["ann2", "cy1", "olga2"];
+        random.Shuffle(later);
+        foreach (string name in First.Concat(later).Take(plan.Honest)) AddDevice(name, random);
+        Sealer = plan.Open == GroupPlan.RelaySeals ? Relay : Founder;
+    }
+
+    public PeerWorld World { get; }
+
+    public ContentHash Id { get; private set; }
+
+    public ClubPeer Relay { get; }
+
+    public ClubPeer Sealer { get; }
+
+    public List<ClubPeer> Devices { get; } = [];
+
+    public IEnumerable<ClubPeer> Peers => Devices.Prepend(Relay);
+
+    /// <summary>The owner's first device. It is never removed.</summary>
+    public ClubPeer Founder => Devices[0];
+
+    public List<ClubWrite> Writes { get; } = [];
+
+    /// <summary>The changes of members whose callers still wait.</summary>
+    public List<MemberCall> Calls { get; } = [];
+
+    /// <summary>Only such a sealer can contradict itself, and so make an owner take over.</summary>
+    public bool WasSealerRestored => Sealer.Restores > 0;
+
+    public RuledCounters Counters { get; } = new();
+
+    /// <summary>The number of actions that <see cref="After"/> still has to run.</summary>
+    public int PendingSteps { get; private set; }
+
+    public void Found(Random random)
+    {
+        byte[] secret = new byte[32];
+        random.NextBytes(secret);
+        ReaderCard[] cards = [ReaderCard.Of(Founder.Card), ReaderCard.OfPhrase(Owner.Create(Founder.Person))];
+        Id = Founder.Peer.Create(GroupCreate.PayloadOf(Household.KeysOf(Founder.Peer)[0], cards, Sealer.Key, secret));
+        Founder.Follow();
+        Relay.Follow();
+        Founder.Apply(new GroupMessages.Found(ClubRules.Text));
+        Founder.Apply(new SpaceMessages.Write(ClubRules.Opening));
+    }
+
+    /// <summary>Schedules a step, or the rest of one.</summary>
+    public void After(double seconds, Action action)
+    {
+        PendingSteps++;
+        World.World.After(TimeSpan.FromSeconds(seconds), () =>
+        {
+            PendingSteps--;
+            action();
+        });
+    }
+
+    public void Trace(string line) => World.World.Trace(line);
+
+    private void AddDevice(string name, Random random)
+    {
+        var person = Devices.Find(other => other.Name[..^1] == name[..^1])?.Person ?? Household.NewSecret(random);
+        var peer = World.AddHonest(name);
+        peer.Dial(Relay.Peer);
+        if (Devices.Count > 0 && random.Next(3) == 0) peer.Dial(random.Pick(Devices).Peer);
+        Devices.Add(new(this, peer, person) { HasSubscriber = random.Next(2) == 0 });
+    }
+
+    private static readonly string[] First = ["olga1", "ann1", "bob1"];
+}

@@ -1,0 +1,108 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
+using Hhs.Groups;
+using Hhs.Model.Identity;
+using Hhs.Model.Types.Sealed;
+using Hhs.Peer.Objects;
+
+namespace Hhs.Simulation.Tests.Peers.Groups;
+
+/// <summary>The relay, or a person's device. Steps use it through the object's messages, and checks read its memory.</summary>
+internal sealed class ClubPeer
+{
+    private readonly Club _club;
+
+    /// <param name="club">The club.</param>
+    /// <param name="peer">The process and its disk.</param>
+    /// <param name="person">The key of the person's recovery phrase. The relay has none.</param>
+    public ClubPeer(Club club, HonestPeer peer, MemberSecret? person)
+    {
+        (_club, Peer, Person, Key) = (club, peer, person!, peer.Tab.Identity.KeyId);
+        if (person is null) return;
+        var user = new DeviceUser(peer.Tab.Journal, peer.Tab.Identity);
+        user.SwitchTo(person.Signing);
+        Card = user.Known!.Value.Card;
+    }
+
+    public HonestPeer Peer { get; }
+
+    public string Name => Peer.Name;
+
+    public KeyId Key { get; }
+
+    public MemberSecret Person { get; }
+
+    public Card Card { get; } = null!;
+
+    public bool HasSubscriber { get; init; }
+
+    /// <summary>True once it knows the group's id.</summary>
+    public bool Follows { get; private set; }
+
+    /// <summary>True once a step has begun to bring it in.</summary>
+    public bool IsExpected { get; set; }
+
+    /// <summary>True once its person has been invited again after a removal.</summary>
+    public bool MayReturn { get; set; }
+
+    /// <summary>How often a backup has replaced its disk.</summary>
+    public int Restores { get; set; }
+
+    /// <summary>It dies after so many further steps that change its disk, before anybody hears of the last one. Null for never.</summary>
+    public int? CommitsBeforeCrash { get; set; }
+
+    /// <summary>The group in its memory, or null if the peer is down or has not loaded it.</summary>
+    public GroupContext? Group => (Host?.Machine as GroupMachine)?.Context;
+
+    /// <summary>True if its disk has all that <see cref="Group"/> shows, so that apps and peers may have been told of it.</summary>
+    public bool IsDurable => Host is { IsCommitting: false, Store.HasChanges: false };
+
+    /// <summary>The device's right, as far as it knows.</summary>
+    public Right Right => Group?.Replica.Own.Right ?? Right.None;
+
+    public void Follow()
+    {
+        Follows = true;
+        if (Peer.IsUp) Peer.Follow(_club.Id);
+    }
+
+    public void Restart()
+    {
+        if (Peer.IsUp) return;
+        (Peer.Disk.WritesBeforeCrash, CommitsBeforeCrash) = (null, null);
+        Peer.Restart();
+        if (Peer.Tab.Journal.Persistent?.Snapshots?.Read(_club.Id) is not null) _club.Counters.Add("starts with a snapshot");
+        if (Follows) Follow();
+    }
+
+    /// <summary>Returns the task of the response. It never completes if the device dies first, or cannot load the group.</summary>
+    public Task<object> Apply(IObjectCommand command) => Request(new ObjectProtocol.Apply(command));
+
+    /// <inheritdoc cref="Apply"/>
+    public Task<object> Request(object request)
+    {
+        var response = new TaskCompletionSource<object>();
+        Send(request, response);
+        _club.World.Pump();
+        return response.Task;
+    }
+
+    public void Send(object request, object caller)
+    {
+        if (!Peer.IsUp) return;
+        Peer.Tab.Loop.Post(() =>
+        {
+            try
+            {
+                if (Peer.Has(_club.Id)) Peer.Tab.Replicas.GetOrOpen(_club.Id).Handle(request, caller);
+            }
+            catch (JournalException)
+            {
+                _club.Trace($"{Name} cannot load the group, because its disk is full");
+            }
+        });
+    }
+
+    private GroupHost? Host => Peer.IsUp ? (Peer.Tab.Replicas.FindOpen(_club.Id) as FullCopyDriver)?.Machine.Group : null;
+}

@@ -1,0 +1,125 @@
+using Hhs.Actors.Objects;
+using Hhs.Simulation.Tests.Peers.Ruled;
+
+namespace Hhs.Simulation.Tests.Peers.Groups;
+
+/// <summary>One run of a plan with a group: it is founded, the steps happen, all faults end, and everything must become final.</summary>
+internal sealed class GroupRun
+{
+    private readonly Plan _plan;
+    private readonly Random _random;
+    private readonly Club _club;
+    private readonly SettledCheck _settled;
+    private readonly Dictionary<HonestPeer, (ClubPeer Peer, StepCheck Check)> _peers;
+    private readonly Dictionary<ClubPeer, long> _diskChanges = [];
+
+    private GroupRun(Plan plan, PeerWorld world)
+    {
+        (_plan, _random, _club) = (plan, new(~plan.Seed), new(plan, world));
+        _settled = new(_club);
+        _peers = _club.Peers.ToDictionary(peer => peer.Peer, peer => (peer, new StepCheck(_club, peer)));
+        foreach (var peer in _club.Peers) peer.Peer.Warned += OnWarned;
+        world.Stepped = OnStepped;
+    }
+
+    /// <inheritdoc cref="RuledRun.Of"/>
+    public static Violation? Of(Plan plan, out string history, RuledCounters counters)
+    {
+        var world = new PeerWorld(plan.Seed) { ChecksBudgets = false, HasSnapshotsOnDisk = plan.Seed % 3 != 0 };
+        var found = HostileRun.OnOwnThread(() =>
+        {
+            var run = new GroupRun(plan, world);
+            var broken = run.Run();
+            foreach (string line in run._club.Peers.SelectMany(peer => PeerReport.Of(run._club, peer))) world.World.Trace(line);
+            lock (counters) counters.Add(run._club.Counters);
+            return world.Unfair ?? broken;
+        });
+        history = world.World.History;
+        return found;
+    }
+
+    private PeerWorld World => _club.World;
+
+    private Violation? Run()
+    {
+        _club.Found(_random);
+        if (Settle() is { } unfounded) return unfounded;
+        foreach (var step in _plan.Steps) _club.After(step.At, () => Run(step));
+        if (Settle() is { } unsettled) return unsettled;
+        _club.Calls.Clear();
+        new ClubMembers(_club, _random).JoinNext(_club.Founder);
+        return Settle() ?? WriteLast() ?? FindChatter() ?? CheckWrites() ?? new RelayCheck(_club).FindSecret();
+    }
+
+    private void Run(Step step)
+    {
+        _club.Trace($"* {step}");
+        var random = new Random(step.Seed);
+        bool isKnown = new ClubWrites(_club, random).Run(step.What) || new ClubMembers(_club, random).Run(step.What) || new ClubFaults(_club, random).Run(step.What);
+        if (!isKnown) throw new ArgumentException($"there is no step '{step.What}'", nameof(step));
+    }
+
+    private void OnStepped(HonestPeer stepped)
+    {
+        var (peer, check) = _peers[stepped];
+        bool hasCommitted = _diskChanges.GetValueOrDefault(peer) != stepped.Disk.Changes;
+        _diskChanges[peer] = stepped.Disk.Changes;
+        if (hasCommitted && peer.CommitsBeforeCrash-- == 0) stepped.Die();
+        if (check.Look() is { } broken) World.Found(broken);
+    }
+
+    private void OnWarned(string warning)
+    {
+        if (warning.Contains("a call has failed", StringComparison.Ordinal)) World.Found(new("exception", warning));
+    }
+
+    private Violation? Settle()
+    {
+        for (int calm = 0; ; calm++)
+        {
+            World.Pass(1);
+            if (World.Unfair is not null) return World.Unfair;
+            if (_club.PendingSteps > 0) calm = 0;
+            else if (_settled.FindUnfinished() is not { } unfinished) return null;
+            else if (calm == SettleSecondsMax) return unfinished;
+            else if (calm % PatienceSeconds == PatienceSeconds - 1) EndDoubts();
+        }
+    }
+
+    // Only a user can end a doubt about somebody who stays. She thereby lets a removed person read again.
+    private void EndDoubts()
+    {
+        foreach (var device in _settled.Members.Where(device => device.Group?.Replica.Condition.Doubted.Count > 0).ToList())
+        {
+            _club.Counters.Add("doubts that a user has ended");
+            _club.Writes.ForEach(write => write.HiddenFrom.RemoveAll(_settled.Members.Contains));
+            device.Group!.Replica.Actions.EndDoubts();
+            device.Request(new ObjectProtocol.GetStatus());
+        }
+    }
+
+    private Violation? WriteLast()
+    {
+        var writes = new ClubWrites(_club, _random);
+        var last = writes.Send(writes.PickWriter(), ClubRules.Note);
+        return Settle() ?? (ClubRules.ReceiptsIn(_club.Founder.Group!.View.Final).Contains(last.Receipt) ? null : new("progress", $"the last write, {last}, fails"));
+    }
+
+    private Violation? FindChatter()
+    {
+        World.Pass(PatienceSeconds);
+        long Sent() => _club.Peers.Sum(peer => peer.Group?.Replica.Sync.Peers.Sum(other => other.Sent) ?? 0);
+        var (before, connections) = (Sent(), World.Wires.ToArray());
+        World.Pass(PatienceSeconds);
+        return Sent() == before || !connections.SequenceEqual(World.Wires) ? Settle() : new("idle", "the peers keep talking, although all agree");
+    }
+
+    private Violation? CheckWrites()
+    {
+        _club.Counters.Add("repairs", _club.Founder.Group!.Replica.Roster.Reigns.Count - 1);
+        _club.Counters.Add("writes that a removed device must not read", _club.Writes.Count(write => write.HiddenFrom.Count > 0));
+        return new WriteCheck(_club, [.. _peers.Values.SelectMany(each => each.Check.Final.EverFinal)]).FindWrong();
+    }
+
+    private const int PatienceSeconds = 20, SettleSecondsMax = 150;
+}

@@ -1,0 +1,111 @@
+using Hhs.Simulation.Tests.Peers.Ruled;
+
+namespace Hhs.Simulation.Tests.Peers.Groups;
+
+/// <summary>The steps in which a network, a process, a disk or a clock fails. Each fault ends by itself.</summary>
+internal sealed class ClubFaults(Club club, Random random)
+{
+    /// <summary>Returns false if the step is of another class.</summary>
+    public bool Run(string step)
+    {
+        if (!All.Contains(step)) return false;
+        var victim = random.Next(3) == 0 ? club.Sealer : random.Pick([.. club.Peers.Where(peer => peer.Follows)]);
+        switch (step)
+        {
+            case Offline: GoOffline(victim); break;
+            case Partition: Separate(victim, random.Pick([.. club.Peers])); break;
+            case Silence: FallSilent(); break;
+            case CrashInWrite: Crash(victim, "crashes in a write", () => victim.Peer.Disk.WritesBeforeCrash = random.Next(6)); break;
+            case CrashAfterCommit: Crash(victim, "crashes after a commit", () => victim.CommitsBeforeCrash = random.Next(6)); break;
+            case FullDisk: FillDisk(victim); break;
+            case WrongClock: MisadjustClock(victim); break;
+            case Fork: BackUpAndRestore(club.Sealer, cutsOffWitnesses: true); break;
+            default: BackUpAndRestore(victim, cutsOffWitnesses: false); break;
+        }
+        return true;
+    }
+
+    public void GoOffline(ClubPeer victim)
+    {
+        if (!victim.Peer.IsUp) return;
+        club.Trace($"{victim.Name} goes offline");
+        victim.Peer.Tab.SetOnline(false);
+        club.World.Pump();
+        Later(() => victim.Peer.Tab.SetOnline(true));
+    }
+
+    private void Separate(ClubPeer one, ClubPeer other)
+    {
+        club.Trace($"{one.Name} and {other.Name} are apart");
+        club.World.Apart.Add((one.Name, other.Name));
+        string[] names = [one.Name, other.Name];
+        foreach (var wire in club.World.Wires.Where(wire => names.Contains(wire.One.Owner) && names.Contains(wire.Other.Owner)).ToArray()) wire.Break();
+        Later(() => club.World.Apart.Remove((one.Name, other.Name)));
+    }
+
+    private void FallSilent()
+    {
+        if (random.PickOrNull(club.World.Wires) is not { } wire) return;
+        random.Pick([wire.One, wire.Other]).IsSilent = true;
+        Later(wire.Break);
+    }
+
+    private void Crash(ClubPeer victim, string counter, Action arm)
+    {
+        arm();
+        Write();
+        Later(() =>
+        {
+            club.Counters.Add(victim.Peer.IsUp ? "crashes at rest" : counter);
+            victim.Peer.Die();
+            victim.Restart();
+        });
+    }
+
+    private void FillDisk(ClubPeer victim)
+    {
+        club.Trace($"the disk of {victim.Name} is full");
+        victim.Peer.Disk.Room = victim.Peer.Disk.Length + random.Next(3000);
+        Write();
+        Later(() => victim.Peer.Disk.Room = long.MaxValue);
+    }
+
+    private void MisadjustClock(ClubPeer victim)
+    {
+        victim.Peer.Time.Error = TimeSpan.FromSeconds(random.Pick([-400 * 86_400, -3_600, -2, 2, 3_600, 400 * 86_400]));
+        club.Trace($"the clock of {victim.Name} is wrong by {victim.Peer.Time.Error}");
+        if (random.Next(2) == 0) Later(() => victim.Peer.Time.Error = default);
+    }
+
+    // A restored sealer forks only if it seals before it hears from a peer that has its lost seals.
+    private void BackUpAndRestore(ClubPeer victim, bool cutsOffWitnesses)
+    {
+        var (backup, saved) = (victim.Peer.Disk.Copy(), club.Writes.FindAll(write => write.Id is not null));
+        var writer = cutsOffWitnesses ? new ClubWrites(club, random).PickWriter() : null;
+        club.Trace($"{victim.Name} is backed up");
+        if (writer is not null && writer != victim) GoOffline(writer);
+        Write();
+        Later(() =>
+        {
+            victim.Peer.Die();
+            victim.Peer.Disk.PutBack(backup);
+            victim.Restores++;
+            foreach (var write in club.Writes.Except(saved).Where(write => write.Device == victim)) write.IsAfterBackup = true;
+            club.Counters.Add(victim == club.Sealer ? "restored sealers" : "other restores");
+            club.Trace($"{victim.Name} is restored");
+            if (writer is not null) club.Peers.Except([writer, victim, club.Relay]).ToList().ForEach(GoOffline);
+            victim.Restart();
+            if (writer is not null) new ClubWrites(club, random).WriteOne(writer);
+        });
+    }
+
+    // A fault of a disk shows only if something is stored meanwhile.
+    private void Write() => new ClubWrites(club, random).Run(ClubWrites.Write);
+
+    private void Later(Action action) => club.After(0.5 + (random.NextDouble() * 7.5), action);
+
+    private const string Offline = "go-offline", Partition = "part", Silence = "silence", CrashInWrite = "kill-in-write", CrashAfterCommit = "kill-after-commit";
+    private const string FullDisk = "full-disk", WrongClock = "wrong-clock", Restore = "restore-backup", Fork = "restore-sealer-unseen";
+
+    public static readonly string[] All = [Offline, Partition, Silence, CrashInWrite, CrashAfterCommit, FullDisk, WrongClock, Restore, Fork];
+}
