@@ -9,6 +9,8 @@ namespace Hhs.Groups;
 /// </remarks>
 internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader loader, BaseChecker bases)
 {
+    private (ContentHash Chapter, byte[]? Key) _lastKey;
+
     /// <summary>The state so far, or null if the device has none yet.</summary>
     public FinalState? Final { get; private set; }
 
@@ -41,6 +43,7 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
     public void Replace(FinalState state, bool isRewind)
     {
         Final = state;
+        if (isRewind) logs.Diary.Remove(Note.Bookmark);
         Replaced?.Invoke(state, isRewind);
     }
 
@@ -92,6 +95,7 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
     private bool TryFinish(Chapter chapter)
     {
         At = Roster.Line[(chapter.End?.Number ?? Roster.Line.Count) - 1].Id;
+        if (chapter.End is not null) KeepPlace(chapter);
         var log = chapter.End is null ? logs.Chapters.Of(chapter) : logs.Chapters.FindComplete(chapter);
         if (log is null || chapter.Format > GroupLimits.Format) return false;
         if (chapter.Last is { } last && (Final!.Place.Count > last.Count || !log.Reaches(Final.Place)))
@@ -106,12 +110,28 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
         bases.Check(chapter, Final!.Start, seed.Key);
         if (seed.Key is { } key) ReadBlocks(log, logs.Chapters.CountOf(chapter), key);
         if (chapter.End is null) (IsCurrent, PresentSeed) = (true, seed);
+        else if (Bookmark.In(logs.Diary)?.Place.Chapter == chapter.Id) logs.Diary.Remove(Note.Bookmark);
         return chapter.End is not null;
+    }
+
+    // An ended chapter is read only when it is whole, and only up to its last seal. A restart must not hide the writes that were final before.
+    private void KeepPlace(Chapter ended)
+    {
+        var place = Final!.Place;
+        if (Bookmark.In(logs.Diary) is not { } mark || mark.Place.Chapter != ended.Id)
+        {
+            if (place.Count > 0 && _lastKey.Chapter == ended.Id) new Bookmark(place, _lastKey.Key!, Guesses.GetValueOrDefault(ended.Id)).Save(logs.Diary);
+            return;
+        }
+        if (place.Count >= mark.Place.Count || logs.Chapters.CopiesOf(ended.Id).FirstOrDefault(copy => copy.Reaches(mark.Place)) is not { } log) return;
+        if (mark.Guess != default) Guesses[ended.Id] = mark.Guess;
+        ReadBlocks(log, mark.Place.Count, mark.Key);
     }
 
     private void ReadBlocks(ChapterLog log, int count, byte[] key)
     {
-        while (Final!.Place.Count < count)
+        _lastKey = (Final!.Place.Chapter, key);
+        while (Final.Place.Count < count)
         {
             var block = log.BlockAt(Final.Place.Count + 1);
             Final.Read(block, Roster, Open, Judged!);

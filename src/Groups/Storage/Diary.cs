@@ -6,7 +6,7 @@ namespace Hhs.Groups;
 /// <summary>The kinds of a diary's notes. The numbers are stored.</summary>
 internal enum Note
 {
-    Outbox = 1, Review, Refused, Seed, Secret, Origin, PendingRequest, PendingEntry, Wish, Invitation, Pin, Doubts, Fork, CheckedBase, TakenOver,
+    Outbox = 1, Review, Refused, Seed, Secret, Origin, PendingRequest, PendingEntry, Wish, Invitation, Pin, Doubts, Fork, CheckedBase, TakenOver, Bookmark,
 }
 
 /// <summary>This node's own notes about a group: all that does not follow from the sealed logs. It is a small, encrypted, durable dictionary.</summary>
