@@ -50,6 +50,9 @@ internal sealed class ChapterLogs
     public IEnumerable<ChapterLog> CopiesOf(ContentHash chapter) =>
         new[] { 0, _newestCopy.GetValueOrDefault(chapter) }.Distinct().Select(copy => CopyOf(chapter, copy));
 
+    /// <summary>Returns true if an ended chapter is known to have two branches.</summary>
+    public bool HasBranches(Chapter chapter) => chapter.End is not null && _newestCopy.GetValueOrDefault(chapter.Id) > 0;
+
     /// <summary>Starts an empty copy of a chapter whose present copy is on a wrong branch.</summary>
     public void StartAgain(Chapter chapter)
     {

@@ -78,9 +78,11 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
     private bool HasMoreOf(GroupPeer peer, Chapter chapter)
     {
         if (peer.Known?.Next is not { } place || peer.Failed.Contains(chapter.Id) || peer.Status!.FirstChapter > chapter.Start) return false;
-        if (place.Chapter == chapter.Id) return Math.Min(place.Count, chapter.Last?.Count ?? int.MaxValue) > logs.Chapters.CountOf(chapter);
-        return Roster.FindChapter(place.Chapter)?.Index > chapter.Index;
+        if (place.Chapter != chapter.Id) return HasWhole(peer, chapter);
+        return !logs.Chapters.HasBranches(chapter) && Math.Min(place.Count, chapter.Last?.Count ?? int.MaxValue) > logs.Chapters.CountOf(chapter);
     }
+
+    private bool HasWhole(GroupPeer peer, Chapter chapter) => peer.Known?.Next is { } place && Roster.FindChapter(place.Chapter)?.Index > chapter.Index;
 
     // A member could claim to have dropped chapters only to make this node load a false base.
     private bool HasDroppedNext(GroupPeer peer)
@@ -140,6 +142,8 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
         if (Roster.FindChapter(end.Chapter) is not { } chapter || chapter.Index < holdings.First.Index) return false;
         if (logs.Chapters.FindComplete(chapter) is not null) return true;
 
+        // Any other peer may be on the wrong branch too, and would spoil the second copy.
+        if (logs.Chapters.HasBranches(chapter) && !HasWhole(peer, chapter)) return true;
         var log = logs.Chapters.Of(chapter);
         foreach (var block in blocks.Items.SkipWhile(block => (block.Seal.Body as ChapterSeal)?.Number <= log.Count).TakeWhile(_ => !IsOnWrongBranch(chapter)))
         {
@@ -154,7 +158,7 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
     // Only a seal of the chapter's sealer shows that the copy is on a wrong branch.
     private bool TryStartAgain(GroupPeer peer, Chapter chapter, Block block)
     {
-        if (chapter.End is null || block.Seal.Author != chapter.Sealer || !block.Seal.IsSigned || !peer.Restarted.Add(chapter.Id)) return false;
+        if (chapter.End is null || block.Seal.Author != chapter.Sealer || !block.Seal.IsSigned || !peer.Restarted.Add(chapter.End.Id)) return false;
         logs.Chapters.StartAgain(chapter);
         return true;
     }

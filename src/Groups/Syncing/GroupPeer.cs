@@ -34,7 +34,7 @@ internal sealed class GroupPeer(PeerId id, KeyId node, Action<PeerId, byte[]> se
     /// <summary>The heads, chapters and files that the peer has not delivered since its last status.</summary>
     public HashSet<ContentHash> Failed { get; } = [];
 
-    /// <summary>The chapters for which this peer's blocks have started a second copy.</summary>
+    /// <summary>The chapters for which this peer's blocks have started a second copy, by the seals that ended them.</summary>
     public HashSet<ContentHash> Restarted { get; } = [];
 
     /// <summary>The part of the peer's line that differs from this node's, while it is being downloaded.</summary>
