@@ -20,17 +20,16 @@ internal sealed class ChapterLogs
     public ChapterLogs(IGroupStore store, RosterLog roster)
     {
         (_store, _roster) = (store, roster);
-        foreach (string log in store.Logs.Where(log => log.StartsWith(Prefix, StringComparison.Ordinal)))
+        foreach (string log in Names)
         {
-            var chapter = ContentHash.Parse(log.AsSpan(Prefix.Length, ContentHash.TextLength));
+            var chapter = ChapterIn(log);
             int copy = int.Parse(log.AsSpan(Prefix.Length + ContentHash.TextLength + 1), CultureInfo.InvariantCulture);
             _newestCopy[chapter] = Math.Max(copy, _newestCopy.GetValueOrDefault(chapter));
         }
     }
 
     /// <summary>The ids of the chapters that have blocks, on any line.</summary>
-    public IEnumerable<ContentHash> Stored =>
-        _store.Logs.Where(log => log.StartsWith(Prefix, StringComparison.Ordinal)).Select(log => ContentHash.Parse(log.AsSpan(Prefix.Length, ContentHash.TextLength)));
+    public IEnumerable<ContentHash> Stored => Names.Select(ChapterIn);
 
     /// <summary>Returns the copy that has the whole chapter, or else the one that is being filled.</summary>
     public ChapterLog Of(Chapter chapter) => FindComplete(chapter) ?? CopyOf(chapter.Id, _newestCopy.GetValueOrDefault(chapter.Id));
@@ -87,6 +86,10 @@ internal sealed class ChapterLogs
     {
         for (int left = reader.Int(); left > 0; left--) _summaries.Add(reader.Text(), reader.Bytes());
     }
+
+    private IEnumerable<string> Names => _store.Logs.Where(log => log.StartsWith(Prefix, StringComparison.Ordinal));
+
+    private static ContentHash ChapterIn(string name) => ContentHash.Parse(name.AsSpan(Prefix.Length, ContentHash.TextLength));
 
     private ChapterLog CopyOf(ContentHash chapter, int copy)
     {

@@ -2,7 +2,8 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups;
 
-/// <summary>Encrypts a secret for one reader with X-Wing, which also resists quantum computers. Source: docs/protocol/groups.md#envelopes-and-welcomes.</summary>
+/// <summary>Encrypts a secret for one reader with X-Wing, which also resists quantum computers.</summary>
+/// <remarks>Source: docs/protocol/groups.md#envelopes-and-welcomes.</remarks>
 internal static class Envelope
 {
     /// <summary>Returns X-Wing's ciphertext, followed by the encrypted text. Equal arguments give equal bytes.</summary>

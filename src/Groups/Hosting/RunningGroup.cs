@@ -41,7 +41,8 @@ internal sealed class RunningGroup
 
     public StatusRequests Statuses { get; }
 
-    public bool MustStayLoaded => _contents.HasSubscribers || Replica.Sync.Peers.Count > 0 || !_gate.IsIdle || Replica.Parts.Wishes.Count > 0 || _timerAt is not null;
+    public bool MustStayLoaded =>
+        _contents.HasSubscribers || Replica.Sync.Peers.Count > 0 || !_gate.IsIdle || Replica.Parts.Wishes.Count > 0 || _timerAt is not null;
 
     /// <summary>Loads a group. Returns null and the reason if its first entry is invalid.</summary>
     public static RunningGroup? TryOpen(IGroupHost host, ShownStates? shown, out Reject why)
@@ -132,7 +133,10 @@ internal sealed class RunningGroup
     {
         var (head, own, view) = (Replica.Roster.Head, Replica.Own, _context.View);
         if (own.Reader is { } device && (head.Id != _shown.Head || view.OwnDevice.Length == 0))
-            (view.OwnAuthor, view.OwnPerson, view.OwnDevice) = (Replica.Roster.AuthorAt(device.Key, head.Number), device.Person.ToString(), device.Key.ToString());
+        {
+            view.OwnAuthor = Replica.Roster.AuthorAt(device.Key, head.Number);
+            (view.OwnPerson, view.OwnDevice) = (device.Person.ToString(), device.Key.ToString());
+        }
         foreach (var handler in _handlers) handler.OnChanged();
 
         var now = (Head: head.Id, Seed: Replica.Parts.Reader.PresentSeed?.Entry, Condition: _contents.HasSubscribers ? Replica.Condition : _shown.Condition);

@@ -74,7 +74,8 @@ internal sealed class GroupReplica : IOutbox
     /// <param name="environment">Keys, clocks and the network.</param>
     /// <param name="snapshot">A result of <see cref="GroupSnapshot.Save"/> by the same build, or null.</param>
     /// <param name="why">Receives the reason.</param>
-    public static GroupReplica? TryOpen(Entry create, IGroupStore store, IWriteObserver observer, GroupEnvironment environment, byte[]? snapshot, out Reject why)
+    public static GroupReplica? TryOpen(
+        Entry create, IGroupStore store, IWriteObserver observer, GroupEnvironment environment, byte[]? snapshot, out Reject why)
     {
         var entry = GroupCreate.TryRead(create.Payload);
         var ruling = entry is null ? Ruling.No("the group's first entry is malformed") : RosterJudge.JudgeCreate(create.Hash, entry);

@@ -61,5 +61,6 @@ internal sealed class GroupSnapshot
     // A false base can have any number. Beyond this range they all compare alike with those of writes.
     private static long Bounded(long number) => Math.Clamp(number, 0, FieldReader.LongMax);
 
-    private ImmutableDictionary<KeyId, long> ReadNumbers() => ImmutableDictionary.CreateRange(_fields.List(() => KeyValuePair.Create(_fields.KeyId(), _fields.Long())));
+    private ImmutableDictionary<KeyId, long> ReadNumbers() =>
+        ImmutableDictionary.CreateRange(_fields.List(() => KeyValuePair.Create(_fields.KeyId(), _fields.Long())));
 }

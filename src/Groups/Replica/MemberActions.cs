@@ -3,7 +3,7 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups;
 
-/// <summary>Turns a user's decisions about members into requests. Each returns at once, and its <see cref="Wish"/> is done when the request is sealed.</summary>
+/// <summary>Turns a user's decisions about members into requests. Each returns a <see cref="Wish"/> at once.</summary>
 internal sealed class MemberActions(GroupReplica replica, GroupParts parts, GroupEnvironment environment)
 {
     /// <summary>Gives a new group its rules. Only the founder's device can, and only once. It writes the first base as soon as it may.</summary>
@@ -20,7 +20,7 @@ internal sealed class MemberActions(GroupReplica replica, GroupParts parts, Grou
     public Wish Give(KeyId person, Right right, IReadOnlyList<ReaderCard> cards, SecretKey? phrase = null, KeyId[]? links = null) =>
         Ask(phrase, author => AdmissionsOf(author, cards) is { } admissions ? new Request.Give(Roster.Head.Id, person, right, links ?? [], admissions) : null);
 
-    /// <summary>Brings a member's device or phrase in. With her phrase, a new device brings itself in, and reads by the phrase until it has caught up.</summary>
+    /// <summary>Brings a member's device or phrase in. With her phrase, a new device brings itself in, and catches up by the phrase.</summary>
     public Wish AddCard(ReaderCard card, SecretKey? phrase = null)
     {
         if (phrase is not null && Own.Find(card.Reader) is not null && !replica.Condition.IsReady)

@@ -2,7 +2,8 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups;
 
-/// <summary>The effect of one roster seal, without signatures, cards or envelopes. <see cref="RosterJudge"/> makes it, and <see cref="Roster"/> applies it.</summary>
+/// <summary>The effect of one roster seal, without signatures, cards or envelopes.</summary>
+/// <remarks><see cref="RosterJudge"/> makes it, and <see cref="Roster"/> applies it.</remarks>
 /// <param name="Request">The id of the request.</param>
 /// <param name="Kind">The request's action.</param>
 /// <param name="Author">The key that signed the request.</param>

@@ -136,7 +136,10 @@ internal sealed class GroupSync
     {
         var peers = _peers.FindAll(peer => !peer.IsIgnored && keys?.Contains(peer.Node.Hash) != false);
         int heard = peers.Count(peer => peer.Known is not null);
-        return new(heard, peers.Count - heard, peers.Count(_downloader.IsBehind), Waiting: 0, IsUnderWay: false) { Untaken = peers.Exists(HasDelivered) ? 0 : 1 };
+        return new(heard, peers.Count - heard, peers.Count(_downloader.IsBehind), Waiting: 0, IsUnderWay: false)
+        {
+            Untaken = peers.Exists(HasDelivered) ? 0 : 1,
+        };
     }
 
     private static bool IsTaking(GroupPeer peer) => peer is { IsIgnored: false, Status: { IsFull: false, Forks: [] } };

@@ -28,7 +28,8 @@ internal static class MessageCodec
     public static byte[] Write(Piece piece) => new FieldWriter().Byte(PieceKind).Bytes(piece.Bytes.Span).ToArray();
 
     /// <summary>Writes stored blocks without parsing them.</summary>
-    public static byte[] WriteBlocks(bool isAnswer, IReadOnlyCollection<ReadOnlyMemory<byte>> blocks) => WriteAll(new FieldWriter().Byte(BlocksKind).Flag(isAnswer), blocks);
+    public static byte[] WriteBlocks(bool isAnswer, IReadOnlyCollection<ReadOnlyMemory<byte>> blocks) =>
+        WriteAll(new FieldWriter().Byte(BlocksKind).Flag(isAnswer), blocks);
 
     public static byte[] WriteUnsealed(IReadOnlyCollection<ReadOnlyMemory<byte>> entries) => WriteAll(new FieldWriter().Byte(UnsealedKind), entries);
 
@@ -57,7 +58,8 @@ internal static class MessageCodec
         return reader.Error is null ? message : null;
     }
 
-    private static byte[] WriteAll(FieldWriter writer, IReadOnlyCollection<ReadOnlyMemory<byte>> items) => writer.List(items, item => writer.Bytes(item.Span)).ToArray();
+    private static byte[] WriteAll(FieldWriter writer, IReadOnlyCollection<ReadOnlyMemory<byte>> items) =>
+        writer.List(items, item => writer.Bytes(item.Span)).ToArray();
 
     // The copy keeps a small entry from holding on to its whole message.
     private static Block? ReadBlock(ContentHash group, FieldReader reader)

@@ -28,7 +28,8 @@ internal sealed class Uploader(GroupLogs logs, PeerAccess access, GroupEnvironme
         var log = logs.Chapters.Of(chapter);
         var blocks = Fitting(Enumerable.Range(request.After + 1, count - request.After).Select(log.BytesAt));
         peer.MayServe(chapter.Id, blocks.Count, count);
-        SendBlocks(peer, MessageCodec.WriteBlocks(isAnswer: true, blocks), new(chapter.Id, request.After + blocks.Count, log.SealAt(request.After + blocks.Count).Id));
+        int last = request.After + blocks.Count;
+        SendBlocks(peer, MessageCodec.WriteBlocks(isAnswer: true, blocks), new(chapter.Id, last, log.SealAt(last).Id));
     }
 
     public void Answer(GroupPeer peer, GetPiece request)

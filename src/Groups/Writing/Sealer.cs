@@ -21,8 +21,8 @@ internal sealed class Sealer(GroupLogs logs, OwnKeys own, GroupEnvironment envir
     private void SealEntries()
     {
         int bytes = 0;
-        var fitting = logs.Entries.List.Entries.Take(GroupLimits.ListMax).TakeWhile(entry => (bytes += entry.Bytes.Length + sizeof(int)) <= Block.EntryBytesMax);
-        GroupEntry[] entries = [.. fitting];
+        var oldest = logs.Entries.List.Entries.Take(GroupLimits.ListMax);
+        GroupEntry[] entries = [.. oldest.TakeWhile(entry => (bytes += entry.Bytes.Length + sizeof(int)) <= Block.EntryBytesMax)];
         var seal = new ChapterSeal(logs.Chapters.Of(Roster.Present).Tip, Roster.Head.Id, ChapterSeal.OrderOf(entries));
         if (logs.TryAppend(Roster.Present, Block.Of(GroupEntry.Sign(logs.Group, seal, own.Node), entries)) is { } why)
             throw new System.Diagnostics.UnreachableException($"the sealer refuses its own seal: {why.Detail}");

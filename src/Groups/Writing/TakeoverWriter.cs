@@ -25,11 +25,11 @@ internal sealed class TakeoverWriter(GroupLogs logs, OwnKeys own, GroupReader re
     /// <param name="sealer">The new sealer, which may be the present one.</param>
     /// <param name="highestTerm">The highest term that a peer's line has, so that those peers follow too.</param>
     public Reject? TakeOver(SecretKey phrase, KeyId sealer, long highestTerm) =>
-        reader.Final is null ? Ruling.No("this device has not read the group yet") : Write(phrase, sealer, Math.Max(highestTerm, logs.Roster.Term.Number) + 1, null);
+        Write(phrase, sealer, Math.Max(highestTerm, logs.Roster.Term.Number) + 1, null);
 
     private Reject? Write(SecretKey author, KeyId sealer, long term, Fork? proof)
     {
-        if (logs.RosterLog.LineTo(reader.At) is not { } line) return Ruling.No("this device has not read the group yet");
+        if (reader.Final is null || logs.RosterLog.LineTo(reader.At) is not { } line) return Ruling.No("this device has not read the group yet");
         long allowed = Math.Min(term, line.Term.Number + GroupLimits.TermStepMax);
         var takeover = new Takeover(line.Head.Number + 1, line.Head.Id, environment.Seconds(), reader.Final!.Place, sealer, allowed, proof);
         var block = Block.Of(GroupEntry.Sign(logs.Group, takeover, author), []);
