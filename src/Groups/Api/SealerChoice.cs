@@ -32,7 +32,10 @@ internal sealed record SealerChoice(KeyId Key, PeerAddress? Address)
             if (relays.Find(relay => !relay.LacksGroups) is { } sealer) return new(sealer.Key, null);
             KeyId[] absent = [.. candidates.Where(key => !connected.Contains(key))];
             if (absent.Length == 0) return relays is [var old, ..] ? throw TooOld(old.Key) : new(host.Identity.KeyId, null);
-            if (time.GetElapsedTime(started) >= host.PeerTimeout) throw Unreachable(absent[0], host);
+
+            // Until a connection has failed, the first handshake may only be slow.
+            var patience = host.ConnectionErrors.Any() ? host.PeerTimeout : 2 * host.PeerTimeout;
+            if (time.GetElapsedTime(started) >= patience) throw Unreachable(absent[0], host);
         }
     }
 

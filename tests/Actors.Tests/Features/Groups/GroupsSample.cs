@@ -23,6 +23,7 @@ public sealed class GroupsSample
         var joined = await bob.Groups.JoinAsync<Club>("club", invitation);
         var loan = await joined.TransactAsync((maps, tx) => tx.Put(maps.Loans, "drill", new Loan(By: joined.Me)));
         bool isMine = await loan.WhenFinalAsync();   // false if somebody was faster
+        await Eventually.Holds(async () => (await club.MembersAsync()).Count == 2, "Ann has learned of Bob");
 
         await club.SetRightAsync(joined.Me, MemberRight.Manage);
         await club.RemoveAsync(joined.Me);

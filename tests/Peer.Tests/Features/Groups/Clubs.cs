@@ -46,8 +46,15 @@ public abstract partial class Clubs : Apps
 
     protected static Task<IGroup<Club>> JoinAsync(UserGroups groups, string invitation) => groups.JoinAsync<Club>("club", invitation, Cancel);
 
-    protected static async Task<IGroup<Club>> AdmitAsync(IGroup<Club> club, UserGroups guest, MemberRight right = MemberRight.Write) =>
-        await JoinAsync(guest, await club.InviteAsync(right, cancel: Cancel));
+    protected static async Task<IGroup<Club>> AdmitAsync(IGroup<Club> club, UserGroups guest, MemberRight right = MemberRight.Write)
+    {
+        var joined = await JoinAsync(guest, await club.InviteAsync(right, cancel: Cancel));
+        await ListsAsync(club, joined.Me, right);
+        return joined;
+    }
+
+    protected static Task ListsAsync(IGroup<Club> club, string person, MemberRight right) => Eventually.Holds(
+        async () => (await club.MembersAsync(Cancel)).Any(member => member.Person == person && member.Right == right), "the guest is listed");
 
     protected static Task<TransactionOutcome> PostAsync(IGroup<Club> club, string text) =>
         club.TransactAsync((all, tx) => tx.Put(all.Posts, text, new(club.Me, text)), Cancel);

@@ -17,6 +17,7 @@ public sealed class GroupMemberTests : Clubs
         var ofAnn = await OpenAsync(Start("ann", relay).Groups);
         string invitation = await ofAnn.InviteAsync(MemberRight.Write, uses: 5, cancel: Cancel);
         var (ofBob, ofEve) = (await JoinAsync(bob.Groups, invitation), await JoinAsync(Start("eve").Groups, invitation));
+        await ListsAsync(ofAnn, ofEve.Me, MemberRight.Write);
         await FinalAsync(PostAsync(ofBob, "before"));
         bob.Opened.SetOnline(false);
         var late = await PostAsync(ofBob, "late");

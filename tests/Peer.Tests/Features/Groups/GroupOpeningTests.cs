@@ -30,7 +30,7 @@ public sealed class GroupOpeningTests : Clubs
         var relay = await StoringRelayAsync();
         var address = relay.Address();
         await relay.DisposeAsync();
-        var ann = Ended(await HhsNode.StartAsync(new() { Peers = [address], Objects = new() { FetchTimeout = TimeSpan.FromSeconds(0.5) } }));
+        var ann = Ended(await HhsNode.StartAsync(new() { Peers = [address], Objects = new() { FetchTimeout = TimeSpan.FromSeconds(0.25) } }));
         await RefusedAsync("name the sealer", () => OpenAsync(ann.Groups));
         Assert.Equal(DeviceGroups.NoGroup, (await Assert.ThrowsAsync<HhsException>(() => ann.Groups.OpenAsync<Club>("club", cancel: Cancel))).Why);
 

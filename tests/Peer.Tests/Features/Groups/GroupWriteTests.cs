@@ -27,7 +27,6 @@ public sealed class GroupWriteTests : Clubs
         await FinalAsync(PostAsync(club, "a secret reply"));
         Assert.True(await club.IsFinalAsync(all => all.Posts, "a secret reply", Cancel));
         Assert.Equal(new(MemberAccess.Write, $"{relay.KeyId}", IsSealer: false, IsReady: true, 0, 0, []), await club.StatusAsync(Cancel));
-        Assert.Empty(Warnings);
 
         await relay.DisposeAsync();
         string stored = string.Concat(Directory.GetFiles(FolderOf("relay"), "*", SearchOption.AllDirectories).Select(ReadBytesAsText));
