@@ -10,7 +10,7 @@ public class GroupTests
     public void Members_agree_and_lose_no_write_despite_crashes_full_disks_and_restores()
     {
         var counters = RunSeeds(Plan.FirstWithGroup, 8);
-        string[] situations = ["joins", "removals", "repairs", "crashes in a write", "crashes after a commit", "writes that are in the review"];
+        string[] situations = ["joins", "removals", "restored sealers", "crashes in a write", "crashes after a commit", "writes that are in the review"];
         Assert.All(situations, situation => Assert.NotEqual(0, counters[situation]));
     }
 

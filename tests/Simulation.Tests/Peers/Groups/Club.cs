@@ -35,6 +35,9 @@ internal sealed class Club
     /// <summary>The owner's first device. It is never removed.</summary>
     public ClubPeer Founder => Devices[0];
 
+    /// <summary>The devices that are in the group, as far as the founder knows.</summary>
+    public IEnumerable<ClubPeer> Members => Devices.Where(device => Founder.Group?.Replica.Roster.FindReader(device.Key) is { IsIn: true });
+
     public List<ClubWrite> Writes { get; } = [];
 
     /// <summary>The changes of members whose callers still wait.</summary>

@@ -1,4 +1,3 @@
-using Hhs.Actors.Objects;
 using Hhs.Simulation.Tests.Peers.Ruled;
 
 namespace Hhs.Simulation.Tests.Peers.Groups;
@@ -82,19 +81,7 @@ internal sealed class GroupRun
             if (_club.PendingSteps > 0) calm = 0;
             else if (_settled.FindUnfinished() is not { } unfinished) return null;
             else if (calm == SettleSecondsMax) return unfinished;
-            else if (calm % PatienceSeconds == PatienceSeconds - 1) EndDoubts();
-        }
-    }
-
-    // Only a user can end a doubt about somebody who stays. She thereby lets a removed person read again.
-    private void EndDoubts()
-    {
-        foreach (var device in _settled.Members.Where(device => device.Group?.Replica.Condition.Doubted.Count > 0).ToList())
-        {
-            _club.Counters.Add("doubts that a user has ended");
-            _club.Writes.ForEach(write => write.HiddenFrom.RemoveAll(_settled.Members.Contains));
-            device.Group!.Replica.Actions.EndDoubts();
-            device.Request(new ObjectProtocol.GetStatus());
+            else if (calm % PatienceSeconds == PatienceSeconds - 1) new UserHelp(_club).Give();
         }
     }
 
@@ -116,7 +103,7 @@ internal sealed class GroupRun
 
     private Violation? CheckWrites()
     {
-        _club.Counters.Add("repairs", _club.Founder.Group!.Replica.Roster.Reigns.Count - 1);
+        _club.Counters.Add("takeovers", _club.Founder.Group!.Replica.Roster.Reigns.Count - 1);
         _club.Counters.Add("writes that a removed device must not read", _club.Writes.Count(write => write.HiddenFrom.Count > 0));
         return new WriteCheck(_club, [.. _peers.Values.SelectMany(each => each.Check.Final.EverFinal)]).FindWrong();
     }

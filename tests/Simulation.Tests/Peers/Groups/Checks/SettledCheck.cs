@@ -5,18 +5,15 @@ namespace Hhs.Simulation.Tests.Peers.Groups;
 /// <summary>Finds work that is unfinished. When all faults have ended, there must soon be none.</summary>
 internal sealed class SettledCheck(Club club)
 {
-    /// <summary>The devices that are in the group, as far as the founder knows.</summary>
-    public IEnumerable<ClubPeer> Members => club.Devices.Where(device => club.Founder.Group!.Replica.Roster.FindReader(device.Key) is { IsIn: true });
-
     public Violation? FindUnfinished()
     {
         if (club.Founder.Group is not { } founder) return new("progress", "the founder's device has not loaded the group");
-        foreach (var peer in Members.Prepend(club.Relay))
+        foreach (var peer in club.Members.Prepend(club.Relay))
         {
             if (WhyUnsettled(peer, founder) is { } why) return new("progress", $"{peer.Name} {why}");
         }
         // The link of a guest can be lost with a sealer's disk. She then waits for a line that has it.
-        var call = club.Calls.Find(call => !club.WasSealerRestored || Members.Contains(call.Device));
+        var call = club.Calls.Find(call => !club.WasSealerRestored || club.Members.Contains(call.Device));
         return call is null ? null : new("call", $"there is no end to {call}");
     }
 

@@ -9,20 +9,16 @@ internal sealed class ClubFaults(Club club, Random random)
     public bool Run(string step)
     {
         if (!All.Contains(step)) return false;
-        var victim = random.Next(3) == 0 ? club.Sealer : random.Pick([.. club.Peers.Where(peer => peer.Follows)]);
-        switch (step)
-        {
-            case Offline: GoOffline(victim); break;
-            case Partition: Separate(victim, random.Pick([.. club.Peers])); break;
-            case Silence: FallSilent(); break;
-            case CrashInWrite: Crash(victim, "crashes in a write", () => victim.Peer.Disk.WritesBeforeCrash = random.Next(6)); break;
-            case CrashAfterCommit: Crash(victim, "crashes after a commit", () => victim.CommitsBeforeCrash = random.Next(6)); break;
-            case FullDisk: FillDisk(victim); break;
-            case WrongClock: MisadjustClock(victim); break;
-            case Fork: BackUpAndRestore(club.Sealer, cutsOffWitnesses: true); break;
-            default: BackUpAndRestore(victim, cutsOffWitnesses: false); break;
-        }
+        Hit(random.Next(3) == 0 ? club.Sealer : random.Pick([.. club.Peers.Where(peer => peer.Follows)]), step);
         return true;
+    }
+
+    /// <summary>Sometimes lets a device or the sealer fail in the middle of the work that begins now.</summary>
+    public void MayInterrupt(ClubPeer device)
+    {
+        if (random.Next(4) > 0) return;
+        var (victim, fault) = (random.Pick([device, device, club.Sealer]), random.Pick([Offline, CrashInWrite, CrashAfterCommit, FullDisk]));
+        club.After(random.NextDouble() / 2, () => Hit(victim, fault));
     }
 
     public void GoOffline(ClubPeer victim)
@@ -32,6 +28,22 @@ internal sealed class ClubFaults(Club club, Random random)
         victim.Peer.Tab.SetOnline(false);
         club.World.Pump();
         Later(() => victim.Peer.Tab.SetOnline(true));
+    }
+
+    private void Hit(ClubPeer victim, string fault)
+    {
+        switch (fault)
+        {
+            case Offline: GoOffline(victim); break;
+            case Partition: Separate(victim, random.Pick([.. club.Peers])); break;
+            case Silence: FallSilent(); break;
+            case CrashInWrite: Crash(victim, "crashes in a write", () => victim.Peer.Disk.WritesBeforeCrash = random.Next(4)); break;
+            case CrashAfterCommit: Crash(victim, "crashes after a commit", () => victim.CommitsBeforeCrash = random.Next(4)); break;
+            case FullDisk: FillDisk(victim); break;
+            case WrongClock: MisadjustClock(victim); break;
+            case Fork: BackUpAndRestore(club.Sealer, cutsOffWitnesses: true); break;
+            default: BackUpAndRestore(victim, cutsOffWitnesses: false); break;
+        }
     }
 
     private void Separate(ClubPeer one, ClubPeer other)

@@ -13,7 +13,7 @@ internal sealed class ClubMembers(Club club, Random random)
     {
         if (step != Join && !Rare.Contains(step)) return false;
         var manager = random.PickOrNull(club.Devices.Where(device => device.Right >= Right.Manage)) ?? club.Founder;
-        var member = random.PickOrNull(club.Devices.Where(device => device.Right is > Right.None and < Right.Own));
+        var member = random.PickOrNull(club.Members.Where(device => device.Person != club.Founder.Person));
         if (step == Join) JoinNext(manager);
         else if (step == Revoke) RevokeDevice();
         else if (member is not null) Decide(step, manager, member);
@@ -25,6 +25,7 @@ internal sealed class ClubMembers(Club club, Random random)
     {
         if (club.Devices.Skip(1).FirstOrDefault(device => !device.IsExpected) is not { } next) return;
         next.IsExpected = true;
+        new ClubFaults(club, random).MayInterrupt(FirstDeviceOf(next) == next ? manager : next);
         if (FirstDeviceOf(next) == next) Invite(manager, next);
         else TypePhrase(next, TriesMax);
     }
@@ -36,6 +37,7 @@ internal sealed class ClubMembers(Club club, Random random)
         new MemberCall(club, manager, "invitations", new GroupMessages.OpenLink(link, Right.Write, Uses: random.Pick([1, 1, 2])), then: () =>
         {
             guest.Follow();
+            new ClubFaults(club, random).MayInterrupt(guest);
             new MemberCall(club, guest, "joins", new LinkMessages.ComeIn(link, guest.Card)).Start();
         }).Start();
     }
@@ -55,6 +57,7 @@ internal sealed class ClubMembers(Club club, Random random)
 
     private void Decide(string step, ClubPeer manager, ClubPeer member)
     {
+        new ClubFaults(club, random).MayInterrupt(manager);
         switch (step)
         {
             case Remove: SetRight("removals", manager, member, Right.None, random.Next(4) == 0 ? () => InviteAgain(member) : null); break;

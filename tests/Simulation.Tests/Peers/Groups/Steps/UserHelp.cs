@@ -1,0 +1,44 @@
+using Hhs.Actors.Objects;
+using Hhs.Groups;
+
+namespace Hhs.Simulation.Tests.Peers.Groups;
+
+/// <summary>Acts as the users of a group that stands still, but only where the protocol needs them. Source: docs/protocol/groups.md#limits.</summary>
+internal sealed class UserHelp(Club club)
+{
+    public void Give()
+    {
+        if (club.Founder.Group?.Replica is not { } founder) return;
+        if (club.WasSealerRestored && HasRivalRepairs(founder.Roster)) TakeOver("two repairs were sealed");
+        else if (club.WasSealerRestored && HasLostBlocks(founder)) TakeOver("a chapter's last blocks were lost");
+        foreach (var device in club.Members.Where(device => device.Group?.Replica.Condition.Doubted.Count > 0).ToList()) EndDoubts(device);
+    }
+
+    private IEnumerable<GroupReplica> Replicas => club.Members.Append(club.Relay).Select(peer => peer.Group?.Replica).OfType<GroupReplica>();
+
+    private bool HasRivalRepairs(Roster line) => Replicas.Any(other => !line.Has(other.Roster.Reigns[^1].Id) && !other.Roster.Has(line.Reigns[^1].Id));
+
+    private bool HasLostBlocks(GroupReplica founder) => founder.Parts.Holdings.Next is { Last: { } last } chapter
+        && !Replicas.Any(other => other.Parts.Logs.Chapters.CopiesOf(chapter.Id).Any(copy => copy.Reaches(last)));
+
+    private void TakeOver(string cause)
+    {
+        club.Counters.Add($"takeovers by phrase, because {cause}");
+        Act(club.Founder, $"takes over, because {cause}", actions => actions.TakeOver(club.Founder.Person.Signing, club.Sealer.Key));
+    }
+
+    // The user thereby lets a removed person read again.
+    private void EndDoubts(ClubPeer device)
+    {
+        club.Counters.Add("doubts that a user has ended");
+        club.Writes.ForEach(write => write.HiddenFrom.RemoveAll(club.Members.Contains));
+        Act(device, "ends its doubts", actions => actions.EndDoubts());
+    }
+
+    // These actions have no messages yet. Any request makes the group advance.
+    private void Act(ClubPeer device, string what, Func<MemberActions, Wish> action)
+    {
+        club.Trace($"{device.Name} {what}: {action(device.Group!.Replica.Actions).Error?.Detail ?? "done"}");
+        device.Request(new ObjectProtocol.GetStatus());
+    }
+}
