@@ -1,4 +1,5 @@
 using Hhs.Node.Commands.Files;
+using Hhs.Node.Commands.Groups;
 using Hhs.Node.Commands.Inspection;
 using Hhs.Node.Commands.Members;
 using Hhs.Node.Commands.Nodes;
@@ -64,6 +65,7 @@ internal static class CommandTable
         ["revoke"] = new(PermissionCommands.Revoke, StoreUse.Served, HelpGroup.Permissions),
         ["advance"] = new(PermissionCommands.Advance, StoreUse.Served, HelpGroup.Permissions),
 
+        ["group"] = new(GroupCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Spaces),
         ["member"] = new(MemberCommand.Make, StoreUse.Served, HelpGroup.Spaces),
         ["rules"] = new(RulesCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Spaces) { CanForward = RulesCommand.NeedsStore, Writes = RulesCommand.Writes },
         ["review"] = new(ReviewCommand.Make, StoreUse.Served, HelpGroup.Spaces),

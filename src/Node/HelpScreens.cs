@@ -98,7 +98,7 @@ internal static class HelpScreens
         HelpGroup.Files => "Import files, get attachments ('hhs set ... --file'), use SQL, and manage and back up the store",
         HelpGroup.Private => "Keys, users and devices of end-to-end encrypted objects ('hhs create ... --private')",
         HelpGroup.Permissions => "Choose who may write, with a permissions object ('hhs create caps')",
-        HelpGroup.Spaces => "Change several objects together in transactions, also offline ('hhs create space')",
+        HelpGroup.Spaces => "Change several objects together in transactions, also offline ('hhs create space' or 'group')",
         HelpGroup.Network => "Choose which peers get what",
         HelpGroup.Servers => "Run and inspect relays, trackers and clusters",
         HelpGroup.Demos => "See it work",

@@ -55,6 +55,9 @@ internal sealed class ArchiveExport(IJournal journal, Stream to, IProgress<long>
                     JournalFault.MissingPredecessor,
                     $"object {id}, which another one depends on, is not here: connect to a peer that has it first");
             }
+            // The object of a group has only its first entry, so the archive would look complete without any item.
+            if (StoredGroups.IsGroup(journal, id))
+                throw HhsException.Invalid($"object {id} is a group, which an archive cannot hold: export its maps, or back up the whole store");
             foreach (var reference in ReplicaStorage.References(id, journal).Order()) Visit(reference);
             all.Add(id);
         }

@@ -15,7 +15,10 @@ namespace Hhs.Groups;
 public sealed record GroupStatus(
     MemberAccess Access, string Sealer, bool IsSealer, bool IsReady, int Unsent, int Unsealed, IReadOnlyList<GroupTrouble> Troubles)
 {
-    /// <summary>Returns true if all values are equal, including the troubles.</summary>
+    /// <summary>The number of this device's changes of members and invitations that wait for the sealer.</summary>
+    internal int Requests { get; init; }
+
+    /// <summary>Returns true if all public values are equal, including the troubles.</summary>
     public bool Equals(GroupStatus? other) => other is not null && Values == other.Values && Troubles.SequenceEqual(other.Troubles);
 
     /// <inheritdoc/>

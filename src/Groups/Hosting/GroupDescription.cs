@@ -15,7 +15,10 @@ internal static class GroupDescription
         if (own.Right >= Right.Manage && LinksClosedByRemovals(replica.Roster, now) is [_, ..] links)
             troubles.Add(new(GroupTroubleKind.LinksClosed, $"A removal has closed invitations ({Join(links)}). Their other guests need a new one."));
         var access = own.WasRemoved ? MemberAccess.Ended : (MemberAccess)own.Right;
-        return new(access, $"{replica.Roster.Sealer}", own.IsSealer, condition.IsReady, condition.Unsent, condition.Unsealed, troubles.ToArray());
+        return new(access, $"{replica.Roster.Sealer}", own.IsSealer, condition.IsReady, condition.Unsent, condition.Unsealed, troubles.ToArray())
+        {
+            Requests = condition.Requests,
+        };
     }
 
     public static GroupEvents EventsOf(GroupReplica replica, int most)

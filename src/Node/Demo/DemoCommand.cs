@@ -43,6 +43,7 @@ internal static class DemoCommand
                     "box-office" => new BoxOfficeDemo(stage, parsed.GetValue(seats) ?? 100, chosenSeed).RunAsync(),
                     "cluster" => ClusterDemo.RunAsync(stage, parsed.GetValue(objects) ?? 1000, chosenSeed),
                     "diary" => new DiaryDemo(stage).RunAsync(),
+                    "group" => new GroupDemo(stage).RunAsync(),
                     "permissions" => new PermissionsDemo(stage).RunAsync(),
                     "photos" => new PhotosDemo(stage).RunAsync(),
                     "rules" => new RulesDemo(stage).RunAsync(),
@@ -60,13 +61,14 @@ internal static class DemoCommand
         return command;
     }
 
-    private static readonly string[] Names = ["sync", "permissions", "diary", "rules", "swarm", "box-office", "cluster", "archive", "photos"];
+    private static readonly string[] Names = ["sync", "permissions", "diary", "rules", "group", "swarm", "box-office", "cluster", "archive", "photos"];
 
     private const string Scenarios = """
         sync: nodes edit one set offline and meet; one is killed and restarted.
         permissions: an editor writes while the permission is being revoked.
         diary: an end-to-end encrypted diary on four devices, of which one is lost.
         rules: a forum and a time bank hold against a member with a modified app.
+        group: a relay decides a double booking without reading it; a cheat fails; a member is removed.
         swarm: 25 nodes with 200 objects find each other by a tracker, crash, and are split.
         box-office: three offices sell the same seats offline; each seat gets one owner.
         cluster: three nodes on one PostgreSQL act as one peer; one is killed, one leaves.

@@ -145,7 +145,10 @@ internal sealed class RulesDemo(DemoStage stage)
 /// <param name="Deed">The attempt, in words.</param>
 /// <param name="Rule">The reason of the rule that forbids it.</param>
 /// <param name="Refusals">The reason that the unmodified app and each honest device gave, or null where the change was accepted.</param>
-internal sealed record RuleAttempt(string Deed, string Rule, IReadOnlyList<string?> Refusals);
+internal sealed record RuleAttempt(string Deed, string Rule, IReadOnlyList<string?> Refusals)
+{
+    public bool IsRefusedByItsRule() => Refusals.All(why => why?.Contains(Rule, StringComparison.Ordinal) == true);
+}
 
 /// <summary>The outcome of the rules demo.</summary>
 internal sealed record RulesVerdict(IReadOnlyList<RuleAttempt> Attempts, bool IsPostIntact, bool IsPaymentFinal, IReadOnlyList<string> FoundAtRelay)
@@ -153,15 +156,13 @@ internal sealed record RulesVerdict(IReadOnlyList<RuleAttempt> Attempts, bool Is
     /// <summary>The broken promise, or null if all hold.</summary>
     public string? Fault => true switch
     {
-        _ when !Attempts.All(IsRefusedByItsRule) => "a device has NOT REFUSED a change with the rule's reason",
+        _ when !Attempts.All(attempt => attempt.IsRefusedByItsRule()) => "a device has NOT REFUSED a change with the rule's reason",
         _ when !IsPostIntact => "a device shows ANOTHER POST than Bob's",
         _ when !IsPaymentFinal => "the payment was ROLLED BACK",
         _ when !FoundAtRelay.Contains(Notice) => "the search has NOT FOUND the open notice",
         _ when FoundAtRelay.Count > 1 => "the relay CAN READ the space",
         _ => null,
     };
-
-    private static bool IsRefusedByItsRule(RuleAttempt attempt) => attempt.Refusals.All(why => why?.Contains(attempt.Rule, StringComparison.Ordinal) == true);
 
     public const string Notice = "Marmalade for sale";
 }

@@ -13,10 +13,14 @@ internal sealed class GroupWait(ObjectHandle group, IObjectCommand command)
     private volatile string _awaited = "the group";
 
     /// <summary>The time after which the wait throws.</summary>
-    public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(1);
+    public TimeSpan Timeout { get; init; } = DefaultTimeout;
 
     /// <summary>The text that follows "waiting for". Any thread may read it.</summary>
     public string Awaited => _awaited;
+
+    /// <summary>Returns true for the exception of a wait that has timed out. Its request stays queued.</summary>
+    public static bool IsQueued(HhsException failure) =>
+        failure.Why.Code == RejectCode.TimedOut && failure.Why.Detail.EndsWith(StaysQueued, StringComparison.Ordinal);
 
     /// <summary>Returns true for a group that has arrived. It sends a message only if the handle's type could be a group's.</summary>
     public static async Task<bool> IsKnownGroupAsync(ObjectHandle handle, CancellationToken cancel) =>
@@ -54,6 +58,8 @@ internal sealed class GroupWait(ObjectHandle group, IObjectCommand command)
             await group.Host.Scope.WhenActiveAsync(cancel).ConfigureAwait(false);
         }
     }
+
+    public static readonly TimeSpan DefaultTimeout = TimeSpan.FromMinutes(1);
 
     private const string StaysQueued = "The request stays queued, also after a restart";
 

@@ -16,6 +16,9 @@ internal sealed class MembershipEditor(ObjectHandle handle)
     /// <summary>Receives warnings about the consequences of a change. With null, they go to the app.</summary>
     public Action<string>? Warn { get; init; }
 
+    /// <summary>The time for which a change of a group waits for its seal.</summary>
+    public TimeSpan SealTimeout { get; init; } = GroupWait.DefaultTimeout;
+
     /// <summary>Adds a member from a card, which holds the public keys of a person and of one device. Returns the member's record after the change.</summary>
     public async Task<MembershipResult> AddAsync(Card card, MemberRight right, CancellationToken cancel)
     {
@@ -172,7 +175,7 @@ internal sealed class MembershipEditor(ObjectHandle handle)
     {
         var written = await handle.RootHandle.ApplyAsync(command, cancel).ConfigureAwait(false);
         if (!await IsGroupAsync(CancellationToken.None).ConfigureAwait(false)) return written;
-        return await new GroupWait(handle.RootHandle, command).RunAsync(written, cancel).ConfigureAwait(false);
+        return await new GroupWait(handle.RootHandle, command) { Timeout = SealTimeout }.RunAsync(written, cancel).ConfigureAwait(false);
     }
 
     private async Task<bool> IsGroupAsync(CancellationToken cancel) => (await handle.StatusAsync(cancel).ConfigureAwait(false)).IsGroup;

@@ -131,8 +131,10 @@ internal sealed class ToolAttempts(DataFolder data)
         "--require" => (Governed, Attempt.NeedsWrite),
         "--required" => ("--field title=string --required title --value title=a", "\"required\":true"),
         "--requires" => (type == "space" ? "--cap write --requires all=write" : "--requires all=write", Attempt.NeedsWrite),
+        "--rules" when type == "group" => ("--rules RULES", "\"log\":\"roster\""),
         "--rules" => ("--rules RULES", Attempt.Encrypted),
         "--seal-authority" => ("--seal-authority none", "\"sealAuthority\":\"none\""),
+        "--sealer" => ($"--rules RULES --sealer {Sealer}", Sealer.Short),
         "--seed" => ($"--seed fixed-{type}", Attempt.Seeded),
         "--value" => ("--value title=4711", "\"4711\""),
         _ => throw new InvalidOperationException($"the option '{option}' has no sample: add one here"),
@@ -185,6 +187,8 @@ internal sealed class ToolAttempts(DataFolder data)
     }
 
     private static readonly OwnerCard CoOwner = OwnerCard.Of(new DeviceUser(new MemoryJournal(), SecretKey.Generate(SystemRandom.Instance)));
+
+    private static readonly KeyId Sealer = SecretKey.Generate(SystemRandom.Instance).KeyId;
 
     private const string Governed = "--caps team --require all=write";
     private const string CounterJson = """{"action":"create","type":"hhs-actors/counter_v1","seed":"fixed"}""";

@@ -1,4 +1,5 @@
 using Hhs.Model.Types.Record;
+using Hhs.Node.Commands.Groups;
 using Hhs.Node.Commands.Spaces;
 
 namespace Hhs.Node.Commands.Objects;
@@ -24,6 +25,7 @@ internal static class CreateCommand
             if (type.Name != type.ShortName) command.Aliases.Add(type.Name);
             create.Subcommands.Add(command);
         }
+        create.Subcommands.Add(CreateGroup.Make());
         return create;
     }
 

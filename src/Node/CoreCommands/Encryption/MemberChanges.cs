@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Private;
+using Hhs.Node.Commands.Nodes;
 
 namespace Hhs.Node.Commands.Members;
 
@@ -15,16 +16,18 @@ internal sealed class MemberChanges(CommandContext context, string target)
     /// Adds a member to the private object. <paramref name="user"/> is a card (the public keys that <c>hhs id --card</c> prints).
     /// For a user whom the object already knows, it can also be a key id or a name.
     /// </summary>
-    public async Task<int> AddAsync(string user, MemberRight? right, CancellationToken cancel)
+    public async Task<int> AddAsync(string user, MemberRight? right, string[] peers, CancellationToken cancel)
     {
         bool isCard = CardText.TryRead(user, out var card, out var why);
         bool cannotBeName = user.Length > HomeNames.LengthMax || user.TrimStart().StartsWith("hhs-card:", StringComparison.OrdinalIgnoreCase);
         if (!isCard && (cannotBeName || !context.HasStore)) throw CommandException.BadInput(why.Detail);
-        await using var store = await context.OpenStoredAsync();
-        var handle = await ObjectCommand.OpenAsync(store, target, null);
-        var people = await PersonNames.OfAsync(handle);
-        var added = isCard ? await handle.AddAsync(card!, right ?? MemberRight.Write, cancel)
-            : await handle.AddAsync(people.Find(user) ?? throw CommandException.BadInput($"{why.Detail}, a key id, or a name that you gave"), right, cancel);
+        // Only a group needs a peer for this.
+        await using var sync = peers.Length > 0 || ObjectCommand.IsGroup(context, target) ? await RemovalSync.BeginAsync(context, target, peers, cancel) : null;
+        await using var store = sync is null ? await context.OpenStoredAsync() : null;
+        var handle = sync?.Object ?? await ObjectCommand.OpenAsync(store!, target, null);
+        var (people, editor) = (await PersonNames.OfAsync(handle), sync?.Editor ?? new(handle));
+        var added = isCard ? await editor.AddAsync(card!, right ?? MemberRight.Write, cancel)
+            : await editor.AddAsync(people.Find(user) ?? throw CommandException.BadInput($"{why.Detail}, a key id, or a name that you gave"), right, cancel);
         var member = ObjectMember.Of(added.Person);
         string rightText = MemberTable.RightOf(member);
         context.Report.Write(() => new JsonObject
@@ -32,6 +35,7 @@ internal sealed class MemberChanges(CommandContext context, string target)
             ["done"] = $"{member.Person} may {rightText}", ["entry"] = added.Entry.ToString(), ["person"] = member.Person.ToString(), ["right"] = rightText,
             ["devices"] = JsonLine.Array(member.Devices, device => device.ToString()),
         }, () => $"{people.NameWithKey(member.Person)} may {rightText}, on {DevicesText(member.Devices.Count)}");
+        if (sync is not null) await sync.EndAsync("a later change of the members may be missing here");
         return ExitCode.Ok;
     }
 
@@ -40,7 +44,7 @@ internal sealed class MemberChanges(CommandContext context, string target)
     {
         await using var sync = await RemovalSync.BeginAsync(context, target, peers, cancel);
         var people = await PersonNames.OfAsync(sync.Object);
-        var (entry, changed) = await EditorOf(sync.Object).SetRightAsync(people.Parse(user, target), right, cancel);
+        var (entry, changed) = await sync.Editor.SetRightAsync(people.Parse(user, target), right, cancel);
         var member = ObjectMember.Of(changed);
         string rightText = MemberTable.RightOf(member);
         context.Report.Write(() => new JsonObject
@@ -58,7 +62,7 @@ internal sealed class MemberChanges(CommandContext context, string target)
         var handle = removal.Object;
         var people = await PersonNames.OfAsync(handle);
         var before = await handle.LinksAsync(cancel);
-        var result = await EditorOf(handle).RemoveAsync(people.Parse(user, target), cancel);
+        var result = await removal.Editor.RemoveAsync(people.Parse(user, target), cancel);
         var (entry, removed) = result;
         if (result.IsLeaving)
         {
@@ -91,7 +95,7 @@ internal sealed class MemberChanges(CommandContext context, string target)
         var link = Keys.ParseId(key);
         await using var removal = await RemovalSync.BeginAsync(context, target, peers, cancel);
         var handle = removal.Object;
-        var entry = await handle.CloseLinkAsync(link, cancel);
+        var entry = await removal.Editor.CloseLinkAsync(link, cancel);
         var people = await PersonNames.OfAsync(handle);
         var members = await handle.AllPeopleAsync(cancel);
         string[] guests = [.. (await handle.AllInvitationsAsync(cancel)).Find(link)!.Guests.Where(guest => members.Member(guest) is not null)];
@@ -118,7 +122,20 @@ internal sealed class MemberChanges(CommandContext context, string target)
         return ExitCode.Ok;
     }
 
-    private MembershipEditor EditorOf(ObjectHandle handle) => new(handle) { Warn = context.Report.Warn };
+    /// <summary>Runs one of the changes. If a group's sealer is away, it says that the request is queued.</summary>
+    public async Task<int> RunAsync(Func<MemberChanges, Task<int>> change)
+    {
+        try
+        {
+            return await change(this);
+        }
+        catch (HhsException waiting) when (GroupWait.IsQueued(waiting))
+        {
+            string done = $"queued: the change takes effect when the group's sealer has it. {SealerContact.HowToSend(target)}";
+            context.Report.Write(() => new JsonObject { ["done"] = done, ["queued"] = true }, () => done);
+            return ExitCode.Ok;
+        }
+    }
 
     private string StillOpenText(ObjectLink link) => $"still open: an invitation to {MemberTable.NameOf(link.Right)}, used {link.Used} of {link.Uses}. "
         + $"'hhs members {target} close {link.Link}' revokes it";

@@ -10,7 +10,7 @@ internal static class MembersCommand
     public static Command Make()
     {
         var target = ObjectCommand.ObjectArgument();
-        var command = new Command("members", "List, add or remove the users of a private object") { target };
+        var command = new Command("members", "List, add or remove the users of a private object or a group") { target };
         command.SetAction((parsed, _) => ShowAsync(new(parsed), parsed.GetValue(target)!));
         foreach (var each in (Command[])[Add(Changes), Role(Changes), Remove(Changes), Name(Changes), MembersUndoCommand.Make(target), Close(Changes)])
             command.Subcommands.Add(each);
@@ -28,8 +28,9 @@ internal static class MembersCommand
         var read = new Option<bool>("--read") { Description = "As a reader" };
         var write = new Option<bool>("--write") { Description = "As a writer. This is the default, except for a guest who was invited to read" };
         var manage = new Option<bool>("--manage") { Description = "As a manager, who may also add and remove users" };
-        var add = new Command("add", "Add a user, who can then read or write") { user, read, write, manage };
-        add.SetAction((parsed, cancel) => changes(parsed).AddAsync(parsed.GetValue(user)!, Right(parsed), cancel));
+        var peer = KnownPeers.Option();
+        var add = new Command("add", "Add a user, who can then read or write") { user, read, write, manage, peer };
+        add.SetAction((parsed, cancel) => changes(parsed).RunAsync(on => on.AddAsync(parsed.GetValue(user)!, Right(parsed), parsed.GetValue(peer)!, cancel)));
         return add;
 
         MemberRight? Right(ParseResult parsed)
@@ -46,7 +47,7 @@ internal static class MembersCommand
         var role = new Argument<string>("ROLE") { Description = "read, write or manage" };
         var command = new Command("role", "Raise or lower a user's role") { user, role, peer };
         command.SetAction((parsed, cancel) =>
-            changes(parsed).SetRightAsync(parsed.GetValue(user)!, Right(parsed.GetValue(role)!), parsed.GetValue(peer)!, cancel));
+            changes(parsed).RunAsync(on => on.SetRightAsync(parsed.GetValue(user)!, Right(parsed.GetValue(role)!), parsed.GetValue(peer)!, cancel)));
         return command;
 
         static MemberRight Right(string text) => text switch
@@ -62,7 +63,7 @@ internal static class MembersCommand
     {
         var (user, peer) = (UserArgument(), KnownPeers.Option());
         var remove = new Command("remove", "Remove a user with all their devices. They keep what was readable before, and get nothing new") { user, peer };
-        remove.SetAction((parsed, cancel) => changes(parsed).RemoveAsync(parsed.GetValue(user)!, parsed.GetValue(peer)!, cancel));
+        remove.SetAction((parsed, cancel) => changes(parsed).RunAsync(on => on.RemoveAsync(parsed.GetValue(user)!, parsed.GetValue(peer)!, cancel)));
         return remove;
     }
 
@@ -79,7 +80,7 @@ internal static class MembersCommand
         var invitation = new Argument<string>("KEYID") { Description = "Key id of the invitation, as 'hhs members OBJECT' shows it" };
         var peer = KnownPeers.Option();
         var close = new Command("close", "Revoke an invitation of 'hhs share': nobody else can join with it") { invitation, peer };
-        close.SetAction((parsed, cancel) => changes(parsed).CloseAsync(parsed.GetValue(invitation)!, parsed.GetValue(peer)!, cancel));
+        close.SetAction((parsed, cancel) => changes(parsed).RunAsync(on => on.CloseAsync(parsed.GetValue(invitation)!, parsed.GetValue(peer)!, cancel)));
         return close;
     }
 

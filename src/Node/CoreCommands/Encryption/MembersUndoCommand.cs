@@ -34,6 +34,7 @@ internal static class MembersUndoCommand
         var secret = request.UsesPhrase ? new MemberSecret(RecoveryPhraseInput.ReadPhrase(context.Report)) : null;
         await using var store = await context.OpenStoredAsync();
         var handle = await ObjectCommand.OpenAsync(store, request.Target, null);
+        NotForGroups.MembersUndo.Check(store.Journal, handle.Root);
         var people = await PersonNames.OfAsync(handle);
         var undo = new MemberChangeUndo(store.Journal, store.Identity, handle);
         var all = undo.All();

@@ -7,6 +7,7 @@ namespace Hhs.Node.Commands.Members;
 /// <remarks>
 /// A removal invalidates all changes of the removed user that this device has not yet received, because they could have been written after
 /// the removal. The first sync therefore downloads the latest changes.
+/// A group loses nothing that way, but needs its sealer for each change.
 /// The second sync sends the removal at once, because other members keep encrypting for the removed user until they receive it.
 /// </remarks>
 internal sealed class RemovalSync : IAsyncDisposable
@@ -21,6 +22,12 @@ internal sealed class RemovalSync : IAsyncDisposable
     /// <summary>Gets the object, including the changes that were downloaded from its peers.</summary>
     public ObjectHandle Object { get; }
 
+    /// <summary>Gets the editor of the object's members. In a group, it waits for a seal only as long as one can be expected.</summary>
+    public MembershipEditor Editor => new(Object) { Warn = _report.Warn, SealTimeout = SealTimeout ?? default };
+
+    // Null unless the object is a group.
+    private TimeSpan? SealTimeout { get; init; }
+
     /// <summary>Starts a node, and waits until it has the latest changes from the object's peers.</summary>
     /// <param name="context">The command's context.</param>
     /// <param name="target">The object's name or id, as the user typed it.</param>
@@ -29,6 +36,11 @@ internal sealed class RemovalSync : IAsyncDisposable
     public static async Task<RemovalSync> BeginAsync(CommandContext context, string target, string[] peers, CancellationToken cancel)
     {
         if (!context.HasStore) throw CommandException.NotFound($"there is no store in {context.DataDirectory}: give another --data");
+        if (ObjectCommand.IsGroup(context, target))
+        {
+            var contact = await SealerContact.StartAsync(context, target, peers, cancel);
+            return new(context.Report, contact.Node, contact.Group, wasSynced: true) { SealTimeout = contact.SealTimeout };
+        }
         var node = await KnownPeers.StartAsync(context, journal => [new ObjectNames(journal).Resolve(target)], peers, cancel);
         try
         {
@@ -51,6 +63,7 @@ internal sealed class RemovalSync : IAsyncDisposable
     public async Task EndAsync(string offlineConsequence)
     {
         var unconfirmed = await KnownPeers.SendToPeersAsync(_node, [Object.Id]);
+        if (SealTimeout is not null) return;   // The change is sealed, and so it is final.
         if (!_wasSynced) _report.Warn($"no peer could be asked first, so {offlineConsequence}");
         if (unconfirmed.Count > 0) _report.Warn("no peer has this change yet: it takes effect for the others once this device has synced with them");
     }

@@ -22,6 +22,7 @@ internal static class HistoryCommand
             var context = new CommandContext(parsed);
             await using var store = await context.OpenStoredAsync();
             var handle = await ObjectCommand.OpenAsync(store, parsed.GetValue(target)!, parsed.GetValue(child));
+            NotForGroups.History.Check(store.Journal, handle.Root);
             if (parsed.GetValue(entry) is { } last) await ShowAsync(context.Report, handle, await handle.FindChangeAsync(last, cancel));
             else await ListAsync(context.Report, handle, cancel);
             return ExitCode.Ok;

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
+using Hhs.Groups;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Node.Commands.Objects;
@@ -33,6 +34,12 @@ internal static class LogCommand
     {
         await using var store = await context.OpenStoredAsync();
         var handle = await store.OpenAsync(new ObjectNames(store.Journal).Resolve(target));
+        if (await GroupHandle.IsGroupAsync(handle, cancel))
+        {
+            if (graph) throw NotForGroups.LogGraph.Error;
+            GroupLogDisplay.Write(context.Report, await new GroupHandle(handle).LogAsync(cancel: cancel));
+            return ExitCode.Ok;
+        }
         var lanes = new GraphLanes();
         var entries = await handle.LogAsync(cancel).ToListAsync(cancel);
         // Find out which entries take effect. The others are marked VOID in the output.

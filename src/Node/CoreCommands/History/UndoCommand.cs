@@ -25,6 +25,7 @@ internal static class UndoCommand
             var context = new CommandContext(parsed);
             await using var store = await context.OpenStoredAsync(isSerial: true);
             var handle = await ObjectCommand.OpenAsync(store, name, parsed.GetValue(child));
+            NotForGroups.Undo.Check(store.Journal, handle.Root);
             var change = await handle.FindChangeAsync(undone ?? restoreTo!, cancel);
             Print(context.Report, await EndedAccess.WriteAsync(store, handle, () => WriteAsync(handle, change, isRestore: restoreTo is not null)));
             return ExitCode.Ok;

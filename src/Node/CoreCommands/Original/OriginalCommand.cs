@@ -24,7 +24,7 @@ internal static class OriginalCommand
             var handle = await ObjectCommand.OpenAsync(store, parsed.GetValue(target)!, null);
             if (chosen is not null) await handle.ShareWithOriginalAsync(chosen);
             var original = await handle.OriginalAsync();
-            string nativeText = $"a {TypeNames.Of(handle.TypeId)} of Hhs.Actors, which the TypeScript version does not read";
+            string nativeText = $"a {TypeNames.Of(handle)} of Hhs.Actors, which the TypeScript version does not read";
             context.Report.Write(
                 () => new JsonObject { ["id"] = handle.Id.ToString(), ["original"] = Json(original) },
                 () => $"{handle.Id} is {(original.Version is null ? nativeText : Text(original))}");

@@ -36,6 +36,7 @@ internal static class ClaimCommand
             if (claim is not null && parsed.GetValue(held)) throw CommandException.BadInput("give either --check or --held, not both");
             await using var node = await context.OpenOfflineAsync();
             var id = new ObjectNames(node.Journal).Resolve(parsed.GetValue(target)!);
+            NotForGroups.Claim.Check(node.Journal, id);
             if (parsed.GetValue(held))
             {
                 if (new StoredPart(node.Journal, id).Head?.Claim is not { } snapshot)

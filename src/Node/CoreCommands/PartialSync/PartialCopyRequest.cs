@@ -1,6 +1,7 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Parts;
+using Hhs.Model.Types.Groups;
 
 namespace Hhs.Node.Commands.Parts;
 
@@ -59,6 +60,7 @@ internal sealed class PartialCopyRequest(PartTerms? requested, IReadOnlyList<Key
             if (trusted.Length > 0 && !hasStore) throw TrustWithoutPartError;
             return new(null, trustedKeys, needsPartialCopy: trusted.Length > 0);
         }
+        if (type == GroupType.Id) throw NotForGroups.Part.Error;
         var terms = new PartTerms([.. parts.Select(Selection).Distinct()], trustedKeys) { ThenWhole = isStateFirst };
         if (type.Length > 0 && terms.CheckType(type) is { } reason) throw new CommandException(ExitCode.Refused, reason);
         return new(terms, trustedKeys, true);

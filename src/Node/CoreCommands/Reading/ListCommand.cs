@@ -43,7 +43,11 @@ internal static class ListCommand
         var parts = StoredPart.All(journal).ToDictionary(id => id, id => new StoredPart(journal, id));
         var hidden = UnlistedObjects.In(journal);
         var fullCopies = journal.ReplicatedObjects().Where(o => !hidden.Contains(o.ObjectId) && !parts.ContainsKey(o.ObjectId));
-        ListedObject[] all = [.. fullCopies.Select(o => new ListedObject(o.ObjectId, o.EntryCount, null)),
+        // The object of a group has only one entry, and its logs have the rest.
+        var groups = GroupLogs.All(journal)
+            .ToDictionary(logs => logs.Key, logs => journal.GetSummaries([.. logs.Select(log => log.Id)]).Values.Sum(log => log.EntryCount));
+        privateIds.UnionWith(groups.Keys);
+        ListedObject[] all = [.. fullCopies.Select(o => new ListedObject(o.ObjectId, groups.GetValueOrDefault(o.ObjectId, o.EntryCount), null)),
             .. parts.Select(part => new ListedObject(part.Key, part.Value.Head?.Claim.Head.Entries ?? 0, part.Value.Head?.Holds ?? "nothing yet"))];
         if (context.Report.Json)
         {
@@ -54,6 +58,7 @@ internal static class ListCommand
                     var json = new JsonObject { ["id"] = o.Id.ToString(), ["names"] = JsonLine.Array(names[o.Id], n => n), ["entries"] = o.Entries };
                     if (o.Part is not null) json["part"] = o.Part;
                     if (privateIds.Contains(o.Id)) json["private"] = true;
+                    if (groups.ContainsKey(o.Id)) json["group"] = true;
                     if (ended.TryGetValue(o.Id, out var end)) json["ended"] = end.Json();
                     return json;
                 }, () => "");

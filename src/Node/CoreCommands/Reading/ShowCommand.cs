@@ -1,4 +1,6 @@
+using Hhs.Model.Types.Groups;
 using Hhs.Node.Commands.Parts;
+using Hhs.Node.Commands.Spaces;
 
 namespace Hhs.Node.Commands.Objects;
 
@@ -22,7 +24,8 @@ internal static class ShowCommand
         var names = new ObjectNames(store.Journal);
         var handle = await ObjectCommand.OpenAsync(store, target, child);
         var status = await handle.StatusAsync();
-        var display = await ObjectDisplay.ReadAsync(handle, at);
+        if (status.IsGroup && at is not null) throw NotForGroups.ShowAt.Error;
+        var display = await (status.IsGroup ? RuledSpaceDisplay.ReadGroupAsync(handle, target) : ObjectDisplay.ReadAsync(handle, at));
         var ended = await EndedAccess.OfAsync(store.Home, status);
         if (status.OnlyHere > 0 && at is null && child is null)
             display = LocalOnlyRows.Mark(display, await ObjectDisplay.ReadAsync(handle.AsMembersSee(), null));
@@ -32,7 +35,7 @@ internal static class ShowCommand
             var json = new StreamingJsonObject
             {
                 ["id"] = status.Id.ToString(),
-                ["type"] = handle.TypeId,
+                ["type"] = status.IsGroup ? GroupType.Id : handle.TypeId,
                 ["names"] = JsonLine.Array(names.All.Where(n => n.Id == status.Id), n => n.Name),
                 ["entries"] = status.Entries,
                 ["frontier"] = JsonLine.Array(status.Frontier, h => h.ToString()),

@@ -4,21 +4,39 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
+using Hhs.Groups;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Node.Commands.Spaces;
 
-/// <summary>Formats the items of a space with rules as a table and as JSON, for <c>hhs show</c>.</summary>
+/// <summary>Formats the items of a space with rules, or of a group, as a table and as JSON, for <c>hhs show</c>.</summary>
 internal static class RuledSpaceDisplay
 {
     public static async Task<ObjectDisplay> ReadAsync(ObjectHandle handle, Position? at)
+    {
+        var contradiction = await SealContradiction.FindAsync(handle, at);
+        var sealer = await handle.AskAsync<SealerStatus>(new SealMessages.GetSealer(), at);
+        var display = await ReadItemsAsync(handle, at, sealer.Device.ToString(), sealer.IsThisDevice, sealer.Unsealed);
+        display.Json["contradiction"] = contradiction?.Json;
+        return display with { Warning = contradiction?.Text ?? (sealer.MayWrite ? null : NoSealer) };
+    }
+
+    /// <summary>Reads a group. <paramref name="target"/> is its name or id, as the user typed it.</summary>
+    public static async Task<ObjectDisplay> ReadGroupAsync(ObjectHandle handle, string target)
+    {
+        var status = await new GroupHandle(handle).StatusAsync();
+        var display = status.IsReady
+            ? await ReadItemsAsync(handle, null, status.Sealer, status.IsSealer, status.Unsealed)
+            : new(new(), [], [], GroupText.WhyNotReady(status, target));
+        return display with { Warning = GroupText.WarningsOf(status) is [_, ..] warnings ? string.Join('\n', warnings) : null };
+    }
+
+    private static async Task<ObjectDisplay> ReadItemsAsync(ObjectHandle handle, Position? at, string sealer, bool isSealer, int unsealedCount)
     {
         // The final items are read first. A change between both reads then looks not final, which is the safe error.
         var final = ItemsOf(await handle.AskAsync<SpaceSnapshot>(new RuledMessages.ReadFinal([]), at)).ToHashSet();
         var snapshot = await handle.AskAsync<SpaceSnapshot>(new SpaceMessages.Read([]), at);
         var items = ItemsOf(snapshot).ToList();
-        var contradiction = await SealContradiction.FindAsync(handle, at);
-        var sealer = await handle.AskAsync<SealerStatus>(new SealMessages.GetSealer(), at);
         string author = await handle.AskAsync<string>(new RuledMessages.GetAuthor());
         var json = new StreamingJsonObject
         {
@@ -29,20 +47,16 @@ internal static class RuledSpaceDisplay
             }),
             ["open"] = snapshot.OpenCount,
             ["author"] = author,
-            ["sealer"] = sealer.Device.ToString(),
-            ["unsealed"] = sealer.Unsealed,
-            ["contradiction"] = contradiction?.Json,
+            ["sealer"] = sealer,
+            ["unsealed"] = unsealedCount,
         };
         string open = snapshot.OpenCount == 0 ? "" : $"; {snapshot.OpenCount} wait for a decision, see 'hhs review'";
-        string unsealed = sealer.Unsealed == 0 ? "" : $"; {sealer.Unsealed} not sealed yet by {(sealer.IsThisDevice ? "this device" : sealer.Device)}";
+        string unsealed = unsealedCount == 0 ? "" : $"; {unsealedCount} not sealed yet by {(isSealer ? "this device" : sealer)}";
         return new(
             json,
             ["map", "key", "item", ""],
             items.Select(item => (string[])[item.Map, Report.Visible(item.Key), TextOf(item.Properties), final.Contains(item) ? "" : "not final"]),
-            $"{items.Count} items in {snapshot.Members.Count} maps{open}{unsealed}; you write as {author}")
-        {
-            Warning = contradiction?.Text ?? (sealer.MayWrite ? null : NoSealer),
-        };
+            $"{items.Count} items in {snapshot.Members.Count} maps{open}{unsealed}; you write as {author}");
     }
 
     private static IEnumerable<Item> ItemsOf(SpaceSnapshot snapshot) =>

@@ -3,6 +3,7 @@ using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
+using Hhs.Model.Types.Groups;
 using Hhs.Model.Types.Ruled;
 using Hhs.Node.Control;
 using Hhs.Protocols.Invitation;
@@ -20,6 +21,7 @@ internal sealed class SealerNode(CommandContext context, HhsSettings configured,
     {
         if (!Invitations.LooksLikeInvitation(text)) throw CommandException.BadInput("that link contains no invitation (hhs:...): copy all of it, in quotes");
         var invitation = Invitations.Parse(text);
+        if (invitation.TypeName == GroupType.Id) throw NotForGroups.Sealer.Error;
         return invitation.Link is null ? throw CommandException.BadInput("that invitation gives no access: a sealer needs one to write") : invitation;
     }
 
@@ -27,6 +29,7 @@ internal sealed class SealerNode(CommandContext context, HhsSettings configured,
     public ContentHash FindSpace()
     {
         var ids = context.HasStore ? context.Read(ListedObjects) : [];
+        if (ids.Count == 1 && ObjectCommand.IsGroup(context, $"{ids.Single()}")) throw NotForGroups.Sealer.Error;
         if (invitation is not null) ids.Add(invitation.Object);
         return ids.Count switch
         {

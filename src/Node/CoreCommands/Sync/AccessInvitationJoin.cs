@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Groups;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Node.Commands.Nodes;
@@ -47,11 +48,17 @@ internal static class AccessInvitationJoin
     // Otherwise throws an error that explains why joining failed.
     private static async Task RequireAccessAsync(ObjectHandle handle, SecretKey accessKey, SearchTimeout timeout, CancellationToken cancel)
     {
+        await GroupFinality.ThrowIfTroubledAsync(handle, "you have no access yet", cancel);
         var invitation = (await handle.AskAsync<LinkList>(new LinkMessages.GetLinks(), null, cancel)).Find(accessKey.KeyId);
         var granted = invitation?.Right == Right.Write ? MemberAccess.Write : MemberAccess.Read;
         if (invitation is not null && (await handle.StatusAsync(cancel)).Access >= granted) return;
         var progress = await handle.ProgressAsync(cancel);
         if (progress.Peers + progress.Unheard == 0) throw timeout.NotReceivedError(handle.Id);
+        if (progress.IsSynced && await GroupHandle.IsGroupAsync(handle, cancel))
+        {
+            string awaited = invitation is null ? "the group's sealer has not sealed this invitation" : "your request to join is queued for the group's sealer";
+            throw new CommandException(ExitCode.Failed, $"you have no access yet: {awaited}. Repeat the command when the sealer and the inviter have synced");
+        }
         if (invitation is null && progress.IsSynced) throw new CommandException(ExitCode.Failed, $"{LinkMessages.NotOpened.Detail}. Then repeat the command");
         throw new CommandException(ExitCode.Failed,
             "you have no access yet, since the object is not synced: repeat the command with a longer --timeout. The downloaded entries are kept");
@@ -64,12 +71,13 @@ internal static class AccessInvitationJoin
     /// <exception cref="HhsException">This device joined with an invitation that was revoked before any member learned of the join.</exception>
     public static async Task<bool> RunUpkeepAsync(HhsNode node, ObjectHandle handle, SecretKey? accessKey)
     {
-        int before = (await handle.StatusAsync()).Entries;
-        if (accessKey is not null) await node.Device.Entrance.JoinAsync(handle, accessKey, CancellationToken.None);
-        await handle.TendAsync(isAfterSync: true);
+        var before = await handle.StatusAsync();
+        // A group does its own maintenance while it syncs.
+        if (!before.IsGroup && accessKey is not null) await node.Device.Entrance.JoinAsync(handle, accessKey, CancellationToken.None);
+        if (!before.IsGroup) await handle.TendAsync(isAfterSync: true);
         await node.RunUpkeepAsync();
         await SealIfDueAsync(handle);
-        return (await handle.StatusAsync()).Entries > before;
+        return (await handle.StatusAsync()).Entries > before.Entries;
     }
 
     // A store may have lost earlier seals, so it seals only if it has all entries of its peers.

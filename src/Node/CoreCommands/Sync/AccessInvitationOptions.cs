@@ -67,6 +67,8 @@ internal sealed class AccessInvitationOptions
 /// </summary>
 internal sealed class NewAccessInvitation(AccessInvitationTerms terms)
 {
+    public AccessInvitationTerms Terms => terms;
+
     /// <summary>Gets the secret key that the invitation contains.</summary>
     public SecretKey Key { get; } = InvitationSecret.Create(TimeProvider.System.GetUtcNow(), terms.Expires);
 

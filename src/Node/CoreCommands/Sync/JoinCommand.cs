@@ -3,6 +3,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
+using Hhs.Model.Types.Groups;
 using Hhs.Node.Commands.Objects;
 using Hhs.Node.Commands.Parts;
 using Hhs.Node.Control;
@@ -104,13 +105,14 @@ internal static class JoinCommand
         if (original is not null && (await handle.OriginalAsync(cancel)).Version != original.Name)
             await handle.ShareWithOriginalAsync(original.Name, cancel);
         SaveInviters(node, handle, settings, inviters.Length > 0 ? inviters[0] : null);
-        var heldPart = (await handle.StatusAsync(cancel)).Part;
+        var status = await handle.StatusAsync(cancel);
+        var (heldPart, type) = (status.Part, status.IsGroup ? GroupType.Id : handle.TypeId);
         context.Report.TryWrite(() =>
         {
-            var json = new JsonObject { ["event"] = "opened", ["id"] = id.ToString(), ["type"] = handle.TypeId };
+            var json = new JsonObject { ["event"] = "opened", ["id"] = id.ToString(), ["type"] = type };
             if (heldPart is not null) json["part"] = PartialCopyText.Json(heldPart);
             return json;
-        }, () => $"opened {id} ({handle.TypeId}){(heldPart is null ? "" : $"\n{PartialCopyText.Of(heldPart)}")}");
+        }, () => $"opened {id} ({type}){(heldPart is null ? "" : $"\n{PartialCopyText.Of(heldPart)}")}");
         if (accessKey is not null) await AccessInvitationJoin.JoinAsync(context.Report, syncNode, handle, accessKey, timeout, cancel);
         if (withItems)
         {

@@ -41,6 +41,9 @@ internal sealed class SearchTimeout(HhsNode node, HhsSettings settings, PeerErro
         (_storedBytes, _hasSynced) = (bytes, progress.IsSynced);
     }
 
+    /// <summary>Returns true if the command has an address of this key that has not failed yet.</summary>
+    public bool IsDialling(string key) => !errors.WereAllTried(settings.Peers.Where(peer => peer.KeyId.ToString() == key), []);
+
     public void ThrowOnPermanentError()
     {
         if (errors.StoreError is { } store) throw new CommandException(ExitCode.Store, store);

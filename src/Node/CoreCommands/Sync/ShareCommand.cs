@@ -4,6 +4,7 @@ using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Transport;
+using Hhs.Model.Types.Groups;
 using Hhs.Protocols.Invitation;
 using QRCoder;
 
@@ -16,7 +17,7 @@ internal static class ShareCommand
     {
         var target = ObjectCommand.ObjectArgument();
         var peer = Options.Repeated("--peer", "KEYID@ws://HOST:PORT",
-            "Address of a peer that has the object; repeat for more. Default: where this node listens");
+            "Address of a peer that has the object; repeat for more. Default: where this node listens, and the relay of a group");
         var tracker = Options.Repeated("--tracker", "[KEYID@]ws://HOST:PORT", "A tracker that knows peers; repeat for more");
         var words = new Option<bool>("--words") { Description = "Also print it as words, to be read aloud and typed" };
         var noQr = new Option<bool>("--no-qr") { Description = "Leave out the QR code" };
@@ -26,7 +27,10 @@ internal static class ShareCommand
         {
             var context = new CommandContext(parsed);
             bool shouldSend = accessOptions.IsRequested(parsed) && parsed.GetValue(peer) is { Length: > 0 } && context.HasStore;
-            await using var node = await (shouldSend ? context.StartAsync(WithoutConnections(context.Settings)) : context.OpenOfflineAsync());
+            var contact = accessOptions.IsRequested(parsed) && ObjectCommand.IsGroup(context, parsed.GetValue(target)!)
+                ? await SealerContact.StartAsync(context, parsed.GetValue(target)!, parsed.GetValue(peer)!, cancel)
+                : null;
+            await using var node = contact?.Node ?? await (shouldSend ? context.StartAsync(WithoutConnections(context.Settings)) : context.OpenOfflineAsync());
             var handle = await node.OpenAsync(new ObjectNames(node.Journal).Resolve(parsed.GetValue(target)!));
             DamageCheck.Warn(context.Report, node.Journal, handle.Id);
             var givenTrackers = parsed.GetValue(tracker)!;
@@ -36,6 +40,7 @@ internal static class ShareCommand
                 .Select(Invitations.ParseTracker).ToList();
             bool isPart = status.Part is not null;
             IReadOnlyList<PeerAddress> peers = Peers.Parse(parsed.GetValue(peer)!);
+            if (peers.Count == 0 && status.IsGroup) peers = await GroupInvitations.DefaultPeersAsync(node, handle, OwnAddresses(node, context), cancel);
             if (peers.Count == 0 && !isPart) peers = OwnAddresses(node, context);
             if (isPart && peers.Count + trackers.Count == 0)
             {
@@ -48,11 +53,13 @@ internal static class ShareCommand
             if (peers.Count + trackers.Count == 0 && !canUseLan)
                 throw CommandException.BadInput("the invitation would have no address: first start 'hhs serve --listen ws://HOST:PORT' in another terminal, "
                     + "or 'hhs serve --lan' for people on this network. Or give a --peer KEYID@ws://HOST:PORT or a --tracker");
-            byte[] bytes = Invitations.Encode(handle.Id, handle.TypeId, node.KeyId, peers, trackers, access?.Key);
-            if (access is not null) await access.OpenAsync(handle);
-            PeerAddress[] others = shouldSend ? [.. peers.Where(one => one.KeyId != node.KeyId.Hash)] : [];
-            bool? isSent = others.Length == 0 ? null
-                : await AccessInvitationDelivery.SendAsync(context, node, handle, others, parsed.GetValue(target)!, cancel);
+            byte[] bytes = Invitations.Encode(handle.Id, status.IsGroup ? GroupType.Id : handle.TypeId, node.KeyId, peers, trackers, access?.Key);
+            PeerAddress[] others = shouldSend || contact is not null ? [.. peers.Where(one => one.KeyId != node.KeyId.Hash)] : [];
+            bool? isSent = null;
+            if (contact is not null) isSent = await GroupInvitations.OpenAsync(context, contact, access!, others, parsed.GetValue(target)!, cancel);
+            else if (access is not null) await access.OpenAsync(handle);
+            if (contact is null && others.Length > 0)
+                isSent = await AccessInvitationDelivery.SendAsync(context, node, handle, others, parsed.GetValue(target)!, cancel);
             foreach (var error in await node.Peers.BlindRelayErrorsAsync()) context.Report.Warn(Report.Visible($"{error}"));
             Show(context.Report, bytes, peers, peers.Count + trackers.Count == 0, parsed.GetValue(words), !parsed.GetValue(noQr),
                 access?.Note ?? (status.IsPrivate ? AccessInvitationOptions.NoAccessNote : UnencryptedNote), isSent);

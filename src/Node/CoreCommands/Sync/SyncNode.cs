@@ -3,6 +3,7 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
+using Hhs.Groups;
 using Hhs.Node.Control;
 using Hhs.Protocols.Sync;
 
@@ -67,6 +68,9 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
             // A node normally does this in the background, but this one exits too soon.
             if (status.IsPrivate && await AccessInvitationJoin.RunUpkeepAsync(node, handle, accessKey))
                 (status, isConfirmed) = await SyncAsync(handle, timeout, cancel);
+            // A sealed request can need more, such as the keys for a new member.
+            if (status.IsGroup && await GroupFinality.WaitAsync(node, new(handle), timeout, cancel))
+                (status, isConfirmed) = await SyncAsync(handle, timeout, cancel);
             pending = await AttachmentWait.UntilDoneAsync(node, id, settings.Objects.FetchTimeout, progressLine, cancel);
         }
         finally
@@ -80,6 +84,7 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         // This device needs them if the inviter is offline at the next sync.
         if (isNew) await node.Peers.WhenIntroducedAsync(cancel);
         var ended = await EndedAccess.OfAsync(node.PrivateIndex.Home, status);
+        var group = status.IsGroup ? await new GroupHandle(handle).StatusAsync(cancel) : null;
         string verdict = $"{(isSynced ? "synced" : "received")} {name}".TrimEnd();
         progressLine.End();   // End the progress line again, because the sync of another object may have written to it.
         context.Report.Write(() =>
@@ -90,6 +95,7 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
                 ["frontier"] = JsonLine.Array(status.Frontier, h => h.ToString()),
             };
             if (name is not null) json["name"] = name;
+            if (group is not null) (json["unsealed"], json["queued"]) = (group.Unsealed, group.Requests);
             if (ended is not null) json["ended"] = ended.Json();
             if (AttachmentWait.Json(pending) is { } attachments) json["attachments"] = attachments;
             return json;
@@ -98,6 +104,7 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         if (status is { IsPrivate: true, Access: MemberAccess.None })
             Warn("this device stores the object, but cannot read it: it is end-to-end encrypted, and you have no access");
         if (status.Access >= MemberAccess.Read) await Sealing.WarnIfSealerIsGoneAsync(handle, Warn);
+        if (group is not null) GroupFinality.Warn(group, Warn);
         if (status.MissingEntries > 0) DamageCheck.Warn(context.Report, node.Journal, id);
         await MovedObject.WarnAsync(context.Report, node.PrivateIndex.Home, status);
 
@@ -110,23 +117,28 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
     // A stronger goal is impossible, because other peers may connect and write at any time.
     private async Task<(ObjectProtocol.Status Status, bool IsTaken)> SyncAsync(ObjectHandle handle, SearchTimeout timeout, CancellationToken cancel)
     {
-        var (last, isShared, hasTimedOut) = (default(SyncProgress), false, false);
-        var wait = new SyncWait(SyncGoal.Both) { ShouldStopAsync = HasTimedOutAsync };
+        var (last, isShared, hasTimedOut, isOutsider) = (default(SyncProgress), false, false, false);
+        var wait = new SyncWait(SyncGoal.Both) { ShouldStopAsync = ShouldStopAsync };
         ObjectProtocol.Status status;
         bool isConfirmed;
         do (isConfirmed, status) = (await wait.WaitAsync(handle, cancel), await handle.StatusAsync(cancel));
         while (!hasTimedOut && status.Part is { IsWholeComing: true });
+        if (isOutsider) return (status, true);
         if (!hasTimedOut || last.IsSynced) return (status, isConfirmed);
         if (await FindIncompatibilityAsync(handle.Id) is { } incompatibility)
             throw new CommandException(ExitCode.Failed, $"{incompatibility}. 'hhs original {handle.Id.Short}' shows which version this device follows");
+        await GroupFinality.ThrowIfTroubledAsync(handle, $"not synced after {settings.Objects.FetchTimeout.TotalSeconds:0} s", cancel);
         if (!isShared) throw timeout.NotReceivedError(handle.Id);
         throw new CommandException(ExitCode.Failed,
             $"not synced after {settings.Objects.FetchTimeout.TotalSeconds:0} s, at {status.Entries} entries ({progressLine.DescribeWait(last)}): "
             + "repeat the command with a longer --timeout. The downloaded entries are kept");
 
-        async Task<bool> HasTimedOutAsync(SyncProgress progress)
+        async Task<bool> ShouldStopAsync(SyncProgress progress)
         {
             (last, isShared) = (progress, isShared || progress.Peers + progress.Unheard > 0);
+            // The peers of a group take nothing from a device that is no member, so they never confirm it.
+            isOutsider = progress.IsSynced && await handle.StatusAsync(cancel) is { IsGroup: true, Access: < MemberAccess.Read };
+            if (isOutsider) return true;
             return hasTimedOut = await CheckAsync(handle, progress, timeout);
         }
     }

@@ -18,7 +18,7 @@ internal static class ReviewCommand
         {
             Description = $"How many to list at most. Default: {LimitDefault}",
             HelpName = "N",
-            CustomParser = Numbers.Parser("--most", "10 or 1000", 1, 1000),
+            CustomParser = Numbers.Parser("--most", "10 or 1000", 1, LimitMax),
             DefaultValueFactory = _ => LimitDefault,
         };
         var command = new Command("review", "List the rolled-back transactions of a space that wait for your decision") { skip, limit };
@@ -86,5 +86,6 @@ internal static class ReviewCommand
         }
     }
 
+    public const int LimitMax = 1000;
     private const int LimitDefault = 100;
 }

@@ -40,6 +40,7 @@ internal static class SealCommand
     {
         await using var store = await context.OpenStoredAsync();
         var handle = await ObjectCommand.OpenAsync(store, target, null);
+        NotForGroups.Seal.Check(store.Journal, handle.Root);
         if (handle.TypeId == RuledSpaceType.Id) return false;
         if (handle.TypeId != SpaceType.Id) throw TypeNames.WrongTypeError(handle, "seal", "space");
         if (peers.Length > 0) throw CommandException.BadInput("--peer is for a space with rules: sync this one first, with 'hhs join'");
@@ -59,6 +60,7 @@ internal static class SealCommand
 
     private static async Task AppointAsync(CommandContext context, string target, KeyId? device, bool isForced, string[] peers, CancellationToken cancel)
     {
+        if (ObjectCommand.IsGroup(context, target)) throw NotForGroups.Seal.Error;
         var phraseKey = RecoveryPhraseInput.ReadPhrase(context.Report);
         await using var sync = await RemovalSync.BeginAsync(context, target, peers, cancel);
         var appointment = new SealerAppointment(sync.Object) { IsForced = isForced };

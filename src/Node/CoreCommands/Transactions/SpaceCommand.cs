@@ -1,14 +1,15 @@
 using Hhs.Actors.Node;
+using Hhs.Groups;
 using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Node.Commands.Spaces;
 
 /// <summary>
-/// Helpers for the commands that work on a space (a group of objects that change together in transactions). They open the space and resolve ENTRY arguments.
+/// Helpers for the commands that work on a space (a set of objects that change together in transactions). They open the space and resolve ENTRY arguments.
 /// </summary>
 internal static class SpaceCommand
 {
-    public static Argument<string> Target() => new("SPACE") { Description = "Name, id, or the first 6 or more characters of an id" };
+    public static Argument<string> Target() => new("SPACE") { Description = "A space or group: its name, id, or the first 6 or more characters of an id" };
 
     public static Argument<string> Entry() =>
         new("ENTRY") { Description = "An entry, or the first 6 or more characters of one, as 'hhs review' and 'hhs log' show them" };
@@ -49,10 +50,7 @@ internal static class SpaceCommand
         if (ContentHash.TryParse(text, out var hash)) return hash;
         ContentHash[] matching = [];
         if (text.Length >= PrefixLengthMin)
-        {
-            var entries = await space.Object.LogAsync().ToListAsync();
-            matching = [.. entries.Select(entry => entry.Hash).Where(entry => entry.ToString().StartsWith(text, StringComparison.Ordinal))];
-        }
+            matching = [.. (await ListedEntriesAsync(space)).Where(entry => entry.ToString().StartsWith(text, StringComparison.Ordinal))];
         return matching switch
         {
             [var only] => only,
@@ -60,6 +58,14 @@ internal static class SpaceCommand
                 $"no entry here begins with '{text}' (give at least {PrefixLengthMin} characters): 'hhs review' and 'hhs log' show them"),
             _ => throw CommandException.BadInput($"'{text}' is ambiguous: {string.Join(", ", matching.Select(m => m.ToString()))}"),
         };
+    }
+
+    // Returns the entries that 'hhs log' and 'hhs review' show.
+    private static async Task<IEnumerable<ContentHash>> ListedEntriesAsync(SpaceHandle space)
+    {
+        if (!await GroupHandle.IsGroupAsync(space.Object)) return (await space.Object.LogAsync().ToListAsync()).Select(entry => entry.Hash);
+        var final = (await new GroupHandle(space.Object).LogAsync()).Writes.Select(write => write.Id);
+        return final.Union((await space.ReviewAsync(0, ReviewCommand.LimitMax)).Select(item => item.Entry));
     }
 
     private const int PrefixLengthMin = 6;

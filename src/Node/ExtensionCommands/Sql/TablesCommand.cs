@@ -172,6 +172,7 @@ internal static class TablesCommand
         var chosen = objects.Select(name => (Name: name, Id: IdOf(name))).ToList();
         foreach (var (name, id) in chosen)
         {
+            if (id is { } stored) NotForGroups.Tables.Check(node.Journal, stored);
             if (!isConfirmed && id is { } found && (await (await node.OpenAsync(found, cancel)).StatusAsync(cancel)).IsPrivate)
             {
                 throw CommandException.BadInput($"'{name}' is private, and anybody who can read {PostgresAddress.Redact(path)} would read its table: "

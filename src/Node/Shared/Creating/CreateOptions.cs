@@ -232,7 +232,8 @@ internal sealed class CreateOptions
             + "If your app treats both names as different properties, write them into the copy again");
     }
 
-    private static string? RecoveryWarning(DeviceUser own)
+    /// <summary>Returns a warning if the user could not recover a new encrypted object, or else null.</summary>
+    public static string? RecoveryWarning(DeviceUser own)
     {
         if (own.Secret is not null) return "only this device can read it, so it is lost with the device. Write down your recovery phrase: 'hhs id --words'";
         // A recovery phrase finds the user's private objects through a list, own.Home. Older releases did not create that list.

@@ -86,5 +86,5 @@ internal static class KnownPeers
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
     // The minimum wait for peers if a tracker is used. A tracker's response only supplies addresses, and connecting to them takes more time.
-    private static readonly TimeSpan TrackerGracePeriod = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan TrackerGracePeriod = TimeSpan.FromSeconds(3);
 }

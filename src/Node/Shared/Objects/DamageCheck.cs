@@ -56,9 +56,14 @@ internal static class DamageCheck
     // Returns a text that says how many entries each object is missing, or null if none are missing.
     private static string? Describe(IJournal journal, IEnumerable<ContentHash> ids)
     {
-        var records = journal.Quarantine.ToLookup(record => record.ObjectId);
-        string[] damaged = [.. ids.Distinct().Where(records.Contains).Select(id => $"{NameOf(journal, id)}: {QuarantineSummary.Of([.. records[id]])}")];
-        return damaged.Length == 0 ? null : string.Join("; ", damaged);
+        var quarantine = journal.Quarantine;
+        var groupOfLog = quarantine.Any(record => GroupLogs.IsLog(record.ObjectId)) ? GroupLogs.GroupsByLog(journal) : [];
+        var records = quarantine.ToLookup(record => OwnerOf(record.ObjectId));
+        var damaged = ids.Select(OwnerOf).Distinct().Where(records.Contains).ToList();
+        return damaged.Count == 0 ? null : string.Join("; ", damaged.Select(id => $"{NameOf(journal, id)}: {QuarantineSummary.Of([.. records[id]])}"));
+
+        // Users know a group's logs only by the group.
+        ContentHash OwnerOf(ContentHash id) => groupOfLog.GetValueOrDefault(id, id);
     }
 
     private static void Check(Report report, string? missing, bool isAccepted)

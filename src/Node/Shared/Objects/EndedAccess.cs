@@ -16,9 +16,11 @@ internal sealed record EndedAccess(AccessEnd End, string? By = null)
     /// <summary>Gets one sentence that says how the access ended, and who ended it.</summary>
     public string Sentence => End.Text(By);
 
+    private bool IsGroup { get; init; }
+
     /// <summary>Returns how this device's access to an object ended, or null if it has not ended.</summary>
     public static async Task<EndedAccess?> OfAsync(PersonHome home, ObjectProtocol.Status status) =>
-        status.End is { } end ? new EndedAccess(end).WithName((await home.ReadAsync()).Names) : null;
+        status.End is { } end ? new EndedAccess(end) { IsGroup = status.IsGroup }.WithName((await home.ReadAsync()).Names) : null;
 
     /// <summary>
     /// Returns the private objects in a store to which this device has lost access.
@@ -108,6 +110,7 @@ internal sealed record EndedAccess(AccessEnd End, string? By = null)
     {
         AccessEnd.Causes.DeviceRemoved => $". 'hhs device add' and your recovery phrase give it access again{ExportAdvice}",
         AccessEnd.Causes.InvitationClosed => $". A manager can add you with 'hhs members {name} add KEYID'{ExportAdvice}",
+        _ when IsGroup => $". 'hhs export {name} --map NAME' makes a copy of your own",
         _ => $". 'hhs export {name}' and 'hhs create ... --from {name}' make a copy of your own",
     };
 

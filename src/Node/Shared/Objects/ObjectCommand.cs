@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
 
 namespace Hhs.Node.Commands;
@@ -36,6 +37,10 @@ internal static class ObjectCommand
         var handle = await store.OpenAsync(new ObjectNames(store.Journal).Resolve(target));
         return childId is { } id ? await handle.NestedAsync(id) : handle;
     }
+
+    /// <summary>Returns true if the user has named a stored group. Call it before the command opens the store.</summary>
+    public static bool IsGroup(CommandContext context, string target) => context.HasStore && context.Read(journal =>
+        (ObjectNames.TryParse(target, out var id) ? id : new ObjectNames(journal).Find(target)) is { } found && StoredGroups.IsGroup(journal, found));
 
     /// <summary>Sets up a command that opens an object, writes to it, and prints the result with the entry's hash.</summary>
     /// <param name="command">The command, with its own arguments and options.</param>

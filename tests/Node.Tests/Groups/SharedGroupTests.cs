@@ -1,0 +1,101 @@
+using Hhs.Node.Output;
+
+namespace Hhs.Node.Tests.Groups;
+
+/// <summary>The commands on groups with several members.</summary>
+[Trait("Category", "Long")]
+public sealed class SharedGroupTests
+{
+    [Fact(Timeout = Hang.Test)]
+    public async Task With_only_the_relay_running_a_guest_joins_the_first_upload_wins_and_a_removed_member_reads_nothing_new()
+    {
+        using DataFolder server = new(), ann = new(), bob = new();
+        await using var relay = server.StartHere("relay", "--listen", "ws://127.0.0.1:0", "--json");
+        await ann.FoundAsync("--sealer", Club.AddressIn(await relay.LineWithAsync("listening")));
+        await bob.JoinAsync(await ann.InviteAsync());
+
+        var (anns, bobs) = (await ann.BookAsync("a1", "Ann"), await bob.BookAsync("a1", "Bob"));
+        Assert.Equal(1, (await bob.StatusAsync()).GetProperty("unsent").GetInt32());
+        await bob.JsonAsync("sync");
+        Assert.Equal(("live", true), await bob.FateAsync(bobs));
+        await ann.JsonAsync("sync", "club");
+        Assert.Equal(anns, Assert.Single(await ann.JsonAsync("review", "club")).Text("entry"));
+        await ann.SaysAsync(ExitCode.Refused, "resolve", "club", anns[..8], "retry");
+        await ann.JsonAsync("resolve", "club", anns, "dismiss");
+        Assert.Empty(await ann.JsonAsync("review", "club"));
+
+        await ann.JsonAsync("members", "club", "remove", (await bob.StatusAsync()).Text("person"));
+        await ann.BookAsync("a2", "Secret");
+        await ann.JsonAsync("sync", "club");
+        await bob.JsonAsync("sync", "club");
+        Assert.Equal("none", (await bob.StatusAsync()).Text("right"));
+        Assert.DoesNotContain("Secret", await bob.SaysAsync(0, "show", "club"), StringComparison.Ordinal);
+        await bob.SaysAsync(ExitCode.Refused, "tx", "club", "--do", """Seats put a3 {"name":"Bob"}""");
+
+        var usage = Assert.Single(await server.JsonAsync("relay", "list"));
+        Assert.Equal(1, usage.GetProperty("objects").GetInt32());
+        Assert.InRange(usage.GetProperty("bytes").GetInt64(), 20_000, 200_000);   // The first entry alone has about 7,000.
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_running_node_of_a_founder_seals_and_takes_the_commands_for_members()
+    {
+        using DataFolder ann = new(), bob = new();
+        string id = await ann.FoundAsync();
+        await using var serving = ann.StartHere("serve", "--listen", "ws://127.0.0.1:0", "--json");
+        string address = Club.AddressIn(await serving.LineWithAsync("listening"));
+
+        string card = (await bob.JsonAsync("id", "--card"))[0].Text("card");
+        string person = (await ann.JsonAsync("members", "club", "add", card, "--read"))[0].Text("person");
+        await bob.JsonAsync("join", id, "--peer", address, "--name", "club", "--until-synced");
+        Assert.Equal("read", (await bob.StatusAsync()).Text("right"));
+        await ann.JsonAsync("members", "club", "role", person, "write");
+        await bob.JsonAsync("sync");
+        string entry = await bob.BookAsync("a1", "Bob");
+        await bob.JsonAsync("sync");
+
+        Assert.Equal(("live", true), await bob.FateAsync(entry));
+        Assert.Equal(("live", true), await ann.FateAsync(entry));
+        await ann.InviteAsync();
+        await ann.JsonAsync("members", "club", "close", (await ann.JsonAsync("members", "club"))[^1].Text("link"));
+        Assert.Equal(2, (await ann.JsonAsync("members", "club")).Count);
+        await bob.SaysAsync(ExitCode.Refused, "share", "club", "--write");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Without_the_sealer_a_new_member_and_an_invitation_are_queued_and_a_later_sync_completes_them()
+    {
+        using DataFolder server = new(), ann = new(), bob = new();
+        await ann.FoundAsync("--sealer", (await server.JsonAsync("id"))[0].Text("keyId"));
+        string card = (await bob.JsonAsync("id", "--card"))[0].Text("card");
+
+        string said = await ann.SaysAsync(0, "members", "club", "add", card);
+        Assert.All((string[])["queued", "'hhs sync club"], text => Assert.Contains(text, said, StringComparison.Ordinal));
+        Assert.Single(await ann.JsonAsync("members", "club"));
+        var shared = (await ann.JsonAsync("share", "club", "--write", "--tracker", "ws://127.0.0.1:1"))[0];   // Sharing only names the tracker.
+        Assert.False(shared.GetProperty("sent").GetBoolean());
+
+        await using var relay = server.StartHere("relay", "--listen", "ws://127.0.0.1:0", "--json");
+        await ann.JsonAsync("sync", "club", "--peer", Club.AddressIn(await relay.LineWithAsync("listening")));
+        Assert.Equal(3, (await ann.JsonAsync("members", "club")).Count);   // Two members and the invitation.
+        Assert.Equal(0, (await ann.StatusAsync()).GetProperty("queued").GetInt32());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_relay_that_is_not_the_sealer_takes_a_write_and_sync_says_that_it_is_not_final()
+    {
+        using DataFolder server = new(), sealer = new(), ann = new();
+        await using (var sealing = sealer.StartHere("relay", "--listen", "ws://127.0.0.1:0", "--json"))
+        {
+            await ann.FoundAsync("--sealer", Club.AddressIn(await sealing.LineWithAsync("listening")));
+            await ann.JsonAsync("sync");   // Writes can be shared only once the group's key is sealed.
+        }
+        string entry = await ann.BookAsync("a1", "Ann");
+        await using var relay = server.StartHere("relay", "--listen", "ws://127.0.0.1:0", "--json");
+
+        string said = await ann.SaysAsync(0, "sync", "club", "--peer", Club.AddressIn(await relay.LineWithAsync("listening")));
+
+        Assert.Contains("not final", said, StringComparison.Ordinal);
+        Assert.Equal(("live", false), await ann.FateAsync(entry));
+    }
+}
