@@ -1,4 +1,5 @@
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
@@ -73,10 +74,15 @@ internal sealed class LocalSignOut(LoopPeer peer)
         var people = (await handle.AllPeopleAsync(default).ConfigureAwait(false)).Persons;
         if (people.FirstOrDefault(person => person.Devices.Any(IsThisDevice)) is not { } own) return;
         string name = peer.PrivateIndex.Home.Fetch.WithLocalName(id).Name ?? id.ToString();
-        // The phrase of a member who is no owner decrypts only through its paper device.
-        if (own.Right < Right.Own && own.Devices.All(IsThisDevice) && !await HasPaperDeviceAsync(handle, own.Person).ConfigureAwait(false))
+        var group = StoredGroups.IsGroup(peer.Journal, id) ? await OwnGroups.StateAsync(handle).ConfigureAwait(false) : null;
+        // The phrase of a member who is no owner decrypts only through its paper device. In a group it must be a reader itself.
+        bool opensByPhrase = group?.HasPhrase ?? own.Right == Right.Own;
+        if (!opensByPhrase && own.Devices.All(IsThisDevice) && !await HasPaperDeviceAsync(handle, own.Person).ConfigureAwait(false))
             throw DataLossCheck.Refusal($"only this device has your keys for '{name}': type your recovery phrase here once more");
-        if (handle.TypeId != RuledSpaceType.Id) return;
+        // Only a takeover could replace the sealer of a group, even for the user's own next device.
+        if (group is not null && IsThisDevice(group.Sealer))
+            throw DataLossCheck.Refusal($"this device makes the changes of '{name}' final, and no other device could go on with that");
+        if (group is not null || handle.TypeId != RuledSpaceType.Id) return;
         bool isShared = people.Length > 1 || (await handle.LinksAsync().ConfigureAwait(false)).Count > 0;
         if (isShared && (await handle.SealerAsync().ConfigureAwait(false)).IsThisDevice)
             throw DataLossCheck.Refusal($"this device makes the changes of '{name}' final: have an owner appoint another sealer first");
@@ -84,8 +90,8 @@ internal sealed class LocalSignOut(LoopPeer peer)
         bool IsThisDevice(string device) => keys.Has(KeyId.Parse(device));
     }
 
-    private static async Task<bool> HasPaperDeviceAsync(ObjectHandle handle, string person) =>
-        (await PrivateLog.ReadAsync(handle).ConfigureAwait(false)).PaperCards.Any(card => card.Person.KeyId.ToString() == person);
+    private async Task<bool> HasPaperDeviceAsync(ObjectHandle handle, string person) => PrivateObjects.IsPrivate(peer.Journal, handle.Id)
+        && (await PrivateLog.ReadAsync(handle).ConfigureAwait(false)).PaperCards.Any(card => card.Person.KeyId.ToString() == person);
 
     private const int Attempts = 10;
     private static readonly TimeSpan DialTimeout = TimeSpan.FromSeconds(10), PollInterval = TimeSpan.FromMilliseconds(100);

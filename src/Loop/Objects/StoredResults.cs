@@ -24,6 +24,8 @@ internal sealed class StoredResults(OpenObjects objects)
     /// <summary>Stores a result that was just computed from a loaded object. Returns false if that is not possible now.</summary>
     public bool TryPut(ObjectDriver driver, string kind, IEnumerable<string> words, string inputs = "")
     {
+        // The heads of a group never change, so its result would never expire.
+        if (driver is FullCopyDriver { Group: not null }) return false;
         string key = KeyOf(driver.Id, kind), ids = string.Join(' ', driver.References.Prepend(driver.Id));
         if (objects.IsOffline || Encode(ids, string.Join(' ', words), inputs) is not { } value) return false;
         return OpenObjects.TryStore(() => objects.Settings.Put(key, value)) is null;

@@ -71,7 +71,7 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
         {
             if (await peer.KeyUpkeep.MaintainAsync(sealsNow: true, cancel).ConfigureAwait(false)) break;
         }
-        await SyncAsync([.. own.Concat(needed).Where(id => PrivateObjects.IsPrivate(peer.Journal, id))]).ConfigureAwait(false);
+        await SyncAsync([.. own.Concat(needed).Where(id => PrivateObjects.HasMembers(peer.Journal, id))]).ConfigureAwait(false);
 
         Task SyncAsync(IReadOnlyList<ContentHash> ids) => Task.WhenAll(ids.Select(async id =>
         {

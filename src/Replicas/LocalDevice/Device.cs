@@ -320,7 +320,7 @@ internal sealed class Device : INamedObjects
         {
             if (FindDependent(id, cancel) is { } other)
                 throw HhsException.Invalid($"object {id} holds the permissions of object {other}, which is here: delete that one first");
-            isPrivate = PrivateObjects.IsPrivate(Journal, id);
+            isPrivate = PrivateObjects.HasMembers(Journal, id);
         }, cancel).ConfigureAwait(false);
         await RunSerializedAsync(() => DeleteAsync(id), cancel).ConfigureAwait(false);
         if (isPrivate) await PrivateIndex.RemoveObjectAsync(id).ConfigureAwait(false);

@@ -50,6 +50,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private readonly Dictionary<ContentHash, long> _dropping = [];   // Maps each object that is being dropped to the timestamp of the drop request.
     private readonly Dictionary<ContentHash, DateTimeOffset> _savedLastUse = [];
     private Queue<ContentHash>? _objectsToScan;   // The objects that remain to be scanned for attachment references. Null if no scan is running.
+    private HashSet<KeyId> _groupDevices = [];   // The owners of attachments that the running scan has found in a group.
     private (int Objects, long Bytes) _reportedTotals;
     private long _changeNumber;
 
@@ -96,6 +97,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         Receive<PayersFound>(OnPayersFound);
         Receive<RemovedFound>(found => _removed.OnAnswered(found.Id, found.Result));
         Receive<AttachmentsScanned>(OnAttachmentsScanned);
+        Receive<GroupScanned>(OnGroupScanned);
         Receive<ObjectsProtocol.Dropped>(dropped => OnDropped(dropped.Id));
         Receive<ObjectsProtocol.DropFailed>(failed => _log.Error("Object {0} could not be dropped, and will be retried: {1}", failed.Id, failed.Why));
         Receive<Terminated>(terminated => OnDeskTerminated(terminated.ActorRef));
@@ -120,6 +122,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private sealed record PayersFound(ContentHash Id, string[] Keys, bool IsRetry);
 
     private sealed record RemovedFound(ContentHash Id, GetRemovedDevices.Result? Result);
+
+    private sealed record GroupScanned(string[] Devices, DateTimeOffset ExpiryTime);
 
     private sealed record AttachmentsScanned(ContentHash By, ContentHash[]? Ids, DateTimeOffset ExpiryTime);
 
@@ -534,7 +538,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private void StartAttachmentScan(DateTimeOffset expiryTime)
     {
         if (_objectsToScan is not null || expiryTime - _book.ReferencesScannedAt <= _book.RetentionGrace || !_book.HasExpiredAttachments(expiryTime)) return;
-        _objectsToScan = new(ReferenceMarkers.MarkedObjects(_setup.Journal).Where(id => _book.Find(id) is not null || IsOperatorObject(id)));
+        var candidates = ReferenceMarkers.MarkedObjects(_setup.Journal).Union(GroupLogs.All(_setup.Journal).Select(logs => logs.Key));
+        _objectsToScan = new(candidates.Where(id => _book.Find(id) is not null || IsOperatorObject(id)));
         ScanNextObject(expiryTime);
     }
 
@@ -543,13 +548,35 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         if (!_objectsToScan!.TryDequeue(out var id))
         {
             (_objectsToScan, _book.ReferencesScannedAt) = (null, expiryTime);
+            (_book.GroupDevices, _groupDevices) = (_groupDevices, []);
             OnSweep();
+            return;
+        }
+        if (StoredGroups.IsGroup(_setup.Journal, id))
+        {
+            ScanGroup(id, expiryTime);
             return;
         }
         _objects.Ask(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Ask(new NamingMessages.GetNamed(null, [], InFull: false))), ReplyTimeout).PipeTo(
             Self,
             success: answer => new AttachmentsScanned(id, answer is ObjectProtocol.Answered(NamingMessages.Naming naming) ? naming.Ids : [], expiryTime),
             failure: _ => new AttachmentsScanned(id, null, expiryTime));
+    }
+
+    // If the group does not reply, any key may be one of its devices. That only keeps files while there is room.
+    private void ScanGroup(ContentHash id, DateTimeOffset expiryTime)
+    {
+        string[] owners = [.. _book.Hosted.Where(hosted => hosted.Pieces is not null).Select(hosted => $"{hosted.Owner}").Distinct()];
+        _objects.Ask(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Ask(new GroupDeviceMessages.FindDevices(owners))), ReplyTimeout).PipeTo(
+            Self,
+            success: answer => new GroupScanned(answer is ObjectProtocol.Answered(string[] devices) ? devices : owners, expiryTime),
+            failure: _ => new GroupScanned(owners, expiryTime));
+    }
+
+    private void OnGroupScanned(GroupScanned scanned)
+    {
+        _groupDevices.UnionWith(scanned.Devices.Select(device => KeyId.Parse(device)));
+        ScanNextObject(scanned.ExpiryTime);
     }
 
     private void OnAttachmentsScanned(AttachmentsScanned scanned)

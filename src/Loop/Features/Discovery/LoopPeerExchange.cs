@@ -129,7 +129,7 @@ internal sealed class LoopPeerExchange : ConnectionFeature
     {
         var members = new Dictionary<ContentHash, IReadOnlySet<KeyId>?>();
         foreach (var (id, _) in updates.Where(update => _objects.Journal.Contains(update.Object, update.Object)))
-            members.Add(id, PrivateObjects.IsPrivate(_objects.Journal, id) ? await MembersOfAsync(id).ConfigureAwait(false) : null);
+            members.Add(id, PrivateObjects.HasMembers(_objects.Journal, id) ? await MembersOfAsync(id).ConfigureAwait(false) : null);
         _objects.Loop.Post(() =>
         {
             if (!_sessions.TryGetValue(peer, out var session)) return;

@@ -24,7 +24,7 @@ internal static class DeviceRemoveCommand
         if (!context.HasStore)
             throw CommandException.NotFound($"there is no store in {context.DataDirectory}: run 'hhs device add' first, or give another --data");
         var phraseKey = RecoveryPhraseInput.ReadPhrase(report);
-        await using var node = await KnownPeers.StartAsync(context, PrivateObjects.In, peers, cancel);
+        await using var node = await KnownPeers.StartAsync(context, PrivateObjects.WithGroupsIn, peers, cancel);
         var home = node.PrivateIndex.Home;
         bool isConnected = (await node.PeersAsync(cancel)).Count > 0;
         // Resolve the device's name from the local device list, which the user has seen.

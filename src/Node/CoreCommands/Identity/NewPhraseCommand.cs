@@ -61,7 +61,7 @@ internal sealed class NewPhraseCommand
             Failure.Warn(Console.Error, json: true, "nothing has changed yet: give this phrase to 'hhs id --new-words --typed'");
             return ExitCode.Ok;
         }
-        await using var node = await KnownPeers.StartAsync(context, PrivateObjects.In, parsed.GetValue(Peer)!, cancel);
+        await using var node = await KnownPeers.StartAsync(context, PrivateObjects.WithGroupsIn, parsed.GetValue(Peer)!, cancel);
         return await new NewPhraseCommand(parsed, context.Report, node).RunAsync(cancel);
     }
 

@@ -33,7 +33,7 @@ internal static class RememberedPeers
     {
         try
         {
-            return PrivateObjects.IsPrivate(journal, id);
+            return PrivateObjects.HasMembers(journal, id);
         }
         catch (JournalException error) when (error.Fault == JournalFault.DamagedRecord)
         {

@@ -48,6 +48,10 @@ namespace Hhs.Protocols.Relay;
     /// </summary>
     internal DateTimeOffset ReferencesScannedAt { get; set; }
 
+    /// <summary>The keys that the last scan has found to be devices of a group. Their expired attachments are kept while there is capacity.</summary>
+    /// <remarks>A relay cannot read which files a group refers to, and the members of an idle group send no reminders.</remarks>
+    internal IReadOnlySet<KeyId> GroupDevices { get; set; } = new HashSet<KeyId>();
+
     /// <summary>The objects that are hosted or being fetched.</summary>
     public IReadOnlyCollection<HostedObject> Hosted => _hosted.Values;
 
@@ -211,15 +215,15 @@ namespace Hhs.Protocols.Relay;
     private bool IsKeptWhileThereIsRoom(HostedObject hosted)
     {
         if (_groups.Contains(hosted.Id) || IsProtectedHome(hosted)) return true;
-        return hosted.Pieces is null && IsGroup(hosted.Id) && _groups.Add(hosted.Id);
+        return hosted.Pieces is null ? IsGroup(hosted.Id) && _groups.Add(hosted.Id) : GroupDevices.Contains(hosted.Owner);
     }
 
-    // Removes expired groups and home objects (which are kept for account recovery) until there is enough capacity.
+    // Removes the expired files of groups, and then expired groups and home objects (which are kept for account recovery), until there is enough capacity.
     // freesCapacity says whether removing an object of the given owner would help. For example, removing Bob's object frees nothing in Ann's quota.
     private List<ContentHash> ForgetHomes(DateTimeOffset now, Func<bool> lacksCapacity, Func<KeyId, bool> freesCapacity)
     {
         var forgotten = new List<ContentHash>();
-        foreach (var home in ExpiredObjects(now).Where(IsKeptWhileThereIsRoom).ToList())
+        foreach (var home in ExpiredObjects(now).Where(IsKeptWhileThereIsRoom).OrderBy(kept => kept.Pieces is null).ToList())
         {
             if (!lacksCapacity()) break;
             if (!freesCapacity(home.Owner)) continue;

@@ -4,7 +4,8 @@ namespace Hhs.Actors.Private;
 
 /// <summary>Finds the private objects that have appeared in a store. Each object's create entry is read only once. Calls must not overlap.</summary>
 /// <param name="journal">The store.</param>
-internal sealed class NewPrivateObjects(IJournal journal)
+/// <param name="withGroups">True to find groups too.</param>
+internal sealed class NewPrivateObjects(IJournal journal, bool withGroups = false)
 {
     private readonly HashSet<long> _examined = [];
     private long _nextNumber;
@@ -22,12 +23,14 @@ internal sealed class NewPrivateObjects(IJournal journal)
     private List<ContentHash> FindFrom(long number)
     {
         NumberedObject[] unseen = [.. journal.ReplicatedObjectsFrom(number).Where(one => !_examined.Contains(one.Number) && HasCreateEntry(one.ObjectId))];
-        List<ContentHash> found = [.. unseen.Select(one => one.ObjectId).Where(id => PrivateObjects.IsPrivate(journal, id))];
+        List<ContentHash> found = [.. unseen.Select(one => one.ObjectId).Where(IsWanted)];
         // Only now, so that the next call finds the same objects if a read has failed.
         _examined.UnionWith(unseen.Select(one => one.Number));
         if (unseen is [.., var last]) _nextNumber = Math.Max(_nextNumber, last.Number + 1);
         return found;
     }
+
+    private bool IsWanted(ContentHash id) => withGroups ? PrivateObjects.HasMembers(journal, id) : PrivateObjects.IsPrivate(journal, id);
 
     private bool HasCreateEntry(ContentHash id) => journal.Contains(id, id);
 }

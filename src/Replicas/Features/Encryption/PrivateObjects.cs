@@ -1,5 +1,6 @@
 using System.Text;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
@@ -9,9 +10,16 @@ namespace Hhs.Actors.Private;
 /// <summary>Finds and checks the private (end-to-end encrypted) objects in a store.</summary>
 internal static class PrivateObjects
 {
-    /// <summary>Returns the ids of all private objects in the store.</summary>
+    /// <summary>Returns the ids of all private objects in the store. Groups are left out, because their logs have another format.</summary>
     public static IReadOnlyList<ContentHash> In(IJournal journal) =>
         [.. journal.ReplicatedObjects().Select(summary => summary.ObjectId).Where(id => IsPrivate(journal, id))];
+
+    /// <summary>Returns the ids of all private objects and groups in the store.</summary>
+    public static IReadOnlyList<ContentHash> WithGroupsIn(IJournal journal) =>
+        [.. journal.ReplicatedObjects().Select(summary => summary.ObjectId).Where(id => HasMembers(journal, id))];
+
+    /// <summary>Returns true if the object is stored, and is private or a group.</summary>
+    public static bool HasMembers(IJournal journal, ContentHash id) => IsPrivate(journal, id) || StoredGroups.IsGroup(journal, id);
 
     /// <summary>
     /// Returns the id of the home object (the user's private list of devices and objects), or null if there is none.

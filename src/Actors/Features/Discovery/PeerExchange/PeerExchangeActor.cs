@@ -190,7 +190,7 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
     {
         var members = new Dictionary<ContentHash, IReadOnlySet<KeyId>?>();
         var isPrivate = await StoreThreads.RunAsync(system, () => pending.Where(one => _setup.Journal.Contains(one.Object, one.Object))
-            .ToDictionary(one => one.Object, one => PrivateObjects.IsPrivate(_setup.Journal, one.Object))).ConfigureAwait(false);
+            .ToDictionary(one => one.Object, one => PrivateObjects.HasMembers(_setup.Journal, one.Object))).ConfigureAwait(false);
         foreach (var (id, _) in isPrivate.Where(one => !one.Value)) members.Add(id, null);
         int asked = 0;
         foreach (var (id, hasOthers) in pending.Where(one => isPrivate.GetValueOrDefault(one.Object)))

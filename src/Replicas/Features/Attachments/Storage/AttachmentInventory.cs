@@ -37,7 +37,7 @@ internal sealed class AttachmentInventory(
         foreach (var id in references.OwnMarked)
         {
             var scanResult = await queue.Resume(references.ScanWithoutIndexingAsync(id, []));
-            if (!scanResult.IsWhole && PrivateObjects.IsPrivate(setup.Journal, id)) unread++;
+            if (!scanResult.IsWhole && PrivateObjects.HasMembers(setup.Journal, id)) unread++;
             foreach (var (file, size) in scanResult.Ids.Zip(scanResult.Sizes))
                 if (size > 0 && counts.GetValueOrDefault(file) <= PieceCodec.CountOf(size)) missing.Add(file);
         }

@@ -48,7 +48,7 @@ internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue q
     public async Task<List<NearPeer>> RetainingPeersAsync(ContentHash id, IEnumerable<NearPeer> peers)
     {
         List<NearPeer> all = [.. peers];
-        if (all.TrueForAll(peer => peer.IsRelay) || !PrivateObjects.IsPrivate(setup.Journal, id)) return all;
+        if (all.TrueForAll(peer => peer.IsRelay) || !PrivateObjects.HasMembers(setup.Journal, id)) return all;
         var readers = (await queue.Resume(new ObjectHandle(setup.Objects, id).AllPeopleAsync(queue.Stopping))).Keys();
         return all.FindAll(peer => peer.IsRelay || readers.Contains(peer.Key));
     }
@@ -72,7 +72,7 @@ internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue q
     /// <summary>Scans each of the given objects in full, unless its entry count is the same as at its last complete scan.</summary>
     public async Task ScanIfChangedAsync(IReadOnlyList<ContentHash> ids, ScanThrottle throttle)
     {
-        var counts = setup.Journal.GetSummaries(ids).ToDictionary(stored => stored.Key, stored => stored.Value.EntryCount);
+        var counts = StoredGroups.EntryCountsOf(setup.Journal, ids);
         var failed = Task.CompletedTask;
         foreach (var id in ids)
         {
@@ -182,7 +182,7 @@ internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue q
             catch (HhsException unknown) when (unknown.Why.Code == RejectCode.Unsupported)
             {
                 await queue.Resume(StoreSearch.SearchLogAsync(setup.Journal, id, finder, new(queue, isAwaited: true)));
-                isWhole = !PrivateObjects.IsPrivate(setup.Journal, id);
+                isWhole = !PrivateObjects.HasMembers(setup.Journal, id);
             }
             catch (HhsException denied) when (AccessErrors.IsUnreadable(denied.Why) || !IsReadable(id))
             {

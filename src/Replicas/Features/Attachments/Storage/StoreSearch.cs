@@ -73,8 +73,8 @@ internal sealed class StoreSearch(AttachmentManagerSetup setup, SerialQueue queu
     /// </summary>
     /// <param name="searchedIds">The ids to search for.</param>
     /// <param name="withTexts">
-    /// Receives the unflagged objects that contain a collaborative text.
-    /// The caller must search those texts, because an id in a text can be split over several entries.
+    /// Receives the unflagged objects that contain a collaborative text, and the unflagged groups.
+    /// The caller must query those, because an id in a text can be split over several entries, and only a running group can decrypt its items.
     /// </param>
     /// <param name="throttle">The throttle for the search.</param>
     public async Task<bool> MarkAllAsync(IReadOnlyList<ContentHash> searchedIds, ISet<ContentHash> withTexts, ScanThrottle throttle)
@@ -146,7 +146,7 @@ internal sealed class StoreSearch(AttachmentManagerSetup setup, SerialQueue queu
         bool mayHaveReference = false, hasText = false;
         if (!await queue.Resume(ReadAsync(id, Read, () => mayHaveReference, throttle))) return false;
         if (mayHaveReference) ReferenceMarkers.Set(Journal, id);
-        else if (hasText) withTexts?.Add(id);
+        else if (hasText || (StoredGroups.IsGroup(Journal, id) && !setup.IsOnlyHosted(id))) withTexts?.Add(id);
         return true;
 
         void Read(ReadOnlyMemory<byte> payload) =>

@@ -140,6 +140,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
     {
         var obj = await host.FollowAsync(id).ConfigureAwait(false);
         var members = await obj.MembersAsync().ConfigureAwait(false);
+        if (StoredGroups.IsGroup(host.Journal, id)) return await RemoveFromGroupAsync(obj, members, keys, revokedKeys).ConfigureAwait(false);
         // Check whether the lost device is a member, but skip home objects (a user's private list of devices and objects).
         // The lost device may once have belonged to another user.
         // If this node is a relay, it may store that user's home object, which must be left alone.
@@ -163,6 +164,19 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         ObjectLink[] closed = [.. links.ExceptBy(open.Select(link => link.Link), link => link.Link)];
         if (!isSynced && closed.Any(link => link.Used < link.Uses)) WarnAbout(obj, UnseenGuests.Warning);
         return new(_fetch.WithLocalName(id), ReasonStillReadable(remainingMember), closed, open);
+    }
+
+    private async Task<ObjectRemoval?> RemoveFromGroupAsync(
+        ObjectHandle group, IReadOnlyList<ObjectMember> members, IReadOnlySet<KeyId> keys, IReadOnlyList<KeyId> revokedKeys)
+    {
+        bool isMember = members.Any(one => one.Person == phraseKey.KeyId);
+        var other = members.FirstOrDefault(one => one.Person != phraseKey.KeyId && one.Devices.Any(keys.Contains));
+        if (!isMember && other is null) return null;
+        var links = await group.LinksAsync().ConfigureAwait(false);
+        string? why = isMember ? await new OwnGroups(host, home).RevokeAsync(group, _person, revokedKeys).ConfigureAwait(false) : null;
+        var open = await group.LinksAsync().ConfigureAwait(false);
+        ObjectLink[] closed = [.. links.ExceptBy(open.Select(link => link.Link), link => link.Link)];
+        return new(_fetch.WithLocalName(group.Id), why ?? ReasonStillReadable(other), closed, open);
     }
 
     private async Task RevokeAsync(ObjectHandle obj, IReadOnlyList<KeyId> revokedKeys)

@@ -38,7 +38,7 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
     public bool ShouldFetch(HomeObject one) => one.IsTrusted && !host.Journal.TryGetSetting(StoreKeys.DroppedPrivate + one.Id, out _);
 
     /// <summary>Waits until the local private objects have received the new entries of the connected peers.</summary>
-    public Task CatchUpAsync() => CatchUpAsync(PrivateObjects.In(host.Journal));
+    public Task CatchUpAsync() => CatchUpAsync(PrivateObjects.WithGroupsIn(host.Journal));
 
     /// <summary>Waits until the given local objects have received the new entries of the connected peers.</summary>
     public async Task CatchUpAsync(IEnumerable<ContentHash> ids)

@@ -4,7 +4,8 @@ namespace Hhs.Actors.Node;
 
 /// <summary>Snapshot of a user's home object, the private record that lists the user's objects, devices and names.</summary>
 /// <remarks>
-/// Each field name has two words. A field named <c>OBJECTID DEVICEID</c> says that a device has an object.
+/// Each field name has two words. A field named <c>OBJECTID DEVICEID</c> says that a device has an object, and <c>group:OBJECTID DEVICEID</c>
+/// says the same of a group.
 /// Other fields are named by a kind and a key, as in <c>person KEYID</c>. Source: docs/protocol/private.md#home.
 /// </remarks>
 /// <param name="Fields">The fields that the user's devices have written, including revoked devices, sorted by name.</param>
@@ -72,7 +73,7 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
     /// <summary>The user's private objects that this record lists, sorted by id.</summary>
     public IReadOnlyList<HomeObject> Objects =>
     [
-        .. Fields.Where(one => one.Object is not null).GroupBy(one => one.Kind).OrderBy(of => of.Key, StringComparer.Ordinal)
+        .. Fields.Where(one => one.Object is not null).GroupBy(one => one.Object).OrderBy(of => $"{of.Key}", StringComparer.Ordinal)
             .Select(of => ObjectOf([.. of.Any(IsTrusted) ? of.Where(IsTrusted) : of])),
     ];
 
@@ -141,7 +142,14 @@ internal sealed record HomeField(string Kind, string Key, Literal.Map Value, Key
     public string Name => $"{Kind} {Key}";
 
     /// <summary>The id of the private object that this field describes, or null if the field holds something else, such as a name.</summary>
-    public ContentHash? Object => ContentHash.TryParse(Kind, out var id) ? id : null;
+    public ContentHash? Object => ObjectIn(Kind);
+
+    /// <summary>Returns the id in the first word of a field's name, or null if it has none.</summary>
+    public static ContentHash? ObjectIn(string kind) =>
+        ContentHash.TryParse(kind.AsSpan(kind.StartsWith(GroupPrefix, StringComparison.Ordinal) ? GroupPrefix.Length : 0), out var id) ? id : null;
+
+    /// <summary>Precedes the id of a group. Releases without groups skip such a field, so they do not fetch an object that they cannot open.</summary>
+    public const string GroupPrefix = "group:";
 }
 
 /// <summary>One of the user's private objects, as it is listed in the home object (the record of objects that the user's devices share).</summary>

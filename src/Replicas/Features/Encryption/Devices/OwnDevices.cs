@@ -75,11 +75,23 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
     {
         if (_own.Secret is not { PublicKey: var before }) return;
         if (before.Equals(words.PublicKey)) return;
-        if (!PrivateObjects.AreOwnedBy(before, host.Journal)) return;
+        if (!PrivateObjects.AreOwnedBy(before, host.Journal) && !await OwnsGroupAsync(before.KeyId).ConfigureAwait(false)) return;
         if (!await new UnusedObjects(host, home).IsAnyInUseAsync(record).ConfigureAwait(false)) return;
         throw HhsException.Invalid(
             $"this device has private objects whose recovery phrase has not been written down, and they would be lost: {MessageHints.WriteDownPhrase}");
     }
+
+    private async Task<bool> OwnsGroupAsync(KeyId person)
+    {
+        foreach (var id in home.Objects.Where(IsGroup))
+        {
+            var people = await (await host.FollowAsync(id).ConfigureAwait(false)).AllPeopleAsync(default).ConfigureAwait(false);
+            if (people.Member(person.ToString()) is { Right: Right.Own }) return true;
+        }
+        return false;
+    }
+
+    private bool IsGroup(ContentHash id) => StoredGroups.IsGroup(host.Journal, id);
 
     /// <summary>
     /// Assigns this device to the user of a recovery phrase, and adds it to the home object (the user's private list of devices and
@@ -92,7 +104,7 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         string? name = (await ListAsync().ConfigureAwait(false)) is [var own, ..] ? own.Name : null;
         // A private object permanently ties each device key to the first user who added it.
         // So a device that has private objects needs a new key when it switches to another user.
-        bool belongsToOtherUser = _own.Known is var (card, _) && !card.Person.Equals(words.PublicKey) && PrivateObjects.In(host.Journal).Count > 0;
+        bool belongsToOtherUser = _own.Known is var (card, _) && !card.Person.Equals(words.PublicKey) && PrivateObjects.WithGroupsIn(host.Journal).Count > 0;
         bool isNew = await home.SwitchUserAsync(words, belongsToOtherUser, name).ConfigureAwait(false);
         if (await home.FindAsync(timeout, isNew).ConfigureAwait(false) is { } found)
         {
@@ -113,6 +125,7 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         var handle = await host.FollowAsync(id).ConfigureAwait(false);
         var card = _own.Known!.Value.Card;
         if ((await handle.MembersAsync().ConfigureAwait(false)).FirstOrDefault(one => one.Person == person.Signing.KeyId) is not { } member) return NotAMember;
+        if (IsGroup(id)) return await new OwnGroups(host, home).JoinAsync(handle, card, person).ConfigureAwait(false);
         Reject? refusal = null;
         if (!member.Devices.Contains(card.Device.KeyId))
             refusal = await TryApplyAsync(handle, new MemberMessages.Decide(new AccessChange.AddDevice(card)) { By = person }).ConfigureAwait(false);
@@ -129,6 +142,7 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
     private async Task<Reject?> JoinWithPaperAsync(ContentHash id, MemberSecret person)
     {
         if (await JoinAsync(id, person).ConfigureAwait(false) is { } why) return why;
+        if (IsGroup(id)) return null;   // There the phrase itself is a reader.
         var handle = await host.FollowAsync(id).ConfigureAwait(false);
         if ((await handle.AllPeopleAsync(default).ConfigureAwait(false)).Member(person.Id) is not { Right: < Right.Own }) return null;
         var add = new MemberMessages.Decide(new AccessChange.AddDevice(Card.Create(person, PaperDevice.Of(person)))) { By = person };

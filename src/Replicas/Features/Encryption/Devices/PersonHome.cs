@@ -21,11 +21,14 @@ internal sealed class PersonHome(IPersonHost host)
     private readonly DeviceUser _own = new(host.Journal, host.Identity);
     private readonly SemaphoreSlim _gate = new(1, 1);
     private readonly HashSet<ContentHash> _objects = [];
-    private readonly NewPrivateObjects _newObjects = new(host.Journal);
+    private readonly NewPrivateObjects _newObjects = new(host.Journal, withGroups: true);
+    private readonly HashSet<ContentHash> _groups = [];
     // The stored size of the home object (the user's list of objects) when it was last read. A different size shows that it has changed.
     private long _bytesAtLastRead = -1;
     // The stored sizes of the objects that may lack a revocation, because the user is no member there. A manager can add the user again.
     private readonly Dictionary<ContentHash, long> _lackingRevocations = [];
+    // The groups that have the user's devices. A group removes its marker when the user was removed and added again, because her devices are then out.
+    private readonly HashSet<ContentHash> _markedGroups = [];
     private long _polls;
     private Literal.Map _writtenFields = Literal.Map.Empty;
     private bool _isBehind, _hasFetched;
@@ -38,8 +41,8 @@ internal sealed class PersonHome(IPersonHost host)
     /// <summary>Whether this device fetches all of the user's private objects as soon as a peer has them. <c>hhs serve</c> turns this on.</summary>
     public bool FetchesAll { get; set; }
 
-    /// <summary>The private objects on this device, except home objects (the internal lists of a user's devices and objects).</summary>
-    public IReadOnlyList<ContentHash> Objects => [.. PrivateObjects.In(host.Journal).Except(PrivateObjects.HomesIn(host.Journal))];
+    /// <summary>The private objects and groups on this device, except home objects (the internal lists of a user's devices and objects).</summary>
+    public IReadOnlyList<ContentHash> Objects => [.. PrivateObjects.WithGroupsIn(host.Journal).Except(PrivateObjects.HomesIn(host.Journal))];
 
     /// <summary>The helper that fetches the user's private objects from peers.</summary>
     public HomeFetch Fetch => LazyInitializer.EnsureInitialized(ref field, () => new(host, this));
@@ -94,7 +97,8 @@ internal sealed class PersonHome(IPersonHost host)
         {
             if (_own.Home is not [var create, ..] initialEntries) return;
             long bytes = host.Journal.BytesOf(create.Hash);
-            _isBehind |= _lackingRevocations.Any(known => host.Journal.BytesOf(known.Key) != known.Value);
+            _isBehind |= _lackingRevocations.Any(known => BytesOf(known.Key) != known.Value);
+            _isBehind |= _markedGroups.Any(id => !host.Journal.TryGetSetting(StoreKeys.AppliedDevices + id, out _));
             if (!FindNew(isPoll: onlyIfChanged) && onlyIfChanged && bytes == _bytesAtLastRead && !_isBehind) return;
             var localFields = LocalObjectFields();
             if (localFields.Count == 0 && bytes == 0 && !FetchesAll) return;
@@ -274,20 +278,25 @@ internal sealed class PersonHome(IPersonHost host)
         byte[] marker = Encoding.ASCII.GetBytes($"{home} {devices.Version}{(devices.HasRevocations ? " all" : "")}");
         _isBehind = false;
         _lackingRevocations.Clear();
+        _markedGroups.Clear();
         if (devices.Version <= 1) return;
+        _markedGroups.UnionWith(objects.Intersect(_groups));
         foreach (var id in objects)
         {
             if (host.Journal.TryGetSetting(StoreKeys.AppliedDevices + id, out var stored) && stored.Span.SequenceEqual(marker)) continue;
             // Skip an object that was deleted in the meantime, because FollowAsync would download it again.
             if (!host.Journal.Contains(id, id)) continue;
-            long bytes = host.Journal.BytesOf(id);
+            long bytes = BytesOf(id);
             var obj = await host.FollowAsync(id).ConfigureAwait(false);
             bool? isCopied = await devices.CopyIntoAsync(obj, own, isHomeBehind).ConfigureAwait(false);
             if (isCopied == true) host.Journal.PutSetting(StoreKeys.AppliedDevices + id, marker);
-            if (isCopied is null && devices.HasRevocations) _lackingRevocations[id] = bytes;
+            else _markedGroups.Remove(id);
+            if (isCopied is null && (devices.HasRevocations || _groups.Contains(id))) _lackingRevocations[id] = bytes;
             _isBehind |= isCopied == false;
         }
     }
+
+    private long BytesOf(ContentHash id) => _groups.Contains(id) ? StoredGroups.BytesOf(host.Journal, id) : host.Journal.BytesOf(id);
 
     private async Task<ObjectHandle> OpenAsync(IReadOnlyList<Entry> initialEntries)
     {
@@ -306,6 +315,7 @@ internal sealed class PersonHome(IPersonHost host)
         int before = _objects.Count;
         var found = isPoll && ++_polls % PollsPerFullScan != 0 ? _newObjects.FindLatest() : _newObjects.FindAll();
         _objects.UnionWith(found);
+        _groups.UnionWith(found.Where(id => StoredGroups.IsGroup(host.Journal, id)));
         foreach (var id in found)
         {
             if (host.Journal.TryGetSetting(StoreKeys.DroppedPrivate + id, out _)) host.Journal.PutSetting(StoreKeys.DroppedPrivate + id, null);
@@ -322,14 +332,16 @@ internal sealed class PersonHome(IPersonHost host)
         var own = _objects.Except(PrivateObjects.HomesIn(host.Journal))
             .Where(id => names.ContainsKey(id) || !host.Journal.TryGetSetting(StoreKeys.Relay + id, out _));
         var device = Device;
-        return Literal.Map.FromPairs([.. own.Select(id => KeyValuePair.Create($"{id} {device}", (Literal)Row(id)))]);
+        return Literal.Map.FromPairs([.. own.Select(id => KeyValuePair.Create(NameOf(id), (Literal)Row(id)))]);
+
+        string NameOf(ContentHash id) => $"{(_groups.Contains(id) ? HomeField.GroupPrefix : "")}{id} {device}";
 
         Literal.Map Row(ContentHash id) => Literal.Map.Empty
             .WithIf("name", names.GetValueOrDefault(id) is { } name ? (Literal)name : null)
             .WithIf("from", host.Journal.TryGetSetting(StoreKeys.Invited + id, out var from) ? (Literal)Encoding.ASCII.GetString(from.Span) : null);
     }
 
-    private static ContentHash? IdIn(string field) => field.Split(' ') is [var id, _] && ContentHash.TryParse(id, out var read) ? read : null;
+    private static ContentHash? IdIn(string field) => HomeField.ObjectIn(field.Split(' ')[0]);
 
     private static readonly Reject NoHome = new(RejectCode.InvalidOperation,
         $"your recovery phrase was written down with an early version: {MessageHints.TypePhrase}");

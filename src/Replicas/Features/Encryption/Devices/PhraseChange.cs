@@ -81,6 +81,11 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         {
             cancel.ThrowIfCancellationRequested();
             var obj = await host.FollowAsync(id).ConfigureAwait(false);
+            if (StoredGroups.IsGroup(host.Journal, id))
+            {
+                if (await GroupOutcomeAsync(obj, fetch.WithLocalName(id), words.KeyId, former).ConfigureAwait(false) is { } unchanged) Report(unchanged);
+                continue;
+            }
             await AddPhraseAsync(obj, paper).ConfigureAwait(false);
             await _devices.JoinAsync(id, person).ConfigureAwait(false);
             var members = await obj.MembersAsync().ConfigureAwait(false);
@@ -194,6 +199,16 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         await OwnDevices.TryApplyAsync(obj, new MemberMessages.LetIn(paper, right)).ConfigureAwait(false);
     }
 
+    // A group has no action for a new phrase. The device keeps its old member key, so it still writes there as the old person.
+    private static async Task<NewWordsOutcome?> GroupOutcomeAsync(ObjectHandle group, HomeObject listed, KeyId person, HashSet<string> former)
+    {
+        var people = await group.AllPeopleAsync(default).ConfigureAwait(false);
+        if (people.Persons.FirstOrDefault(one => former.Contains(one.Person)) is not { } old) return null;
+        bool isAdded = people.Member(person.ToString()) is not null;
+        string problem = isAdded ? $"The old phrase still opens this group. Ask a manager to remove your old person {old.Person}." : GroupMessage;
+        return new(listed.Id, listed.Name) { NewWordsOpen = isAdded, OldWordsOpen = true, Problem = problem };
+    }
+
     private static NewWordsOutcome OutcomeOf(HomeObject obj, IReadOnlyList<ObjectMember> members, Card paper, HashSet<string> former, bool isCompromised)
     {
         bool opens = members.Any(one => one.Devices.Contains(paper.Device.KeyId));
@@ -222,5 +237,6 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
     private static readonly TimeSpan UnannouncedTimeout = TimeSpan.FromSeconds(3);
 
     private const string Link = "link", Phrase = "phrase";
+    private const string GroupMessage = "The old phrase still opens this group. Ask a manager to add your new person. Your old items keep their author.";
     private const string NoPeerMessage = "No connected peer has it. Repeat this when a device or relay that has it is connected.";
 }

@@ -1,4 +1,5 @@
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Model.Types.Sealed;
 
@@ -74,7 +75,7 @@ internal sealed class PlantedNames(IPersonHost host, PersonHome home)
 
     private async Task<ObjectHandle?> TryCopyAsync(ObjectHandle planted)
     {
-        if (!home.Fetch.IsStored(planted.Id)) return null;
+        if (!home.Fetch.IsStored(planted.Id) || StoredGroups.IsGroup(host.Journal, planted.Id)) return null;
         try
         {
             return await ObjectMover.CopyContentsAsync(host, planted).ConfigureAwait(false);
