@@ -41,6 +41,12 @@ internal sealed class GroupView(ContentHash groupId, IRandomSource random, Shown
     /// <inheritdoc cref="RuledSpace.OnIndexSorted"/>
     public Action<long>? OnIndexSorted { get; set; }
 
+    /// <summary>Gets each write that becomes pending or final.</summary>
+    public Action<GroupWrite>? OnWrite { get; set; }
+
+    /// <summary>Gets the items of each <see cref="Reset"/>.</summary>
+    public Action<GroupItems>? OnReset { get; set; }
+
     /// <summary>The indexes that queries have built, for <see cref="ItemsSnapshot.Save"/>.</summary>
     public IMapIndexSource? Indexes => _indexes;
 
@@ -84,11 +90,13 @@ internal sealed class GroupView(ContentHash groupId, IRandomSource random, Shown
         ChangeCount++;
         Writes.Reset();
         Rebase(final);
+        OnReset?.Invoke(final);
     }
 
     public void AddPending(GroupWrite write)
     {
         BeginChange(write.Id);
+        OnWrite?.Invoke(write);
         if (Writes.AddPending(write) is { } known) _log?.AddPending(known);
     }
 
@@ -107,6 +115,7 @@ internal sealed class GroupView(ContentHash groupId, IRandomSource random, Shown
             return;
         }
         BeginChange(write.Id);
+        OnWrite?.Invoke(write);
         _final = after;
         var known = Writes.AddFinal(write, verdict);
         _log?.AddFinal(known);

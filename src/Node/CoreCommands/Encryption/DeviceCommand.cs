@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
+using Hhs.Model.Types.Groups;
 using Hhs.Model.Types.Sealed;
 using Hhs.Node.Commands.Nodes;
 
@@ -84,7 +85,7 @@ internal static class DeviceCommand
         {
             beforePrint?.Invoke();
             string name = one.Name ?? one.Id.ToString();
-            bool canRead = why is null && (await (await store.OpenAsync(one.Id)).StatusAsync()).TypeId != PrivateType.Id;
+            bool canRead = why is null && (await (await store.OpenAsync(one.Id)).StatusAsync()).TypeId is not (PrivateType.Id or GroupType.Id);
             string text = why switch
             {
                 null => canRead ? $"this device reads {name}" : $"this device reads {name} once a user with its key is connected",

@@ -19,7 +19,10 @@ internal static class PresenceMessages
         /// Returns this device's presence keys with a sequence number, which tells the receiver which of two results is newer.
         /// The counter is process-wide, so it keeps increasing when the object is reloaded.
         /// </summary>
-        public static PresenceKeys Of(MemberView? members) => (members?.KeysOfPresence() ?? new([])) with { Number = Interlocked.Increment(ref _sequence) };
+        public static PresenceKeys Of(MemberView? members) => Numbered(members?.KeysOfPresence() ?? new([]));
+
+        /// <inheritdoc cref="Of"/>
+        public static PresenceKeys Numbered(PresenceKeys keys) => keys with { Number = Interlocked.Increment(ref _sequence) };
 
         private static long _sequence;
     }

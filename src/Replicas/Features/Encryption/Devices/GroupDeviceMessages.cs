@@ -3,36 +3,23 @@ namespace Hhs.Actors.Objects;
 /// <summary>The messages about a user's devices that only a group answers.</summary>
 /// <remarks>
 /// A group also takes a <see cref="MemberMessages.Decide"/> with one card or one revocation. It responds once it has stored the request, before the seal.
+/// A <see cref="MoveMessages.Move"/> makes an unused group refuse all writes while it stays loaded.
 /// </remarks>
 internal static class GroupDeviceMessages
 {
     /// <summary>Query for this device's place in a group. The response is <see cref="State"/>.</summary>
-    public sealed record GetState : IObjectQuery
-    {
-        /// <inheritdoc/>
-        public object Answer(ReplicatedObject target, DagVersion at) => NoGroup;
-    }
+    public sealed record GetState : GroupMessages.Query;
 
     /// <summary>This device's place in a group.</summary>
     /// <param name="Sealer">The key id of the sealer.</param>
-    /// <param name="IsReady">True if this device has the items.</param>
+    /// <param name="IsCurrent">True if this device is in, and has read all that it has received.</param>
     /// <param name="HasPhrase">True if the recovery phrase of this device's person is a reader.</param>
     /// <param name="IsUnused">True if this device has founded the group, and it has no write, invitation, other member or other device.</param>
-    public sealed record State(string Sealer, bool IsReady, bool HasPhrase, bool IsUnused);
+    public sealed record State(string Sealer, bool IsCurrent, bool HasPhrase, bool IsUnused);
 
     /// <summary>Query for those of the given keys that are or were devices of a group. The response is an array of key ids.</summary>
-    public sealed record FindDevices(string[] Keys) : IObjectQuery
-    {
-        /// <inheritdoc/>
-        public object Answer(ReplicatedObject target, DagVersion at) => NoGroup;
-    }
+    public sealed record FindDevices(string[] Keys) : GroupMessages.Query;
 
     /// <summary>Query for the create payload of a group that has the same sealer, and belongs to this device's present user.</summary>
-    public sealed record GetSuccessor : IObjectQuery
-    {
-        /// <inheritdoc/>
-        public object Answer(ReplicatedObject target, DagVersion at) => NoGroup;
-    }
-
-    private static readonly Reject NoGroup = new(RejectCode.InvalidOperation, "the object is no group");
+    public sealed record GetSuccessor : GroupMessages.Query;
 }

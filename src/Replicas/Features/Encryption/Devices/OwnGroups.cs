@@ -14,14 +14,18 @@ internal sealed class OwnGroups(IPersonHost host, PersonHome home)
     /// <summary>Brings this device in with the recovery phrase, and waits for the items. Returns the reason why it is not in, or null.</summary>
     public async Task<Reject?> JoinAsync(ObjectHandle group, Card card, MemberSecret person)
     {
-        if (await HasAnyAsync(group, person, [card.Device.KeyId]).ConfigureAwait(false) && (await StateAsync(group).ConfigureAwait(false)).IsReady) return null;
+        if (await IsInAsync().ConfigureAwait(false) && await IsCurrentAsync().ConfigureAwait(false)) return null;
         var add = new MemberMessages.Decide(new AccessChange.AddDevice(card)) { By = person };
         if (await OwnDevices.TryApplyAsync(group, add).ConfigureAwait(false) is { } refusal) return refusal;
-        if (!await WaitAsync(group, () => HasAnyAsync(group, person, [card.Device.KeyId])).ConfigureAwait(false)) return NotSealed;
+        if (!await WaitAsync(group, IsInAsync).ConfigureAwait(false)) return NotSealed;
         // Peers send the chapters only now, and a long download must not count as a timeout.
         await home.WaitForObjectAsync(group, host.PeerTimeout).ConfigureAwait(false);
-        await WaitAsync(group, async () => (await StateAsync(group).ConfigureAwait(false)).IsReady).ConfigureAwait(false);
+        await WaitAsync(group, IsCurrentAsync).ConfigureAwait(false);
         return null;
+
+        Task<bool> IsInAsync() => HasAnyAsync(group, person, [card.Device.KeyId]);
+
+        async Task<bool> IsCurrentAsync() => (await StateAsync(group).ConfigureAwait(false)).IsCurrent;
     }
 
     /// <summary>Revokes the keys of a device, and waits for the seal. Returns the reason why the device is still in, or null.</summary>
@@ -40,6 +44,23 @@ internal sealed class OwnGroups(IPersonHost host, PersonHome home)
         return isSealer ? SealerIsLost : RemovalIsUnsealed;
 
         async Task<bool> IsOutAsync() => !await HasAnyAsync(group, person, keys).ConfigureAwait(false);
+    }
+
+    /// <summary>Founds a group for this device's present user, with the rules and the sealer of an unused one.</summary>
+    public async Task<ObjectHandle> FoundAgainAsync(ObjectHandle unused)
+    {
+        string rules = await unused.AskAsync<string>(new RuledMessages.GetRules()).ConfigureAwait(false);
+        var create = Entry.Make(await unused.AskAsync<Literal.Map>(new GroupDeviceMessages.GetSuccessor()).ConfigureAwait(false), Position.Empty);
+        await host.ImportAsync(create.Hash, [create]).ConfigureAwait(false);
+        var inviters = new StoredInviters(host.Journal);
+        if (inviters.Of(unused.Id) is { } sealer)
+        {
+            inviters.Add(sealer with { Object = create.Hash });
+            host.Dial(inviters.Of(create.Hash)!);
+        }
+        var group = await host.FollowAsync(create.Hash).ConfigureAwait(false);
+        await group.ApplyAsync(new GroupMessages.Found(rules)).ConfigureAwait(false);
+        return group;
     }
 
     private static async Task<bool> HasAnyAsync(ObjectHandle group, MemberSecret person, IReadOnlyList<KeyId> devices) =>

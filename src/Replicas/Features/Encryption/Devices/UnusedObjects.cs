@@ -2,6 +2,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
+using Hhs.Model.Types.Groups;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 
@@ -72,13 +73,19 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
         bool isOwned = unused.Owner == person;
         foreach (var candidate in record.ObjectsNamed(unused.Name).Where(one => one.Id != unused.Handle.Id && home.Fetch.IsStored(one.Id)))
         {
-            if (await enterAsync(candidate.Id).ConfigureAwait(false) is not null) continue;
+            // A group admits this device later if its sealer is away now.
+            if (await enterAsync(candidate.Id).ConfigureAwait(false) is { Code: not RejectCode.TimedOut }) continue;
             var other = await host.FollowAsync(candidate.Id).ConfigureAwait(false);
             if (!await CanReplaceAsync(other, unused, isOwned).ConfigureAwait(false)) continue;
             await MoveAsync(unused, other).ConfigureAwait(false);
             return;
         }
         if (isOwned) return;
+        if (IsGroup(unused.Handle))
+        {
+            await MoveAsync(unused, await new OwnGroups(host, home).FoundAgainAsync(unused.Handle).ConfigureAwait(false)).ConfigureAwait(false);
+            return;
+        }
         var create = Entry.Make(new DeviceUser(host.Journal, host.Identity).Seal(unused.Create), Position.Empty);
         await host.ImportAsync(create.Hash, [create]).ConfigureAwait(false);
         await MoveAsync(unused, await host.FollowAsync(create.Hash).ConfigureAwait(false)).ConfigureAwait(false);
@@ -87,8 +94,17 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
     private IEnumerable<ContentHash> Elsewhere(HomeRecord record) =>
         record.Fields.Where(field => !_keys.Has(field.Device)).Select(field => field.Object).OfType<ContentHash>();
 
+    private bool IsGroup(ObjectHandle handle) => StoredGroups.IsGroup(host.Journal, handle.Id);
+
+    private async Task<Unused?> ReadGroupAsync(string name, ObjectHandle group)
+    {
+        if (host.Journal.Quarantine.Any() || !(await OwnGroups.StateAsync(group).ConfigureAwait(false)).IsUnused) return null;
+        return await group.MembersAsync().ConfigureAwait(false) is [var owner] ? new(name, group, owner.Person, Literal.Map.Of(("type", GroupType.Id))) : null;
+    }
+
     private async Task<Unused?> ReadAsync(string name, ObjectHandle handle)
     {
+        if (IsGroup(handle)) return await ReadGroupAsync(name, handle).ConfigureAwait(false);
         if (await CountContentsAsync(handle, 1).ConfigureAwait(false) > 0) return null;
         // Do not treat the object as empty if the store has a damaged record that may be one of its writes.
         // A damaged record without an object id could belong to any object.
@@ -110,8 +126,10 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
         return !create.Has("initial") && !create.Has("initialElements");
     }
 
-    private static async Task<bool> CanReplaceAsync(ObjectHandle other, Unused unused, bool isOwned)
+    private async Task<bool> CanReplaceAsync(ObjectHandle other, Unused unused, bool isOwned)
     {
+        // This device has just joined the other group, so that one is no longer unused, and its device will not swap it.
+        if (IsGroup(other) || IsGroup(unused.Handle)) return IsGroup(other) && IsGroup(unused.Handle);
         // Two of the user's devices may each have an empty object with this name. If both switched, they would just swap objects.
         // So an empty object that the user owns is never replaced by another empty one.
         if (isOwned && await CountContentsAsync(other, 1).ConfigureAwait(false) == 0) return false;
@@ -127,13 +145,13 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
         // Delete the old object if it is still empty. First write a notice of the replacement into it.
         // The notice makes it read-only, so no write can arrive between the check and the deletion. The notice itself counts as one operation.
         bool isReadOnly = await OwnDevices.TryApplyAsync(old, new MoveMessages.Move(next.Id)).ConfigureAwait(false) is null;
-        if (isReadOnly && await CountContentsAsync(old, 2).ConfigureAwait(false) == 1)
+        if (isReadOnly && (IsGroup(old) || await CountContentsAsync(old, 2).ConfigureAwait(false) == 1))
         {
             await host.DropAsync(old.Id).ConfigureAwait(false);
             return;
         }
         await home.Fetch.NameAsync($"{unused.Name}-old", old.Id).ConfigureAwait(false);
-        await CopyItemsAsync(unused, next).ConfigureAwait(false);
+        if (!IsGroup(old)) await CopyItemsAsync(unused, next).ConfigureAwait(false);
     }
 
     private static async Task CopyItemsAsync(Unused written, ObjectHandle next)

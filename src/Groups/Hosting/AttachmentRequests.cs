@@ -1,0 +1,54 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
+
+namespace Hhs.Groups;
+
+/// <summary>Tells the attachment manager when a group may refer to new files. The manager then scans the view, as it scans a space with rules.</summary>
+/// <remarks>
+/// It sets the group's marker before the commit of the step that has read the reference, so a crash leaves no reference without a marker.
+/// For the same reason it need not check the items and writes that the group has loaded from its store.
+/// </remarks>
+internal sealed class AttachmentRequests : IGroupRequests
+{
+    private readonly GroupContext _context;
+    private bool _hasNewReferences;
+
+    public AttachmentRequests(GroupContext context)
+    {
+        _context = context;
+        context.View.OnWrite = write => _hasNewReferences = _hasNewReferences || ReferenceMarkers.MayContainReference(JsonText.Write(write.Transaction));
+        context.View.OnReset = items => _hasNewReferences = _hasNewReferences || MayHaveReferences(items);
+    }
+
+    public bool TryHandle(object request, object caller)
+    {
+        if (request is not ObjectProtocol.Ask(NamingMessages.GetNamed scan, null) || !_context.View.IsReady) return false;
+        var frame = _context.View.Show();
+        var found = (NamingMessages.Naming)scan.Answer(frame.Space, frame.Version);
+        // The chapters that this device cannot read yet may refer to any file.
+        _context.Answer(caller, new ObjectProtocol.Answered(found with { IsWhole = found.IsWhole && _context.Replica.Parts.Reader.IsCurrent }));
+        return true;
+    }
+
+    public void OnChanged()
+    {
+        if (!_hasNewReferences) return;
+        _hasNewReferences = false;
+        try
+        {
+            ReferenceMarkers.Set(_context.Host.Journal, _context.Replica.Id);
+        }
+        catch (JournalException)
+        {
+            // The store will probably refuse the commit too. If it does not, the manager sets the marker after its scan.
+        }
+        _context.Host.Setup.OnAttachmentReferences?.Invoke(_context.Replica.Id);
+    }
+
+    public void RemoveCaller(object caller) { }
+
+    public void End(Reject why) { }
+
+    private static bool MayHaveReferences(GroupItems items) =>
+        items.Maps.SelectMany(map => items[map.Name]!.ToSorted()).Any(item => ReferenceMarkers.MayContainReference(item.Text));
+}

@@ -1,0 +1,59 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Actors.Private;
+
+namespace Hhs.Groups;
+
+/// <summary>Keeps the readers of this device's person right: it strikes the devices that her home has revoked, and brings in her recovery phrase.</summary>
+/// <remarks><see cref="PersonHome"/> copies revocations in the background, which is too late for the first write to a group that has just arrived.</remarks>
+internal sealed class OwnDeviceUpkeep(GroupContext context)
+{
+    private readonly HashSet<KeyId> _checkedDevices = [];
+    private (ContentHash Head, bool HasKey) _checked;
+    private int? _stay = context.Replica.Own.Reader?.In;
+    private bool _hasOfferedPhrase;
+
+    /// <summary>Returns true if it has asked for a change.</summary>
+    public bool Run()
+    {
+        var situation = (Replica.Roster.Head.Id, HasKey: Replica.PresentKey is not null);
+        if (situation == _checked || context.Host.WhyReadOnly is not null) return false;
+        _checked = situation;
+        if (Replica.Own.Reader is not { IsIn: true } own) return false;
+        if (own.In != _stay) BeginStay(own);
+        bool hasStruck = StrikeRevoked(own);
+        return (situation.HasKey && OfferPhrase(own.Person)) || hasStruck;
+    }
+
+    private GroupReplica Replica => context.Replica;
+
+    private IJournal Journal => context.Host.Journal;
+
+    // A removal has put all her devices out, so her home must bring their cards again.
+    private void BeginStay(Reader own)
+    {
+        (_stay, _hasOfferedPhrase) = (own.In, false);
+        _checkedDevices.Clear();
+        if (Journal.TryGetSetting(StoreKeys.AppliedDevices + Replica.Id, out _)) Journal.PutSetting(StoreKeys.AppliedDevices + Replica.Id, null);
+    }
+
+    private bool StrikeRevoked(Reader own)
+    {
+        var others = Replica.Roster.FindMember(own.Person)!.Readers.Where(reader => reader is { IsIn: true, Kind: ReaderKind.Device } && reader != own);
+        string[] unseen = [.. others.Select(reader => reader.Key).Where(_checkedDevices.Add).Select(device => $"{device}")];
+        if (unseen.Length == 0 || PrivateObjects.HomeIn(Journal) is not { } home || !Journal.Contains(home, home)) return false;
+        var revocations = new KnownRevocations(Journal).ReadFrom(home).Where(strike => strike.Person.KeyId == own.Person && unseen.Contains(strike.Device)).ToList();
+        foreach (var revocation in revocations) Replica.Actions.Strike(revocation);
+        return revocations.Count > 0;
+    }
+
+    // A manager admits a person by the card of one device. Without the card of her phrase, the phrase alone could not recover the group.
+    private bool OfferPhrase(KeyId person)
+    {
+        if (_hasOfferedPhrase || Replica.Roster.FindReader(person) is { IsIn: true } || Replica.Parts.Wishes.HasCardOf(person)) return false;
+        _hasOfferedPhrase = true;
+        if (new DeviceUser(Journal, context.Host.Setup.Identity).Known is not var (card, owner) || card.Person.KeyId != person) return false;
+        Replica.Actions.AddCard(ReaderCard.OfPhrase(owner));
+        return true;
+    }
+}
