@@ -1,4 +1,5 @@
 using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
 using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
@@ -115,12 +116,14 @@ internal sealed class DeviceGroups(Device device)
         return group;
     }
 
-    public Literal.Map NewPayload(KeyId sealer)
+    public Literal.Map NewPayload(KeyId sealer) => NewPayload(Host.Journal, Host.Identity, sealer);
+
+    public static Literal.Map NewPayload(IJournal journal, SecretKey identity, KeyId sealer)
     {
-        var (card, owner) = new DeviceUser(Host.Journal, Host.Identity).GetOrCreate();
+        var (card, owner) = new DeviceUser(journal, identity).GetOrCreate();
         byte[] secret = new byte[SecretBytes];
         SystemRandom.Instance.Fill(secret);
-        var own = new MemberKeys(Host.Journal, Host.Identity).Find(card.Device.KeyId)!;
+        var own = new MemberKeys(journal, identity).Find(card.Device.KeyId)!;
         return GroupCreate.PayloadOf(own, [ReaderCard.Of(card), ReaderCard.OfPhrase(owner)], sealer, secret);
     }
 

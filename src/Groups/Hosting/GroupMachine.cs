@@ -32,6 +32,9 @@ internal sealed class GroupMachine : IGroupMachine
     /// <summary>Returns the handlers of all requests that are not about items or the status.</summary>
     public static IEnumerable<IGroupRequests> CreateHandlers(GroupContext context) =>
     [
+        new DeviceRequests(context),
+        new AttachmentRequests(context),
+        new PresenceRequests(context),
         new MemberCommands(context),
         new MemberQueries(context),
         new InapplicableRequests(context),

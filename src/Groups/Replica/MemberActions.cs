@@ -23,7 +23,7 @@ internal sealed class MemberActions(GroupReplica replica, GroupParts parts, Grou
     /// <summary>Brings a member's device or phrase in. With her phrase, a new device brings itself in, and catches up by the phrase.</summary>
     public Wish AddCard(ReaderCard card, SecretKey? phrase = null)
     {
-        if (phrase is not null && Own.Find(card.Reader) is not null && !replica.Condition.IsReady)
+        if (phrase is not null && Own.Find(card.Reader) is not null && !(Own.IsIn && parts.Reader.IsCurrent))
         {
             Own.Phrase = new(phrase);
             parts.Seeds.CheckAgain();

@@ -38,6 +38,8 @@ internal sealed class Wishes(GroupLogs logs, OwnKeys own)
 
     public bool Has(EntryKind kind) => _asked.Exists(asked => asked.Entry.Body.Kind == kind);
 
+    public bool HasCardOf(KeyId reader) => _asked.Exists(asked => asked.Entry.Body is Request.Card card && card.Admission.Card.Reader == reader);
+
     /// <summary>Asks for a change. A phrase stays in memory until the wish is done, and is never stored.</summary>
     public Wish Add(EntryBody body, SecretKey author)
     {

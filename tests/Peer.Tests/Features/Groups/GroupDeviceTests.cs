@@ -47,7 +47,7 @@ public sealed class GroupDeviceTests : Clubs
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_second_device_gets_a_later_group_until_it_is_removed()
+    public async Task A_second_device_gets_a_later_group_loses_it_by_its_removal_and_returns_by_the_phrase()
     {
         var relay = await RelayAsync();
         var (laptop, tablet) = (Start("laptop", relay), Start("tablet", relay));
@@ -75,6 +75,11 @@ public sealed class GroupDeviceTests : Clubs
         await laptop.Opened.PrivateIndex.Home.UpdateAsync();
         await FinalAsync(PostAsync(choir, "welcome"));
         Assert.Single(await choir.LinksAsync(Cancel));
+
+        await laptop.DisposeAsync();
+        await tablet.Devices.AddAsync(words, Cancel);
+        Assert.Equal(["first", "second", "secret"], await TextsAsync(onTablet));
+        await FinalAsync(PostAsync(onTablet, "found again"));
     }
 
     [Fact(Timeout = Hang.Test)]
