@@ -42,7 +42,8 @@ internal sealed class OwnDeviceUpkeep(GroupContext context)
         var others = Replica.Roster.FindMember(own.Person)!.Readers.Where(reader => reader is { IsIn: true, Kind: ReaderKind.Device } && reader != own);
         string[] unseen = [.. others.Select(reader => reader.Key).Where(_checkedDevices.Add).Select(device => $"{device}")];
         if (unseen.Length == 0 || PrivateObjects.HomeIn(Journal) is not { } home || !Journal.Contains(home, home)) return false;
-        var revocations = new KnownRevocations(Journal).ReadFrom(home).Where(strike => strike.Person.KeyId == own.Person && unseen.Contains(strike.Device)).ToList();
+        var inHome = new KnownRevocations(Journal).ReadFrom(home);
+        var revocations = inHome.Where(strike => strike.Person.KeyId == own.Person && unseen.Contains(strike.Device)).ToList();
         foreach (var revocation in revocations) Replica.Actions.Strike(revocation);
         return revocations.Count > 0;
     }

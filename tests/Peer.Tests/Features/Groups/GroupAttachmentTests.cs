@@ -1,4 +1,5 @@
 using Hhs.Actors.Attachments;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;

@@ -21,7 +21,7 @@ public sealed class GroupPresenceTests : Clubs
         await SeesAsync(ofBob, "Ann", "Bob", "Eve");
         var (onAnn, onEve) = (await ann.FollowAsync(ofAnn.Id, Cancel), await eve.FollowAsync(ofAnn.Id, Cancel));
         byte[] before = Assert.Single(await KeysAsync(onEve));
-        Assert.Empty(await KeysAsync(await relay.Objects.OpenAsync(ofAnn.Id, Cancel)));
+        Assert.Empty(await KeysAsync(new(relay.Runtime.Client, ofAnn.Id)));
 
         // Ann holds back while her removal waits for the sealer.
         ann.Opened.SetOnline(false);
