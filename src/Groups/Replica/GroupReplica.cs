@@ -149,7 +149,10 @@ internal sealed class GroupReplica : IOutbox
     {
         var progress = Sync.ProgressWith(keys);
         bool hasUnsent = Parts.Outbox.Count > 0 && Parts.PendingWrites.Unsent > 0;
-        return hasUnsent ? progress with { Untaken = 1 } : progress;
+
+        // A sealed admission needs this device's welcome, so an app must not close before that seal.
+        bool awaitsSeal = Parts.Wishes.Count > 0 && Condition is { IsSealerConnected: true, HasFork: false };
+        return hasUnsent || awaitsSeal ? progress with { Untaken = 1 } : progress;
     }
 
     /// <summary>Reads the kept chapters again, and returns their writes with the verdicts, the oldest first.</summary>

@@ -85,7 +85,7 @@ public sealed class GroupAttachmentTests : Clubs
         var relay = Ended(await HhsNode.StartAsync(new()
         {
             Store = store, Clock = clock, Listen = [new("ws://127.0.0.1:0")],
-            Relay = new() { Enabled = true, SweepEvery = TimeSpan.FromMilliseconds(5), Quotas = new() { Retain = TimeSpan.FromDays(2), ObjectsMax = 4 } },
+            Relay = new() { Enabled = true, SweepEvery = TimeSpan.FromMilliseconds(5), Quotas = new() { ObjectsMax = 4 } },
         }));
         var (ann, eve) = (Start("ann", relay), Start("eve", relay));
         var (album, kept, stray) = (await OpenAlbumAsync(ann.Groups), await AddAsync(ann.Attachments), await AddAsync(eve.Attachments));
@@ -96,7 +96,7 @@ public sealed class GroupAttachmentTests : Clubs
         await eve.DisposeAsync();
         await Eventually.Holds(async () => (await relay.Peers.HostedAsync(Cancel)).All(hosted => hosted.Users == 0), "both have left");
 
-        await clock.RunAsync(store, days: 40);
+        await clock.RunAsync(store, days: 125);
         await Eventually.Holds(() => !store.Contains(stray.Id, stray.Id), "Eve's file has expired");
         Assert.Contains(await relay.Peers.HostedAsync(Cancel), hosted => hosted.Id == kept.Id);
 
