@@ -36,7 +36,7 @@ internal sealed class DeviceGroups(Device device)
     {
         string text = RuledCalls.ReadRules(rules).Text;
         var choice = sealer is null ? null : SealerChoice.Parse(sealer);
-        if (await FindAsync(name, text, cancel).ConfigureAwait(false) is { } found) return await RequireGroupAsync(name, found, cancel).ConfigureAwait(false);
+        if (await FindAsync(name, text, cancel).ConfigureAwait(false) is { } found) return await OpenFoundAsync(name, found, cancel).ConfigureAwait(false);
 
         // This can wait for a relay, so it must not hold up the opening of other names.
         choice ??= await SealerChoice.FindAsync(device, ConfiguredPeers ?? await Host.ConfiguredPeersAsync().ConfigureAwait(false), cancel)
@@ -65,7 +65,7 @@ internal sealed class DeviceGroups(Device device)
     {
         var found = await FindAsync(name, rules: null, cancel).ConfigureAwait(false)
             ?? throw new HhsException(NoGroup, $"this device has no group '{name}': join it by an invitation, or pass its rules to found it");
-        return await RequireGroupAsync(name, found, cancel).ConfigureAwait(false);
+        return await OpenFoundAsync(name, found, cancel).ConfigureAwait(false);
     }
 
     /// <summary>Joins a group, and returns when this device has its items. After a cancellation or a restart, the join continues by itself.</summary>
@@ -94,6 +94,27 @@ internal sealed class DeviceGroups(Device device)
         }
 
         Task FinishAsync(ObjectHandle named) => rules is null ? Task.CompletedTask : WriteFirstRulesAsync(named, rules);
+    }
+
+    // The group of another device arrives in several round trips, and a read in between would be refused.
+    private async Task<ObjectHandle> OpenFoundAsync(string name, ObjectHandle found, CancellationToken cancel)
+    {
+        if (found.TypeId is "" or GroupType.Id && await Host.IsConnectedAsync().ConfigureAwait(false))
+        {
+            using var timeout = new CancellationTokenSource(Host.PeerTimeout, found.Host.Time);
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
+            try
+            {
+                await found.WhenHereAsync(stop.Token).ConfigureAwait(false);
+                var download = new SyncWait(SyncGoal.WeHaveTheirs) { TimeoutWithoutPeers = PersonHome.PeerJoinTimeout };
+                if (found.TypeId == GroupType.Id) await download.WaitAsync(found, stop.Token).ConfigureAwait(false);
+            }
+            catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+            {
+                // The download goes on.
+            }
+        }
+        return await RequireGroupAsync(name, found, cancel).ConfigureAwait(false);
     }
 
     private async Task<ObjectHandle> JoinUnderNameAsync(string name, ObjectInvitation invitation, CancellationToken cancel)

@@ -83,7 +83,7 @@ namespace Hhs.Protocols.Relay;
                 Forget(due);
                 dropped.Add(due);
             }
-            dropped.AddRange(ForgetHomes(expiryTime, () => ReachedLimit(key) is not null, owner => owner == key || ReachedKeyLimit(key) is null));
+            dropped.AddRange(ForgetHomes(expiryTime, () => ReachedLimit(key) is not null, kept => MakesRoomFor(key, kept)));
         }
         if (ReachedLimit(key) is { } limit) return new RelayVerdict.Refused(new(RejectCode.OverLimit, Describe(limit, key)), dropped) { Limit = limit };
         Put(new(id, key, now));
@@ -184,10 +184,10 @@ namespace Hhs.Protocols.Relay;
     /// It removes expired home objects, oldest first. Those objects are otherwise kept for account recovery.
     /// </summary>
     internal IReadOnlyList<ContentHash> FreeCapacityFor(ContentHash id, DateTimeOffset now) => Find(id) is not { } grown ? []
-        : ForgetHomes(now, () => ExceededLimit(grown) is not null, owner => ExceededLimit(grown) switch
+        : ForgetHomes(now, () => ExceededLimit(grown) is not null, kept => ExceededLimit(grown) switch
         {
             RelayStop.AllBytes => true,
-            RelayStop.KeyBytes => owner == grown.Owner,
+            RelayStop.KeyBytes => kept.Owner == grown.Owner,
             _ => false,
         });
 
@@ -219,19 +219,23 @@ namespace Hhs.Protocols.Relay;
     }
 
     // Removes the expired files of groups, and then expired groups and home objects (which are kept for account recovery), until there is enough capacity.
-    // freesCapacity says whether removing an object of the given owner would help. For example, removing Bob's object frees nothing in Ann's quota.
-    private List<ContentHash> ForgetHomes(DateTimeOffset now, Func<bool> lacksCapacity, Func<KeyId, bool> freesCapacity)
+    // freesCapacity says whether removing an object would help. For example, removing Bob's object frees nothing in Ann's quota.
+    private List<ContentHash> ForgetHomes(DateTimeOffset now, Func<bool> lacksCapacity, Func<HostedObject, bool> freesCapacity)
     {
         var forgotten = new List<ContentHash>();
         foreach (var home in ExpiredObjects(now).Where(IsKeptWhileThereIsRoom).OrderBy(kept => kept.Pieces is null).ToList())
         {
             if (!lacksCapacity()) break;
-            if (!freesCapacity(home.Owner)) continue;
+            if (!freesCapacity(home)) continue;
             Forget(home.Id);
             forgotten.Add(home.Id);
         }
         return forgotten;
     }
+
+    // Attachments do not count as objects.
+    private bool MakesRoomFor(KeyId key, HostedObject kept) =>
+        (kept.Owner == key || ReachedKeyLimit(key) is null) && (kept.Pieces is null || ReachedLimit(key) is RelayLimit.Bytes or RelayLimit.BytesPerKey);
 
     private RelayStop? ExceededLimit(HostedObject hosted) =>
         IsTooLarge(hosted, _quotas) ? RelayStop.ObjectBytes

@@ -85,25 +85,29 @@ public sealed class GroupAttachmentTests : Clubs
         var relay = Ended(await HhsNode.StartAsync(new()
         {
             Store = store, Clock = clock, Listen = [new("ws://127.0.0.1:0")],
-            Relay = new() { Enabled = true, SweepEvery = TimeSpan.FromMilliseconds(5), Quotas = new() { ObjectsMax = 4 } },
+            Relay = new() { Enabled = true, SweepEvery = TimeSpan.FromMilliseconds(5), Quotas = new() { BytesMax = 1_500_000 } },
         }));
         var (ann, eve) = (Start("ann", relay), Start("eve", relay));
-        var (album, kept, stray) = (await OpenAlbumAsync(ann.Groups), await AddAsync(ann.Attachments), await AddAsync(eve.Attachments));
+        var (album, kept, stray) = (await OpenAlbumAsync(ann.Groups), await AddLargeAsync(ann), await AddAsync(eve.Attachments));
         await PutAsync(album, "beach", new(kept));
         Assert.True(await ann.SyncAsync(Hang.Wait, Cancel));
         await Eventually.Holds(() => store.Contains(stray.Id, stray.Id), "the relay has Eve's file");
+        var home = ann.Opened.PrivateIndex.Home.Id!.Value;
         await ann.DisposeAsync();
         await eve.DisposeAsync();
         await Eventually.Holds(async () => (await relay.Peers.HostedAsync(Cancel)).All(hosted => hosted.Users == 0), "both have left");
 
         await clock.RunAsync(store, days: 125);
         await Eventually.Holds(() => !store.Contains(stray.Id, stray.Id), "Eve's file has expired");
-        Assert.Contains(await relay.Peers.HostedAsync(Cancel), hosted => hosted.Id == kept.Id);
+        var left = (await relay.Peers.HostedAsync(Cancel)).Select(hosted => hosted.Id);
+        Assert.Equal(new[] { album.Id, home, kept.Id }.Order(), left.Order());
 
-        var bob = Start("bob", relay);
-        foreach (string name in (string[])["one", "two"]) await bob.LogAsync(name, cancel: Cancel);
+        await AddLargeAsync(Start("bob", relay));
         await Eventually.Holds(() => !store.Contains(kept.Id, kept.Id), "the file has made room");
         Assert.True(store.Contains(album.Id, album.Id));
+
+        // The relay has room for only one of them.
+        static Task<Attachment> AddLargeAsync(HhsPeer device) => device.Attachments.AddAsync(new MemoryStream(new byte[700_000]), "film", cancel: Cancel);
     }
 
     private static Task<IGroup<Album>> OpenAlbumAsync(UserGroups groups) => groups.OpenAsync<Album>("album", AlbumRules, cancel: Cancel);
