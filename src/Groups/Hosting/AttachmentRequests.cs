@@ -1,9 +1,10 @@
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 
 namespace Hhs.Groups;
 
-/// <summary>Tells the attachment manager when a group may refer to new files. The manager then scans the view, as it scans a space with rules.</summary>
+/// <summary>Tells the attachment manager when a group may refer to new files, and answers its scans.</summary>
 /// <remarks>
 /// It sets the group's marker before the commit of the step that has read the reference, so a crash leaves no reference without a marker.
 /// For the same reason it need not check the items and writes that the group has loaded from its store.
@@ -23,8 +24,7 @@ internal sealed class AttachmentRequests : IGroupRequests
     public bool TryHandle(object request, object caller)
     {
         if (request is not ObjectProtocol.Ask(NamingMessages.GetNamed scan, null) || !_context.View.IsReady) return false;
-        var frame = _context.View.Show();
-        var found = (NamingMessages.Naming)scan.Answer(frame.Space, frame.Version);
+        var found = ScanChanges(scan) ?? ScanAll(scan);
         // The chapters that this device cannot read yet may refer to any file.
         _context.Answer(caller, new ObjectProtocol.Answered(found with { IsWhole = found.IsWhole && _context.Replica.Parts.Reader.IsCurrent }));
         return true;
@@ -48,6 +48,25 @@ internal sealed class AttachmentRequests : IGroupRequests
     public void RemoveCaller(object caller) { }
 
     public void End(Reject why) { }
+
+    private NamingMessages.Naming? ScanChanges(NamingMessages.GetNamed scan)
+    {
+        var frame = _context.View.Show();
+        if (scan.Since is null || _context.View.FindFrame(scan.Since)?.Log != frame.Log) return null;
+        return scan.Answer(frame.Space, frame.Version) is NamingMessages.Naming { IsAll: false } changes ? changes : null;
+    }
+
+    // The view's log also has earlier final writes, whose files nobody needs. So this reads only the items, the pending writes and the review.
+    private NamingMessages.Naming ScanAll(NamingMessages.GetNamed scan)
+    {
+        var (view, finder) = (_context.View, new ReferenceFinder(scan.Sought));
+        foreach (var map in view.Final.Maps) RuledReferences.SearchItems(view.Final[map.Name]!, finder);
+        foreach (var write in view.Writes.Pending.Concat(view.Writes.Review).Select(known => known.Write))
+        {
+            if (write.IsOwn || write.Author is not null) finder.SearchPayload(JsonText.Write(write.Transaction));
+        }
+        return NamingMessages.Naming.Of(finder, isWhole: true, scan.InFull) with { Version = view.Version };
+    }
 
     private static bool MayHaveReferences(GroupItems items) =>
         items.Maps.SelectMany(map => items[map.Name]!.ToSorted()).Any(item => ReferenceMarkers.MayContainReference(item.Text));

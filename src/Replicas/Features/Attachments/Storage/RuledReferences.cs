@@ -28,6 +28,16 @@ internal static class RuledReferences
         if (before is null) SearchSettled(ruled, space.Settle(since), searched, finder);
     }
 
+    public static void SearchItems(ItemMap items, ReferenceFinder finder)
+    {
+        foreach (var item in items.ToSorted())
+        {
+            // A key can contain an id, but no reference.
+            if (finder.SearchesIds) finder.SearchPayload([(byte)'[', .. JsonText.Write(item.Key), (byte)',', .. item.Text, (byte)']']);
+            else finder.SearchPayload(item.Text);
+        }
+    }
+
     private static IEnumerable<int> RestoredSince(DagVersion? before, Settlement now)
     {
         bool hasRemovals = now.Space.Scope.ExternalPermissions?.Counts(now.Version) is not null;
@@ -39,15 +49,7 @@ internal static class RuledReferences
     private static void SearchSettled(RuledSpace ruled, Settlement settled, HashSet<int> searched, ReferenceFinder finder)
     {
         bool mayHaveAny = finder.SearchesIds || ContentsOf(ruled.Space) is not { AttachmentMentions: 0 };
-        foreach (var map in mayHaveAny ? settled.Members : [])
-        {
-            foreach (var item in ((ItemMap)settled.Member(map.Id)!).ToSorted())
-            {
-                // A key can contain an id, but no reference.
-                if (finder.SearchesIds) finder.SearchPayload([(byte)'[', .. JsonText.Write(item.Key), (byte)',', .. item.Text, (byte)']']);
-                else finder.SearchPayload(item.Text);
-            }
-        }
+        foreach (var map in mayHaveAny ? settled.Members : []) SearchItems((ItemMap)settled.Member(map.Id)!, finder);
         foreach (int transaction in new SpaceReview(settled).Entries) SearchEntry(ruled, transaction, searched, finder);
     }
 
