@@ -37,7 +37,9 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
         if (!room.MayDownload) return;
         room.OnDownloaded(blocks.Items.Sum(block => block.Bytes.Length));
         if (asked is GetRoster) TakeRoster(peer, blocks.Items);
-        else if (!TakeChapter(peer, blocks) && asked is GetChapter request) Fail(peer, request.Chapter);
+
+        // The blocks may depend on roster seals that the peer has got since the request. This node then fetches those, and asks again.
+        else if (!TakeChapter(peer, blocks) && asked is GetChapter request && !HasOtherLine(peer)) Fail(peer, request.Chapter);
     }
 
     public void Take(GroupPeer peer, Piece piece)
