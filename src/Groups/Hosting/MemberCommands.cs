@@ -69,6 +69,9 @@ internal sealed class MemberCommands(GroupContext context) : IGroupRequests
         if (_tickets.Find(ticket) is not { } change) return new GroupMessages.Outcome(null, null);
         if (change is { IsSealed: false, Error: { } why }) return why;
         string? awaited = change.IsSealed ? change.AwaitedAfterSeal() : DescribeSealer();
+
+        // A guest who is removed before she has read the group never gets its items.
+        if (awaited == AwaitedItems && Replica.Own.WasRemoved) return Removed;
         return new GroupMessages.Outcome(awaited is null ? Roster.Head.Id : null, awaited);
     }
 
@@ -152,7 +155,7 @@ internal sealed class MemberCommands(GroupContext context) : IGroupRequests
         return new(Replica.Actions.Join(link, [ReaderCard.Of(card), .. phrase]))
         {
             IsFulfilled = () => HasAllFrom(link.KeyId),
-            Explain = why => WasRemovedSince(link.KeyId, card.Person.KeyId) ? Ruling.No("you were removed from the group: ask for a new invitation") : why,
+            Explain = why => WasRemovedSince(link.KeyId, card.Person.KeyId) ? Removed : why,
             AwaitedAfterSeal = () => Replica.Condition is { IsReady: true, IsCurrent: true } && Replica.ProgressWith(null).Behind == 0 ? null : AwaitedItems,
         };
     }
@@ -163,6 +166,8 @@ internal sealed class MemberCommands(GroupContext context) : IGroupRequests
 
     private bool WasRemovedSince(KeyId link, KeyId person) =>
         Roster.FindMember(person) is { Right: Right.None } member && member.TakenAt > Roster.FindReader(link)?.In;
+
+    private static readonly Reject Removed = Ruling.No("you were removed from the group: ask for a new invitation");
 
     private const string AwaitedItems = "the group's keys and items, from the sealer or from a member's device";
 
