@@ -31,7 +31,7 @@ internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds see
     /// <summary>Warns of the writes that reading again has not found. Call it once the device has read up to the present.</summary>
     public void Report()
     {
-        foreach (var write in _returned.Where(write => outbox.Find(write) is not null))
+        foreach (var write in _returned.Distinct().Where(write => outbox.Find(write) is not null))
             environment.Warn($"write {write} was final, but the group has gone back to an earlier state. The write is sent again, and may be refused");
         _returned.Clear();
         logs.Diary.Remove(Note.TakenOver);
