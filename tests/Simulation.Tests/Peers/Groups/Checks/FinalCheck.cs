@@ -6,33 +6,28 @@ namespace Hhs.Simulation.Tests.Peers.Groups;
 /// <summary>Checks the final items of one device whenever they are durable: each write counts once, stays, and was meant for this device.</summary>
 internal sealed class FinalCheck(Club club, ClubPeer device)
 {
-    private readonly Dictionary<string, ContentHash> _reigns = [];   // For each final write, the takeover that the device followed before it.
-    private ContentHash _reign;
-    private int _restores;
+    private (ContentHash Reign, int Restores, HashSet<string> Receipts) _kept = (default, 0, []);
 
     /// <summary>The receipts of all writes that the device has ever shown as final.</summary>
     public HashSet<string> EverFinal { get; } = [];
 
     public Violation? Look(GroupContext group)
     {
-        if (_restores != device.Restores) (_restores, _reign) = (device.Restores, default);
-        if (_reign == default) _reigns.Clear();
-        var (before, roster) = (_reign, group.Replica.Roster);
-        _reign = roster.Reigns[^1].Id;
         var receipts = group.View.IsReady ? ClubRules.ReceiptsIn(group.View.Final) : [];
         EverFinal.UnionWith(receipts);
-        foreach (string receipt in receipts) _reigns.TryAdd(receipt, before == default ? _reign : before);
-        return FindUndone(receipts) ?? FindRepeated(group.View, receipts) ?? FindLeak(group.View, receipts);
+        return FindUndone(group.Replica, receipts) ?? FindRepeated(group.View, receipts) ?? FindLeak(group.View, receipts);
     }
 
-    private Violation? FindUndone(HashSet<string> receipts)
+    private Violation? FindUndone(GroupReplica replica, HashSet<string> receipts)
     {
-        foreach (string undone in _reigns.Keys.Except(receipts).ToList())
-        {
-            if (_reigns[undone] == _reign) return new("final", $"{undone} was final on {device.Name}, and is gone without a takeover");
-            _reigns.Remove(undone);
-            club.Counters.Add("final writes that a takeover has undone");
-        }
+        var reign = replica.Roster.Reigns[^1];
+        string[] undone = _kept.Restores == device.Restores ? [.. _kept.Receipts.Except(receipts)] : [];
+        if (undone is [var first, ..] && _kept.Reign == reign.Id) return new("final", $"{first} was final on {device.Name}, and is gone without a takeover");
+
+        // After a takeover, a device shows its old state until it can read the new line.
+        if (!(replica.Parts.Reader.Chapter?.Start >= reign.Number)) return null;
+        club.Counters.Add("final writes that a takeover has undone", undone.Length);
+        _kept = (reign.Id, device.Restores, receipts);
         return null;
     }
 
