@@ -279,6 +279,12 @@ internal sealed class FileJournal : IPersistentJournal, IReplacingJournal
     }
 
     /// <inheritdoc/>
+    public ContentHash? FindEntryAt(ContentHash objectId, int number)
+    {
+        lock (_lock) return _logs.Use(objectId, log => number < log.Count ? log.HashAt(number) : (ContentHash?)null);
+    }
+
+    /// <inheritdoc/>
     public long BytesOf(ContentHash objectId)
     {
         lock (_lock) return _logs.BytesOf(objectId) + ((_pieces.Chains.GetValueOrDefault(objectId)?.Slots.Count ?? 0L) * PieceCodec.EncryptedBytes);

@@ -14,6 +14,9 @@ internal interface IPersistentJournal : IJournal
     /// <summary>Reads a payload like <see cref="IJournal.TryReadPayload"/>. The entry's index in the log is a hint where to search first.</summary>
     bool TryReadPayload(ContentHash objectId, ContentHash entry, long number, out ReadOnlyMemory<byte> payload) => TryReadPayload(objectId, entry, out payload);
 
+    /// <summary>Returns the hash of the entry at an index of the log. Null if there is none, or if the store would have to read the whole log.</summary>
+    ContentHash? FindEntryAt(ContentHash objectId, int number) => null;
+
     /// <summary>Returns the number of the object's records in <see cref="IJournal.Quarantine"/>, without any I/O if the object has none.</summary>
     /// <remarks>The count must be cheap, because it is part of an object's status, which is read often.</remarks>
     int CountQuarantined(ContentHash objectId);

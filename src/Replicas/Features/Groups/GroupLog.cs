@@ -10,7 +10,7 @@ internal sealed class GroupLog
     private readonly PayloadStore _payloads;
     private readonly List<ContentHash> _recent = [];   // The hashes of the last entry that was stored at the start, and of all later ones.
     private readonly int _olderCount;
-    private ContentHash[]? _older;   // The hashes before those. They are read only if one of their records is.
+    private ContentHash[]? _older;   // The hashes before those. They are read only if the store cannot find a single one.
     private List<JournalEntry> _unstored = [];
 
     /// <summary>Opens a log, or begins one if <paramref name="stored"/> is null.</summary>
@@ -49,7 +49,7 @@ internal sealed class GroupLog
     public ReadOnlyMemory<byte> Read(int position)
     {
         int number = position + 1;
-        var hash = number >= _olderCount ? _recent[number - _olderCount] : (_older ??= ReadOlder())[number];
+        var hash = number >= _olderCount ? _recent[number - _olderCount] : OlderHashAt(number);
         if (!_payloads.TryReadUncached(hash, number, out var json)) throw Damaged();
         var digits = json.Span[Opening.Length..^Closing.Length];
         byte[] record = new byte[Base64.GetMaxDecodedFromUtf8Length(digits.Length)];
@@ -77,6 +77,9 @@ internal sealed class GroupLog
         _payloads.Hold(header.Hash, json);
         _unstored.Add(new(header, json, Tags: default));
     }
+
+    // A start needs only a few records, such as that of the chapter's key.
+    private ContentHash OlderHashAt(int number) => _older?[number] ?? _journal.Persistent?.FindEntryAt(Listed.Id, number) ?? (_older = ReadOlder())[number];
 
     private ContentHash[] ReadOlder()
     {

@@ -53,6 +53,26 @@ public sealed class GroupStoreTests : IDisposable
         Assert.Single(counter.Loads);
     }
 
+    [Fact]
+    public void A_page_reads_an_earlier_record_without_reading_the_whole_log()
+    {
+        var random = new Random(1);
+        byte[][] records = [.. Enumerable.Range(0, 400).Select(_ => new byte[10_000])];
+        foreach (byte[] record in records) random.NextBytes(record);
+        using (var journal = Open(isSqlite: false))
+        {
+            var store = new GroupStore(journal, Group);
+            foreach (byte[] record in records) store.Append("log", record);
+            Commit(store, journal);
+        }
+        using var again = Open(isSqlite: false);
+        long before = _file.BytesRead;
+
+        Assert.Equal(records[200], new GroupStore(again, Group).Read("log", 200).ToArray());
+
+        Assert.InRange(_file.BytesRead - before, records[200].Length, records.Sum(record => record.Length) / 4);
+    }
+
     [Theory]
     [InlineData(false), InlineData(true)]
     public void A_dropped_name_can_be_used_in_the_same_commit_even_if_a_crash_interrupts_the_deletion(bool isInterrupted)
