@@ -88,6 +88,7 @@ internal sealed class GroupLogs
     {
         var log = Chapters.Of(chapter);
         if (log.WhyNot(block, Roster, chapter) is { } why) return why;
+        Entries.SkipVerifying(block);
         if (!block.IsSigned) return BadSignature;
         log.Append(block, Roster);
         if (_grown.LastOrDefault() != log) _grown.Add(log);

@@ -38,6 +38,17 @@ internal sealed class PendingEntries(Diary diary, RosterLog roster, ChapterLogs 
         List.Add(entry, from);
     }
 
+    /// <summary>Marks the entries of a block as signed that were verified, or signed here, when they became pending.</summary>
+    /// <remarks>The bytes must be equal, because an entry's id does not cover its signature.</remarks>
+    public void SkipVerifying(Block block)
+    {
+        if (List.Count == 0) return;
+        foreach (var entry in block.Entries)
+        {
+            if (List.Find(entry.Id) is { } pending && pending.Bytes.Span.SequenceEqual(entry.Bytes.Span)) entry.Signatures[0].MarkValid();
+        }
+    }
+
     /// <summary>Removes the entries of a block that was added to the present chapter, and those that it has made impossible.</summary>
     public void OnSealed(Block block)
     {

@@ -40,6 +40,22 @@ public sealed class WritingTests
     }
 
     [Fact]
+    public void A_pending_write_that_comes_back_sealed_with_a_false_signature_is_refused()
+    {
+        var network = TestNetwork.Started();
+        network.Ann.Take("a");
+        var (logs, roster) = (network.Ann.Replica.Parts.Logs, network.Ann.Roster);
+        var pending = Assert.Single(logs.Entries.List.Entries);
+        byte[] damaged = pending.Bytes.ToArray();
+        damaged[^SignatureCheck.Bytes] ^= 1;
+        var seal = new ChapterSeal(logs.Chapters.Of(roster.Present).Tip, roster.Head.Id, ChapterSeal.OrderOf([pending]));
+        var signed = GroupEntry.Sign(logs.Group, seal, network.Relay.Secret.Signing);
+
+        Assert.Equal(GroupLogs.BadSignature, logs.TryAppend(roster.Present, Block.Of(signed, [GroupEntry.ReadStored(logs.Group, damaged)])));
+        Assert.Null(logs.TryAppend(roster.Present, Block.Of(signed, [GroupEntry.ReadStored(logs.Group, pending.Bytes)])));
+    }
+
+    [Fact]
     public void The_first_upload_wins_and_the_other_write_stays_in_the_review_after_a_restart()
     {
         var network = TestNetwork.Started();
