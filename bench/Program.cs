@@ -4,6 +4,7 @@ using Hhs.Bench.Cluster;
 using Hhs.Bench.Company;
 using Hhs.Bench.Devices;
 using Hhs.Bench.Fuzz;
+using Hhs.Bench.GroupAims;
 using Hhs.Bench.Load;
 using Hhs.Bench.Login;
 using Hhs.Bench.Maps;
@@ -140,6 +141,8 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
             a => RuledLogScenario.Run(output, a.Int("TRANSACTIONS"), a.Int("MEMBERS"), a.Int("PER-SEAL"))),
         new("group POSTS=20000 VISITS=3 ROW-OR-OPTION...", "Opening a group's space, beside ten posts, the previous release and Jazz.",
             a => GroupScenario.RunAsync(output, a.Int("POSTS"), a.Int("VISITS"), a.Rest)),
+        new("group-aims POSTS=20000 MEMBERS=1000 ONLINE=50 WRITES=200 ROUNDS=3 ROW-OR-OPTION...", "A group beside a space with rules.",
+            a => GroupAimsScenario.RunAsync(output, new(a.Int("POSTS"), a.Int("MEMBERS"), a.Int("ONLINE"), a.Int("WRITES"), a.Int("ROUNDS"), a.Rest))),
         new("crowd MEMBERS=60 FOUNDER=away PEERS-MAX=0", "The bytes of a group whose guests join by one link. The founder is 'away' or 'online'.",
             a => CrowdScenario.RunAsync(output, a.Int("MEMBERS"), a["FOUNDER"], a.Int("PEERS-MAX"))),
         new("phrase OBJECTS=100", "Replacing a recovery phrase.",
@@ -197,6 +200,8 @@ Scenario[] helpers =
         a => RuledSpaceScenario.ShowAsync(output, a["KIND"], a["FOLDER"], a.Int("COUNT"), a["INVITATION"])),
     new("group-app FOLDER KIND=Next SECRET=", "Shows a group's first screen.",
         a => GroupApp.RunAsync(output, a["FOLDER"], Enum.Parse<VisitKind>(a["KIND"]), a["SECRET"])),
+    new("group-aims-app FORMAT FOLDER POSTS INVITATION", "Writes and queries on request.",
+        a => AppRows.ServeAsync(output, Enum.Parse<Format>(a["FORMAT"]), a["FOLDER"], a.Int("POSTS"), a["INVITATION"])),
     new("doors-relay", "A blind relay.", _ => BlindRelayCosts.RelayAsync()),
     new("fuzz-node FOLDER PARSER MINUTES", "Runs instrumented parsers.", a => FuzzNode.Run(output, a["FOLDER"], a["PARSER"], a.Double("MINUTES"))),
     new("generate-node COUNT FIRST-SEED", "Generates histories.", a => SeedRunner.RunHere(output, a.Int("COUNT"), a.Int("FIRST-SEED"))),

@@ -178,6 +178,13 @@ internal sealed class ColdProcess : IDisposable
 
     public async Task<double[]> FiguresAsync() => [.. (await LineAsync()).Split(' ').Select(figure => double.Parse(figure, CultureInfo.InvariantCulture))];
 
+    /// <summary>Sends a line, and returns the figures of the answer.</summary>
+    public async Task<double[]> AskAsync(string line)
+    {
+        await _process.StandardInput.WriteLineAsync(line);
+        return await FiguresAsync();
+    }
+
     public void Dispose()
     {
         _process.StandardInput.Close();

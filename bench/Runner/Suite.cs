@@ -30,6 +30,7 @@ internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
         new("figures", "The figures of docs/performance.md and bench/README.md, or those of some scenarios.",
         [
             new("group 20000 3 --alone", TimeoutMinutes: 45),
+            new("group-aims", TimeoutMinutes: 20),
             new("crowd 200 away", TimeoutMinutes: 20),
             .. CompanySteps.Where(step => step.Words[0] is "rush" or "warm" or "efcore"),
             .. CompanyDeviceSteps.Where(step => step.Words[0] is "first-sync" or "catalogue"),
@@ -68,6 +69,7 @@ internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
             new("first-sync 20 1 --app --no-tenth", TimeoutMinutes: 10),
             new("crowd 3", TimeoutMinutes: 10),
             new("group 30 0 app --alone --guests=3", TimeoutMinutes: 10),
+            new("group-aims 10 2 2 2 1 final relay write", TimeoutMinutes: 10),
             new("tab 10 1", TimeoutMinutes: 10),
             new("soak 1000 100 1000", TimeoutMinutes: 10),
         ]),

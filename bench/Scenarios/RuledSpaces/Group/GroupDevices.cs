@@ -21,10 +21,16 @@ internal sealed class GroupDevices(TextWriter output, string folder) : IAsyncDis
     {
         if (_pages.TryGetValue(name, out var known)) return known;
         var group = LogOf(shape);
-        var site = Own(await Site.StartAsync(before: ServeScriptAsync, folder: files));
-        var relay = Own(await GroupRelay.StartAsync(group, site.Origin));
-        var browser = new GroupBrowser(Own(await TabScenario.LaunchAsync()), site.Address, shape.IsMap);
+        var (browser, origin) = await BrowserAsync(shape.IsMap ? "visitMap" : "visitSpace", files);
+        var relay = Own(await GroupRelay.StartAsync(group, origin));
         return _pages[name] = await new GroupDevice(output, name, group.Screen, browser.VisitAsync) { Relay = relay }.JoinAsync(await relay.FillAsync());
+    }
+
+    /// <summary>Starts a browser and its site, whose visits call a function of group-page.mjs.</summary>
+    public async Task<(GroupBrowser Browser, string Origin)> BrowserAsync(string function, string? files = null)
+    {
+        var site = Own(await Site.StartAsync(before: ServeScriptAsync, folder: files));
+        return (new(Own(await TabScenario.LaunchAsync()), site.Address, function), site.Origin);
     }
 
     /// <summary>Starts a new app from the copy of this program in <paramref name="programFolder"/>.</summary>
@@ -49,8 +55,14 @@ internal sealed class GroupDevices(TextWriter output, string folder) : IAsyncDis
         var posts = new JsonObject(group.Posts.Select(post => KeyValuePair.Create(post.Key, JsonNode.Parse(JsonText.Write(post.Value)))));
         _jazz = new("jazz");
         var invitation = await _jazz.AskAsync("found", ("posts", posts));
-        var browser = new GroupBrowser(Own(await TabScenario.LaunchAsync()), new($"http://127.0.0.1:{invitation["port"]}"), isMap: true);
+        var browser = new GroupBrowser(Own(await TabScenario.LaunchAsync()), new($"http://127.0.0.1:{invitation["port"]}"), "visitMap");
         return await new GroupDevice(output, "Jazz", new(group.Screen.Newest, shape.Posts), browser.VisitAsync).JoinAsync(invitation.ToJsonString());
+    }
+
+    public T Own<T>(T resource) where T : IAsyncDisposable
+    {
+        _owned.Push(resource);
+        return resource;
     }
 
     public async ValueTask DisposeAsync()
@@ -66,12 +78,6 @@ internal sealed class GroupDevices(TextWriter output, string folder) : IAsyncDis
         var group = _logs[shape] = new(shape);
         output.WriteLine($"Wrote {group.Log.Entries.Count:N0} entries in {(Environment.CpuUsage.TotalTime - before).TotalSeconds:0.0} s: {shape}");
         return group;
-    }
-
-    private T Own<T>(T resource) where T : IAsyncDisposable
-    {
-        _owned.Push(resource);
-        return resource;
     }
 
     private static async Task<bool> ServeScriptAsync(HttpContext context)

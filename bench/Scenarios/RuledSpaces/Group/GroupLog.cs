@@ -20,10 +20,7 @@ internal sealed class GroupLog
     public GroupLog(GroupShape shape)
     {
         Shape = shape;
-        string rules = RuleSource.TryRead(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "coop-rules.json")), out _)!.Text;
-        // The previous release is the baseline, and its additions cannot choose such keys.
-        rules = rules.Replace("key.endsWith(author)", "true", StringComparison.Ordinal);
-        Log = new(shape.IsMap ? RecordPayloads.Create("posts") : RuledPayloads.Create("coop", rules), shape.Guests + 1);
+        Log = new(shape.IsMap ? RecordPayloads.Create("posts") : RuledPayloads.Create("coop", Rules), shape.Guests + 1);
         Link = OpenLink();
         _beforeLastWrite = Log.Heads;
         for (int post = 0; post < shape.Posts; post++)
@@ -35,6 +32,10 @@ internal sealed class GroupLog
             if (IsSealedAfter(post + 1)) Write(0, SpacePayloads.Seal, Log.Heads);
         }
     }
+
+    /// <summary>The rules, without those about keys: the previous release is a baseline, and its additions cannot choose such keys.</summary>
+    public static string Rules { get; } = RuleSource.TryRead(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "coop-rules.json")), out _)!.Text
+        .Replace("key.endsWith(author)", "true", StringComparison.Ordinal);
 
     public GroupShape Shape { get; }
 

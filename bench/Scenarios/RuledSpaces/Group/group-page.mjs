@@ -15,7 +15,7 @@ export async function visitSpace (kind, secret) {
   const space = await step('open', () => kind === 'Join' ? hhs.space('coop', { invitation: secret }) : reopen(hhs))
   localStorage.coop = space.id
   if (kind === 'Appoint') await space.appointSealer(secret)
-  listen(space)
+  follow(space.changes({ all: true }))
   const posts = space.map('Posts')
   const person = await step('author', () => space.author())
   await step('status', () => space.status())
@@ -25,11 +25,34 @@ export async function visitSpace (kind, secret) {
   const threads = [...await step('newest', () => posts.find(Newest))].slice(0, PageSize)
   await step('replies', () => Promise.all(threads.map(([key]) => posts.find({ where: { replyTo: key }, orderBy: 'at' }))))
   const final = await step('marks', () => count(threads, key => posts.isFinal(key)))
-  const refused = await step('buttons', () => count(threads, key => refusesChanges(space, key)))
+  const refused = await step('buttons', () => count(threads, key => refusesChanges(key, async change => !(await space.check(change)).isAllowed)))
   const members = (await step('members', () => space.members())).length
   const written = await step('write', () => posts.add({ by: person, at: -1, text: 'Hello' }))
   if (isSealer) await step('seal', () => until(() => posts.isFinal(written)))
   return () => report(posts, threads, { people, lostLoans, isSealer, final, refused, members }, person)
+}
+
+/**
+ * Shows the same screen from a group.
+ * @param {string} kind
+ * @param {string} invitation
+ */
+export async function visitGroup (kind, invitation) {
+  const hhs = await step('runtime', () => open())
+  const group = await step('open', () => hhs.group('coop', { invitation }))
+  follow(group.watchStatus())
+  const posts = group.map('Posts'), post = { by: group.me, at: -1, text: 'Hello' }
+  const { isSealer } = await step('status', () => group.status())
+  const people = (await step('people', () => group.map('People').all())).size
+  const lostLoans = (await step('review', () => group.review())).length
+  const threads = [...await step('newest', () => posts.find(Newest))].slice(0, PageSize)
+  await step('replies', () => Promise.all(threads.map(([key]) => posts.find({ where: { replyTo: key }, orderBy: 'at' }))))
+  const final = await step('marks', () => count(threads, key => posts.isFinal(key)))
+  const refused = await step('buttons', () => count(threads, key => refusesChanges(key, change => group.whyRefused(change))))
+  const members = (await step('members', () => group.members())).length
+  await step('write', () => posts.add(post))
+  window.postFinally = () => posts.add(post).then(written => until(() => posts.isFinal(written)))
+  return () => report(posts, threads, { people, lostLoans, isSealer, final, refused, members }, group.me)
 }
 
 /**
@@ -52,15 +75,15 @@ async function reopen (hhs) {
   return hhs.open(known.id)
 }
 
-async function listen (space) {
-  const changes = space.changes({ all: true })[Symbol.asyncIterator]()
+async function follow (stream) {
+  const changes = stream[Symbol.asyncIterator]()
   while (!(await changes.next()).done);
 }
 
-async function refusesChanges (space, key) {
-  const edit = await space.check({ do: [['Posts', 'update', key, { text: 'a' }]] })
-  const removal = await space.check({ do: [['Posts', 'delete', key]] })
-  return !edit.isAllowed && !removal.isAllowed
+async function refusesChanges (key, isRefused) {
+  const edit = await isRefused({ do: [['Posts', 'update', key, { text: 'a' }]] })
+  const removal = await isRefused({ do: [['Posts', 'delete', key]] })
+  return edit && removal
 }
 
 async function count (threads, holds) {

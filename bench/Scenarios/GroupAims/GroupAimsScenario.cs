@@ -1,0 +1,48 @@
+using System.Diagnostics;
+using Hhs.Bench.Peers;
+
+namespace Hhs.Bench.GroupAims;
+
+/// <summary>Compares a group with a space with rules, and prints each ratio beside its aim. See bench/README.md#a-group.</summary>
+internal static class GroupAimsScenario
+{
+    public static async Task<int> RunAsync(TextWriter output, GroupAimsOptions options)
+    {
+        if (options.FindError() is { } error)
+        {
+            Console.Error.WriteLine(error);
+            return 2;
+        }
+
+        // The measured relays and apps optimize each method at its first call. Tiered compilation would go on in bursts for minutes.
+        Environment.SetEnvironmentVariable("DOTNET_TieredCompilation", "0");
+        Environment.SetEnvironmentVariable("DOTNET_ReadyToRun", "0");
+
+        var temporary = Directory.CreateTempSubdirectory("hhs-bench-");
+        var (folder, lines) = (temporary.FullName, new List<Comparison>());
+        var histories = new ClubHistories(output, options.Histories ?? folder);
+        var pages = new PageRows(output, options, histories, folder);
+        try
+        {
+            foreach (string row in options.Rows)
+            {
+                lines.AddRange(await (row switch
+                {
+                    "final" => RelayRows.MeasureFinalAsync(options, folder),
+                    "relay" => RelayRows.MeasureWorkAsync(options, folder),
+                    "write" => AppRows.MeasureAsync(options, histories, folder),
+                    "visit" => pages.MeasureVisitsAsync(),
+                    "sync" => pages.MeasureFirstSyncsAsync(),
+                    _ => throw new UnreachableException(row),
+                }));
+            }
+            return 0;
+        }
+        finally
+        {
+            Comparison.PrintTo(output, lines);   // The finished rows are of use after a failure too.
+            await pages.DisposeAsync();
+            temporary.Delete(recursive: true);
+        }
+    }
+}

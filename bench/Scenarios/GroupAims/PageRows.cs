@@ -1,0 +1,64 @@
+using Hhs.Bench.Peers;
+using Hhs.Bench.RuledSpaces;
+
+namespace Hhs.Bench.GroupAims;
+
+/// <summary>Measures pages with the visits of <see cref="GroupScenario"/>: the next visit, a removal, and the first sync's cost of each member.</summary>
+internal sealed class PageRows(TextWriter output, GroupAimsOptions options, ClubHistories histories, string folder) : IAsyncDisposable
+{
+    private readonly GroupDevices _devices = new(output, folder);
+
+    public async Task<Comparison[]> MeasureVisitsAsync()
+    {
+        var (page, browser, club) = await JoinAsync(new(options.Posts, options.Members));
+        var space = await SpaceAsync(guests: 0);
+        Figures visits = new(), untilIdle = new(), theirVisits = new(), theirsUntilIdle = new(), removals = new();
+        for (int round = 0; round < options.Rounds; round++)
+        {
+            Add(await page.VisitAgainAsync(), visits, untilIdle);
+            Add(await space.VisitAgainAsync(), theirVisits, theirsUntilIdle);
+        }
+
+        // The first guest is gone already.
+        var causes = Enumerable.Range(2, Math.Min(options.Rounds, options.Members - 1)).Select(guest => (Func<Task>)(() => club.RemoveAsync(guest)));
+        foreach (double seconds in await browser.MeasureRemovalsAsync(causes)) removals.Add(seconds);
+        return
+        [
+            new($"a page's next visit, with {options.Posts:N0} posts and {options.Members:N0} members, s", "1.2 x", visits, ("ten posts", theirVisits)),
+            new("the same until idle, s", "", untilIdle, ("ten posts", theirsUntilIdle)),
+            new($"a page's work for one removal among {2 * options.Members:N0} readers, s", "0.25 x", removals, ("its next visit", visits)),
+        ];
+
+        static void Add(GroupVisit visit, Figures shown, Figures idle)
+        {
+            shown.Add(visit.Seconds);
+            idle.Add(visit.SecondsUntilIdle);
+        }
+    }
+
+    /// <summary>Compares first syncs of ten posts with and without guests. The space has fewer guests, because each costs it more.</summary>
+    public async Task<Comparison[]> MeasureFirstSyncsAsync()
+    {
+        var (crowded, empty) = ((await JoinAsync(new(TenPosts, options.Members))).Page, (await JoinAsync(new(TenPosts, Guests: 0))).Page);
+        int guests = Math.Max(options.Members / 5, options.UsualGuests);
+        var (ours, theirs) = (CostOfOne(crowded, empty, options.Members), CostOfOne(await SpaceAsync(guests), await SpaceAsync(guests: 0), guests));
+        return [new("a page's first sync, for each earlier member, ms", "0.2 x", ours, ("space", theirs))];
+
+        static Figures CostOfOne(GroupDevice with, GroupDevice without, int guests) =>
+            Figures.Of(1000 * (with.FirstSync.Seconds - without.FirstSync.Seconds) / guests);
+    }
+
+    public ValueTask DisposeAsync() => _devices.DisposeAsync();
+
+    private Task<GroupDevice> SpaceAsync(int guests) => _devices.PageAsync($"space of ten posts and {guests} guests", new(TenPosts, guests));
+
+    private async Task<(GroupDevice Page, GroupBrowser Browser, Club Club)> JoinAsync(GroupShape shape)
+    {
+        var (browser, origin) = await _devices.BrowserAsync("visitGroup");
+        var club = _devices.Own(await Club.StartAsync(histories.Of(shape), origin));
+        var page = new GroupDevice(output, $"group of {shape.Posts:N0} posts and {shape.Guests:N0} guests", Club.ScreenOf(shape), browser.VisitAsync);
+        return (await page.JoinAsync(await club.InviteAsync()), browser, club);
+    }
+
+    private const int TenPosts = GroupScreen.PageSize;
+}
