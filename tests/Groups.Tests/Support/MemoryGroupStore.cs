@@ -13,6 +13,9 @@ internal sealed class MemoryGroupStore : IGroupStore
 
     public IEnumerable<byte[]> Records => _logs.Values.SelectMany(records => records);
 
+    /// <summary>Gets each new record, with the name of its log.</summary>
+    public Action<string, byte[]>? OnAppend { get; set; }
+
     public int CountOf(string log) => _logs.GetValueOrDefault(log)?.Count ?? 0;
 
     public ReadOnlyMemory<byte> Read(string log, int position) => _logs[log][position];
@@ -22,6 +25,7 @@ internal sealed class MemoryGroupStore : IGroupStore
         ArgumentOutOfRangeException.ThrowIfGreaterThan(record.Length, IGroupStore.RecordBytesMax);
         if (!_logs.TryGetValue(log, out var records)) _logs.Add(log, records = []);
         records.Add(record.ToArray());
+        OnAppend?.Invoke(log, records[^1]);
         return records.Count - 1;
     }
 

@@ -12,6 +12,7 @@ internal sealed class TestNetwork : IRandomSource
     private readonly Random _random;
     private readonly List<TestNode> _nodes = [];
     private readonly List<Wire> _wires = [];
+    private readonly Dictionary<PeerId, RawConnection> _raw = [];
     private int _serial;
 
     /// <param name="sealer">The name of the node that seals: "relay", or "ann1" for the founder's device.</param>
@@ -84,8 +85,8 @@ internal sealed class TestNetwork : IRandomSource
         _wires.AddRange([new(id, one, other), new(id, other, one)]);
         one.Replica.Sync.Join(id, other.Key);
         other.Replica.Sync.Join(id, one.Key);
-        one.Replica.Advance();
-        other.Replica.Advance();
+        one.Advance();
+        other.Advance();
     }
 
     /// <summary>Ends a node's connections to another, or all of them. Messages on their way are lost.</summary>
@@ -96,12 +97,29 @@ internal sealed class TestNetwork : IRandomSource
             _wires.RemoveAll(each => each.Id == wire.Id);
             node.Replica.Sync.Leave(wire.Id);
             wire.To.Replica.Sync.Leave(wire.Id);
-            wire.To.Replica.Advance();
+            wire.To.Advance();
         }
+    }
+
+    /// <summary>Takes a node out of the network for good.</summary>
+    public void Remove(TestNode node)
+    {
+        Disconnect(node);
+        _nodes.Remove(node);
+    }
+
+    /// <summary>Connects to a node with a key whose messages the test writes itself.</summary>
+    public RawConnection ConnectRaw(TestNode to, KeyId key)
+    {
+        var id = new PeerId($"{_serial++}");
+        var connection = _raw[id] = new(id, to, key);
+        to.Replica.Sync.Join(id, key);
+        return connection;
     }
 
     public void Send(TestNode from, PeerId peer, byte[] message)
     {
+        _raw.GetValueOrDefault(peer)?.OnMessage(message);
         if (_wires.Find(wire => wire.Id == peer && wire.From == from) is not { } wire) return;
         ArgumentOutOfRangeException.ThrowIfGreaterThan(message.Length, Actors.Objects.IGroupHost.MessageBytesMax);
         OnSend?.Invoke(from, wire.To, message);
@@ -117,9 +135,7 @@ internal sealed class TestNetwork : IRandomSource
         var busy = _wires.FindAll(wire => wire.Messages.Count > 0);
         if (busy.Count == 0) return false;
         var wire = busy[_random.Next(busy.Count)];
-        var (bytes, replica) = (wire.Messages.Dequeue(), wire.To.Replica);
-        if (replica.Sync.Parse(wire.Id, bytes) is { } message) replica.Sync.Receive(wire.Id, message, bytes.Length);
-        replica.Advance();
+        wire.To.Receive(wire.Id, wire.Messages.Dequeue());
         return true;
     }
 
@@ -139,9 +155,16 @@ internal sealed class TestNetwork : IRandomSource
         for (Settle(); _nodes.Min(node => node.Environment.WakeUpAt) is { } next && next <= end; Settle())
         {
             Elapsed = next > Elapsed ? next : Elapsed;
-            _nodes.FindAll(node => node.Environment.WakeUpAt <= Elapsed).ForEach(node => node.Replica.Advance());
+            _nodes.FindAll(node => node.Environment.WakeUpAt <= Elapsed).ForEach(node => node.Advance());
         }
         Elapsed = end;
+    }
+
+    /// <summary>Lets time pass, without delivering any message.</summary>
+    public void Skip(TimeSpan time)
+    {
+        Elapsed += time;
+        _nodes.FindAll(node => node.Environment.WakeUpAt <= Elapsed).ForEach(node => node.Advance());
     }
 
     public void Fill(Span<byte> bytes) => _random.NextBytes(bytes);

@@ -5,6 +5,7 @@ using Hhs.Model.Settling;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
+using Hhs.Protocols;
 
 namespace Hhs.Groups.Tests;
 
@@ -67,6 +68,11 @@ internal sealed class TestNode : IWriteObserver
     public Dictionary<string, string> Seats =>
         SeatsIn(Pending.Values.Aggregate(Final, (items, write) => items?.Judge(write.Transaction, write.Author).After));
 
+    /// <summary>Raised after a restart, before the first step.</summary>
+    public event Action? Opened;
+
+    public event Action? Stepped;
+
     /// <summary>Loses the memory and all connections, and starts from a store: its own, or a backup.</summary>
     public void Restart(MemoryGroupStore? store = null, byte[]? snapshot = null)
     {
@@ -76,7 +82,21 @@ internal sealed class TestNode : IWriteObserver
         Review.Clear();
         Verdicts.Clear();
         Replica = GroupReplica.TryOpen(_network.Create, Store, this, Environment, snapshot, out var why) ?? throw new InvalidOperationException(why.Detail);
+        Opened?.Invoke();
+        Advance();
+    }
+
+    public void Advance()
+    {
         Replica.Advance();
+        Stepped?.Invoke();
+    }
+
+    /// <summary>Handles a peer's message, as the host does.</summary>
+    public void Receive(PeerId peer, byte[] bytes)
+    {
+        if (Replica.Sync.Parse(peer, bytes) is { } message) Replica.Sync.Receive(peer, message, bytes.Length);
+        Advance();
     }
 
     public ContentHash Take(string seat, string note = "") =>
@@ -87,7 +107,7 @@ internal sealed class TestNode : IWriteObserver
     public ContentHash Write(Literal[] require, Literal.Map operation)
     {
         var id = Replica.Add(SpacePayloads.Transact(require, [("Seats", operation)], isReviewed: true));
-        Replica.Advance();
+        Advance();
         return id;
     }
 
@@ -95,7 +115,7 @@ internal sealed class TestNode : IWriteObserver
     public Wish Do(Func<MemberActions, Wish> action)
     {
         var wish = action(Actions);
-        Replica.Advance();
+        Advance();
         _network.Settle();
         return wish;
     }

@@ -1,0 +1,118 @@
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Groups.Tests;
+
+/// <summary>The law of progress: Ann removes every hostile party while they go on. Then all members must read and write, and no write is lost.</summary>
+internal sealed class Ending(World world, HostileMoves hostile)
+{
+    public void Run()
+    {
+        foreach (var node in Network.Nodes) (node.IsFull, node.ClockError) = (false, TimeSpan.Zero);
+        if (!TryRemoveHostileParties())
+        {
+            bool hadHostileOwner = world.Archive.Lines.Any(line => Coalition.People.Any(name => line.RightOf(TestPerson.KeyOf(name)) == Right.Own));
+            Law.Require(hadHostileOwner, "progress", "Ann has lost the group without a hostile owner");
+            world.Count("groups taken by a hostile owner");
+            return;
+        }
+
+        world.Trace.Add("the users accept those who are left, who are honest");
+        foreach (var device in world.Devices.Where(device => world[device].Head == Head))
+        {
+            world[device].Outsiders = world[device].Outsiders.Accept(Head);
+            device.Actions.EndDoubts();
+            device.Advance();
+        }
+
+        SyncAll();
+        new Outcome(world, SyncAll).Check();
+    }
+
+    private TestNetwork Network => world.Network;
+
+    private TestNode Ann => world.Ann;
+
+    private Line Head => world[Ann].Head;
+
+    private bool TryRemoveHostileParties()
+    {
+        for (int attempt = 0; attempt < AttemptsMax; attempt++)
+        {
+            world.Trace.Add($"ending {attempt}");
+            hostile.CloseAll();
+            SyncAll();
+            if (!TrustsAnn(Ann) || !Head.IsDevice(Ann.Key)) return false;
+
+            if (world.Coalition.Keys.Contains(Head.Sealer)) world.MoveToNewRelay(Ann);
+            else if (IsStuck() is { } why) TakeOverIfEntitled(attempt, why);
+            else if (attempt > 1 && !Head.Everybody.Any(world.Coalition.Keys.Contains) && Head.Links.IsEmpty) return true;
+
+            // The users give up the relays that they know to be hostile.
+            Network.Nodes.Where(node => world.Coalition.Keys.Contains(node.Key)).ToList().ForEach(Network.Remove);
+            AskForRemovals();
+            for (int moves = attempt < AttemptsMax / 2 ? 3 : 0; moves > 0; moves--) hostile.Move();
+        }
+
+        Law.Require(false, "progress", $"Ann cannot get rid of the hostile parties: {IsStuck()}");
+        return false;
+    }
+
+    private string? IsStuck()
+    {
+        var sealer = Network.Nodes.FirstOrDefault(node => node.Key == Head.Sealer);
+        if (sealer is null || world[sealer].Head != Head) return "the sealer is on another line";
+        if (sealer.Replica.Condition.HasFork) return "the sealer has forked";
+        if (!Ann.Replica.Condition.IsCurrent) return "Ann cannot read the present chapter";
+        return world.Devices.Find(device => Head.IsDevice(device.Key) && world[device].Head != Head && TrustsAnn(device) && device.Final is not null) is { } split
+            ? $"{split.Name} is on another line"
+            : null;
+    }
+
+    // One fork of an honest sealer must heal without the phrase. So must everything else, unless somebody has taken over.
+    private void TakeOverIfEntitled(int attempt, string why)
+    {
+        world.Trace.Add($"  {why}");
+        var takeovers = world.Archive.Lines.Where(line => line.Seal is Takeover).ToList();
+        Law.Require(takeovers.Count > 0, "progress", $"without any takeover, {why}");
+        if (attempt % 2 == 0) return;
+        world.Count($"endings that need the phrase because {(why.Contains("is on", StringComparison.Ordinal) ? "a node is on another line" : why)}");
+        world.MoveToNewRelay(Ann);
+    }
+
+    private void AskForRemovals()
+    {
+        var (actions, phrase) = (Ann.Actions, Ann.Person!.Phrase.Signing);
+        foreach (var person in Head.Rights.Keys.Where(world.Coalition.Keys.Contains)) actions.Take(person, Right.None, phrase);
+        foreach (var device in Head.Devices.Where(world.Coalition.Stolen.Contains))
+        {
+            if (!world.Coalition.Keys.Contains(Head.PersonOf(device))) actions.Strike(new TestPerson(TestPerson.NameOf(Head.PersonOf(device))).RevocationOf(device));
+        }
+
+        foreach (var link in Head.Links.Keys) actions.CloseLink(link);
+        Ann.Advance();
+    }
+
+    // A device that a hostile owner has captured needs a new invitation, which is a stated limit.
+    private bool TrustsAnn(TestNode device) =>
+        world[device].Head.RightOf(Ann.Person!.Id) == Right.Own && !device.Replica.Parts.Doubts.Suspects(Ann.Person.Id);
+
+    // Connections that exist stay, so that no reconnection hides a stalled one.
+    private void SyncAll()
+    {
+        for (int round = 0; round < 2; round++)
+        {
+            foreach (var device in world.Devices)
+            {
+                Network.Connect(device, Ann);
+                world.ConnectToSealer(device);
+                device.Advance();
+            }
+
+            Network.Wait(TimeSpan.FromSeconds(45));
+        }
+    }
+
+    private const int AttemptsMax = 16;
+}

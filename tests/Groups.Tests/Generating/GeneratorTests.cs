@@ -1,0 +1,40 @@
+using System.Globalization;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Groups.Tests;
+
+/// <summary>Generated histories keep the laws. <c>HHS_HISTORIES=COUNT,FIRST</c> chooses the seeds, and a count of 1 also reports the moves.</summary>
+public sealed class GeneratorTests
+{
+    [Fact]
+    public void Histories_with_hostile_members_and_sealers_break_no_law()
+    {
+        int[] asked = [.. (Environment.GetEnvironmentVariable("HHS_HISTORIES") ?? "40,0").Split(',').Select(text => int.Parse(text, CultureInfo.InvariantCulture))];
+        var (counts, failures) = (new SortedDictionary<string, int>(StringComparer.Ordinal), new List<string>());
+        foreach (int seed in Enumerable.Range(asked[1], asked[0]).TakeWhile(_ => failures.Count < 1 + (asked[0] / 5)))
+        {
+            var world = new World(seed);
+            if (Record.Exception(world.Run) is { } failure) failures.Add($"seed {seed}: {(asked[0] == 1 ? Report(world, failure) : failure.Message)}");
+            foreach (var (situation, count) in world.Counts) counts[situation] = counts.GetValueOrDefault(situation) + count;
+        }
+
+        foreach (var (situation, count) in counts) TestContext.Current.TestOutputHelper!.WriteLine($"{count,8} {situation}");
+        Assert.True(failures.Count == 0, string.Join('\n', failures));
+    }
+
+    private static string Report(World world, Exception failure) =>
+        string.Join('\n', [.. world.Trace, .. world.Network.Nodes.Select(node => Describe(world, node)), failure.ToString()]);
+
+    private static string Describe(World world, TestNode node)
+    {
+        var (head, parts) = (world[node].Head, node.Replica.Parts);
+        var seals = head.Seals.Select(line => $"{line.Number}{(line.Chapter == line ? "*" : "")}:{line.Request.Body.Kind}/{TestPerson.NameOf(line.Request.Author)}");
+        string line = node == world.Ann || head != world[world.Ann].Head ? string.Join(' ', seals) : "Ann's line";
+        return $"{node.Name}: {line}\n  in at {parts.Own.Reader?.In}, reads {parts.Reader.Chapter?.Start}/{parts.Reader.Final?.Place.Count}, "
+            + $"has {parts.Holdings.First.Start} to {parts.Holdings.Next.Start}/{parts.Holdings.Progress.Next!.Count}, "
+            + $"{parts.Logs.Requests.List.Count} requests, {parts.Logs.Entries.List.Count} entries, {parts.Outbox.Count} writes, {parts.Logs.Forks.Open.Count} forks, "
+            + $"{parts.Doubts.Doubted.Count} doubts, ignores {parts.Sync.Peers.Count(peer => peer.IsIgnored)}";
+    }
+}

@@ -1,0 +1,188 @@
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Groups.Tests;
+
+/// <summary>The moves of unmodified apps and their users, and the accidents of their machines.</summary>
+internal sealed class HonestMoves(World world)
+{
+    private readonly Dictionary<TestNode, Backup> _backups = [];
+    private readonly Dictionary<TestNode, byte[]> _snapshots = [];
+
+    /// <summary>Ann admits the honest Bob and the hostile Xia.</summary>
+    public void Begin()
+    {
+        Network.Connect(world.Ann, Network.Relay);
+        Network.Settle();
+        Give(world.Ann, "bob", Dice.Of(Right.Write, Right.Manage, Right.Own), withPhrase: true);
+        Give(world.Ann, "xia", Dice.Of(Right.Read, Right.Write, Right.Manage, Right.Manage, Right.Own), withPhrase: true);
+        if (Dice.Chance(25)) world.Ann.Actions.AddCard(world.Ann.Person!.CardOf(world.Coalition.Steal("ann2")));
+        if (world.Kind == SealerKind.Hostile) world.Coalition.Keys.Add(Network.Relay.Key);
+        world.Ann.Advance();
+        Network.Settle();
+    }
+
+    public void Move()
+    {
+        var device = Dice.Pick(world.Devices);
+        var move = Dice.Weighted<Action<TestNode>>(
+            (26, Write), (10, Give), (4, AddCard), (2, Recover), (8, Take), (6, Invite), (6, UseLink), (2, EndChapter), (3, Strike), (1, LoseDevice),
+            (3, TakeOver), (8, Meet), (8, GoOffline), (5, Restart), (6, BackUpOrRestore), (2, SetClock), (1, EndDoubts), (7, TroubleRelay));
+        world.Trace.Add($"{device.Name}: {move.Method.Name}");
+        move(device);
+        if (!Network.Nodes.Contains(device)) return;
+        device.Advance();
+        if (move != GoOffline && move != Meet && Dice.Chance(device.Name[^1] == '2' ? 30 : 70)) world.ConnectToSealer(device);
+        StartAdmitted(device);
+    }
+
+    private Dice Dice => world.Dice;
+
+    private TestNetwork Network => world.Network;
+
+    private void Write(TestNode device)
+    {
+        for (int left = Dice.Of(1, 1, 3); left > 0 && device.Replica.WhyNotWritable is null; left--) world.Write(device, Dice.Of(Seats), frees: Dice.Chance(33));
+    }
+
+    private void Give(TestNode device) =>
+        Give(device, Dice.Of("bob", "cat", "xia", "yan"), Dice.Of(Right.Read, Right.Write, Right.Write, Right.Manage), withPhrase: Dice.Chance(30));
+
+    private static void Give(TestNode device, string name, Right right, bool withPhrase)
+    {
+        var person = new TestPerson(name);
+        device.Actions.Give(person.Id, right, [person.CardOf(name + "1"), person.PhraseCard], withPhrase ? device.Person!.Phrase.Signing : null);
+    }
+
+    private void AddCard(TestNode device) =>
+        device.Actions.AddCard(device.Person!.CardOf(device.Person.Name + Dice.Of("2", "3")), Dice.Chance(30) ? device.Person.Phrase.Signing : null);
+
+    // A new device brings itself in by the phrase alone.
+    private void Recover(TestNode device)
+    {
+        if (Start(device.Person!.Name + "4", device) is not { } laptop) return;
+        Network.Settle();
+        laptop.Actions.AddCard(laptop.Cards[0], laptop.Person!.Phrase.Signing);
+        laptop.Advance();
+    }
+
+    private void Take(TestNode device)
+    {
+        string[] names = ["xia", "xia", "yan", "zed", "bob", "cat", "gus", device.Person!.Name];
+        KeyId[] people = [.. Enumerable.Range(0, Dice.Of(1, 1, 2)).Select(_ => Dice.Of(names)).Where(name => name != "ann").Distinct().Select(TestPerson.KeyOf)];
+        bool needsPhrase = people.Any(person => device.Roster.RightOf(person) == Right.Own);
+        device.Actions.Take(people, Dice.Of(Right.None, Right.None, Right.None, Right.Read, Right.Write), needsPhrase ? device.Person.Phrase.Signing : null);
+    }
+
+    private void Invite(TestNode device)
+    {
+        var terms = new LinkTerms(Dice.Of(Right.Read, Right.Write, Right.Write), Dice.Of(1, 2), device.Environment.Seconds() + Dice.Of(40, 400, 4_000));
+        device.Actions.OpenLink(TestPerson.SecretOf($"invitation {world.Archive.Lines.Count}").Signing, terms);
+    }
+
+    // An invitation reaches a guest, leaks, or is closed.
+    private void UseLink(TestNode device)
+    {
+        if (world[device].Head.Links.IsEmpty) return;
+        var link = Dice.Pick(world[device].Head.Links.Keys);
+        if (Dice.Chance(15)) device.Actions.CloseLink(link);
+        else if (Dice.Chance(40)) world.Coalition.Links.Add(link);
+        else if (!world.Coalition.Keys.Contains(link) && Start(Dice.Of("gus1", "hal1"), null) is { } guest) Join(guest, link, device);
+    }
+
+    private void Join(TestNode guest, KeyId link, TestNode inviter)
+    {
+        guest.Actions.Join(TestPerson.SecretOf(link).Signing, guest.Cards);
+        Network.Connect(guest, Dice.Chance(50) ? inviter : Dice.Pick(Network.Nodes));
+    }
+
+    private void EndChapter(TestNode device) => device.Actions.EndChapter();
+
+    private void Strike(TestNode device)
+    {
+        foreach (var stolen in world.Coalition.Stolen.Where(key => TestPerson.NameOf(key)[..^1] == device.Person!.Name).Take(1))
+            device.Actions.Strike(device.Person!.RevocationOf(stolen));
+    }
+
+    private void LoseDevice(TestNode device)
+    {
+        if (device == world.Ann) return;
+        Network.Remove(device);
+        world.Coalition.Steal(device.Name);
+    }
+
+    private void TakeOver(TestNode device)
+    {
+        if (world.Kind == SealerKind.Honest || device.Replica.Own.Right != Right.Own) return;
+        var relay = world.MoveToNewRelay(device);
+        if (world.Kind == SealerKind.Hostile && Dice.Chance(50)) world.Coalition.Keys.Add(relay.Key);
+    }
+
+    private void Meet(TestNode device)
+    {
+        if (Dice.Chance(60)) Network.Disconnect(device);
+        Network.Connect(device, Dice.Pick(world.Devices));
+    }
+
+    private void GoOffline(TestNode device) => Network.Disconnect(device);
+
+    private void Restart(TestNode node)
+    {
+        if (Dice.Chance(50)) _snapshots[node] = GroupSnapshot.Save(node.Replica.Parts, null);
+        if (Dice.Chance(70)) node.Restart(snapshot: _snapshots.GetValueOrDefault(node));
+    }
+
+    private void BackUpOrRestore(TestNode node)
+    {
+        if (!_backups.TryGetValue(node, out var backup) || Dice.Chance(40))
+        {
+            _backups[node] = new(node.Store.Copy(), _snapshots.GetValueOrDefault(node), world[node].Outsiders, [.. world.Writes]);
+            return;
+        }
+
+        world.Trace.Add($"  {node.Name} is restored");
+        world.Count(node.Person is null ? "relays restored" : "devices restored");
+        world.Writes.RemoveAll(write => write.Device == node && !backup.Writes.Contains(write));
+        _snapshots.Remove(node);
+        world[node].Restore(backup.Store.Copy(), backup.Snapshot, backup.Outsiders);
+    }
+
+    private void SetClock(TestNode node) => node.ClockError = TimeSpan.FromSeconds(Dice.Of(-3_600, -30, 0, 30, 3_600));
+
+    private void EndDoubts(TestNode device)
+    {
+        world[device].Outsiders = world[device].Outsiders.Accept(world[device].Head);
+        device.Actions.EndDoubts();
+    }
+
+    private void TroubleRelay(TestNode device)
+    {
+        if (Network.Nodes.FirstOrDefault(node => node.Key == device.Roster.Sealer) is not { Person: null } relay) return;
+        if (world.Kind != SealerKind.Honest && Dice.Chance(75)) BackUpOrRestore(relay);
+        else if (Dice.Chance(80)) Dice.Of<Action<TestNode>>(Restart, Restart, GoOffline, SetClock)(relay);
+        else relay.IsFull = !relay.IsFull;
+        relay.Advance();
+    }
+
+    private void StartAdmitted(TestNode device)
+    {
+        foreach (var key in world[device].Head.Devices.Where(key => !world.Coalition.Keys.Contains(key) && Dice.Chance(50))) Start(TestPerson.NameOf(key), device);
+    }
+
+    // The device that has told it of the group pins its own newest seal.
+    private TestNode? Start(string name, TestNode? told)
+    {
+        if (world.HasStarted(TestPerson.KeyOf(name)) || world.Coalition.Keys.Contains(TestPerson.KeyOf(name))) return null;
+        world.Trace.Add($"  {name} starts");
+        var device = world.Watch(Network.AddDevice(name));
+        if (told is null) return device;
+        device.Actions.Pin(told.Roster.Head.Id);
+        if (Dice.Chance(70)) Network.Connect(device, Dice.Chance(50) ? told : Dice.Pick(Network.Nodes));
+        return device;
+    }
+
+    public static readonly string[] Seats = ["p", "q", "r", "s"];
+
+    private sealed record Backup(MemoryGroupStore Store, byte[]? Snapshot, Outsiders Outsiders, (TestNode, ContentHash)[] Writes);
+}

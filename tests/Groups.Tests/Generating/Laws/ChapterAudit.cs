@@ -1,0 +1,53 @@
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Groups.Tests;
+
+/// <summary>The laws for each block that an honest node adds to a chapter: who may write it, and that junk is bounded.</summary>
+internal static class ChapterAudit
+{
+    public static void Check(Block block, Line head, Archive archive)
+    {
+        var seal = (ChapterSeal)block.Seal.Body;
+        var at = head.Seals.Find(line => line.Id == seal.At);
+        Law.Require(at?.Chapter.Id == seal.After.Chapter, "authority", "a chapter's seal names a roster seal of another chapter or line");
+        Law.Require(block.Seal.Author == at.Sealer, "authority", "a stranger has sealed a chapter");
+
+        var blocks = archive.BlocksUpTo(seal.After);
+        Law.Require(blocks.Count == seal.After.Count, "agreement", "a chapter has a gap");
+        Law.Require(blocks.TrueForAll(each => archive[((ChapterSeal)each.Seal.Body).At].Number <= at.Number), "authority", "rights shrink within a chapter");
+        var earlier = blocks.SelectMany(each => each.Entries).ToList();
+        foreach (var entry in block.Entries)
+        {
+            CheckAuthor(entry, at);
+            CheckOnce(entry, at, earlier);
+            earlier.Add(entry);
+        }
+    }
+
+    public static void CheckAuthor(GroupEntry entry, Line at)
+    {
+        var power = at.PowerOf(entry.Author);
+        bool isAllowed = entry.Body switch
+        {
+            ChapterEntry.Transaction => power >= Right.Write,
+            ChapterEntry.Welcome welcome => at.Readers.Contains(welcome.Reader) && (power >= Right.Manage || at.Roles[welcome.Reader].Person == at.PersonOf(entry.Author)),
+            _ => true,
+        };
+        Law.Require(isAllowed && at.IsDevice(entry.Author) && ((ChapterEntry)entry.Body).Chapter == at.Chapter.Id, "authority", "an entry's author has no right");
+    }
+
+    private static void CheckOnce(GroupEntry entry, Line at, List<GroupEntry> earlier)
+    {
+        var alike = earlier.FindAll(other => other.Body.Kind == entry.Body.Kind);
+        var own = alike.FindAll(other => other.Author == entry.Author);
+        bool isFine = entry.Body switch
+        {
+            ChapterEntry.Transaction write => write.After == (own.LastOrDefault()?.Id ?? write.Chapter),
+            ChapterEntry.Welcome welcome => own.TrueForAll(other => ((ChapterEntry.Welcome)other.Body).Reader != welcome.Reader),
+            _ => alike.TrueForAll(other => at.PersonOf(other.Author) != at.PersonOf(entry.Author)),
+        };
+        Law.Require(isFine, "bounds", "a key or welcome is repeated, or a device's writes are out of order");
+    }
+}

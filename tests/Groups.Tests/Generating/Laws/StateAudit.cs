@@ -1,0 +1,74 @@
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Groups.Tests;
+
+/// <summary>The laws of agreement, rules and finality for one device: its final state is the true one, and goes back only for a takeover.</summary>
+internal sealed class StateAudit(World world, TestNode node)
+{
+    private (ChapterPlace? Place, GroupState? State) _checked;
+    private Origin? _origin;
+    private bool _mayGoBack, _wasMisled;
+
+    /// <summary>True if the device has replaced its state by a base, or has had a false one.</summary>
+    public bool HasLoadedAgain { get; private set; }
+
+    /// <summary>Returns true if the device has trusted a liar's base or welcome, which is a stated limit.</summary>
+    public bool IsMisled(Line head) =>
+        (Parts.Loader.Origin is { } origin && origin.Seal != default && world.Archive.Untrusted.Contains(world.Archive[origin.Seal].Request.Id))
+        || HasFalseSeed(head);
+
+    /// <summary>Returns true if a liar's welcome hides a chapter's true key.</summary>
+    public bool HasFalseSeed(Line head) => Parts.Reader.Guesses.Any(guess => guess.Value != (TrueKeyOf(guess.Key, head)?.Id ?? default)) && HasUntrustedWelcome();
+
+    public void OnTakeover() => _mayGoBack = true;
+
+    public void Forget() => (_checked, _origin) = (default, null);
+
+    public void Check(Line head)
+    {
+        if (Parts.Reader.Final is not { } final) return;
+        HasLoadedAgain |= _origin is not null && _origin.File != Parts.Loader.Origin!.File;
+        _origin = Parts.Loader.Origin;
+        if (_checked.Place != final.Place || !ReferenceEquals(_checked.State, final.State))
+        {
+            bool isMisled = IsMisled(head);
+            HasLoadedAgain |= isMisled;
+            if (!isMisled) CheckAgreement(final);
+            if (_checked.Place is { } earlier && !_mayGoBack && !_wasMisled && !isMisled)
+                Law.Require(Follows(final.Place, earlier), "finality", $"{node.Name} has gone back without a takeover");
+            (_checked, _wasMisled) = ((final.Place, final.State), isMisled);
+        }
+
+        if (Parts.Reader.IsCurrent) _mayGoBack = false;
+    }
+
+    private GroupParts Parts => node.Replica.Parts;
+
+    private GroupEntry? TrueKeyOf(ContentHash chapter, Line head)
+    {
+        // A takeover may have ended the line that the device has read, so its own place comes first.
+        var place = Parts.Reader.Final!.Place;
+        var next = world.Archive[place.Chapter].Chapters.FirstOrDefault(each => each.Seal?.Ending!.Chapter == chapter);
+        return world.Truth.KeyAt(next?.Seal!.Ending ?? (place.Chapter == chapter ? place : head.Seal?.Ending ?? place));
+    }
+
+    private bool HasUntrustedWelcome() =>
+        world.Archive.Entries.Any(entry => entry.Body is ChapterEntry.Welcome && world.Archive.Untrusted.Contains(entry.Id));
+
+    private void CheckAgreement(FinalState final)
+    {
+        var truth = world.Truth.At(final.Place);
+        var shown = node.Final!["Seats"]!.Items.Select(item => $"{item.Key} {item.Value.Text("by")} {item.Value.Text("note")}").Order(StringComparer.Ordinal);
+        Law.Require(shown.SequenceEqual(truth.Seats.Values.Select(seat => $"{seat.Seat} {seat.By} {seat.Note}")), "agreement", $"{node.Name} has other items");
+        Law.Require(final.State.Numbers.ToHashSet().SetEquals(truth.Numbers), "agreement", $"{node.Name} has judged other writes");
+    }
+
+    private bool Follows(ChapterPlace place, ChapterPlace earlier)
+    {
+        var ends = world.Archive[place.Chapter].Chapters.Select(chapter => chapter.Seal?.Ending).Append(place);
+        if (ends.FirstOrDefault(end => end?.Chapter == earlier.Chapter) is not { } last) return false;
+        return earlier.Count == 0 || world.Archive.BlocksUpTo(last).Exists(block => block.Id == earlier.Tip);
+    }
+}

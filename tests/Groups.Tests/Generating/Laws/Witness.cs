@@ -1,0 +1,168 @@
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Groups.Tests;
+
+/// <summary>Watches one honest node. It checks each record that the node stores, each entry that it writes, and its state after each step.</summary>
+internal sealed class Witness
+{
+    private readonly World _world;
+    private readonly TestNode _node;
+    private readonly StateAudit _state;
+    private Line? _switchingTo;
+    private (long Request, long Entry) _seen;
+
+    public Witness(World world, TestNode node)
+    {
+        (_world, _node, Head) = (world, node, world.Archive.Lines[0]);
+        _state = new(world, node);
+        foreach (string log in node.Store.Logs.OrderBy(log => log != "roster"))
+        {
+            for (int position = 0; position < node.Store.CountOf(log); position++) OnAppend(log, node.Store.Read(log, position).ToArray());
+        }
+
+        node.Opened += OnOpened;
+        node.Stepped += OnStepped;
+        OnOpened();
+    }
+
+    public Line Head { get; private set; }
+
+    public Outsiders Outsiders { get; set; } = Outsiders.None;
+
+    public bool IsMisled => _state.IsMisled(Head);
+
+    /// <summary>True if the node was restored from a backup, or has given up its state for a base. It may then not know the outcome of a write.</summary>
+    public bool HasGaps => WasRestored || _state.HasLoadedAgain;
+
+    public bool WasRestored { get; private set; }
+
+    public void Restore(MemoryGroupStore backup, byte[]? snapshot, Outsiders outsiders)
+    {
+        (WasRestored, Outsiders) = (true, outsiders);
+        _state.Forget();
+        _node.Restart(backup, snapshot);
+    }
+
+    private Archive Archive => _world.Archive;
+
+    private GroupLogs Logs => _node.Replica.Parts.Logs;
+
+    private void OnOpened()
+    {
+        (Head, _seen) = (Archive[_node.Roster.Head.Id], default);
+        _node.Store.OnAppend = OnAppend;
+        Logs.Switched += (_, _) => OnSwitched();
+    }
+
+    private void OnAppend(string log, byte[] record)
+    {
+        if (log.StartsWith("base/", StringComparison.Ordinal)) Archive.Pieces[ContentHash.Of(record)] = record;
+        if (log != "roster" && !log.StartsWith("chapter/", StringComparison.Ordinal)) return;
+
+        var block = Block.ReadStored(Archive.Group, record);
+        Law.Require(!Forgery.IsForged(block.Seal), "authority", "a seal with a false signature is stored");
+        foreach (var entry in block.Entries) OnEntry(entry);
+        if (block.Seal.Body is LineSeal)
+        {
+            OnSeal(Archive.TryExtend(block) ?? throw new InvalidOperationException("agreement: a node has stored an invalid seal"));
+            return;
+        }
+
+        Archive.AddChapterBlock(block);
+        ChapterAudit.Check(block, Head, Archive);
+    }
+
+    private void OnSeal(Line line)
+    {
+        if (_switchingTo is not null || line.Before != Head)
+        {
+            _switchingTo = line;
+            return;
+        }
+
+        if (line.Seal is Takeover) CheckTakeover(line);
+        var leaving = Logs.Requests.Removals.SelectMany(removal => RemovalRules.SubjectsOf(_node.Roster, removal));
+        (Outsiders, Head) = (Outsiders.See(line, left: null, HasJoined(Head) ? leaving : []), line);
+    }
+
+    private void OnSwitched()
+    {
+        var (left, line) = (Head, _switchingTo!);
+        if (_node.Person is null || _node.Final is not null) CheckTakeover(line);
+
+        // A newcomer has seen only the line that admits her.
+        bool remembers = HasJoined(left) || HasJoined(line);
+        if (!remembers) Outsiders = Outsiders.None;
+        foreach (var seal in line.Seals.Skip(1).Where(seal => !remembers || !left.Has(seal))) Outsiders = Outsiders.See(seal, remembers ? left : null, []);
+        (Head, _switchingTo) = (line, null);
+        _world.Count("changes of line");
+    }
+
+    private bool HasJoined(Line line) => line.Roles.ContainsKey(_node.Key);
+
+    private void CheckTakeover(Line line)
+    {
+        var author = line.Request.Author;
+        Law.Require(line.Seal is Takeover && Head.PowerOf(author) == Right.Own, "finality", "a node has gone back without a present owner");
+        bool isOutsider = Outsiders.Keys.ContainsKey(author) || Outsiders.Owners.Contains(Head.PersonOf(author));
+        Law.Require(!isOutsider || _node.Person is null, "finality", "an owner whom the device saw removed has taken it over");
+        if (line.Seal is Takeover { IsRepair: false })
+        {
+            Law.Require(line.Term.Number > Head.Term.Number || (line.Term.Number == Head.Term.Number && line.Id < Head.Term.Id), "finality", "a lower term wins");
+        }
+        else if (!line.Has(Head.Reign))
+        {
+            Law.Require(Head.Seal is Takeover { IsRepair: true } && line.Has(Head.Before.Reign), "finality", "a repair has undone a sealed takeover");
+        }
+
+        _state.OnTakeover();
+    }
+
+    private void OnStepped()
+    {
+        Law.Require(Head.Id == _node.Roster.Head.Id, "agreement", "a node follows another line than it has stored");
+        foreach (var pending in Logs.Requests.List.After(_seen.Request)) OnEntry(pending.Entry);
+        foreach (var pending in Logs.Entries.List.After(_seen.Entry))
+        {
+            ChapterAudit.CheckAuthor(pending.Entry, Head);
+            OnEntry(pending.Entry);
+        }
+
+        _seen = (Logs.Requests.List.LastNumber, Logs.Entries.List.LastNumber);
+        _state.Check(Head);
+    }
+
+    // An entry that nobody has had before is this node's own.
+    private void OnEntry(GroupEntry entry)
+    {
+        Law.Require(!Forgery.IsForged(entry), "authority", "an entry with a false signature is stored");
+        if (!Archive.Add(entry) || entry.Author != _node.Key) return;
+        if (IsMisled) Archive.Untrusted.Add(entry.Id);
+        if (entry.Body is ChapterEntry.Key key) Archive.Seeds[entry.Id] = SeedOf(key);
+        if (entry.Body is ChapterEntry.Welcome) _world.Eavesdropper.AddWelcome(entry, Head);
+        if (entry.Body is ChapterEntry or Request.Base) CheckSecrecy(entry);
+    }
+
+    private byte[] SeedOf(ChapterEntry.Key key)
+    {
+        var chapter = Archive[key.Chapter];
+        var boxes = Archive.BoxesFor(chapter, chapter.Readers);
+        byte[] seed = boxes.Open(key, 0, TestPerson.SecretOf(chapter.Readers[0]).Derive("x25519"));
+        Law.Require(boxes.IsTrue(key, seed) == true, "secrecy", "an honest key is not for exactly the chapter's readers");
+        return seed;
+    }
+
+    private void CheckSecrecy(GroupEntry entry)
+    {
+        foreach (var outsider in Outsiders.Keys.Keys)
+        {
+            bool opens = Head.Readers.Contains(outsider) || (entry.Body is ChapterEntry.Transaction && _world.Eavesdropper.Opens(outsider, entry, Head));
+            Law.Require(!opens, "secrecy", $"{_node.Name} encrypts for {TestPerson.NameOf(outsider)}, whom it saw removed");
+        }
+
+        bool knowsRemoval = Logs.Requests.List.Entries.Any(request => request.Body is Removal.Take && Logs.Requests.Judge(request).Decision is not null);
+        Law.Require(!knowsRemoval, "secrecy", $"{_node.Name} encrypts although it knows an unsealed removal");
+    }
+}
