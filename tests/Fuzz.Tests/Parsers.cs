@@ -7,7 +7,7 @@ namespace Hhs.Fuzz.Tests;
 internal static partial class Parsers
 {
     // Not before the fields of the other parts are there.
-    private static readonly Lazy<Parser[]> Rows = new(() => [.. OfModel(), .. OfStates(), .. OfTypes(), .. OfRules(), .. OfAttachments(), .. OfProtocols(), .. OfStores(), .. OfPeople(), .. OfFiles(), .. OfNodes(), .. OfPages()]);
+    private static readonly Lazy<Parser[]> Rows = new(() => [.. OfModel(), .. OfStates(), .. OfTypes(), .. OfRules(), .. OfAttachments(), .. OfGroups(), .. OfProtocols(), .. OfStores(), .. OfPeople(), .. OfFiles(), .. OfNodes(), .. OfPages()]);
 
     public static IReadOnlyList<Parser> All => Rows.Value;
 

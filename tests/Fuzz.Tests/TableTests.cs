@@ -57,6 +57,8 @@ public partial class TableTests
         ["Device.TryOpenAsync"] = "looks up a local name, and parses nothing",
         ["NodeLogin.TryOpenInFamilyAsync"] = "looks up a name from the app's own code, and parses nothing",
         ["ServedObjects.TryOpenInFamilyAsync"] = "implements that lookup",
+        ["GroupReplica.TryOpen"] = "reads this device's own snapshot, and the first entry that 'group-create' tests",
+        ["LocalCipher.TryDecrypt"] = "reads this device's own diary",
         ["HostCrypto.TryDecrypt"] = "is @noble/ciphers, which runs only in a page",
         ["HostCipher.TryOpen"] = "hands short boxes to what 'sealed' tests, and long ones to HostCrypto",
         ["SecureLink.TryDecrypt"] = "hands frames to what 'handshake' and 'sealed' test",

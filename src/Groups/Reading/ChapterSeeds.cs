@@ -27,6 +27,9 @@ internal sealed class ChapterSeeds(GroupLogs logs, ReceivedSecrets secrets, Grou
         return seed;
     }
 
+    /// <summary>Returns true if this device has the whole of an ended chapter, but no box or welcome that opens it.</summary>
+    public bool IsWithheld(Chapter chapter) => logs.Chapters.FindComplete(chapter) is not null && Of(chapter) is null && !_isComputing;
+
     /// <summary>Returns every key that this device has ever had for a chapter, also on a branch that was undone.</summary>
     public IEnumerable<byte[]> AllKeysOf(ContentHash chapter) =>
         TrueSeeds().Where(each => each.Chapter == chapter).Select(each => GroupCrypto.ChapterKey(chapter, each.Seed.Span, secrets.GroupSecret));

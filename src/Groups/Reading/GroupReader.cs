@@ -55,6 +55,9 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
         if (Final is null) return;
         if (MustReadAgain() && loader.TryLoadOrigin() is { } origin) Restart(origin, isRewind: true);
         while (Chapter is { } chapter && TryFinish(chapter)) Final.Enter(Roster.Chapters[chapter.Index + 1]);
+        if (loader.MustSkip || !IsLockedOut()) return;
+        loader.MustSkip = true;
+        Advance();
     }
 
     /// <summary>Reads the kept chapters again, and returns their writes with the verdicts, the oldest first.</summary>
@@ -89,6 +92,13 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
         if (loader.FirstChapter is not { } first) return false;
         if (Chapter is null) return Roster.Chapters.Skip(first.Index).SkipLast(1).All(chapter => logs.Chapters.FindComplete(chapter) is not null);
         return Guesses.Any(guess => Roster.FindChapter(guess.Key) is { } chapter && seeds.Of(chapter) is { } seed && seed.Entry != guess.Value);
+    }
+
+    // A member who returns gets no seeds from before her new base, so she goes on from there.
+    private bool IsLockedOut()
+    {
+        if (Chapter is not { End: { } end } chapter || Roster.Bases is not [.., var newest] || newest.Number < end.Number) return false;
+        return seeds.IsWithheld(chapter) && seeds.Of(Roster.ChapterAt(newest.Number))?.Key is not null;
     }
 
     // Reads one chapter as far as possible. Returns true if it has ended, and is read whole.

@@ -24,21 +24,34 @@ internal sealed class TakeoverWriter(GroupLogs logs, OwnKeys own, GroupReader re
     /// <param name="phrase">The owner's own key.</param>
     /// <param name="sealer">The new sealer, which may be the present one.</param>
     /// <param name="highestTerm">The highest term that a peer's line has, so that those peers follow too.</param>
-    public Reject? TakeOver(SecretKey phrase, KeyId sealer, long highestTerm) =>
-        Write(phrase, sealer, Math.Max(highestTerm, logs.Roster.Term.Number) + 1, null);
+    public Reject? TakeOver(SecretKey phrase, KeyId sealer, long highestTerm)
+    {
+        // A peer can claim any term, so its word counts only for one step.
+        long term = logs.Roster.Term.Number;
+        return Write(phrase, sealer, Math.Clamp(highestTerm + 1, term + 1, term + GroupLimits.TermStepMax), null);
+    }
 
     private Reject? Write(SecretKey author, KeyId sealer, long term, Fork? proof)
     {
         if (reader.Final is null || logs.RosterLog.LineTo(reader.At) is not { } line) return Ruling.No("this device has not read the group yet");
-        long allowed = Math.Min(term, line.Term.Number + GroupLimits.TermStepMax);
-        var takeover = new Takeover(line.Head.Number + 1, line.Head.Id, environment.Seconds(), reader.Final!.Place, sealer, allowed, proof);
-        var block = Block.Of(GroupEntry.Sign(logs.Group, takeover, author), []);
         var side = new SideLine(line.UpTo(line.Line.Last(seal => logs.Roster.Has(seal.Id)).Number));
-        foreach (var step in logs.RosterLog.BlocksOf(line.Line.Skip(side.Roster.Line.Count)).Append(block))
+        foreach (var step in logs.RosterLog.BlocksOf(line.Line.Skip(side.Roster.Line.Count)))
         {
             if (side.TryAdd(step) is { } why) return why;
         }
+
+        // The takeovers that this one undoes may have raised the term by more than one step. It then takes several.
+        var last = reader.Final.Place;
+        do
+        {
+            var (head, allowed) = (side.Roster.Head, Math.Min(term, side.Roster.Term.Number + GroupLimits.TermStepMax));
+            var takeover = new Takeover(head.Number + 1, head.Id, environment.Seconds(), last, sealer, allowed, proof);
+            if (side.TryAdd(Block.Of(GroupEntry.Sign(logs.Group, takeover, author), [])) is { } why) return why;
+            last = ChapterPlace.StartOf(side.Roster.Head.Id);
+        }
+        while (side.Roster.Term.Number < term);
+
         lines.Consider(side, null);
-        return logs.Roster.Has(block.Id) ? null : Ruling.No("the phrase is not that of an owner whom this device trusts");
+        return logs.Roster.Has(last.Chapter) ? null : Ruling.No("the phrase is not that of an owner whom this device trusts");
     }
 }

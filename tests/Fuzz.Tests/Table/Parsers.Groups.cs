@@ -1,0 +1,61 @@
+using Hhs.Groups;
+using Hhs.Groups.Tests;
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+
+namespace Hhs.Fuzz.Tests;
+
+internal static partial class Parsers
+{
+    private static IEnumerable<Parser> OfGroups() =>
+    [
+        // An entry has one spelling, or its signer could give it two ids.
+        new("group-entry", ["GroupEntry.TryRead"], () => GroupSamples.All.Entries.Select(entry => entry.Bytes.ToArray()), bytes =>
+        {
+            if (GroupEntry.TryRead(GroupSamples.All.Group, bytes, out var why) is not { } entry) return Reading.Refused(why);
+            var body = new FieldWriter();
+            entry.Body.Write(body);
+            if (!body.Written.SequenceEqual(bytes.AsSpan((1 + GroupCrypto.KeyBytes)..^SignatureCheck.Bytes))) throw new InvalidOperationException("two spellings");
+            return Reading.Taken(() => bytes, $"{entry.Body.Kind} {entry.Signatures.Count} {GroupSamples.All.Judge(entry)}");
+        }) { BytesFree = 1 << 20, Pace = 10_000 },
+
+        new("group-block", ["Block.TryRead"], () => GroupSamples.All.Blocks.Select(block => block.Bytes.ToArray()), bytes =>
+            Block.TryRead(GroupSamples.All.Group, bytes, out var why) is { } block
+                ? Reading.Taken(() => Block.Of(block.Seal, block.Entries).Bytes.ToArray(), $"{block.Request.Body.Kind} {block.Entries.Count}")
+                : Reading.Refused(why)) { BytesFree = 1 << 20, Pace = 20_000 },
+
+        new("group-message", ["MessageCodec.TryRead"], () => GroupSamples.All.Messages, bytes =>
+            MessageCodec.TryRead(GroupSamples.All.Group, bytes, out var why) is { } message
+                ? Reading.Taken(() => message is GroupMessage.Status status ? MessageCodec.Write(status) : bytes, $"{bytes[0]} {message.SignedEntries.Count()}")
+                : Reading.Refused(why)) { BytesFree = 1 << 20, Pace = 20_000 },
+
+        new("group-create", ["GroupCreate.TryRead"], () => [JsonText.Write(GroupSamples.All.CreatePayload)], Json(literal =>
+            GroupCreate.TryRead(literal) is { } entry ? Reading.Taken(shape: $"{RosterJudge.JudgeCreate(default, entry).Why}") : Reading.No))
+            { BytesFree = 1 << 20, Pace = 10_000 },
+
+        // A member has the key, so the input of these rows is the plaintext.
+        new("group-base", ["BaseCodec.TryRead", "BaseCipher.TryDecrypt"], () => [GroupSamples.All.BaseText], bytes =>
+        {
+            var encrypted = BaseCipher.Encrypt(bytes, GroupKey);
+            byte[] text = BaseCipher.TryDecrypt(encrypted.Digest, encrypted.Pieces.Select(piece => (ReadOnlyMemory<byte>)piece), GroupKey)!;
+            if (BaseCodec.TryRead(text) is not { } state) return Reading.No;
+            return BaseCodec.Write(state).AsSpan().SequenceEqual(bytes) ? Reading.Taken(() => bytes) : throw new InvalidOperationException("two spellings");
+        }) { BytesPerByte = 400, BytesFree = 1 << 20, Pace = 5_000 },
+
+        new("group-transaction", ["TransactionCipher.TryDecrypt", "OpenedWrite.TryOpen"], () => GroupSamples.All.PlainWrites, bytes =>
+        {
+            var device = TestPerson.SecretOf("ann1").Signing;
+            byte[] box = GroupCrypto.Encrypt(GroupCrypto.Labelled("transaction").KeyId(device.KeyId).Hash(default).ToKey(GroupKey), bytes);
+            var entry = GroupEntry.Sign(default, new ChapterEntry.Transaction(default, default, default(ContentHash), box), device);
+            if (OpenedWrite.TryOpen(default, entry, GroupKey) is not { } write) return Reading.No;
+            return Reading.Taken(shape: $"{GroupSamples.All.Items.Judge(write.Transaction, new("ann", "own", [])).Verdict.IsLive}");
+        }) { BytesPerByte = 400, BytesFree = 1 << 20, Pace = 3_000 },
+
+        // The parser of entries has checked an envelope's length.
+        new("group-envelope", ["Envelope.TryOpen", "GroupCrypto.TryDecrypt"], () => [GroupSamples.All.FoundersEnvelope], bytes =>
+            bytes.Length >= Envelope.Bytes && Envelope.TryOpen(TestPerson.SecretOf("ann1"), bytes) is not null ? Reading.Taken() : Reading.No)
+            { BytesFree = 1 << 20, Pace = 1_000 },
+    ];
+
+    private static readonly byte[] GroupKey = new byte[GroupCrypto.KeyBytes];
+}
