@@ -175,6 +175,8 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
             a => SeedRunner.Show(output, a.Int("SEED"))),
         new("mutants NAME= SEEDS=300", "The planted faults that the simulator and the generator notice.",
             a => MutantsScenario.Run(a["NAME"], a.Int("SEEDS"))),
+        new("mutants-groups NAME=", "The rules of groups that a test notices when they are switched off.",
+            a => GroupMutantsScenario.Run(output, a["NAME"])),
         new("coverage SEEDS=300 MINUTES=10", "The refusals and situations that the simulator reaches.",
             a => CoverageScenario.Run(output, a.Int("SEEDS"), a.Int("MINUTES"))),
         new("late PROJECT=Actors MILLISECONDS=60", "A test suite with delayed actors, to find races.",

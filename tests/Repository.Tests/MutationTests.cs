@@ -16,6 +16,15 @@ public sealed class MutationTests
     }
 
     [Fact]
+    [Refuses("bench/Tools/Mutations/GroupMutations.txt", "\nlost: LineTests\nsrc/Actors/HandlerActor.cs\n- Nowhere();\n+ Anywhere();\n")]
+    public void Every_mutation_of_a_groups_rule_still_applies_to_its_source_file()
+    {
+        var all = Mutation.Read(Repository.Read("bench/Tools/Mutations/GroupMutations.txt"));
+        Assert.Distinct(all.Select(one => one.Name));
+        foreach (var some in all.GroupBy(one => one.File).Some()) _ = some.Aggregate(Repository.Read(some.Key), (text, one) => one.Apply(text));
+    }
+
+    [Fact]
     [Refuses("bench/Tools/Mutations/Situations.txt", "\nlost: src/Actors/HandlerActor.cs: Nowhere();\n")]
     public void Every_statement_listed_in_Situations_txt_occurs_exactly_once_in_its_source_file()
     {

@@ -45,13 +45,19 @@ internal sealed class SourceCopy
     /// <summary>Builds a project of the copy, and those that it needs.</summary>
     public void Build(string project)
     {
-        string said = Call("build", project, "-c", "Release", "-v", "q", "--nologo", "-p:RunAnalyzers=false", "-p:TreatWarningsAsErrors=false");
-        if (said.Contains("error", StringComparison.Ordinal)) throw new InvalidDataException($"{project} does not build: {said}");
+        Compile(project);
         foreach (string built in Projects.Union([project]))
         {
             string library = $"Hhs.{Path.GetFileName(built)}.dll";
             Write(Path.Combine(_world, library), File.ReadAllBytes(Path.Combine(_copy, built, "bin", "Release", "net10.0", library)));
         }
+    }
+
+    /// <summary>Builds a test project of the copy, and returns the path of its assembly.</summary>
+    public string BuildTests(string project)
+    {
+        Compile(project);
+        return Path.Combine(_copy, project, "bin", "Release", "net10.0", $"Hhs.{Path.GetFileName(project)}.dll");
     }
 
     /// <summary>Runs a scenario of this bench on the projects of the copy; its exit code.</summary>
@@ -75,6 +81,12 @@ internal sealed class SourceCopy
         if (File.Exists(to) && File.ReadAllBytes(to).AsSpan().SequenceEqual(bytes)) return;
         Directory.CreateDirectory(Path.GetDirectoryName(to)!);
         File.WriteAllBytes(to, bytes);
+    }
+
+    private void Compile(string project)
+    {
+        string said = Call("build", project, "-c", "Release", "-v", "q", "--nologo", "-p:RunAnalyzers=false", "-p:TreatWarningsAsErrors=false");
+        if (said.Contains("error", StringComparison.Ordinal)) throw new InvalidDataException($"{project} does not build: {said}");
     }
 
     private int Show(params string[] arguments)

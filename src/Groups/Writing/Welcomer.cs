@@ -37,8 +37,8 @@ internal sealed class Welcomer(GroupLogs logs, OwnKeys own, ReceivedSecrets secr
     private bool IsDue(Reader reader, Reader device, bool includesOthers)
     {
         var admission = Roster.Line[reader.In];
-        if (admission.Kind == EntryKind.Create) return false;
-        bool isAdmitter = admission.Kind != EntryKind.Join && (admission.Author == device.Key || admission.Author == device.Person) && reader != device;
+        if (admission.Kind == EntryKind.Create || reader == device) return false;
+        bool isAdmitter = admission.Kind != EntryKind.Join && (admission.Author == device.Key || admission.Author == device.Person);
         bool isRelative = reader.Kind != ReaderKind.Link && reader.Person == device.Person;
         if (!includesOthers && !isAdmitter && !isRelative) return false;
         if (logs.Entries.Claims.HasWelcome(device.Key, reader.Key)) return false;
@@ -48,8 +48,9 @@ internal sealed class Welcomer(GroupLogs logs, OwnKeys own, ReceivedSecrets secr
         List<KeyId> authors = [.. AuthorsFor(reader), .. reader.Link is null ? [] : AuthorsFor(reader.Link)];
         if (authors.Contains(device.Key)) return false;
 
-        // The welcome of a removed author may have been false.
-        return isAdmitter || !authors.Exists(author => Roster.FindReader(author)!.IsIn);
+        // The welcome of a former manager may have been false, and the reader's other devices may only have repeated it.
+        var trusted = own.Right >= Right.Manage ? Right.Manage : Right.Read;
+        return isAdmitter || !authors.Exists(author => Roster.PowerOf(author) >= trusted);
     }
 
     private bool NeedsSeedsOf(Reader link, Reader guest) =>

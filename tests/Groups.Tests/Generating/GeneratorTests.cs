@@ -13,7 +13,7 @@ public sealed class GeneratorTests
     {
         int[] asked = [.. (Environment.GetEnvironmentVariable("HHS_HISTORIES") ?? "40,0").Split(',').Select(text => int.Parse(text, CultureInfo.InvariantCulture))];
         var (counts, failures) = (new SortedDictionary<string, int>(StringComparer.Ordinal), new List<string>());
-        foreach (int seed in Enumerable.Range(asked[1], asked[0]).TakeWhile(_ => failures.Count < 1 + (asked[0] / 5)))
+        foreach (int seed in Enumerable.Range(asked[1], asked[0]).TakeWhile(_ => failures.Count < 1 + (asked[0] / 50)))
         {
             var world = new World(seed);
             if (Record.Exception(world.Run) is { } failure) failures.Add($"seed {seed}: {(asked[0] == 1 ? Report(world, failure) : failure.Message)}");

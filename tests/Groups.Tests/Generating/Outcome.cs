@@ -44,6 +44,9 @@ internal sealed class Outcome(World world, Action sync)
         Law.Require(parts.Reader.Final!.Place == world.Ann.Replica.Parts.Reader.Final!.Place, "progress", $"{device.Name} is behind");
         if (!world[device].IsMisled) Law.Require(device.Pending.Count == 0, "progress", $"{device.Name} still shows a pending write");
 
+        bool hasMisledManager = members.Exists(other => other != device && other.Replica.Own.Right >= Right.Manage && world[other].HasGaps);
+        Law.Require(!world[device].HasFalseSeed || hasMisledManager, "agreement", $"no honest welcome has corrected {device.Name}");
+
         var loaded = device.Roster.Find(parts.Loader.Origin!.Seal);
         bool isWitnessed = loaded is not null && members.Exists(other => other.Replica.Parts.Bases.IsDisputed(loaded));
         Law.Require(!isWitnessed || condition.ContestedAuthor is not null, "agreement", $"{device.Name} is not warned of its contested base");

@@ -89,6 +89,13 @@ internal sealed class TestNetwork : IRandomSource
         other.Advance();
     }
 
+    /// <summary>Connects nodes to one other, and lets a minute pass, so that they also do their delayed work.</summary>
+    public void Sync(TestNode hub, params TestNode[] nodes)
+    {
+        foreach (var node in nodes) Connect(node, hub);
+        Wait(TimeSpan.FromMinutes(1));
+    }
+
     /// <summary>Ends a node's connections to another, or all of them. Messages on their way are lost.</summary>
     public void Disconnect(TestNode node, TestNode? from = null)
     {

@@ -120,6 +120,12 @@ internal sealed class TestNode : IWriteObserver
         return wish;
     }
 
+    /// <summary>Removes another node's person, with the phrase if she is an owner.</summary>
+    public Wish Remove(TestNode other, Right right = Right.None) =>
+        Do(actions => actions.Take(other.Person!.Id, right, Roster.RightOf(other.Person.Id) == Right.Own ? Person!.Phrase.Signing : null));
+
+    public Wish TakeOver(TestNode sealer) => Do(actions => actions.TakeOver(Person!.Phrase.Signing, sealer.Key));
+
     void IWriteObserver.Reset(GroupItems final) => Final = final;
 
     void IWriteObserver.AddPending(GroupWrite write) => Pending[write.Id] = write;

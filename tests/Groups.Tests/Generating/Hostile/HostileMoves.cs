@@ -22,7 +22,7 @@ internal sealed class HostileMoves(World world)
 
         bool seals = Coalition.Keys.Contains(line.Sealer);
         var move = Dice.Weighted<Action<Puppet, Line, ChapterPlace>>(
-            (20, Ask), (20, Publish), (seals ? 10 : 1, SealRequest), (seals ? 10 : 1, SealEntries), (5, TakeOver), (4, Spread), (2, Mislead), (2, Forge), (2, SendJunk));
+            (20, Ask), (20, Publish), (seals ? 10 : 1, SealRequest), (seals ? 10 : 1, SealEntries), (Coalition.Keys.Exists(key => line.PowerOf(key) == Right.Own) ? 14 : 2, TakeOver), (4, Spread), (2, Mislead), (2, Forge), (2, SendJunk));
         var key = seals && Dice.Chance(60) ? line.Sealer : Dice.Pick(head.Devices.Where(each => Coalition.Keys.Contains(each) && Dice.Chance(80)), Dice.Pick(Coalition.Keys));
         if (key == target.Key) return;
 

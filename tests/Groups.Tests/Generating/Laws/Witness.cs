@@ -33,6 +33,8 @@ internal sealed class Witness
 
     public bool IsMisled => _state.IsMisled(Head);
 
+    public bool HasFalseSeed => _state.HasFalseSeed(Head);
+
     /// <summary>True if the node was restored from a backup, or has given up its state for a base. It may then not know the outcome of a write.</summary>
     public bool HasGaps => WasRestored || _state.HasLoadedAgain;
 

@@ -1,0 +1,54 @@
+using System.Diagnostics;
+
+namespace Hhs.Bench.Mutations;
+
+/// <summary>Switches the rules of groups off in turn, and runs the test class that has to notice each.</summary>
+/// <remarks>All faults are in one copy of the sources, each behind a switch. Only <c>tests/Groups.Tests</c> is built, and only once.</remarks>
+internal static class GroupMutantsScenario
+{
+    /// <summary>Tries the faults whose names begin with one of the given ones, or all of them. Returns how many were missed.</summary>
+    public static int Run(TextWriter to, string names)
+    {
+        var copy = new SourceCopy("group-mutants");
+        var all = Mutation.Read(copy.Read("bench/Tools/Mutations/GroupMutations.txt"));
+        var changed = all.GroupBy(one => one.File).ToDictionary(some => some.Key, some => some.Aggregate(copy.Read(some.Key), (text, one) => one.Apply(text)));
+        copy.Restore([.. changed, new("src/Groups/Fault.cs", Switch)]);
+        string tests = copy.BuildTests("tests/Groups.Tests");
+
+        var faults = all.Where(one => names.Split(',').Any(name => one.Name.StartsWith(name, StringComparison.Ordinal))).ToList();
+        foreach (string checker in faults.Select(one => one.Checker).Distinct())
+        {
+            if (FirstFailure(tests, checker, fault: "") is { } test) throw new InvalidOperationException($"{test} fails without any fault");
+        }
+
+        int missed = 0;
+        foreach (var one in faults)
+        {
+            string? test = FirstFailure(tests, one.Checker, one.Name);
+            if (test is null) missed++;
+            to.WriteLine($"{one.Name,-30} {test ?? $"MISSED by {one.Checker}"}");
+        }
+
+        to.WriteLine($"{faults.Count - missed} of {faults.Count} noticed");
+        return missed;
+    }
+
+    private static string? FirstFailure(string tests, string checker, string fault)
+    {
+        var start = new ProcessStartInfo("dotnet", [tests, "-noColor", "-stopOnFail", "-class", $"*.{checker}"]) { RedirectStandardOutput = true };
+        start.Environment["HHS_FAULT"] = fault;
+        using var process = Process.Start(start)!;
+        string[] lines = process.StandardOutput.ReadToEnd().Split('\n');
+        process.WaitForExit();
+        return lines.FirstOrDefault(line => line.Contains("[FAIL]", StringComparison.Ordinal))?.Replace("Hhs.Groups.Tests.", "", StringComparison.Ordinal).Trim();
+    }
+
+    private const string Switch = """
+        namespace Hhs.Model;
+        internal static class Fault
+        {
+            private static readonly string? On = System.Environment.GetEnvironmentVariable("HHS_FAULT");
+            public static bool IsOn(string name) => name == On;
+        }
+        """;
+}

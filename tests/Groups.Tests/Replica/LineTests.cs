@@ -1,0 +1,196 @@
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Groups.Tests;
+
+/// <summary>Which line a node follows after forks and takeovers, and what it keeps meanwhile.</summary>
+public sealed class LineTests
+{
+    private readonly TestNetwork _network = TestNetwork.Started();
+
+    [Fact]
+    public void A_relay_that_knows_of_its_fork_seals_nothing_until_the_repair()
+    {
+        var (bob, eve) = (_network.Join("bob1"), _network.Join("eve1"));
+        _network.Disconnect(Ann);
+        Fork(bob, eve);
+        _network.Sync(Relay, bob, eve);
+        eve.Take("x");
+        _network.Settle();
+        Assert.DoesNotContain("x", eve.FinalSeats.Keys);
+
+        _network.Sync(Relay, Ann);
+        Assert.Equal(["bob1", "eve1", "x"], eve.FinalSeats.Keys);
+    }
+
+    [Fact]
+    public void The_sealer_chooses_between_two_owners_repairs()
+    {
+        var bob = _network.Join("bob1", Right.Own);
+        Fork(bob, Ann);
+        var (one, other) = (TipSealOf(Ann), TipSealOf(bob));
+        foreach (var owner in new[] { Ann, bob })
+        {
+            owner.Replica.Parts.Logs.Forks.Compare(one, other);
+            owner.Advance();
+        }
+
+        Assert.NotEqual(Ann.Roster.Head.Id, bob.Roster.Head.Id);
+        _network.Sync(Relay, Ann, bob);
+        Assert.All([Ann, bob], node => Assert.Equal(["ann1", "bob1"], node.FinalSeats.Keys));
+    }
+
+    [Fact]
+    public void A_removal_that_another_line_had_sealed_comes_before_its_subjects_counterstroke()
+    {
+        var (bob, eve) = (_network.Join("bob1", Right.Own), _network.Join("eve1", Right.Own));
+        var requests = Relay.Replica.Parts.Logs.Requests;
+        GroupEntry[] asked = [Sign(eve, new Request.End(Relay.Roster.Head.Id, 1)), Sign(eve, TakeOf(bob)), Sign(bob, TakeOf(eve))];
+        foreach (var entry in asked[..2]) requests.List.Add(entry, null);
+        requests.AddLost(asked[2]);
+        Assert.Equal(asked.Reverse(), requests.InOrder());
+    }
+
+    [Fact]
+    public void A_sealer_seals_a_known_removal_before_it_follows_its_subjects_takeover()
+    {
+        var eve = _network.Join("eve1", Right.Own);
+        _network.Disconnect(eve);
+        eve.TakeOver(eve);
+        Relay.Replica.Parts.Logs.Requests.AddLost(Sign(Ann, TakeOf(eve)));
+        var parts = Relay.Replica.Parts;
+        Assert.NotNull(new LineChooser(parts.Logs, parts.Own, parts.Doubts, parts.Joining).TryExtend(eve.Replica.RosterLog.BlockAt(Relay.Roster.Line.Count)));
+    }
+
+    [Fact]
+    public void A_takeover_outbids_the_terms_that_the_owners_peers_show()
+    {
+        var (bob, eve) = (_network.Join("bob1"), _network.Join("eve1", Right.Own));
+        Array.ForEach([bob, eve], node => _network.Disconnect(node));
+        _network.Connect(bob, eve);
+        for (int i = 0; i < 3; i++) eve.TakeOver(eve);
+        _network.Disconnect(eve);
+        Ann.Remove(eve);
+        _network.Sync(Ann, bob);
+
+        Ann.TakeOver(Relay);
+        Assert.Equal(Ann.Roster.Head.Id, bob.Roster.Head.Id);
+    }
+
+    [Fact]
+    public void An_owner_takes_over_from_what_she_has_read_although_another_has_raised_the_term_by_several_steps()
+    {
+        var eve = _network.Join("eve1", Right.Own);
+        Ann.Take("a");
+        _network.Settle();
+        for (int steps = 1; steps <= 2; steps++) TakeOverAtInventedSeal(eve, steps * GroupLimits.TermStepMax);
+        Assert.False(Ann.Replica.Condition.IsCurrent);
+
+        TestNetwork.RequireDone(Ann.TakeOver(Relay));
+        Ann.Take("b");
+        _network.Settle();
+        Assert.Equal(["a", "b"], Ann.FinalSeats.Keys);
+    }
+
+    [Fact]
+    public void A_device_keeps_its_state_until_it_can_read_the_takeovers_line()
+    {
+        var bob = _network.Join("bob1", Right.Own);
+        _network.Disconnect(Ann);
+        bob.Take("b");
+        bob.Do(actions => actions.EndChapter());
+        _network.Disconnect(bob);
+        TakeOverAtInventedSeal(Ann, term: 1);
+        _network.Sync(Ann, bob);
+        Assert.Equal(Ann.Roster.Head.Id, bob.Roster.Head.Id);
+        Assert.Equal(["b"], bob.FinalSeats.Keys);
+
+        TestNetwork.RequireDone(bob.TakeOver(Relay));
+        _network.Sync(Relay, bob);
+        Assert.Equal(["b"], Ann.FinalSeats.Keys);
+    }
+
+    [Fact]
+    public void A_new_device_leaves_a_former_owners_line_for_the_one_that_it_has_pinned()
+    {
+        var (eve, laptop) = (_network.Join("eve1", Right.Own), _network.AddDevice("ann2"));
+        Ann.Do(actions => actions.AddCard(laptop.Cards[0]));
+        _network.Disconnect(eve);
+        eve.TakeOver(eve);
+        Ann.Remove(eve);
+        laptop.Do(actions => actions.Pin(Ann.Roster.Head.Id));
+        _network.Sync(eve, laptop);
+        Assert.Null(laptop.Final);
+
+        _network.Sync(Relay, laptop);
+        Assert.Equal(Ann.Roster.Head.Id, laptop.Roster.Head.Id);
+    }
+
+    [Fact]
+    public void A_guest_leaves_a_former_owners_line_for_the_one_that_has_her_link()
+    {
+        var (eve, guest) = (_network.Join("eve1", Right.Own), _network.AddDevice("gus1"));
+        _network.Disconnect(eve);
+        eve.TakeOver(eve);
+        Ann.Remove(eve);
+        var join = guest.Do(actions => actions.Join(_network.Invite(Ann), guest.Cards));
+        _network.Sync(eve, guest);
+        _network.Sync(Relay, guest);
+        TestNetwork.RequireDone(join);
+    }
+
+    [Fact]
+    public void A_grant_that_a_takeover_has_overtaken_is_not_asked_again()
+    {
+        var (mia, eve) = (_network.Join("mia1", Right.Manage), _network.Join("eve1", Right.Read));
+        _network.Disconnect(mia);
+        var wish = mia.Do(actions => actions.Give(eve.Person!.Id, Right.Write, []));
+        Ann.TakeOver(Relay);
+        _network.Sync(Relay, mia);
+        Assert.Contains("taken the group over", wish.Error?.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_manager_closes_an_expired_link_although_the_sealers_clock_is_slow()
+    {
+        Relay.ClockError = TimeSpan.FromDays(-1);
+        _network.Invite(Ann, ends: Ann.Environment.Seconds() + 30);
+        _network.Wait(TimeSpan.FromMinutes(1));
+        Ann.Restart();
+        _network.Sync(Relay, Ann);
+        Assert.Empty(Relay.Roster.OpenLinks);
+    }
+
+    private TestNode Ann => _network.Ann;
+
+    private TestNode Relay => _network.Relay;
+
+    private static GroupEntry TipSealOf(TestNode node) => node.Replica.Parts.Logs.Chapters.Of(node.Roster.Present).TipSeal!;
+
+    private static GroupEntry Sign(TestNode author, EntryBody body) => GroupEntry.Sign(author.Replica.Id, body, author.Person!.Phrase.Signing);
+
+    private Removal.Take TakeOf(TestNode node) => new([new(node.Person!.Id, Relay.Roster.FindMember(node.Person.Id)!.Admitted, Right.None)]);
+
+    // Each device takes the seat of its name, on a branch of its own.
+    private void Fork(params TestNode[] devices)
+    {
+        var backup = Relay.Store.Copy();
+        foreach (var device in devices)
+        {
+            Relay.Restart(backup.Copy());
+            device.Take(device.Name);
+            _network.Sync(Relay, device);
+        }
+
+        _network.Disconnect(Relay);
+    }
+
+    private void TakeOverAtInventedSeal(TestNode owner, long term)
+    {
+        var roster = owner.Roster;
+        var takeover = new Takeover(roster.Line.Count, roster.Head.Id, 0, new(roster.Present.Id, 99, roster.Head.Request), Relay.Key, term, null);
+        var block = Block.Of(Sign(owner, takeover), []);
+        owner.Replica.Parts.Logs.Extend(block, RosterJudge.JudgeBlock(roster, block).Decision!);
+        owner.Advance();
+        _network.Settle();
+    }
+}
