@@ -104,7 +104,7 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
     // Reads one chapter as far as possible. Returns true if it has ended, and is read whole.
     private bool TryFinish(Chapter chapter)
     {
-        At = Roster.Line[(chapter.End?.Number ?? Roster.Line.Count) - 1].Id;
+        MoveAt(chapter);
         if (chapter.End is not null) KeepPlace(chapter);
         var log = chapter.End is null ? logs.Chapters.Of(chapter) : logs.Chapters.FindComplete(chapter);
         if (log is null || chapter.Format > GroupLimits.Format) return false;
@@ -113,6 +113,7 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
             // The sealer alone cannot undo a final write. The device waits for an owner's repair.
             if (Roster.Reigns[^1].Number < chapter.End!.Number) return false;
             Replace(new(chapter.Id, Final.Start), isRewind: true);
+            MoveAt(chapter);
         }
 
         if (seeds.Of(chapter) is not { } seed) return false;
@@ -122,6 +123,13 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
         if (chapter.End is null) (IsCurrent, PresentSeed) = (true, seed);
         else if (Bookmark.In(logs.Diary)?.Place.Chapter == chapter.Id) logs.Diary.Remove(Note.Bookmark);
         return chapter.End is not null;
+    }
+
+    // Blocks that were read on another line may name seals that this one lacks. A takeover from them must follow that line.
+    private void MoveAt(Chapter chapter)
+    {
+        var newest = Roster.Line[(chapter.End?.Number ?? Roster.Line.Count) - 1].Id;
+        if (At != newest && logs.Chapters.CopiesOf(chapter.Id).Any(copy => copy.Reaches(Final!.Place))) At = newest;
     }
 
     // An ended chapter is read only when it is whole, and only up to its last seal. A restart must not hide the writes that were final before.

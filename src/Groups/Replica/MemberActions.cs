@@ -69,10 +69,10 @@ internal sealed class MemberActions(GroupReplica replica, GroupParts parts, Grou
         return Wish.Done();
     }
 
-    /// <summary>Makes a device that has not read the group yet wait for a line with this seal.</summary>
+    /// <summary>Makes a device that has not read the group yet wait for a line with this seal. It replaces an earlier pin.</summary>
     public Wish Pin(ContentHash seal)
     {
-        if (parts.Loader.Origin is null && !Roster.Has(seal)) parts.Joining.Pin(seal);
+        if (parts.Loader.Origin is null) parts.Joining.Pin(seal);
         parts.Sync.AskAgain();
         return Wish.Done();
     }

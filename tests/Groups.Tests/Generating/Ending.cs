@@ -23,8 +23,10 @@ internal sealed class Ending(World world, HostileMoves hostile)
         {
             world[device].Outsiders = world[device].Outsiders.Accept(Head);
             device.Actions.EndDoubts();
-            device.Advance();
         }
+
+        // A takeover may have undone the seal for which a new device waits. Its other devices then pin a newer one.
+        world.Devices.ForEach(device => device.Actions.Pin(Head.Id));
 
         SyncAll();
         new Outcome(world, SyncAll).Check();

@@ -110,6 +110,32 @@ public sealed class LineTests
     }
 
     [Fact]
+    public void An_owners_takeover_keeps_the_roster_seals_that_her_blocks_name_although_another_takeover_has_dropped_them()
+    {
+        var eve = _network.Join("eve1", Right.Own);
+        _network.Disconnect(eve);
+        _network.Join("bob1").Take("b");
+        _network.Settle();
+        TakeOverAtInventedSeal(eve, term: 1);
+        _network.Sync(Ann, eve);
+
+        TestNetwork.RequireDone(Ann.TakeOver(Relay));
+        Assert.True(Ann.Replica.Condition.IsCurrent);
+        Assert.Equal(["b"], Ann.FinalSeats.Keys);
+    }
+
+    [Fact]
+    public void A_newer_pin_replaces_one_that_a_takeover_has_undone()
+    {
+        var laptop = _network.AddDevice("ann2");
+        Ann.Do(actions => actions.AddCard(laptop.Cards[0]));
+        laptop.Do(actions => actions.Pin(Ann.Roster.Head.Request));
+        _network.Sync(Relay, laptop);
+        laptop.Do(actions => actions.Pin(Ann.Roster.Head.Id));
+        Assert.True(laptop.Replica.Condition.IsCurrent);
+    }
+
+    [Fact]
     public void A_new_device_leaves_a_former_owners_line_for_the_one_that_it_has_pinned()
     {
         var (eve, laptop) = (_network.Join("eve1", Right.Own), _network.AddDevice("ann2"));
