@@ -386,10 +386,10 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
         missing = [.. missing.Where(method => !IsCalledWithServer(method.Type, method.Name))];
         Assert.True(missing.Length == 0, $"not called: {string.Join(", ", missing)}");
 
-        // The scripts of this class have no server. The tests that have one call each type through a variable of this name.
+        // The scripts of this class have no server or relay. The tests that have one call each type through a variable of this name.
         static bool IsCalledWithServer(string type, string method) => type switch
         {
-            "Hhs" => HasCall(nameof(FamilyPageTests), "h", method),
+            "Hhs" => HasCall(nameof(FamilyPageTests), "h", method) || HasCall(nameof(GroupPageTests), "h", method),
             "MapFamily" => HasCall(nameof(FamilyPageTests), "family", method),
             "ReplicatedMap" => HasCall(nameof(MapTablePageTests), "carers", method),
             "RowTransaction" => HasCall(nameof(MapTablePageTests), "tx", method),

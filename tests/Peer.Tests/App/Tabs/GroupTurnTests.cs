@@ -21,9 +21,10 @@ public sealed class GroupTurnTests : Apps
         var town = await first.Groups.OpenAsync<Town>("town", Town.Rules, cancel: Cancel);
         var posts = town.Map(maps => maps.Posts);
         await posts.PutAsync("kept", new(town.Me, "kept"), Cancel);
-        await posts.PutAsync("removed", new(town.Me, "removed"), Cancel);
         await using var changes = posts.ChangesAsync(withAll: true, Cancel).GetAsyncEnumerator(Cancel);
-        Assert.Equal(["+kept", "+removed"], await TakeAsync(changes, 2));
+        Assert.Equal(["+kept"], await TakeAsync(changes, 1));
+        await posts.PutAsync("removed", new(town.Me, "removed"), Cancel);
+        Assert.Equal(["+removed"], await TakeAsync(changes, 1));
 
         // These versions displace the one that the stream has shown last.
         for (int i = 0; i < 300; i++) await town.Map(maps => maps.Votes).PutAsync($"{i}{town.Me}", new(), Cancel);

@@ -1,0 +1,168 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Tests;
+using PuppeteerSharp;
+
+namespace Hhs.Browser.Tests.Chromium;
+
+/// <summary>Groups in pages, with a relay as their sealer. Each start of the runtime takes a second or two, so a test has several steps.</summary>
+[Trait("Category", "Long")]
+public sealed class GroupPageTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
+{
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_guest_joins_with_only_the_relay_online_and_her_streams_outlast_the_leading_tab_until_she_is_removed()
+    {
+        var (anns, bobs) = (await chromium.StartAsync(), await chromium.StartAsync());
+        await using var relay = await StartRelayAsync();
+        var ann = await OpenAsync(anns, relay);
+        string invitation = await RunAsync(ann, """
+            const club = await h.group('club', { rules }), { sealer, isSealer } = await club.status();
+            same([relay.startsWith(sealer), isSealer], [true, false]);
+            await club.transact({ do: [['Seats', 'put', '1', { by: club.me }], ['Seats', 'put', '2', { by: club.me }]] });
+            return club.invite({ right: 'write' });
+            """);
+        await ann.CloseAsync();
+
+        var first = await OpenAsync(bobs, relay: null);
+        await RunAsync(first, """
+            window.club = await h.group('club', { rules, invitation: given });
+            const { entry } = await club.transact({ do: [['Seats', 'put', '3', { by: club.me }]] });
+            same([await club.whenFinal(entry), await club.isFinal('Seats', '3')], [true, true]);
+            same(Object.keys((await club.readFinal()).Seats), ['1', '2', '3']);
+            same(await club.map('Seats').put('4', { by: 'ann' }).catch(e => [e.code, e.message]), ['RuleFails', 'Book in your own name.']);
+            """, invitation);
+
+        var second = await OpenAsync(bobs, relay: null);
+        await RunAsync(second, """
+            window.club = await h.open('club');
+            const seats = club.map('Seats'), all = hhs.live(seats), own = hhs.live(seats, { where: { by: club.me }, take: 5 });
+            const keysOf = store => [...store.value?.keys() ?? []].join('');
+            window.shows = (allKeys, ownKeys) => until(() => keysOf(all) === allKeys && keysOf(own) === ownKeys);
+            for (const store of [all, own]) store.subscribe(() => {});
+            window.ended = (async () => { for await (const { access } of club.watchStatus()) if (access === 'ended') return; })();
+            await shows('123', '3');
+            window.form = await club.map('Seats', { version: '_rev' }).get('3');
+            """);
+        await RunAsync(first, "await club.map('Seats').put('4', { by: club.me }); await club.map('Seats').update('3', { guests: 2 });");
+        await RunAsync(second, "await shows('1234', '34');");
+        await first.CloseAsync();
+        string bob = await RunAsync(second, """
+            await club.status();   // A write during the takeover could fail with 'Unknown'.
+            const { note, guests } = await club.map('Seats', { version: '_rev' }).save('3', { ...form, note: 'aisle' });
+            same([note, guests], ['aisle', 2]);
+            await club.map('Seats').remove('4');
+            await shows('123', '3');
+            await until(async () => (await club.status()).unsealed === 0);
+            return club.me;
+            """);
+
+        ann = await OpenAsync(anns, relay);
+        await RunAsync(ann, """
+            const club = await h.group('club');
+            await until(async () => (await club.read()).Seats[3]?.note === 'aisle');
+            await club.remove(given);
+            await club.map('Seats').put('5', { by: club.me });
+            same((await club.members()).map(({ person, right }) => [person, right]), [[club.me, 'own']]);
+            await until(() => club.isFinal('Seats', '5'));
+            """, bob);
+        await RunAsync(second, "await ended;");
+        await second.ReloadAsync();
+        await StartAsync(second, relay: null);
+        await RunAsync(second, """
+            const club = await h.group('club');
+            for await (const { access } of club.watchStatus()) { same(access, 'ended'); break; }
+            same(await club.map('Seats').put('6', { by: club.me }).then(() => 'written', e => e instanceof hhs.HhsError), true);
+            same(Object.keys((await club.read()).Seats), ['1', '2', '3']);
+            """);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_hooks_show_a_group_with_its_members_its_status_and_a_booking_that_was_rolled_back()
+    {
+        var browser = await chromium.StartAsync();
+        await using var relay = await StartRelayAsync();
+        var page = await OpenAsync(browser, relay);
+        await Eventually.Holds(() => page.Workers.Length > 0, "the worker is known");
+        var worker = page.Workers[0];
+        await worker.EvaluateFunctionAsync("""
+            () => {
+              const { subtle } = crypto, { deriveBits } = subtle;
+              self.products = 0;
+              subtle.deriveBits = (...args) => deriveBits.apply(subtle, args).then(bits => { self.products++; return bits; });
+            }
+            """);
+        await RunAsync(page, """
+            const [React, { createRoot }, hooks] = await Promise.all([import('react'), import('react-dom/client'), import('hhs-actors/react')]);
+            const refusal = call => call.then(() => 'done', e => e.message);
+            same((await refusal(h.group('club', { rules, seeler: relay }))).startsWith("'seeler' is not an option"), true);
+            same(await h.group('club').catch(e => e.code), 'Declined');
+            const anns = await h.group('club', { rules, sealer: relay }), other = await hhs.open({ keep: false });
+            same((await refusal(h.space('club'))).includes('hhs.group'), true);
+            same((await h.open(anns.id)).me, anns.me);
+            const club = await other.join(await anns.invite({ right: 'read', uses: 2 }), 'club'), seats = club.map('Seats');
+            await club.whenSynced();
+
+            const box = document.body.appendChild(document.createElement('div'));
+            const shows = text => until(() => box.textContent === text).catch(() => same(box.textContent, text));
+            createRoot(box).render(React.createElement(React.StrictMode, null, React.createElement(() => {
+              const status = hooks.useGroupStatus(club), by = hooks.useAll(seats)?.get('1')?.by, isFinal = hooks.useIsFinal(seats, '1');
+              const owner = { [club.me]: 'mine', [anns.me]: 'taken' }[by] ?? 'free', lost = hooks.useReview(club)?.map(({ reason }) => reason);
+              return [status?.access, status?.unsealed, hooks.useMembers(club)?.length, owner, isFinal, hooks.usePresence(club).length, lost].join(' ').trim();
+            })));
+            await shows('read 0 2 free true 0');
+            await anns.setRight(club.me, 'write');
+            await anns.closeLink((await anns.links())[0].link);
+            same(await anns.links(), []);
+            await shows('write 0 2 free true 0');
+
+            await other.goOnline(false);
+            await seats.put('1', { by: club.me });
+            await shows('write 1 2 mine false 0');
+            await anns.whenFinal((await anns.transact({ do: [['Seats', 'put', '1', { by: anns.me }]] })).entry);
+            await other.goOnline();
+            await shows('write 0 2 taken false 0 That seat is taken.');
+            same(await club.whyRefused({ do: [['Seats', 'put', '1', { by: club.me }]] }), 'That seat is taken.');
+            for await (const [lost] of club.watchReview()) {
+              if (!lost) break;
+              same([(await club.explain(lost.entry)).isFinal, await refusal(club.retry(lost.entry))], [true, 'That seat is taken.']);
+              await club.dismiss(lost.entry);
+            }
+            await anns.presence.set({ name: 'Ann' });
+            await shows('write 0 2 taken true 1');
+
+            await anns.setRules({ maps: rules.maps });
+            await until(async () => !('amend' in JSON.parse(await club.rules())));
+            """);
+        Assert.True(await worker.EvaluateExpressionAsync<int>("products") >= 4, "the browser has computed the key that follows the closed invitation");
+    }
+
+    private Task<HhsNode> StartRelayAsync() => HhsNode.StartAsync(new()
+    {
+        Listen = [new("ws://127.0.0.1:0")], Transport = new() { Origins = [chromium.Origin] }, Relay = new() { Enabled = true },
+        Objects = new() { FetchTimeout = Hang.Wait },
+    });
+
+    private async Task<IPage> OpenAsync(IBrowserContext browser, HhsNode? relay)
+    {
+        var page = await chromium.OpenWithLibrariesAsync(browser);
+        await StartAsync(page, relay);
+        return page;
+    }
+
+    private static async Task StartAsync(IPage page, HhsNode? relay)
+    {
+        await page.EvaluateFunctionAsync(PageAsserts.Define, Hang.Wait.TotalMilliseconds);
+        string script = $"[window.relay, window.rules, window.h] = [given, {Rules}, await hhs.open({{ peers: given ? [given] : [] }})];";
+        await RunAsync(page, script, $"{relay?.Address()}");
+    }
+
+    private static Task<string> RunAsync(IPage page, string script, string given = "") =>
+        page.EvaluateFunctionAsync<string>($"async given => {{\n{script}\n}}", given);
+
+    private const string Rules = """
+        { amend: { 'Owners only.': "right == 'own'" },
+          maps: { Seats: { fields: { by: 'string', note: 'string?', guests: 'int?' },
+            add: { 'Book in your own name.': 'after.by == author' },
+            edit: { 'That seat is taken.': 'before.by == author' },
+            remove: { 'That seat is taken.': 'before.by == author' } } } }
+        """;
+}
