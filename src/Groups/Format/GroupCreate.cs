@@ -19,5 +19,5 @@ internal static class GroupCreate
 
     /// <summary>Returns the entry inside an untrusted create payload, or null if it is no <c>create</c>. Its signatures are not verified yet.</summary>
     public static GroupEntry? TryRead(Literal payload) =>
-        GroupEntry.TryRead(default, GroupType.EntryOf(payload), out _) is { Body: Request.Create } entry ? entry : null;
+        GroupType.IsCreate(payload) && GroupEntry.TryRead(default, GroupType.EntryOf(payload), out _) is { Body: Request.Create } entry ? entry : null;
 }

@@ -29,6 +29,9 @@ internal sealed class Ending(World world, HostileMoves hostile)
         world.Devices.ForEach(device => device.Actions.Pin(Head.Id));
 
         SyncAll();
+
+        // A removal is the end: the removed parties go on, and keep their connections.
+        for (int moves = 0; moves < 8; moves++) hostile.Move(closes: false);
         new Outcome(world, SyncAll).Check();
     }
 

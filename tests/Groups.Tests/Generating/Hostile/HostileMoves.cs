@@ -12,7 +12,7 @@ internal sealed class HostileMoves(World world)
     private readonly HostileSeals _seals = new(world);
     private readonly List<Puppet> _silent = [];
 
-    public void Move()
+    public void Move(bool closes = true)
     {
         var target = Dice.Pick(world.Network.Nodes.Where(node => node.Key == node.Roster.Sealer && Dice.Chance(40)), Dice.Pick(world.Network.Nodes));
         var head = world[target].Head;
@@ -30,7 +30,7 @@ internal sealed class HostileMoves(World world)
         var puppet = new Puppet(world, target, key);
         move(puppet, line, place);
         _silent.Add(puppet);
-        foreach (var old in _silent.FindAll(_ => Dice.Chance(70))) Close(old);
+        foreach (var old in _silent.FindAll(_ => closes && Dice.Chance(70))) Close(old);
     }
 
     /// <summary>Ends the connections that have stayed open without answering.</summary>
