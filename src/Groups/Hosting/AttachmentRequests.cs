@@ -61,7 +61,7 @@ internal sealed class AttachmentRequests : IGroupRequests
     {
         var (view, finder) = (_context.View, new ReferenceFinder(scan.Sought));
         foreach (var map in view.Final.Maps) RuledReferences.SearchItems(view.Final[map.Name]!, finder);
-        foreach (var write in view.Writes.Pending.Concat(view.Writes.Review).Select(known => known.Write))
+        foreach (var write in view.Writes.Pending.Concat(view.Writes.InReview).Select(known => known.Write))
         {
             if (write.IsOwn || write.Author is not null) finder.SearchPayload(JsonText.Write(write.Transaction));
         }

@@ -23,7 +23,7 @@ internal sealed class DeviceRequests : IGroupRequests
         {
             ObjectProtocol.Ask { Query: GroupDeviceMessages.GetState } => new ObjectProtocol.Answered(State),
             ObjectProtocol.Ask { Query: GroupDeviceMessages.FindDevices(var keys) } => new ObjectProtocol.Answered(Array.FindAll(keys, IsDevice)),
-            ObjectProtocol.Ask { Query: GroupDeviceMessages.GetSuccessor } => new ObjectProtocol.Answered(NewPayload()),
+            ObjectProtocol.Ask { Query: GroupDeviceMessages.GetSuccessor } when _context.View.IsReady => new ObjectProtocol.Answered(Successor()),
             ObjectProtocol.Apply or ObjectProtocol.ApplyAll when _isReplaced => new ObjectProtocol.Refused(Replaced),
             ObjectProtocol.Apply { Command: MoveMessages.Move } => Respond(Replace()),
             ObjectProtocol.Apply { Command: MemberMessages.Decide { All.Items: [var change] } decide } => Decide(change, decide.By?.Signing),
@@ -62,7 +62,8 @@ internal sealed class DeviceRequests : IGroupRequests
 
     private bool IsDevice(string key) => KeyId.TryParse(key, out var id) && Roster.FindReader(id) is { Kind: ReaderKind.Device };
 
-    private Literal.Map NewPayload() => DeviceGroups.NewPayload(_context.Host.Journal, _context.Host.Setup.Identity, Roster.Sealer);
+    private GroupDeviceMessages.Successor Successor() =>
+        new(DeviceGroups.NewPayload(_context.Host.Journal, _context.Host.Setup.Identity, Roster.Sealer), _context.View.Final.Rules.Text);
 
     // The caller deletes the group next, so no write may come in between.
     private Reject? Replace()

@@ -18,7 +18,7 @@ internal sealed class KnownWrites
     /// <summary>The pending writes, in the tentative order.</summary>
     public IEnumerable<KnownWrite> Pending => _pending;
 
-    public IEnumerable<KnownWrite> Review => _review.Values;
+    public IEnumerable<KnownWrite> InReview => _review.Values;
 
     /// <summary>The final writes that a new log lists, in the final order.</summary>
     public IEnumerable<KnownWrite> Final =>

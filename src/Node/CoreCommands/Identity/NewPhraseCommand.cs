@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
 
@@ -84,6 +85,8 @@ internal sealed class NewPhraseCommand
         // --move replaces each private object with a copy, and a copy would lack the damaged entries for good.
         // So damage is an error with --move, and otherwise only a warning.
         DamageCheck.Check(_report, _node.Journal, PrivateObjects.In(_node.Journal), isAccepted: !_parsed.GetValue(Move) || _parsed.GetValue(AcceptLoss));
+        if (home.Objects.Any(id => StoredGroups.IsGroup(_node.Journal, id)))
+            _report.Warn("a new phrase does not change your groups: the old one still opens them, and a manager must add your new person");
         var (words, move) = ChoosePhrase(await change.AnnouncedAsync());
         var outcomes = await change.RunAsync(words, move, cancel);
         await SendToPeersAsync(outcomes);

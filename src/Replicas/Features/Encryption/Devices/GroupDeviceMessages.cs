@@ -20,6 +20,9 @@ internal static class GroupDeviceMessages
     /// <summary>Query for those of the given keys that are or were devices of a group. The response is an array of key ids.</summary>
     public sealed record FindDevices(string[] Keys) : GroupMessages.Query;
 
-    /// <summary>Query for the create payload of a group that has the same sealer, and belongs to this device's present user.</summary>
+    /// <summary>Query for a new group with the same rules and sealer, which belongs to this device's present user.</summary>
     public sealed record GetSuccessor : GroupMessages.Query;
+
+    /// <summary>The create payload and the rules of a group that is not founded yet.</summary>
+    public sealed record Successor(Literal.Map Create, string Rules);
 }

@@ -49,8 +49,8 @@ internal sealed class OwnGroups(IPersonHost host, PersonHome home)
     /// <summary>Founds a group for this device's present user, with the rules and the sealer of an unused one.</summary>
     public async Task<ObjectHandle> FoundAgainAsync(ObjectHandle unused)
     {
-        string rules = await unused.AskAsync<string>(new RuledMessages.GetRules()).ConfigureAwait(false);
-        var create = Entry.Make(await unused.AskAsync<Literal.Map>(new GroupDeviceMessages.GetSuccessor()).ConfigureAwait(false), Position.Empty);
+        var (payload, rules) = await unused.AskAsync<GroupDeviceMessages.Successor>(new GroupDeviceMessages.GetSuccessor()).ConfigureAwait(false);
+        var create = Entry.Make(payload, Position.Empty);
         await host.ImportAsync(create.Hash, [create]).ConfigureAwait(false);
         var inviters = new StoredInviters(host.Journal);
         if (inviters.Of(unused.Id) is { } sealer)
