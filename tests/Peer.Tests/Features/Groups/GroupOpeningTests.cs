@@ -1,6 +1,7 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Tests;
 using Hhs.Groups;
 using Hhs.Model.Identity;
 
@@ -136,6 +137,7 @@ public sealed class GroupOpeningTests : Clubs
         await RefusedAsync("not valid JSON", () => ann.Groups.OpenAsync<Store>("store", """{ "maps": { "Bags": """, cancel: Cancel));
         Assert.Empty(Warnings);
         await OpenAsync(ann.Groups);
+        await Eventually.Holds(() => !Warnings.IsEmpty, "the app is warned");
         Assert.Contains("rules differ", Assert.Single(Warnings), StringComparison.Ordinal);
     }
 
