@@ -88,6 +88,51 @@ public sealed class GroupWriteTests : Clubs
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_payment_cannot_be_dismissed_while_it_can_still_come_back()
+    {
+        var ann = await NodeAsync("ann");
+        var bob = await NodeAsync("bob");
+        var ofAnn = await OpenAsync(ann.Groups);
+        var ofBob = await AdmitAsync(ofAnn, bob.Groups);
+        await FinalAsync(ofAnn.TransactAsync((all, tx) => tx.Put(all.Accounts, ofAnn.Me, new(120)).Put(all.Accounts, ofBob.Me, new(120)), Cancel));
+        await FinalAsync(ofAnn.TransactAsync((all, tx) => tx.Put(all.Accounts, "eve", new(0)), Cancel));
+        var laptop = await NodeAsync("laptop", ann, bob);
+        await laptop.Devices.AddAsync((await bob.Devices.WordsAsync(Cancel))!, cancel: Cancel);
+        var onLaptop = await laptop.Groups.OpenAsync<Club>("club", cancel: Cancel);
+        await WhenAsync(onLaptop, status => status.IsReady);
+        foreach (var club in new[] { ofBob, onLaptop })
+            await Eventually.Holds(async () => (await club.ReadFinalAsync(all => all.Accounts, Cancel)).Count == 3, "the accounts have arrived");
+
+        // Bob pays on his laptop, and again on his offline phone. The sealer pays Bob, but tells nobody yet.
+        await bob.DisposeAsync();
+        await FinalAsync(PayAsync(onLaptop, "eve"));
+        await laptop.DisposeAsync();
+        await FinalAsync(PayAsync(ofAnn, ofBob.Me));
+        await ann.DisposeAsync();
+        bob = await NodeAsync("bob");
+        ofBob = await OpenAsync(bob.Groups);
+        var payment = await PayAsync(ofBob, "eve");
+
+        laptop = await NodeAsync("laptop", bob);
+        onLaptop = await OpenAsync(laptop.Groups);
+        var lost = Assert.Single(await ofBob.WatchReviewAsync(Cancel).FirstAsync(review => review.Count > 0, Cancel));
+        await RefusedAsync("not final", () => lost.DismissAsync(Cancel));
+        await RefusedAsync("not final", () => lost.RetryAsync(Cancel));
+
+        await NodeAsync("ann", bob, laptop);
+        Assert.True(await payment.WhenFinalAsync(Cancel));
+        foreach (var club in new[] { ofBob, onLaptop })
+        {
+            await Eventually.Holds(async () => (await club.ReadFinalAsync(all => all.Accounts, Cancel))["eve"].Minutes == 200, "Eve has both payments");
+            Assert.Empty(await club.ReviewAsync(cancel: Cancel));
+        }
+
+        static Task<TransactionOutcome> PayAsync(IGroup<Club> club, string to) => club.TransactAsync(
+            (all, tx) => tx.Increment(all.Accounts, club.Me, account => account.Minutes, -100).Increment(all.Accounts, to, account => account.Minutes, 100),
+            Cancel);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task Queries_and_live_lists_follow_a_rollback_and_the_review_outlasts_a_restart_and_can_be_retried()
     {
         var relay = await RelayAsync();
