@@ -27,16 +27,86 @@ public sealed class LineTests
     {
         var bob = _network.Join("bob1", Right.Own);
         Fork(bob, Ann);
-        var (one, other) = (TipSealOf(Ann), TipSealOf(bob));
-        foreach (var owner in new[] { Ann, bob })
-        {
-            owner.Replica.Parts.Logs.Forks.Compare(one, other);
-            owner.Advance();
-        }
-
+        Repair(ForkOf(Ann, bob), Ann, bob);
         Assert.NotEqual(Ann.Roster.Head.Id, bob.Roster.Head.Id);
         _network.Sync(Relay, Ann, bob);
         Assert.All([Ann, bob], node => Assert.Equal(["ann1", "bob1"], node.FinalSeats.Keys));
+    }
+
+    [Fact]
+    public void A_device_leaves_no_repair_after_which_the_sealer_has_sealed()
+    {
+        var bob = _network.Join("bob1", Right.Own);
+        var backup = Relay.Store.Copy();
+        Fork(bob, Ann);
+        Repair(ForkOf(Ann, bob), Ann, bob);
+        foreach (var owner in new[] { Ann, bob })
+        {
+            Relay.Restart(backup.Copy());
+            _network.Sync(Relay, owner);
+        }
+
+        _network.Disconnect(Relay);
+        var heads = (Ann.Roster.Head, bob.Roster.Head);
+        _network.Sync(Ann, bob);
+        Assert.Equal(heads, (Ann.Roster.Head, bob.Roster.Head));
+    }
+
+    [Fact]
+    public void A_repair_of_an_old_fork_undoes_no_takeover()
+    {
+        var bob = _network.Join("bob1", Right.Own);
+        Fork(bob, Ann);
+        var fork = ForkOf(Ann, bob);
+        Ann.TakeOver(Relay);
+        Repair(fork, bob);
+        _network.Sync(Ann, bob);
+        Assert.Equal(1, Ann.Roster.Term.Number);
+    }
+
+    [Fact]
+    public void The_sealer_alone_undoes_no_final_write_by_ending_its_chapter_before_it()
+    {
+        var (mia, bob) = (_network.Join("mia1", Right.Manage), _network.Join("bob1"));
+        var backup = Relay.Store.Copy();
+        Array.ForEach([Ann, mia], node => _network.Disconnect(node));
+        bob.Take("b");
+        _network.Settle();
+        Relay.Restart(backup);
+        mia.Actions.EndChapter();
+        _network.Sync(Relay, mia);
+
+        _network.Sync(Relay, bob);
+        Assert.True(bob.Replica.Condition.HasFork);
+        Assert.Equal(["b"], bob.FinalSeats.Keys);
+    }
+
+    [Fact]
+    public void A_device_that_follows_a_takeover_asks_again_for_the_removals_that_it_undoes()
+    {
+        var (mia, eve) = (_network.Join("mia1", Right.Manage), _network.Join("eve1"));
+        _network.Disconnect(Ann);
+        mia.Remove(eve);
+        Ann.TakeOver(Relay);
+        var (side, parts) = (new SideLine(mia.Roster.UpTo(Ann.Roster.Head.Number - 1)), mia.Replica.Parts);
+        Assert.Null(side.TryAdd(Ann.Replica.RosterLog.BlockAt(Ann.Roster.Head.Number)));
+        new LineChooser(parts.Logs, parts.Own, parts.Doubts, parts.Joining).Consider(side, null);
+        Assert.Single(parts.Logs.Requests.Removals);
+    }
+
+    [Fact]
+    public void A_node_stores_no_block_with_a_forged_entry_even_from_the_sealer()
+    {
+        var (logs, roster, group) = (Ann.Replica.Parts.Logs, Ann.Roster, Ann.Replica.Id);
+        var write = Forgery.Of(group, new ChapterEntry.Transaction(group, group, default, default), Ann.Key);
+        var seal = new ChapterSeal(logs.Chapters.Of(roster.Present).Tip, roster.Head.Id, ChapterSeal.OrderOf([write]));
+        Assert.Equal(GroupLogs.BadSignature, logs.TryAppend(roster.Present, Block.Of(GroupEntry.Sign(group, seal, Relay.Secret.Signing), [write])));
+
+        var request = Forgery.Of(group, new Request.End(roster.Head.Id, 1), Ann.Key);
+        var ending = new RosterSeal(roster.Line.Count, roster.Head.Id, 0, seal.After, group, request.Id);
+        var block = Block.Of(GroupEntry.Sign(group, ending, Relay.Secret.Signing), [request]);
+        Assert.Equal(GroupLogs.BadSignature, new SideLine(roster.UpTo(roster.Head.Number)).TryAdd(block));
+        Assert.Equal(GroupLogs.BadSignature, new LineChooser(logs, Ann.Replica.Own, Ann.Replica.Parts.Doubts, Ann.Replica.Parts.Joining).TryExtend(block));
     }
 
     [Fact]
@@ -191,6 +261,17 @@ public sealed class LineTests
     private TestNode Relay => _network.Relay;
 
     private static GroupEntry TipSealOf(TestNode node) => node.Replica.Parts.Logs.Chapters.Of(node.Roster.Present).TipSeal!;
+
+    private static (GroupEntry One, GroupEntry Other) ForkOf(TestNode one, TestNode other) => (TipSealOf(one), TipSealOf(other));
+
+    private static void Repair((GroupEntry One, GroupEntry Other) fork, params TestNode[] owners)
+    {
+        foreach (var owner in owners)
+        {
+            owner.Replica.Parts.Logs.Forks.Compare(fork.One, fork.Other);
+            owner.Advance();
+        }
+    }
 
     private static GroupEntry Sign(TestNode author, EntryBody body) => GroupEntry.Sign(author.Replica.Id, body, author.Person!.Phrase.Signing);
 

@@ -21,6 +21,27 @@ public sealed class NewcomerTests
     }
 
     [Fact]
+    public void A_device_goes_on_from_the_newest_base_if_the_sealer_lacks_the_chapters_before_it()
+    {
+        var (bob, next) = (_network.Join("bob1"), _network.AddRelay("next relay"));
+        _network.Disconnect(bob);
+        Ann.Take("a");
+        _network.Settle();
+        Ann.TakeOver(Relay);
+        Ann.TakeOver(next);
+        _network.Sync(next, Ann);
+        _network.Sync(next, bob);
+        Assert.Equal(["a"], bob.FinalSeats.Keys);
+    }
+
+    [Fact]
+    public void A_base_is_sealed_only_with_its_file()
+    {
+        Offer(Ann, new Request.Base(Relay.Roster.Head.Id, IsNow: false, default, [default]));
+        Assert.Single(Relay.Roster.Bases);
+    }
+
+    [Fact]
     public void A_takeover_is_followed_by_a_new_base()
     {
         Ann.TakeOver(Relay);
