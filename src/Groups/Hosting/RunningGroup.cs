@@ -66,8 +66,11 @@ internal sealed class RunningGroup
 
     public bool TrySubmit(object request, object caller)
     {
-        if (!_handlers.Any(handler => handler.TryHandle(request, caller)) && !_contents.TryHandle(request, caller)) return false;
-        Step();
+        bool isAboutItems = !_handlers.Any(handler => handler.TryHandle(request, caller));
+        if (isAboutItems && !_contents.TryHandle(request, caller)) return false;
+
+        // A query of the items gives the replica nothing to do.
+        Step(advances: !isAboutItems || request is not ObjectProtocol.Ask);
         return true;
     }
 
@@ -112,17 +115,19 @@ internal sealed class RunningGroup
 
     private IGroupHost Host => _context.Host;
 
-    private void Step()
+    private void Step() => Step(advances: true);
+
+    private void Step(bool advances)
     {
         if (_hasEnded) return;
         _isStepping = true;
-        if (Host.WhyReadOnly is null)
+        if (advances && Host.WhyReadOnly is null)
         {
             _inbox.Deliver();
             if (_shown.Head != Replica.Roster.Head.Id && !Replica.Own.IsIn) Replica.ReloadKeys();
             Replica.Advance();
         }
-        ShowChanges();
+        if (advances) ShowChanges();
         _gate.Release();
         _snapshots.Check(Replica, _context.View, _gate.IsIdle);
         ArmTimer();
