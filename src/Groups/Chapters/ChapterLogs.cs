@@ -31,6 +31,9 @@ internal sealed class ChapterLogs
     /// <summary>The ids of the chapters that have blocks, on any line.</summary>
     public IEnumerable<ContentHash> Stored => Names.Select(ChapterIn);
 
+    /// <summary>Returns the number of blocks in all copies, without loading any.</summary>
+    public long CountRecords() => Names.Sum(log => (long)_store.CountOf(log));
+
     /// <summary>Returns the copy that has the whole chapter, or else the one that is being filled.</summary>
     public ChapterLog Of(Chapter chapter) => FindComplete(chapter) ?? CopyOf(chapter.Id, _newestCopy.GetValueOrDefault(chapter.Id));
 

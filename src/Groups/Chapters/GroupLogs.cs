@@ -7,6 +7,7 @@ namespace Hhs.Groups;
 internal sealed class GroupLogs
 {
     private readonly List<ChapterLog> _grown = [];
+    private readonly long _recordsAtStart;
     private ContentHash _requestsCheckedAt;
     private long _blocks;
 
@@ -16,6 +17,7 @@ internal sealed class GroupLogs
         Chapters = new(store, roster);
         Requests = new(diary, roster, seconds);
         Entries = new(diary, roster, Chapters);
+        _recordsAtStart = roster.Records + Chapters.CountRecords();
     }
 
     public ContentHash Group => RosterLog.Group;
@@ -35,6 +37,9 @@ internal sealed class GroupLogs
     public PendingRequests Requests { get; }
 
     public PendingEntries Entries { get; }
+
+    /// <summary>The number of stored blocks, as a measure of the work that a snapshot saves.</summary>
+    public long Records => _recordsAtStart + _blocks;
 
     /// <summary>Rises with each block and each pending entry.</summary>
     public long Version => _blocks + Requests.List.LastNumber + Entries.List.LastNumber;

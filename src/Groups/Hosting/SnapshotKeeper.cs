@@ -30,7 +30,7 @@ internal sealed class SnapshotKeeper(IGroupHost host, MemberSecret node)
     public void Check(GroupReplica replica, GroupView view, bool isDurable)
     {
         if (host.Setup.Snapshots is not { } policy || Store is null) return;
-        var (records, now) = (RecordsOf(replica), host.Setup.Now());
+        var (records, now) = (replica.Parts.Logs.Records, host.Setup.Now());
         int unsaved = UnsavedOf(replica, records);
         if (!policy.IsDueWhenIdle((int)records, unsaved)) DueAt = null;
         else if (unsaved != _lastUnsaved || (now >= DueAt && !isDurable)) DueAt = now + QuietTime;
@@ -40,14 +40,12 @@ internal sealed class SnapshotKeeper(IGroupHost host, MemberSecret node)
 
     public void Close(GroupReplica replica, GroupView view)
     {
-        long records = RecordsOf(replica);
+        long records = replica.Parts.Logs.Records;
         int entries = (int)Math.Min(int.MaxValue, records + replica.Parts.Reader.Work);
         if (Store is not null && host.Setup.Snapshots?.IsDueWhenClosing(entries, UnsavedOf(replica, records)) == true) Save(replica, view, records);
     }
 
     private ISnapshotStore? Store => host.Journal.Persistent?.Snapshots;
-
-    private static long RecordsOf(GroupReplica replica) => replica.RosterLog.Records + replica.Parts.Logs.Chapters.Of(replica.Roster.Present).Count;
 
     private int UnsavedOf(GroupReplica replica, long records) =>
         (int)Math.Min(int.MaxValue, Math.Max(Math.Abs(records - _savedRecords), replica.Parts.Reader.Work - _savedWork) + (_sortedRows / RowsPerEntry));

@@ -56,6 +56,25 @@ public sealed class WritingTests
     }
 
     [Fact]
+    public void The_end_of_a_chapter_adds_only_its_own_blocks_to_the_work_that_makes_a_snapshot_due()
+    {
+        var network = TestNetwork.Started();
+        foreach (string seat in new[] { "a", "b", "c" })
+        {
+            network.Ann.Take(seat);
+            network.Settle();
+        }
+        long before = network.Ann.Replica.Parts.Logs.Records;
+
+        network.Ann.Do(actions => actions.EndChapter());
+
+        // The roster's seal, and the block of the new key.
+        Assert.Equal(before + 2, network.Ann.Replica.Parts.Logs.Records);
+        network.Ann.Restart();
+        Assert.Equal(before + 2, network.Ann.Replica.Parts.Logs.Records);
+    }
+
+    [Fact]
     public void The_first_upload_wins_and_the_other_write_stays_in_the_review_after_a_restart()
     {
         var network = TestNetwork.Started();
