@@ -64,7 +64,7 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
     ],
     ["A company's apps and pages (bench/README.md has the options)"] =
     [
-        new("first-sync WRITES=20000 STARTS=3 OPTION...", "The first sync and next start with signed writes, beside SQLite and IndexedDB.",
+        new("first-sync WRITES=10000 STARTS=3 OPTION...", "The first sync and next start with signed writes, beside SQLite and IndexedDB.",
             a => CompanyDevices(a, options => FirstSyncScenario.RunSignedAsync(output, a.Int("WRITES"), a.Int("STARTS"), options))),
         new("catalogue ITEMS=100000 STARTS=3 OPTION...", "The same with a catalogue, and a page's start with a small map beside it.",
             a => CompanyDevices(a, options => FirstSyncScenario.RunCatalogueAsync(output, a.Int("ITEMS"), a.Int("STARTS"), options))),

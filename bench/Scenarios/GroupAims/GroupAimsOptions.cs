@@ -22,10 +22,11 @@ internal sealed record GroupAimsOptions(int Posts, int Members, int Online, int 
         if (Posts < GroupScreen.PageSize) return $"POSTS must be at least {GroupScreen.PageSize}";
         if (Members is < 2 or > 2_000) return "MEMBERS must be from 2 to 2000";
         if (Online < 1 || Writes < 1 || Rounds < 1) return "ONLINE, WRITES and ROUNDS must be at least 1";
-        return Rows.Any(row => row is "visit" or "sync") && Site.Folder is null ? "pages need 'dotnet publish src/Tab -c Release -o artifacts/tab'" : null;
+        bool hasPages = Rows.Any(row => row is "visit" or "removal" or "sync");
+        return hasPages && Site.Folder is null ? "pages need 'dotnet publish src/Tab -c Release -o artifacts/tab'" : null;
     }
 
     private const string HistoriesOption = "--histories=";
 
-    private static readonly string[] AllRows = ["final", "relay", "write", "visit", "sync"];
+    private static readonly string[] AllRows = ["final", "relay", "write", "visit", "removal", "sync"];
 }

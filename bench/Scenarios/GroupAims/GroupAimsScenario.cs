@@ -32,6 +32,7 @@ internal static class GroupAimsScenario
                     "relay" => RelayRows.MeasureWorkAsync(options, folder),
                     "write" => AppRows.MeasureAsync(options, histories, folder),
                     "visit" => pages.MeasureVisitsAsync(),
+                    "removal" => pages.MeasureRemovalsAsync(),
                     "sync" => pages.MeasureFirstSyncsAsync(),
                     _ => throw new UnreachableException(row),
                 }));

@@ -10,23 +10,18 @@ internal sealed class PageRows(TextWriter output, GroupAimsOptions options, Club
 
     public async Task<Comparison[]> MeasureVisitsAsync()
     {
-        var (page, browser, club) = await JoinAsync(new(options.Posts, options.Members));
+        var page = (await JoinAsync(new(options.Posts, options.Members))).Page;
         var space = await SpaceAsync(guests: 0);
-        Figures visits = new(), untilIdle = new(), theirVisits = new(), theirsUntilIdle = new(), removals = new();
+        Figures visits = new(), untilIdle = new(), theirVisits = new(), theirsUntilIdle = new();
         for (int round = 0; round < options.Rounds; round++)
         {
             Add(await page.VisitAgainAsync(), visits, untilIdle);
             Add(await space.VisitAgainAsync(), theirVisits, theirsUntilIdle);
         }
-
-        // The first guest is gone already.
-        var causes = Enumerable.Range(2, Math.Min(options.Rounds, options.Members - 1)).Select(guest => (Func<Task>)(() => club.RemoveAsync(guest)));
-        foreach (double seconds in await browser.MeasureRemovalsAsync(causes)) removals.Add(seconds);
         return
         [
             new($"a page's next visit, with {options.Posts:N0} posts and {options.Members:N0} members, s", "1.2 x", visits, ("ten posts", theirVisits)),
             new("the same until idle, s", "", untilIdle, ("ten posts", theirsUntilIdle)),
-            new($"a page's work for one removal among {2 * options.Members:N0} readers, s", "0.25 x", removals, ("its next visit", visits)),
         ];
 
         static void Add(GroupVisit visit, Figures shown, Figures idle)
@@ -34,6 +29,23 @@ internal sealed class PageRows(TextWriter output, GroupAimsOptions options, Club
             shown.Add(visit.Seconds);
             idle.Add(visit.SecondsUntilIdle);
         }
+    }
+
+    /// <summary>Measures a group with half the members, because each of them has two readers: a device and a recovery phrase.</summary>
+    public async Task<Comparison[]> MeasureRemovalsAsync()
+    {
+        // The history has removed the first guest.
+        int[] removed = [.. Enumerable.Range(2, options.Rounds)];
+        var shape = new GroupShape(options.Posts, Guests: Math.Max(options.Members / 2, removed[^1]));
+        var (page, browser, club) = await JoinAsync(shape);
+        Figures visits = new(), removals = new();
+        for (int round = 0; round < options.Rounds; round++) visits.Add((await page.VisitAgainAsync()).Seconds);
+        foreach (double seconds in await browser.MeasureRemovalsAsync(removed, club.RemoveAsync))
+        {
+            output.WriteLine($"{page.Name}, a removal: {seconds:0.00} s");
+            removals.Add(seconds);
+        }
+        return [new($"a page's work for one removal among {2 * shape.Guests:N0} readers, s", "0.25 x", removals, ("its next visit", visits))];
     }
 
     /// <summary>Compares first syncs of ten posts with and without guests. The space has fewer guests, because each costs it more.</summary>

@@ -25,17 +25,17 @@ internal sealed class GroupBrowser(IBrowser browser, Uri site, string function)
     }
 
     /// <summary>Keeps a group's page open, and returns its processor seconds for each removal by another device.</summary>
-    public async Task<List<double>> MeasureRemovalsAsync(IEnumerable<Func<Task>> removals)
+    public async Task<List<double>> MeasureRemovalsAsync(IEnumerable<int> guests, Func<int, Task> remove)
     {
         await using var page = await browser.NewPageAsync();
         page.DefaultTimeout = 0;
         await OpenAsync(page, VisitKind.Next, secret: "");
         List<double> seconds = [];
-        foreach (var remove in removals)
+        foreach (int guest in guests)
         {
             await IdleWait.AfterAsync(VisitKind.Next, ProcessorSeconds);
             double start = ProcessorSeconds();
-            await remove();
+            await remove(guest);
             await Task.Delay(TimeForDuties);
             seconds.Add(await IdleWait.AfterAsync(VisitKind.Next, ProcessorSeconds) - start);
 
