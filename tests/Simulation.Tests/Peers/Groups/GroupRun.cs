@@ -11,6 +11,7 @@ internal sealed class GroupRun
     private readonly SettledCheck _settled;
     private readonly Dictionary<HonestPeer, (ClubPeer Peer, StepCheck Check)> _peers;
     private readonly Dictionary<ClubPeer, long> _diskChanges = [];
+    private readonly HashSet<(TimeSpan, string)> _warnings = [];
 
     private GroupRun(Plan plan, PeerWorld world)
     {
@@ -54,7 +55,8 @@ internal sealed class GroupRun
     {
         _club.Trace($"* {step}");
         var random = new Random(step.Seed);
-        bool isKnown = new ClubWrites(_club, random).Run(step.What) || new ClubMembers(_club, random).Run(step.What) || new ClubFaults(_club, random).Run(step.What);
+        bool isKnown = new ClubWrites(_club, random).Run(step.What) || new ClubMembers(_club, random).Run(step.What)
+            || new ClubFaults(_club, random).Run(step.What);
         if (!isKnown) throw new ArgumentException($"there is no step '{step.What}'", nameof(step));
     }
 
@@ -70,6 +72,7 @@ internal sealed class GroupRun
     private void OnWarned(string warning)
     {
         if (warning.Contains("a call has failed", StringComparison.Ordinal)) World.Found(new("exception", warning));
+        if (warning.Contains("was final", StringComparison.Ordinal) && !_warnings.Add((World.World.Now, warning))) World.Found(new("twice", warning));
     }
 
     private Violation? Settle()
@@ -89,7 +92,8 @@ internal sealed class GroupRun
     {
         var writes = new ClubWrites(_club, _random);
         var last = writes.Send(writes.PickWriter(), ClubRules.Note);
-        return Settle() ?? (ClubRules.ReceiptsIn(_club.Founder.Group!.View.Final).Contains(last.Receipt) ? null : new("progress", $"the last write, {last}, fails"));
+        if (Settle() is { } unsettled) return unsettled;
+        return ClubRules.ReceiptsIn(_club.Founder.Group!.View.Final).Contains(last.Receipt) ? null : new("progress", $"the last write, {last}, fails");
     }
 
     private Violation? FindChatter()

@@ -12,7 +12,7 @@ internal sealed class WriteCheck(Club club, HashSet<string> everFinal)
     private readonly HashSet<string> _counted = ClubRules.ReceiptsIn(club.Founder.Group!.View.Final);
 
     public Violation? FindWrong() =>
-        club.Writes.Select(write => WhatIsWrong(write) is { } what ? new Violation("write", $"{write} {what}") : null).FirstOrDefault(found => found is not null);
+        (from write in club.Writes let what = WhatIsWrong(write) where what is not null select new Violation("write", $"{write} {what}")).FirstOrDefault();
 
     private string? WhatIsWrong(ClubWrite write)
     {
@@ -22,7 +22,8 @@ internal sealed class WriteCheck(Club club, HashSet<string> everFinal)
         if (write.Device.Group is not { View: var view, Replica.Own.IsIn: var isIn }) return "is on a device that cannot load the group";
         if (view.Writes.FindInReview(id)?.Verdict?.Reason is not { } reason)
         {
-            if (counts) return isIn && view.Show().Settlement.Explain(id) is { IsFinal: false } or { Verdict.IsLive: false } ? "counts unknown to its device" : Count("count");
+            bool isDenied = isIn && view.Show().Settlement.Explain(id) is { IsFinal: false } or { Verdict.IsLive: false };
+            if (counts) return isDenied ? "counts, but its device denies that" : Count("count");
             if (write.IsAfterBackup) return Count("were lost with a restored disk");
             return !isIn && club.WasSealerRestored ? Count("were undone after their device's removal") : "is lost";
         }

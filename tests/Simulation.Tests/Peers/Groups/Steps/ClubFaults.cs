@@ -116,7 +116,8 @@ internal sealed class ClubFaults(Club club, Random random)
 
     private void Later(Action action) => club.After(0.5 + (random.NextDouble() * 7.5), action);
 
-    private const string Offline = "go-offline", Partition = "part", Silence = "silence", CrashInWrite = "kill-in-write", CrashAfterCommit = "kill-after-commit";
+    private const string Offline = "go-offline", Partition = "part", Silence = "silence";
+    private const string CrashInWrite = "kill-in-write", CrashAfterCommit = "kill-after-commit";
     private const string FullDisk = "full-disk", WrongClock = "wrong-clock", Restore = "restore-backup", Fork = "restore-sealer-unseen";
 
     public static readonly string[] All = [Offline, Partition, Silence, CrashInWrite, CrashAfterCommit, FullDisk, WrongClock, Restore, Fork];
