@@ -8,7 +8,7 @@ internal sealed class BaseLoader(GroupLogs logs, ChapterSeeds seeds)
 
     public Origin? Origin { get; private set; } = Origin.In(logs.Diary);
 
-    /// <summary>True if the device gives up its own history for the newest base, because no peer has the chapters in between.</summary>
+    /// <summary>True if the device gives up its own history for the newest base, because it cannot get or read the chapters in between.</summary>
     public bool MustSkip { get; set; }
 
     /// <summary>The chapter of <see cref="Origin"/>, or null if the device needs a base.</summary>
