@@ -12,6 +12,9 @@ internal sealed class TakeoverWriter(GroupLogs logs, OwnKeys own, GroupReader re
     public void Repair()
     {
         if (logs.Forks.Open.Count == 0 || own.Right < Right.Own || !(reader.Chapter?.Start >= logs.Roster.Reigns[^1].Number)) return;
+
+        // The other branch would not follow a device that has become an owner's only on this one.
+        if (logs.Forks.Open.Any(fork => !fork.IsInChapter && logs.Roster.PowerAt(own.Reader!.Key, fork.Agreed) < Right.Own)) return;
         if (_triedAt == (logs.Forks.Version, reader.Final!.Place, reader.At)) return;
         _triedAt = (logs.Forks.Version, reader.Final.Place, reader.At);
         foreach (var fork in logs.Forks.Open.ToList())

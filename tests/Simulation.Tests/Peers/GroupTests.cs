@@ -31,6 +31,14 @@ public class GroupTests
         Assert.Equal(first, second);
     }
 
+    [Fact, Trait("Category", "Long")]
+    public void An_owners_device_that_only_one_branch_has_leaves_the_repair_to_an_older_one()
+    {
+        var (plan, counters) = (Plan.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Once", $"{NewOwnerDevice}.txt"))), new RuledCounters());
+        Assert.Null(GroupRun.Of(plan, out _, counters));
+        Assert.DoesNotContain("takeovers by phrase", counters.ToString(), StringComparison.Ordinal);
+    }
+
     private static RuledCounters RunSeeds(int first, int count)
     {
         var counters = new RuledCounters();
@@ -41,4 +49,6 @@ public class GroupTests
         }
         return counters;
     }
+
+    private const string NewOwnerDevice = "owners-device-that-only-one-branch-has-sees-the-fork";
 }

@@ -1,5 +1,6 @@
 using Hhs.Actors.Objects;
 using Hhs.Groups;
+using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Simulation.Tests.Peers.Groups;
 
@@ -11,12 +12,15 @@ internal sealed class UserHelp(Club club)
         if (club.Founder.Group?.Replica is not { } founder) return;
         if (club.WasSealerRestored && HasRivalRepairs(founder.Roster)) TakeOver("two repairs were sealed");
         else if (club.WasSealerRestored && HasLostBlocks(founder)) TakeOver("a chapter's last blocks were lost");
+        else if (club.WasSealerRestored && HasUnknownRepairer(founder.Roster)) TakeOver("a branch lacks the author of the repair");
         foreach (var device in club.Members.Where(device => device.Group?.Replica.Condition.Doubted.Count > 0).ToList()) EndDoubts(device);
     }
 
     private IEnumerable<GroupReplica> Replicas => club.Members.Append(club.Relay).Select(peer => peer.Group?.Replica).OfType<GroupReplica>();
 
     private bool HasRivalRepairs(Roster line) => Replicas.Any(other => !line.Has(other.Roster.Reigns[^1].Id) && !other.Roster.Has(line.Reigns[^1].Id));
+
+    private bool HasUnknownRepairer(Roster line) => Replicas.Any(other => other.Roster.PowerOf(line.Reigns[^1].Author) < Right.Own);
 
     private bool HasLostBlocks(GroupReplica founder) => founder.Parts.Holdings.Next is { Last: { } last } chapter
         && !Replicas.Any(other => other.Parts.Logs.Chapters.CopiesOf(chapter.Id).Any(copy => copy.Reaches(last)));
