@@ -23,6 +23,29 @@ public sealed class LineTests
     }
 
     [Fact]
+    public void A_restored_relay_seals_nothing_while_a_slow_device_delivers_its_later_seal()
+    {
+        var bob = _network.Join("bob1");
+        var backup = Relay.Store.Copy();
+        _network.Disconnect(Ann);
+        bob.Take("b");
+        _network.Settle();
+        Relay.Restart(backup);
+
+        var progress = bob.Replica.Parts.Holdings.Progress;
+        var status = new GroupMessage.Status(progress) { HeadSeal = bob.Replica.RosterLog.SealOf(bob.Roster.Head), ChapterSeal = TipSealOf(bob) };
+        _network.ConnectRaw(Relay, bob.Key).Send(MessageCodec.Write(status));
+        Ann.Take("a");
+        _network.Connect(Ann, Relay);
+        _network.Settle();
+        Assert.Empty(Ann.FinalSeats);
+
+        _network.Sync(Relay, bob);
+        Assert.Equal(["a", "b"], Ann.FinalSeats.Keys);
+        Assert.Single(Ann.Roster.Reigns);
+    }
+
+    [Fact]
     public void The_sealer_chooses_between_two_owners_repairs()
     {
         var bob = _network.Join("bob1", Right.Own);
@@ -46,10 +69,9 @@ public sealed class LineTests
             _network.Sync(Relay, owner);
         }
 
-        _network.Disconnect(Relay);
-        var heads = (Ann.Roster.Head, bob.Roster.Head);
-        _network.Sync(Ann, bob);
-        Assert.Equal(heads, (Ann.Roster.Head, bob.Roster.Head));
+        var head = Ann.Roster.Head;
+        ShowLine(bob, to: Ann);
+        Assert.Same(head, Ann.Roster.Head);
     }
 
     [Fact]
@@ -60,7 +82,7 @@ public sealed class LineTests
         var fork = ForkOf(Ann, bob);
         Ann.TakeOver(Relay);
         Repair(fork, bob);
-        _network.Sync(Ann, bob);
+        ShowLine(bob, to: Ann);
         Assert.Equal(1, Ann.Roster.Term.Number);
     }
 
@@ -88,10 +110,8 @@ public sealed class LineTests
         _network.Disconnect(Ann);
         mia.Remove(eve);
         Ann.TakeOver(Relay);
-        var (side, parts) = (new SideLine(mia.Roster.UpTo(Ann.Roster.Head.Number - 1)), mia.Replica.Parts);
-        Assert.Null(side.TryAdd(Ann.Replica.RosterLog.BlockAt(Ann.Roster.Head.Number)));
-        new LineChooser(parts.Logs, parts.Own, parts.Doubts, parts.Joining).Consider(side, null);
-        Assert.Single(parts.Logs.Requests.Removals);
+        ShowLine(Ann, to: mia);
+        Assert.Single(mia.Replica.Parts.Logs.Requests.Removals);
     }
 
     [Fact]
@@ -106,7 +126,7 @@ public sealed class LineTests
         var ending = new RosterSeal(roster.Line.Count, roster.Head.Id, 0, seal.After, group, request.Id);
         var block = Block.Of(GroupEntry.Sign(group, ending, Relay.Secret.Signing), [request]);
         Assert.Equal(GroupLogs.BadSignature, new SideLine(roster.UpTo(roster.Head.Number)).TryAdd(block));
-        Assert.Equal(GroupLogs.BadSignature, new LineChooser(logs, Ann.Replica.Own, Ann.Replica.Parts.Doubts, Ann.Replica.Parts.Joining).TryExtend(block));
+        Assert.Equal(GroupLogs.BadSignature, ChooserOf(Ann).TryExtend(block));
     }
 
     [Fact]
@@ -127,8 +147,7 @@ public sealed class LineTests
         _network.Disconnect(eve);
         eve.TakeOver(eve);
         Relay.Replica.Parts.Logs.Requests.AddLost(Sign(Ann, TakeOf(eve)));
-        var parts = Relay.Replica.Parts;
-        Assert.NotNull(new LineChooser(parts.Logs, parts.Own, parts.Doubts, parts.Joining).TryExtend(eve.Replica.RosterLog.BlockAt(Relay.Roster.Line.Count)));
+        Assert.NotNull(ChooserOf(Relay).TryExtend(eve.Replica.RosterLog.BlockAt(Relay.Roster.Line.Count)));
     }
 
     [Fact]
@@ -271,6 +290,16 @@ public sealed class LineTests
             owner.Replica.Parts.Logs.Forks.Compare(fork.One, fork.Other);
             owner.Advance();
         }
+    }
+
+    private static LineChooser ChooserOf(TestNode node) => new(node.Replica.Parts.Logs, node.Replica.Own, node.Replica.Parts.Doubts, node.Replica.Parts.Joining);
+
+    // Only one of the two decides, so the outcome does not depend on who is first.
+    private static void ShowLine(TestNode from, TestNode to)
+    {
+        var side = new SideLine(from.Roster.UpTo(0));
+        foreach (var seal in from.Roster.Line.Skip(1)) Assert.Null(side.TryAdd(from.Replica.RosterLog.BlockAt(seal.Number)));
+        ChooserOf(to).Consider(side, TipSealOf(from));
     }
 
     private static GroupEntry Sign(TestNode author, EntryBody body) => GroupEntry.Sign(author.Replica.Id, body, author.Person!.Phrase.Signing);
