@@ -21,7 +21,7 @@ public sealed class MutationTests
     {
         var all = Mutation.Read(Repository.Read("bench/Tools/Mutations/GroupMutations.txt"));
         Assert.Distinct(all.Select(one => one.Name));
-        foreach (var some in all.GroupBy(one => one.File).Some()) _ = some.Aggregate(Repository.Read(some.Key), (text, one) => one.Apply(text));
+        Assert.All(all.GroupBy(one => one.File).Some(), some => _ = some.Aggregate(Repository.Read(some.Key), (text, one) => one.Apply(text)));
     }
 
     [Fact]

@@ -40,7 +40,8 @@ internal static class GroupMutantsScenario
         using var process = Process.Start(start)!;
         string[] lines = process.StandardOutput.ReadToEnd().Split('\n');
         process.WaitForExit();
-        return lines.FirstOrDefault(line => line.Contains("[FAIL]", StringComparison.Ordinal))?.Replace("Hhs.Groups.Tests.", "", StringComparison.Ordinal).Trim();
+        string? failure = lines.FirstOrDefault(line => line.Contains("[FAIL]", StringComparison.Ordinal));
+        return failure?.Replace("Hhs.Groups.Tests.", "", StringComparison.Ordinal).Trim();
     }
 
     private const string Switch = """

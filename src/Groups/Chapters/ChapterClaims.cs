@@ -14,6 +14,9 @@ internal sealed class ChapterClaims(ChapterClaims? below = null)
     private readonly HashSet<KeyId> _keyWriters = [];
     private readonly HashSet<(KeyId Author, KeyId Reader)> _welcomes = [];
 
+    /// <summary>The devices that have a transaction here, without those of the claims below.</summary>
+    public IEnumerable<KeyId> Writers => _tips.Keys;
+
     /// <summary>Returns the id of a device's latest transaction, or null if it has none.</summary>
     public ContentHash? TipOf(KeyId device) => _tips.TryGetValue(device, out var tip) ? tip : below?.TipOf(device);
 
@@ -25,7 +28,7 @@ internal sealed class ChapterClaims(ChapterClaims? below = null)
     public Reject? WhyNot(GroupEntry entry, Roster roster, int at)
     {
         var chapter = roster.ChapterAt(at);
-        if (entry.Body is not ChapterEntry body || body.Chapter != chapter.Id) return Ruling.No("the entry is not of this chapter");
+        if (entry.Body is not ChapterEntry body || body.ChapterId != chapter.Id) return Ruling.No("the entry is not of this chapter");
         if (roster.DeviceAt(entry.Author, at) is not { } device) return Ruling.No("the entry's author is no device of a member");
         return body switch
         {
@@ -55,7 +58,7 @@ internal sealed class ChapterClaims(ChapterClaims? below = null)
         {
             case ChapterEntry.Transaction: _tips[entry.Author] = entry.Id; break;
             case ChapterEntry.Key: _keyWriters.Add(roster.FindReader(entry.Author)!.Person); break;
-            case ChapterEntry.Welcome welcome: _welcomes.Add((entry.Author, welcome.Reader)); break;
+            case ChapterEntry.Welcome welcome: _welcomes.Add((entry.Author, welcome.ReaderId)); break;
         }
     }
 
@@ -75,7 +78,7 @@ internal sealed class ChapterClaims(ChapterClaims? below = null)
 
     private Reject? WhyNoWelcome(ChapterEntry.Welcome welcome, Reader device, Roster roster, int at)
     {
-        if (roster.ReaderAt(welcome.Reader, at) is not { } reader) return Ruling.No("the welcome's reader is not in");
+        if (roster.ReaderAt(welcome.ReaderId, at) is not { } reader) return Ruling.No("the welcome's reader is not in");
         if (!MayWelcome(roster, device, reader, at)) return Ruling.No("only a manager welcomes another person's reader");
         if (HasWelcome(device.Key, reader.Key)) return Ruling.No("a device welcomes a reader once in a chapter");
         return welcome.SeedCount > SeedsOwedTo(roster, reader) ? Ruling.No("the welcome has seeds from before the reader's base") : null;

@@ -103,7 +103,7 @@ internal sealed class ChapterLog(IGroupStore store, ContentHash group, ContentHa
             if (entry.Body is ChapterEntry.Transaction) TransactionBytes += entry.Bytes.Length;
             if (entry.Body is ChapterEntry.Key && _keyBlocks.LastOrDefault() != Count) _keyBlocks.Add(Count);
             if (entry.Body is not ChapterEntry.Welcome welcome) continue;
-            if (!_welcomes.TryGetValue(welcome.Reader, out var welcomes)) _welcomes.Add(welcome.Reader, welcomes = new(1));
+            if (!_welcomes.TryGetValue(welcome.ReaderId, out var welcomes)) _welcomes.Add(welcome.ReaderId, welcomes = new(1));
             welcomes.Add((entry.Author, Count));
         }
     }

@@ -8,7 +8,7 @@ namespace Hhs.Groups;
 internal sealed record Admission(ReaderCard Card, ReadOnlyMemory<byte> Envelope)
 {
     public static Admission Create(MemberSecret author, ReaderCard card, ReadOnlySpan<byte> secret) =>
-        new(card, Groups.Envelope.Create(author, card.Reader, card.Boxes.Span, secret));
+        new(card, Groups.Envelope.Create(author, card.ReaderId, card.Boxes.Span, secret));
 
     public static Admission Read(FieldReader reader) => new(ReaderCard.Read(reader), reader.Fixed(Groups.Envelope.Bytes));
 
@@ -17,7 +17,7 @@ internal sealed record Admission(ReaderCard Card, ReadOnlyMemory<byte> Envelope)
     {
         var all = reader.List(min, GroupLimits.DevicesMax + 1, "the number of cards", () => Read(reader));
         reader.Require(all.All(each => each.Card.Person.Equals(all[0].Card.Person)), "the cards are of different people");
-        reader.Require(all.DistinctBy(each => each.Card.Reader).Count() == all.Length, "a reader has two cards");
+        reader.Require(all.DistinctBy(each => each.Card.ReaderId).Count() == all.Length, "a reader has two cards");
         return all;
     }
 

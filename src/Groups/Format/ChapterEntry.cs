@@ -3,10 +3,10 @@ using Hhs.Model.Types.Sealed;
 namespace Hhs.Groups;
 
 /// <summary>An entry that a device writes into a chapter. Source: docs/protocol/groups.md#chapters.</summary>
-internal abstract record ChapterEntry(EntryKind Kind, ContentHash Chapter) : EntryBody(Kind)
+internal abstract record ChapterEntry(EntryKind Kind, ContentHash ChapterId) : EntryBody(Kind)
 {
     /// <summary>Offers a seed for the chapter: an X25519 key, and one box for each reader at the chapter's beginning. See <see cref="KeyBoxes"/>.</summary>
-    public sealed record Key(ContentHash Chapter, ReadOnlyMemory<byte> Point, ReadOnlyMemory<byte> Boxes) : ChapterEntry(EntryKind.Key, Chapter)
+    public sealed record Key(ContentHash ChapterId, ReadOnlyMemory<byte> Point, ReadOnlyMemory<byte> Boxes) : ChapterEntry(EntryKind.Key, ChapterId)
     {
         public int BoxCount => Boxes.Length / GroupCrypto.KeyBytes;
 
@@ -17,14 +17,14 @@ internal abstract record ChapterEntry(EntryKind Kind, ContentHash Chapter) : Ent
             return new(chapter, point, reader.Fixed(GroupCrypto.KeyBytes * reader.Int(0, GroupLimits.ReadersMax, "the number of boxes")));
         }
 
-        public override void Write(FieldWriter writer) => writer.Hash(Chapter).Fixed(Point.Span).Int(BoxCount).Fixed(Boxes.Span);
+        public override void Write(FieldWriter writer) => writer.Hash(ChapterId).Fixed(Point.Span).Int(BoxCount).Fixed(Boxes.Span);
     }
 
     /// <summary>Gives a new reader the group's secret, and the seeds of the chapters up to her admission, the newest last.</summary>
-    /// <param name="Chapter">The chapter that has the entry.</param>
-    /// <param name="Reader">The reader, who is in.</param>
+    /// <param name="ChapterId">The chapter that has the entry.</param>
+    /// <param name="ReaderId">The reader, who is in.</param>
     /// <param name="Envelope">The secret and the seeds. Zeros stand for a chapter that ended without a seed.</param>
-    public sealed record Welcome(ContentHash Chapter, KeyId Reader, ReadOnlyMemory<byte> Envelope) : ChapterEntry(EntryKind.Welcome, Chapter)
+    public sealed record Welcome(ContentHash ChapterId, KeyId ReaderId, ReadOnlyMemory<byte> Envelope) : ChapterEntry(EntryKind.Welcome, ChapterId)
     {
         public int SeedCount => (Envelope.Length - Groups.Envelope.Bytes) / GroupCrypto.KeyBytes;
 
@@ -35,16 +35,16 @@ internal abstract record ChapterEntry(EntryKind Kind, ContentHash Chapter) : Ent
             return new(chapter, key, reader.Fixed(Groups.Envelope.Bytes + (seeds * GroupCrypto.KeyBytes)));
         }
 
-        public override void Write(FieldWriter writer) => writer.Hash(Chapter).KeyId(Reader).Int(SeedCount).Fixed(Envelope.Span);
+        public override void Write(FieldWriter writer) => writer.Hash(ChapterId).KeyId(ReaderId).Int(SeedCount).Fixed(Envelope.Span);
     }
 
     /// <summary>An encrypted write. See <see cref="TransactionCipher"/>.</summary>
-    /// <param name="Chapter">The chapter.</param>
+    /// <param name="ChapterId">The chapter.</param>
     /// <param name="After">The device's previous transaction in the chapter, or the chapter's id. So no sealer can reorder or skip a device's writes.</param>
     /// <param name="Salt">Makes the entry's key unique.</param>
     /// <param name="Box">The ciphertext.</param>
-    public sealed record Transaction(ContentHash Chapter, ContentHash After, ContentHash Salt, ReadOnlyMemory<byte> Box)
-        : ChapterEntry(EntryKind.Transaction, Chapter)
+    public sealed record Transaction(ContentHash ChapterId, ContentHash After, ContentHash Salt, ReadOnlyMemory<byte> Box)
+        : ChapterEntry(EntryKind.Transaction, ChapterId)
     {
         public static Transaction Read(FieldReader reader)
         {
@@ -52,6 +52,6 @@ internal abstract record ChapterEntry(EntryKind Kind, ContentHash Chapter) : Ent
             return new(chapter, after, salt, reader.Fixed(reader.Int(0, GroupLimits.TransactionBytesMax + CipherBox.Overhead, "the bytes of a transaction")));
         }
 
-        public override void Write(FieldWriter writer) => writer.Hash(Chapter).Hash(After).Hash(Salt).Bytes(Box.Span);
+        public override void Write(FieldWriter writer) => writer.Hash(ChapterId).Hash(After).Hash(Salt).Bytes(Box.Span);
     }
 }

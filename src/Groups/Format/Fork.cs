@@ -18,10 +18,10 @@ internal sealed record Fork(GroupEntry One, GroupEntry Other, ContentHash Start,
         return (one.Body, other.Body) switch
         {
             (RosterSeal a, RosterSeal b) when a.Reign == b.Reign && a.Number == b.Number => new(one, other, a.Reign, false, a.Number - 1),
-            (ChapterSeal a, ChapterSeal b) when a.After.Chapter == b.After.Chapter && a.Number == b.Number =>
-                new(one, other, a.After.Chapter, true, a.After.Count),
+            (ChapterSeal a, ChapterSeal b) when a.After.ChapterId == b.After.ChapterId && a.Number == b.Number =>
+                new(one, other, a.After.ChapterId, true, a.After.Count),
             (RosterSeal { Ending: { } last }, ChapterSeal b) when IsLeftOut(b, other.Id, last) =>
-                new(one, other, last.Chapter, true, Math.Min(last.Count, b.After.Count)),
+                new(one, other, last.ChapterId, true, Math.Min(last.Count, b.After.Count)),
             _ => null,
         };
     }
@@ -38,7 +38,7 @@ internal sealed record Fork(GroupEntry One, GroupEntry Other, ContentHash Start,
     public FieldWriter Write(FieldWriter writer) => writer.Bytes(One.Bytes.Span).Bytes(Other.Bytes.Span);
 
     private static bool IsLeftOut(ChapterSeal seal, ContentHash id, ChapterPlace last) =>
-        seal.After.Chapter == last.Chapter && seal.Number >= last.Count && id != last.Tip;
+        seal.After.ChapterId == last.ChapterId && seal.Number >= last.Count && id != last.Tip;
 
     // The kind is checked first, because takeovers inside takeovers would nest without end.
     private static GroupEntry? ReadSeal(FieldReader reader, ContentHash group)

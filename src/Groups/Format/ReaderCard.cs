@@ -12,7 +12,7 @@ namespace Hhs.Groups;
 internal sealed record ReaderCard(PublicKey Person, PublicKey? Device, ReadOnlyMemory<byte> Boxes, ReadOnlyMemory<byte> ByPerson, ReadOnlyMemory<byte> ByDevice)
 {
     /// <summary>The key id under which the roster lists this reader.</summary>
-    public KeyId Reader => (Device ?? Person).KeyId;
+    public KeyId ReaderId => (Device ?? Person).KeyId;
 
     public static ReaderCard Of(Card card) =>
         new(card.Person, card.Device, card.Boxes.Bytes, SignatureIn(card.Map, "byPerson"), SignatureIn(card.Map, "byDevice"));

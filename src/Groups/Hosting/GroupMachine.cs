@@ -35,6 +35,7 @@ internal sealed class GroupMachine : IGroupMachine
         new DeviceRequests(context),
         new AttachmentRequests(context),
         new PresenceRequests(context),
+        new QuotaRequests(context),
         new MemberCommands(context),
         new MemberQueries(context),
         new InapplicableRequests(context),

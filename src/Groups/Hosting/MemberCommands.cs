@@ -113,7 +113,7 @@ internal sealed class MemberCommands(GroupContext context) : IGroupRequests
     private Change Give(KeyId person, Right right, ReaderCard[] cards, SecretKey? phrase) =>
         new(Roster.RightOf(person) >= right ? Wish.Done() : Replica.Actions.Give(person, right, cards, phrase))
         {
-            AwaitedAfterSeal = () => AwaitedFor(cards.Select(card => card.Reader)),
+            AwaitedAfterSeal = () => AwaitedFor(cards.Select(card => card.ReaderId)),
         };
 
     // Returns the cards of the devices and the phrase that left the group together with their person.

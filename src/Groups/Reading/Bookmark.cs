@@ -8,10 +8,10 @@ internal sealed record Bookmark(ChapterPlace Place, byte[] Key, ContentHash Gues
 {
     public static Bookmark? In(Diary diary)
     {
-        if (diary.Find(Note.Bookmark) is not { } note) return null;
+        if (diary.Find(Note.ReadUpTo) is not { } note) return null;
         var reader = new FieldReader(note);
         return new(ChapterPlace.Read(reader), reader.Bytes().ToArray(), reader.Hash());
     }
 
-    public void Save(Diary diary) => diary.Put(Note.Bookmark, default, Place.Write(new()).Bytes(Key).Hash(Guess).ToArray());
+    public void Save(Diary diary) => diary.Put(Note.ReadUpTo, default, Place.Write(new()).Bytes(Key).Hash(Guess).ToArray());
 }

@@ -53,7 +53,7 @@ internal sealed class ChapterSeeds(GroupLogs logs, ReceivedSecrets secrets, Grou
     private Roster Roster => logs.Roster;
 
     private IEnumerable<(ContentHash Chapter, ReadOnlyMemory<byte> Seed)> TrueSeeds() =>
-        logs.Diary.All(Note.Seed).Where(note => note.Value.Length > HashBytes).Select(note => (new FieldReader(note.Value).Hash(), note.Value[HashBytes..]));
+        logs.Diary.All(Note.KeyCheck).Where(note => note.Value.Length > HashBytes).Select(note => (new FieldReader(note.Value).Hash(), note.Value[HashBytes..]));
 
     private Seed? Find(Chapter chapter, ChapterLog log, byte[] secret)
     {
@@ -62,9 +62,9 @@ internal sealed class ChapterSeeds(GroupLogs logs, ReceivedSecrets secrets, Grou
         bool isCertain = true;
         foreach (var entry in blocks.SelectMany(number => log.BlockAt(number).Entries).Where(entry => entry.Body is ChapterEntry.Key))
         {
-            if (!logs.Diary.Has(Note.Seed, entry.Id)) Check(entry, chapter, boxes.Value);
+            if (!logs.Diary.Has(Note.KeyCheck, entry.Id)) Check(entry, chapter, boxes.Value);
             if (_isComputing) return null;
-            var verdict = logs.Diary.Find(Note.Seed, entry.Id);
+            var verdict = logs.Diary.Find(Note.KeyCheck, entry.Id);
             if (verdict is { Length: > HashBytes } note)
                 return new(entry.Id, note[HashBytes..].ToArray(), GroupCrypto.ChapterKey(chapter.Id, note.Span[HashBytes..], secret), isCertain);
             isCertain &= verdict is not null;
@@ -92,7 +92,7 @@ internal sealed class ChapterSeeds(GroupLogs logs, ReceivedSecrets secrets, Grou
     }
 
     private void Record(GroupEntry key, byte[] seed) =>
-        logs.Diary.Put(Note.Seed, key.Id, new FieldWriter().Hash(((ChapterEntry)key.Body).Chapter).Fixed(seed).ToArray());
+        logs.Diary.Put(Note.KeyCheck, key.Id, new FieldWriter().Hash(((ChapterEntry)key.Body).ChapterId).Fixed(seed).ToArray());
 
     private (int Index, byte[] Scalar)? FindBox(Chapter chapter)
     {

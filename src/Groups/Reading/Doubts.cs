@@ -19,7 +19,7 @@ internal sealed class Doubts
         (_logs, _own) = (logs, own);
         logs.Extending += OnExtending;
         logs.Switched += OnSwitched;
-        if (logs.Diary.Find(Note.Doubts) is not { } note) return;
+        if (logs.Diary.Find(Note.Suspects) is not { } note) return;
         var reader = new FieldReader(note);
         foreach (var set in new[] { _doubted, _gone }) set.UnionWith(reader.List(() => new Suspect(reader.KeyId(), reader.Flag())));
     }
@@ -100,6 +100,6 @@ internal sealed class Doubts
     {
         var writer = new FieldWriter();
         foreach (var set in new[] { _doubted, _gone }) writer.List(set, suspect => writer.KeyId(suspect.Key).Flag(suspect.AsOwner));
-        _logs.Diary.Put(Note.Doubts, default, writer.ToArray());
+        _logs.Diary.Put(Note.Suspects, default, writer.ToArray());
     }
 }

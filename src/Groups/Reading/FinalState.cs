@@ -36,7 +36,7 @@ internal sealed class FinalState(ContentHash chapter, GroupState start)
             State = new(after, State.Numbers.SetItem(write.Device, write.Number));
             judged(write, at, verdict, after);
         }
-        Place = new(Place.Chapter, Place.Count + 1, block.Id);
+        Place = new(Place.ChapterId, Place.Count + 1, block.Id);
     }
 
     public void Enter(Chapter next) => (Start, Place) = (State, ChapterPlace.StartOf(next.Id));

@@ -38,12 +38,12 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
     public event Action<FinalState, bool>? Replaced;
 
     /// <summary>The chapter that is being read, or null if the line lacks it.</summary>
-    public Chapter? Chapter => Final is null ? null : Roster.FindChapter(Final.Place.Chapter);
+    public Chapter? Chapter => Final is null ? null : Roster.FindChapter(Final.Place.ChapterId);
 
     public void Replace(FinalState state, bool isRewind)
     {
         Final = state;
-        if (isRewind) logs.Diary.Remove(Note.Bookmark);
+        if (isRewind) logs.Diary.Remove(Note.ReadUpTo);
         Replaced?.Invoke(state, isRewind);
     }
 
@@ -131,7 +131,7 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
         bases.Check(chapter, Final!.Start, seed.Key);
         if (seed.Key is { } key) ReadBlocks(log, logs.Chapters.CountOf(chapter), key);
         if (chapter.End is null) (IsCurrent, PresentSeed) = (true, seed);
-        else if (Bookmark.In(logs.Diary)?.Place.Chapter == chapter.Id) logs.Diary.Remove(Note.Bookmark);
+        else if (Bookmark.In(logs.Diary)?.Place.ChapterId == chapter.Id) logs.Diary.Remove(Note.ReadUpTo);
         return chapter.End is not null;
     }
 
@@ -146,7 +146,7 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
     private void KeepPlace(Chapter ended)
     {
         var place = Final!.Place;
-        if (Bookmark.In(logs.Diary) is not { } mark || mark.Place.Chapter != ended.Id)
+        if (Bookmark.In(logs.Diary) is not { } mark || mark.Place.ChapterId != ended.Id)
         {
             if (place.Count > 0 && _lastKey.Chapter == ended.Id) new Bookmark(place, _lastKey.Key!, Guesses.GetValueOrDefault(ended.Id)).Save(logs.Diary);
             return;
@@ -158,7 +158,7 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
 
     private void ReadBlocks(ChapterLog log, int count, byte[] key)
     {
-        _lastKey = (Final!.Place.Chapter, key);
+        _lastKey = (Final!.Place.ChapterId, key);
         while (Final.Place.Count < count)
         {
             var block = log.BlockAt(Final.Place.Count + 1);

@@ -10,7 +10,7 @@ internal sealed record Origin(ContentHash Chapter, ContentHash File, ContentHash
 {
     public static Origin? In(Diary diary)
     {
-        if (diary.Find(Note.Origin) is not { } note) return null;
+        if (diary.Find(Note.OriginFile) is not { } note) return null;
         var reader = new FieldReader(note);
         return new(reader.Hash(), reader.Hash(), reader.Hash(), reader.Bytes().ToArray(), reader.Hash());
     }
@@ -25,7 +25,7 @@ internal sealed record Origin(ContentHash Chapter, ContentHash File, ContentHash
         return new(chapter, encrypted.File, encrypted.Digest, key, default);
     }
 
-    public void Save(Diary diary) => diary.Put(Note.Origin, default, new FieldWriter().Hash(Chapter).Hash(File).Hash(Digest).Bytes(Key).Hash(Seal).ToArray());
+    public void Save(Diary diary) => diary.Put(Note.OriginFile, default, new FieldWriter().Hash(Chapter).Hash(File).Hash(Digest).Bytes(Key).Hash(Seal).ToArray());
 
     /// <summary>Returns null if the file is incomplete, or is no state under this key.</summary>
     public GroupState? TryLoad(BaseFiles files) => BaseCipher.TryDecrypt(Digest, files.ReadAll(File), Key) is { } text ? BaseCodec.TryRead(text) : null;

@@ -90,7 +90,7 @@ internal sealed class ReceivedSecrets
 
     private void OnWelcome(GroupEntry entry)
     {
-        var reader = ((ChapterEntry.Welcome)entry.Body).Reader;
+        var reader = ((ChapterEntry.Welcome)entry.Body).ReaderId;
         if (!_searchedWelcomes.Contains(reader) || _openedWelcomes.Contains(entry.Id)) return;
         _searchedWelcomes.Remove(reader);
         Version++;
@@ -98,11 +98,11 @@ internal sealed class ReceivedSecrets
 
     private void OpenWelcome(GroupEntry entry, MemberSecret key)
     {
-        if (entry.Body is not ChapterEntry.Welcome welcome || welcome.Reader != key.Signing.KeyId || !_openedWelcomes.Add(entry.Id)) return;
+        if (entry.Body is not ChapterEntry.Welcome welcome || welcome.ReaderId != key.Signing.KeyId || !_openedWelcomes.Add(entry.Id)) return;
         if (Envelope.TryOpen(key, welcome.Envelope.Span) is not { } plain) return;
         byte[][] values = [.. plain.Chunk(GroupCrypto.KeyBytes)];
         Offer(values[0]);
-        var written = Roster.FindChapter(welcome.Chapter)!;
+        var written = Roster.FindChapter(welcome.ChapterId)!;
         var stay = StaysOf(key).First(each => each.In < (written.End?.Number ?? int.MaxValue));
         int index = Roster.ChapterAt(stay.In).Index - welcome.SeedCount;
         foreach (byte[] seed in values.Skip(1))

@@ -65,7 +65,7 @@ internal sealed class GroupParts
 
     public Duties Duties { get; }
 
-    public Sealer Sealer { get; }
+    public GroupSealer Sealer { get; }
 
     public TakeoverWriter Takeovers { get; }
 

@@ -28,7 +28,7 @@ internal sealed class GroupReplica : IOutbox
     {
         (_environment, _observer) = (environment, observer);
         Parts = new(logs, observer, environment);
-        Actions = new(this, Parts, environment);
+        Actions = new(Parts, environment);
         Parts.Reader.FindOpened = Parts.PendingWrites.Take;
         Parts.Reader.Judged += OnJudged;
         Parts.Reader.Replaced += OnReplaced;

@@ -50,12 +50,12 @@ internal sealed class GroupSnapshot
         var (numbers, startNumbers) = (ReadNumbers(), ReadNumbers());
 
         // After a takeover since the snapshot, the diary has the outcome of a rewind that the snapshot would repeat.
-        if (!isSameLine || parts.Logs.Roster.FindChapter(place.Chapter) is not { } chapter) return;
+        if (!isSameLine || parts.Logs.Roster.FindChapter(place.ChapterId) is not { } chapter) return;
         if (!parts.Logs.Chapters.CopiesOf(chapter.Id).Any(copy => copy.Reaches(place))) return;
         var items = ItemsSnapshot.Restore(_items);
         foreach (var (guessed, key) in guesses) parts.Reader.Guesses.Add(guessed, key);
         parts.Reader.At = at;
-        parts.Reader.Replace(new(place.Chapter, new(items[1], startNumbers)) { State = new(items[0], numbers), Place = place }, isRewind: false);
+        parts.Reader.Replace(new(place.ChapterId, new(items[1], startNumbers)) { State = new(items[0], numbers), Place = place }, isRewind: false);
     }
 
     // A false base can have any number. Beyond this range they all compare alike with those of writes.

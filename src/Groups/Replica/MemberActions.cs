@@ -4,7 +4,7 @@ using Hhs.Model.Types.Sealed;
 namespace Hhs.Groups;
 
 /// <summary>Turns a user's decisions about members into requests. Each returns a <see cref="Wish"/> at once.</summary>
-internal sealed class MemberActions(GroupReplica replica, GroupParts parts, GroupEnvironment environment)
+internal sealed class MemberActions(GroupParts parts, GroupEnvironment environment)
 {
     /// <summary>Gives a new group its rules. Only the founder's device can, and only once. It writes the first base as soon as it may.</summary>
     public Wish Found(string rules)
@@ -23,12 +23,12 @@ internal sealed class MemberActions(GroupReplica replica, GroupParts parts, Grou
     /// <summary>Brings a member's device or phrase in. With her phrase, a new device brings itself in, and catches up by the phrase.</summary>
     public Wish AddCard(ReaderCard card, SecretKey? phrase = null)
     {
-        if (phrase is not null && Own.Find(card.Reader) is not null && !(Own.IsIn && parts.Reader.IsCurrent))
+        if (phrase is not null && Own.Find(card.ReaderId) is not null && !(Own.IsIn && parts.Reader.IsCurrent))
         {
             Own.Phrase = new(phrase);
             parts.Seeds.CheckAgain();
         }
-        if (Roster.FindReader(card.Reader) is { IsIn: true } known && known.Person == card.Person.KeyId) return Wish.Done();
+        if (Roster.FindReader(card.ReaderId) is { IsIn: true } known && known.Person == card.Person.KeyId) return Wish.Done();
         return Ask(phrase, author => AdmissionsOf(author, [card]) is [var admission] ? new Request.Card(Roster.Head.Id, admission) : null);
     }
 

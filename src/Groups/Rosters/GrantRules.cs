@@ -21,7 +21,7 @@ internal static class GrantRules
     {
         var card = request.Admission.Card;
         if (roster.FindMember(card.Person.KeyId) is not { Right: > Right.None } member) return No("the card's person is no member");
-        if (roster.FindReader(card.Reader) is { IsIn: true }) return No("the device is in the group already");
+        if (roster.FindReader(card.ReaderId) is { IsIn: true }) return No("the device is in the group already");
         if (Authority.WhyNot(roster, empty.Author, Right.Read) is { } why)
         {
             if (roster.PersonOf(empty.Author) != member.Id) return why;
@@ -66,8 +66,8 @@ internal static class GrantRules
         foreach (var (card, _) in admissions)
         {
             if (WhyUnfit(roster, card) is { } why) return why;
-            if (roster.FindReader(card.Reader) is { IsIn: true }) continue;
-            admitted.Add(new(card.Reader, card.Device is null ? ReaderKind.Phrase : ReaderKind.Device, card.Person.KeyId, PointOf(card.Boxes)));
+            if (roster.FindReader(card.ReaderId) is { IsIn: true }) continue;
+            admitted.Add(new(card.ReaderId, card.Device is null ? ReaderKind.Phrase : ReaderKind.Device, card.Person.KeyId, PointOf(card.Boxes)));
         }
         if (admitted.Count == 0) return decision;
 

@@ -38,7 +38,7 @@ internal static class RosterJudge
 
         var ruling = Judge(roster, block.Request, seal.Time);
         if (ruling.Decision is not { } decision) return ruling;
-        if (seal.Ending?.Chapter != (decision.EndsChapter ? roster.Present.Id : null)) return No("a seal names a last seal exactly if it ends that chapter");
+        if (seal.Ending?.ChapterId != (decision.EndsChapter ? roster.Present.Id : null)) return No("a seal names a last seal exactly if it ends that chapter");
         return decision with { Id = block.Id, Number = seal.Number, Ending = seal.Ending };
     }
 

@@ -70,7 +70,7 @@ internal sealed class RosterLog
     public GroupEntry RequestAt(int number) => number == 0 ? Create : BlockAt(number).Request;
 
     /// <summary>Returns the card and the envelope of a device or phrase.</summary>
-    public Admission AdmissionOf(Reader reader) => ((Request)RequestAt(reader.In).Body).Admissions.First(each => each.Card.Reader == reader.Key);
+    public Admission AdmissionOf(Reader reader) => ((Request)RequestAt(reader.In).Body).Admissions.First(each => each.Card.ReaderId == reader.Key);
 
     /// <summary>Returns the box keys and the envelope of any reader.</summary>
     public (ReadOnlyMemory<byte> Boxes, ReadOnlyMemory<byte> Envelope) KeysOf(Reader reader)

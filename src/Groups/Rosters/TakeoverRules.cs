@@ -41,6 +41,6 @@ internal static class TakeoverRules
     private static bool Keeps(Roster roster, Fork fork, ChapterPlace last)
     {
         if (!fork.IsInChapter) return roster.Head.Number >= fork.Agreed;
-        return last.Chapter != fork.Start || last.Count >= fork.Agreed;
+        return last.ChapterId != fork.Start || last.Count >= fork.Agreed;
     }
 }

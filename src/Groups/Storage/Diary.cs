@@ -6,7 +6,8 @@ namespace Hhs.Groups;
 /// <summary>The kinds of a diary's notes. The numbers are stored.</summary>
 internal enum Note
 {
-    Outbox = 1, Review, Refused, Seed, Secret, Origin, PendingRequest, PendingEntry, Wish, Invitation, Pin, Doubts, Fork, CheckedBase, TakenOver, Bookmark,
+    OutboxWrite = 1, ReviewItem, Refused, KeyCheck, Secret, OriginFile, PendingRequest, PendingEntry, OwnRequest, Invitation, Pin, Suspects, Fork,
+    CheckedBase, TakenOver, ReadUpTo,
 }
 
 /// <summary>This node's own notes about a group: all that does not follow from the sealed logs. It is a small, encrypted, durable dictionary.</summary>

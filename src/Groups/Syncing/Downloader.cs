@@ -80,11 +80,11 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
     private bool HasMoreOf(GroupPeer peer, Chapter chapter)
     {
         if (peer.Known?.Next is not { } place || peer.Failed.Contains(chapter.Id) || peer.Status!.FirstChapter > chapter.Start) return false;
-        if (place.Chapter != chapter.Id) return HasWhole(peer, chapter);
+        if (place.ChapterId != chapter.Id) return HasWhole(peer, chapter);
         return !logs.Chapters.HasBranches(chapter) && Math.Min(place.Count, chapter.Last?.Count ?? int.MaxValue) > logs.Chapters.CountOf(chapter);
     }
 
-    private bool HasWhole(GroupPeer peer, Chapter chapter) => peer.Known?.Next is { } place && Roster.FindChapter(place.Chapter)?.Index > chapter.Index;
+    private bool HasWhole(GroupPeer peer, Chapter chapter) => peer.Known?.Next is { } place && Roster.FindChapter(place.ChapterId)?.Index > chapter.Index;
 
     // A member could claim to have dropped chapters only to make this node load a false base.
     private bool HasDroppedNext(GroupPeer peer)
@@ -138,10 +138,10 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
     private bool TakeChapter(GroupPeer peer, Blocks blocks)
     {
         if (blocks.Items is not [{ Seal.Body: ChapterSeal first }, ..] || blocks.Items[^1].Seal.Body is not ChapterSeal last) return false;
-        var end = new ChapterPlace(first.After.Chapter, last.Number, blocks.Items[^1].Id);
-        if (peer.Known?.Next is { } known && known.Chapter == end.Chapter && known.Count < end.Count) peer.Known = peer.Known with { Next = end };
-        if (peer.Told?.Next is { } told && told.Chapter == end.Chapter && told.Count < end.Count) peer.Told = peer.Told with { Next = end };
-        if (Roster.FindChapter(end.Chapter) is not { } chapter || chapter.Index < holdings.First.Index) return false;
+        var end = new ChapterPlace(first.After.ChapterId, last.Number, blocks.Items[^1].Id);
+        if (peer.Known?.Next is { } known && known.ChapterId == end.ChapterId && known.Count < end.Count) peer.Known = peer.Known with { Next = end };
+        if (peer.Told?.Next is { } told && told.ChapterId == end.ChapterId && told.Count < end.Count) peer.Told = peer.Told with { Next = end };
+        if (Roster.FindChapter(end.ChapterId) is not { } chapter || chapter.Index < holdings.First.Index) return false;
         if (logs.Chapters.FindComplete(chapter) is not null) return true;
 
         // Any other peer may be on the wrong branch too, and would spoil the second copy.

@@ -125,6 +125,8 @@ internal sealed class GroupSync
     /// <summary>Returns true if a trusted peer has stored all blocks and pending entries of this node.</summary>
     public bool HasDelivered(GroupPeer peer)
     {
+        // A removed device has nothing that a peer would take, and is not told of the peer's chapters.
+        if (_own.WasRemoved && !_own.IsSealer && _logs.Requests.List.Count == 0) return peer.Known?.Head == _logs.Roster.Head.Id;
         if (peer.Known != _holdings.Progress || peer.RetryAt is not null || !Access.IsTrusted(peer)) return false;
         var (requests, entries) = (_logs.Requests.List, _logs.Entries.List);
         if (requests.After(peer.Forwarded.Request).Any() || entries.After(peer.Forwarded.Entry).Any()) return false;
@@ -155,7 +157,7 @@ internal sealed class GroupSync
 
         // A status that has crossed this node's blocks does not have them yet.
         var (known, next) = (peer.Known?.Next, status.Progress.Next);
-        bool isOvertaken = !peer.HasConfirmed && known?.Chapter == next?.Chapter && known?.Count > next?.Count;
+        bool isOvertaken = !peer.HasConfirmed && known?.ChapterId == next?.ChapterId && known?.Count > next?.Count;
         if (status.HasDeclined) peer.RetryAt = _environment.Elapsed() + RetryDelay;
         if (peer.Status is { IsFull: true } && !status.IsFull) peer.RetryAt = _environment.Elapsed();
         (peer.Status, peer.Known) = (status, isOvertaken ? status.Progress with { Next = known } : status.Progress);
@@ -169,7 +171,7 @@ internal sealed class GroupSync
         foreach (var fork in status.Forks) forks.Compare(fork.One, fork.Other);
         if (status.HeadSeal?.Body is LineSeal head && head.Number <= roster.Head.Number && !roster.Has(status.HeadSeal.Id))
             forks.Compare(status.HeadSeal, _logs.RosterLog.SealOf(roster.Line[head.Number]));
-        if (status.ChapterSeal?.Body is not ChapterSeal seal || roster.FindChapter(seal.After.Chapter) is not { } chapter) return;
+        if (status.ChapterSeal?.Body is not ChapterSeal seal || roster.FindChapter(seal.After.ChapterId) is not { } chapter) return;
         if (chapter.End is { } end && seal.Number >= end.Ending!.Count) forks.Compare(_logs.RosterLog.SealOf(end), status.ChapterSeal);
         if (_logs.Chapters.Of(chapter) is var log && seal.Number <= log.Count) forks.Compare(status.ChapterSeal, log.SealAt(seal.Number));
     }

@@ -20,7 +20,7 @@ internal sealed class LaterSeals(GroupLogs logs, PeerAccess access, Downloader d
 
     public bool AwaitsChapter(GroupPeer peer)
     {
-        if (peer.Status?.ChapterSeal is not { Body: ChapterSeal seal } entry || seal.After.Chapter != Roster.Present.Id) return false;
+        if (peer.Status?.ChapterSeal is not { Body: ChapterSeal seal } entry || seal.After.ChapterId != Roster.Present.Id) return false;
         return seal.Number > logs.Chapters.Of(Roster.Present).Count && access.IsTrusted(peer) && Awaits(peer, entry);
     }
 

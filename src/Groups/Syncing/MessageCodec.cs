@@ -89,7 +89,7 @@ internal static class MessageCodec
     }
 
     private static bool IsSealOf(ChapterPlace? place, GroupEntry? entry) =>
-        entry?.Body is ChapterSeal seal ? place == new ChapterPlace(seal.After.Chapter, seal.Number, entry.Id) : place is null or { Count: 0 };
+        entry?.Body is ChapterSeal seal ? place == new ChapterPlace(seal.After.ChapterId, seal.Number, entry.Id) : place is null or { Count: 0 };
 
     private static GroupEntry? ReadOptional<T>(ContentHash group, FieldReader reader)
     {

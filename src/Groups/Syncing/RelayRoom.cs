@@ -15,7 +15,7 @@ internal sealed class RelayRoom(GroupLogs logs, GroupEnvironment environment)
             Request.End => present.TransactionBytes > 0,
             Request.Base request => Roster.Present.Bases.Count < BasesMax && request.Pieces.Length <= PiecesMax(),
             ChapterEntry.Key => present.KeyBlocks.Count + logs.Entries.List.Count < KeysMax,
-            ChapterEntry.Welcome welcome => present.WelcomesFor(welcome.Reader).Count + logs.Entries.List.Count == 0,
+            ChapterEntry.Welcome welcome => present.WelcomesFor(welcome.ReaderId).Count + logs.Entries.List.Count == 0,
             _ => false,
         };
     }

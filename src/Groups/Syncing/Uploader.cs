@@ -43,7 +43,7 @@ internal sealed class Uploader(GroupLogs logs, PeerAccess access, GroupEnvironme
     public void Push(GroupPeer peer, Progress own)
     {
         if (peer.Known is not { Next: { } from } known || own.Next is not { } to || known.Head != own.Head || !peer.HasRoom) return;
-        if (from.Chapter != to.Chapter || from.Count >= to.Count || from != peer.Told?.Next) return;
+        if (from.ChapterId != to.ChapterId || from.Count >= to.Count || from != peer.Told?.Next) return;
 
         // All members of a group are usually at the same place, so they share one message.
         if (_lastPush.From != from || _lastPush.To != to) _lastPush = (from, to, PushOf(from, to));
@@ -69,7 +69,7 @@ internal sealed class Uploader(GroupLogs logs, PeerAccess access, GroupEnvironme
 
     private byte[]? PushOf(ChapterPlace from, ChapterPlace to)
     {
-        var blocks = Fitting(Enumerable.Range(from.Count + 1, to.Count - from.Count).Select(logs.Chapters.Of(Roster.FindChapter(to.Chapter)!).BytesAt));
+        var blocks = Fitting(Enumerable.Range(from.Count + 1, to.Count - from.Count).Select(logs.Chapters.Of(Roster.FindChapter(to.ChapterId)!).BytesAt));
         return from.Count + blocks.Count == to.Count ? MessageCodec.WriteBlocks(isAnswer: false, blocks) : null;
     }
 
@@ -77,8 +77,8 @@ internal sealed class Uploader(GroupLogs logs, PeerAccess access, GroupEnvironme
     private static void SendBlocks(GroupPeer peer, byte[] message, ChapterPlace end)
     {
         peer.SendData(message);
-        if (peer.Known?.Next is { } known && known.Chapter == end.Chapter && known.Count < end.Count) peer.Known = peer.Known with { Next = end };
-        if (peer.Told?.Next is { } told && told.Chapter == end.Chapter && told.Count < end.Count) peer.Told = peer.Told with { Next = end };
+        if (peer.Known?.Next is { } known && known.ChapterId == end.ChapterId && known.Count < end.Count) peer.Known = peer.Known with { Next = end };
+        if (peer.Told?.Next is { } told && told.ChapterId == end.ChapterId && told.Count < end.Count) peer.Told = peer.Told with { Next = end };
     }
 
     private static long Forward(GroupPeer peer, PendingList pending, long after)

@@ -71,7 +71,7 @@ internal sealed class ViewLog : IGivenRuledOrder
         if (_latest is not null) return Use(_latest);
         var items = FinalItems();
         long verdicts = _view.Writes.VerdictCount;
-        _final ??= new(this, AddMarker(hasWrites: false), _order.LastFinal, _order.FinalState(items), null) { VerdictCount = verdicts };
+        _final ??= new(this, AddMarker(hasWrites: false), _order.LastFinal, _order.FinalStateOf(items), null) { VerdictCount = verdicts };
         var shown = _order.ShownState(items, Space.Maps);
         _latest = new(this, AddMarker(hasWrites: true), _order.Last, shown, _final) { VerdictCount = verdicts };
         _view.States.Add(_latest.Position, _latest.Baseline.State);

@@ -61,7 +61,7 @@ internal sealed class ViewOrder
     }
 
     /// <summary>Returns the final items with the final review.</summary>
-    public RuledState FinalState(RuledState final) => _finalRollbacks.In(final);
+    public RuledState FinalStateOf(RuledState final) => _finalRollbacks.In(final);
 
     /// <summary>Judges the pending writes, and returns the state after them.</summary>
     public RuledState ShownState(RuledState final, MapNames maps)

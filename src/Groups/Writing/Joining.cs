@@ -52,7 +52,7 @@ internal sealed class Joining
         if (!Accepts(Roster)) return;
         _logs.Diary.Remove(Note.Pin);
         if (_invitation is not { } invitation || Roster.FindReader(invitation.Link.KeyId) is not { Terms: { } terms }) return;
-        var device = invitation.Cards[0].Reader;
+        var device = invitation.Cards[0].ReaderId;
         if (invitation.IsRedeemed && Roster.FindReader(device) is not null) return;
         if (Roster.PowerAt(device, Roster.Head.Number) >= terms.Right)
         {
@@ -72,7 +72,7 @@ internal sealed class Joining
 
     private Wish Ask(Invitation invitation)
     {
-        if (_own.Find(invitation.Cards[0].Reader) is not { } device) return Wish.Done(Ruling.No("the invitation was opened with another key"));
+        if (_own.Find(invitation.Cards[0].ReaderId) is not { } device) return Wish.Done(Ruling.No("the invitation was opened with another key"));
         var admissions = Array.ConvertAll(invitation.Cards, card => Admission.Create(device, card, invitation.Seed));
         var join = new Request.Join(Roster.Head.Id, invitation.Link.PublicKey, admissions);
         return _wishes.Add(join.SignedBy(invitation.Link, _logs.Group, device.Signing.KeyId), device.Signing);

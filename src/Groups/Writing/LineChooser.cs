@@ -89,7 +89,7 @@ internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Jo
     private static bool IsSealed(Roster line, int takeover, GroupEntry? chapterSeal)
     {
         if (line.Line.ElementAtOrDefault(takeover + 1) is { } next) return next.Kind != EntryKind.Takeover;
-        return chapterSeal is { Body: ChapterSeal seal } && seal.After.Chapter == line.Head.Id && chapterSeal.Author == line.Sealer && chapterSeal.IsSigned;
+        return chapterSeal is { Body: ChapterSeal seal } && seal.After.ChapterId == line.Head.Id && chapterSeal.Author == line.Sealer && chapterSeal.IsSigned;
     }
 
     // The author must still be an owner in this node's newest roster. Otherwise a former owner could go back to a seal before her removal.

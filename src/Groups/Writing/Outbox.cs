@@ -19,7 +19,7 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
 
     public void Load()
     {
-        foreach (var (_, note) in logs.Diary.All(Note.Outbox)) Show(OpenedWrite.Read(logs.Group, new(note)));
+        foreach (var (_, note) in logs.Diary.All(Note.OutboxWrite)) Show(OpenedWrite.Read(logs.Group, new(note)));
     }
 
     /// <summary>Adds a new write. Its number is the clock in milliseconds, so that a device that was restored from a backup repeats none.</summary>
@@ -39,7 +39,7 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
     public bool Restore(OpenedWrite write)
     {
         if (_byId.ContainsKey(write.Id) || review.WasRefused(write.Id)) return false;
-        logs.Diary.Put(Note.Outbox, write.Id, write.Write(new()).ToArray());
+        logs.Diary.Put(Note.OutboxWrite, write.Id, write.Write(new()).ToArray());
         Show(write);
         return true;
     }
@@ -99,7 +99,7 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
     private void Remove(OpenedWrite write)
     {
         if (!_byId.Remove(write.Id)) return;
-        logs.Diary.Remove(Note.Outbox, write.Id);
+        logs.Diary.Remove(Note.OutboxWrite, write.Id);
         _byDevice[write.Device].Remove(write);
         if (_byDevice[write.Device].Count == 0) _byDevice.Remove(write.Device);
     }

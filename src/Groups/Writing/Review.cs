@@ -9,7 +9,7 @@ internal sealed class Review(GroupLogs logs, IWriteObserver observer)
     /// <summary>Shows the stored review. Call it once, after a start.</summary>
     public void Load()
     {
-        foreach (var (_, note) in logs.Diary.All(Note.Review))
+        foreach (var (_, note) in logs.Diary.All(Note.ReviewItem))
         {
             var reader = new FieldReader(note);
             Show(OpenedWrite.Read(logs.Group, reader), ReasonCodec.Read(reader.Bytes().Span));
@@ -28,14 +28,14 @@ internal sealed class Review(GroupLogs logs, IWriteObserver observer)
 
         // A failed condition quotes the values that it has seen, and the note must fit into one record.
         if (ReasonCodec.Write(reason).Length > ReasonBytesMax) reason = EntryJudge.Refusal("A condition does not hold.");
-        logs.Diary.Put(Note.Review, write.Id, write.Write(new()).Bytes(ReasonCodec.Write(reason)).ToArray());
+        logs.Diary.Put(Note.ReviewItem, write.Id, write.Write(new()).Bytes(ReasonCodec.Write(reason)).ToArray());
         Show(write, reason);
     }
 
     public void Dismiss(ContentHash write)
     {
-        if (!logs.Diary.Has(Note.Review, write)) return;
-        logs.Diary.Remove(Note.Review, write);
+        if (!logs.Diary.Has(Note.ReviewItem, write)) return;
+        logs.Diary.Remove(Note.ReviewItem, write);
         observer.RemoveFromReview(write);
     }
 

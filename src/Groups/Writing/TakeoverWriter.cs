@@ -55,6 +55,6 @@ internal sealed class TakeoverWriter(GroupLogs logs, OwnKeys own, GroupReader re
         while (side.Roster.Term.Number < term);
 
         lines.Consider(side, null);
-        return logs.Roster.Has(last.Chapter) ? null : Ruling.No("the phrase is not that of an owner whom this device trusts");
+        return logs.Roster.Has(last.ChapterId) ? null : Ruling.No("the phrase is not that of an owner whom this device trusts");
     }
 }

@@ -20,7 +20,7 @@ internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds see
     /// <summary>Takes back the own writes of all chapters that the state does not have yet, on any branch.</summary>
     public void TakeBack(FinalState state)
     {
-        int first = logs.Roster.FindChapter(state.Place.Chapter)!.Index;
+        int first = logs.Roster.FindChapter(state.Place.ChapterId)!.Index;
         var writes = seeds.OpenedChapters.Where(chapter => !(logs.Roster.FindChapter(chapter)?.Index < first)).SelectMany(OwnWritesIn);
         foreach (var write in writes.Where(write => write.Number > state.NumberOf(write.Device)).OrderBy(write => write.Number).ToList())
         {

@@ -58,7 +58,7 @@ internal sealed class Welcomer(GroupLogs logs, OwnKeys own, ReceivedSecrets secr
 
     private IEnumerable<KeyId> AuthorsFor(Reader reader)
     {
-        var pending = logs.Entries.List.Entries.Where(entry => entry.Body is ChapterEntry.Welcome welcome && welcome.Reader == reader.Key);
+        var pending = logs.Entries.List.Entries.Where(entry => entry.Body is ChapterEntry.Welcome welcome && welcome.ReaderId == reader.Key);
         return SealedAuthorsFor(reader).Concat(pending.Select(entry => entry.Author));
     }
 

@@ -29,7 +29,7 @@ internal sealed class Wishes(GroupLogs logs, OwnKeys own)
     public void Load()
     {
         logs.Extending += decision => _asked.FindAll(asked => asked.Entry.Id == decision.Request).ForEach(asked => Finish(asked, null));
-        foreach (var (key, note) in logs.Diary.All(Note.Wish))
+        foreach (var (key, note) in logs.Diary.All(Note.OwnRequest))
         {
             var reader = new FieldReader(note);
             _asked.Add(new(key, reader.Hash(), GroupEntry.ReadStored(logs.Group, reader.Bytes()), null));
@@ -38,7 +38,7 @@ internal sealed class Wishes(GroupLogs logs, OwnKeys own)
 
     public bool Has(EntryKind kind) => _asked.Exists(asked => asked.Entry.Body.Kind == kind);
 
-    public bool HasCardOf(KeyId reader) => _asked.Exists(asked => asked.Entry.Body is Request.Card card && card.Admission.Card.Reader == reader);
+    public bool HasCardOf(KeyId reader) => _asked.Exists(asked => asked.Entry.Body is Request.Card card && card.Admission.Card.ReaderId == reader);
 
     /// <summary>Asks for a change. A phrase stays in memory until the wish is done, and is never stored.</summary>
     public Wish Add(EntryBody body, SecretKey author)
@@ -77,7 +77,7 @@ internal sealed class Wishes(GroupLogs logs, OwnKeys own)
     private bool IsFulfilled(EntryBody body) => body switch
     {
         Request.Give give => Roster.RightOf(give.Person) >= give.Right,
-        Request.Card card => Roster.FindReader(card.Admission.Card.Reader) is { IsIn: true } reader && reader.Person == card.Admission.Card.Person.KeyId,
+        Request.Card card => Roster.FindReader(card.Admission.Card.ReaderId) is { IsIn: true } reader && reader.Person == card.Admission.Card.Person.KeyId,
         Request.End end => RosterJudge.IsStale(Roster, end) && Roster.Present.Format >= end.Format,
         Removal.Take take => take.Items.All(item => Roster.RightOf(item.Person) <= item.Right),
         Removal.Strike strike => Roster.IsStruck(strike.Person.KeyId, strike.Device),
@@ -108,12 +108,12 @@ internal sealed class Wishes(GroupLogs logs, OwnKeys own)
         return wasTaken ? Ruling.No("somebody has removed the person or lowered her right meanwhile") : null;
     }
 
-    private void Save(Asked asked) => logs.Diary.Put(Note.Wish, asked.Key, new FieldWriter().Hash(asked.FirstAt).Bytes(asked.Entry.Bytes.Span).ToArray());
+    private void Save(Asked asked) => logs.Diary.Put(Note.OwnRequest, asked.Key, new FieldWriter().Hash(asked.FirstAt).Bytes(asked.Entry.Bytes.Span).ToArray());
 
     private void Finish(Asked asked, Reject? error)
     {
         _asked.Remove(asked);
-        logs.Diary.Remove(Note.Wish, asked.Key);
+        logs.Diary.Remove(Note.OwnRequest, asked.Key);
         asked.Wish.Finish(error);
     }
 

@@ -19,6 +19,7 @@ public sealed class MemberTests
 
         Assert.True(eve.Replica.Own.WasRemoved);
         Assert.Equal(Outbox.Removed, eve.Review[write]);
+        Assert.True(eve.Replica.ProgressWith(null) is { IsSynced: true, Untaken: 0 });
         Assert.Equal(0, eve.Replica.Parts.Logs.Chapters.Of(eve.Roster.Present).Count);
         Assert.Equal(["a"], network.Ann.FinalSeats.Keys);
     }

@@ -131,7 +131,7 @@ public sealed class ChapterRuleTests
         Sign(author, new ChapterEntry.Key(Group, TestPerson.SecretOf(author).Boxes.Bytes.AsMemory(0, GroupCrypto.KeyBytes), new byte[boxes * GroupCrypto.KeyBytes]));
 
     private GroupEntry Welcome(string author, string reader, int seeds = 1) =>
-        Sign(author, new ChapterEntry.Welcome(_draft.Start.Chapter, Key(reader), new byte[Envelope.Bytes + (seeds * GroupCrypto.KeyBytes)]));
+        Sign(author, new ChapterEntry.Welcome(_draft.Start.ChapterId, Key(reader), new byte[Envelope.Bytes + (seeds * GroupCrypto.KeyBytes)]));
 
     private Block BlockOf(GroupEntry[] entries, string sealer = "relay", ContentHash? at = null) =>
         Block.Of(Sign(sealer, new ChapterSeal(_log.Tip, at ?? _draft.Head, ChapterSeal.OrderOf(entries))), entries);

@@ -409,7 +409,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             failure: _ => new RemovedFound(id, null));
 
     // A removed member could otherwise stop a private object that counts against her quota, by filling that quota with other data.
-    private bool MayChangePayer(HostedObject hosted) => hosted.Stopped == RelayStop.KeyBytes && PrivateObjects.IsPrivate(_setup.Journal, hosted.Id);
+    private bool MayChangePayer(HostedObject hosted) => hosted.Stopped == RelayStop.KeyBytes && RemovedDevices.HasMembers(_setup.Journal, hosted.Id);
 
     private void FindPayers(HostedObject hosted, bool isRetry) =>
         _objects.Ask(new ObjectsProtocol.ToObject(hosted.Id, new ObjectProtocol.Ask(new GetPayers($"{hosted.Owner}"))), ReplyTimeout).PipeTo(

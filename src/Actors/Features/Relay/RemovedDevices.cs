@@ -43,10 +43,13 @@ internal sealed class RemovedDevices
         .Where(id => !_access.TryGetValue(id, out var access) || access.Members.Contains(key.ToString()))
         .Any(id => !PrivateObjects.IsHome(_journal, id));
 
+    /// <summary>Returns true for a private object or a group, whose members a relay can see.</summary>
+    public static bool HasMembers(IJournal journal, ContentHash id) => PrivateObjects.IsPrivate(journal, id) || StoredGroups.IsGroup(journal, id);
+
     public void OnGrew(ContentHash id)
     {
         if (_keys.Length == 0) return;
-        if (!_queries.TryGetValue(id, out var state)) _queries[id] = state = new() { IsPrivate = PrivateObjects.IsPrivate(_journal, id) };
+        if (!_queries.TryGetValue(id, out var state)) _queries[id] = state = new() { IsPrivate = HasMembers(_journal, id) };
         if (!state.IsPrivate) return;
         state.MustRepeat = state.IsRunning;
         if (state.IsRunning) return;

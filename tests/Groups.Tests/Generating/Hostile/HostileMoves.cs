@@ -102,7 +102,7 @@ internal sealed class HostileMoves(World world)
     {
         var reader = puppet.Target.Key;
         line = Archive.Lines.LastOrDefault(each => each.Number > 0 && each.IsDevice(reader) && !each.Before.IsDevice(reader)) ?? line;
-        var blocks = Archive.BlocksUpTo(Archive.PlacesIn(line.Chapter)[^1]).TakeWhile(block => !block.Entries.Any(entry => (entry.Body as ChapterEntry.Welcome)?.Reader == reader));
+        var blocks = Archive.BlocksUpTo(Archive.PlacesIn(line.Chapter)[^1]).TakeWhile(block => !block.Entries.Any(entry => (entry.Body as ChapterEntry.Welcome)?.ReaderId == reader));
         place = blocks.Select(Archive.PlaceAfter).LastOrDefault() ?? ChapterPlace.StartOf(line.Chapter.Id);
         Offer(puppet, line, place, _entries.Welcome(line, Dice.Pick(line.Devices.Where(Coalition.Keys.Contains), Coalition.PickAuthor(line)), reader));
     }

@@ -45,7 +45,7 @@ internal sealed class HostileRequests(World world)
         var known = at.Roles.Keys.Order().Where(key => at.Roles[key].Kind == ReaderKind.Link && (Coalition.Keys.Contains(key) || Coalition.Links.Contains(key)));
         var link = TestPerson.SecretOf(Dice.Pick(known.Where(key => at.Links.ContainsKey(key) || Dice.Chance(30)), TestPerson.KeyOf("lx"))).Signing;
         var card = OwnCard();
-        var author = card.Device is not null && Dice.Chance(90) ? card.Reader : Coalition.PickAuthor(at);
+        var author = card.Device is not null && Dice.Chance(90) ? card.ReaderId : Coalition.PickAuthor(at);
         var join = new Request.Join(at.Id, link.PublicKey, [Admission.Create(TestPerson.SecretOf(author), card, Secret())]);
         return Coalition.Sign(join.SignedBy(link, world.Archive.Group, author), author);
     }

@@ -50,5 +50,5 @@ internal sealed class HostileSeals(World world)
     private GroupEntry Sign(EntryBody seal, Line at) =>
         Dice.Chance(Coalition.Keys.Contains(at.Sealer) ? 2 : 50) ? Forgery.Of(world.Archive.Group, seal, at.Sealer) : Coalition.Sign(seal, Coalition.PickSealer(at));
 
-    private ChapterPlace Last(ChapterPlace place) => Dice.Chance(90) ? place : new(place.Chapter, place.Count + Dice.Of(1, 1, 900), Dice.Hash());
+    private ChapterPlace Last(ChapterPlace place) => Dice.Chance(90) ? place : new(place.ChapterId, place.Count + Dice.Of(1, 1, 900), Dice.Hash());
 }

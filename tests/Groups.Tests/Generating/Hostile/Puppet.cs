@@ -76,7 +76,7 @@ internal sealed class Puppet
     private ChapterPlace PlaceIn(ContentHash chapter)
     {
         if (_world.Dice.Chance(8)) return _world.Dice.Pick(Archive.PlacesIn(Archive[chapter]));
-        return _roster.Select(block => ((LineSeal)block.Seal.Body).Ending).FirstOrDefault(last => last?.Chapter == chapter) ?? _place;
+        return _roster.Select(block => ((LineSeal)block.Seal.Body).Ending).FirstOrDefault(last => last?.ChapterId == chapter) ?? _place;
     }
 
     private byte[]? PieceOf(GetPiece get)

@@ -55,10 +55,10 @@ internal sealed class Archive
 
     public void AddChapterBlock(Block block) => _chapterBlocks.TryAdd(block.Id, block);
 
-    public IEnumerable<GroupEntry> EntriesOf<T>(Line chapter) where T : ChapterEntry => Entries.Where(entry => (entry.Body as T)?.Chapter == chapter.Id);
+    public IEnumerable<GroupEntry> EntriesOf<T>(Line chapter) where T : ChapterEntry => Entries.Where(entry => (entry.Body as T)?.ChapterId == chapter.Id);
 
     /// <summary>Returns the places after each seal of a chapter, on all branches, and first its beginning.</summary>
-    public List<ChapterPlace> PlacesIn(Line chapter) => [ChapterPlace.StartOf(chapter.Id), .. ChapterBlocks.Select(PlaceAfter).Where(place => place.Chapter == chapter.Id)];
+    public List<ChapterPlace> PlacesIn(Line chapter) => [ChapterPlace.StartOf(chapter.Id), .. ChapterBlocks.Select(PlaceAfter).Where(place => place.ChapterId == chapter.Id)];
 
     /// <summary>Returns a chapter's blocks up to a place. The first ones are missing if a seal names an invented one.</summary>
     public List<Block> BlocksUpTo(ChapterPlace place)
@@ -76,6 +76,6 @@ internal sealed class Archive
     public static ChapterPlace PlaceAfter(Block block)
     {
         var after = ((ChapterSeal)block.Seal.Body).After;
-        return new(after.Chapter, after.Count + 1, block.Id);
+        return new(after.ChapterId, after.Count + 1, block.Id);
     }
 }

@@ -11,7 +11,7 @@ internal static class ChapterAudit
     {
         var seal = (ChapterSeal)block.Seal.Body;
         var at = head.Seals.Find(line => line.Id == seal.At);
-        Law.Require(at?.Chapter.Id == seal.After.Chapter, "authority", "a chapter's seal names a roster seal of another chapter or line");
+        Law.Require(at?.Chapter.Id == seal.After.ChapterId, "authority", "a chapter's seal names a roster seal of another chapter or line");
         Law.Require(block.Seal.Author == at.Sealer, "authority", "a stranger has sealed a chapter");
 
         var blocks = archive.BlocksUpTo(seal.After);
@@ -32,10 +32,10 @@ internal static class ChapterAudit
         bool isAllowed = entry.Body switch
         {
             ChapterEntry.Transaction => power >= Right.Write,
-            ChapterEntry.Welcome welcome => at.Readers.Contains(welcome.Reader) && (power >= Right.Manage || at.Roles[welcome.Reader].Person == at.PersonOf(entry.Author)),
+            ChapterEntry.Welcome welcome => at.Readers.Contains(welcome.ReaderId) && (power >= Right.Manage || at.Roles[welcome.ReaderId].Person == at.PersonOf(entry.Author)),
             _ => true,
         };
-        Law.Require(isAllowed && at.IsDevice(entry.Author) && ((ChapterEntry)entry.Body).Chapter == at.Chapter.Id, "authority", "an entry's author has no right");
+        Law.Require(isAllowed && at.IsDevice(entry.Author) && ((ChapterEntry)entry.Body).ChapterId == at.Chapter.Id, "authority", "an entry's author has no right");
     }
 
     private static void CheckOnce(GroupEntry entry, Line at, List<GroupEntry> earlier)
@@ -44,8 +44,8 @@ internal static class ChapterAudit
         var own = alike.FindAll(other => other.Author == entry.Author);
         bool isFine = entry.Body switch
         {
-            ChapterEntry.Transaction write => write.After == (own.LastOrDefault()?.Id ?? write.Chapter),
-            ChapterEntry.Welcome welcome => own.TrueForAll(other => ((ChapterEntry.Welcome)other.Body).Reader != welcome.Reader),
+            ChapterEntry.Transaction write => write.After == (own.LastOrDefault()?.Id ?? write.ChapterId),
+            ChapterEntry.Welcome welcome => own.TrueForAll(other => ((ChapterEntry.Welcome)other.Body).ReaderId != welcome.ReaderId),
             _ => alike.TrueForAll(other => at.PersonOf(other.Author) != at.PersonOf(entry.Author)),
         };
         Law.Require(isFine, "bounds", "a key or welcome is repeated, or a device's writes are out of order");

@@ -18,7 +18,7 @@ internal sealed class Eavesdropper(Archive archive)
     public bool Opens(KeyId reader, GroupEntry transaction, Line at)
     {
         Tries++;
-        var welcomes = _welcomes.Where(each => at.Has(each.At) && ((ChapterEntry.Welcome)each.Entry.Body).Reader == reader).Select(each => each.Entry);
+        var welcomes = _welcomes.Where(each => at.Has(each.At) && ((ChapterEntry.Welcome)each.Entry.Body).ReaderId == reader).Select(each => each.Entry);
         var seeds = archive.EntriesOf<ChapterEntry.Key>(at.Chapter).Concat(welcomes).SelectMany(entry => SeedsIn(entry, reader));
         return seeds.Any(seed => TransactionCipher.TryDecrypt(transaction, archive.ChapterKey(at.Chapter, seed)) is not null);
     }
@@ -37,7 +37,7 @@ internal sealed class Eavesdropper(Archive archive)
 
     private byte[][] OpenEachBox(ChapterEntry.Key key, MemberSecret secret)
     {
-        var boxes = Archive.BoxesFor(archive[key.Chapter], Enumerable.Repeat(secret.Signing.KeyId, key.BoxCount));
+        var boxes = Archive.BoxesFor(archive[key.ChapterId], Enumerable.Repeat(secret.Signing.KeyId, key.BoxCount));
         return [.. Enumerable.Range(0, key.BoxCount).Select(index => boxes.Open(key, index, secret.Derive("x25519")))];
     }
 }

@@ -142,8 +142,8 @@ internal sealed class Line
     {
         foreach (var (card, _) in admissions)
         {
-            SetRole(card.Reader, card.Device is null ? ReaderKind.Phrase : ReaderKind.Device, card.Person.KeyId);
-            if (!Readers.Contains(card.Reader)) Readers = Readers.Add(card.Reader);
+            SetRole(card.ReaderId, card.Device is null ? ReaderKind.Phrase : ReaderKind.Device, card.Person.KeyId);
+            if (!Readers.Contains(card.ReaderId)) Readers = Readers.Add(card.ReaderId);
         }
     }
 

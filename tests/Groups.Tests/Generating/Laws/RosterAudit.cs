@@ -29,7 +29,7 @@ internal static class RosterAudit
     private static void CheckSeal(Line old, Line now)
     {
         Require(now.Seal!.Number == now.Number, "a seal has a false number");
-        Require(now.Seal.Ending?.Chapter == (now.Chapter == now ? old.Chapter.Id : null), "a seal names a last seal of another chapter");
+        Require(now.Seal.Ending?.ChapterId == (now.Chapter == now ? old.Chapter.Id : null), "a seal names a last seal of another chapter");
         if (now.Seal is RosterSeal seal) Require(now.Block!.Seal.Author == old.Sealer && seal.Reign == old.Reign.Id, "a stranger has sealed");
         if (now.Request.Body is Request request) Require(old.Seals.Skip(old.Chapter.Number).Any(line => line.Id == request.At), "a saved request counts");
 

@@ -50,8 +50,8 @@ internal sealed class StateAudit(World world, TestNode node)
     {
         // A takeover may have ended the line that the device has read, so its own place comes first.
         var place = Parts.Reader.Final!.Place;
-        var next = world.Archive[place.Chapter].Chapters.FirstOrDefault(each => each.Seal?.Ending!.Chapter == chapter);
-        return world.Truth.KeyAt(next?.Seal!.Ending ?? (place.Chapter == chapter ? place : head.Seal?.Ending ?? place));
+        var next = world.Archive[place.ChapterId].Chapters.FirstOrDefault(each => each.Seal?.Ending!.ChapterId == chapter);
+        return world.Truth.KeyAt(next?.Seal!.Ending ?? (place.ChapterId == chapter ? place : head.Seal?.Ending ?? place));
     }
 
     private bool HasUntrustedWelcome() =>
@@ -67,8 +67,8 @@ internal sealed class StateAudit(World world, TestNode node)
 
     private bool Follows(ChapterPlace place, ChapterPlace earlier)
     {
-        var ends = world.Archive[place.Chapter].Chapters.Select(chapter => chapter.Seal?.Ending).Append(place);
-        if (ends.FirstOrDefault(end => end?.Chapter == earlier.Chapter) is not { } last) return false;
+        var ends = world.Archive[place.ChapterId].Chapters.Select(chapter => chapter.Seal?.Ending).Append(place);
+        if (ends.FirstOrDefault(end => end?.ChapterId == earlier.ChapterId) is not { } last) return false;
         return earlier.Count == 0 || world.Archive.BlocksUpTo(last).Exists(block => block.Id == earlier.Tip);
     }
 }

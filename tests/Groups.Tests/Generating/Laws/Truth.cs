@@ -32,7 +32,7 @@ internal sealed class Truth(Archive archive)
     public TrueState At(ChapterPlace place)
     {
         if (_states.TryGetValue(place, out var state)) return state;
-        var chapter = archive[place.Chapter];
+        var chapter = archive[place.ChapterId];
         state = chapter.Seal is { } start ? At(start.Ending!) : new(ImmutableSortedDictionary.Create<string, SeatWrite>(StringComparer.Ordinal), [], []);
         if (KeyAt(place) is not { } key) return _states[place] = state;
         foreach (var block in archive.BlocksUpTo(place))

@@ -149,7 +149,7 @@ internal sealed class Witness
 
     private byte[] SeedOf(ChapterEntry.Key key)
     {
-        var chapter = Archive[key.Chapter];
+        var chapter = Archive[key.ChapterId];
         var boxes = Archive.BoxesFor(chapter, chapter.Readers);
         byte[] seed = boxes.Open(key, 0, TestPerson.SecretOf(chapter.Readers[0]).Derive("x25519"));
         Law.Require(boxes.IsTrue(key, seed) == true, "secrecy", "an honest key is not for exactly the chapter's readers");

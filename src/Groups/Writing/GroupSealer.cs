@@ -2,7 +2,7 @@ namespace Hhs.Groups;
 
 /// <summary>Seals the pending entries and requests, if this node is the group's sealer. It needs no key of the group.</summary>
 /// <remarks>A seal shares one commit with its entries, and leaves the node only after that commit. Source: docs/protocol/groups.md#what-nodes-do.</remarks>
-internal sealed class Sealer(GroupLogs logs, OwnKeys own, GroupEnvironment environment)
+internal sealed class GroupSealer(GroupLogs logs, OwnKeys own, GroupEnvironment environment)
 {
     /// <summary>Seals all that counts. After its own fork it waits for an owner, because each further seal would deepen the split.</summary>
     public void Run()
