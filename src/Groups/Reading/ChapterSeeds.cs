@@ -53,7 +53,8 @@ internal sealed class ChapterSeeds(GroupLogs logs, ReceivedSecrets secrets, Grou
     private Roster Roster => logs.Roster;
 
     private IEnumerable<(ContentHash Chapter, ReadOnlyMemory<byte> Seed)> TrueSeeds() =>
-        logs.Diary.All(Note.KeyCheck).Where(note => note.Value.Length > HashBytes).Select(note => (new FieldReader(note.Value).Hash(), note.Value[HashBytes..]));
+        logs.Diary.All(Note.KeyCheck).Where(note => note.Value.Length > HashBytes)
+            .Select(note => (new FieldReader(note.Value).Hash(), note.Value[HashBytes..]));
 
     private Seed? Find(Chapter chapter, ChapterLog log, byte[] secret)
     {

@@ -25,7 +25,8 @@ internal sealed record Origin(ContentHash Chapter, ContentHash File, ContentHash
         return new(chapter, encrypted.File, encrypted.Digest, key, default);
     }
 
-    public void Save(Diary diary) => diary.Put(Note.OriginFile, default, new FieldWriter().Hash(Chapter).Hash(File).Hash(Digest).Bytes(Key).Hash(Seal).ToArray());
+    public void Save(Diary diary) =>
+        diary.Put(Note.OriginFile, default, new FieldWriter().Hash(Chapter).Hash(File).Hash(Digest).Bytes(Key).Hash(Seal).ToArray());
 
     /// <summary>Returns null if the file is incomplete, or is no state under this key.</summary>
     public GroupState? TryLoad(BaseFiles files) => BaseCipher.TryDecrypt(Digest, files.ReadAll(File), Key) is { } text ? BaseCodec.TryRead(text) : null;
