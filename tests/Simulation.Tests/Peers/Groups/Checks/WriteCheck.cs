@@ -19,7 +19,8 @@ internal sealed class WriteCheck(Club club, HashSet<string> everFinal)
         bool counts = _counted.Contains(write.Receipt);
         if (!counts && everFinal.Contains(write.Receipt) && !club.WasSealerRestored) return "was final, but does not count";
         if (write.Id is not { } id) return counts && WasRefused(write) ? "was refused at once, but counts" : null;
-        if (write.Device.Group is not { View: var view, Replica.Own.IsIn: var isIn }) return "is on a device that cannot load the group";
+        if (write.Device.Group is not { View: var view }) return "is on a device that cannot load the group";
+        bool isIn = club.Members.Contains(write.Device);
         if (view.Writes.FindInReview(id)?.Verdict?.Reason is not { } reason)
         {
             bool isDenied = isIn && view.Show().Settlement.Explain(id) is { IsFinal: false } or { Verdict.IsLive: false };
