@@ -69,7 +69,7 @@ internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
             new("first-sync 20 1 --app --no-tenth", TimeoutMinutes: 10),
             new("crowd 3", TimeoutMinutes: 10),
             new("group 30 0 app --alone --guests=3", TimeoutMinutes: 10),
-            new("group-aims 10 2 2 2 1 final relay write", TimeoutMinutes: 10),
+            new("group-aims 10 2 2 2 1 final relay write --tiered", TimeoutMinutes: 10),
             new("tab 10 1", TimeoutMinutes: 10),
             new("soak 1000 100 1000", TimeoutMinutes: 10),
         ]),

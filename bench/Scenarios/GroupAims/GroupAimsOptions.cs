@@ -11,14 +11,17 @@ internal sealed record GroupAimsOptions(int Posts, int Members, int Online, int 
     /// <summary>The folder that keeps the groups' histories for later runs, or null.</summary>
     public string? Histories => Words.LastOrDefault(word => word.StartsWith(HistoriesOption, StringComparison.Ordinal))?[HistoriesOption.Length..];
 
+    /// <summary>True if the measured relays and apps keep tiered compilation. They then start sooner, but their times vary more.</summary>
+    public bool IsTiered => Words.Contains(TieredOption);
+
     /// <summary>The guests of a history in which their number is not the subject.</summary>
     public int UsualGuests => Math.Min(Members, 60);
 
     /// <summary>Returns the reason why the scenario cannot run, or null.</summary>
     public string? FindError()
     {
-        if (Words.FirstOrDefault(word => !AllRows.Contains(word) && word != HistoriesOption + Histories) is { } unknown)
-            return $"unknown '{unknown}': use {string.Join(", ", AllRows)} or {HistoriesOption}FOLDER";
+        if (Words.FirstOrDefault(word => !AllRows.Contains(word) && word != TieredOption && word != HistoriesOption + Histories) is { } unknown)
+            return $"unknown '{unknown}': use {string.Join(", ", AllRows)}, {TieredOption} or {HistoriesOption}FOLDER";
         if (Posts < GroupScreen.PageSize) return $"POSTS must be at least {GroupScreen.PageSize}";
         if (Members is < 2 or > 2_000) return "MEMBERS must be from 2 to 2000";
         if (Online < 1 || Writes < 1 || Rounds < 1) return "ONLINE, WRITES and ROUNDS must be at least 1";
@@ -26,7 +29,7 @@ internal sealed record GroupAimsOptions(int Posts, int Members, int Online, int 
         return hasPages && Site.Folder is null ? "pages need 'dotnet publish src/Tab -c Release -o artifacts/tab'" : null;
     }
 
-    private const string HistoriesOption = "--histories=";
+    private const string HistoriesOption = "--histories=", TieredOption = "--tiered";
 
     private static readonly string[] AllRows = ["final", "relay", "write", "visit", "removal", "sync"];
 }

@@ -15,8 +15,11 @@ internal static class GroupAimsScenario
         }
 
         // The measured relays and apps optimize each method at its first call. Tiered compilation would go on in bursts for minutes.
-        Environment.SetEnvironmentVariable("DOTNET_TieredCompilation", "0");
-        Environment.SetEnvironmentVariable("DOTNET_ReadyToRun", "0");
+        if (!options.IsTiered)
+        {
+            Environment.SetEnvironmentVariable("DOTNET_TieredCompilation", "0");
+            Environment.SetEnvironmentVariable("DOTNET_ReadyToRun", "0");
+        }
 
         var temporary = Directory.CreateTempSubdirectory("hhs-bench-");
         var (folder, lines) = (temporary.FullName, new List<Comparison>());
