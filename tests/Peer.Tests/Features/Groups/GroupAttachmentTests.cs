@@ -56,6 +56,8 @@ public sealed class GroupAttachmentTests : Clubs
 
         bob.Opened.SetOnline(true);
         await ofBob.WatchReviewAsync(Cancel).FirstAsync(review => review.Count == 1, Cancel);
+        // The review also lists a rollback that is not final, which cannot be dismissed.
+        await ofBob.WatchStatusAsync(Cancel).FirstAsync(status => status.Unsealed == 0, Cancel);
         await bob.DisposeAsync();
         bob = Start("bob", relay);
         ofBob = await OpenAlbumAsync(bob.Groups);
