@@ -19,5 +19,5 @@ internal static class PeerReport
         }
     }
 
-    private static string Describe(Progress? progress) => $"{progress?.Head.Short} with {progress?.Next?.Count} blocks of {progress?.Next?.Chapter.Short}";
+    private static string Describe(Progress? progress) => $"{progress?.Head.Short} with {progress?.Next?.Count} blocks of {progress?.Next?.ChapterId.Short}";
 }
