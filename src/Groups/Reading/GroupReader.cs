@@ -60,16 +60,6 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
         Advance();
     }
 
-    /// <summary>Goes on from the newest base if the device has returned after a removal, and no welcome may give it the next chapter's seed.</summary>
-    public void SkipAbsence(Reader device)
-    {
-        if (loader.MustSkip || Chapter is not { End: not null } chapter || Roster.ReaderAt(device.Key, chapter.Start) is not null) return;
-        int lastWithheld = Roster.ChapterAt(device.In).Index - ChapterClaims.SeedsOwedTo(Roster, device);
-        if (chapter.Index > lastWithheld || logs.Chapters.FindComplete(chapter) is null || seeds.Of(chapter) is not null) return;
-        loader.MustSkip = true;
-        Advance();
-    }
-
     /// <summary>Reads the kept chapters again, and returns their writes with the verdicts, the oldest first.</summary>
     public IEnumerable<(OpenedWrite Write, int At, SettledVerdict Verdict)> History()
     {

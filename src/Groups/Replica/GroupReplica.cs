@@ -177,7 +177,6 @@ internal sealed class GroupReplica : IOutbox
         if (!hasOrigin && (Own.Device is null || !Parts.Joining.Accepts(Roster))) return false;
         var reader = Parts.Reader;
         reader.Advance();
-        if (Own.Reader is { IsIn: true } device) reader.SkipAbsence(device);
         Parts.PendingWrites.Advance(reader);
         Parts.Outbox.GiveUpHopeless(reader.IsCurrent ? reader.Final : null);
         if (reader.IsCurrent) Parts.Undone.Report();
