@@ -1,5 +1,3 @@
-using Hhs.Protocols;
-
 namespace Hhs.Groups;
 
 /// <summary>The requests that would count now, and wait for a seal. Nodes pass them on, so that a sealer cannot hide a removal.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>An entry that a device writes into a chapter. Source: docs/protocol/groups.md#chapters.</summary>
