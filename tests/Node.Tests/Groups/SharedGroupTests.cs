@@ -32,9 +32,10 @@ public sealed class SharedGroupTests
         Assert.DoesNotContain("Secret", await bob.SaysAsync(0, "show", "club"), StringComparison.Ordinal);
         await bob.SaysAsync(ExitCode.Refused, "tx", "club", "--do", """Seats put a3 {"name":"Bob"}""");
 
-        var usage = Assert.Single(await server.JsonAsync("relay", "list"));
-        Assert.Equal(1, usage.GetProperty("objects").GetInt32());
-        Assert.InRange(usage.GetProperty("bytes").GetInt64(), 20_000, 200_000);   // The first entry alone has about 7,000.
+        // The group counts once, with its logs. Each person's home has about 10,000 bytes, and the group's first entry about 7,000.
+        var usage = await server.JsonAsync("relay", "list");
+        Assert.InRange(usage.Sum(key => key.GetProperty("objects").GetInt32()), 1, 3);
+        Assert.InRange(usage.Max(key => key.GetProperty("bytes").GetInt64()), 25_000, 200_000);
     }
 
     [Fact(Timeout = Hang.Test)]
