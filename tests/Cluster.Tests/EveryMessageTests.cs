@@ -134,6 +134,8 @@ public sealed class EveryMessageTests : IAsyncLifetime
     {
         // No command changes an attachment, so it is a target of questions alone.
         _targets.Add(Of(await ElsewhereAsync(async () => await Here.OpenAsync((await Here.Attachments.AddAsync(new MemoryStream([1]), "file")).Id))));
+        const string Rules = """{ "amend": {}, "maps": { "x": { "fields": {}, "add": {} } } }""";
+        _targets.Add(Of(await ElsewhereAsync(() => new Groups.DeviceGroups(Here.Device).FoundOrOpenAsync(Guid.NewGuid().ToString(), Rules))));
         // A cluster has no presence, and keys are not for sending.
         foreach (var type in TypesOf<IObjectQuery>().Where(type => type != typeof(PresenceMessages.GetKeys)))
         {
