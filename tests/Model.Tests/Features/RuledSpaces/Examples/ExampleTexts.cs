@@ -25,8 +25,18 @@ internal static partial class ExampleTexts
     public static string[] In(string file)
     {
         string text = File.ReadAllText(Path.Combine(Root, file));
-        return Path.GetExtension(file) == ".json" ? [ExampleSpace.Read(text).Text] : [.. RulesObject().Matches(text).Select(match => match.Value)];
+        return Path.GetExtension(file) == ".json" ? [ExampleSpace.Read(text).Text] : [.. RulesObject().Matches(text).Select(match => WithFields(match.Value, text))];
     }
+
+    // In C#, a group's rules may leave the fields to the record beside them.
+    private static string WithFields(string rules, string page) => RecordOfStrings().Matches(page).Aggregate(rules, (text, record) =>
+    {
+        string fields = string.Join(", ", record.Groups["name"].Captures.Select(name => $"\"{name.Value.ToLowerInvariant()}\": \"string\""));
+        return Regex.Replace(text, $"(\"{record.Groups["type"]}s\": {{)(?=\\s*\"add\")", $"$1 \"fields\": {{ {fields} }},");
+    });
+
+    [GeneratedRegex(@"record (?<type>\w+)\((string (?<name>\w+)(, )?)+\);")]
+    private static partial Regex RecordOfStrings();
 
     private static string FindRoot()
     {
