@@ -109,7 +109,7 @@ public sealed class ResultsAsJsonTests
 
     // What is used, and not looked at.
     private static readonly Type[] NoData = [typeof(HhsNode), typeof(ActorSystem), typeof(Props), typeof(IJournal), typeof(ObjectHandle), typeof(CapabilitiesHandle), typeof(SetHandle), typeof(TextTyping), typeof(SequenceTyping), typeof(ObjectPresence), typeof(AttachmentStore),
-        typeof(NodeObjects), typeof(NodeParts), typeof(NodePeers), typeof(PrivateMembers), typeof(UserDevices)];
+        typeof(NodeObjects), typeof(NodeParts), typeof(NodePeers), typeof(PrivateMembers), typeof(UserDevices), typeof(Hhs.Groups.UserGroups)];
 
     // Views of a space that is here: written, and not read.
     private static readonly Type[] Views = [typeof(SpaceCreate), typeof(SpaceSnapshot), typeof(TransactionOutcome)];
