@@ -21,7 +21,7 @@ public sealed class QuietTopicsTests
         var hello = new MuxFrame.Hello(default(NodeInstance)) { Rank = CopyRank.Relay };
         byte[] bytes = MuxCodec.Write(hello);
         Assert.Equal([0x80, 2], bytes[^2..]);
-        Assert.Equal(hello, MuxCodec.Read((byte[])[.. bytes[..^1], 0xfa, 1]));
+        Assert.Equal(hello, MuxCodec.Read((byte[])[.. bytes[..^1], 0xf2, 1]));
         Assert.Equal(hello with { Rank = CopyRank.Dialling }, MuxCodec.Read(bytes[..^1]));
     }
 
