@@ -3,7 +3,7 @@ using Akka.Actor;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>What a node's actors know about its groups: which objects are groups, which of them are loaded, and which have reached a relay's quota.</summary>
+/// <summary>Tracks which objects of a node are groups, which groups are loaded, and which have reached a relay's quota.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class NodeGroups
 {

@@ -61,10 +61,10 @@ internal sealed class TestNode : IWriteObserver
     /// <summary>The final verdicts since the last start.</summary>
     public Dictionary<ContentHash, SettledVerdict> Verdicts { get; } = [];
 
-    /// <summary>Who holds each seat, by the final writes.</summary>
+    /// <summary>The holder of each seat, by the final writes.</summary>
     public Dictionary<string, string> FinalSeats => SeatsIn(Final);
 
-    /// <summary>Who holds each seat, with the pending writes.</summary>
+    /// <summary>The holder of each seat, with the pending writes.</summary>
     public Dictionary<string, string> Seats =>
         SeatsIn(Pending.Values.Aggregate(Final, (items, write) => items?.Judge(write.Transaction, write.Author).After));
 
