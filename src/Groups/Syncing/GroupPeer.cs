@@ -78,6 +78,13 @@ internal sealed class GroupPeer(PeerId id, KeyId node, Action<PeerId, byte[]> se
     /// <summary>False while so much is unconfirmed that the peer gets only small messages.</summary>
     public bool HasRoom => SentData - _confirmed < UnconfirmedBytesMax;
 
+    /// <summary>Continues the counts of an earlier stay on the same connection.</summary>
+    public void TakeBudgetsOf(GroupPeer earlier)
+    {
+        (Strikes, StrangerMessages) = (earlier.Strikes, earlier.StrangerMessages);
+        foreach (var (log, records) in earlier._served) _served[log] = records;
+    }
+
     public void Confirm(long received) => _confirmed = received;
 
     public void Send(byte[] message)

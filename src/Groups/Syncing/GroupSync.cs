@@ -21,6 +21,7 @@ internal sealed class GroupSync
     private readonly LaterSeals _laterSeals;
     private readonly List<GroupPeer> _peers = [];
     private readonly Dictionary<PeerId, GroupPeer> _byId = [];
+    private readonly RecentCache<PeerId, GroupPeer> _departedStrangers = new(DepartedMax);
     private (int Forks, bool IsFull, int Keys, int MissingBases) _announced;
     private (int Keys, KeyProof[] All) _proofs = (1, []);
 
@@ -54,13 +55,20 @@ internal sealed class GroupSync
         Leave(id);
         var peer = _byId[id] = new(id, node, _environment.Send);
 
+        // Opening the group again costs a stranger one message, so it must not renew her budgets.
+        if (_departedStrangers.Find(id) is { } earlier && !Access.IsTrusted(earlier)) peer.TakeBudgetsOf(earlier);
+        _departedStrangers.Remove(id);
+
         // The sealer is asked first, because it has everything.
         _peers.Insert(Access.IsSealer(peer) ? 0 : _peers.Count, peer);
     }
 
     public void Leave(PeerId id)
     {
-        if (_byId.Remove(id, out var peer)) _peers.Remove(peer);
+        if (!_byId.Remove(id, out var peer)) return;
+        _peers.Remove(peer);
+        peer.Side = null;
+        if (!Access.IsTrusted(peer)) _departedStrangers.Set(id, peer);
     }
 
     /// <summary>Asks the peers again for the lines and chapters that this node did not want or get.</summary>
@@ -237,7 +245,7 @@ internal sealed class GroupSync
         return _proofs.All;
     }
 
-    private const int StrangerMessagesMin = 1_024;
+    private const int StrangerMessagesMin = 1_024, DepartedMax = 64;
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 }
