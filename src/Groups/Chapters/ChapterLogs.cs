@@ -1,30 +1,32 @@
 using System.Globalization;
+using System.Text;
 using Hhs.Actors.Objects;
 
 namespace Hhs.Groups;
 
 /// <summary>The local copies of a group's chapters. Each is loaded at its first use.</summary>
 /// <remarks>
-/// A chapter normally has one copy. After a fork, the roster can end the chapter on another branch, which is then downloaded into a second copy.
-/// The first one stays, because an owner may have to take over from it.
+/// A chapter normally has one copy. After a fork, the roster can end the chapter on another branch, which is then downloaded into a new copy.
+/// Each copy that the device has read stays, because it may have the only record of an own write, and an owner may have to take over from it.
+/// A further branch is read only after a further takeover, so the sealer alone can fill only two copies.
 /// </remarks>
 internal sealed class ChapterLogs
 {
     private readonly IGroupStore _store;
     private readonly RosterLog _roster;
+    private readonly Diary _diary;
     private readonly Dictionary<(ContentHash Chapter, int Copy), ChapterLog> _loaded = [];
-    private readonly Dictionary<ContentHash, int> _newestCopy = [];
+    private readonly Dictionary<ContentHash, SortedSet<int>> _laterCopies = [];   // The numbers above 0, by chapter.
     private readonly Dictionary<string, ReadOnlyMemory<byte>> _summaries = [];
     private readonly Dictionary<ContentHash, ChapterLog> _complete = [];   // By the seal that ended the chapter.
 
-    public ChapterLogs(IGroupStore store, RosterLog roster)
+    public ChapterLogs(IGroupStore store, RosterLog roster, Diary diary)
     {
-        (_store, _roster) = (store, roster);
+        (_store, _roster, _diary) = (store, roster, diary);
         foreach (string log in Names)
         {
-            var chapter = ChapterIn(log);
             int copy = int.Parse(log.AsSpan(Prefix.Length + ContentHash.TextLength + 1), CultureInfo.InvariantCulture);
-            _newestCopy[chapter] = Math.Max(copy, _newestCopy.GetValueOrDefault(chapter));
+            if (copy > 0) AddCopy(ChapterIn(log), copy);
         }
     }
 
@@ -35,7 +37,8 @@ internal sealed class ChapterLogs
     public long CountRecords() => Names.Sum(log => (long)_store.CountOf(log));
 
     /// <summary>Returns the copy that has the whole chapter, or else the one that is being filled.</summary>
-    public ChapterLog Of(Chapter chapter) => FindComplete(chapter) ?? CopyOf(chapter.Id, _newestCopy.GetValueOrDefault(chapter.Id));
+    /// <remarks>The present chapter is always in the first copy. It is read block by block, so a change of the copy would mix two branches.</remarks>
+    public ChapterLog Of(Chapter chapter) => FindComplete(chapter) ?? CopyOf(chapter.Id, HasBranches(chapter) ? NewestCopyOf(chapter.Id) : 0);
 
     /// <summary>Returns the copy of an ended chapter that reaches its last seal, or null.</summary>
     public ChapterLog? FindComplete(Chapter chapter)
@@ -50,18 +53,25 @@ internal sealed class ChapterLogs
     public int CountOf(Chapter chapter) => Math.Min(Of(chapter).Count, chapter.Last?.Count ?? int.MaxValue);
 
     public IEnumerable<ChapterLog> CopiesOf(ContentHash chapter) =>
-        new[] { 0, _newestCopy.GetValueOrDefault(chapter) }.Distinct().Select(copy => CopyOf(chapter, copy));
+        (_laterCopies.GetValueOrDefault(chapter) ?? Enumerable.Empty<int>()).Prepend(0).Select(copy => CopyOf(chapter, copy));
 
     /// <summary>Returns true if an ended chapter is known to have two branches.</summary>
-    public bool HasBranches(Chapter chapter) => chapter.End is not null && _newestCopy.GetValueOrDefault(chapter.Id) > 0;
+    public bool HasBranches(Chapter chapter) => chapter.End is not null && _laterCopies.ContainsKey(chapter.Id);
 
-    /// <summary>Starts an empty copy of a chapter whose present copy is on a wrong branch.</summary>
+    /// <summary>Notes that the device reads a copy, so that <see cref="StartAgain"/> keeps it.</summary>
+    public void Keep(ChapterLog copy)
+    {
+        if (_laterCopies.ContainsKey(copy.Tip.ChapterId) && !IsKept(copy.Name)) _diary.Put(Note.ReadCopy, KeyOf(copy.Name), default);
+    }
+
+    /// <summary>Starts an empty copy of a chapter whose newest copy is on a wrong branch. It drops that one, unless it is the first or was read.</summary>
     public void StartAgain(Chapter chapter)
     {
-        int wrong = _newestCopy.GetValueOrDefault(chapter.Id);
-        _newestCopy[chapter.Id] = wrong + 1;
-        if (wrong == 0) return;
+        int wrong = NewestCopyOf(chapter.Id);
+        AddCopy(chapter.Id, wrong + 1);
+        if (wrong == 0 || IsKept(NameOf(chapter.Id, wrong))) return;
         _store.Drop(NameOf(chapter.Id, wrong));
+        _laterCopies[chapter.Id].Remove(wrong);
         _loaded.Remove((chapter.Id, wrong));
         _complete.Clear();
     }
@@ -93,6 +103,18 @@ internal sealed class ChapterLogs
     private IEnumerable<string> Names => _store.Logs.Where(log => log.StartsWith(Prefix, StringComparison.Ordinal));
 
     private static ContentHash ChapterIn(string name) => ContentHash.Parse(name.AsSpan(Prefix.Length, ContentHash.TextLength));
+
+    private int NewestCopyOf(ContentHash chapter) => _laterCopies.GetValueOrDefault(chapter)?.Max ?? 0;
+
+    private void AddCopy(ContentHash chapter, int copy)
+    {
+        if (!_laterCopies.TryGetValue(chapter, out var copies)) _laterCopies.Add(chapter, copies = []);
+        copies.Add(copy);
+    }
+
+    private bool IsKept(string name) => _diary.Has(Note.ReadCopy, KeyOf(name));
+
+    private static ContentHash KeyOf(string name) => ContentHash.Of(Encoding.UTF8.GetBytes(name));
 
     private ChapterLog CopyOf(ContentHash chapter, int copy)
     {

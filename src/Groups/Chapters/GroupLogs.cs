@@ -14,7 +14,7 @@ internal sealed class GroupLogs
     public GroupLogs(IGroupStore store, RosterLog roster, Diary diary, Func<long> seconds)
     {
         (RosterLog, Diary, Files, Forks) = (roster, diary, new(store), new(diary, roster));
-        Chapters = new(store, roster);
+        Chapters = new(store, roster, diary);
         Requests = new(diary, roster, seconds);
         Entries = new(diary, roster, Chapters);
         _recordsAtStart = roster.Records + Chapters.CountRecords();

@@ -117,6 +117,7 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
         }
 
         if (seeds.Of(chapter) is not { } seed) return false;
+        logs.Chapters.Keep(log);
         if (!seed.IsCertain) Guesses[chapter.Id] = seed.Entry;
         bases.Check(chapter, Final!.Start, seed.Key);
         if (seed.Key is { } key) ReadBlocks(log, logs.Chapters.CountOf(chapter), key);

@@ -1,4 +1,5 @@
 using Hhs.Model.Types.Sealed;
+using Hhs.Protocols;
 using static Hhs.Groups.GroupMessage;
 
 namespace Hhs.Groups;
@@ -10,6 +11,8 @@ namespace Hhs.Groups;
 /// </remarks>
 internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings holdings, PeerAccess access, RelayRoom room, GroupEnvironment environment)
 {
+    private readonly Dictionary<ContentHash, (PeerId Peer, TimeSpan At)> _refills = [];   // The peer that fills a chapter's new copy, and its last delivery.
+
     public void Advance(IReadOnlyList<GroupPeer> peers)
     {
         var (next, wanted) = (holdings.Next, holdings.WantedBases.ToList());
@@ -61,7 +64,8 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
         if (peer.Known is null) return null;
         if (HasOtherLine(peer) && room.MayDownload) return new GetRoster(KnownSeals(peer.Side?.Roster ?? Roster, peer.SkippedTo));
         if (peer.Known.Next is null || !access.IsTrusted(peer)) return null;
-        if (HasMoreOf(peer, next) && room.MayDownload) return new GetChapter(next.Id, logs.Chapters.CountOf(next) - (IsOnWrongBranch(next) ? 1 : 0));
+        if (HasMoreOf(peer, next) && room.MayDownload && !IsFilledByOther(peer, next))
+            return new GetChapter(next.Id, logs.Chapters.CountOf(next) - (IsOnWrongBranch(next) ? 1 : 0));
         var files = wanted.Select(request => request.File).Where(file => !peer.Failed.Contains(file));
         return files.Select(file => new GetPiece(file, logs.Files.CountOf(file))).FirstOrDefault();
     }
@@ -85,6 +89,11 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
     }
 
     private bool HasWhole(GroupPeer peer, Chapter chapter) => peer.Known?.Next is { } place && Roster.FindChapter(place.ChapterId)?.Index > chapter.Index;
+
+    // Only the last block shows that a branch is the right one. Each peer may start again once, so no other must spoil its copy meanwhile.
+    // The sealer never waits, because a member could otherwise slow this node by sending one block at a time.
+    private bool IsFilledByOther(GroupPeer peer, Chapter chapter) =>
+        _refills.TryGetValue(chapter.Id, out var refill) && refill.Peer != peer.Id && !access.IsSealer(peer) && !environment.HasCome(refill.At + Patience);
 
     // A member could claim to have dropped chapters only to make this node load a false base.
     private bool HasDroppedNext(GroupPeer peer)
@@ -144,14 +153,15 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
         if (Roster.FindChapter(end.ChapterId) is not { } chapter || chapter.Index < holdings.First.Index) return false;
         if (logs.Chapters.FindComplete(chapter) is not null) return true;
 
-        // Any other peer may be on the wrong branch too, and would spoil the second copy.
-        if (logs.Chapters.HasBranches(chapter) && !HasWhole(peer, chapter)) return true;
+        // Any other peer may be on the wrong branch too, and would spoil the new copy.
+        if (logs.Chapters.HasBranches(chapter) && (!HasWhole(peer, chapter) || IsFilledByOther(peer, chapter))) return true;
         var log = logs.Chapters.Of(chapter);
         foreach (var block in blocks.Items.SkipWhile(block => (block.Seal.Body as ChapterSeal)?.Number <= log.Count).TakeWhile(_ => !IsOnWrongBranch(chapter)))
         {
-            if (logs.TryAppend(chapter, block) is not { } why) continue;
+            var why = logs.TryAppend(chapter, block);
             if (why == GroupLogs.BadSignature) peer.Strikes = GroupPeer.StrikesMax;
-            return TryStartAgain(peer, chapter, block);
+            if (why is not null) return TryStartAgain(peer, chapter, block);
+            if (logs.Chapters.HasBranches(chapter)) _refills[chapter.Id] = (peer.Id, environment.Elapsed());
         }
         if (logs.Chapters.FindComplete(chapter) is not null) return true;
         return IsOnWrongBranch(chapter) ? TryStartAgain(peer, chapter, blocks.Items[^1]) : log.Reaches(end);
@@ -160,8 +170,13 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
     // Only a seal of the chapter's sealer shows that the copy is on a wrong branch.
     private bool TryStartAgain(GroupPeer peer, Chapter chapter, Block block)
     {
-        if (chapter.End is null || block.Seal.Author != chapter.Sealer || !block.Seal.IsSigned || !peer.Restarted.Add(chapter.End.Id)) return false;
+        if (chapter.End is null || block.Seal.Author != chapter.Sealer || !block.Seal.IsSigned || peer.Restarted.Contains(chapter.End.Id)) return false;
         logs.Chapters.StartAgain(chapter);
+
+        // A peer without the whole chapter cannot fill the copy, so it keeps its turn.
+        if (!HasWhole(peer, chapter)) return true;
+        peer.Restarted.Add(chapter.End.Id);
+        _refills[chapter.Id] = (peer.Id, environment.Elapsed());
         return true;
     }
 
