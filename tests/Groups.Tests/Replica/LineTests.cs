@@ -151,6 +151,38 @@ public sealed class LineTests
     }
 
     [Fact]
+    public void A_device_waits_for_the_sealers_new_seals_before_it_asks_another_member_for_her_takeover()
+    {
+        var (bob, eve) = (_network.Join("bob1"), _network.Join("eve1", Right.Own));
+        Array.ForEach([bob, eve], node => _network.Disconnect(node));
+        eve.TakeOver(eve);
+        Ann.Remove(eve);
+
+        // The sealer has announced the removal, but is slow to deliver it.
+        var status = new GroupMessage.Status(new(Relay.Roster.Head.Id, null)) { HeadSeal = Relay.Replica.RosterLog.SealOf(Relay.Roster.Head) };
+        _network.ConnectRaw(bob, Relay.Key).Send(MessageCodec.Write(status));
+        _network.Connect(bob, eve);
+        _network.Settle();
+        _network.Sync(Relay, bob);
+        Assert.Equal(Ann.Roster.Head.Id, bob.Roster.Head.Id);
+    }
+
+    [Fact]
+    public void A_new_relay_leaves_the_former_sealers_line_for_the_takeover_that_names_it()
+    {
+        var (mia, next) = (_network.Join("mia1", Right.Manage), _network.AddRelay("next relay"));
+        _network.Disconnect(Ann);
+        _network.Invite(mia);
+        _network.Sync(next, mia);
+        Assert.Equal(mia.Roster.Head.Id, next.Roster.Head.Id);
+
+        Ann.TakeOver(next);
+        Ann.Take("a");
+        _network.Sync(next, Ann);
+        Assert.Equal(["a"], Ann.FinalSeats.Keys);
+    }
+
+    [Fact]
     public void A_takeover_outbids_the_terms_that_the_owners_peers_show()
     {
         var (bob, eve) = (_network.Join("bob1"), _network.Join("eve1", Right.Own));

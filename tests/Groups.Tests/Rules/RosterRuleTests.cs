@@ -82,6 +82,7 @@ public sealed class RosterRuleTests
         ["A strike spares another's device and the chapter"] = d => Assert.Single(d.Seal("eve1", Strike("bob1", "eve")).Seal("bob1", d.Add("bob2")).Roster.Chapters),
         ["A writer closes no link"] = d => d.Refuse("bob1", new Removal.Close(Key("door")), "only a manager"),
         ["Closing ends the chapter"] = d => d.Seal("max1", new Removal.Close(Key("door"))).PutsOut("door"),
+        ["A link is closed once"] = d => Later(new Removal.Close(Key("door")), old => d.Seal("max1", old).Refuse("max1", old, "not open")),
         ["Only a link is closed"] = d => d.Refuse("mia1", new Removal.Close(Key("ann1")), "not open"),
 
         ["A writer writes no base"] = d => d.Refuse("bob1", d.Base(), "only a manager"),
