@@ -105,6 +105,7 @@ public sealed class NewcomerTests
     {
         var (mia, bob, link) = (_network.Join("mia1", Right.Manage), _network.Join("bob1"), _network.Invite(Ann));
         bob.Take("b");
+        _network.Settle();
         Ann.Do(actions => actions.EndChapter());
         Array.ForEach([Ann, bob], node => _network.Disconnect(node));
         var (reader, empty) = (mia.Replica.Parts.Reader, new GroupState(GroupItems.Empty(mia.Final!.Rules), []));
