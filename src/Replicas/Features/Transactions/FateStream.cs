@@ -33,6 +33,26 @@ internal static class FateStream
         }
     }
 
+    /// <summary>Returns the first final explanation, or null if the space is closed before.</summary>
+    /// <remarks>It reads without a pause, so it needs no second task. Cancelling that one would delay the result by several exceptions.</remarks>
+    public static async Task<Explanation?> FindFinalAsync(IAsyncEnumerable<object> explanations, CancellationToken cancel)
+    {
+        try
+        {
+            await foreach (object item in explanations.WithCancellation(cancel).ConfigureAwait(false))
+            {
+                if (item is not Explanation now) throw new HhsException((Model.Reject)item);
+                if (now.IsFinal) return now;
+            }
+        }
+        catch (OperationCanceledException) when (cancel.IsCancellationRequested)
+        {
+            // The caller expects its own token in the exception.
+        }
+        cancel.ThrowIfCancellationRequested();
+        return null;
+    }
+
     private static async Task WriteAsync(Explanation last, IAsyncEnumerable<object> explanations, ChannelWriter<TransactionFate> fates, CancellationToken stop)
     {
         try

@@ -313,11 +313,14 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     public async IAsyncEnumerable<TransactionFate> FatesAsync(Explanation since, [EnumeratorCancellation] CancellationToken cancel = default)
     {
         ArgumentChecks.NotNull(since);
-        var explanations = Object.SubscribeAsync<object>(new SpaceMessages.FateOf(since.Entry), ExplainKnown(since.Entry), CancellationToken.None);
-        await foreach (var fate in FateStream.ReadAsync(since, explanations, cancel).ConfigureAwait(false)) yield return fate;
+        await foreach (var fate in FateStream.ReadAsync(since, ExplanationsOf(since.Entry), cancel).ConfigureAwait(false)) yield return fate;
     }
 
     // Internal helpers for the methods above.
+
+    /// <inheritdoc cref="FateStream.FindFinalAsync"/>
+    internal Task<Explanation?> WaitUntilFinalAsync(ContentHash transaction, CancellationToken cancel) =>
+        FateStream.FindFinalAsync(ExplanationsOf(transaction), cancel);
 
     /// <summary>Loads <see cref="Create"/> from the space, unless it is already cached.</summary>
     internal async ValueTask LoadCreateAsync(CancellationToken cancel) =>
@@ -329,6 +332,9 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         await LoadCreateAsync(CancellationToken.None).ConfigureAwait(false);
         return new(this, await Object.AskAsync<Explanation>(ExplainKnown(transaction)).ConfigureAwait(false));
     }
+
+    private IAsyncEnumerable<object> ExplanationsOf(ContentHash entry) =>
+        Object.SubscribeAsync<object>(new SpaceMessages.FateOf(entry), ExplainKnown(entry), CancellationToken.None);
 
     // Only a served space can lose an entry. Other spaces get the query that the cluster nodes of earlier releases understand.
     private IObjectQuery ExplainKnown(ContentHash entry) =>

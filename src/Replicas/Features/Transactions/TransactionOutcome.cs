@@ -60,11 +60,8 @@ public sealed class TransactionOutcome
         if (!CanBeFinal) throw HhsException.Invalid("the space has no seal authority, so no transaction becomes final");
         try
         {
-            await foreach (var fate in FatesAsync(cancel).ConfigureAwait(false))
-            {
-                if (fate is TransactionFate.Final) return await CountsAsync(fate.Account, cancel).ConfigureAwait(false);
-            }
-            cancel.ThrowIfCancellationRequested();
+            if (await Space.WaitUntilFinalAsync(Entry, cancel).ConfigureAwait(false) is { } final)
+                return await CountsAsync(final, cancel).ConfigureAwait(false);
         }
         catch (OperationCanceledException cancelled) when (cancel.IsCancellationRequested && Space.Create.HasRules)
         {
