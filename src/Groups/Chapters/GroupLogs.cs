@@ -8,7 +8,7 @@ internal sealed class GroupLogs
 {
     private readonly List<ChapterLog> _grown = [];
     private readonly long _recordsAtStart;
-    private ContentHash _requestsCheckedAt;
+    private ContentHash _requestsCheckedAt, _flushedAt;
     private long _blocks;
 
     public GroupLogs(IGroupStore store, RosterLog roster, Diary diary, Func<long> seconds)
@@ -17,6 +17,7 @@ internal sealed class GroupLogs
         Chapters = new(store, roster, diary);
         Requests = new(diary, roster, seconds);
         Entries = new(diary, roster, Chapters);
+        _flushedAt = roster.Roster.Head.Id;
         _recordsAtStart = roster.Records + Chapters.CountRecords();
     }
 
@@ -136,7 +137,9 @@ internal sealed class GroupLogs
     /// <summary>Ends a step: hands the notes to the store, and frees the parsed blocks.</summary>
     public void Flush()
     {
-        Diary.Flush();
+        // After a decision, a start may no longer read the blocks that have made the notes obsolete.
+        Diary.Flush(mayDefer: _flushedAt == Roster.Head.Id);
+        _flushedAt = Roster.Head.Id;
         _grown.ForEach(log => log.ForgetNewBlocks());
         _grown.Clear();
     }

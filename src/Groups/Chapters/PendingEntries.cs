@@ -55,7 +55,7 @@ internal sealed class PendingEntries(Diary diary, RosterLog roster, ChapterLogs 
         bool hasRivals = false;
         foreach (var entry in block.Entries)
         {
-            if (!List.Remove(entry.Id)) hasRivals |= entry.Body is ChapterEntry.Key || List.ShareOf(entry.Author).Count > 0;
+            if (!List.RemoveSealed(entry.Id)) hasRivals |= entry.Body is ChapterEntry.Key || List.ShareOf(entry.Author).Count > 0;
         }
         if (List.Count == 0) _claims = null;
         else if (hasRivals) CheckAgain();

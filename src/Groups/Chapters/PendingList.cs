@@ -33,7 +33,7 @@ internal sealed class PendingList(Diary diary, Note kind)
 
     public void ForgetOthers()
     {
-        foreach (var (id, _) in diary.All(kind).Where(note => !Has(note.Key))) diary.Remove(kind, id);
+        foreach (var (id, _) in diary.All(kind).Where(note => !Has(note.Key))) diary.RemoveLater(kind, id);
     }
 
     public void Add(GroupEntry entry, Protocols.PeerId? from)
@@ -43,6 +43,13 @@ internal sealed class PendingList(Diary diary, Note kind)
         _inOrder.Add(pending);
         Charge(entry, 1);
         if (!diary.Has(kind, entry.Id)) diary.Put(kind, entry.Id, entry.Bytes);
+    }
+
+    /// <summary>Removes an entry that a chapter's stored block has. A start finds that it no longer fits, so the diary need not hurry.</summary>
+    public bool RemoveSealed(ContentHash id)
+    {
+        diary.RemoveLater(kind, id);
+        return Remove(id);
     }
 
     public bool Remove(ContentHash id)

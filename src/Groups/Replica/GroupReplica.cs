@@ -90,6 +90,7 @@ internal sealed class GroupReplica : IOutbox
 
         var node = environment.Keys()[0];
         var diary = new Diary(store, new(node, create.Hash, environment.Random), node.Signing.KeyId);
+        saved?.RestoreDiary(diary);
         var replica = new GroupReplica(new(store, roster, diary, environment.Seconds), observer, environment);
         replica.Parts.Outbox.Load();
         saved?.Restore(replica.Parts, isSameLine: roster.Roster == savedLine && roster.Roster.Reigns.Count == savedReigns);

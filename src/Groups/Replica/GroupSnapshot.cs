@@ -21,6 +21,7 @@ internal sealed class GroupSnapshot
     {
         var (fields, reader) = (new FieldWriter(), parts.Reader);
         parts.Logs.RosterLog.Save(fields);
+        parts.Logs.Diary.SaveDeferred(fields);
         parts.Logs.Chapters.Save(fields);
         fields.Flag(reader.Final is not null);
         if (reader.Final is { } read)
@@ -39,7 +40,10 @@ internal sealed class GroupSnapshot
 
     public bool TryRestoreRoster(RosterLog roster) => roster.TryRestore(_fields);
 
-    /// <summary>Restores the rest, after the roster. The state is left out if the device has loaded another base since.</summary>
+    /// <summary>Call it after the roster, and before anything reads the diary.</summary>
+    public void RestoreDiary(Diary diary) => diary.RestoreDeferred(_fields);
+
+    /// <summary>Restores the rest, after the diary. The state is left out if the device has loaded another base since.</summary>
     public void Restore(GroupParts parts, bool isSameLine)
     {
         parts.Logs.Chapters.Restore(_fields);

@@ -22,6 +22,7 @@ internal sealed class Diary
     private readonly string _prefix;
     private readonly Dictionary<(Note Kind, ContentHash Key), Value> _notes = [];
     private readonly Dictionary<(Note Kind, ContentHash Key), bool> _changed = [];   // The value says whether the log has the note.
+    private readonly HashSet<(Note Kind, ContentHash Key)> _deferred = [];   // The removed notes that the log still has.
     private long _order, _liveBytes, _logBytes;
     private int _generation;
 
@@ -58,10 +59,33 @@ internal sealed class Diary
         Set((kind, key), null);
     }
 
-    /// <summary>Hands the changes to the store, for its next commit.</summary>
-    public void Flush()
+    /// <summary>Removes a note, but lets the log keep it until the next other change. So a seal's commit has only its block.</summary>
+    /// <remarks>Use it only if a start removes the note again, by reading the stored blocks. A snapshot spares that, so it lists these notes.</remarks>
+    public void RemoveLater(Note kind, ContentHash key)
     {
-        if (_changed.Count == 0) return;
+        if (_changed.ContainsKey((kind, key)) || !Has(kind, key)) Remove(kind, key);
+        else Defer((kind, key));
+    }
+
+    public void SaveDeferred(FieldWriter writer) =>
+        writer.Int(_generation).Int(_store.CountOf(Name)).List(_deferred, note => writer.Byte((int)note.Kind).Hash(note.Key));
+
+    /// <summary>Repeats the removals of <see cref="SaveDeferred"/>. A log that has grown since has them already, and may have a note again.</summary>
+    public void RestoreDeferred(FieldReader reader)
+    {
+        bool isSameLog = (reader.Int(), reader.Int()) == (_generation, _store.CountOf(Name));
+        var deferred = reader.List(() => (Kind: (Note)reader.Byte(), Key: reader.Hash()));
+        if (!isSameLog) return;
+        foreach (var (kind, key) in deferred) RemoveLater(kind, key);
+    }
+
+    /// <summary>Hands the changes to the store, for its next commit.</summary>
+    /// <param name="mayDefer">False to write the removals of <see cref="RemoveLater"/> even without another change.</param>
+    public void Flush(bool mayDefer)
+    {
+        if (_changed.Count == 0 && (mayDefer || _deferred.Count == 0)) return;
+        foreach (var key in _deferred) _changed[key] = true;
+        _deferred.Clear();
         bool isMostlyOutdated = _logBytes > (2 * _liveBytes) + SlackBytes;
         if (isMostlyOutdated) Restart();
         else Write([.. _changed.Where(change => change.Value || _notes.ContainsKey(change.Key)).Select(change => change.Key)]);
@@ -73,6 +97,12 @@ internal sealed class Diary
     private string NameOf(int generation) => string.Create(CultureInfo.InvariantCulture, $"{_prefix}{generation}");
 
     private int GenerationOf(string log) => int.Parse(log.AsSpan(_prefix.Length), CultureInfo.InvariantCulture);
+
+    private void Defer((Note, ContentHash) key)
+    {
+        _deferred.Add(key);
+        Set(key, null);
+    }
 
     private void Restart()
     {

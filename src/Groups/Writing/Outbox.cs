@@ -51,6 +51,8 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
     /// <summary>Handles the final verdict on a write of this device.</summary>
     public void OnJudged(OpenedWrite write, SettledVerdict verdict)
     {
+        // A start reads the block again, and comes to the same verdict.
+        logs.Diary.RemoveLater(Note.OutboxWrite, write.Id);
         Remove(write);
         if (verdict.Reason is { } reason)
         {

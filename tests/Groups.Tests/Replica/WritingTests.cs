@@ -187,6 +187,25 @@ public sealed class WritingTests
         Assert.Single(bob.Verdicts);
     }
 
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public void The_seal_of_an_own_write_stores_only_its_block_and_the_write_is_still_final_after_a_start(bool hasSnapshot)
+    {
+        var network = TestNetwork.Started();
+        var bob = network.Join("bob1");
+        bob.Take("a");
+        List<string> changed = [];
+        bob.Store.OnAppend = (log, _) => changed.Add(log.Split('/')[0]);
+        network.Settle();
+
+        bob.Restart(snapshot: hasSnapshot ? GroupSnapshot.Save(bob.Replica.Parts, null) : null);
+
+        Assert.Equal(["chapter"], changed);
+        Assert.Equal(["a"], bob.FinalSeats.Keys);
+        Assert.Empty(bob.Pending);
+        Assert.Empty(bob.Review);
+    }
+
     [Fact]
     public void The_relay_stores_and_receives_no_plaintext_and_no_secret()
     {
