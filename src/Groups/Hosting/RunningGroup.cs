@@ -1,5 +1,6 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
+using Hhs.Actors.Spaces;
 using Hhs.Model.Settling;
 using Hhs.Protocols;
 
@@ -69,8 +70,9 @@ internal sealed class RunningGroup
         bool isAboutItems = !_handlers.Any(handler => handler.TryHandle(request, caller));
         if (isAboutItems && !_contents.TryHandle(request, caller)) return false;
 
-        // A query of the items gives the replica nothing to do.
-        Step(advances: !isAboutItems || request is not ObjectProtocol.Ask);
+        // A query of the items gives the replica nothing to do. Nor does a wait for a verdict.
+        bool onlyReads = isAboutItems && request is ObjectProtocol.Ask or ObjectProtocol.Subscribe { Delta: SpaceMessages.FateOf };
+        Step(advances: !onlyReads);
         return true;
     }
 
@@ -144,7 +146,7 @@ internal sealed class RunningGroup
         }
         foreach (var handler in _handlers) handler.OnChanged();
 
-        var now = (Head: head.Id, Seed: Replica.Parts.Reader.PresentSeed?.Entry, Condition: _contents.HasSubscribers ? Replica.Condition : _shown.Condition);
+        var now = (Head: head.Id, Seed: Replica.Parts.Reader.PresentSeed?.Entry, Condition: _contents.HasWatchers ? Replica.Condition : _shown.Condition);
         bool hasChanged = (now.Head, now.Seed) != (_shown.Head, _shown.Seed) || !now.Condition.IsSameAs(_shown.Condition);
         _shown = now;
         if (hasChanged) _contents.NotifyChanged();

@@ -13,9 +13,9 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
 {
     private readonly Dictionary<ContentHash, (PeerId Peer, TimeSpan At)> _refills = [];   // The peer that fills a chapter's new copy, and its last delivery.
 
-    public void Advance(IReadOnlyList<GroupPeer> peers)
+    public void Advance(IReadOnlyList<GroupPeer> peers, IReadOnlyList<Request.Base> wanted)
     {
-        var (next, wanted) = (holdings.Next, holdings.WantedBases.ToList());
+        var next = holdings.Next;
         foreach (var peer in peers.Where(peer => peer.Asked is null && peer.Known is not null && !peer.IsIgnored))
         {
             if (RequestFor(peer, next, wanted) is not { } request || !IsTurnOf(peer, request, peers)) continue;

@@ -110,8 +110,9 @@ internal sealed class GroupSync
     public void Advance()
     {
         if (_peers.Count == 0) return;
-        _downloader.Advance(_peers);
-        var news = (_logs.Forks.Version, _environment.IsFull(), _own.All.Count, _holdings.WantedBases.Count());
+        var wanted = _holdings.WantedBases.ToList();
+        _downloader.Advance(_peers, wanted);
+        var news = (_logs.Forks.Version, _environment.IsFull(), _own.All.Count, wanted.Count);
         var full = _holdings.Progress;
         var (rosterOnly, hasSealer) = (full with { Next = null }, _peers.Exists(peer => Access.IsSealer(peer) && IsTaking(peer)));
         foreach (var peer in _peers.Where(peer => !peer.IsIgnored))

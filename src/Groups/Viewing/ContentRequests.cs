@@ -32,6 +32,9 @@ internal sealed class ContentRequests
 
     public bool HasSubscribers => _subscribers.Count > 0;
 
+    /// <summary>True if a subscriber would learn of <see cref="NotifyChanged"/>.</summary>
+    public bool HasWatchers => _subscribers.HasWatchers;
+
     /// <summary>Returns the refusal of a version that is forgotten, or is from before the process started.</summary>
     public static Reject UnknownVersion(ContentHash group) =>
         new(RejectCode.Declined, $"object {group} has no such version here: a group keeps only its latest versions. Read all of it again");

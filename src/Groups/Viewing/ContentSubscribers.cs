@@ -12,6 +12,8 @@ internal sealed class ContentSubscribers(GroupView view, Action<ObjectEffect> em
 
     public int Count => _subscriptions.Count;
 
+    public bool HasWatchers => _subscriptions.Values.Any(subscription => subscription.Delta is ObjectMessages.Something);
+
     public void Add(ObjectProtocol.Subscribe request, object subscriber)
     {
         if (request.From is not { } from)

@@ -1,4 +1,5 @@
 using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
@@ -93,6 +94,9 @@ internal sealed class ViewLog : IGivenRuledOrder
     /// <summary>Returns the change between a version of any log and a frame of this one. Null stands for the empty version.</summary>
     public object? ChangeBetween(Baseline? start, ViewFrame? end, IObjectDelta delta)
     {
+        // A new verdict always brings an explanation, so the items need not be compared.
+        if (delta is SpaceMessages.FateOf(var write) && end is not null && start?.Frame is { } seen && seen.VerdictCount != end.VerdictCount)
+            return new SpaceMessages.Explain(write).Answer(Space.Space, Use(end).Version) as Explanation;
         var first = start is null ? null : start.Frame?.Log == this ? Use(start.Frame) : _imported = Import(start);
         try
         {
