@@ -1,4 +1,3 @@
-using System.Globalization;
 using Akka.Actor;
 using Hhs.Actors.Gossip;
 using Hhs.Actors.Journal;
@@ -67,7 +66,8 @@ internal sealed class ActiveGroup(ContentHash id, ObjectMachine machine, ObjectS
     }
 
     /// <summary>Begins the group's commit. The actor then gets the same responses as for its own entries.</summary>
-    public void BeginCommit()
+    /// <param name="hasNoBacklog">True if no message waits for the actor, so that a write on its own thread delays nothing.</param>
+    public void BeginCommit(bool hasNoBacklog)
     {
         CommitTag = new();
         Flush();   // Listing a new log waits for the disk.
@@ -80,7 +80,8 @@ internal sealed class ActiveGroup(ContentHash id, ObjectMachine machine, ObjectS
             self.Tell(new JournalProtocol.AppendFailed(CommitTag, failure.Fault, failure.Message) { IsTransient = failure.IsTransient });
             return;
         }
-        Append();
+        if (hasNoBacklog && TryAppendInline()) self.Tell(new JournalProtocol.Appended(CommitTag));
+        else Append();
     }
 
     public void Append()
@@ -106,14 +107,13 @@ internal sealed class ActiveGroup(ContentHash id, ObjectMachine machine, ObjectS
         foreach (var log in Host.Store.Listed) server.Release(log.Id);
     }
 
+    // Unlike other objects, a group may do this on a relay too, because it reports its size itself.
+    private bool TryAppendInline() => _batches is [{ Entries.Count: 1 } only] && services.Journal.Sqlite?.TryAppendInline(only) == true;
+
     private void Describe()
     {
         if (machine.Group?.Store is not { } store) return;
-        var logs = store.Logs;
-        var counts = logs.Take(DescribedMax).Select(log => string.Create(CultureInfo.InvariantCulture, $"{log} {store.CountOf(log)}"));
-        if (logs.Count > DescribedMax) counts = counts.Append("...");
-        note.About = logs.Count == 0 ? "a group without records" : $"a group's records: {string.Join(", ", counts)}";
+        note.About = "a group";
+        note.Logs = [.. store.Logs.Select(log => new ActorLog(log, store.IdOf(log), store.CountOf(log)))];
     }
-
-    private const int DescribedMax = 12;
 }

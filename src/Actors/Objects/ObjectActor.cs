@@ -356,7 +356,7 @@ namespace Hhs.Actors.Objects;
             case ObjectEffect.Warn(var warning): Context.GetLogger().Warning("Object {0}: {1}", _id, warning); break;
             case ObjectEffect.Wrote: break;
             case ObjectEffect.StartGroup: StartGroup(); break;
-            case ObjectEffect.StoreGroup: _group!.BeginCommit(); break;
+            case ObjectEffect.StoreGroup: _group!.BeginCommit(HasNoBacklog); break;
             case ObjectEffect.SendToGroupPeer message: _group!.Send(message); break;
             case ObjectEffect.GroupFailed: break;   // The exception itself stops or restarts this actor.
             // Reached only if a new kind of ObjectEffect was added without a case in this switch.

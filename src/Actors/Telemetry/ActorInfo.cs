@@ -11,4 +11,11 @@ namespace Hhs.Actors.Telemetry;
 /// <param name="ChildCount">The total number of child actors.</param>
 /// <param name="Children">The children, up to the requested limit. If there are more, these are the children with the fullest mailboxes.</param>
 public sealed record ActorInfo(
-    string Name, string Purpose, string? Phase, string? About, int Waiting, int Restarts, TimeSpan? Age, int ChildCount, IReadOnlyList<ActorInfo> Children);
+    string Name, string Purpose, string? Phase, string? About, int Waiting, int Restarts, TimeSpan? Age, int ChildCount, IReadOnlyList<ActorInfo> Children)
+{
+    /// <summary>The logs of the actor's group, up to the limit for children.</summary>
+    internal IReadOnlyList<ActorLog> Logs { get; init; } = [];
+
+    /// <summary>The total number of those logs.</summary>
+    internal int LogCount { get; init; }
+}

@@ -25,6 +25,9 @@ internal sealed class ActorNote
     /// <summary>The thing that the actor works on, such as a peer's address. Null if the actor's name already shows that.</summary>
     public string? About { get; set; }
 
+    /// <summary>The logs that the actor keeps, if it runs a group. Replace the whole list, because other threads read it.</summary>
+    public IReadOnlyList<ActorLog> Logs { get; set; } = [];
+
     /// <summary>How often the actor was restarted after a failure.</summary>
     public int Restarts { get; private set; }
 

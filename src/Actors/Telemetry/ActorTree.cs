@@ -26,13 +26,19 @@ internal static class ActorTree
     private static ActorInfo Read(ActorRefWithCell actor, int childrenMax)
     {
         var (cell, note) = (actor.Underlying, ActorNote.Find(actor));
+        var logs = note?.Logs ?? [];
         ActorRefWithCell[] all = [.. Children(actor)];
         var listed = all.Length <= childrenMax
             ? all
             : all.OrderByDescending(c => c.Underlying.NumberOfMessages).ThenByDescending(c => ActorNote.Find(c)?.Restarts).Take(childrenMax);
         return new(
             actor.Path.Name, note?.Purpose ?? cell.Props.Type.Name, note?.Phase, note?.About, cell.NumberOfMessages, note?.Restarts ?? 0, note?.Age, all.Length,
-            listed.OrderBy(child => child.Path.Name, StringComparer.Ordinal).Select(child => Read(child, childrenMax)).ToArray());
+            listed.OrderBy(child => child.Path.Name, StringComparer.Ordinal).Select(child => Read(child, childrenMax)).ToArray())
+        {
+            // In this order, the roster and the diary come before the many chapters.
+            Logs = [.. logs.OrderByDescending(log => log.Name, StringComparer.Ordinal).Take(childrenMax)],
+            LogCount = logs.Count,
+        };
     }
 
     private static IEnumerable<ActorRefWithCell> Children(ActorRefWithCell actor) => actor.Children.OfType<ActorRefWithCell>();

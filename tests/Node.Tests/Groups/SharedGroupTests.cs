@@ -64,6 +64,34 @@ public sealed class SharedGroupTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task The_actor_of_a_named_group_is_shown_with_each_of_its_logs_and_their_sizes()
+    {
+        using DataFolder ann = new();
+        await ann.FoundAsync();
+        await using var serving = ann.StartHere("serve", "--listen", "ws://127.0.0.1:0", "--json");
+        await serving.LineWithAsync("listening");
+        await ann.BookAsync("a1", "Ann");
+        var before = await ChapterAsync();
+        await ann.BookAsync("a2", "Ann");
+        var after = await ChapterAsync();
+        Assert.Equal(before.Records + 1, after.Records);
+        Assert.True(after.Bytes > before.Bytes);
+
+        string table = await ann.SaysAsync(0, "actors", "club");
+        Assert.Contains(": club", table, StringComparison.Ordinal);
+        foreach (string log in (string[])["roster", "diary/.{8}", "chapter/.{8}"]) Assert.Matches($@"\n  log {log} +\d+ records?, [\d,]+ bytes", table);
+        Assert.Matches(@"log roster .*\n  and \d more logs", await ann.SaysAsync(0, "actors", "club", "--most", "1"));
+
+        async Task<(int Records, long Bytes)> ChapterAsync()
+        {
+            await ann.StatusAsync();   // The actor describes a commit just after its answer, and before it takes the next request.
+            var logs = (await ann.JsonAsync("actors", "club"))[0].GetProperty("logs").EnumerateArray();
+            var chapter = Assert.Single(logs, log => log.Text("name").StartsWith("chapter/", StringComparison.Ordinal));
+            return (chapter.GetProperty("records").GetInt32(), chapter.GetProperty("bytes").GetInt64());
+        }
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task Without_the_sealer_a_new_member_and_an_invitation_are_queued_and_a_later_sync_completes_them()
     {
         using DataFolder server = new(), ann = new(), bob = new();

@@ -27,7 +27,7 @@ internal static class ActorsCommand
         {
             var context = new CommandContext(parsed);
             if (CommandIo.Current is not { } io) throw await context.NoNodeErrorAsync();
-            var found = Find(io.Node, parsed.GetValue(path)!, parsed.GetValue(childrenMax));
+            var found = ActorTreeDisplay.WithLogSizes(Find(io.Node, parsed.GetValue(path)!, parsed.GetValue(childrenMax)), io.Node.Journal);
             var tree = ActorTreeDisplay.WithObjectNames(found, new ObjectNames(io.Node.Journal).All.ToLookup(n => n.Id, n => n.Name));
             if (context.Report.Json) context.Report.Write(() => ActorTreeDisplay.Json(tree), () => "");
             else context.Report.Table(ActorTreeDisplay.Columns, ActorTreeDisplay.Rows(tree));

@@ -45,6 +45,9 @@ internal sealed class GroupStore : IGroupStore
 
     public int CountOf(string log) => _logs.TryGetValue(log, out var found) ? found.Count : 0;
 
+    /// <summary>Returns the id of a log's object in the journal.</summary>
+    public ContentHash IdOf(string log) => _logs[log].Listed.Id;
+
     public ReadOnlyMemory<byte> Read(string log, int position)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(position);

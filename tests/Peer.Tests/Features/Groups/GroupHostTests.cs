@@ -44,7 +44,8 @@ public sealed class GroupHostTests : Apps
 
         Assert.Equal(NoteMachine.Untaken, (await ann.Host.AskAsync<SyncProgress>(ofAnn.Id, ObjectProtocol.GetProgress.Instance, Cancel)).Untaken);
         Assert.Equal((true, false), (ann.Last!.HasChosenPeer, relay.Last!.HasChosenPeer));
-        await Eventually.Holds(() => relay.Node!.Actors("objects")!.Children.Any(actor => actor.About == "a group's records: lengths 22, notes 22"), "listed");
+        var logs = () => relay.Node!.Actors("objects")!.Children.SelectMany(actor => actor.Logs).Select(log => (log.Name, log.Records));
+        await Eventually.Holds(() => logs().SequenceEqual([("notes", 22), ("lengths", 22)]), "listed");
     }
 
     [Theory(Timeout = Hang.Test)]
