@@ -3,7 +3,7 @@ namespace Hhs.Groups;
 /// <summary>An entry that waits for a seal. <c>Number</c> rises in the order of arrival. <c>From</c> is the connection that brought it, if any.</summary>
 internal sealed record Pending(long Number, GroupEntry Entry, Protocols.PeerId? From);
 
-/// <summary>Entries that wait for a seal, in the order of their arrival. They are kept in the diary, so a restart loses none.</summary>
+/// <summary>Entries that wait for a seal, in the order of their arrival. They are kept in the diary or the outbox, so a restart loses none.</summary>
 internal sealed class PendingList(Diary diary, Note kind)
 {
     private readonly Dictionary<ContentHash, Pending> _byId = [];
@@ -42,7 +42,10 @@ internal sealed class PendingList(Diary diary, Note kind)
         _byId.Add(entry.Id, pending);
         _inOrder.Add(pending);
         Charge(entry, 1);
-        if (!diary.Has(kind, entry.Id)) diary.Put(kind, entry.Id, entry.Bytes);
+
+        // An own transaction is in the outbox already, and encrypting it again after a start gives the same entry.
+        bool isOwnTransaction = from is null && entry.Body is ChapterEntry.Transaction;
+        if (!isOwnTransaction && !diary.Has(kind, entry.Id)) diary.Put(kind, entry.Id, entry.Bytes);
     }
 
     /// <summary>Removes an entry that a chapter's stored block has. A start finds that it no longer fits, so the diary need not hurry.</summary>

@@ -207,6 +207,26 @@ public sealed class WritingTests
     }
 
     [Fact]
+    public void After_a_start_a_device_encrypts_its_unsealed_writes_into_the_same_entries()
+    {
+        var network = TestNetwork.Started();
+        var bob = network.Join("bob1");
+        network.Disconnect(network.Relay);
+        network.Connect(bob, network.Ann);
+        network.Settle();
+        bob.Take("a");
+        bob.Take("b");
+        var before = bob.Replica.Parts.Logs.Entries.List.Entries.Select(entry => entry.Id).ToArray();
+
+        bob.Restart();
+        network.Connect(bob, network.Ann);
+        network.Settle();
+
+        Assert.Equal(2, before.Length);
+        Assert.Equal(before, network.Ann.Replica.Parts.Logs.Entries.List.Entries.Select(entry => entry.Id));
+    }
+
+    [Fact]
     public void The_relay_stores_and_receives_no_plaintext_and_no_secret()
     {
         var network = new TestNetwork();
