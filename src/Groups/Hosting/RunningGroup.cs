@@ -1,6 +1,5 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
-using Hhs.Actors.Spaces;
 using Hhs.Model.Settling;
 using Hhs.Protocols;
 

@@ -1,5 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
