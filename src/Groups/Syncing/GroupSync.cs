@@ -212,7 +212,7 @@ internal sealed class GroupSync
         {
             var why = _room.Takes(entry) ? _logs.TryAddPending(entry, peer.Id) : PendingEntries.NoRoom;
             if (why == GroupLogs.BadSignature) peer.Strikes = GroupPeer.StrikesMax;
-            else if (why == PendingEntries.NoRoom || why == PendingRequests.NoRoom) peer.HasDeclined = true;
+            else if (MayPassLater(why)) peer.HasDeclined = true;
             else if (why is not null && !isTrusted) peer.Strikes++;
         }
 
@@ -220,6 +220,9 @@ internal sealed class GroupSync
         bool sealsAtOnce = _own.IsSealer && _logs.Forks.Open.Count == 0 && entries[0].Body is ChapterEntry;
         peer.NeedsStatus |= peer.HasDeclined || !sealsAtOnce;
     }
+
+    // A link may have expired only by this node's clock, which somebody may correct.
+    private static bool MayPassLater(Reject? why) => why == PendingEntries.NoRoom || why == PendingRequests.NoRoom || why == GrantRules.Expired;
 
     private void SendStatus(GroupPeer peer, Progress own)
     {

@@ -307,6 +307,21 @@ public sealed class LineTests
         Assert.Empty(Relay.Roster.OpenLinks);
     }
 
+    [Fact]
+    public void A_guest_whom_the_sealers_wrong_clock_has_kept_out_joins_after_its_correction()
+    {
+        var (link, bob) = (_network.Invite(Ann, ends: Ann.Environment.Seconds() + 3_600), _network.AddDevice("bob1"));
+        Relay.ClockError = TimeSpan.FromDays(365);
+        _network.Connect(bob, Relay);
+        var join = bob.Do(actions => actions.Join(link, bob.Cards));
+        _network.Wait(TimeSpan.FromMinutes(1));
+        Assert.False(join.IsDone);
+
+        Relay.ClockError = TimeSpan.Zero;
+        _network.Wait(TimeSpan.FromMinutes(1));
+        TestNetwork.RequireDone(join);
+    }
+
     private TestNode Ann => _network.Ann;
 
     private TestNode Relay => _network.Relay;
