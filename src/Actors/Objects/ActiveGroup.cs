@@ -22,12 +22,13 @@ internal sealed class ActiveGroup(ContentHash id, ObjectMachine machine, ObjectS
     private GroupHost Host => machine.Group!;
 
     /// <summary>Makes the group's machine.</summary>
-    /// <param name="isPaused">True to keep the peers away until <see cref="Resume"/>, because the store has just refused what they sent.</param>
+    /// <param name="isPaused">True to take nothing from the peers until <see cref="Resume"/>, because the store has just refused what they sent.</param>
     public void Start(bool isPaused)
     {
         _isPaused = isPaused;
         services.Groups.OnLoaded(id, self);
         machine.StartGroup();
+        if (machine.Group is { } host) host.IsWaitingForSpace = isPaused && host.Setup.IsDiskFull();
         Describe();
     }
 
@@ -35,13 +36,14 @@ internal sealed class ActiveGroup(ContentHash id, ObjectMachine machine, ObjectS
     {
         if (!_isPaused) return;
         _isPaused = false;
+        if (machine.Group is { } host) host.IsWaitingForSpace = false;
         foreach (var joined in _peers.Values.ToArray()) OnPeerJoined(joined);
     }
 
     public void OnPeerJoined(MeshProtocol.PeerJoined joined)
     {
         _peers[joined.Peer] = joined;
-        if (!_isPaused) Host.OnPeerJoined(joined.Peer, joined.KeyId, joined.TakesGroups);
+        if (!_isPaused || Host.IsWaitingForSpace) Host.OnPeerJoined(joined.Peer, joined.KeyId, joined.TakesGroups);
     }
 
     public void OnPeerLeft(PeerId peer)

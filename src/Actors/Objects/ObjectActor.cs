@@ -66,6 +66,7 @@ namespace Hhs.Actors.Objects;
     private long _searchStarted;
     private int _partFollowers;   // The number of peers that sync a partial copy of this object, as last reported to the metrics.
     private bool _mustReload;
+    private bool _isDiskFull;   // True from a commit that a full disk has refused until the next commit of a group.
     private long _lastUsed = Stopwatch.GetTimestamp();
     private bool _hasReportedGrowth, _releasing;
 
@@ -113,6 +114,7 @@ namespace Hhs.Actors.Objects;
     {
         // If the cause is a database outage and not a full store, no pause is needed. The restarted actor cannot load the object until the database is back.
         if (_services.Journal.Server is not null && fault != JournalFault.Full) return;
+        _isDiskFull = fault == JournalFault.Full;
         _intake.Pause();
         Timers.StartSingleTimer(nameof(ResumeIntake), ResumeIntake.Instance, ResumeIntakeAfter);
     }
@@ -247,7 +249,11 @@ namespace Hhs.Actors.Objects;
         };
         local.Durable.AdvanceTo(opened.Replica.Log.Count);
         _traced = new(local);
-        var setup = _services.SetupWith(_observed) with { RequireOwnership = OwnershipCheck(_services.Journal, _id, _epoch) };
+        var setup = _services.SetupWith(_observed) with
+        {
+            RequireOwnership = OwnershipCheck(_services.Journal, _id, _epoch),
+            IsDiskFull = () => _isDiskFull,
+        };
         _machine = new ObjectMachine(local, setup, CarryOut)
         {
             ReadOnlyReason = _readOnlyReason,
@@ -415,6 +421,7 @@ namespace Hhs.Actors.Objects;
 
     private void OnGroupStored()
     {
+        _isDiskFull = false;
         ResumeWriting();
         _group!.OnStored();
         StopIfReleased();

@@ -48,7 +48,7 @@ public enum GroupTroubleKind
     /// <summary>A member says that the items with which this device started are false.</summary>
     Contested,
 
-    /// <summary>A peer, usually the relay, has no room for further writes.</summary>
+    /// <summary>The relay, the sealer or this device's disk has no room for further writes.</summary>
     Full,
 
     /// <summary>A peer runs a release without groups.</summary>

@@ -15,8 +15,11 @@ internal sealed record GroupEnvironment(
     /// <summary>Returns true for a peer that the settings, the app or an invitation names.</summary>
     public Predicate<KeyId> IsChosenPeer { get; init; } = _ => false;
 
-    /// <summary>Returns true while a relay's quota is used up.</summary>
+    /// <summary>Returns true while this node has no room for its peers' writes.</summary>
     public Func<bool> IsFull { get; init; } = () => false;
+
+    /// <summary>Returns true if a full disk has refused the latest commit.</summary>
+    public Func<bool> IsDiskFull { get; init; } = () => false;
 
     public MultiplyAll Multiply { get; init; } = KeyBoxes.MultiplyNow;
 

@@ -44,7 +44,8 @@ internal static class GroupDescription
             yield return new(GroupTroubleKind.Contested,
                 $"This device began with the items that {author.Short} has published, and those are contested by {Join(condition.ContestedBy)}.");
         }
-        if (condition.IsPeerFull) yield return new(GroupTroubleKind.Full, "The relay has no room for further writes. Your writes are kept.");
+        if (condition.IsPeerFull) yield return new(GroupTroubleKind.Full, "The relay or the sealer has no room for further writes. Your writes are kept.");
+        if (condition.IsDiskFull) yield return new(GroupTroubleKind.Full, "This device could not store the last change, because its disk was full.");
         if (condition.TooOldPeers.Count > 0)
             yield return new(GroupTroubleKind.OldPeer, $"A peer needs an update to a release with groups: {Join(condition.TooOldPeers)}.");
         if (condition.HasUnknownFormat) yield return new(GroupTroubleKind.UnknownFormat, "The group has a newer format: update this app.");

@@ -27,8 +27,11 @@ internal sealed record GroupCondition
     /// <summary>True while the device shares no writes, because it doubts somebody or knows a removal that is not sealed yet.</summary>
     public bool IsHoldingBack { get; init; }
 
-    /// <summary>True if a connected relay has no room for further writes.</summary>
+    /// <summary>True if a connected relay or sealer has no room for further writes.</summary>
     public bool IsPeerFull { get; init; }
+
+    /// <summary>True if this node's disk had no room for the latest commit.</summary>
+    public bool IsDiskFull { get; init; }
 
     /// <summary>True if the present chapter needs a newer release.</summary>
     public bool HasUnknownFormat { get; init; }
@@ -51,7 +54,7 @@ internal sealed record GroupCondition
         && ContestedBy.SequenceEqual(other.ContestedBy)
         && TooOldPeers.SequenceEqual(other.TooOldPeers);
 
-    public static GroupCondition Of(GroupParts parts, IEnumerable<KeyId> tooOldPeers)
+    public static GroupCondition Of(GroupParts parts, IEnumerable<KeyId> tooOldPeers, bool isDiskFull)
     {
         var (roster, sync, outbox) = (parts.Logs.Roster, parts.Sync, parts.Outbox);
         var loaded = parts.Loader.Origin is { } origin ? roster.Find(origin.Seal) : null;
@@ -68,6 +71,7 @@ internal sealed record GroupCondition
             HasFork = parts.Logs.Forks.Open.Count > 0,
             IsHoldingBack = parts.Own.IsIn && parts.Doubts.HoldsBack,
             IsPeerFull = sync.Peers.Any(peer => peer.Status is { IsFull: true } && (sync.Access.IsSealer(peer) || sync.Access.IsChosenRelay(peer))),
+            IsDiskFull = isDiskFull,
             HasUnknownFormat = roster.Present.Format > GroupLimits.Format,
             Doubted = [.. parts.Doubts.Doubted.Select(suspect => PersonOf(roster, suspect.Key)).Distinct().Order()],
             ContestedAuthor = contestedBy.Length > 0 ? PersonOf(roster, loaded!.Author) : null,

@@ -49,7 +49,7 @@ internal sealed class GroupReplica : IOutbox
 
     public GroupSync Sync => Parts.Sync;
 
-    public GroupCondition Condition => GroupCondition.Of(Parts, _tooOld.Values);
+    public GroupCondition Condition => GroupCondition.Of(Parts, _tooOld.Values, _environment.IsDiskFull());
 
     public ContentHash PresentChapter => Roster.Present.Id;
 

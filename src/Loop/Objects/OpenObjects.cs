@@ -36,6 +36,7 @@ internal sealed class OpenObjects(
     // The attachments that are being fetched, each with its maximum number of pieces.
     private readonly Dictionary<ContentHash, int> _expectedAttachments = [];
     private bool _isIdleScanScheduled;
+    private bool _isDiskFull;   // True if a full disk has refused the latest commit.
 
     public IJournal Journal => journal;
 
@@ -97,6 +98,7 @@ internal sealed class OpenObjects(
         IsChosenPeer = key => IsChosenPeer(key),
         Checks = environment.Checks,
         NewGroup = environment.NewGroup ?? (host => new GroupMachine(host)),
+        IsDiskFull = () => _isDiskFull,
         Clock = environment.Time,
         Snapshots = environment.Snapshots,
         OnAttachmentReferences = id => MayReferenceAttachments?.Invoke(id),
@@ -524,9 +526,19 @@ internal sealed class OpenObjects(
 
     private void Append(FullCopyDriver[] stored, ObjectBatch[] batches)
     {
-        if (Array.Exists(stored, driver => driver.Group is not null))
-            batches = [.. batches.Where(batch => batch.Entries.Count > 0), .. stored.SelectMany(driver => driver.Group?.PrepareCommit() ?? [])];
-        if (batches.Length > 0) journal.Append(batches);
+        try
+        {
+            if (Array.Exists(stored, driver => driver.Group is not null))
+                batches = [.. batches.Where(batch => batch.Entries.Count > 0), .. stored.SelectMany(driver => driver.Group?.PrepareCommit() ?? [])];
+            if (batches.Length == 0) return;
+            journal.Append(batches);
+            _isDiskFull = false;
+        }
+        catch (JournalException failure)
+        {
+            _isDiskFull = failure.Fault == JournalFault.Full;
+            throw;
+        }
     }
 
     // Call it right after the append. A later commit could fail although the call's entries are stored, and the call would be repeated.

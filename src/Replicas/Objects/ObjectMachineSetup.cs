@@ -45,6 +45,9 @@ internal sealed record ObjectMachineSetup(IForeignObjects Foreign, SecretKey Ide
     /// <summary>Returns true for a group that has reached a quota of this relay.</summary>
     public Predicate<ContentHash> IsGroupFull { get; init; } = _ => false;
 
+    /// <summary>Returns true if a full disk has refused the latest commit.</summary>
+    public Func<bool> IsDiskFull { get; init; } = () => false;
+
     /// <summary>The wall clock.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 

@@ -18,7 +18,7 @@ internal sealed class GroupHost : IGroupHost
     private readonly GroupPeers _peers;
     private (GroupStore.Changes Changes, Action Done)? _commit;
     private HashSet<KeyId> _inviters = [];
-    private bool _isClosed, _isStopped;
+    private bool _isClosed, _isStopped, _wasDiskFull;
 
     /// <summary>Prepares the host. <see cref="Start"/> makes the machine.</summary>
     public GroupHost(LocalObject local, ObjectMachineSetup setup, Func<Reject?> whyReadOnly, Action<ObjectEffect> carryOut)
@@ -28,6 +28,7 @@ internal sealed class GroupHost : IGroupHost
         // A node knows its inviters only while it dials them, and in a cluster another node may do that.
         Setup = setup with { IsChosenPeer = key => setup.IsChosenPeer(key) || _inviters.Contains(key) };
         _peers = new(setup.Random, _effects.Enqueue);
+        _wasDiskFull = setup.IsDiskFull();
     }
 
     public Entry Create { get; }
@@ -40,6 +41,9 @@ internal sealed class GroupHost : IGroupHost
 
     public IGroupMachine Machine { get; private set; } = null!;
 
+    /// <summary>While this is true, the peers are told that there is no room, and their data is dropped. Afterwards they must join again.</summary>
+    public bool IsWaitingForSpace { get; set; }
+
     public bool IsCommitting => _commit is not null;
 
     /// <summary>A group with peers stays loaded, because it would otherwise miss the messages that arrive while it is being unloaded.</summary>
@@ -49,7 +53,7 @@ internal sealed class GroupHost : IGroupHost
 
     DateTimeOffset IGroupHost.UtcNow => Setup.Clock.GetUtcNow();
 
-    bool IGroupHost.IsFull => Setup.IsGroupFull(Create.Hash);
+    bool IGroupHost.IsFull => IsWaitingForSpace || Setup.IsGroupFull(Create.Hash);
 
     Reject? IGroupHost.WhyReadOnly => _whyReadOnly();
 
@@ -100,7 +104,7 @@ internal sealed class GroupHost : IGroupHost
 
     public void OnPeerLeft(PeerId peer) => Run(() => _peers.OnLeft(Machine, peer));
 
-    public void OnMessage(PeerId peer, ReadOnlyMemory<byte> message) => RunIfOpen(() => _peers.OnMessage(Machine, peer, message));
+    public void OnMessage(PeerId peer, ReadOnlyMemory<byte> message) => RunIfOpen(() => _peers.OnMessage(Machine, peer, message, dropsData: IsWaitingForSpace));
 
     public void OnTimer() => RunIfOpen(Machine.TimerFired);
 
@@ -114,6 +118,10 @@ internal sealed class GroupHost : IGroupHost
         _commit = null;
         Store.Finish(changes);
         done();
+
+        // The group's status has named the full disk until now.
+        if (_wasDiskFull && !_isClosed) Machine.TimerFired();
+        _wasDiskFull = false;
     });
 
     /// <summary>Stops passing on messages and timers, so that the commits come to an end.</summary>

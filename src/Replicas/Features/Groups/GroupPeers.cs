@@ -33,7 +33,7 @@ internal sealed class GroupPeers(IRandomSource random, Action<ObjectEffect> carr
         if (wasReported) machine.PeerLeft(peer);
     }
 
-    public void OnMessage(IGroupMachine machine, PeerId peer, ReadOnlyMemory<byte> message)
+    public void OnMessage(IGroupMachine machine, PeerId peer, ReadOnlyMemory<byte> message, bool dropsData)
     {
         if (!_links.TryGetValue(peer, out var link)) return;
         switch (link.Read(message.Span))
@@ -42,7 +42,7 @@ internal sealed class GroupPeers(IRandomSource random, Action<ObjectEffect> carr
                 carryOut(new ObjectEffect.SendToGroupPeer(peer, link.Greeting()));
                 machine.PeerJoined(peer, link.Key);
                 break;
-            case GroupLink.Step.Deliver: machine.Receive(peer, message[GroupLink.HeaderBytes..]); break;
+            case GroupLink.Step.Deliver when !dropsData: machine.Receive(peer, message[GroupLink.HeaderBytes..]); break;
         }
     }
 

@@ -21,7 +21,7 @@ internal interface IGroupHost
     /// <summary>The wall clock.</summary>
     DateTimeOffset UtcNow { get; }
 
-    /// <summary>True if a relay's quota has no room for further transactions.</summary>
+    /// <summary>True if a relay's quota or a node's disk has no room for further transactions.</summary>
     bool IsFull { get; }
 
     /// <summary>The refusal for a write if the store takes none, and otherwise null.</summary>

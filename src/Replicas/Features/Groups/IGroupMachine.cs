@@ -35,7 +35,7 @@ internal interface IGroupMachine
     /// <summary>Handles the untrusted bytes that a joined peer has passed to <see cref="IGroupHost.Send"/>.</summary>
     void Receive(PeerId peer, ReadOnlyMemory<byte> message);
 
-    /// <summary>Handles the timer of <see cref="IGroupHost.ArmTimer"/>. It is also called when <see cref="IGroupHost.IsFull"/> has changed.</summary>
+    /// <summary>Handles the timer of <see cref="IGroupHost.ArmTimer"/>. It is also called when the room in a quota or on the disk has changed.</summary>
     void TimerFired();
 
     /// <summary>Refuses all waiting requests, and ends all subscriptions.</summary>
