@@ -10,11 +10,13 @@ internal sealed class RelayClock : TimeProvider
 
     public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch + TimeSpan.FromDays(20_000 + Interlocked.Read(ref _days));
 
+    public void Jump(int days) => Interlocked.Add(ref _days, days);
+
     /// <summary>Moves the clock at once, and returns when the relay with that store has read it.</summary>
     public async Task JumpAsync(IJournal store, int days)
     {
         await WhenReadAsync(store);
-        Interlocked.Add(ref _days, days);
+        Jump(days);
         await WhenReadAsync(store);
     }
 
