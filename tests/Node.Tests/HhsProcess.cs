@@ -65,6 +65,8 @@ internal sealed class HhsProcess : IAsyncDisposable
         return new(await hhs.EndAsync(), output, hhs.Errors);
     }
 
+    public int Id => _process.Id;
+
     public StreamWriter Input => _process.StandardInput;
 
     public StreamReader Output => _process.StandardOutput;
