@@ -135,6 +135,66 @@ public sealed class GroupPageTests(ChromiumFixture chromium) : IClassFixture<Chr
         Assert.True(await worker.EvaluateExpressionAsync<int>("products") >= 4, "the browser has computed the key that follows the closed invitation");
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_second_device_shares_a_group_with_its_files_until_it_is_removed_and_the_phrase_and_the_relay_alone_restore_both()
+    {
+        const string Files = """
+            window.book = async (seat, text) => {
+              const ticket = await h.attach(new File([text], 'ticket.txt'));
+              same(await club.whenFinal((await club.transact({ do: [['Seats', 'put', seat, { by: club.me, ticket }]] })).entry), true);
+              await until(async () => (await h.attachment(ticket)).isElsewhere);
+            };
+            window.tickets = async () => Promise.all(Object.values((await club.read()).Seats).map(async ({ ticket }) => (await h.blob(ticket)).text()));
+            """;
+        var (first, second) = (await chromium.StartAsync(), await chromium.StartAsync());
+        await using var relay = await StartRelayAsync();
+        var (laptop, tablet) = (await OpenPlainAsync(first), await OpenPlainAsync(second));
+        string words = await RunAsync(laptop, Files + """
+            window.club = await h.group('club', { rules });
+            await book('1', 'first');
+            return window.words = await h.words();
+            """);
+        string me = await RunAsync(laptop, "return club.me;");
+        await Eventually.Holds(async () => (await relay.Peers.HostedAsync()).Count(hosted => hosted.Bytes > 0) == 3, "the relay has the user's home too");
+
+        string tabletsKey = await RunAsync(tablet, Files + """
+            await h.addDevice(given);
+            await until(async () => window.club = await h.group('club').catch(() => null));
+            await club.whenSynced();
+            same(await tickets(), ['first']);
+            await book('2', 'second');
+            return h.keyId;
+            """, words);
+        await RunAsync(laptop, """
+            await until(async () => '2' in (await club.read()).Seats && (await h.devices()).length === 2);
+            same(await tickets(), ['first', 'second']);
+            same((await club.members()).map(({ devices }) => devices.length), [2]);
+            same(await h.removeDevice(words, given), [club.id]);
+            await book('3', 'third');
+            """, tabletsKey);
+        await RunAsync(tablet, """
+            await until(async () => (await club.status()).access === 'ended');
+            same(await tickets(), ['first', 'second']);
+            """);
+        await laptop.CloseAsync();
+        await tablet.CloseAsync();
+
+        Assert.Equal(me, await RunAsync(await OpenPlainAsync(await chromium.StartAsync()), Files + """
+            const restored = await h.addDevice(given);
+            window.club = await h.group('club');
+            same([restored, await tickets()], [[club.id], ['first', 'second', 'third']]);
+            await book('4', 'fourth');
+            return club.me;
+            """, words));
+
+        async Task<IPage> OpenPlainAsync(IBrowserContext browser)
+        {
+            var page = await chromium.OpenAsync(browser);
+            await StartAsync(page, relay);
+            return page;
+        }
+    }
+
     private Task<HhsNode> StartRelayAsync() => HhsNode.StartAsync(new()
     {
         Listen = [new("ws://127.0.0.1:0")], Transport = new() { Origins = [chromium.Origin] }, Relay = new() { Enabled = true },
@@ -160,7 +220,7 @@ public sealed class GroupPageTests(ChromiumFixture chromium) : IClassFixture<Chr
 
     private const string Rules = """
         { amend: { 'Owners only.': "right == 'own'" },
-          maps: { Seats: { fields: { by: 'string', note: 'string?', guests: 'int?' },
+          maps: { Seats: { fields: { by: 'string', note: 'string?', guests: 'int?', ticket: 'map?' },
             add: { 'Book in your own name.': 'after.by == author' },
             edit: { 'That seat is taken.': 'before.by == author' },
             remove: { 'That seat is taken.': 'before.by == author' } } } }

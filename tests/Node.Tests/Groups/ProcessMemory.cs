@@ -5,7 +5,7 @@ namespace Hhs.Node.Tests.Groups;
 /// <summary>Reads the memory of a child process on Linux.</summary>
 internal static class ProcessMemory
 {
-    /// <summary>Returns all writable memory in chunks that overlap. A chunk is valid until the next one. It skips the test if Linux refuses the access.</summary>
+    /// <summary>Returns all writable memory in chunks that overlap. A chunk is valid until the next one. It skips the test if access is refused.</summary>
     public static IEnumerable<ReadOnlyMemory<byte>> Read(int process, int overlap)
     {
         using var memory = Open(process);
