@@ -154,7 +154,9 @@ namespace Hhs.Actors.Objects;
         SaveIndex();
         CountPartFollowers(0);
         _group?.OnStopped();
-        _machine?.End(_stopReason, forSubscribers: new(RejectCode.Declined, $"{_stopReason.Detail}: subscribe again"));
+        // The stream of a group's status goes on after a refused commit, so it must be able to tell that cause.
+        var code = _group is not null && _stopReason.Code == RejectCode.NotStored ? RejectCode.NotStored : RejectCode.Declined;
+        _machine?.End(_stopReason, forSubscribers: new(code, $"{_stopReason.Detail}: subscribe again"));
         if (_machine is { IsFrozen: true }) _stopReason = FrozenObjects.Refusal;
         _intake.End();
         foreach (var follower in _followers) follower.Tell(ObjectProtocol.FollowLost.Instance);

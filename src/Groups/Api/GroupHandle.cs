@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -19,8 +20,22 @@ internal sealed class GroupHandle(ObjectHandle handle)
     public Task<GroupStatus> StatusAsync(CancellationToken cancel = default) => handle.AskAsync<GroupStatus>(new GroupMessages.GetStatus(), null, cancel);
 
     /// <summary>Streams the status now, and after each change. It waits for a group that has not arrived.</summary>
-    public IAsyncEnumerable<GroupStatus> WatchStatus(CancellationToken cancel = default) => LiveQuery.RepeatAsync<GroupStatus>(
-        stop => handle.ChangesAsync<object>(new ObjectMessages.Something(), Position.Empty, stop), StatusAsync!, Equals, cancel);
+    /// <remarks>A refused commit ends a node's subscriptions. This stream subscribes again, because it must report the full disk.</remarks>
+    public async IAsyncEnumerable<GroupStatus> WatchStatus([EnumeratorCancellation] CancellationToken cancel = default)
+    {
+        for (GroupStatus? last = null; ; await Task.Delay(ResubscribeDelay, handle.Host.Time, cancel).ConfigureAwait(false))
+        {
+            var statuses = LiveQuery.RepeatAsync<GroupStatus>(
+                stop => handle.ChangesAsync<object>(new ObjectMessages.Something(), Position.Empty, stop), StatusAsync!, Equals, cancel)
+                .GetAsyncEnumerator(cancel);
+            await using var disposal = statuses.ConfigureAwait(false);
+            while (await TryMoveNextAsync(statuses).ConfigureAwait(false) is { } hasNext)
+            {
+                if (!hasNext) yield break;
+                if (!statuses.Current.Equals(last)) yield return last = statuses.Current;
+            }
+        }
+    }
 
     /// <summary>Returns the key id of this device's person, also before the group has arrived.</summary>
     public async Task<string> MeAsync(CancellationToken cancel = default)
@@ -63,10 +78,25 @@ internal sealed class GroupHandle(ObjectHandle handle)
         return await new GroupWait(handle, command).RunAsync(ticket: null, cancel).ConfigureAwait(false);
     }
 
+    // Returns null if the store has refused a commit.
+    private static async Task<bool?> TryMoveNextAsync(IAsyncEnumerator<GroupStatus> statuses)
+    {
+        try
+        {
+            return await statuses.MoveNextAsync().ConfigureAwait(false);
+        }
+        catch (HhsException refused) when (refused.Why.Code == RejectCode.NotStored)
+        {
+            return null;
+        }
+    }
+
     private MemberSecret ReadPhrase(string words)
     {
         if (handle.Host.Runtime.IsCluster)
             throw HhsException.Invalid("a cluster takes no recovery phrase, because the group may run on another node: change the owners on a device");
         return RecoveryPhraseWords.TryRead(words, out var phrase, out var why) ? new(phrase) : throw new HhsException(why);
     }
+
+    private static readonly TimeSpan ResubscribeDelay = TimeSpan.FromMilliseconds(250);
 }

@@ -1,8 +1,6 @@
 using System.Reflection;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Tests;
 using Hhs.Groups;
 using Hhs.Model;
 
@@ -67,22 +65,30 @@ public sealed class GroupFullDiskTests : Clubs
         var ofAnn = await OpenAsync(Start("ann", relay).Groups);
         var ofBob = await AdmitAsync(ofAnn, isNode ? (await StartOnDiskAsync(new())).Groups : StartLoopOnDisk());
         await FinalAsync(PostAsync(ofBob, "before"));
+        await using var statuses = ofBob.WatchStatusAsync(Cancel).GetAsyncEnumerator(Cancel);
+        await NextAsync(status => status.Unsealed == 0);
 
         _disk.IsFull = true;
         var refusal = await Assert.ThrowsAsync<HhsException>(() => PostAsync(ofBob, "refused"));
         Assert.Equal(RejectCode.NotStored, refusal.Why.Code);
         Assert.Contains("disk is full", refusal.Message, StringComparison.Ordinal);
         await FinalAsync(PostAsync(ofAnn, "missed"));
-        Assert.Equal(0, (await WhenAsync(ofBob, NamesTheDisk)).Unsealed);
+        Assert.Equal(0, (await NextAsync(NamesTheDisk)).Unsealed);
         Assert.Equal(["before"], await TextsAsync(ofBob));
         Assert.Empty((await ofAnn.StatusAsync(Cancel)).Troubles);
 
-        var recovered = WhenAsync(ofBob, status => status.Troubles is []);
         _disk.IsFull = false;
-        await recovered;
+        await NextAsync(status => status.Troubles is []);
         await ShowsAsync(ofBob, "before", "missed");
         await FinalAsync(PostAsync(ofBob, "later"));
         await ShowsAsync(ofAnn, "before", "missed", "later");
+
+        async Task<GroupStatus> NextAsync(Func<GroupStatus, bool> holds)
+        {
+            do Assert.True(await statuses.MoveNextAsync());
+            while (!holds(statuses.Current));
+            return statuses.Current;
+        }
     }
 
     private static bool IsFull(GroupStatus status) => status.Troubles.Any(trouble => trouble.Kind == GroupTroubleKind.Full);
