@@ -66,7 +66,7 @@ namespace Hhs.Actors.Objects;
     private long _searchStarted;
     private int _partFollowers;   // The number of peers that sync a partial copy of this object, as last reported to the metrics.
     private bool _mustReload;
-    private bool _isDiskFull;   // True from a commit that a full disk has refused until the next commit of a group.
+    private volatile bool _isDiskFull;   // True from a commit that a full disk has refused until the next commit of a group.
     private long _lastUsed = Stopwatch.GetTimestamp();
     private bool _hasReportedGrowth, _releasing;
 
