@@ -76,6 +76,20 @@ internal sealed class ChapterLogs
         _complete.Clear();
     }
 
+    /// <summary>Deletes all copies of the other chapters.</summary>
+    public void KeepOnly(Predicate<ContentHash> isKept)
+    {
+        foreach (string name in Names.Where(name => !isKept(ChapterIn(name))).ToList())
+        {
+            _store.Drop(name);
+            _diary.Remove(Note.ReadCopy, KeyOf(name));
+        }
+        foreach (string name in _summaries.Keys.Where(name => !isKept(ChapterIn(name))).ToList()) _summaries.Remove(name);
+        foreach (var copy in _loaded.Keys.Where(copy => !isKept(copy.Chapter)).ToList()) _loaded.Remove(copy);
+        foreach (var chapter in _laterCopies.Keys.Where(chapter => !isKept(chapter)).ToList()) _laterCopies.Remove(chapter);
+        _complete.Clear();
+    }
+
     /// <summary>Forgets all summaries, because the roster has changed to another line.</summary>
     public void Reload()
     {

@@ -117,21 +117,12 @@ internal sealed class GroupLogs
         return null;
     }
 
-    /// <summary>Drops the requests that new seals have overtaken. It runs once for many seals. Returns true if a base was among them.</summary>
-    public bool CheckRequests()
+    /// <summary>Drops the requests that new seals have overtaken. It runs once for many seals.</summary>
+    public void CheckRequests()
     {
-        if (_requestsCheckedAt == Roster.Head.Id) return false;
+        if (_requestsCheckedAt == Roster.Head.Id) return;
         _requestsCheckedAt = Roster.Head.Id;
-        int bases = PendingFiles.Count();
         Requests.CheckAgain();
-        return PendingFiles.Count() < bases;
-    }
-
-    /// <summary>Drops the files that no sealed or pending base names, apart from the one that the device reads from.</summary>
-    public void DropUnusedFiles(ContentHash? origin)
-    {
-        var named = Roster.Bases.Select(sealedBase => ((DecisionDetail.Based)sealedBase.Detail!).File);
-        Files.KeepOnly(named.Concat(PendingFiles).Append(origin ?? default));
     }
 
     /// <summary>Ends a step: hands the notes to the store, and frees the parsed blocks.</summary>
@@ -143,8 +134,6 @@ internal sealed class GroupLogs
         _grown.ForEach(log => log.ForgetNewBlocks());
         _grown.Clear();
     }
-
-    private IEnumerable<ContentHash> PendingFiles => Requests.List.Entries.Select(entry => entry.Body).OfType<Request.Base>().Select(request => request.File);
 
     public static readonly Reject BadSignature = new(RejectCode.BadSignature, "an entry of the group has a false signature");
 }

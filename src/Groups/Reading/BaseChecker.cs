@@ -8,7 +8,10 @@ internal sealed class BaseChecker(GroupLogs logs, BaseLoader loader)
     /// <summary>The bases of the line that differ from this device's state.</summary>
     public IEnumerable<Decision> Disputed => logs.Roster.Bases.Where(IsDisputed);
 
-    public bool IsDisputed(Decision sealedBase) => logs.Diary.Find(Note.CheckedBase, sealedBase.Id) is { Span: [0, ..] };
+    public bool IsDisputed(Decision sealedBase) => Find(sealedBase.Id) is { IsTrue: false };
+
+    /// <summary>Rises with each check.</summary>
+    public int Version { get; private set; }
 
     /// <summary>Checks the new bases of the chapter that the device is reading.</summary>
     public void Check(Chapter chapter, GroupState start, byte[]? key)
@@ -18,12 +21,36 @@ internal sealed class BaseChecker(GroupLogs logs, BaseLoader loader)
             if (key is null && chapter.End is null) return;
             var own = key is null ? null : Compute(start, key);
             bool isTrue = own?.File == ((DecisionDetail.Based)sealedBase.Detail!).File;
-            logs.Diary.Put(Note.CheckedBase, sealedBase.Id, new FieldWriter().Flag(isTrue).Fixed(isTrue ? [] : key).ToArray());
+            Save(sealedBase.Id, new(isTrue, key ?? [], own?.File ?? default, own?.Digest ?? default));
+            Version++;
 
-            // The device can then serve the base to a newcomer without ever downloading it.
-            if (isTrue) logs.Files.Add(own!);
+            // The device can later begin with this state. If the base is true, it can also serve it without ever downloading it.
+            if (own is not null) logs.Files.Add(own);
         }
         if (chapter.Bases.Count > 0) _computed = default;
+    }
+
+    /// <summary>Returns this device's own state at a base, or null if it has not computed or kept that.</summary>
+    public Origin? OwnStateAt(Decision sealedBase) => Find(sealedBase.Id) is { } result && logs.Files.CountOf(result.File) > 0
+        ? new(logs.Roster.ChapterAt(sealedBase.Number).Id, result.File, result.Digest, result.Key, Seal: default)
+        : null;
+
+    /// <summary>Forgets the results from a chapter on, because the device reads again, and may come to another state.</summary>
+    public void CheckAgainFrom(Chapter chapter)
+    {
+        foreach (var sealedBase in logs.Roster.Bases.Where(each => each.Number >= chapter.Start)) logs.Diary.Remove(Note.CheckedBase, sealedBase.Id);
+    }
+
+    /// <summary>Deletes the keys of all other chapters. A dispute stays without its key, because its contest may not be sealed yet.</summary>
+    public void KeepOnly(Predicate<ContentHash> isKept)
+    {
+        foreach (var (seal, _) in logs.Diary.All(Note.CheckedBase))
+        {
+            var sealedBase = logs.Roster.Find(seal);
+            if (sealedBase is not null && isKept(logs.Roster.ChapterAt(sealedBase.Number).Id)) continue;
+            if (sealedBase is not null && IsDisputed(sealedBase)) Save(seal, new(IsTrue: false, [], default, default));
+            else logs.Diary.Remove(Note.CheckedBase, seal);
+        }
     }
 
     public EncryptedBase Compute(GroupState start, byte[] key)
@@ -33,6 +60,18 @@ internal sealed class BaseChecker(GroupLogs logs, BaseLoader loader)
     }
 
     // After a fork, the device may have compared with the key of a branch that a takeover has undone.
-    private bool NeedsCheck(Decision sealedBase, byte[]? key) =>
-        logs.Diary.Find(Note.CheckedBase, sealedBase.Id) is not { } note || (IsDisputed(sealedBase) && !note.Span[1..].SequenceEqual(key));
+    private bool NeedsCheck(Decision sealedBase, byte[]? key) => Find(sealedBase.Id) is not { } result || !result.Key.AsSpan().SequenceEqual(key);
+
+    private Result? Find(ContentHash seal)
+    {
+        if (logs.Diary.Find(Note.CheckedBase, seal) is not { } note) return null;
+        var reader = new FieldReader(note);
+        return new(reader.Flag(), reader.Bytes().ToArray(), reader.Hash(), reader.Hash());
+    }
+
+    private void Save(ContentHash seal, Result result) =>
+        logs.Diary.Put(Note.CheckedBase, seal, new FieldWriter().Flag(result.IsTrue).Bytes(result.Key).Hash(result.File).Hash(result.Digest).ToArray());
+
+    /// <summary>The result of one check. The file and the digest are those of this device's own state.</summary>
+    private sealed record Result(bool IsTrue, byte[] Key, ContentHash File, ContentHash Digest);
 }

@@ -47,6 +47,14 @@ internal sealed class ChapterSeeds(GroupLogs logs, ReceivedSecrets secrets, Grou
         return entry;
     }
 
+    /// <summary>Deletes the seeds of all other chapters.</summary>
+    public void KeepOnly(Predicate<ContentHash> isKept)
+    {
+        foreach (var (key, _) in logs.Diary.All(Note.KeyCheck).Where(note => !isKept(new FieldReader(note.Value).Hash())))
+            logs.Diary.Remove(Note.KeyCheck, key);
+        CheckAgain();
+    }
+
     /// <summary>Forgets the results, because the device can now read with another key.</summary>
     public void CheckAgain() => _known.Clear();
 

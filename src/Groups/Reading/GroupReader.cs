@@ -60,6 +60,13 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
         Advance();
     }
 
+    /// <summary>Deletes the notes about all other chapters.</summary>
+    public void KeepOnly(Predicate<ContentHash> isKept)
+    {
+        foreach (var chapter in Guesses.Keys.Where(chapter => !isKept(chapter)).ToList()) Guesses.Remove(chapter);
+        if (Bookmark.In(logs.Diary) is { } mark && !isKept(mark.Place.ChapterId)) logs.Diary.Remove(Note.ReadUpTo);
+    }
+
     /// <summary>Reads the kept chapters again, and returns their writes with the verdicts, the oldest first.</summary>
     public IEnumerable<(OpenedWrite Write, int At, SettledVerdict Verdict)> History()
     {
@@ -83,6 +90,7 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
     private void Restart(FinalState state, bool isRewind)
     {
         Guesses.Clear();
+        if (isRewind) bases.CheckAgainFrom(Roster.FindChapter(state.Place.ChapterId)!);
         Work += state.State.Items.Maps.Sum(map => state.State.Items[map.Name]!.Count);
         Replace(state, isRewind);
     }

@@ -82,7 +82,9 @@ internal sealed class ReceivedSecrets
     {
         foreach (var key in Keys().Where(key => StaysOf(key).Any() && _searchedWelcomes.Add(key.Signing.KeyId)))
         {
-            var chapters = Roster.Chapters.Skip(Roster.ChapterAt(StaysOf(key).Last().In).Index).Select(_logs.Chapters.Of);
+            int admitted = Roster.ChapterAt(StaysOf(key).Last().In).Index;
+            var kept = _logs.Chapters.Stored.Distinct().Select(Roster.FindChapter).OfType<Chapter>();
+            var chapters = kept.Where(chapter => chapter.Index >= admitted).Select(_logs.Chapters.Of);
             var stored = chapters.SelectMany(log => log.WelcomesFor(key.Signing.KeyId).SelectMany(welcome => log.BlockAt(welcome.Block).Entries));
             foreach (var entry in stored.Concat(_logs.Entries.List.Entries)) OpenWelcome(entry, key);
         }

@@ -58,7 +58,10 @@ internal sealed record GroupCondition
     {
         var (roster, sync, outbox) = (parts.Logs.Roster, parts.Sync, parts.Outbox);
         var loaded = parts.Loader.Origin is { } origin ? roster.Find(origin.Seal) : null;
-        var contests = roster.Contests.Select(contest => (DecisionDetail.Contested)contest.Detail!).Where(contest => contest.BaseNumber == loaded?.Number);
+
+        // A device that was misled has contested the true base, which it may have loaded since.
+        var byOthers = roster.Contests.Where(contest => parts.Own.Find(contest.Author) is null);
+        var contests = byOthers.Select(contest => (DecisionDetail.Contested)contest.Detail!).Where(contest => contest.BaseNumber == loaded?.Number);
         KeyId[] contestedBy = [.. contests.Select(contest => contest.Person)];
         return new()
         {
@@ -66,12 +69,12 @@ internal sealed record GroupCondition
             IsCurrent = parts.Reader.IsCurrent,
             Unsent = outbox.Count > 0 && sync.Peers.Any(sync.HasDelivered) ? parts.PendingWrites.Unsent : outbox.Count,
             Unsealed = outbox.Count,
-            Requests = parts.Wishes.Count,
+            Requests = parts.Wishes.Count + (parts.Forget.IsUnderWay ? 1 : 0),
             IsSealerConnected = parts.Own.IsSealer || sync.Peers.Any(peer => peer.Known is not null && sync.Access.IsSealer(peer)),
             HasFork = parts.Logs.Forks.Open.Count > 0,
             IsHoldingBack = parts.Own.IsIn && parts.Doubts.HoldsBack,
-            IsPeerFull = sync.Peers.Any(peer => peer.Status is { IsFull: true } && (sync.Access.IsSealer(peer) || sync.Access.IsChosenRelay(peer))),
             IsDiskFull = isDiskFull,
+            IsPeerFull = sync.IsRelayFull,
             HasUnknownFormat = roster.Present.Format > GroupLimits.Format,
             Doubted = [.. parts.Doubts.Doubted.Select(suspect => PersonOf(roster, suspect.Key)).Distinct().Order()],
             ContestedAuthor = contestedBy.Length > 0 ? PersonOf(roster, loaded!.Author) : null,

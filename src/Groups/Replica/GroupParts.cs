@@ -29,6 +29,9 @@ internal sealed class GroupParts
 
         Holdings = new(logs, Own, Loader);
         Sync = new(logs, Own, Holdings, lines, environment);
+        Renewal = new(logs, Own, Reader, Loader, BaseWriter, environment);
+        Forget = new(logs, Own, Reader, Outbox, BaseWriter);
+        Dropper = new(logs, Own, Holdings, new(logs, Seeds, Loader, Bases, Reader, Review, Undone), environment);
     }
 
     public GroupLogs Logs { get; }
@@ -72,4 +75,10 @@ internal sealed class GroupParts
     public Holdings Holdings { get; }
 
     public GroupSync Sync { get; }
+
+    public BaseRenewal Renewal { get; }
+
+    public ForgetRequest Forget { get; }
+
+    public Dropper Dropper { get; }
 }

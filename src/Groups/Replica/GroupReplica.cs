@@ -105,12 +105,14 @@ internal sealed class GroupReplica : IOutbox
         for (long version = -1; version != Parts.Logs.Version;)
         {
             version = Parts.Logs.Version;
-            if (Parts.Logs.CheckRequests()) Parts.Logs.DropUnusedFiles(Parts.Loader.Origin?.File);
+            Parts.Logs.CheckRequests();
             Parts.Wishes.Advance();
             Parts.Joining.Advance();
+            Parts.Forget.Check();
             if (Own.IsSealer && !Sync.AwaitsOwnSeals) Parts.Sealer.Run();
             if (Read()) Write();
         }
+        Parts.Dropper.Advance();
         Sync.Advance();
         Parts.Logs.Flush();
     }
@@ -152,7 +154,7 @@ internal sealed class GroupReplica : IOutbox
         bool hasUnsent = Parts.Outbox.Count > 0 && Parts.PendingWrites.Unsent > 0;
 
         // A sealed admission needs this device's welcome, so an app must not close before that seal.
-        bool awaitsSeal = Parts.Wishes.Count > 0 && Condition is { IsSealerConnected: true, HasFork: false };
+        bool awaitsSeal = (Parts.Wishes.Count > 0 || Parts.Forget.IsUnderWay) && Condition is { IsSealerConnected: true, HasFork: false };
         return hasUnsent || awaitsSeal ? progress with { Untaken = 1 } : progress;
     }
 
@@ -180,7 +182,7 @@ internal sealed class GroupReplica : IOutbox
         reader.Advance();
         Parts.PendingWrites.Advance(reader);
         Parts.Outbox.GiveUpHopeless(reader.IsCurrent ? reader.Final : null);
-        if (reader.IsCurrent) Parts.Undone.Report();
+        if (reader.IsCurrent) Parts.Undone.Report(reader.Final!);
         if (reader.PresentSeed?.Key is not null) Own.Phrase = null;
         return true;
     }
@@ -192,7 +194,10 @@ internal sealed class GroupReplica : IOutbox
 
         // A repair has just begun a new chapter, which the next round reads first.
         if (Parts.Reader.IsCurrent && Parts.Reader.Chapter != Roster.Present) return;
-        Parts.Duties.Run(hasWrites: Parts.Outbox.Count > 0);
+        // A base with "now" comes first, because it makes any other needless.
+        Parts.Forget.Run();
+        Parts.Duties.Run(hasWrites: Parts.Outbox.Count > 0 || Parts.Forget.IsUnderWay);
+        if (Sync.IsLevelWithSealer && (Parts.Outbox.Count == 0 || Sync.IsRelayFull)) Parts.Renewal.Run(Sync.IsRelayFull);
         if (Parts.Reader.PresentSeed?.Key is { } key && !Parts.Doubts.HoldsBack) Parts.PendingWrites.Send(Parts.Reader.Final!, key);
     }
 

@@ -60,6 +60,18 @@ internal sealed class MemberActions(GroupParts parts, GroupEnvironment environme
 
     public Wish EndChapter() => Ask(null, _ => new Request.End(Roster.Head.Id, Roster.Present.Format));
 
+    /// <summary>Makes all nodes drop the past, up to this device's latest write. The wish is done when the base is sealed.</summary>
+    public Wish Forget() => parts.Forget.Begin();
+
+    /// <summary>Gives up this device's state for the newest base. <see cref="BaseLoader.MustSkip"/> is true until that is loaded.</summary>
+    public Wish LoadNewestBase()
+    {
+        if (Roster.Bases is not [.., var newest] || newest.Id == parts.Loader.Origin?.Seal)
+            return Wish.Done(Ruling.No("no manager has published other items yet: try again when one has been online"));
+        parts.Loader.MustSkip = true;
+        return Wish.Done();
+    }
+
     public Wish TakeOver(SecretKey phrase, KeyId sealer) => Wish.Done(parts.Takeovers.TakeOver(phrase, sealer, parts.Sync.HighestTerm));
 
     public Wish EndDoubts()

@@ -28,6 +28,8 @@ internal sealed class BaseFiles(IGroupStore store)
         foreach (byte[] piece in computed.Pieces.Skip(CountOf(file))) store.Append(NameOf(file), piece);
     }
 
+    public void Drop(ContentHash file) => store.Drop(NameOf(file));
+
     /// <summary>Drops all other files, such as those of requests that were never sealed.</summary>
     public void KeepOnly(IEnumerable<ContentHash> files)
     {

@@ -7,7 +7,7 @@ namespace Hhs.Groups;
 internal enum Note
 {
     OutboxWrite = 1, ReviewItem, Refused, KeyCheck, Secret, OriginFile, PendingRequest, PendingEntry, OwnRequest, Invitation, Pin, Suspects, Fork,
-    CheckedBase, TakenOver, ReadUpTo, ReadCopy,
+    CheckedBase, TakenOver, ReadUpTo, ReadCopy, Retention, Unscrubbed, BaseSeen, Forget, DroppedWrite,
 }
 
 /// <summary>This node's own notes about a group: all that does not follow from the sealed logs. It is a small, encrypted, durable dictionary.</summary>
@@ -25,6 +25,7 @@ internal sealed class Diary
     private readonly HashSet<(Note Kind, ContentHash Key)> _deferred = [];   // The removed notes that the log still has.
     private long _order, _liveBytes, _logBytes;
     private int _generation;
+    private bool _mustCompact;
 
     /// <param name="store">The group's logs.</param>
     /// <param name="cipher">The cipher of this node's key.</param>
@@ -79,15 +80,18 @@ internal sealed class Diary
         foreach (var (kind, key) in deferred) RemoveLater(kind, key);
     }
 
+    /// <summary>Makes the next <see cref="Flush"/> drop the old log, which still has the removed notes.</summary>
+    public void Compact() => _mustCompact = true;
+
     /// <summary>Hands the changes to the store, for its next commit.</summary>
     /// <param name="mayDefer">False to write the removals of <see cref="RemoveLater"/> even without another change.</param>
     public void Flush(bool mayDefer)
     {
-        if (_changed.Count == 0 && (mayDefer || _deferred.Count == 0)) return;
+        if (_changed.Count == 0 && !_mustCompact && (mayDefer || _deferred.Count == 0)) return;
         foreach (var key in _deferred) _changed[key] = true;
         _deferred.Clear();
         bool isMostlyOutdated = _logBytes > (2 * _liveBytes) + SlackBytes;
-        if (isMostlyOutdated) Restart();
+        if (isMostlyOutdated || _mustCompact) Restart();
         else Write([.. _changed.Where(change => change.Value || _notes.ContainsKey(change.Key)).Select(change => change.Key)]);
         _changed.Clear();
     }
@@ -107,7 +111,7 @@ internal sealed class Diary
     private void Restart()
     {
         _store.Drop(Name);
-        (_generation, _logBytes) = (_generation + 1, 0);
+        (_generation, _logBytes, _mustCompact) = (_generation + 1, 0, false);
 
         // Even an empty diary needs a record, or the old log would count again after a crash before its drop.
         Append(new());

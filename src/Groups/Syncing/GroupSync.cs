@@ -47,6 +47,12 @@ internal sealed class GroupSync
     /// <summary>True if a peer has seals of this node that it lacks, as after a restore. Sealing before they have arrived would fork.</summary>
     public bool AwaitsOwnSeals => _peers.Exists(peer => _laterSeals.AwaitsRoster(peer) || _laterSeals.AwaitsChapter(peer));
 
+    /// <summary>True if this node is the sealer, or is connected to it and has the same seals.</summary>
+    public bool IsLevelWithSealer => _own.IsSealer || _peers.Exists(peer => Access.IsSealer(peer) && peer.Known == _holdings.Progress);
+
+    /// <summary>True if the sealer or a chosen relay has no room for further writes.</summary>
+    public bool IsRelayFull => _peers.Exists(peer => peer.Status is { IsFull: true } && (Access.IsSealer(peer) || Access.IsChosenRelay(peer)));
+
     /// <summary>The highest term of the trusted peers' lines.</summary>
     public long HighestTerm => _peers.Where(Access.IsTrusted).Select(peer => (peer.Status?.Takeover?.Body as Takeover)?.Term ?? 0).DefaultIfEmpty().Max();
 

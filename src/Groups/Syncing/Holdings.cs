@@ -36,6 +36,14 @@ internal sealed class Holdings(GroupLogs logs, OwnKeys own, BaseLoader loader)
         }
     }
 
+    public bool HasNewestBase => loader.Newest is { } newest && logs.Files.IsComplete(newest);
+
+    /// <summary>Makes a relay give up the chapters before this one.</summary>
+    public void BeginAt(Chapter chapter)
+    {
+        if (chapter.Index > RelayFirst.Index) _relayFirst = chapter;
+    }
+
     /// <summary>True if there is a base after the first chapter that this node lacks.</summary>
     public bool CanSkip => Next.Index < NewestBaseChapter.Index;
 

@@ -11,7 +11,7 @@ internal sealed class BaseWriter(GroupLogs logs, OwnKeys own, BaseChecker bases)
     {
         get
         {
-            if (own.Right < Right.Manage || logs.Requests.List.Entries.Any(IsOwnBase)) return false;
+            if (own.Right < Right.Manage || IsPending) return false;
             if (Roster.Bases is not [.., var newest]) return true;
 
             // One answer for each chapter is enough. Two managers who disagree would otherwise take turns for ever.
@@ -20,13 +20,22 @@ internal sealed class BaseWriter(GroupLogs logs, OwnKeys own, BaseChecker bases)
         }
     }
 
+    /// <summary>True while a base of this device waits for its seal.</summary>
+    public bool IsPending => HasPending<Request.Base>();
+
+    /// <summary>Asks for the end of the present chapter, so that a base can include its transactions.</summary>
+    public void EndChapter()
+    {
+        if (!HasPending<Request.End>()) Ask(new Request.End(Roster.Head.Id, Roster.Present.Format));
+    }
+
     /// <summary>Asks for a base of the state at the present chapter's beginning, and stores its file for the sealer.</summary>
-    public void Write(GroupState start, byte[] key)
+    public void Write(GroupState start, byte[] key, bool isNow = false)
     {
         var computed = bases.Compute(start, key);
         if (computed.Pieces.Length > GroupLimits.PiecesMax) return;
         logs.Files.Add(computed);
-        Ask(new Request.Base(Roster.Head.Id, IsNow: false, computed.Digest, computed.Hashes));
+        Ask(new Request.Base(Roster.Head.Id, isNow, computed.Digest, computed.Hashes));
     }
 
     public void Contest()
@@ -41,7 +50,7 @@ internal sealed class BaseWriter(GroupLogs logs, OwnKeys own, BaseChecker bases)
 
     private void Ask(Request request) => logs.TryAddPending(GroupEntry.Sign(logs.Group, request, own.Device!.Signing), null);
 
-    private bool IsOwnBase(GroupEntry entry) => entry.Body is Request.Base && entry.Author == own.Reader!.Key;
+    private bool HasPending<T>() => logs.Requests.List.Entries.Any(entry => entry.Body is T && entry.Author == own.Reader!.Key);
 
     private KeyId PersonOf(KeyId author) => Roster.FindReader(author)?.Person ?? author;
 

@@ -15,6 +15,11 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
 
     public IEnumerable<KeyId> Devices => _byDevice.Keys;
 
+    /// <summary>The highest number among the writes, or 0.</summary>
+    public long HighestNumber => _byDevice.Values.Select(writes => writes.Max!.Number).DefaultIfEmpty().Max();
+
+    public bool HasAnyUpTo(long number) => _byDevice.Values.Any(writes => writes.Min!.Number <= number);
+
     public OpenedWrite? Find(ContentHash write) => _byId.GetValueOrDefault(write);
 
     public void Load()

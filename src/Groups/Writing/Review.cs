@@ -23,12 +23,12 @@ internal sealed class Review(GroupLogs logs, IWriteObserver observer)
     public void Add(OpenedWrite write, SettledReason reason, bool isShown)
     {
         if (WasRefused(write.Id)) return;
-        logs.Diary.Put(Note.Refused, write.Id, default);
+        logs.Diary.Put(Note.Refused, write.Id, logs.Roster.Present.Id.ToBytes());
         if (!isShown) return;
 
         // A failed condition quotes the values that it has seen, and the note must fit into one record.
-        if (ReasonCodec.Write(reason).Length > ReasonBytesMax) reason = EntryJudge.Refusal("A condition does not hold.");
-        logs.Diary.Put(Note.ReviewItem, write.Id, write.Write(new()).Bytes(ReasonCodec.Write(reason)).ToArray());
+        if (ReasonCodec.Write(reason).Length > ReasonBytesMax) reason = ConditionFails;
+        Save(write, reason);
         Show(write, reason);
     }
 
@@ -46,7 +46,33 @@ internal sealed class Review(GroupLogs logs, IWriteObserver observer)
         logs.Diary.Remove(Note.Refused, write);
     }
 
+    /// <summary>Forgets the dismissed refusals of all other chapters, and the values that their conditions have seen, which may be erased.</summary>
+    public void KeepOnly(Predicate<ContentHash> isKept)
+    {
+        var items = logs.Diary.All(Note.ReviewItem);
+        var old = logs.Diary.All(Note.Refused).Where(note => IsDropped(ContentHash.FromDigest(note.Value.Span))).Select(note => note.Key).ToHashSet();
+        foreach (var write in old.Except(items.Select(item => item.Key))) logs.Diary.Remove(Note.Refused, write);
+
+        // All items are put again, so that they keep their order.
+        foreach (var (id, note) in items)
+        {
+            var reader = new FieldReader(note);
+            var (write, reason) = (OpenedWrite.Read(logs.Group, reader), ReasonCodec.Read(reader.Bytes().Span));
+            Save(write, reason is SettledReason.ConditionFails && old.Contains(id) ? ConditionFails : reason);
+        }
+
+        // A write that was refused on another line may have been sealed again on this one.
+        bool IsDropped(ContentHash chapter)
+        {
+            return !isKept(chapter) && logs.Roster.FindChapter(chapter) is not null;
+        }
+    }
+
+    private void Save(OpenedWrite write, SettledReason reason) =>
+        logs.Diary.Put(Note.ReviewItem, write.Id, write.Write(new()).Bytes(ReasonCodec.Write(reason)).ToArray());
+
     private void Show(OpenedWrite write, SettledReason reason) => observer.AddToReview(write.At(logs.Roster, logs.Roster.Head.Number, isOwn: true), reason);
 
+    private static readonly SettledReason ConditionFails = EntryJudge.Refusal("A condition does not hold.");
     private const int ReasonBytesMax = 16 << 10;
 }

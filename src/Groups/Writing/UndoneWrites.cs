@@ -4,6 +4,7 @@ namespace Hhs.Groups;
 internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds seeds, Outbox outbox, GroupEnvironment environment)
 {
     private readonly List<ContentHash> _returned = [];
+    private bool _hasGoneBack;
 
     /// <summary>True if the device has not read the new line since a takeover. After a restart, it then cannot tell what was undone.</summary>
     public bool IsUnchecked => logs.Diary.Has(Note.TakenOver);
@@ -20,6 +21,7 @@ internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds see
     /// <summary>Takes back the own writes of all chapters that the state does not have yet, on any branch.</summary>
     public void TakeBack(FinalState state)
     {
+        _hasGoneBack = true;
         int first = logs.Roster.FindChapter(state.Place.ChapterId)!.Index;
         var writes = seeds.OpenedChapters.Where(chapter => !(logs.Roster.FindChapter(chapter)?.Index < first)).SelectMany(OwnWritesIn);
         foreach (var write in writes.Where(write => write.Number > state.NumberOf(write.Device)).OrderBy(write => write.Number).ToList())
@@ -29,12 +31,31 @@ internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds see
     }
 
     /// <summary>Warns of the writes that reading again has not found. Call it once the device has read up to the present.</summary>
-    public void Report()
+    public void Report(FinalState current)
     {
+        if (_hasGoneBack) ReportDropped(current);
+        _hasGoneBack = false;
         foreach (var write in _returned.Distinct().Where(write => outbox.Find(write) is not null))
             environment.Warn($"write {write} was final, but the group has gone back to an earlier state. The write is sent again, and may be refused");
         _returned.Clear();
         logs.Diary.Remove(Note.TakenOver);
+    }
+
+    /// <summary>Notes the last own write before the state at which the device now begins. It can no longer repeat that write.</summary>
+    public void OnDropped(GroupState origin)
+    {
+        foreach (var device in own.All.Select(key => key.Signing.KeyId).Where(origin.Numbers.ContainsKey))
+            logs.Diary.Put(Note.DroppedWrite, device.Hash, new FieldWriter().Long(Math.Clamp(origin.Numbers[device], 0, FieldReader.LongMax)).ToArray());
+    }
+
+    private void ReportDropped(FinalState current)
+    {
+        foreach (var (device, note) in logs.Diary.All(Note.DroppedWrite))
+        {
+            if (current.NumberOf(new(device)) >= new FieldReader(note).Long()) continue;
+            environment.Warn("the group has gone back behind the writes that this device keeps. Some older final writes are undone, and cannot be repeated");
+            logs.Diary.Remove(Note.DroppedWrite, device);
+        }
     }
 
     private void OnTakeover() => logs.Diary.Put(Note.TakenOver, default, default);

@@ -1,0 +1,88 @@
+namespace Hhs.Groups;
+
+/// <summary>Deletes the chapters behind a base, with their seeds, and the files of earlier bases. Source: docs/protocol/groups.md#forgetting.</summary>
+/// <remarks>
+/// A base is due after its <see cref="Retention"/>, and at once if it has <c>now</c> or the relay is full.
+/// A device first makes its own state at that base its <see cref="Origin"/>, so a false base takes nothing from it.
+/// </remarks>
+internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, DeviceHistory history, GroupEnvironment environment)
+{
+    private readonly Retention _retention = new(logs, environment);
+    private (ContentHash Head, Chapter? First, int Oldest, Decision? Now) _known;
+    private bool _hasStarted;
+
+    /// <summary>The number of drops since the start.</summary>
+    public int Count { get; private set; }
+
+    /// <summary>The newest base with <c>now</c>, or null.</summary>
+    public Decision? ForgottenAt => Known.Now;
+
+    /// <summary>True if this node has dropped all chapters before <see cref="ForgottenAt"/>, but its store may still have their bytes.</summary>
+    /// <remarks>The host then overwrites the store's free space, and calls <see cref="OnScrubbed"/>.</remarks>
+    public bool NeedsScrub => ForgottenAt is { } now && OldestUnscrubbed < IndexOf(now) && Known.Oldest >= IndexOf(now);
+
+    /// <summary>True if this node's store has nothing from before <see cref="ForgottenAt"/>.</summary>
+    public bool HasForgotten => ForgottenAt is not { } now || (Known.Oldest >= IndexOf(now) && !NeedsScrub);
+
+    public void OnScrubbed() => logs.Diary.Remove(Note.Unscrubbed);
+
+    public void Advance()
+    {
+        if (Roster.Bases is [.., var newest] && MayDrop)
+        {
+            // Logs are deleted after their commit, so a crash may have left some.
+            if (!_hasStarted && NeedsScrub) DropBefore(holdings.First);
+            _hasStarted = true;
+
+            if (!(_retention.Base is { } waiting && CanDropBehind(waiting))) _retention.Begin(CanDropBehind(newest) ? newest : null);
+            Decision?[] due = [IsRelay && environment.IsFull() ? newest : null, ForgottenAt, _retention.FindExpired(IsRelay)];
+            if (due.OfType<Decision>().Where(CanDropBehind).MaxBy(each => each.Number) is { } chosen) DropBehind(chosen);
+        }
+        history.DropUnusedFiles([_retention.Base, ForgottenAt]);
+    }
+
+    private Roster Roster => logs.Roster;
+
+    private bool IsRelay => own.Device is null && !history.HasState;
+
+    // Until a fork is repaired, an owner may have to go on from any of the chapters.
+    private bool MayDrop => logs.Forks.Open.Count == 0 && (IsRelay ? holdings.HasNewestBase : history.IsSettled);
+
+    private int? OldestUnscrubbed => logs.Diary.Find(Note.Unscrubbed) is { } note ? new FieldReader(note).Int() : null;
+
+    private (ContentHash Head, Chapter? First, int Oldest, Decision? Now) Known
+    {
+        get
+        {
+            var first = holdings.First;
+            if (_known.Head == Roster.Head.Id && _known.First == first) return _known;
+            int oldest = logs.Chapters.Stored.Select(Roster.FindChapter).OfType<Chapter>().Append(first).Min(chapter => chapter.Index);
+            return _known = (Roster.Head.Id, first, oldest, Roster.Bases.LastOrDefault(each => each.Detail is DecisionDetail.Based { IsNow: true }));
+        }
+    }
+
+    private int IndexOf(Decision sealedBase) => Roster.ChapterAt(sealedBase.Number).Index;
+
+    private bool CanDropBehind(Decision sealedBase) => Known.Oldest < IndexOf(sealedBase) && (IsRelay || history.CanBeginAt(sealedBase));
+
+    private void DropBehind(Decision sealedBase)
+    {
+        int oldest = Math.Min(Known.Oldest, OldestUnscrubbed ?? int.MaxValue);
+        if (IsRelay) holdings.BeginAt(Roster.ChapterAt(sealedBase.Number));
+        else if (!history.TryBeginAt(sealedBase)) return;
+
+        logs.Diary.Put(Note.Unscrubbed, default, new FieldWriter().Int(oldest).ToArray());
+        DropBefore(holdings.First);
+    }
+
+    private void DropBefore(Chapter first)
+    {
+        logs.Chapters.KeepOnly(IsKept);
+        history.KeepOnly(IsKept);
+        logs.Diary.Compact();
+        _known = default;
+        Count++;
+
+        bool IsKept(ContentHash chapter) => Roster.FindChapter(chapter)?.Index >= first.Index;
+    }
+}

@@ -1,0 +1,86 @@
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Groups;
+
+/// <summary>Carries out an owner's call to forget: it waits for her earlier writes, ends the chapter, and writes a base with <c>now</c>.</summary>
+/// <remarks>The request is in the diary, so it goes on after a restart. Source: docs/protocol/groups.md#forgetting.</remarks>
+internal sealed class ForgetRequest
+{
+    private readonly GroupLogs _logs;
+    private readonly OwnKeys _own;
+    private readonly GroupReader _reader;
+    private readonly Outbox _outbox;
+    private readonly BaseWriter _writer;
+    private Progress? _progress;
+    private Wish _wish = new();
+
+    public ForgetRequest(GroupLogs logs, OwnKeys own, GroupReader reader, Outbox outbox, BaseWriter writer)
+    {
+        (_logs, _own, _reader, _outbox, _writer) = (logs, own, reader, outbox, writer);
+        if (logs.Diary.Find(Note.Forget) is not { } note) return;
+        var fields = new FieldReader(note);
+        _progress = new(fields.Long(), fields.Hash(), fields.Int());
+    }
+
+    public bool IsUnderWay => _progress is not null;
+
+    /// <summary>Starts the request. A running one starts again, because it must now cover later writes too.</summary>
+    public Wish Begin()
+    {
+        if (_own.Right < Right.Own) return Wish.Done(NoOwner);
+        Save(new(_outbox.HighestNumber, Head: default, FirstSeal: 0));
+        return _wish;
+    }
+
+    /// <summary>Ends the request if its base is sealed, or this device is no owner's any more.</summary>
+    public void Check()
+    {
+        if (_progress is not { } progress) return;
+        if (IsValid(progress) && Roster.Bases.Any(each => Fulfils(each, progress))) Finish(null);
+        else if (_own.Right < Right.Own) Finish(NoOwner);
+    }
+
+    /// <summary>Asks for the next step. The caller has checked that the device may encrypt.</summary>
+    public void Run()
+    {
+        if (_progress is null || !_reader.IsCurrent || _outbox.HasAnyUpTo(_progress.LastWrite)) return;
+        if (!IsValid(_progress))
+        {
+            bool mustEnd = _logs.Chapters.Of(Roster.Present).Transactions > 0;
+            Save(_progress with { Head = Roster.Head.Id, FirstSeal = mustEnd ? Roster.Head.Number + 1 : Roster.Present.Start });
+            Check();
+            if (_progress is null) return;
+        }
+
+        if (Roster.Present.Start < _progress.FirstSeal) _writer.EndChapter();
+        else if (_reader.PresentSeed?.Key is { } key && !_writer.IsPending) _writer.Write(_reader.Final!.Start, key, isNow: true);
+    }
+
+    private Roster Roster => _logs.Roster;
+
+    // A takeover may have undone the deletions, which are then sent again.
+    private bool IsValid(Progress progress) => Roster.Find(progress.Head)?.Number >= Roster.Reigns[^1].Number;
+
+    private bool Fulfils(Decision sealedBase, Progress progress) =>
+        sealedBase.Detail is DecisionDetail.Based { IsNow: true } && Roster.ChapterAt(sealedBase.Number).Start >= progress.FirstSeal;
+
+    private void Save(Progress progress)
+    {
+        _progress = progress;
+        _logs.Diary.Put(Note.Forget, default, new FieldWriter().Long(progress.LastWrite).Hash(progress.Head).Int(progress.FirstSeal).ToArray());
+    }
+
+    private void Finish(Reject? error)
+    {
+        _wish.Finish(error);
+        (_progress, _wish) = (null, new());
+        _logs.Diary.Remove(Note.Forget);
+    }
+
+    private static readonly Reject NoOwner = Ruling.No("only an owner lets the group forget");
+
+    /// <param name="LastWrite">The number of the last own write before the call.</param>
+    /// <param name="Head">The roster's newest seal when those writes were final, or all zeros until then.</param>
+    /// <param name="FirstSeal">The base's chapter must begin at this seal or later.</param>
+    private sealed record Progress(long LastWrite, ContentHash Head, int FirstSeal);
+}
