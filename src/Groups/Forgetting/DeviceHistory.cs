@@ -17,7 +17,13 @@ internal sealed class DeviceHistory(
     /// <summary>Makes the own state at a base the origin, unless the origin is later. Returns false if that state's file is damaged.</summary>
     public bool TryBeginAt(Decision sealedBase)
     {
-        if (BeginsAtOrAfter(sealedBase)) return true;
+        if (BeginsAtOrAfter(sealedBase))
+        {
+            // A device that has loaded a base still has its earlier writes until now.
+            if (loader.Origin!.TryLoad(logs.Files) is { } origin) undone.OnDropped(origin);
+            return true;
+        }
+
         var own = bases.OwnStateAt(sealedBase)!;
         if (own.TryLoad(logs.Files) is not { } state)
         {

@@ -26,6 +26,13 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
 
     public void OnScrubbed() => logs.Diary.Remove(Note.Unscrubbed);
 
+    /// <summary>Notes where the node has left a line. That line's chapters count as old as the last chapter that both lines have.</summary>
+    public void OnSwitched(Decision firstNew)
+    {
+        int parted = Math.Min(Roster.ChapterAt(firstNew.Number - 1).Index, IndexIn(Note.LeftLine) ?? int.MaxValue);
+        logs.Diary.Put(Note.LeftLine, default, new FieldWriter().Int(parted).ToArray());
+    }
+
     public void Advance()
     {
         if (Roster.Bases is [.., var newest] && MayDrop)
@@ -48,7 +55,7 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
     // Until a fork is repaired, an owner may have to go on from any of the chapters.
     private bool MayDrop => logs.Forks.Open.Count == 0 && (IsRelay ? holdings.HasNewestBase : history.IsSettled);
 
-    private int? OldestUnscrubbed => logs.Diary.Find(Note.Unscrubbed) is { } note ? new FieldReader(note).Int() : null;
+    private int? OldestUnscrubbed => IndexIn(Note.Unscrubbed);
 
     private (ContentHash Head, Chapter? First, int Oldest, Decision? Now) Known
     {
@@ -57,9 +64,12 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
             var first = holdings.First;
             if (_known.Head == Roster.Head.Id && _known.First == first) return _known;
             int oldest = logs.Chapters.Stored.Select(Roster.FindChapter).OfType<Chapter>().Append(first).Min(chapter => chapter.Index);
+            oldest = Math.Min(oldest, IndexIn(Note.LeftLine) ?? oldest);
             return _known = (Roster.Head.Id, first, oldest, Roster.Bases.LastOrDefault(each => each.Detail is DecisionDetail.Based { IsNow: true }));
         }
     }
+
+    private int? IndexIn(Note kind) => logs.Diary.Find(kind) is { } note ? new FieldReader(note).Int() : null;
 
     private int IndexOf(Decision sealedBase) => Roster.ChapterAt(sealedBase.Number).Index;
 
@@ -79,6 +89,7 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
     {
         logs.Chapters.KeepOnly(IsKept);
         history.KeepOnly(IsKept);
+        logs.Diary.Remove(Note.LeftLine);
         logs.Diary.Compact();
         _known = default;
         Count++;

@@ -33,6 +33,7 @@ internal sealed class GroupReplica : IOutbox
         Parts.Reader.Judged += OnJudged;
         Parts.Reader.Replaced += OnReplaced;
         Parts.Undone.WatchTakeovers();
+        logs.Switched += (_, seals) => Parts.Dropper.OnSwitched(seals[0]);
     }
 
     public GroupParts Parts { get; }
@@ -205,7 +206,7 @@ internal sealed class GroupReplica : IOutbox
     {
         bool isOwn = Own.Find(write.Device) is not null;
         _observer.AddFinal(write.At(Roster, at, isOwn), verdict, after);
-        if (isOwn) Parts.Outbox.OnJudged(write, verdict);
+        if (isOwn) Parts.Outbox.OnJudged(write, verdict, Roster.ChapterAt(at));
     }
 
     private void OnReplaced(FinalState state, bool isRewind)

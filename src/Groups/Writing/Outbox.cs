@@ -54,14 +54,15 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
         _byDevice[device] is var writes && number < writes.Max!.Number ? writes.GetViewBetween(Bound(number + 1), writes.Max) : [];
 
     /// <summary>Handles the final verdict on a write of this device.</summary>
-    public void OnJudged(OpenedWrite write, SettledVerdict verdict)
+    public void OnJudged(OpenedWrite write, SettledVerdict verdict, Chapter chapter)
     {
         // A start reads the block again, and comes to the same verdict.
         logs.Diary.RemoveLater(Note.OutboxWrite, write.Id);
         Remove(write);
         if (verdict.Reason is { } reason)
         {
-            review.Add(write, reason, isShown: write.Transaction.Text("onConflict") != "void" && !GroupTransactions.IsCounterStart(write.Transaction));
+            bool isShown = write.Transaction.Text("onConflict") != "void" && !GroupTransactions.IsCounterStart(write.Transaction);
+            review.Add(write, reason, chapter, isShown);
         }
         else if (review.WasRefused(write.Id))
         {
@@ -91,7 +92,7 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
         {
             Remove(write);
             if (GroupTransactions.IsCounterStart(write.Transaction)) observer.RemovePending(write.Id);
-            else review.Add(write, reason, isShown: true);
+            else review.Add(write, reason, logs.Roster.Present, isShown: true);
         }
     }
 

@@ -20,10 +20,10 @@ internal sealed class Review(GroupLogs logs, IWriteObserver observer)
     public bool WasRefused(ContentHash write) => logs.Diary.Has(Note.Refused, write);
 
     /// <summary>Records a refusal. A write that was read again, and refused again, does not come back to the review.</summary>
-    public void Add(OpenedWrite write, SettledReason reason, bool isShown)
+    public void Add(OpenedWrite write, SettledReason reason, Chapter chapter, bool isShown)
     {
         if (WasRefused(write.Id)) return;
-        logs.Diary.Put(Note.Refused, write.Id, logs.Roster.Present.Id.ToBytes());
+        logs.Diary.Put(Note.Refused, write.Id, chapter.Id.ToBytes());
         if (!isShown) return;
 
         // A failed condition quotes the values that it has seen, and the note must fit into one record.
@@ -50,21 +50,19 @@ internal sealed class Review(GroupLogs logs, IWriteObserver observer)
     public void KeepOnly(Predicate<ContentHash> isKept)
     {
         var items = logs.Diary.All(Note.ReviewItem);
-        var old = logs.Diary.All(Note.Refused).Where(note => IsDropped(ContentHash.FromDigest(note.Value.Span))).Select(note => note.Key).ToHashSet();
-        foreach (var write in old.Except(items.Select(item => item.Key))) logs.Diary.Remove(Note.Refused, write);
+        var chapters = logs.Diary.All(Note.Refused).Select(note => (Write: note.Key, Chapter: ContentHash.FromDigest(note.Value.Span)));
+        var old = chapters.Where(each => !isKept(each.Chapter)).ToDictionary();
+
+        // A write that was refused on another line may have been sealed again on this one.
+        var settled = old.Keys.Where(write => logs.Roster.FindChapter(old[write]) is not null);
+        foreach (var write in settled.Except(items.Select(item => item.Key))) logs.Diary.Remove(Note.Refused, write);
 
         // All items are put again, so that they keep their order.
         foreach (var (id, note) in items)
         {
             var reader = new FieldReader(note);
             var (write, reason) = (OpenedWrite.Read(logs.Group, reader), ReasonCodec.Read(reader.Bytes().Span));
-            Save(write, reason is SettledReason.ConditionFails && old.Contains(id) ? ConditionFails : reason);
-        }
-
-        // A write that was refused on another line may have been sealed again on this one.
-        bool IsDropped(ContentHash chapter)
-        {
-            return !isKept(chapter) && logs.Roster.FindChapter(chapter) is not null;
+            Save(write, reason is SettledReason.ConditionFails && old.ContainsKey(id) ? ConditionFails : reason);
         }
     }
 

@@ -22,7 +22,9 @@ internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds see
     public void TakeBack(FinalState state)
     {
         _hasGoneBack = true;
-        int first = logs.Roster.FindChapter(state.Place.ChapterId)!.Index;
+
+        // A device that goes on from a later base has not seen where a takeover has cut the earlier chapters.
+        int first = IsUnchecked ? 0 : logs.Roster.FindChapter(state.Place.ChapterId)!.Index;
         var writes = seeds.OpenedChapters.Where(chapter => !(logs.Roster.FindChapter(chapter)?.Index < first)).SelectMany(OwnWritesIn);
         foreach (var write in writes.Where(write => write.Number > state.NumberOf(write.Device)).OrderBy(write => write.Number).ToList())
         {

@@ -1,0 +1,98 @@
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Sealed;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Groups.Tests.Forgetting;
+
+/// <summary>Bob's device is away while the group forgets.</summary>
+public sealed class AbsenceTests
+{
+    private readonly TestNetwork _network = TestNetwork.Started();
+    private readonly TestNode _bob, _olga;
+
+    public AbsenceTests() => (_bob, _olga) = (_network.Join("bob1"), _network.Join("olga1", Right.Own));
+
+    [Fact]
+    public void A_device_that_has_only_chapters_of_another_line_drops_them_for_a_base_with_now()
+    {
+        _network.Disconnect(_olga);
+        _bob.Take("b");
+        Forget(Ann);
+        _network.Disconnect(_bob);
+
+        TakeOverAndSync();
+        Forget(_olga);
+        _network.Sync(Relay, _bob);
+        Assert.All([_bob, Ann, Relay], node => Assert.Equal([_olga.Roster.Present.Id], node.Replica.Parts.Logs.Chapters.Stored));
+    }
+
+    [Fact]
+    public void A_review_loses_the_values_of_a_chapter_that_the_device_has_read_after_its_end()
+    {
+        _network.Disconnect(_bob);
+        Ann.Take("1", "a secret");
+        Ann.Do(actions => actions.EndChapter());
+        _network.Connect(_bob, Relay);
+        _network.Settle();
+        _bob.Write([SpacePayloads.Condition("Seats", "absent", "1/note")], RuledPayloads.Delete("1"));
+        while (Relay.Replica.Parts.Logs.Chapters.Of(Relay.Roster.Present).Transactions == 0) _network.DeliverOne();
+        _network.Disconnect(_bob);
+        Ann.Do(actions => actions.EndChapter());
+        _network.Sync(Relay, _bob);
+        Assert.True(HasSecret());
+
+        Forget(Ann);
+        Assert.False(HasSecret());
+
+        bool HasSecret() => _bob.Replica.Parts.Logs.Diary.All(Note.ReviewItem).Exists(note => note.Value.Span.IndexOf("a secret"u8) >= 0);
+    }
+
+    [Fact]
+    public void A_device_that_has_loaded_a_base_warns_if_a_takeover_undoes_its_dropped_writes()
+    {
+        _network.Disconnect(_olga);
+        _bob.Take("b");
+        _network.Settle();
+        _network.Disconnect(_bob);
+        Ann.Take("a");
+        Forget(Ann);
+        _network.Sync(Relay, _bob);
+
+        TakeOverAndSync();
+        Assert.Empty(_bob.FinalSeats);
+        Assert.Contains("cannot be repeated", Assert.Single(_bob.Warnings));
+    }
+
+    [Fact]
+    public void A_device_that_loads_a_base_sends_the_writes_again_that_an_earlier_takeover_has_undone()
+    {
+        _network.Disconnect(_olga);
+        _bob.Take("b");
+        _network.Settle();
+        Ann.Do(actions => actions.EndChapter());
+        _network.Disconnect(_bob);
+
+        TakeOverAndSync();
+        _olga.Take("o");
+        Forget(_olga);
+        _network.Sync(Relay, _bob);
+        Assert.Equal(["b", "o"], _olga.FinalSeats.Keys);
+        Assert.Contains("is sent again", Assert.Single(_bob.Warnings));
+    }
+
+    private TestNode Ann => _network.Ann;
+
+    private TestNode Relay => _network.Relay;
+
+    private void Forget(TestNode owner)
+    {
+        _network.Settle();
+        TestNetwork.RequireDone(owner.Do(actions => actions.Forget()));
+    }
+
+    private void TakeOverAndSync()
+    {
+        TestNetwork.RequireDone(_olga.TakeOver(Relay));
+        _network.Sync(Relay, _olga);
+    }
+}
