@@ -84,6 +84,10 @@ public sealed record ObjectServices(
 
     internal NodeGroups Groups { get; init; } = new();
 
+    /// <summary>Scrubs the store for all groups. A scrub has a thread of its own, because it can wait long.</summary>
+    internal StoreScrubber Scrubber { get; init; } = new(Journal, () => Stopwatch.GetElapsedTime(0), (delay, scrub) =>
+        Task.Delay(delay).ContinueWith(_ => scrub(), CancellationToken.None, TaskContinuationOptions.LongRunning, TaskScheduler.Default));
+
     /// <summary>Makes the machine of a group, for tests. Null for the real machine.</summary>
     internal Func<IGroupHost, IGroupMachine>? NewGroup { get; init; }
 
@@ -105,6 +109,7 @@ public sealed record ObjectServices(
             StampFor = StampFor,
             NewGroup = NewGroup ?? (host => new GroupMachine(host)),
             IsGroupFull = Groups.IsFull,
+            Scrubber = Scrubber,
             Clock = Clock,
             OnAttachmentReferences = MayName,
             Checks = Checks ?? (IsShared ? CheckedObjects.RequireUnchecked : null),

@@ -135,6 +135,7 @@ namespace Hhs.Actors.Objects;
         ObjectSummary[] stored = _services.IsShared ? [] : [.. _services.Journal.ReplicatedObjects().Where(active => active.EntryCount > 0)];
         foreach (var summary in stored) _passivated.Add(summary.ObjectId);
         if (stored.Length > 0) foreach (var logs in GroupLogs.All(_services.Journal)) _services.Groups.Add(logs.Key);
+        if (stored.Length > 0) _services.Scrubber.Resume();
         _services.Passivation.Tell(new PassivationProtocol.Asleep(stored));
         var quiet = stored.Length == 0 ? [] : AttachmentIndex.All(_services.Journal).Keys.ToHashSet();
         var inOrder = PrivateObjects.HomeAndSmallestFirst(stored, _services.Journal);

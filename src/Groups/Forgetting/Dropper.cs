@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Hhs.Groups;
 
 /// <summary>Deletes the chapters behind a base, with their seeds, and the files of earlier bases. Source: docs/protocol/groups.md#forgetting.</summary>
@@ -24,7 +26,18 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
     /// <summary>True if this node's store has nothing from before <see cref="ForgottenAt"/>.</summary>
     public bool HasForgotten => ForgottenAt is not { } now || (Known.Oldest >= IndexOf(now) && !NeedsScrub);
 
-    public void OnScrubbed() => logs.Diary.Remove(Note.Unscrubbed);
+    /// <summary>Sentences about the old bytes that the last scrub has left, or null.</summary>
+    public string? Remains => logs.Diary.Find(Note.Remains) is { } note ? Encoding.UTF8.GetString(note.Span) : null;
+
+    /// <summary>The state that this node tells its peers.</summary>
+    public Erasure Erasure => !HasForgotten ? Erasure.Pending : logs.Diary.Has(Note.Remains) ? Erasure.Partial : Erasure.Done;
+
+    public void OnScrubbed(string? remains = null)
+    {
+        logs.Diary.Remove(Note.Unscrubbed);
+        if (remains is null) logs.Diary.Remove(Note.Remains);
+        else logs.Diary.Put(Note.Remains, default, Encoding.UTF8.GetBytes(remains));
+    }
 
     /// <summary>Notes where the node has left a line. That line's chapters count as old as the last chapter that both lines have.</summary>
     public void OnSwitched(Decision firstNew)

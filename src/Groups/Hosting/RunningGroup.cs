@@ -12,6 +12,7 @@ internal sealed class RunningGroup
     private readonly GroupEnvironment _environment;
     private readonly CommitGate _gate;
     private readonly SnapshotKeeper _snapshots;
+    private readonly StoreEraser _eraser;
     private readonly DeferredMultiplier _multiplier;
     private readonly MessageInbox _inbox;
     private readonly ContentRequests _contents;
@@ -29,8 +30,11 @@ internal sealed class RunningGroup
         {
             CallFailed = failure => gate.Emit(new ObjectEffect.Warn($"a call has failed: {failure}")),
         };
-        Statuses = new(context, () => !_inbox.IsEmpty || multiplier.IsRunning);
-        _handlers = [Statuses, .. GroupMachine.CreateHandlers(context)];
+        _eraser = new(context, snapshots, Step);
+
+        // A short-lived process exits when it has synced, so that must include the scrub.
+        Statuses = new(context, () => !_inbox.IsEmpty || multiplier.IsRunning || _eraser.IsRunning);
+        _handlers = [Statuses, new ForgetRequests(context, _eraser), .. GroupMachine.CreateHandlers(context)];
         context.View.FindFinal = FindFinal;
         context.View.OnIndexSorted = snapshots.OnIndexSorted;
     }
@@ -42,7 +46,8 @@ internal sealed class RunningGroup
     public StatusRequests Statuses { get; }
 
     public bool MustStayLoaded =>
-        _contents.HasSubscribers || Replica.Sync.Peers.Count > 0 || !_gate.IsIdle || Replica.Parts.Wishes.Count > 0 || _timerAt is not null;
+        _contents.HasSubscribers || Replica.Sync.Peers.Count > 0 || !_gate.IsIdle || Replica.Parts.Wishes.Count > 0 || _timerAt is not null
+        || _eraser.IsRunning;
 
     /// <summary>Loads a group. Returns null and the reason if its first entry is invalid.</summary>
     public static RunningGroup? TryOpen(IGroupHost host, ShownStates? shown, out Reject why)
@@ -128,6 +133,7 @@ internal sealed class RunningGroup
             _inbox.Deliver();
             if (_shown.Head != Replica.Roster.Head.Id && !Replica.Own.IsIn) Replica.ReloadKeys();
             Replica.Advance();
+            _eraser.Check();
         }
         if (advances) ShowChanges();
         _gate.Release();
@@ -156,7 +162,7 @@ internal sealed class RunningGroup
     // A timer that fires early only costs an idle step, so it is replaced only by an earlier one.
     private void ArmTimer()
     {
-        if (new[] { _environment.WakeUpAt, Statuses.PollsEndAt, _snapshots.DueAt }.Min() is not { } next || _timerAt <= next) return;
+        if (new[] { _environment.WakeUpAt, Statuses.PollsEndAt, _snapshots.DueAt, _eraser.RetryAt }.Min() is not { } next || _timerAt <= next) return;
         _timerAt = next;
         var delay = next - Host.Setup.Now();
         Host.ArmTimer(delay > TimerMin ? delay : TimerMin);

@@ -114,6 +114,7 @@ internal sealed class GroupReplica : IOutbox
             if (Read()) Write();
         }
         Parts.Dropper.Advance();
+        Sync.Erasure = Parts.Dropper.Erasure;
         Sync.Advance();
         Parts.Logs.Flush();
     }

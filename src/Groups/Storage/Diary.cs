@@ -7,7 +7,7 @@ namespace Hhs.Groups;
 internal enum Note
 {
     OutboxWrite = 1, ReviewItem, Refused, KeyCheck, Secret, OriginFile, PendingRequest, PendingEntry, OwnRequest, Invitation, Pin, Suspects, Fork,
-    CheckedBase, TakenOver, ReadUpTo, ReadCopy, Retention, Unscrubbed, BaseSeen, Forget, DroppedWrite, LeftLine,
+    CheckedBase, TakenOver, ReadUpTo, ReadCopy, Retention, Unscrubbed, BaseSeen, Forget, DroppedWrite, LeftLine, Remains,
 }
 
 /// <summary>This node's own notes about a group: all that does not follow from the sealed logs. It is a small, encrypted, durable dictionary.</summary>
@@ -32,12 +32,15 @@ internal sealed class Diary
     /// <param name="node">That key's id. A store that is opened with another key gets another diary, and keeps this one.</param>
     public Diary(IGroupStore store, LocalCipher cipher, KeyId node)
     {
-        (_store, _cipher, _prefix) = (store, cipher, $"diary/{Convert.ToHexStringLower(node.Hash.ToBytes(), 0, 8)}/");
+        (_store, _cipher, _prefix) = (store, cipher, $"{Prefix}{Convert.ToHexStringLower(node.Hash.ToBytes(), 0, 8)}/");
         int[] generations = [.. store.Logs.Where(log => log.StartsWith(_prefix, StringComparison.Ordinal)).Select(GenerationOf).Order()];
         _generation = generations.LastOrDefault();
         foreach (int old in generations.SkipLast(1)) store.Drop(NameOf(old));
         for (int position = 0; position < store.CountOf(Name); position++) Load(store.Read(Name, position));
     }
+
+    /// <summary>True if the store also has the diary of another key.</summary>
+    public bool HasOthers => _store.Logs.Any(log => log.StartsWith(Prefix, StringComparison.Ordinal) && !log.StartsWith(_prefix, StringComparison.Ordinal));
 
     public ReadOnlyMemory<byte>? Find(Note kind, ContentHash key = default) => _notes.GetValueOrDefault((kind, key))?.Bytes;
 
@@ -158,6 +161,8 @@ internal sealed class Diary
     private const int RecordBytes = 512;
 
     private const int SlackBytes = 128 << 10;
+
+    private const string Prefix = "diary/";
 
     private sealed record Value(long Order, ReadOnlyMemory<byte> Bytes);
 }

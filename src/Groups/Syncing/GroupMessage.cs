@@ -5,6 +5,18 @@ namespace Hhs.Groups;
 /// <param name="Next">The place, or null if the receiver may not get chapters.</param>
 internal sealed record Progress(ContentHash Head, ChapterPlace? Next);
 
+/// <summary>How far a node has erased the data from before its line's newest base with <c>now</c>. The numbers are sent.</summary>
+internal enum Erasure
+{
+    /// <summary>The node has none of that data, or there is no such base.</summary>
+    Done,
+
+    Pending,
+
+    /// <summary>The node has deleted the data, but its store cannot overwrite all of it.</summary>
+    Partial,
+}
+
 /// <summary>A member key's statement that a node speaks for it. The connection proves the node's key.</summary>
 internal sealed record KeyProof(PublicKey Member, ReadOnlyMemory<byte> Signature)
 {
@@ -47,6 +59,8 @@ internal abstract record GroupMessage
         public bool HasDeclined { get; init; }
 
         public bool IsFull { get; init; }
+
+        public Erasure Erasure { get; init; }
     }
 
     /// <summary>Asks for the roster's blocks after the first of these seals that the receiver's line has.</summary>

@@ -22,7 +22,7 @@ internal sealed class GroupSync
     private readonly List<GroupPeer> _peers = [];
     private readonly Dictionary<PeerId, GroupPeer> _byId = [];
     private readonly RecentCache<PeerId, GroupPeer> _departedStrangers = new(DepartedMax);
-    private (int Forks, bool IsFull, int Keys, int MissingBases) _announced;
+    private (int Forks, bool IsFull, int Keys, int MissingBases, Erasure Erasure) _announced;
     private (int Keys, KeyProof[] All) _proofs = (1, []);
 
     public GroupSync(GroupLogs logs, OwnKeys own, Holdings holdings, LineChooser lines, GroupEnvironment environment)
@@ -36,6 +36,9 @@ internal sealed class GroupSync
     }
 
     public PeerAccess Access { get; }
+
+    /// <summary>This node's state, for its status.</summary>
+    public Erasure Erasure { get; set; }
 
     public IReadOnlyList<GroupPeer> Peers => _peers;
 
@@ -118,7 +121,7 @@ internal sealed class GroupSync
         if (_peers.Count == 0) return;
         var wanted = _holdings.WantedBases.ToList();
         _downloader.Advance(_peers, wanted);
-        var news = (_logs.Forks.Version, _environment.IsFull(), _own.All.Count, wanted.Count);
+        var news = (_logs.Forks.Version, _environment.IsFull(), _own.All.Count, wanted.Count, Erasure);
         var full = _holdings.Progress;
         var (rosterOnly, hasSealer) = (full with { Next = null }, _peers.Exists(peer => Access.IsSealer(peer) && IsTaking(peer)));
         foreach (var peer in _peers.Where(peer => !peer.IsIgnored))
@@ -244,6 +247,7 @@ internal sealed class GroupSync
             Received = peer.Received,
             HasDeclined = peer.HasDeclined,
             IsFull = _environment.IsFull(),
+            Erasure = Erasure,
         }));
         (peer.Told, peer.ReceivedAsTold, peer.NeedsStatus, peer.HasDeclined) = (own, peer.Received, false, false);
     }

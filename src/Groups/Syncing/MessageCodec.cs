@@ -12,7 +12,7 @@ internal static class MessageCodec
         foreach (var seal in new[] { status.HeadSeal, status.Takeover, status.ChapterSeal }) writer.Bytes(seal is null ? [] : seal.Bytes.Span);
         writer.Int(status.FirstChapter).List(status.Forks, fork => fork.Write(writer));
         writer.List(status.Proofs, proof => writer.Key(proof.Member).Fixed(proof.Signature.Span));
-        return writer.Long(status.Received).Flag(status.HasDeclined).Flag(status.IsFull).ToArray();
+        return writer.Long(status.Received).Flag(status.HasDeclined).Flag(status.IsFull).Byte((int)status.Erasure).ToArray();
     }
 
     public static byte[] Write(GetRoster request)
@@ -82,6 +82,7 @@ internal static class MessageCodec
             Received = reader.Long(),
             HasDeclined = reader.Flag(),
             IsFull = reader.Flag(),
+            Erasure = (Erasure)reader.Byte((int)Erasure.Done, (int)Erasure.Partial, "the state of an erasure"),
         };
         reader.Require(status.Progress.Head == (status.HeadSeal?.Id ?? group), "the status has another seal than it names");
         reader.Require(IsSealOf(status.Progress.Next, status.ChapterSeal), "the status has another chapter seal than it names");

@@ -99,6 +99,7 @@ internal sealed class OpenObjects(
         Checks = environment.Checks,
         NewGroup = environment.NewGroup ?? (host => new GroupMachine(host)),
         IsDiskFull = () => _isDiskFull,
+        Scrubber = new(journal, () => loop.Now, (delay, scrub) => loop.Schedule(delay, scrub)),
         Clock = environment.Time,
         Snapshots = environment.Snapshots,
         OnAttachmentReferences = id => MayReferenceAttachments?.Invoke(id),
@@ -285,6 +286,7 @@ internal sealed class OpenObjects(
     {
         foreach (var id in StoredPart.All(journal)) GetOrOpen(id);
         foreach (var id in AllowLists.Joined) if (!journal.Contains(id, id)) Follow(id);
+        Setup.Scrubber!.Resume();
     }
 
     /// <inheritdoc/>

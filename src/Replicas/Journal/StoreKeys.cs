@@ -82,6 +82,9 @@ internal static class StoreKeys
     /// <summary>Key prefix, followed by a group's id, a number and a name. The setting lists one log of the group. See <see cref="GroupLogs"/>.</summary>
     public const string GroupLog = "group-log/";
 
+    /// <summary>The setting exists while the store awaits a scrub. See <see cref="StoreScrubber"/>.</summary>
+    public const string ScrubDue = "scrub-due";
+
     /// <summary>
     /// Key prefix, followed by the key id of a blind relay. The setting holds the secret from which this device's address at that relay is derived.
     /// </summary>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Hhs.Actors.Journal;
 
 namespace Hhs.Actors.Objects;
 
@@ -47,6 +48,9 @@ internal sealed record ObjectMachineSetup(IForeignObjects Foreign, SecretKey Ide
 
     /// <summary>Returns true if a full disk has refused the latest commit.</summary>
     public Func<bool> IsDiskFull { get; init; } = () => false;
+
+    /// <summary>Scrubs the store after a group has forgotten. It must be set together with <see cref="NewGroup"/>.</summary>
+    public StoreScrubber? Scrubber { get; init; }
 
     /// <summary>The wall clock.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;

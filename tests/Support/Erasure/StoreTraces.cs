@@ -30,6 +30,15 @@ internal sealed class StoreTraces(params string[] texts)
         return this;
     }
 
+    /// <summary>Also searches for some bytes, as they are and at any place of a Base64 text.</summary>
+    public StoreTraces WithBytes(string name, byte[] bytes)
+    {
+        _needles.Add((name, bytes));
+        for (int skipped = 0; skipped < 3; skipped++)
+            _needles.Add((name, Encoding.ASCII.GetBytes(Convert.ToBase64String(bytes, skipped, (bytes.Length - skipped) / 3 * 3))));
+        return this;
+    }
+
     /// <summary>Searches the files of a server's data folder, or of a closed <c>HhsPeer</c>.</summary>
     public string[] InFolder(string path)
     {

@@ -143,6 +143,12 @@ internal sealed class GroupHost : IGroupHost
         _effects.Enqueue(ObjectEffect.StoreGroup.Instance);
     }
 
+    Task<string?> IGroupHost.ScrubAsync()
+    {
+        Store.DeleteObsolete();
+        return Setup.Scrubber!.ScrubAsync();
+    }
+
     void IGroupHost.Send(PeerId peer, ReadOnlyMemory<byte> message)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(message.Length, IGroupHost.MessageBytesMax);

@@ -98,15 +98,22 @@ internal sealed class GroupStore : IGroupStore
         _obsolete.AddRange(changes.Dropped);
         try
         {
-            // The oldest go first. Otherwise a crash could bring back a log from before an earlier deletion.
-            foreach (var log in _obsolete.OrderBy(log => log.Generation).ToArray())
-            {
-                GroupLogs.Drop(_journal, log);
-                _obsolete.Remove(log);
-            }
+            DeleteObsolete();
         }
         catch (JournalException)   // The records are stored, so the commit must not fail. The next commit tries again.
         {
+        }
+    }
+
+    /// <summary>Deletes the logs whose drop is committed.</summary>
+    /// <exception cref="JournalException">Some of them are left.</exception>
+    public void DeleteObsolete()
+    {
+        // The oldest go first. Otherwise a crash could bring back a log from before an earlier deletion.
+        foreach (var log in _obsolete.OrderBy(log => log.Generation).ToArray())
+        {
+            GroupLogs.Drop(_journal, log);
+            _obsolete.Remove(log);
         }
     }
 }

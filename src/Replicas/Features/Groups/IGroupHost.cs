@@ -31,6 +31,10 @@ internal interface IGroupHost
     /// <remarks>Only one commit may run at a time. If it fails, the machine is ended, and the object is loaded from the store again.</remarks>
     void Commit(Action done);
 
+    /// <summary>Removes the bytes of all logs whose drop is committed from the store's files.</summary>
+    /// <inheritdoc cref="StoreScrubber.ScrubAsync"/>
+    Task<string?> ScrubAsync();
+
     /// <summary>Sends at most <see cref="MessageBytesMax"/> bytes. Messages arrive in order, or the peer is reported as left or as joined again.</summary>
     void Send(PeerId peer, ReadOnlyMemory<byte> message);
 

@@ -31,6 +31,15 @@ internal static class GroupMessages
     /// <summary>Runs a command that admits a person, but keeps her revoked devices out.</summary>
     public sealed record Excluding(IObjectCommand Admission, string[] Devices) : Command;
 
+    /// <summary>Makes all nodes erase the group's past. The outcome comes when this device and the sealer have done so.</summary>
+    public sealed record Forget : Command;
+
+    /// <summary>Query for the copies that <see cref="Forget"/> has not reached. The response is <see cref="Unreached"/>.</summary>
+    public sealed record GetUnreached : Query;
+
+    /// <summary>The response to <see cref="GetUnreached"/>.</summary>
+    public sealed record Unreached(string[] Sentences);
+
     /// <summary>Query for the state of a command. The response is an <see cref="Outcome"/>, or the <see cref="Reject"/> of a failed command.</summary>
     public sealed record GetOutcome(ContentHash Ticket) : Query;
 

@@ -1,0 +1,97 @@
+using Hhs.Actors.Objects;
+
+namespace Hhs.Groups;
+
+/// <summary>Handles an owner's command to forget, and tells how far it has got and what it cannot reach.</summary>
+/// <remarks>It must come before <see cref="MemberCommands"/>, which answers for all other tickets.</remarks>
+internal sealed class ForgetRequests(GroupContext context, StoreEraser eraser) : IGroupRequests
+{
+    private readonly RecentCache<ContentHash, Wish> _tickets = new(TicketsMax);
+    private bool _isSealerClean;   // The sealer may have left again when the caller asks for the limits.
+
+    public bool TryHandle(object request, object caller)
+    {
+        object? response = request switch
+        {
+            ObjectProtocol.Apply { Command: GroupMessages.Forget } => Begin(),
+            ObjectProtocol.Ask { Query: GroupMessages.GetOutcome(var ticket) } when _tickets.Find(ticket) is { } wish =>
+                new ObjectProtocol.Answered(OutcomeOf(wish)),
+            ObjectProtocol.Ask { Query: GroupMessages.GetUnreached } => new ObjectProtocol.Answered(new GroupMessages.Unreached([.. ListUnreached()])),
+            _ => null,
+        };
+        if (response is not null) context.Answer(caller, response);
+        return response is not null;
+    }
+
+    public void OnChanged() { }
+
+    public void RemoveCaller(object caller) { }
+
+    public void End(Reject why) { }
+
+    private GroupReplica Replica => context.Replica;
+
+    private Roster Roster => Replica.Roster;
+
+    private Dropper Dropper => Replica.Parts.Dropper;
+
+    private string Sealer => Replica.Condition.IsSealerConnected ? $"the sealer {Roster.Sealer}" : $"the sealer {Roster.Sealer}, which is not connected,";
+
+    private object Begin()
+    {
+        if (context.Host.WhyReadOnly is { } readOnly) return new ObjectProtocol.Refused(readOnly);
+        var wish = Replica.Actions.Forget();
+        if (wish.Error is { } why) return new ObjectProtocol.Refused(why);
+        Span<byte> random = stackalloc byte[ContentHash.SizeBytes];
+        context.Host.Setup.Random.Fill(random);
+        var ticket = ContentHash.FromDigest(random);
+        _tickets.Set(ticket, wish);
+        return new ObjectProtocol.Applied(ticket);
+    }
+
+    private object OutcomeOf(Wish wish)
+    {
+        if (wish.Error is { } why) return why;
+
+        // A takeover has undone the base. The caller then sends the command again.
+        if (wish.IsDone && Dropper.ForgottenAt is null) return new GroupMessages.Outcome(null, null);
+        if (FindAwaited(wish) is { } awaited) return new GroupMessages.Outcome(null, awaited);
+        _isSealerClean = Replica.Own.IsSealer || ErasureOfSealer() == Erasure.Done;
+        return new GroupMessages.Outcome(Roster.Head.Id, null);
+    }
+
+    private string? FindAwaited(Wish wish)
+    {
+        if (Replica.Condition.HasFork) return "the repair of the group, whose sealer has contradicted itself";
+        if (!wish.IsDone) return $"{Sealer} to seal this device's writes and the new base";
+        if (eraser.Failure is { } failure) return $"this device's store, which could not be scrubbed: {failure.TrimEnd('.')}";
+        if (!Dropper.HasForgotten) return "this device to erase the old data from its store";
+        return Replica.Own.IsSealer || ErasureOfSealer() != Erasure.Pending ? null : $"{Sealer} to erase the old data from its store";
+    }
+
+    // A status from before the base speaks of an earlier call.
+    private Erasure ErasureOfSealer()
+    {
+        var statuses = Replica.Sync.Peers.Where(Replica.Sync.Access.IsSealer).Select(peer => peer.Status).OfType<GroupMessage.Status>();
+        var recent = statuses.Where(status => Roster.Find(status.Progress.Head)?.Number >= Dropper.ForgottenAt!.Number);
+        return recent.Select(status => status.Erasure).DefaultIfEmpty(Erasure.Pending).Max();
+    }
+
+    private IEnumerable<string> ListUnreached()
+    {
+        var admitted = Roster.Line.SelectMany(decision => decision.Admitted).Select(each => Roster.FindReader(each.Key)!);
+        var devices = admitted.Where(reader => reader.Kind == ReaderKind.Device && Replica.Own.Find(reader.Key) is null).ToList();
+        if (devices.Exists(device => device.IsIn)) yield return "The members' other devices forget when they next sync.";
+        if (devices.Exists(device => !device.IsIn)) yield return "The devices of removed people, and removed devices, keep all that they have read.";
+        if (Replica.Sync.Peers.Any(IsOtherRelay)) yield return "A relay that does not seal forgets when it has got the new base.";
+        yield return "A write that is unsent or refused stays on its author's device, with any text that it quotes, until it is final or dismissed.";
+        yield return "Backups, exports and other copies stay as they are. A disk may also keep overwritten bytes outside its files.";
+        if (OperatingSystem.IsBrowser()) yield return "If the browser keeps this page's store in IndexedDB, it decides when the old bytes leave its files.";
+        if (Dropper.Remains is { } remains) yield return $"This device's store may keep old bytes. {remains}";
+        if (!_isSealerClean) yield return $"The store of the sealer {Roster.Sealer} may keep old bytes. Its log tells its operator why.";
+    }
+
+    private bool IsOtherRelay(GroupPeer peer) => Replica.Sync.Access.IsChosenRelay(peer) && !Replica.Sync.Access.IsSealer(peer);
+
+    private const int TicketsMax = 64;
+}
