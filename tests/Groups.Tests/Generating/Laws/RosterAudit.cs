@@ -31,11 +31,16 @@ internal static class RosterAudit
         Require(now.Seal!.Number == now.Number, "a seal has a false number");
         Require(now.Seal.Ending?.ChapterId == (now.Chapter == now ? old.Chapter.Id : null), "a seal names a last seal of another chapter");
         if (now.Seal is RosterSeal seal) Require(now.Block!.Seal.Author == old.Sealer && seal.Reign == old.Reign.Id, "a stranger has sealed");
-        if (now.Request.Body is Request request) Require(old.Seals.Skip(old.Chapter.Number).Any(line => line.Id == request.At), "a saved request counts");
+        if (now.Request.Body is Request request && !IsLastingCard(old, now.Request))
+            Require(old.Seals.Skip(old.Chapter.Number).Any(line => line.Id == request.At), "a saved request counts");
 
         // Each item of a take counts once, but the items need not count together.
         if (now.Request.Body is not Removal.Take { Items.Length: > 1 }) Require(old.Seals.All(line => line.Request.Id != now.Request.Id), "a request counts twice");
     }
+
+    private static bool IsLastingCard(Line old, GroupEntry request) =>
+        request.Body is Request.Card card && request.Author == card.Admission.Card.Person.KeyId && old.Since.TryGetValue(request.Author, out var since)
+        && old.Seals.Any(line => line.Id == card.At && line.Request.Id == since.Admitted);
 
     private static void CheckRight(Line old, Line now, KeyId person)
     {
