@@ -17,7 +17,18 @@ internal sealed class GroupHandle(ObjectHandle handle)
     public static async Task<bool> IsGroupAsync(ObjectHandle handle, CancellationToken cancel = default) =>
         (await handle.StatusAsync(cancel).ConfigureAwait(false)).IsGroup;
 
-    public Task<GroupStatus> StatusAsync(CancellationToken cancel = default) => handle.AskAsync<GroupStatus>(new GroupMessages.GetStatus(), null, cancel);
+    /// <summary>Returns the status. Its troubles call people by the user's names for them, if she has given any.</summary>
+    public async Task<GroupStatus> StatusAsync(CancellationToken cancel = default)
+    {
+        var status = await handle.AskAsync<GroupStatus>(new GroupMessages.GetStatus(), null, cancel).ConfigureAwait(false);
+        if (status.Troubles.All(trouble => trouble.People.Count == 0)) return status;
+        var nameOf = await handle.WithNotesAsync(notes => notes.NamesAsync(handle)).ConfigureAwait(false);
+        return status with { Troubles = status.Troubles.Select(trouble => trouble with { Text = trouble.People.Aggregate(trouble.Text, AddName) }).ToArray() };
+
+        // The id stays, because the user may have given a name to the wrong guest.
+        string AddName(string text, string person) =>
+            KeyId.Parse(person) is var id && nameOf(id) is { } name ? text.Replace(id.Short, $"{name} ({id.Short})", StringComparison.Ordinal) : text;
+    }
 
     /// <summary>Streams the status now, and after each change. It waits for a group that has not arrived.</summary>
     /// <remarks>A refused commit ends a node's subscriptions. This stream subscribes again, because it must report the full disk.</remarks>
@@ -72,6 +83,14 @@ internal sealed class GroupHandle(ObjectHandle handle)
     public static KeyId ParseKey(string text) =>
         KeyId.TryParse(ArgumentChecks.NotNull(text), out var key) ? key : throw HhsException.Invalid($"'{Reject.Excerpt(text)}' is not a key id");
 
+    /// <summary>Returns the keys of a recovery phrase that an app has passed in.</summary>
+    public MemberSecret ReadPhrase(string words)
+    {
+        if (handle.Host.Runtime.IsCluster)
+            throw HhsException.Invalid("a cluster takes no recovery phrase, because the group may run on another node: change the owners on a device");
+        return RecoveryPhraseWords.TryRead(words, out var phrase, out var why) ? new(phrase) : throw new HhsException(why);
+    }
+
     private async Task<ContentHash> ChangeAsync(string person, Right right, string? words, CancellationToken cancel)
     {
         var command = new GroupMessages.SetRight($"{ParseKey(person)}", right) { By = words is null ? null : ReadPhrase(words) };
@@ -89,13 +108,6 @@ internal sealed class GroupHandle(ObjectHandle handle)
         {
             return null;
         }
-    }
-
-    private MemberSecret ReadPhrase(string words)
-    {
-        if (handle.Host.Runtime.IsCluster)
-            throw HhsException.Invalid("a cluster takes no recovery phrase, because the group may run on another node: change the owners on a device");
-        return RecoveryPhraseWords.TryRead(words, out var phrase, out var why) ? new(phrase) : throw new HhsException(why);
     }
 
     private static readonly TimeSpan ResubscribeDelay = TimeSpan.FromMilliseconds(250);

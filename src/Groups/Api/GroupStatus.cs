@@ -30,7 +30,21 @@ public sealed record GroupStatus(
 /// <summary>A problem of a group.</summary>
 /// <param name="Kind">The kind of problem.</param>
 /// <param name="Text">A sentence for the user, in English.</param>
-public sealed record GroupTrouble(GroupTroubleKind Kind, string Text);
+public sealed record GroupTrouble(GroupTroubleKind Kind, string Text)
+{
+    /// <summary>The ids of the people whom the text names, in its order, so that an app can show its own names.</summary>
+    public IReadOnlyList<string> People { get; init; } = Array.Empty<string>();
+
+    /// <summary>For <see cref="GroupTroubleKind.Undone"/>, the entries of the writes, at most the last 1,000.</summary>
+    public IReadOnlyList<ContentHash> Writes { get; init; } = Array.Empty<ContentHash>();
+
+    /// <summary>Returns true if all values are equal, including the items of the lists.</summary>
+    public bool Equals(GroupTrouble? other) =>
+        other is not null && (Kind, Text) == (other.Kind, other.Text) && People.SequenceEqual(other.People) && Writes.SequenceEqual(other.Writes);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(Kind, Text);
+}
 
 /// <summary>The problems that a group can have.</summary>
 [JsonConverter(typeof(NamedEnumConverter<GroupTroubleKind>))]
@@ -45,7 +59,7 @@ public enum GroupTroubleKind
     /// <summary>Somebody is in the group whom this device has reason to distrust, such as a removed member who is back.</summary>
     Doubts,
 
-    /// <summary>A member says that the items with which this device started are false.</summary>
+    /// <summary>A member says that the items with which this device started are false. The first of the people has published them.</summary>
     Contested,
 
     /// <summary>The relay, the sealer or this device's disk has no room for further writes.</summary>
@@ -59,4 +73,19 @@ public enum GroupTroubleKind
 
     /// <summary>A removal has closed invitations that had uses left, and nobody has made a new one since. Only managers see this.</summary>
     LinksClosed,
+
+    /// <summary>Writes or changes of members wait, and the sealer is not connected.</summary>
+    SealerAway,
+
+    /// <summary>The sealer lacks a part of the group, as after a restore from a backup. Or no peer has the group as your other devices know it.</summary>
+    Behind,
+
+    /// <summary>The sealer is a device that was removed, so an owner should take the group over. Only owners see this.</summary>
+    SealerLeft,
+
+    /// <summary>A takeover has undone final writes of this device within the last week.</summary>
+    Undone,
+
+    /// <summary>A takeover has undone this device's admission. The device asks again, but may need a new invitation.</summary>
+    NotAdmitted,
 }

@@ -8,17 +8,21 @@ internal sealed class DeviceRequests : IGroupRequests
 {
     private readonly GroupContext _context;
     private readonly OwnDeviceUpkeep _upkeep;
+    private readonly PinKeeper _pins;
     private bool _isReplaced;
 
     public DeviceRequests(GroupContext context)
     {
-        (_context, _upkeep) = (context, new(context));
+        (_context, _upkeep, _pins) = (context, new(context), new(context));
+        _pins.Receive();
         // The first step must know of a revoked device, or it would encrypt the outbox for it.
         _upkeep.Run();
     }
 
     public bool TryHandle(object request, object caller)
     {
+        // A newer pin can end the wait for an undone seal. Each opening and each recovery begins with one of these requests.
+        if (request is ObjectProtocol.Ask { Query: GroupMessages.GetStatus or MemberMessages.GetMembers }) _pins.Receive();
         object? response = request switch
         {
             ObjectProtocol.Ask { Query: GroupDeviceMessages.GetState } => new ObjectProtocol.Answered(State),
@@ -38,6 +42,7 @@ internal sealed class DeviceRequests : IGroupRequests
     public void OnChanged()
     {
         if (_upkeep.Run()) Replica.Advance();
+        _pins.Publish();
     }
 
     public void RemoveCaller(object caller) { }
@@ -85,6 +90,12 @@ internal sealed class DeviceRequests : IGroupRequests
         if (phrase is not null) Replica.ReloadKeys();
         else if (Replica.Parts.Wishes.HasCardOf(card.Device.KeyId)) return null;
         var why = Replica.Actions.AddCard(ReaderCard.Of(card), phrase).Error;
+        if (why is null && phrase is not null && Replica.Own.Find(card.Device.KeyId) is not null)
+        {
+            Replica.Parts.Joining.KeepCard(ReaderCard.Of(card), new(phrase), Replica.Parts.Secrets.GroupSecret);
+            if (Replica.Parts.Joining.AwaitsPin) return OtherLine;
+        }
+
         // Home repeats a request after any other refusal, but a person with too many devices must first remove one.
         return why is { Code: RejectCode.OverLimit } limit ? limit with { Code = RejectCode.InvalidOperation } : why;
     }
@@ -98,6 +109,9 @@ internal sealed class DeviceRequests : IGroupRequests
     }
 
     private object Respond(Reject? why) => why is { } refusal ? new ObjectProtocol.Refused(refusal) : new ObjectProtocol.Applied(Replica.Id);
+
+    private static readonly Reject OtherLine =
+        new(RejectCode.InvalidOperation, "no connected peer has the group as your other devices know it. This device joins when it reaches one");
 
     private static readonly Reject Replaced = new(RejectCode.InvalidOperation, "the empty group was replaced by that of your recovery phrase: open it again");
 }

@@ -11,7 +11,7 @@ internal static class GroupDescription
     public static GroupStatus StatusOf(GroupReplica replica, DateTimeOffset now)
     {
         var (own, condition) = (replica.Own, replica.Condition);
-        List<GroupTrouble> troubles = [.. TroublesOf(condition)];
+        List<GroupTrouble> troubles = [.. TroublesOf(condition), .. SealerTroublesOf(replica, condition), .. TakeoverTroublesOf(replica, condition)];
         if (own.Right >= Right.Manage && LinksClosedByRemovals(replica.Roster, now) is [_, ..] links)
             troubles.Add(new(GroupTroubleKind.LinksClosed, $"A removal has closed invitations ({Join(links)}). Their other guests need a new one."));
         var access = own.WasRemoved ? MemberAccess.Ended : (MemberAccess)own.Right;
@@ -31,17 +31,79 @@ internal static class GroupDescription
     /// <summary>Returns the person of a present or former device, and any other key as it is.</summary>
     public static KeyId PersonOf(KeyId key, Roster roster) => roster.FindReader(key) is { Kind: ReaderKind.Device } device ? device.Person : key;
 
+    /// <summary>Returns the sealer and its state, as the text that follows "waiting for".</summary>
+    public static string DescribeSealer(GroupReplica replica)
+    {
+        var (condition, sealer) = (replica.Condition, $"the sealer {replica.Roster.Sealer}");
+        if (condition.HasFork) return $"{sealer}, which has contradicted itself and pauses until an owner's device is online";
+        if (condition.TooOldPeers.Contains(replica.Roster.Sealer)) return $"{sealer}, which needs an update to a release with groups";
+        if (condition.SealerLag == SealerLag.OtherLine) return $"{sealer}, which follows another history of the group";
+        return condition.IsSealerConnected ? sealer : $"{sealer}, which is not connected";
+    }
+
+    private static IEnumerable<GroupTrouble> SealerTroublesOf(GroupReplica replica, GroupCondition condition)
+    {
+        var (own, sealer) = (replica.Own, replica.Roster.Sealer);
+        if (own.WasRemoved) yield break;
+        if (own.Right == Right.Own && replica.Roster.FindReader(sealer) is { IsIn: false } removed)
+        {
+            string text = $"The sealer is a removed device of {removed.Person.Short}, and can stop the group. Take the group over with another sealer.";
+            yield return About([removed.Person], GroupTroubleKind.SealerLeft, text);
+        }
+        bool isWaiting = condition.Unsealed + condition.Requests > 0;
+        if (isWaiting && !condition.IsSealerConnected && !condition.TooOldPeers.Contains(sealer))
+        {
+            yield return new(GroupTroubleKind.SealerAway, $"The sealer {sealer.Short} is not connected, so your changes are kept, but are not final. "
+                + "If an owner has moved the group, this device needs the new sealer's address, or a new invitation.");
+        }
+        string? lag = condition.SealerLag switch
+        {
+            _ when condition.HasFork => null,
+            SealerLag.Behind when isWaiting => "The sealer lacks changes that were final, and is getting them back.",
+            SealerLag.LacksChapters => "The sealer lacks older changes that this device does not keep. The group waits until a manager is online.",
+            SealerLag.OtherLine => "The sealer follows another history of the group. If that lasts, an owner must take the group over with another sealer.",
+            _ => null,
+        };
+        if (lag is not null) yield return new(GroupTroubleKind.Behind, $"{lag} Your writes are kept.");
+    }
+
+    private static IEnumerable<GroupTrouble> TakeoverTroublesOf(GroupReplica replica, GroupCondition condition)
+    {
+        if (condition.AwaitsPin)
+            yield return new(GroupTroubleKind.Behind, "No peer has sent the group as your other devices know it. If that lasts, ask for a new invitation.");
+        if (condition.IsAdmissionUndone)
+            yield return new(GroupTroubleKind.NotAdmitted, "A takeover has undone this device's admission. If that lasts, ask for a new invitation.");
+        if (condition.Undone.Repeated is > 0 and var count)
+        {
+            string text = $"A takeover has undone {count} of your final writes. Each is sent again, and goes to your review if it is refused.";
+            yield return new(GroupTroubleKind.Undone, text) { Writes = replica.Parts.Undone.Reported.Repeated.TakeLast(WritesMax).ToArray() };
+        }
+        if (condition.Undone.HasLost)
+            yield return new(GroupTroubleKind.Undone, "A takeover has undone older final writes of yours, which this device can no longer repeat.");
+    }
+
+    private static GroupTrouble About(IEnumerable<KeyId> people, GroupTroubleKind kind, string text) =>
+        new(kind, text) { People = people.Distinct().Select(person => $"{person}").ToArray() };
+
     private static IEnumerable<GroupTrouble> TroublesOf(GroupCondition condition)
     {
-        if (condition.HasFork)
+        if (condition.WithholdsRepair)
+        {
+            yield return new(GroupTroubleKind.Paused, "The sealer has contradicted itself. This device was away for thirty days, so its repair could lose "
+                + "others' writes for good. Wait for another owner, or take the group over on a device that has stayed up to date.");
+        }
+        if (condition.HasFork && !condition.WithholdsRepair)
             yield return new(GroupTroubleKind.Paused, "The sealer has contradicted itself. The group pauses until an owner is online. Your writes are kept.");
         if (condition.Doubted.Count > 0)
-            yield return new(GroupTroubleKind.Doubts, $"A removal was undone or overtaken, so this device distrusts {Join(condition.Doubted)}.");
+        {
+            yield return About(condition.Doubted, GroupTroubleKind.Doubts,
+                $"A removal was undone or overtaken, so this device distrusts {Join(condition.Doubted)}.");
+        }
         if (condition.IsHoldingBack)
             yield return new(GroupTroubleKind.HoldingBack, "This device shares no writes until a removal is sealed. Your writes are kept.");
         if (condition.ContestedAuthor is { } author)
         {
-            yield return new(GroupTroubleKind.Contested,
+            yield return About([author, .. condition.ContestedBy], GroupTroubleKind.Contested,
                 $"This device began with the items that {author.Short} has published, and those are contested by {Join(condition.ContestedBy)}.");
         }
         if (condition.IsPeerFull) yield return new(GroupTroubleKind.Full, "The relay or the sealer has no room for further writes. Your writes are kept.");
@@ -95,4 +157,6 @@ internal static class GroupDescription
     }
 
     private static string Join(IEnumerable<KeyId> keys) => string.Join(", ", keys.Select(key => key.Short));
+
+    private const int WritesMax = 1_000;
 }

@@ -36,6 +36,7 @@ internal sealed class GroupMachine : IGroupMachine
         new AttachmentRequests(context),
         new PresenceRequests(context),
         new QuotaRequests(context),
+        new TakeoverRequests(context),
         new MemberCommands(context),
         new MemberQueries(context),
         new InapplicableRequests(context),

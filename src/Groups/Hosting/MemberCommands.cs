@@ -68,20 +68,11 @@ internal sealed class MemberCommands(GroupContext context) : IGroupRequests
     {
         if (_tickets.Find(ticket) is not { } change) return new GroupMessages.Outcome(null, null);
         if (change is { IsSealed: false, Error: { } why }) return why;
-        string? awaited = change.IsSealed ? change.AwaitedAfterSeal() : DescribeSealer();
+        string? awaited = change.IsSealed ? change.AwaitedAfterSeal() : GroupDescription.DescribeSealer(Replica);
 
         // A guest who is removed before she has read the group never gets its items.
         if (awaited == AwaitedItems && Replica.Own.WasRemoved) return Removed;
         return new GroupMessages.Outcome(awaited is null ? Roster.Head.Id : null, awaited);
-    }
-
-    private string DescribeSealer()
-    {
-        var condition = Replica.Condition;
-        string sealer = $"the sealer {Roster.Sealer}";
-        if (condition.HasFork) return $"{sealer}, which has contradicted itself and pauses until an owner's device is online";
-        if (condition.TooOldPeers.Contains(Roster.Sealer)) return $"{sealer}, which needs an update to a release with groups";
-        return condition.IsSealerConnected ? sealer : $"{sealer}, which is not connected";
     }
 
     private Change WithPerson(string key, Func<Member, Change> begin)
@@ -144,7 +135,7 @@ internal sealed class MemberCommands(GroupContext context) : IGroupRequests
 
     private string? AwaitedFor(IEnumerable<KeyId> newcomers) =>
         newcomers.Any(key => Roster.FindReader(key) is { IsIn: true } && !Replica.IsReadableBy(key))
-            ? $"the newcomer's keys and the group's rules to reach {DescribeSealer()}"
+            ? $"the newcomer's keys and the group's rules to reach {GroupDescription.DescribeSealer(Replica)}"
             : null;
 
     private Change Join(SecretKey link, Card card)

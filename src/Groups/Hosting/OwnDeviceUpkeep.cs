@@ -10,7 +10,7 @@ internal sealed class OwnDeviceUpkeep(GroupContext context)
 {
     private readonly HashSet<KeyId> _checkedDevices = [];
     private (ContentHash Head, bool HasKey) _checked;
-    private int? _stay = context.Replica.Own.Reader?.In;
+    private (int? In, ContentHash Reign) _stay = (context.Replica.Own.Reader?.In, context.Replica.Roster.Reigns[^1].Id);
     private bool _hasOfferedPhrase;
 
     /// <summary>Returns true if it has asked for a change.</summary>
@@ -20,7 +20,7 @@ internal sealed class OwnDeviceUpkeep(GroupContext context)
         if (situation == _checked || context.Host.WhyReadOnly is not null) return false;
         _checked = situation;
         if (Replica.Own.Reader is not { IsIn: true } own) return false;
-        if (own.In != _stay) BeginStay(own);
+        if ((own.In, Replica.Roster.Reigns[^1].Id) != _stay) BeginStay(own);
         bool hasStruck = StrikeRevoked(own);
         return (situation.HasKey && OfferPhrase(own.Person)) || hasStruck;
     }
@@ -29,10 +29,10 @@ internal sealed class OwnDeviceUpkeep(GroupContext context)
 
     private IJournal Journal => context.Host.Journal;
 
-    // A removal has put all her devices out, so her home must bring their cards again.
+    // A removal has put all her devices out, and a takeover may have undone their cards. So her home must bring their cards again.
     private void BeginStay(Reader own)
     {
-        (_stay, _hasOfferedPhrase) = (own.In, false);
+        (_stay, _hasOfferedPhrase) = ((own.In, Replica.Roster.Reigns[^1].Id), false);
         _checkedDevices.Clear();
         if (Journal.TryGetSetting(StoreKeys.AppliedDevices + Replica.Id, out _)) Journal.PutSetting(StoreKeys.AppliedDevices + Replica.Id, null);
     }

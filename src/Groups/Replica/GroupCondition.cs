@@ -1,5 +1,20 @@
 namespace Hhs.Groups;
 
+/// <summary>The ways in which a connected sealer can lag behind a device, as after a restore from a backup.</summary>
+internal enum SealerLag
+{
+    None,
+
+    /// <summary>It lacks seals that it can get from this device.</summary>
+    Behind,
+
+    /// <summary>It lacks a chapter that this device does not keep.</summary>
+    LacksChapters,
+
+    /// <summary>It follows a line that this device has declined.</summary>
+    OtherLine,
+}
+
 /// <summary>How a group is doing on this device: the work that waits, and the reasons why it waits.</summary>
 internal sealed record GroupCondition
 {
@@ -23,6 +38,20 @@ internal sealed record GroupCondition
 
     /// <summary>True if the sealer has contradicted itself. It then seals nothing until an owner's device has repaired the group.</summary>
     public bool HasFork { get; init; }
+
+    /// <inheritdoc cref="TakeoverWriter.WithholdsRepair"/>
+    public bool WithholdsRepair { get; init; }
+
+    public SealerLag SealerLag { get; init; }
+
+    /// <inheritdoc cref="Joining.AwaitsPin"/>
+    public bool AwaitsPin { get; init; }
+
+    /// <summary>True if the device has read the group, but a takeover has undone its admission.</summary>
+    public bool IsAdmissionUndone { get; init; }
+
+    /// <summary>The number of the own final writes that a takeover has recently undone, and whether it has also undone dropped ones.</summary>
+    public (int Repeated, bool HasLost) Undone { get; init; }
 
     /// <summary>True while the device shares no writes, because it doubts somebody or knows a removal that is not sealed yet.</summary>
     public bool IsHoldingBack { get; init; }
@@ -72,6 +101,11 @@ internal sealed record GroupCondition
             Requests = parts.Wishes.Count + (parts.Forget.IsUnderWay ? 1 : 0),
             IsSealerConnected = parts.Own.IsSealer || sync.Peers.Any(peer => peer.Known is not null && sync.Access.IsSealer(peer)),
             HasFork = parts.Logs.Forks.Open.Count > 0,
+            WithholdsRepair = parts.Takeovers.WithholdsRepair,
+            SealerLag = sync.Peers.FirstOrDefault(sync.Access.IsSealer) is { Known: not null } sealer ? LagOf(sealer, parts) : SealerLag.None,
+            AwaitsPin = parts.Joining.AwaitsPin,
+            IsAdmissionUndone = parts.Loader.Origin is not null && parts.Own.Device is null,
+            Undone = (parts.Undone.Reported.Repeated.Count(), parts.Undone.Reported.HasLostWrites),
             IsHoldingBack = parts.Own.IsIn && parts.Doubts.HoldsBack,
             IsDiskFull = isDiskFull,
             IsPeerFull = sync.IsRelayFull,
@@ -81,6 +115,18 @@ internal sealed record GroupCondition
             ContestedBy = contestedBy,
             TooOldPeers = [.. tooOldPeers],
         };
+    }
+
+    private static SealerLag LagOf(GroupPeer sealer, GroupParts parts)
+    {
+        var (roster, theirs) = (parts.Logs.Roster, sealer.Known!);
+        if (!roster.Has(theirs.Head)) return sealer.Considered?.Head == theirs.Head ? SealerLag.OtherLine : SealerLag.None;
+        if (theirs.Head != roster.Head.Id) return SealerLag.Behind;
+        if (!parts.Own.IsIn || theirs.Next is not { } place || roster.FindChapter(place.ChapterId) is not { } chapter) return SealerLag.None;
+        if (chapter.Index < parts.Holdings.First.Index) return SealerLag.LacksChapters;
+        var own = parts.Holdings.Next;
+        bool isBehind = chapter == own ? place.Count < parts.Logs.Chapters.CountOf(own) : chapter.Index < own.Index;
+        return isBehind ? SealerLag.Behind : SealerLag.None;
     }
 
     private static KeyId PersonOf(Roster roster, KeyId key) => roster.FindReader(key) is { Kind: ReaderKind.Device } device ? device.Person : key;

@@ -25,7 +25,8 @@ internal sealed class GroupParts
         Duties = new(logs, Own, Seeds, Reader, Welcomer, BaseWriter, environment);
         Sealer = new(logs, Own, environment);
         var lines = new LineChooser(logs, Own, Doubts, Joining);
-        Takeovers = new(logs, Own, Reader, lines, environment);
+        Absence = new(logs, Own, environment);
+        Takeovers = new(logs, Own, Reader, lines, Absence, environment);
 
         Holdings = new(logs, Own, Loader);
         Sync = new(logs, Own, Holdings, lines, environment);
@@ -69,6 +70,8 @@ internal sealed class GroupParts
     public Duties Duties { get; }
 
     public GroupSealer Sealer { get; }
+
+    public Absence Absence { get; }
 
     public TakeoverWriter Takeovers { get; }
 

@@ -103,6 +103,7 @@ internal sealed class GroupReplica : IOutbox
     public void Advance()
     {
         _environment.WakeUpAt = null;
+        Parts.Absence.Advance(Sync.IsLevelWithSealer);
         for (long version = -1; version != Parts.Logs.Version;)
         {
             version = Parts.Logs.Version;

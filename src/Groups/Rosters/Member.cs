@@ -17,6 +17,9 @@ internal sealed class Member(KeyId id)
     /// <summary>The request that last admitted her.</summary>
     public ContentHash Admitted { get; private set; }
 
+    /// <summary>The number of the seal of <see cref="Admitted"/>.</summary>
+    public int AdmittedAt { get; private set; }
+
     /// <summary>The request that last raised her right.</summary>
     public ContentHash Raised { get; private set; }
 
@@ -47,6 +50,7 @@ internal sealed class Member(KeyId id)
     public void Change(Right right, Decision decision)
     {
         if (Right == Right.None) (Admitted, Links) = (decision.Request, []);
+        if (Right == Right.None) AdmittedAt = decision.Number;
         if (right > Right) Raised = decision.Request;
         else TakenAt = decision.Number;
         if (decision.Links.Length > 0) Links = Links.Length == 0 ? decision.Links : [.. Links, .. decision.Links];

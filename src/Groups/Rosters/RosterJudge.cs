@@ -56,8 +56,13 @@ internal static class RosterJudge
     /// <summary>Returns true if a request names no seal of the present chapter, so that its author must ask again.</summary>
     public static bool IsStale(Roster roster, Request request) => roster.Find(request.At) is not { } at || !roster.Present.Contains(at.Number);
 
+    // A device that is not in cannot ask again without the phrase. The card counts until its person is removed, so it undoes no decision.
+    private static bool IsLasting(Roster roster, Request.Card card, KeyId author) =>
+        author == card.Admission.Card.Person.KeyId && roster.FindMember(author) is { } member && roster.Line[member.AdmittedAt].Id == card.At;
+
     private static Ruling JudgeAction(Roster roster, EntryBody body, Decision empty) => body switch
     {
+        Request.Card card when IsLasting(roster, card, empty.Author) => GrantRules.Card(roster, card, empty),
         Request request when IsStale(roster, request) => No("the request is from another chapter"),
         Request.Give give => GrantRules.Give(roster, give, empty),
         Request.Card card => GrantRules.Card(roster, card, empty),

@@ -8,6 +8,7 @@ internal enum Note
 {
     OutboxWrite = 1, ReviewItem, Refused, KeyCheck, Secret, OriginFile, PendingRequest, PendingEntry, OwnRequest, Invitation, Pin, Suspects, Fork,
     CheckedBase, TakenOver, ReadUpTo, ReadCopy, Retention, Unscrubbed, BaseSeen, Forget, DroppedWrite, LeftLine, Remains,
+    OwnCard = 40, Absence, UndoneWrite,
 }
 
 /// <summary>This node's own notes about a group: all that does not follow from the sealed logs. It is a small, encrypted, durable dictionary.</summary>

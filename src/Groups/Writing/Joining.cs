@@ -1,9 +1,12 @@
+using Hhs.Model.Types.Sealed;
+
 namespace Hhs.Groups;
 
 /// <summary>Redeems an invitation, and knows which line a new device may trust.</summary>
 /// <remarks>
 /// A former owner can show a newcomer a line from before her removal. That line lacks the newcomer's link, or the seal that her other devices pin.
 /// The invitation stays in the diary, so that the device joins again if a takeover undoes its admission.
+/// So does the card of a device that came in by the recovery phrase, which is not stored.
 /// </remarks>
 internal sealed class Joining
 {
@@ -12,6 +15,7 @@ internal sealed class Joining
     private readonly Wishes _wishes;
     private Invitation? _invitation;
     private Wish? _asked;
+    private ContentHash _cardCheckedAt;
 
     public Joining(GroupLogs logs, OwnKeys own, Wishes wishes)
     {
@@ -35,6 +39,17 @@ internal sealed class Joining
 
     public void Pin(ContentHash seal) => _logs.Diary.Put(Note.Pin, default, seal.ToBytes());
 
+    /// <summary>True while the line lacks the pinned seal.</summary>
+    public bool AwaitsPin => _logs.Diary.Has(Note.Pin) && !Accepts(Roster);
+
+    /// <summary>Signs a request for this device's card that does not get stale, and keeps it for a line that lacks the device.</summary>
+    public void KeepCard(ReaderCard card, MemberSecret phrase, byte[]? groupSecret)
+    {
+        if (Roster.FindMember(card.Person.KeyId) is not { Right: > Right.None } member) return;
+        var request = new Request.Card(Roster.Line[member.AdmittedAt].Id, Admission.Create(phrase, card, groupSecret ?? new byte[GroupCrypto.KeyBytes]));
+        _logs.Diary.Put(Note.OwnCard, default, GroupEntry.Sign(_logs.Group, request, phrase.Signing).Bytes);
+    }
+
     public Wish Begin(SecretKey link, ReaderCard[] cards)
     {
         if (cards.FirstOrDefault()?.Device is not { } device || _own.Find(device.KeyId) is null) return Wish.Done(Ruling.No("the card is not this device's"));
@@ -43,6 +58,9 @@ internal sealed class Joining
         byte[] seed = new byte[SecretKey.SeedBytes];
         link.CopySeedTo(seed);
         (Result, _asked) = (new(), null);
+
+        // A takeover may have undone the pinned seal, and the link shows the right line as well.
+        _logs.Diary.Remove(Note.Pin);
         Save(new(seed, cards, IsRedeemed: false));
         return Result;
     }
@@ -51,6 +69,7 @@ internal sealed class Joining
     {
         if (!Accepts(Roster)) return;
         _logs.Diary.Remove(Note.Pin);
+        RepeatCard();
         if (_invitation is not { } invitation || Roster.FindReader(invitation.Link.KeyId) is not { Terms: { } terms }) return;
         var device = invitation.Cards[0].ReaderId;
         if (invitation.IsRedeemed && Roster.FindReader(device) is not null) return;
@@ -69,6 +88,15 @@ internal sealed class Joining
     }
 
     private Roster Roster => _logs.Roster;
+
+    private void RepeatCard()
+    {
+        if (_cardCheckedAt == Roster.Head.Id || _logs.Diary.Find(Note.OwnCard) is not { } note) return;
+        _cardCheckedAt = Roster.Head.Id;
+        var entry = GroupEntry.ReadStored(_logs.Group, note);
+        var device = ((Request.Card)entry.Body).Admission.Card.ReaderId;
+        if (Roster.FindReader(device) is not { IsIn: true } && !_wishes.HasCardOf(device)) _logs.TryAddPending(entry, null);
+    }
 
     private Wish Ask(Invitation invitation)
     {

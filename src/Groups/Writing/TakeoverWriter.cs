@@ -4,14 +4,18 @@ namespace Hhs.Groups;
 
 /// <summary>Writes an owner's takeovers: a repair by itself after a fork, and one by phrase on her call.</summary>
 /// <remarks>Each names the newest seals up to which this device has read everything, so the group can go on from what it has.</remarks>
-internal sealed class TakeoverWriter(GroupLogs logs, OwnKeys own, GroupReader reader, LineChooser lines, GroupEnvironment environment)
+internal sealed class TakeoverWriter(GroupLogs logs, OwnKeys own, GroupReader reader, LineChooser lines, Absence absence, GroupEnvironment environment)
 {
     private (int Forks, ChapterPlace? Place, ContentHash At) _triedAt;
+
+    /// <summary>True if this owner's device leaves an open fork to another owner, or to its user, because it was away for too long.</summary>
+    public bool WithholdsRepair => logs.Forks.Open.Count > 0 && own.Right == Right.Own && absence.MayLackWrites;
 
     /// <summary>Repairs an open fork, if this device is an owner's.</summary>
     public void Repair()
     {
         if (logs.Forks.Open.Count == 0 || own.Right < Right.Own || !(reader.Chapter?.Start >= logs.Roster.Reigns[^1].Number)) return;
+        if (WithholdsRepair) return;
 
         // The other branch would not follow a device that has become an owner's only on this one.
         if (logs.Forks.Open.Any(fork => !fork.IsInChapter && logs.Roster.PowerAt(own.Reader!.Key, fork.Agreed) < Right.Own)) return;

@@ -3,8 +3,9 @@ namespace Hhs.Groups;
 /// <summary>Returns this device's final writes to the outbox when it must read chapters again. Those that are found again leave it at once.</summary>
 internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds seeds, Outbox outbox, GroupEnvironment environment)
 {
-    private readonly List<ContentHash> _returned = [];
     private bool _hasGoneBack;
+
+    public UndoneReport Reported { get; } = new(logs.Diary, environment);
 
     /// <summary>True if the device has not read the new line since a takeover. After a restart, it then cannot tell what was undone.</summary>
     public bool IsUnchecked => logs.Diary.Has(Note.TakenOver);
@@ -28,7 +29,7 @@ internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds see
         var writes = seeds.OpenedChapters.Where(chapter => !(logs.Roster.FindChapter(chapter)?.Index < first)).SelectMany(OwnWritesIn);
         foreach (var write in writes.Where(write => write.Number > state.NumberOf(write.Device)).OrderBy(write => write.Number).ToList())
         {
-            if (outbox.Restore(write)) _returned.Add(write.Id);
+            if (outbox.Restore(write)) Reported.AddCandidate(write.Id);
         }
     }
 
@@ -37,9 +38,8 @@ internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds see
     {
         if (_hasGoneBack) ReportDropped(current);
         _hasGoneBack = false;
-        foreach (var write in _returned.Distinct().Where(write => outbox.Find(write) is not null))
+        foreach (var write in Reported.Finish(write => outbox.Find(write) is not null))
             environment.Warn($"write {write} was final, but the group has gone back to an earlier state. The write is sent again, and may be refused");
-        _returned.Clear();
         logs.Diary.Remove(Note.TakenOver);
     }
 
@@ -56,6 +56,7 @@ internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds see
         {
             if (current.NumberOf(new(device)) >= new FieldReader(note).Long()) continue;
             environment.Warn("the group has gone back behind the writes that this device keeps. Some older final writes are undone, and cannot be repeated");
+            Reported.AddLostWrites();
             logs.Diary.Remove(Note.DroppedWrite, device);
         }
     }

@@ -136,6 +136,12 @@ internal static class StoreKeys
     /// </summary>
     public const string JoinedBy = "joined-by/";
 
+    /// <summary>Key prefix, followed by a group's id. The setting holds the seal that this device pins for the user's new devices.</summary>
+    public const string OwnPin = "pin/";
+
+    /// <summary>Key prefix, followed by a group's id. The setting holds the seal that the user's other devices have pinned.</summary>
+    public const string ReceivedPin = "pinned/";
+
     /// <summary>
     /// Key prefix, followed by a private object's id. The setting marks that the object was deleted on this device.
     /// The user's other devices may still list the object, but this device does not fetch it again.

@@ -9,8 +9,12 @@ internal static class GroupText
     public static string SealerOf(GroupStatus status) => status.IsSealer ? "this device" : status.Sealer;
 
     /// <summary>Returns the troubles to warn of. Closed invitations are left out, because they harm nothing, and can last for ever.</summary>
+    /// <remarks>So is an absent sealer, because each command that needs the sealer has its own advice for that.</remarks>
     public static string[] WarningsOf(GroupStatus status) =>
-        [.. status.Troubles.Where(trouble => trouble.Kind != GroupTroubleKind.LinksClosed).Select(trouble => Report.Visible(trouble.Text))];
+    [
+        .. status.Troubles.Where(trouble => trouble.Kind is not (GroupTroubleKind.LinksClosed or GroupTroubleKind.SealerAway))
+            .Select(trouble => Report.Visible(trouble.Text)),
+    ];
 
     public static bool HasOldPeer(GroupStatus status) => status.Troubles.Any(trouble => trouble.Kind == GroupTroubleKind.OldPeer);
 

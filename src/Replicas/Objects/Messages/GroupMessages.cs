@@ -28,6 +28,23 @@ internal static class GroupMessages
         public MemberSecret? By { get; init; }
     }
 
+    /// <summary>Makes a node the sealer. The outcome comes when that node has sealed a new base.</summary>
+    /// <param name="Sealer">The node's key id, or null for this device.</param>
+    public sealed record TakeOver(string? Sealer) : Command
+    {
+        /// <inheritdoc cref="SetRight.By"/>
+        public MemberSecret? By { get; init; }
+
+        /// <summary>True to only refuse a phrase that is not an owner's.</summary>
+        public bool OnlyChecks { get; init; }
+    }
+
+    /// <summary>Accepts the members whom this device doubts. It has no outcome to wait for.</summary>
+    public sealed record EndDoubts : Command;
+
+    /// <summary>Replaces this device's items by those of the newest base. The outcome comes when the device has loaded it.</summary>
+    public sealed record LoadNewestBase : Command;
+
     /// <summary>Runs a command that admits a person, but keeps her revoked devices out.</summary>
     public sealed record Excluding(IObjectCommand Admission, string[] Devices) : Command;
 

@@ -171,8 +171,8 @@ public sealed class GroupDeviceTests : Clubs
         var ann = Start("ann");
         var before = await OpenAsync(ann.Groups);
         var outcome = Assert.Single(await ann.Devices.UseNewWordsAsync(await ann.Devices.NewWordsAsync(Cancel), move: true, cancel: Cancel));
-        const string Problem = "The old phrase still opens this group. Ask a manager to add your new person. Your old items keep their author.";
-        Assert.Equal(new(before.Id, "club") { OldWordsOpen = true, Problem = Problem }, outcome);
+        Assert.Equal(new(before.Id, "club") { OldWordsOpen = true }, outcome with { Problem = null });
+        Assert.StartsWith("The old phrase still opens and owns this group.", outcome.Problem, StringComparison.Ordinal);
 
         var after = await OpenAsync(ann.Groups);
         Assert.Equal((before.Id, before.Me), (after.Id, Assert.Single(await after.MembersAsync(Cancel)).Person));

@@ -111,10 +111,17 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
         return await FollowAsync(found).ConfigureAwait(false);
     }
 
+    /// <summary>Stores the pins that the user's devices list for the groups on this device.</summary>
+    public void SavePins(HomeRecord record)
+    {
+        foreach (var one in record.Objects.Where(one => one.Pin is not null && IsStored(one.Id))) SavePin(one);
+    }
+
     /// <summary>Gives unnamed local objects the names that they have on the user's other devices.</summary>
     public async Task NameAllAsync(HomeRecord record)
     {
         IsWaitingForMoveNotice = false;
+        SavePins(record);
         var stored = record.Objects.Where(one => IsStored(one.Id));
         var named = new LocalNames(host.Journal).All.Select(name => name.Id).ToHashSet();
         foreach (var old in named.ToArray())
@@ -199,9 +206,13 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
 
     private Task<ObjectHandle> FollowAsync(HomeObject one)
     {
+        SavePin(one);
         if (InvitationOf(one) is { } invitation) host.Dial(invitation);
         return host.FollowAsync(one.Id);
     }
+
+    // A group reads its pin from the store, because it must have it before the first peer shows a line.
+    private void SavePin(HomeObject one) => one.Pin?.Save(host.Journal, StoreKeys.ReceivedPin + one.Id);
 
     private void SaveInviter(HomeObject one)
     {

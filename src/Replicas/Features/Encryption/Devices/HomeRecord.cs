@@ -106,7 +106,10 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
 
     private HomeObject ObjectOf(HomeField[] fields)
     {
-        return new(fields[0].Object!.Value, Text("name"), Text("from")) { IsTrusted = IsTrusted(fields[0]) };
+        return new(fields[0].Object!.Value, Text("name"), Text("from"))
+        {
+            IsTrusted = IsTrusted(fields[0]), Pin = GroupPin.Latest(fields.Where(IsTrusted).Select(field => field.Value.Text("pin"))),
+        };
 
         string? Text(string property) => fields.Select(field => field.Value.Text(property)).FirstOrDefault(text => text is not null);
     }
@@ -160,4 +163,7 @@ internal sealed record HomeObject(ContentHash Id, string? Name, string? From)
 {
     /// <summary>False if only revoked devices have added the object to the user's list of objects. A thief may then have added it.</summary>
     public bool IsTrusted { get; init; } = true;
+
+    /// <summary>For a group, the seal that the user's devices have pinned, or null.</summary>
+    public GroupPin? Pin { get; init; }
 }

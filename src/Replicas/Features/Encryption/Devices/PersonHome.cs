@@ -29,6 +29,8 @@ internal sealed class PersonHome(IPersonHost host)
     private readonly Dictionary<ContentHash, long> _lackingRevocations = [];
     // The groups that have the user's devices. A group removes its marker when the user was removed and added again, because her devices are then out.
     private readonly HashSet<ContentHash> _markedGroups = [];
+    // The pins of the groups when they were last listed.
+    private readonly Dictionary<ContentHash, GroupPin?> _listedPins = [];
     private long _polls;
     private Literal.Map _writtenFields = Literal.Map.Empty;
     private bool _isBehind, _hasFetched;
@@ -99,6 +101,7 @@ internal sealed class PersonHome(IPersonHost host)
             long bytes = host.Journal.BytesOf(create.Hash);
             _isBehind |= _lackingRevocations.Any(known => BytesOf(known.Key) != known.Value);
             _isBehind |= _markedGroups.Any(id => !host.Journal.TryGetSetting(StoreKeys.AppliedDevices + id, out _));
+            _isBehind |= _listedPins.Any(listed => OwnPinOf(listed.Key) != listed.Value);
             if (!FindNew(isPoll: onlyIfChanged) && onlyIfChanged && bytes == _bytesAtLastRead && !_isBehind) return;
             var localFields = LocalObjectFields();
             if (localFields.Count == 0 && bytes == 0 && !FetchesAll) return;
@@ -107,6 +110,7 @@ internal sealed class PersonHome(IPersonHost host)
             var home = await OpenAsync(initialEntries).ConfigureAwait(false);
             bool isHomeBehind = await home.ProgressAsync().ConfigureAwait(false) is { Behind: > 0 } or { Waiting: > 0 };
             var record = await HomeRecord.ReadAsync(home).ConfigureAwait(false);
+            Fetch.SavePins(record);
             // First copy the user's device certificates and revocations into the local objects.
             // The later steps need the home object's encryption key, which a stolen device could withhold.
             // This step works regardless, because its data is not encrypted.
@@ -332,14 +336,19 @@ internal sealed class PersonHome(IPersonHost host)
         var own = _objects.Except(PrivateObjects.HomesIn(host.Journal))
             .Where(id => names.ContainsKey(id) || !host.Journal.TryGetSetting(StoreKeys.Relay + id, out _));
         var device = Device;
+        _listedPins.Clear();
+        foreach (var id in _objects.Intersect(_groups)) _listedPins[id] = OwnPinOf(id);
         return Literal.Map.FromPairs([.. own.Select(id => KeyValuePair.Create(NameOf(id), (Literal)Row(id)))]);
 
         string NameOf(ContentHash id) => $"{(_groups.Contains(id) ? HomeField.GroupPrefix : "")}{id} {device}";
 
         Literal.Map Row(ContentHash id) => Literal.Map.Empty
             .WithIf("name", names.GetValueOrDefault(id) is { } name ? (Literal)name : null)
+            .WithIf("pin", _listedPins.GetValueOrDefault(id) is { } pin ? (Literal)$"{pin}" : null)
             .WithIf("from", host.Journal.TryGetSetting(StoreKeys.Invited + id, out var from) ? (Literal)Encoding.ASCII.GetString(from.Span) : null);
     }
+
+    private GroupPin? OwnPinOf(ContentHash group) => GroupPin.Read(host.Journal, StoreKeys.OwnPin + group);
 
     private static ContentHash? IdIn(string field) => HomeField.ObjectIn(field.Split(' ')[0]);
 

@@ -204,9 +204,15 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
     {
         var people = await group.AllPeopleAsync(default).ConfigureAwait(false);
         if (people.Persons.FirstOrDefault(one => former.Contains(one.Person)) is not { } old) return null;
-        bool isAdded = people.Member(person.ToString()) is not null;
-        string problem = isAdded ? $"The old phrase still opens this group. Ask a manager to remove your old person {old.Person}." : GroupMessage;
-        return new(listed.Id, listed.Name) { NewWordsOpen = isAdded, OldWordsOpen = true, Problem = problem };
+        var added = people.Member(person.ToString());
+        string problem = (old.Right == Right.Own, added) switch
+        {
+            (true, { Right: Right.Own }) => $"{OldPhraseOwns} Remove your old person {old.Person}. {IfStolen}",
+            (true, _) => $"{OldPhraseOwns} Use it to make your new person an owner, and then remove your old person {old.Person}. {IfStolen}",
+            (false, null) => GroupMessage,
+            (false, _) => $"The old phrase still opens this group. Ask a manager to remove your old person {old.Person}.",
+        };
+        return new(listed.Id, listed.Name) { NewWordsOpen = added is not null, OldWordsOpen = true, Problem = problem };
     }
 
     private static NewWordsOutcome OutcomeOf(HomeObject obj, IReadOnlyList<ObjectMember> members, Card paper, HashSet<string> former, bool isCompromised)
@@ -238,5 +244,7 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
 
     private const string Link = "link", Phrase = "phrase";
     private const string GroupMessage = "The old phrase still opens this group. Ask a manager to add your new person. Your old items keep their author.";
+    private const string OldPhraseOwns = "The old phrase still opens and owns this group.";
+    private const string IfStolen = "If the old phrase was stolen, copy the group instead.";
     private const string NoPeerMessage = "No connected peer has it. Repeat this when a device or relay that has it is connected.";
 }

@@ -1,0 +1,122 @@
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Groups.Tests;
+
+/// <summary>Owners who were away, and the cards and writes that a takeover has undone.</summary>
+public sealed class RecoveryTests
+{
+    private readonly TestNetwork _network = TestNetwork.Started();
+
+    [Theory]
+    [InlineData(29, true), InlineData(31, false)]
+    public void An_owners_device_repairs_by_itself_only_after_a_short_absence(int days, bool repairs)
+    {
+        var (bob, backup) = (_network.Join("bob1"), Relay.Store.Copy());
+        _network.Disconnect(Ann);
+        Ann.Advance();
+        bob.Take("b");
+        _network.Wait(TimeSpan.FromDays(days));
+
+        // The restored relay makes Ann's device look up to date, before Bob shows the fork.
+        Relay.Restart(backup);
+        Ann.Take("a");
+        _network.Sync(Relay, Ann);
+        Ann.Restart();
+        _network.Sync(Relay, Ann, bob);
+
+        Assert.Equal(repairs ? 2 : 1, Ann.Roster.Reigns.Count);
+        Assert.Equal(!repairs, TroublesOf(Ann).Any(trouble => trouble.Text.Contains("away for thirty days", StringComparison.Ordinal)));
+        if (!repairs) TestNetwork.RequireDone(Ann.TakeOver(Relay));
+        Assert.Equal(["a", "b"], Ann.FinalSeats.Keys);
+    }
+
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public void An_owners_device_that_was_idle_or_has_caught_up_is_not_stale(bool wasAway)
+    {
+        var mia = _network.Join("mia1", Right.Manage);
+        if (wasAway) _network.Disconnect(Ann);
+        Ann.Advance();
+        for (int visit = 0; visit < 2; visit++)
+        {
+            _network.Wait(TimeSpan.FromDays(20));
+            if (wasAway) _network.Invite(mia);
+        }
+        _network.Sync(Relay, Ann);
+        var backup = Relay.Store.Copy();
+        _network.Disconnect(mia);
+        Ann.Take("a");
+        _network.Settle();
+        Relay.Restart(backup);
+        mia.Take("m");
+        _network.Sync(Relay, mia);
+
+        _network.Sync(Relay, Ann);
+        Assert.Equal(["a", "m"], mia.FinalSeats.Keys);
+    }
+
+    [Fact]
+    public void An_undone_write_is_reported_for_a_week_although_its_device_restarts_before_and_after_it_has_read_the_new_line()
+    {
+        var bob = _network.Join("bob1");
+        bob.Take("kept");
+        _network.Settle();
+        _network.Disconnect(Ann);
+        var write = bob.Take("b");
+        _network.Settle();
+        _network.Disconnect(bob);
+        var next = _network.AddRelay("next relay");
+        Ann.TakeOver(next);
+        _network.Sync(next, Ann);
+
+        _network.Connect(bob, next);
+        while (bob.Replica.Parts.Outbox.Count == 0) Assert.True(_network.DeliverOne());
+        bob.Restart();
+        _network.Sync(next, bob);
+        bob.Restart();
+        Assert.Equal([write], Assert.Single(TroublesOf(bob)).Writes);
+        _network.Wait(TimeSpan.FromDays(7));
+        Assert.Empty(TroublesOf(bob));
+    }
+
+    [Fact]
+    public void A_kept_card_counts_in_later_chapters_but_not_after_its_persons_removal_and_return()
+    {
+        var (bob, laptop) = (_network.Join("bob1"), _network.AddDevice("bob2"));
+        _network.Sync(Relay, laptop);
+        _network.Disconnect(laptop);
+        laptop.Replica.Parts.Joining.KeepCard(laptop.Cards[0], bob.Person!.Phrase, groupSecret: null);
+        var card = GroupEntry.ReadStored(Ann.Replica.Id, laptop.Replica.Parts.Logs.Diary.Find(Note.OwnCard)!.Value);
+        Ann.Do(actions => actions.EndChapter());
+        Assert.NotNull(RosterJudge.Judge(Ann.Roster, card, 0).Decision);
+        Assert.Null(RosterJudge.Judge(Ann.Roster, GroupEntry.Sign(Ann.Replica.Id, card.Body, bob.Secret.Signing), 0).Decision);
+
+        Ann.Remove(bob);
+        TestNetwork.RequireDone(Ann.Do(actions => actions.Give(bob.Person.Id, Right.Write, bob.Cards)));
+        Assert.Null(RosterJudge.Judge(Ann.Roster, card, 0).Decision);
+    }
+
+    [Fact]
+    public void A_pinned_device_doubts_nobody_whom_a_former_owners_line_has_removed()
+    {
+        var (eve, bob, laptop) = (_network.Join("eve1", Right.Own), _network.Join("bob1"), _network.AddDevice("ann2"));
+        Ann.Do(actions => actions.AddCard(laptop.Cards[0]));
+        _network.Disconnect(eve);
+        eve.TakeOver(eve);
+        eve.Remove(bob);
+        Ann.Remove(eve);
+        laptop.Do(actions => actions.Pin(Ann.Roster.Head.Id));
+        _network.Sync(eve, laptop);
+        _network.Disconnect(eve);
+
+        _network.Sync(Relay, laptop);
+        Assert.Equal(Ann.Roster.Head.Id, laptop.Roster.Head.Id);
+        Assert.Empty(laptop.Replica.Condition.Doubted);
+    }
+
+    private TestNode Ann => _network.Ann;
+
+    private TestNode Relay => _network.Relay;
+
+    private IReadOnlyList<GroupTrouble> TroublesOf(TestNode node) => GroupDescription.StatusOf(node.Replica, _network.UtcNow).Troubles;
+}
