@@ -29,7 +29,7 @@ internal abstract record ChapterEntry(EntryKind Kind, ContentHash ChapterId) : E
         public static Welcome Read(FieldReader reader)
         {
             var (chapter, key) = (reader.Hash(), reader.KeyId());
-            int seeds = reader.Int(1, GroupLimits.SeedsMax, "the number of seeds");
+            int seeds = reader.Int(0, GroupLimits.SeedsMax, "the number of seeds");
             return new(chapter, key, reader.Fixed(Groups.Envelope.Bytes + (seeds * GroupCrypto.KeyBytes)));
         }
 

@@ -11,14 +11,14 @@ internal sealed class Welcomer(GroupLogs logs, OwnKeys own, ReceivedSecrets secr
     {
         if (own.Reader is not { IsIn: true } device || loader.FirstChapter is not { } first) return [];
         var candidates = own.Right >= Right.Manage ? Roster.Readers : Roster.FindMember(device.Person)!.Readers.Where(reader => reader.IsIn);
-        return [.. candidates.Where(reader => reader.In >= first.Start && IsDue(reader, device, includesOthers))];
+        return [.. candidates.Where(reader => (reader.In >= first.Start || NeedsOnlySecret(reader)) && IsDue(reader, device, includesOthers))];
     }
 
     /// <summary>Writes a reader's welcome. Returns false if a seed is still missing, or there is no room.</summary>
     public bool TryWelcome(Reader reader)
     {
-        if (SeedsFor(reader) is not [_, ..] owed) return false;
-        byte[] plain = [.. secrets.GroupSecret!, .. owed.SelectMany(seed => seed)];
+        if (SeedsFor(reader) is not { } owed || secrets.GroupSecret is not { } secret) return false;
+        byte[] plain = [.. secret, .. owed.SelectMany(seed => seed)];
         var envelope = Envelope.Create(own.Device!, reader.Key, logs.RosterLog.KeysOf(reader).Boxes.Span, plain);
         var welcome = new ChapterEntry.Welcome(Roster.Present.Id, reader.Key, envelope);
         return logs.TryAddPending(GroupEntry.Sign(logs.Group, welcome, own.Device!.Signing), null) is null;
@@ -33,6 +33,8 @@ internal sealed class Welcomer(GroupLogs logs, OwnKeys own, ReceivedSecrets secr
     }
 
     private Roster Roster => logs.Roster;
+
+    private Chapter NewestBaseChapter => Roster.ChapterAt(Roster.Bases is [.., var newest] ? newest.Number : 0);
 
     private bool IsDue(Reader reader, Reader device, bool includesOthers)
     {
@@ -53,6 +55,10 @@ internal sealed class Welcomer(GroupLogs logs, OwnKeys own, ReceivedSecrets secr
         return isAdmitter || !authors.Exists(author => Roster.PowerOf(author) >= trusted);
     }
 
+    // A phrase without a card cannot put the secret into its device's envelope. That device may never get the chapters before the newest base.
+    private bool NeedsOnlySecret(Reader reader) =>
+        reader.In < NewestBaseChapter.Start && Roster.Line[reader.In].Author == reader.Person && Roster.ReaderAt(reader.Person, reader.In) is null;
+
     private bool NeedsSeedsOf(Reader link, Reader guest) =>
         Roster.ChapterAt(guest.In).Index - ChapterClaims.SeedsOwedTo(Roster, guest) < Roster.ChapterAt(link.In).Index;
 
@@ -63,12 +69,13 @@ internal sealed class Welcomer(GroupLogs logs, OwnKeys own, ReceivedSecrets secr
     }
 
     private IEnumerable<KeyId> SealedAuthorsFor(Reader reader) =>
-        Roster.Chapters.Skip(Roster.ChapterAt(reader.In).Index).SelectMany(chapter =>
+        Roster.Chapters.Skip((NeedsOnlySecret(reader) ? NewestBaseChapter : Roster.ChapterAt(reader.In)).Index).SelectMany(chapter =>
             logs.Chapters.Of(chapter).WelcomesFor(reader.Key).Where(welcome => !(welcome.Block > chapter.Last?.Count)).Select(welcome => welcome.Author));
 
-    // Returns the seeds with the newest last. Those of dropped chapters are left out, if a later base makes up for them.
-    private List<byte[]> SeedsFor(Reader reader)
+    // Returns the seeds with the newest last, or null. Those of dropped chapters are left out, if a later base makes up for them.
+    private List<byte[]>? SeedsFor(Reader reader)
     {
+        if (NeedsOnlySecret(reader)) return [];
         int last = Roster.ChapterAt(reader.In).Index, first = last - ChapterClaims.SeedsOwedTo(Roster, reader) + 1;
         List<byte[]> owed = [];
         for (int index = last; index >= first; index--)
@@ -77,7 +84,6 @@ internal sealed class Welcomer(GroupLogs logs, OwnKeys own, ReceivedSecrets secr
             if (seeds.Of(chapter) is not { } seed || (seed.Bytes is null && chapter.End is null)) break;
             owed.Insert(0, seed.Bytes ?? new byte[GroupCrypto.KeyBytes]);
         }
-        int needed = Roster.Bases is [.., var newest] ? Roster.ChapterAt(newest.Number).Index : 0;
-        return last - owed.Count < needed ? owed : [];
+        return owed.Count > 0 && last - owed.Count < NewestBaseChapter.Index ? owed : null;
     }
 }

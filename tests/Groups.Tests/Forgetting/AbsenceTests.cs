@@ -80,6 +80,21 @@ public sealed class AbsenceTests
         Assert.Contains("is sent again", Assert.Single(_bob.Warnings));
     }
 
+    [Fact]
+    public void A_device_whose_phrase_has_no_card_gets_the_secret_after_its_first_welcome_was_dropped()
+    {
+        var cat = _network.AddDevice("cat2");
+        Ann.Do(actions => actions.Give(cat.Person!.Id, Right.Write, [cat.Person.CardOf("cat1")]));
+        _network.Sync(Relay, cat);
+        cat.Do(actions => actions.AddCard(cat.Cards[0], cat.Person!.Phrase.Signing));
+        _network.Disconnect(cat);
+
+        Ann.Take("a");
+        Forget(Ann);
+        _network.Sync(Relay, cat);
+        Assert.Equal(["a"], cat.FinalSeats.Keys);
+    }
+
     private TestNode Ann => _network.Ann;
 
     private TestNode Relay => _network.Relay;
