@@ -51,7 +51,7 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
         if (Roster.Bases is [.., var newest] && MayDrop)
         {
             // Logs are deleted after their commit, so a crash may have left some.
-            if (!_hasStarted && NeedsScrub) DropBefore(holdings.First);
+            if (!_hasStarted && NeedsScrub) DropBehind(ForgottenAt!);
             _hasStarted = true;
 
             if (!(_retention.Base is { } waiting && CanDropBehind(waiting))) _retention.Begin(CanDropBehind(newest) ? newest : null);

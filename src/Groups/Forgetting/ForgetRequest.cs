@@ -28,7 +28,10 @@ internal sealed class ForgetRequest
     public Wish Begin()
     {
         if (_own.Right < Right.Own) return Wish.Done(NoOwner);
-        Save(new(_outbox.HighestNumber, Head: default, FirstSeal: 0));
+
+        // Final writes count too, because a takeover may return them to the outbox.
+        long lastFinal = _own.All.Max(key => _reader.Final?.NumberOf(key.Signing.KeyId) ?? 0);
+        Save(new(Math.Clamp(lastFinal, _outbox.HighestNumber, FieldReader.LongMax), Head: default, FirstSeal: 0));
         return _wish;
     }
 

@@ -4,7 +4,7 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Groups.Tests.Forgetting;
 
-/// <summary>Bob's device is away while the group forgets.</summary>
+/// <summary>Devices are away, or an owner takes over, while the group forgets.</summary>
 public sealed class AbsenceTests
 {
     private readonly TestNetwork _network = TestNetwork.Started();
@@ -93,6 +93,52 @@ public sealed class AbsenceTests
         Forget(Ann);
         _network.Sync(Relay, cat);
         Assert.Equal(["a"], cat.FinalSeats.Keys);
+    }
+
+    [Fact]
+    public void A_call_to_forget_waits_again_for_a_deletion_that_a_takeover_has_undone()
+    {
+        Ann.Take("a");
+        _network.Settle();
+        _network.Disconnect(_olga);
+        Ann.Free("a");
+        _network.Settle();
+        var wish = Ann.Actions.Forget();
+        Ann.Advance();
+        _network.Disconnect(Ann);
+
+        TakeOverAndSync();
+        _network.Sync(Relay, Ann);
+        TestNetwork.RequireDone(wish);
+        Assert.Empty(Ann.Replica.Parts.Reader.Final!.Start.Items["Seats"]!.Items);
+    }
+
+    [Fact]
+    public void A_device_that_drops_again_for_an_unfinished_scrub_warns_if_a_takeover_undoes_those_writes()
+    {
+        Ann.Take("0");
+        Forget(Ann);
+        _network.Disconnect(_olga);
+        _bob.Take("b");
+        _network.Settle();
+        _network.Disconnect(_bob);
+        Ann.Take("a");
+        _network.Settle();
+        SetRelayFull(true);
+        SetRelayFull(false);
+        _network.Sync(Relay, _bob);
+        _bob.Restart();
+
+        _network.Connect(_bob, Relay);
+        TakeOverAndSync();
+        Assert.Contains("cannot be repeated", Assert.Single(_bob.Warnings));
+
+        void SetRelayFull(bool isFull)
+        {
+            Relay.IsFull = isFull;
+            Relay.Advance();
+            _network.Wait(TimeSpan.FromMinutes(1));
+        }
     }
 
     private TestNode Ann => _network.Ann;
