@@ -4,7 +4,7 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups.Tests;
 
-/// <summary>The law of progress: Ann removes every hostile party while they go on. Then all members must read and write, and no write is lost.</summary>
+/// <summary>The law of progress: the keeper removes every hostile party while they go on. Then all members must read and write, and no write is lost.</summary>
 internal sealed class Ending(World world, HostileMoves hostile)
 {
     public void Run()
@@ -13,7 +13,7 @@ internal sealed class Ending(World world, HostileMoves hostile)
         if (!TryRemoveHostileParties())
         {
             bool hadHostileOwner = world.Archive.Lines.Any(line => Coalition.People.Any(name => line.RightOf(TestPerson.KeyOf(name)) == Right.Own));
-            Law.Require(hadHostileOwner, "progress", "Ann has lost the group without a hostile owner");
+            Law.Require(hadHostileOwner, "progress", "the keeper has lost the group without a hostile owner");
             world.Count("groups taken by a hostile owner");
             return;
         }
@@ -37,9 +37,9 @@ internal sealed class Ending(World world, HostileMoves hostile)
 
     private TestNetwork Network => world.Network;
 
-    private TestNode Ann => world.Ann;
+    private TestNode Keeper => world.Keeper;
 
-    private Line Head => world[Ann].Head;
+    private Line Head => world[Keeper].Head;
 
     private bool TryRemoveHostileParties()
     {
@@ -48,9 +48,9 @@ internal sealed class Ending(World world, HostileMoves hostile)
             world.Trace.Add($"ending {attempt}");
             hostile.CloseAll();
             SyncAll();
-            if (!TrustsAnn(Ann) || !Head.IsDevice(Ann.Key)) return false;
+            if (!TrustsKeeper(Keeper) || !Head.IsDevice(Keeper.Key)) return false;
 
-            if (world.Coalition.Keys.Contains(Head.Sealer)) world.MoveToNewRelay(Ann);
+            if (world.Coalition.Keys.Contains(Head.Sealer) || world.LostRelays.Contains(Head.Sealer)) world.MoveToNewRelay(Keeper);
             else if (IsStuck() is { } why) TakeOverIfEntitled(attempt, why);
             else if (attempt > 1 && !Head.Everybody.Any(world.Coalition.Keys.Contains) && Head.Links.IsEmpty) return true;
 
@@ -60,7 +60,7 @@ internal sealed class Ending(World world, HostileMoves hostile)
             for (int moves = attempt < AttemptsMax / 2 ? 3 : 0; moves > 0; moves--) hostile.Move();
         }
 
-        Law.Require(false, "progress", $"Ann cannot get rid of the hostile parties: {IsStuck()}");
+        Law.Require(false, "progress", $"the keeper cannot get rid of the hostile parties: {IsStuck()}");
         return false;
     }
 
@@ -69,8 +69,8 @@ internal sealed class Ending(World world, HostileMoves hostile)
         var sealer = Network.Nodes.FirstOrDefault(node => node.Key == Head.Sealer);
         if (sealer is null || world[sealer].Head != Head) return "the sealer is on another line";
         if (sealer.Replica.Condition.HasFork) return "the sealer has forked";
-        if (!Ann.Replica.Condition.IsCurrent) return "Ann cannot read the present chapter";
-        return world.Devices.Find(device => Head.IsDevice(device.Key) && world[device].Head != Head && TrustsAnn(device) && device.Final is not null) is { } split
+        if (!Keeper.Replica.Condition.IsCurrent) return "the keeper cannot read the present chapter";
+        return world.Devices.Find(device => Head.IsDevice(device.Key) && world[device].Head != Head && TrustsKeeper(device) && device.Final is not null) is { } split
             ? $"{split.Name} is on another line"
             : null;
     }
@@ -83,12 +83,12 @@ internal sealed class Ending(World world, HostileMoves hostile)
         Law.Require(takeovers.Count > 0, "progress", $"without any takeover, {why}");
         if (attempt % 2 == 0) return;
         world.Count($"endings that need the phrase because {(why.Contains("is on", StringComparison.Ordinal) ? "a node is on another line" : why)}");
-        world.MoveToNewRelay(Ann);
+        world.MoveToNewRelay(Keeper);
     }
 
     private void AskForRemovals()
     {
-        var (actions, phrase) = (Ann.Actions, Ann.Person!.Phrase.Signing);
+        var (actions, phrase) = (Keeper.Actions, Keeper.Person!.Phrase.Signing);
         foreach (var person in Head.Rights.Keys.Where(world.Coalition.Keys.Contains)) actions.Take(person, Right.None, phrase);
         foreach (var device in Head.Devices.Where(world.Coalition.Stolen.Contains))
         {
@@ -96,12 +96,12 @@ internal sealed class Ending(World world, HostileMoves hostile)
         }
 
         foreach (var link in Head.Links.Keys) actions.CloseLink(link);
-        Ann.Advance();
+        Keeper.Advance();
     }
 
     // A device that a hostile owner has captured needs a new invitation, which is a stated limit.
-    private bool TrustsAnn(TestNode device) =>
-        world[device].Head.RightOf(Ann.Person!.Id) == Right.Own && !device.Replica.Parts.Doubts.Suspects(Ann.Person.Id);
+    private bool TrustsKeeper(TestNode device) =>
+        world[device].Head.RightOf(Keeper.Person!.Id) == Right.Own && !device.Replica.Parts.Doubts.Suspects(Keeper.Person.Id);
 
     // Connections that exist stay, so that no reconnection hides a stalled one.
     private void SyncAll()
@@ -110,7 +110,7 @@ internal sealed class Ending(World world, HostileMoves hostile)
         {
             foreach (var device in world.Devices)
             {
-                Network.Connect(device, Ann);
+                Network.Connect(device, Keeper);
                 world.ConnectToSealer(device);
                 device.Advance();
             }

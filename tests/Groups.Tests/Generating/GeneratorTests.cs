@@ -31,7 +31,7 @@ public sealed class GeneratorTests
     {
         var (head, parts) = (world[node].Head, node.Replica.Parts);
         var seals = head.Seals.Select(line => $"{line.Number}{(line.Chapter == line ? "*" : "")}:{line.Request.Body.Kind}/{TestPerson.NameOf(line.Request.Author)}");
-        string line = node == world.Ann || head != world[world.Ann].Head ? string.Join(' ', seals) : "Ann's line";
+        string line = node == world.Keeper || head != world[world.Keeper].Head ? string.Join(' ', seals) : "the keeper's line";
         return $"{node.Name}: {line}\n  in at {parts.Own.Reader?.In}, reads {parts.Reader.Chapter?.Start}/{parts.Reader.Final?.Place.Count}, "
             + $"has {parts.Holdings.First.Start} to {parts.Holdings.Next.Start}/{parts.Holdings.Progress.Next!.Count}, "
             + $"{parts.Logs.Requests.List.Count} requests, {parts.Logs.Entries.List.Count} entries, {parts.Outbox.Count} writes, {parts.Logs.Forks.Open.Count} forks, "

@@ -10,16 +10,17 @@ internal sealed class HonestMoves(World world)
     private readonly Dictionary<TestNode, Backup> _backups = [];
     private readonly Dictionary<TestNode, byte[]> _snapshots = [];
 
-    /// <summary>Ann admits the honest Bob and the hostile Xia.</summary>
+    /// <summary>The keeper admits the honest Bob and the hostile Xia.</summary>
     public void Begin()
     {
-        Network.Connect(world.Ann, Network.Relay);
+        Network.Connect(world.Keeper, Network.Relay);
         Network.Settle();
-        Give(world.Ann, "bob", Dice.Of(Right.Write, Right.Manage, Right.Own), withPhrase: true);
-        Give(world.Ann, "xia", Dice.Of(Right.Read, Right.Write, Right.Manage, Right.Manage, Right.Own), withPhrase: true);
-        if (Dice.Chance(25)) world.Ann.Actions.AddCard(world.Ann.Person!.CardOf(world.Coalition.Steal("ann2")));
+        if (world.Kind != SealerKind.Device && Dice.Chance(25)) ReplaceFounder();
+        Give(world.Keeper, "bob", Dice.Of(Right.Write, Right.Manage, Right.Own), withPhrase: true);
+        Give(world.Keeper, "xia", Dice.Of(Right.Read, Right.Write, Right.Manage, Right.Manage, Right.Own), withPhrase: true);
+        if (Dice.Chance(25)) world.Keeper.Actions.AddCard(world.Keeper.Person!.CardOf(world.Coalition.Steal(world.Keeper.Person.Name + "2")));
         if (world.Kind == SealerKind.Hostile) world.Coalition.Keys.Add(Network.Relay.Key);
-        world.Ann.Advance();
+        world.Keeper.Advance();
         Network.Settle();
     }
 
@@ -28,7 +29,8 @@ internal sealed class HonestMoves(World world)
         var device = Dice.Pick(world.Devices);
         var move = Dice.Weighted<Action<TestNode>>(
             (26, Write), (10, Give), (4, AddCard), (2, Recover), (8, Take), (6, Invite), (6, UseLink), (2, EndChapter), (3, Strike), (1, LoseDevice),
-            (3, TakeOver), (8, Meet), (8, GoOffline), (5, Restart), (6, BackUpOrRestore), (2, SetClock), (1, EndDoubts), (7, TroubleRelay));
+            (3, TakeOver), (8, Meet), (8, GoOffline), (5, Restart), (6, BackUpOrRestore), (2, SetClock), (1, EndDoubts), (9, TroubleRelay),
+            (6, Forget), (3, PassDays), (2, LoadNewestBase), (1, LoseRelay));
         world.Trace.Add($"{device.Name}: {move.Method.Name}");
         move(device);
         if (!Network.Nodes.Contains(device)) return;
@@ -40,6 +42,22 @@ internal sealed class HonestMoves(World world)
     private Dice Dice => world.Dice;
 
     private TestNetwork Network => world.Network;
+
+    // Dan inherits the group. From then on, the founder's phrase and device are hostile.
+    private void ReplaceFounder()
+    {
+        var founder = world.Keeper;
+        Write(founder);
+        Give(founder, "dan", Right.Own, withPhrase: true);
+        founder.Advance();
+        Network.Settle();
+        world.Keeper = Start("dan1", founder)!;
+        Network.Sync(Network.Relay, world.Keeper);
+        TestNetwork.RequireDone(world.Keeper.Remove(founder));
+        Network.Remove(founder);
+        world.Coalition.Keys.AddRange([founder.Key, founder.Person!.Id]);
+        world.Count("founders who have left");
+    }
 
     private void Write(TestNode device)
     {
@@ -70,7 +88,7 @@ internal sealed class HonestMoves(World world)
     private void Take(TestNode device)
     {
         string[] names = ["xia", "xia", "yan", "zed", "bob", "cat", "gus", device.Person!.Name];
-        KeyId[] people = [.. Enumerable.Range(0, Dice.Of(1, 1, 2)).Select(_ => Dice.Of(names)).Where(name => name != "ann").Distinct().Select(TestPerson.KeyOf)];
+        KeyId[] people = [.. Enumerable.Range(0, Dice.Of(1, 1, 2)).Select(_ => Dice.Of(names)).Where(name => name != world.Keeper.Person!.Name).Distinct().Select(TestPerson.KeyOf)];
         bool needsPhrase = people.Any(person => device.Roster.RightOf(person) == Right.Own);
         device.Actions.Take(people, Dice.Of(Right.None, Right.None, Right.None, Right.Read, Right.Write), needsPhrase ? device.Person.Phrase.Signing : null);
     }
@@ -107,7 +125,7 @@ internal sealed class HonestMoves(World world)
 
     private void LoseDevice(TestNode device)
     {
-        if (device == world.Ann) return;
+        if (device == world.Keeper) return;
         Network.Remove(device);
         world.Coalition.Steal(device.Name);
     }
@@ -117,6 +135,36 @@ internal sealed class HonestMoves(World world)
         if (world.Kind == SealerKind.Honest || device.Replica.Own.Right != Right.Own) return;
         var relay = world.MoveToNewRelay(device);
         if (world.Kind == SealerKind.Hostile && Dice.Chance(50)) world.Coalition.Keys.Add(relay.Key);
+    }
+
+    private void LoseRelay(TestNode device)
+    {
+        if (world.Kind == SealerKind.Honest || SealingRelayOf(device) is not { } relay) return;
+        Network.Remove(relay);
+        world.LostRelays.Add(relay.Key);
+        world.Count("relays lost");
+        if (Dice.Chance(80)) TakeOver(Dice.Pick(world.Devices.Where(each => each.Replica.Own.Right == Right.Own), device));
+    }
+
+    private void Forget(TestNode device)
+    {
+        var owner = Dice.Pick(world.Devices.Where(each => each.Replica.Own.Right == Right.Own && Dice.Chance(80)), device);
+        world.Trace.Add($"  by {owner.Name}");
+        owner.Actions.Forget();
+        owner.Advance();
+        if (Dice.Chance(70)) world.ConnectToSealer(owner);
+    }
+
+    // The other devices may be away meanwhile.
+    private void PassDays(TestNode device)
+    {
+        world.ConnectToSealer(device);
+        world.PassDays(Dice.Of(3, 16, 32, 32, 64));
+    }
+
+    private void LoadNewestBase(TestNode device)
+    {
+        if (device.Replica.Condition.ContestedAuthor is not null || Dice.Chance(30)) device.Actions.LoadNewestBase();
     }
 
     private void Meet(TestNode device)
@@ -158,12 +206,15 @@ internal sealed class HonestMoves(World world)
 
     private void TroubleRelay(TestNode device)
     {
-        if (Network.Nodes.FirstOrDefault(node => node.Key == device.Roster.Sealer) is not { Person: null } relay) return;
-        if (world.Kind != SealerKind.Honest && Dice.Chance(75)) BackUpOrRestore(relay);
-        else if (Dice.Chance(80)) Dice.Of<Action<TestNode>>(Restart, Restart, GoOffline, SetClock)(relay);
-        else relay.IsFull = !relay.IsFull;
+        if (SealingRelayOf(device) is not { } relay) return;
+        if (relay.IsFull) relay.IsFull = false;
+        else if (world.Kind != SealerKind.Honest && Dice.Chance(65)) BackUpOrRestore(relay);
+        else if (Dice.Chance(55)) Dice.Of<Action<TestNode>>(Restart, Restart, GoOffline, SetClock)(relay);
+        else relay.IsFull = true;
         relay.Advance();
     }
+
+    private TestNode? SealingRelayOf(TestNode device) => Network.Nodes.FirstOrDefault(node => node.Person is null && node.Key == device.Roster.Sealer);
 
     private void StartAdmitted(TestNode device)
     {

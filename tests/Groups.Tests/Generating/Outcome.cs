@@ -9,7 +9,7 @@ internal sealed class Outcome(World world, Action sync)
 {
     public void Check()
     {
-        var head = world[world.Ann].Head;
+        var head = world[world.Keeper].Head;
         var members = world.Devices.FindAll(device => head.IsDevice(device.Key) && world[device].Head == head && !LacksSecret(device));
         world.Count("devices left on another line", world.Devices.Count(device => head.IsDevice(device.Key) && world[device].Head != head));
         var writers = members.FindAll(device => head.PowerOf(device.Key) >= Right.Write && !world[device].IsMisled);
@@ -18,12 +18,13 @@ internal sealed class Outcome(World world, Action sync)
 
         foreach (var device in members) CheckMember(device, members);
         world.Count("misled devices", members.Count(device => world[device].IsMisled));
-        if (world[world.Ann].IsMisled) return;
+        if (world[world.Keeper].IsMisled) return;
 
-        var truth = world.Truth.At(world.Ann.Replica.Parts.Reader.Final!.Place);
+        var truth = world.Truth.At(world.Keeper.Replica.Parts.Reader.Final!.Place);
         foreach (var (device, id) in last) Law.Require(truth.Judged.Contains((id, true)), "progress", $"the last write of {device.Name} does not count");
         foreach (var device in writers) CheckWrites(device, truth);
         CheckNewcomer(members);
+        new LastForgetting(world, sync).Check(members);
         world.Count("complete endings");
     }
 
@@ -41,7 +42,7 @@ internal sealed class Outcome(World world, Action sync)
     {
         var (parts, condition) = (device.Replica.Parts, device.Replica.Condition);
         Law.Require(condition is { IsCurrent: true, IsHoldingBack: false, HasFork: false, Requests: 0 }, "progress", $"{device.Name} is stuck");
-        Law.Require(parts.Reader.Final!.Place == world.Ann.Replica.Parts.Reader.Final!.Place, "progress", $"{device.Name} is behind");
+        Law.Require(parts.Reader.Final!.Place == world.Keeper.Replica.Parts.Reader.Final!.Place, "progress", $"{device.Name} is behind");
         if (!world[device].IsMisled) Law.Require(device.Pending.Count == 0, "progress", $"{device.Name} still shows a pending write");
 
         bool hasMisledManager = members.Exists(other => other != device && other.Replica.Own.Right >= Right.Manage && world[other].HasGaps);
@@ -62,7 +63,7 @@ internal sealed class Outcome(World world, Action sync)
         {
             bool isLive = truth.Judged.Contains((id, true));
             var reason = device.Review.GetValueOrDefault(id);
-            Law.Require(isLive || reason is not null, "once", $"a write of {device.Name} has vanished");
+            Law.Require(isLive || reason is not null || world[device].HasReportedLossOf(id), "once", $"a write of {device.Name} has vanished");
             Law.Require(!isLive || reason is null || reason == Outbox.OutcomeUnknown || reason == Outbox.Removed, "once", $"a refused write of {device.Name} counts");
             Law.Require(reason != Outbox.OutcomeUnknown || world[device].HasGaps, "once", $"{device.Name} does not know the outcome of a write");
         }
@@ -76,7 +77,7 @@ internal sealed class Outcome(World world, Action sync)
     {
         var newcomer = world.Watch(world.Network.AddDevice("new1"));
         var link = TestPerson.SecretOf("last invitation").Signing;
-        TestNetwork.RequireDone(world.Ann.Do(actions => actions.OpenLink(link, new(Right.Write, 1, LinkTerms.Never))));
+        TestNetwork.RequireDone(world.Keeper.Do(actions => actions.OpenLink(link, new(Right.Write, 1, LinkTerms.Never))));
         newcomer.Actions.Join(link, newcomer.Cards);
         sync();
 
@@ -84,8 +85,8 @@ internal sealed class Outcome(World world, Action sync)
         Law.Require(!world[newcomer].IsMisled || members.Exists(device => world[device].HasGaps), "agreement", "a newcomer gets a removed liar's state");
 
         // The eavesdropper's failures prove something only if it succeeds with a member's secrets.
-        var head = world[world.Ann].Head;
-        var written = world.Archive.EntriesOf<ChapterEntry.Transaction>(head.Chapter).LastOrDefault(entry => entry.Author == world.Ann.Key);
+        var head = world[world.Keeper].Head;
+        var written = world.Archive.EntriesOf<ChapterEntry.Transaction>(head.Chapter).LastOrDefault(entry => entry.Author == world.Keeper.Key);
         Law.Require(written is null || world.Eavesdropper.Opens(head.Chapter.Readers[0], written, head), "secrecy", "the eavesdropper opens nothing");
     }
 }

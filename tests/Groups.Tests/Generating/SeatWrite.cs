@@ -7,11 +7,11 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups.Tests;
 
-/// <summary>Takes a seat in somebody's name, or with null frees it. The note tells writes apart.</summary>
+/// <summary>Takes a seat in somebody's name, or with null frees it. The note tells writes apart, and a refusal quotes the holder's.</summary>
 internal sealed record SeatWrite(string Seat, KeyId? By, string Note)
 {
     public Literal.Map Transaction => By is { } person
-        ? Transact([SpacePayloads.Condition("Seats", "absent", Seat + "/")], RuledPayloads.Put(Seat, Literal.Map.Of(("by", person.ToString()), ("note", Note))))
+        ? Transact([SpacePayloads.Condition("Seats", "absent", Seat + "/note")], RuledPayloads.Put(Seat, Literal.Map.Of(("by", person.ToString()), ("note", Note))))
         : Transact([], RuledPayloads.Delete(Seat));
 
     private static Literal.Map Transact(Literal[] require, Literal.Map operation) => SpacePayloads.Transact(require, [("Seats", operation)], isReviewed: true);

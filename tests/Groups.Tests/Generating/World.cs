@@ -9,7 +9,7 @@ internal enum SealerKind { Honest, Restored, Hostile, Device }
 /// <summary>One generated history of a group, with real keys and real replicas.</summary>
 /// <remarks>
 /// <see cref="HonestMoves"/> and <see cref="HostileMoves"/> take turns, and a <see cref="Witness"/> checks each step of each honest node.
-/// In the <see cref="Ending"/>, the founder Ann removes all hostile parties, and the group must work. A seed decides everything.
+/// In the <see cref="Ending"/>, the <see cref="Keeper"/> removes all hostile parties, and the group must work. A seed decides everything.
 /// </remarks>
 internal sealed class World
 {
@@ -20,9 +20,9 @@ internal sealed class World
     {
         (Dice, Kind) = (new(seed), (SealerKind)(seed % 4));
         Network = new(Kind == SealerKind.Device ? "ann1" : "relay", seed);
-        Archive = new(Network);
+        (Archive, Keeper) = (new(Network), Network.Ann);
         (Truth, Eavesdropper, Coalition) = (new(Archive), new(Archive), new(this));
-        Array.ForEach([Network.Relay, Ann], node => Watch(node));
+        Array.ForEach([Network.Relay, Keeper], node => Watch(node));
     }
 
     public Dice Dice { get; }
@@ -39,7 +39,11 @@ internal sealed class World
 
     public Coalition Coalition { get; }
 
-    public TestNode Ann => Network.Ann;
+    /// <summary>The device of the honest owner whom no honest party removes: the founder Ann, or her heir.</summary>
+    public TestNode Keeper { get; set; }
+
+    /// <summary>The relays whose keys are lost.</summary>
+    public List<KeyId> LostRelays { get; } = [];
 
     public List<TestNode> Devices => [.. Network.Nodes.Where(node => node.Person is not null)];
 
@@ -64,6 +68,7 @@ internal sealed class World
             else hostile.Move();
             Network.Skip(TimeSpan.FromSeconds(Dice.Of(0, 1, 1, 4, 12)));
             DeliverSome();
+            ScrubSome();
         }
 
         new Ending(this, hostile).Run();
@@ -71,6 +76,7 @@ internal sealed class World
         Count("repairs", Archive.Lines.Count(line => line.Seal is Takeover { IsRepair: true }));
         Count("takeovers by phrase", Archive.Lines.Count(line => line.Seal is Takeover { IsRepair: false }));
         Count("hostile requests sealed", Archive.Lines.Count(line => Archive.Untrusted.Contains(line.Request.Id)));
+        Count("bases with now", Archive.Lines.Count(line => line.Request.Body is Request.Base { IsNow: true }));
         Count("tries of removed keys", Eavesdropper.Tries);
     }
 
@@ -84,11 +90,14 @@ internal sealed class World
 
     public int Next() => ++_serial;
 
+    /// <summary>Returns a text that no other write has, and that a search does not find by chance.</summary>
+    public string NextNote() => $"(note {Next()})";
+
     public void Count(string situation, int times = 1) => Counts[situation] = Counts.GetValueOrDefault(situation) + times;
 
     public ContentHash Write(TestNode device, string seat, bool frees = false)
     {
-        var write = new SeatWrite(seat, frees ? null : device.Person!.Id, $"{Next()}");
+        var write = new SeatWrite(seat, frees ? null : device.Person!.Id, NextNote());
         Truth.Add(write);
         Writes.Add((device, device.Replica.Add(write.Transaction)));
         device.Advance();
@@ -112,6 +121,23 @@ internal sealed class World
         owner.Advance();
         Network.Connect(owner, relay);
         return relay;
+    }
+
+    /// <summary>Lets days pass. Each node runs once a day, with the connections that it has.</summary>
+    public void PassDays(int days)
+    {
+        for (int day = 0; day < days; day++)
+        {
+            Network.Skip(TimeSpan.FromDays(1));
+            foreach (var node in Network.Nodes) node.Advance();
+            Network.Settle();
+        }
+    }
+
+    // A host needs a while to scrub its store.
+    private void ScrubSome()
+    {
+        foreach (var node in Network.Nodes.Where(node => node.Replica.Parts.Dropper.NeedsScrub && Dice.Chance(30))) node.Replica.Parts.Dropper.OnScrubbed();
     }
 
     private void DeliverSome()

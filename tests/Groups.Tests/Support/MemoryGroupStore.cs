@@ -16,6 +16,9 @@ internal sealed class MemoryGroupStore : IGroupStore
     /// <summary>Gets each new record, with the name of its log.</summary>
     public Action<string, byte[]>? OnAppend { get; set; }
 
+    /// <summary>Gets the name of each log that is dropped.</summary>
+    public Action<string>? OnDrop { get; set; }
+
     public int CountOf(string log) => _logs.GetValueOrDefault(log)?.Count ?? 0;
 
     public ReadOnlyMemory<byte> Read(string log, int position) => _logs[log][position];
@@ -29,7 +32,10 @@ internal sealed class MemoryGroupStore : IGroupStore
         return records.Count - 1;
     }
 
-    public void Drop(string log) => _logs.Remove(log);
+    public void Drop(string log)
+    {
+        if (_logs.Remove(log)) OnDrop?.Invoke(log);
+    }
 
     public MemoryGroupStore Copy()
     {

@@ -40,7 +40,7 @@ internal sealed class Coalition(World world)
     /// <summary>Returns a seed of a chapter. It knows all of them, which helps it to write but is no excuse in any law.</summary>
     public byte[] PickSeed(Line chapter)
     {
-        var seeds = world.Archive.EntriesOf<ChapterEntry.Key>(chapter).Select(key => world.Archive.Seeds.GetValueOrDefault(key.Id)).OfType<byte[]>().ToList();
+        var seeds = world.Archive.SeedsOf(chapter).ToList();
         return seeds.Count > 0 && world.Dice.Chance(55) ? seeds[0] : world.Dice.Pick(seeds, world.Dice.Bytes(GroupCrypto.KeyBytes));
     }
 }

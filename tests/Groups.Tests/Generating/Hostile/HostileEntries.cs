@@ -43,7 +43,7 @@ internal sealed class HostileEntries(World world)
 
     public ChapterEntry.Transaction Transaction(Line at, ChapterPlace place, KeyId author)
     {
-        var write = new SeatWrite(Dice.Of(HonestMoves.Seats), Dice.Of<KeyId?>(null, at.PersonOf(author), at.PersonOf(author), Dice.Pick(at.Rights.Keys)), $"{world.Next()}");
+        var write = new SeatWrite(Dice.Of(HonestMoves.Seats), Dice.Of<KeyId?>(null, at.PersonOf(author), at.PersonOf(author), Dice.Pick(at.Rights.Keys)), world.NextNote());
         byte[] json = Dice.Chance(90) ? world.Truth.Add(write) : Dice.Of(Dice.Bytes(20), "{}"u8.ToArray(), """{"action":"transact"}"""u8.ToArray());
         long number = Dice.Chance(75) ? world.Network.UtcNow.ToUnixTimeMilliseconds() + world.Next() : Dice.Of(0, 1, 77, FieldReader.LongMax);
 

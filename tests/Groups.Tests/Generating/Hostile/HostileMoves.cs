@@ -108,9 +108,9 @@ internal sealed class HostileMoves(World world)
     }
 
     private void Forge(Puppet puppet, Line line, ChapterPlace place) =>
-        Offer(puppet, line, place, Dice.Chance(50) ? ForgeTransaction(line, place) : Forgery.Of(Archive.Group, _requests.Write(line).Body, world.Ann.Key));
+        Offer(puppet, line, place, Dice.Chance(50) ? ForgeTransaction(line, place) : Forgery.Of(Archive.Group, _requests.Write(line).Body, world.Keeper.Key));
 
-    private GroupEntry ForgeTransaction(Line line, ChapterPlace place) => Forgery.Of(Archive.Group, _entries.Transaction(line, place, world.Ann.Key), world.Ann.Key);
+    private GroupEntry ForgeTransaction(Line line, ChapterPlace place) => Forgery.Of(Archive.Group, _entries.Transaction(line, place, world.Keeper.Key), world.Keeper.Key);
 
     private void SendJunk(Puppet puppet, Line line, ChapterPlace place)
     {

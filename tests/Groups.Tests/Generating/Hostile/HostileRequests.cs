@@ -13,7 +13,7 @@ internal sealed class HostileRequests(World world)
     {
         var author = Coalition.PickAuthor(at);
         if (Dice.Chance(13)) return Join(at);
-        var make = Dice.Weighted<Func<Line, KeyId, EntryBody>>((5, Give), (3, Card), (2, Open), (3, Base), (1, Contest), (2, End), (4, Take), (2, Strike), (1, Close));
+        var make = Dice.Weighted<Func<Line, KeyId, EntryBody>>((5, Give), (3, Card), (2, Open), (5, Base), (1, Contest), (2, End), (4, Take), (2, Strike), (1, Close));
         return Coalition.Sign(make(at, author), author);
     }
 
@@ -58,7 +58,7 @@ internal sealed class HostileRequests(World world)
         byte[] text = Dice.Chance(80) ? BaseCodec.Write(new(items, numbers)) : Dice.Bytes(40);
         var encrypted = BaseCipher.Encrypt(text, world.Archive.ChapterKey(at.Chapter, Coalition.PickSeed(at.Chapter)));
         if (Dice.Chance(90)) world.Archive.Pieces[encrypted.Hashes[0]] = encrypted.Pieces[0];
-        return new(at.Id, Dice.Chance(20), encrypted.Digest, encrypted.Hashes);
+        return new(at.Id, Dice.Chance(at.PowerOf(author) == Right.Own ? 50 : 20), encrypted.Digest, encrypted.Hashes);
     }
 
     private Request.Contest Contest(Line at, KeyId author) => new(at.Id, Dice.Pick(at.Seals.Where(line => line.Request.Body is Request.Base), at).Number);

@@ -10,10 +10,12 @@ internal sealed class Archive
     private readonly OrderedDictionary<ContentHash, Line> _lines = [];
     private readonly OrderedDictionary<ContentHash, Block> _chapterBlocks = [];
     private readonly OrderedDictionary<ContentHash, GroupEntry> _entries = [];
+    private readonly Dictionary<Line, TimeSpan> _sealedAt = [];
+    private readonly TestNetwork _network;
 
     public Archive(TestNetwork network)
     {
-        (Group, GroupSecret) = (network.Create.Hash, network.GroupSecret);
+        (_network, Group, GroupSecret) = (network, network.Create.Hash, network.GroupSecret);
         _lines.Add(Group, new(network.Ann.Replica.RosterLog.Create, network.Ann.Roster.Line[0]));
     }
 
@@ -46,9 +48,13 @@ internal sealed class Archive
         if (!_lines.TryGetValue(((LineSeal)block.Seal.Body).After, out var before)) return null;
         if (RosterJudge.JudgeBlock(before.Roster, block).Decision is not { } decision) return null;
         var line = _lines[block.Id] = before.Extend(block, decision);
+        _sealedAt[line] = _network.Elapsed;
         RosterAudit.Check(line);
         return line;
     }
+
+    /// <summary>Returns the true time since a seal was written.</summary>
+    public TimeSpan AgeOf(Line line) => _network.Elapsed - _sealedAt[line];
 
     /// <summary>Returns true if the entry is new.</summary>
     public bool Add(GroupEntry entry) => _entries.TryAdd(entry.Id, entry);
@@ -69,6 +75,9 @@ internal sealed class Archive
     }
 
     public byte[] ChapterKey(Line chapter, byte[] seed) => GroupCrypto.ChapterKey(chapter.Id, seed, GroupSecret);
+
+    /// <summary>Returns the seeds of a chapter's true keys, on all branches.</summary>
+    public IEnumerable<byte[]> SeedsOf(Line chapter) => EntriesOf<ChapterEntry.Key>(chapter).Select(key => Seeds.GetValueOrDefault(key.Id)).OfType<byte[]>();
 
     public static KeyBoxes BoxesFor(Line chapter, IEnumerable<KeyId> readers) =>
         new(chapter.Id, [.. readers.SelectMany(reader => TestPerson.SecretOf(reader).Boxes.Bytes[..GroupCrypto.KeyBytes])], KeyBoxes.MultiplyNow);

@@ -76,6 +76,8 @@ internal sealed class Line
 
     public IEnumerable<Line> Chapters => Seals.Where(line => line.Chapter == line);
 
+    public IEnumerable<Line> Bases => Seals.Where(line => line.Request.Body is Request.Base);
+
     public bool Has(Line other) => other.Number <= Number && Seals[other.Number] == other;
 
     public bool IsDevice(KeyId key) => Readers.Contains(key) && Roles[key].Kind == ReaderKind.Device;

@@ -7,6 +7,7 @@ namespace Hhs.Groups.Tests;
 /// <summary>The laws of agreement, rules and finality for one device: its final state is the true one, and goes back only for a takeover.</summary>
 internal sealed class StateAudit(World world, TestNode node)
 {
+    private readonly HashSet<ContentHash> _beforeOrigin = [], _falseOrigins = [];
     private (ChapterPlace? Place, GroupState? State) _checked;
     private Origin? _origin;
     private bool _mayGoBack, _wasMisled;
@@ -17,10 +18,18 @@ internal sealed class StateAudit(World world, TestNode node)
     /// <summary>Returns true if the device has trusted a liar's base or welcome, which is a stated limit.</summary>
     public bool IsMisled(Line head) =>
         (Parts.Loader.Origin is { } origin && origin.Seal != default && world.Archive.Untrusted.Contains(world.Archive[origin.Seal].Request.Id))
-        || HasFalseSeed(head);
+        || _falseOrigins.Contains(Parts.Loader.Origin?.File ?? default) || HasFalseSeed(head);
 
     /// <summary>Returns true if a liar's welcome hides a chapter's true key.</summary>
     public bool HasFalseSeed(Line head) => Parts.Reader.Guesses.Any(guess => guess.Value != (TrueKeyOf(guess.Key, head)?.Id ?? default)) && HasUntrustedWelcome();
+
+    public bool WasBeforeOrigin(ContentHash write) => _beforeOrigin.Contains(write);
+
+    public void OnOpened()
+    {
+        NoteLoading();
+        Parts.Reader.Replaced += (_, _) => NoteLoading();
+    }
 
     public void OnTakeover() => _mayGoBack = true;
 
@@ -29,8 +38,7 @@ internal sealed class StateAudit(World world, TestNode node)
     public void Check(Line head)
     {
         if (Parts.Reader.Final is not { } final) return;
-        HasLoadedAgain |= _origin is not null && _origin.File != Parts.Loader.Origin!.File;
-        _origin = Parts.Loader.Origin;
+        if (_origin?.File != Parts.Loader.Origin!.File) NoteDropping(Parts.Loader.Origin);
         if (_checked.Place != final.Place || !ReferenceEquals(_checked.State, final.State))
         {
             bool isMisled = IsMisled(head);
@@ -45,6 +53,29 @@ internal sealed class StateAudit(World world, TestNode node)
     }
 
     private GroupParts Parts => node.Replica.Parts;
+
+    // Loading replaces the origin and the state, and dropping only the origin.
+    private void NoteLoading()
+    {
+        if (Parts.Loader.Origin is not { } origin || origin.File == _origin?.File) return;
+        HasLoadedAgain |= _origin is not null;
+        if (_origin is not null) world.Count("states given up for a base");
+        Note(origin);
+    }
+
+    // A misled device keeps its false state, which no later welcome can correct.
+    private void NoteDropping(Origin origin)
+    {
+        bool isSealedBase = origin.Seal != default && ((Request.Base)world.Archive[origin.Seal].Request.Body).File == origin.File;
+        if (_wasMisled && !isSealedBase) _falseOrigins.Add(origin.File);
+        Note(origin);
+    }
+
+    private void Note(Origin origin)
+    {
+        _beforeOrigin.UnionWith(world.Truth.At(ChapterPlace.StartOf(origin.Chapter)).Judged.Select(each => each.Write));
+        _origin = origin;
+    }
 
     private GroupEntry? TrueKeyOf(ContentHash chapter, Line head)
     {

@@ -10,13 +10,14 @@ internal sealed class Witness
     private readonly World _world;
     private readonly TestNode _node;
     private readonly StateAudit _state;
+    private readonly DropAudit _drops;
     private Line? _switchingTo;
     private (long Request, long Entry) _seen;
 
     public Witness(World world, TestNode node)
     {
         (_world, _node, Head) = (world, node, world.Archive.Lines[0]);
-        _state = new(world, node);
+        (_state, _drops) = (new(world, node), new(world, node));
         foreach (string log in node.Store.Logs.OrderBy(log => log != "roster"))
         {
             for (int position = 0; position < node.Store.CountOf(log); position++) OnAppend(log, node.Store.Read(log, position).ToArray());
@@ -40,6 +41,10 @@ internal sealed class Witness
 
     public bool WasRestored { get; private set; }
 
+    /// <summary>Returns true if the device may have dropped a write, and has warned that such writes are undone.</summary>
+    public bool HasReportedLossOf(ContentHash write) =>
+        _state.WasBeforeOrigin(write) && _node.Warnings.Exists(warning => warning.Contains("cannot be repeated", StringComparison.Ordinal));
+
     public void Restore(MemoryGroupStore backup, byte[]? snapshot, Outsiders outsiders)
     {
         (WasRestored, Outsiders) = (true, outsiders);
@@ -54,7 +59,8 @@ internal sealed class Witness
     private void OnOpened()
     {
         (Head, _seen) = (Archive[_node.Roster.Head.Id], default);
-        _node.Store.OnAppend = OnAppend;
+        (_node.Store.OnAppend, _node.Store.OnDrop) = (OnAppend, _drops.OnDrop);
+        _state.OnOpened();
         Logs.Switched += (_, _) => OnSwitched();
     }
 
@@ -134,6 +140,7 @@ internal sealed class Witness
 
         _seen = (Logs.Requests.List.LastNumber, Logs.Entries.List.LastNumber);
         _state.Check(Head);
+        _drops.Check(Head);
     }
 
     // An entry that nobody has had before is this node's own.
