@@ -1,6 +1,6 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>Overwrites the remains of deleted data in a store's files, for the groups that have forgotten. Source: docs/protocol/groups.md#forgetting.</summary>
+/// <summary>Overwrites the remains of deleted data in a store's files, after a group has forgotten. Source: docs/protocol/groups.md#forgetting.</summary>
 /// <remarks>
 /// <para>
 /// A scrub makes all other writes wait, and on a relay the owner of any group can cause one. So requests share the next scrub,
@@ -36,7 +36,8 @@ internal sealed class StoreScrubber(IJournal journal, Func<TimeSpan> now, Action
         if (!journal.TryGetSetting(StoreKeys.ScrubDue, out _)) return;
 
         // After a failure, the group asks again when it is loaded, and then warns.
-        lock (_lock) Request().ContinueWith(task => task.Exception, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        using var locked = _lock.EnterScope();
+        _ = Request().ContinueWith(task => task.Exception, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
 
     private Task<string?> Request()
