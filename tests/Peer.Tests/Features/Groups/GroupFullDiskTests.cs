@@ -1,6 +1,7 @@
 using System.Reflection;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Actors.Tests;
 using Hhs.Groups;
 using Hhs.Model;
 
@@ -26,7 +27,8 @@ public sealed class GroupFullDiskTests : Clubs
         Assert.Equal((1, 1), (status.Unsent, status.Unsealed));
         Assert.False(await ofBob.IsFinalAsync(all => all.Posts, "waiting", Cancel));
         var removal = ofAnn.RemoveAsync(ofEve.Me, cancel: Cancel);
-        await WhenAsync(ofAnn, status => IsFull(status) && status.Requests == 1);
+        // The stream of statuses omits a change that affects only the number of requests.
+        await Eventually.Holds(async () => await ofAnn.StatusAsync(Cancel) is { Requests: 1 } now && IsFull(now), "the removal waits for room");
         Assert.False(removal.IsCompleted);
 
         _disk.IsFull = false;
@@ -48,7 +50,7 @@ public sealed class GroupFullDiskTests : Clubs
         var waiting = await PostAsync(ofBob, "waiting");
         Assert.Equal(1, (await WhenAsync(ofBob, IsFull)).Unsealed);
         Assert.True((await WhenAsync(ofAnn, NamesTheDisk)).IsSealer);
-        Assert.Equal(["before"], await TextsAsync(ofAnn));
+        Assert.Equal(["before"], await TextsOnFullDiskAsync(ofAnn));
 
         _disk.IsFull = false;
         Assert.True(await waiting.WhenFinalAsync(Cancel));
@@ -74,7 +76,7 @@ public sealed class GroupFullDiskTests : Clubs
         Assert.Contains("disk is full", refusal.Message, StringComparison.Ordinal);
         await FinalAsync(PostAsync(ofAnn, "missed"));
         Assert.Equal(0, (await NextAsync(NamesTheDisk)).Unsealed);
-        Assert.Equal(["before"], await TextsAsync(ofBob));
+        Assert.Equal(["before"], await TextsOnFullDiskAsync(ofBob));
         Assert.Empty((await ofAnn.StatusAsync(Cancel)).Troubles);
 
         _disk.IsFull = false;
@@ -88,6 +90,26 @@ public sealed class GroupFullDiskTests : Clubs
             do Assert.True(await statuses.MoveNextAsync());
             while (!holds(statuses.Current));
             return statuses.Current;
+        }
+    }
+
+    // The device tries to commit again and again. A read that comes during an attempt waits for it, and is refused with it.
+    private static async Task<string[]> TextsOnFullDiskAsync(IGroup<Club> club)
+    {
+        string[]? texts = null;
+        await Eventually.Holds(async () => (texts = await TryReadAsync()) is not null, "a read comes between two attempts to commit");
+        return texts!;
+
+        async Task<string[]?> TryReadAsync()
+        {
+            try
+            {
+                return await TextsAsync(club);
+            }
+            catch (HhsException refused) when (refused.Why.Code == RejectCode.NotStored)
+            {
+                return null;
+            }
         }
     }
 
