@@ -98,7 +98,14 @@ internal sealed class ActiveGroup(ContentHash id, ObjectMachine machine, ObjectS
         Host.OnStored();
         Flush();
         Describe();
-        if (!services.Relay.IsNobody()) services.Relay.Tell(new JournalProtocol.ObjectGrew(id, GroupLogs.BytesOf(services.Journal, id, Host.Store.Listed)));
+        ReportSize();
+    }
+
+    /// <summary>Tells the relay how much the group stores.</summary>
+    public void ReportSize()
+    {
+        if (services.Relay.IsNobody() || machine.Group?.Store is not { } store) return;
+        services.Relay.Tell(new JournalProtocol.ObjectGrew(id, GroupLogs.BytesOf(services.Journal, id, store.Listed)));
     }
 
     public void OnStopped()

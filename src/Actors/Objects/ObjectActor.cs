@@ -406,6 +406,8 @@ namespace Hhs.Actors.Objects;
         Receive<MeshProtocol.PeerJoined>(joined => GroupOfSender?.OnPeerJoined(joined));
         Receive<MeshProtocol.PeerLeft>(left => GroupOfSender?.OnPeerLeft(left.Peer));
         Receive<GossipActor.PeersLost>(_ => GroupOfSender?.OnPeersLost());
+        Receive<RepeatSize>(_ => _group?.ReportSize(), _ => _services.Groups.IsFull(_id));
+        Receive<RepeatSize>(_ => { });
         Receive<MeshProtocol.TopicMessage>(message =>
         {
             if (GroupOfSender is not null) _machine.Group!.OnMessage(message.Peer, message.Message);
@@ -419,6 +421,8 @@ namespace Hhs.Actors.Objects;
     {
         _group ??= new(_id, _machine, _services, Self, _gossip, _note);
         _group.Start(_intake.IsPaused);
+        // A cluster can lose the report that a full group has freed room. The group would stay full, because only a commit causes another.
+        if (_services.IsShared && !_services.Relay.IsNobody()) Timers.StartPeriodicTimer(nameof(RepeatSize), RepeatSize.Instance, RepeatSizeEvery);
     }
 
     private void OnGroupStored()
@@ -767,6 +771,11 @@ namespace Hhs.Actors.Objects;
         public static readonly ResumeIntake Instance = new();
     }
 
+    private sealed record RepeatSize
+    {
+        public static readonly RepeatSize Instance = new();
+    }
+
     private sealed record FollowAgain
     {
         public static readonly FollowAgain Instance = new();
@@ -783,5 +792,6 @@ namespace Hhs.Actors.Objects;
     // How long entries from peers wait after the store was full. The delay is long, because each failed write makes the actor restart and reload the object.
     private static readonly TimeSpan ResumeIntakeAfter = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan FollowAgainAfter = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RepeatSizeEvery = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan OpenAgainAfter = TimeSpan.FromMilliseconds(250);
 }
