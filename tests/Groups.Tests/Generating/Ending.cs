@@ -76,11 +76,13 @@ internal sealed class Ending(World world, HostileMoves hostile)
     }
 
     // One fork of an honest sealer must heal without the phrase. So must everything else, unless somebody has taken over.
+    // An owner who was away for thirty days leaves the repair to her user.
     private void TakeOverIfEntitled(int attempt, string why)
     {
         world.Trace.Add($"  {why}");
         var takeovers = world.Archive.Lines.Where(line => line.Seal is Takeover).ToList();
-        Law.Require(takeovers.Count > 0, "progress", $"without any takeover, {why}");
+        bool wasAway = Keeper.Replica.Parts.Takeovers.WithholdsRepair && Network.Elapsed > TimeSpan.FromDays(30);
+        Law.Require(takeovers.Count > 0 || wasAway, "progress", $"without any takeover, {why}");
         if (attempt % 2 == 0) return;
         world.Count($"endings that need the phrase because {(why.Contains("is on", StringComparison.Ordinal) ? "a node is on another line" : why)}");
         world.MoveToNewRelay(Keeper);
