@@ -141,6 +141,16 @@ public sealed class AbsenceTests
         }
     }
 
+    [Fact]
+    public void A_call_to_forget_fails_if_its_owner_was_demoted_meanwhile()
+    {
+        _network.Disconnect(_olga);
+        var wish = _olga.Do(actions => actions.Forget());
+        TestNetwork.RequireDone(Ann.Remove(_olga, Right.Manage));
+        _network.Sync(Relay, _olga);
+        Assert.Contains("only an owner", wish.Error?.Detail);
+    }
+
     private TestNode Ann => _network.Ann;
 
     private TestNode Relay => _network.Relay;

@@ -219,6 +219,67 @@ public sealed class DroppingTests
         Assert.Contains("cannot be repeated", Assert.Single(bob.Warnings));
     }
 
+    [Fact]
+    public void A_newcomer_who_has_loaded_a_false_base_is_still_warned_after_a_drop()
+    {
+        var (mia, link) = (_network.Join("mia1", Right.Manage), _network.Invite(Ann));
+        Ann.Take("a");
+        _network.Settle();
+        Ann.Do(actions => actions.EndChapter());
+        _network.Disconnect(Ann);
+        WriteFalseBase(mia);
+        var cat = _network.AddDevice("cat1");
+        cat.Actions.Join(link, cat.Cards);
+        _network.Sync(Relay, cat);
+        _network.Sync(Relay, Ann);
+        Ann.Take("b");
+        Ann.Do(actions => actions.Forget());
+
+        Assert.Equal(2, OldestChapterOf(cat));
+        Assert.Equal(mia.Person!.Id, cat.Replica.Condition.ContestedAuthor);
+    }
+
+    [Fact]
+    public void No_node_drops_while_a_fork_is_open()
+    {
+        var (bob, cat) = (_network.Join("bob1"), _network.Join("cat1"));
+        EndAndWriteBase();
+        _network.Disconnect(Ann);
+        _network.Disconnect(cat);
+        var backup = Relay.Store.Copy();
+        bob.Take("b");
+        _network.Settle();
+        Relay.Restart(backup);
+        cat.Take("c");
+        _network.Sync(Relay, cat);
+        _network.Sync(Relay, bob);
+
+        UseFor(days: 31);
+        Assert.All([bob, cat, Relay], node => Assert.Equal((true, 0), (node.Replica.Condition.HasFork, OldestChapterOf(node))));
+    }
+
+    [Fact]
+    public void A_device_keeps_its_undone_writes_until_it_has_read_the_new_line()
+    {
+        var (bob, olga) = (_network.Join("bob1"), _network.Join("olga1", Right.Own));
+        EndAndWriteBase();
+        _network.Disconnect(olga);
+        Ann.Do(actions => actions.EndChapter());
+        bob.Take("b");
+        _network.Settle();
+        _network.Disconnect(bob);
+        olga.TakeOver(Relay);
+        _network.Sync(Relay, olga);
+        olga.Do(actions => actions.EndChapter());
+
+        _network.Connect(bob, Relay);
+        while (bob.Roster.Head.Id != Relay.Roster.Head.Id) _network.DeliverOne();
+        _network.Disconnect(bob);
+        UseFor(days: 31);
+        _network.Sync(Relay, bob);
+        Assert.Equal(["b"], olga.FinalSeats.Keys);
+    }
+
     private TestNode Ann => _network.Ann;
 
     private TestNode Relay => _network.Relay;

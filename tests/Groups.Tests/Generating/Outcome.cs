@@ -1,5 +1,6 @@
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
+using Hhs.Model.Settling;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups.Tests;
@@ -65,12 +66,20 @@ internal sealed class Outcome(World world, Action sync)
             var reason = device.Review.GetValueOrDefault(id);
             Law.Require(isLive || reason is not null || world[device].HasReportedLossOf(id), "once", $"a write of {device.Name} has vanished");
             Law.Require(!isLive || reason is null || reason == Outbox.OutcomeUnknown || reason == Outbox.Removed, "once", $"a refused write of {device.Name} counts");
+            if (!isLive && world[device].OnceLive.Contains(id)) CheckUndone(device, id, reason);
             Law.Require(reason != Outbox.OutcomeUnknown || world[device].HasGaps, "once", $"{device.Name} does not know the outcome of a write");
         }
 
         var judged = truth.Judged.Select(each => each.Write).Where(own.Contains).ToList();
         Law.Require(world[device].HasGaps || judged.SequenceEqual(own.Where(judged.Contains)), "once", $"writes of {device.Name} count twice, or out of order");
         world.Count("writes checked", own.Count);
+    }
+
+    private void CheckUndone(TestNode device, ContentHash id, SettledReason? reason)
+    {
+        bool isReported = device.Warnings.Exists(warning => warning.Contains($"{id} was final", StringComparison.Ordinal)) || world[device].HasReportedLossOf(id);
+        Law.Require(isReported || (reason is not null && world[device].HasGaps) || reason == Outbox.Removed, "once", $"{device.Name} hides an undone write");
+        world.Count("final writes that were undone for good");
     }
 
     private void CheckNewcomer(List<TestNode> members)

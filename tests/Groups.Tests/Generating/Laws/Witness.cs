@@ -39,6 +39,9 @@ internal sealed class Witness
     /// <summary>True if the node was restored from a backup, or has given up its state for a base. It may then not know the outcome of a write.</summary>
     public bool HasGaps => WasRestored || _state.HasLoadedAgain;
 
+    /// <summary>The writes that the device has shown as final and live, on any line.</summary>
+    public HashSet<ContentHash> OnceLive { get; } = [];
+
     public bool WasRestored { get; private set; }
 
     /// <summary>Returns true if the device may have dropped a write, and has warned that such writes are undone.</summary>
@@ -61,6 +64,7 @@ internal sealed class Witness
         (Head, _seen) = (Archive[_node.Roster.Head.Id], default);
         (_node.Store.OnAppend, _node.Store.OnDrop) = (OnAppend, _drops.OnDrop);
         _state.OnOpened();
+        _node.Replica.Parts.Reader.Judged += (write, _, verdict, _) => OnceLive.UnionWith(verdict.IsLive ? [write.Id] : []);
         Logs.Switched += (_, _) => OnSwitched();
     }
 
