@@ -8,6 +8,7 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
 using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
+using Hhs.Groups;
 using Hhs.Peer.Objects;
 using Hhs.Peer.Sessions;
 using Hhs.Protocols.Invitation;
@@ -102,7 +103,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
         if (hasLogin) LoginClient = createLogin!(this);
         Names.DialStoredPeers();
         Loop.Post(_objects.OpenUnfinished);
-        if (!environment.IsStepped) Device.Start(isOnline: true, _closing.Token);
+        if (!environment.IsStepped) Device.Start(isOnline: true, _closing.Token, end => new UpgradeUpkeep(Device).RunAsync(environment.WakeUp, end));
     }
 
     /// <summary>Manages local names, joins objects, and runs the background work.</summary>

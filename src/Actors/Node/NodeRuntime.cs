@@ -2,6 +2,7 @@ using Akka.Actor;
 using Hhs.Actors.Journal;
 using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Settings;
+using Hhs.Groups;
 
 namespace Hhs.Actors.Node;
 
@@ -27,7 +28,8 @@ internal sealed class NodeRuntime
     {
         var node = new HhsNode(new(client, ready, settings));
         node.Runtime.Attachments.Start(node.Device.Attachments);
-        node.Device.Start(!settings.IsOffline, client.WhenStopped);
+        // The requests of an upgrade cannot travel between the nodes of a cluster.
+        node.Device.Start(!settings.IsOffline, client.WhenStopped, node.Runtime.IsShared ? null : end => new UpgradeUpkeep(node.Device).RunAsync(null, end));
         return node;
     }
 

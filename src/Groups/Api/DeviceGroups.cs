@@ -39,8 +39,7 @@ internal sealed class DeviceGroups(Device device)
         if (await FindAsync(name, text, cancel).ConfigureAwait(false) is { } found) return await OpenFoundAsync(name, found, cancel).ConfigureAwait(false);
 
         // This can wait for a relay, so it must not hold up the opening of other names.
-        choice ??= await SealerChoice.FindAsync(device, ConfiguredPeers ?? await Host.ConfiguredPeersAsync().ConfigureAwait(false), cancel)
-            .ConfigureAwait(false);
+        choice ??= await FindSealerAsync(cancel).ConfigureAwait(false);
         bool isNew = false;
         var group = await device.OpenGroupAsync(name, replacesRefused: true, Create, FinishAsync, cancel).ConfigureAwait(false);
         device.PrivateIndex.RequestUpdate();
@@ -82,6 +81,102 @@ internal sealed class DeviceGroups(Device device)
         return await RequireGroupAsync(name, group, cancel).ConfigureAwait(false);
     }
 
+    /// <summary>Turns a space with rules that this device's person owns into a group, which gets its name. Repeating the call gives the same group.</summary>
+    /// <param name="name">The local name of the space.</param>
+    /// <param name="sealer">As for <see cref="FoundOrOpenAsync"/>.</param>
+    /// <param name="cancel">Cancels the wait. Once the space is read-only, the upgrade continues by itself.</param>
+    /// <exception cref="HhsException">The name is no such space, or the sealer cannot be reached.</exception>
+    public async Task<ObjectHandle> UpgradeAsync(string name, string? sealer = null, CancellationToken cancel = default)
+    {
+        var choice = sealer is null ? null : SealerChoice.Parse(sealer);
+        var found = await FindAsync(name, rules: null, cancel).ConfigureAwait(false) ?? throw RuledCalls.NoSpaceError(name);
+        RequireNoCluster(found);
+        if (!await IsSpaceAsync(found, cancel).ConfigureAwait(false))
+        {
+            // An interrupted call may have moved the name, and not have sent the notice.
+            var record = UpgradeRecord.All(Host.Journal).Find(each => each.Group == found.Id && Host.Journal.Contains(each.Space, each.Space));
+            if (record is null) return await RequireGroupAsync(name, found, cancel).ConfigureAwait(false);
+            found = await Host.FollowAsync(record.Space).ConfigureAwait(false);
+        }
+        var upgrade = new SpaceUpgrade(device, found);
+        bool isNew = await upgrade.IsNewAsync(cancel).ConfigureAwait(false);
+        if (isNew)
+        {
+            choice ??= upgrade.DraftSealer is { } earlier ? new(earlier, null) : await FindSealerAsync(cancel).ConfigureAwait(false);
+            var draft = await upgrade.DraftAsync(choice.Key, () => NewPayload(choice.Key)).ConfigureAwait(false);
+            if (choice.Address is { } address) await RememberAsync(draft.Id, address).ConfigureAwait(false);
+            await upgrade.AnnounceAsync(draft, cancel).ConfigureAwait(false);
+        }
+        var group = await upgrade.FinishAsync(cancel).ConfigureAwait(false);
+        if (isNew) await upgrade.WarnOfLossesAsync(group, cancel).ConfigureAwait(false);
+        return await RequireGroupAsync(name, group, cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>Founds a group with the final rules and items of one that this device's person manages. She is its only member.</summary>
+    /// <param name="name">The local name of the group to copy.</param>
+    /// <param name="newName">The local name of the copy. Repeating the call gives the same copy.</param>
+    /// <param name="sealer">As for <see cref="FoundOrOpenAsync"/>.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The person is no manager, another object has the new name, or no sealer can be chosen.</exception>
+    public async Task<ObjectHandle> CopyAsync(string name, string newName, string? sealer = null, CancellationToken cancel = default)
+    {
+        var choice = sealer is null ? null : SealerChoice.Parse(sealer);
+        var source = await OpenAsync(name, cancel).ConfigureAwait(false);
+        RequireNoCluster(source);
+        byte[] items = await source.AskAsync<byte[]>(new UpgradeMessages.GetCopy(), null, cancel).ConfigureAwait(false);
+        choice ??= await FindSealerAsync(cancel).ConfigureAwait(false);
+        var copy = await device.OpenGroupAsync(newName, replacesRefused: true, () => NewPayload(choice.Key), FinishAsync, cancel).ConfigureAwait(false);
+        device.PrivateIndex.RequestUpdate();
+        return await RequireGroupAsync(newName, copy, cancel).ConfigureAwait(false);
+
+        async Task FinishAsync(ObjectHandle named)
+        {
+            bool isGroup = await GroupWait.IsKnownGroupAsync(named, default).ConfigureAwait(false);
+            var state = isGroup ? await UpgradeMessages.StateAsync(named, source.Id, default).ConfigureAwait(false) : null;
+            if (state is { ContinuesSource: true }) return;
+            if (state is not { IsFounder: true, HasItems: false }) throw HhsException.Invalid($"'{newName}' is the name of another object: choose another");
+            if (choice.Address is { } address) await RememberAsync(named.Id, address).ConfigureAwait(false);
+            await named.ApplyAsync(new UpgradeMessages.Found(items)).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<SealerChoice> FindSealerAsync(CancellationToken cancel) =>
+        await SealerChoice.FindAsync(device, ConfiguredPeers ?? await Host.ConfiguredPeersAsync().ConfigureAwait(false), cancel).ConfigureAwait(false);
+
+    private static void RequireNoCluster(ObjectHandle handle)
+    {
+        if (handle.Host.Runtime.IsCluster) throw HhsException.Invalid("a cluster cannot upgrade a space or copy a group: do that on a device");
+    }
+
+    // Returns true for a space with rules that this device can read.
+    private static async Task<bool> IsSpaceAsync(ObjectHandle found, CancellationToken cancel) =>
+        found.TypeId is not ("" or GroupType.Id) && await found.StatusAsync(cancel).ConfigureAwait(false) is { IsGroup: false, TypeId: RuledSpaceType.Id };
+
+    // Returns null if no owner has upgraded the space, as far as the connected peers know.
+    private async Task<ObjectHandle?> FollowUpgradeAsync(ObjectHandle space, CancellationToken cancel)
+    {
+        if (space.Host.Runtime.IsCluster || !await IsSpaceAsync(space, cancel).ConfigureAwait(false)) return null;
+        var follower = new SpaceFollower(device, space);
+        if (!await follower.HasNoticeAsync(cancel).ConfigureAwait(false))
+            await device.PrivateIndex.Home.Fetch.CatchUpAsync([space.Id]).WaitAsync(cancel).ConfigureAwait(false);
+        if (!await follower.HasNoticeAsync(cancel).ConfigureAwait(false)) return null;
+        return await follower.FollowAsync(GroupWait.DefaultTimeout, cancel).ConfigureAwait(false);
+    }
+
+    // Returns null unless the invitation is to the group that has replaced the space. Its members need no link, so none is used up.
+    private async Task<ObjectHandle?> JoinUpgradeAsync(ObjectHandle space, ObjectInvitation invitation, CancellationToken cancel)
+    {
+        if (space.Host.Runtime.IsCluster || !await IsSpaceAsync(space, cancel).ConfigureAwait(false)) return null;
+        var group = await device.JoinAsync(invitation with { Link = null }, null, null, cancel).ConfigureAwait(false);
+        if (!await device.PrivateIndex.Home.WaitForObjectAsync(group, Host.PeerTimeout).WaitAsync(cancel).ConfigureAwait(false)) return null;
+        var follower = new SpaceFollower(device, space);
+        // A member who was left out needs the link, and the notice shows that it is the right group.
+        if ((await follower.NoticesAsync(cancel).ConfigureAwait(false)).All.Any(notice => notice.Group == group.Id))
+            await device.JoinAsMemberAsync(invitation, cancel).ConfigureAwait(false);
+        if (!await follower.TryChooseAsync(group, cancel).ConfigureAwait(false)) return null;
+        return await follower.FollowAsync(GroupWait.DefaultTimeout, cancel).ConfigureAwait(false);
+    }
+
     private async Task<ObjectHandle?> FindAsync(string name, string? rules, CancellationToken cancel)
     {
         try
@@ -114,7 +209,7 @@ internal sealed class DeviceGroups(Device device)
                 // The download goes on.
             }
         }
-        return await RequireGroupAsync(name, found, cancel).ConfigureAwait(false);
+        return await RequireGroupAsync(name, await FollowUpgradeAsync(found, cancel).ConfigureAwait(false) ?? found, cancel).ConfigureAwait(false);
     }
 
     private async Task<ObjectHandle> JoinUnderNameAsync(string name, ObjectInvitation invitation, CancellationToken cancel)
@@ -128,6 +223,7 @@ internal sealed class DeviceGroups(Device device)
     // An app may found its own group at the first start, before the user opens an invitation. The name moves last, so that a refusal costs nothing.
     private async Task<ObjectHandle> ReplaceAsync(string name, ObjectHandle former, ObjectInvitation invitation, CancellationToken cancel)
     {
+        if (await JoinUpgradeAsync(former, invitation, cancel).ConfigureAwait(false) is { } upgraded) return upgraded;
         await RequireGroupAsync(name, former, cancel).ConfigureAwait(false);
         if (await CollectionObject.OrDefaultAsync(new GroupHandle(former).SelfAsync(cancel)).ConfigureAwait(false) is { HasNothing: false })
             throw HhsException.Invalid($"'{name}' is another group, which joining would hide. Two groups never merge: join under another name");
@@ -168,7 +264,7 @@ internal sealed class DeviceGroups(Device device)
     {
         if (found.TypeId.Length == 0) return found;
         var status = await found.StatusAsync(cancel).ConfigureAwait(false);
-        if (!status.IsGroup) throw NotAGroup($"'{name}' is", status.TypeId, "open it with RuledSpaceAsync, or take another name");
+        if (!status.IsGroup) throw NotAGroup($"'{name}' is", status.TypeId, "open it with RuledSpaceAsync, or take another name. An owner can upgrade it");
         found.TypeId = status.TypeId;   // It changes when the items arrive.
         return found;
     }

@@ -24,7 +24,7 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
     public bool NeedsScrub => ForgottenAt is { } now && OldestUnscrubbed < IndexOf(now) && Known.Oldest >= IndexOf(now);
 
     /// <summary>True if this node's store has nothing from before <see cref="ForgottenAt"/>.</summary>
-    public bool HasForgotten => ForgottenAt is not { } now || (Known.Oldest >= IndexOf(now) && !NeedsScrub);
+    public bool HasForgotten => ForgottenAt is not { } now || (Known.Oldest >= IndexOf(now) && !NeedsScrub && !logs.Diary.Has(Note.OldSpace));
 
     /// <summary>Sentences about the old bytes that the last scrub has left, or null.</summary>
     public string? Remains => logs.Diary.Find(Note.Remains) is { } note ? Encoding.UTF8.GetString(note.Span) : null;
@@ -44,6 +44,14 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
     {
         int parted = Math.Min(Roster.ChapterAt(firstNew.Number - 1).Index, IndexIn(Note.LeftLine) ?? int.MaxValue);
         logs.Diary.Put(Note.LeftLine, default, new FieldWriter().Int(parted).ToArray());
+    }
+
+    /// <summary>Notes that the space from before the group's upgrade is deleted. The store must then be scrubbed, even if it was before.</summary>
+    public void OnOldSpaceDeleted()
+    {
+        logs.Diary.Remove(Note.OldSpace);
+        logs.Diary.Put(Note.Unscrubbed, default, new FieldWriter().Int(0).ToArray());
+        Count++;
     }
 
     public void Advance()

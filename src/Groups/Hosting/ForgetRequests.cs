@@ -85,6 +85,7 @@ internal sealed class ForgetRequests(GroupContext context, StoreEraser eraser) :
         if (devices.Exists(device => !device.IsIn)) yield return "The devices of removed people, and removed devices, keep all that they have read.";
         if (Replica.Sync.Peers.Any(IsOtherRelay)) yield return "A relay that does not seal forgets when it has got the new base.";
         yield return "A write that is unsent or refused stays on its author's device, with any text that it quotes, until it is final or dismissed.";
+        if (Replica.Parts.Reader.Final is { } final && FirstBase.HasSource(final.State, Roster)) yield return SourceRemains;
         yield return "Backups, exports and other copies stay as they are. A disk may also keep overwritten bytes outside its files.";
         if (OperatingSystem.IsBrowser()) yield return "If the browser keeps this page's store in IndexedDB, it decides when the old bytes leave its files.";
         if (Dropper.Remains is { } remains) yield return $"This device's store may keep old bytes. {remains}";
@@ -92,6 +93,10 @@ internal sealed class ForgetRequests(GroupContext context, StoreEraser eraser) :
     }
 
     private bool IsOtherRelay(GroupPeer peer) => Replica.Sync.Access.IsChosenRelay(peer) && !Replica.Sync.Access.IsSealer(peer);
+
+    // A late device learns of an upgrade only from the space, and a relay cannot tell which group a space has become.
+    private const string SourceRemains = "This group began as a copy or an upgrade. A copied group stays as it is. Members' devices delete an upgraded space, "
+        + "but an always-on sealer keeps it. A relay keeps it encrypted until it expires, by default 90 days after its last use.";
 
     private const int TicketsMax = 64;
 }

@@ -37,6 +37,7 @@ internal sealed class GroupMachine : IGroupMachine
         new PresenceRequests(context),
         new QuotaRequests(context),
         new TakeoverRequests(context),
+        new UpgradeRequests(context),
         new MemberCommands(context),
         new MemberQueries(context),
         new InapplicableRequests(context),

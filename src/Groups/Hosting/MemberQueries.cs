@@ -41,7 +41,7 @@ internal sealed class MemberQueries(GroupContext context) : IGroupRequests
     {
         if (Replica.Own.Person is null) return true;
         bool isShared = Roster.Line.Any(decision => decision.Kind is EntryKind.Open or EntryKind.Give);
-        return !isShared && Replica.Condition is { IsReady: true, Unsealed: 0 } && !Replica.History().Any();
+        return !isShared && Replica.Condition is { IsReady: true, Unsealed: 0 } && Replica.Parts.Reader.Final is { State.Numbers.Count: 0 };
     }
 
     private MemberList ListMembers(string? only)

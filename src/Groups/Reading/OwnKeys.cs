@@ -1,3 +1,4 @@
+using Hhs.Actors.Private;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups;
@@ -13,7 +14,14 @@ internal sealed class OwnKeys(GroupLogs logs, GroupEnvironment environment)
     public SecretKey Node => All[0].Signing;
 
     /// <summary>The recovery phrase, while a new device reads by it. It is never stored.</summary>
-    public MemberSecret? Phrase { get; set; }
+    public MemberSecret? Phrase
+    {
+        get;
+        set => (field, Paper) = (value, value is null ? null : PaperDevice.Of(value));
+    }
+
+    /// <summary>The paper device of <see cref="Phrase"/>. An upgrade admits it, because a space has no card of a member's phrase.</summary>
+    public MemberSecret? Paper { get; private set; }
 
     /// <summary>The key with which this device writes, or null if the roster knows none of its keys, as on a relay.</summary>
     public MemberSecret? Device

@@ -41,7 +41,7 @@ internal sealed class ReceivedSecrets
     /// <remarks>The links come last, because finding them costs a decryption.</remarks>
     public IEnumerable<MemberSecret> Keys()
     {
-        List<MemberSecret> own = [.. _own.All.Append(_own.Phrase).OfType<MemberSecret>()];
+        List<MemberSecret> own = [.. _own.All.Append(_own.Phrase).Append(_own.Paper).OfType<MemberSecret>()];
         foreach (var key in own) yield return key;
         foreach (var key in own.Where(key => StaysOf(key).Any(stay => stay.Link is not null))) OpenEnvelopes(key);
         foreach (var link in _links.Values.ToList()) yield return link;

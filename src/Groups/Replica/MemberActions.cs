@@ -7,12 +7,14 @@ namespace Hhs.Groups;
 internal sealed class MemberActions(GroupParts parts, GroupEnvironment environment)
 {
     /// <summary>Gives a new group its rules. Only the founder's device can, and only once. It writes the first base as soon as it may.</summary>
-    public Wish Found(string rules)
+    public Wish Found(string rules) => RuleBook.TryRead(rules, out var why) is { } book ? Found(new GroupState(GroupItems.Empty(book), [])) : Wish.Done(why);
+
+    /// <summary>Works like the other overload, for a group that begins with items.</summary>
+    public Wish Found(GroupState state)
     {
         if (parts.Loader.Origin is not null || Roster.Bases.Count > 0) return Wish.Done();
         if (Own.Find(Roster.Line[0].Author) is null) return Wish.Done(Ruling.No("the group's founder has not sent its rules yet"));
-        if (RuleBook.TryRead(rules, out var why) is not { } book) return Wish.Done(why);
-        parts.Loader.SetOrigin(Origin.Of(new(GroupItems.Empty(book), []), Roster.Chapters[0].Id, parts.Logs.Files, environment.Random));
+        parts.Loader.SetOrigin(Origin.Of(state, Roster.Chapters[0].Id, parts.Logs.Files, environment.Random));
         return Wish.Done();
     }
 

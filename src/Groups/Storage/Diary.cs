@@ -7,7 +7,7 @@ namespace Hhs.Groups;
 internal enum Note
 {
     OutboxWrite = 1, ReviewItem, Refused, KeyCheck, Secret, OriginFile, PendingRequest, PendingEntry, OwnRequest, Invitation, Pin, Suspects, Fork,
-    CheckedBase, TakenOver, ReadUpTo, ReadCopy, Retention, Unscrubbed, BaseSeen, Forget, DroppedWrite, LeftLine, Remains,
+    CheckedBase, TakenOver, ReadUpTo, ReadCopy, Retention, Unscrubbed, BaseSeen, Forget, DroppedWrite, LeftLine, Remains, OldSpace, Adopted,
     OwnCard = 40, Absence, UndoneWrite,
 }
 

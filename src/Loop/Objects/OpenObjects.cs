@@ -103,6 +103,7 @@ internal sealed class OpenObjects(
         Clock = environment.Time,
         Snapshots = environment.Snapshots,
         OnAttachmentReferences = id => MayReferenceAttachments?.Invoke(id),
+        OnUpgradeDue = () => environment.WakeUp?.Signal(),
         WriterOf = id => Hooks is null ? identity : Hooks.WriterOf(id),
         BeforeWrite = (local, commands) => Hooks?.BeforeWrite(local, commands) ?? commands,
         BeforeUndo = (local, undo) => Hooks?.BeforeUndo(local, undo),

@@ -261,6 +261,12 @@ internal static class StoreKeys
     /// <summary>Key prefix, followed by a tracker's address. The setting holds the key that the tracker has authenticated with.</summary>
     public const string TrackerKey = "tracker-key:";
 
+    /// <summary>Key prefix, followed by a space's id. The setting says how far this device has followed the space's upgrade to a group.</summary>
+    public const string Upgrade = "upgrade/";
+
+    /// <summary>Key prefix, followed by a space's id. During an upgrade, the setting holds the create payload of the group that this device founds.</summary>
+    public const string UpgradeDraft = "upgrade-draft/";
+
     /// <summary>Key prefix, followed by a space's id. The setting marks that <c>hhs sealer</c> has seen its own appointment.</summary>
     public const string WasSealer = "was-sealer/";
 

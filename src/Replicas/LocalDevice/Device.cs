@@ -39,7 +39,8 @@ internal sealed class Device : INamedObjects
     private readonly AttachmentManagerSetup _setup;
     private readonly LocalNames _names;
     private readonly NameBindings _opened;
-    private Task _lastQueued = Task.CompletedTask;
+    private readonly CancellationTokenSource _ending = new();
+    private Task _lastQueued = Task.CompletedTask, _upgrading = Task.CompletedTask;
 
     /// <param name="host">The driver: a node or an event-loop peer.</param>
     /// <param name="setup">The driver's objects, its clock, and the settings for attachments.</param>
@@ -91,19 +92,23 @@ internal sealed class Device : INamedObjects
     /// <summary>Starts the background work.</summary>
     /// <param name="isOnline">True if peers can connect. If false, only the list of private objects is maintained.</param>
     /// <param name="stopped">Cancelled when the driver has stopped on its own.</param>
-    public void Start(bool isOnline, CancellationToken stopped)
+    /// <param name="followUpgradesAsync">Follows the upgrades of spaces to groups, until its token is cancelled. Null to follow none.</param>
+    public void Start(bool isOnline, CancellationToken stopped, Func<CancellationToken, Task>? followUpgradesAsync = null)
     {
         PrivateIndex.Start(stopped);
         if (!isOnline) return;
         Maintenance.Start(failure => _host.LogFailure("maintenance has failed, and is tried again", failure), stopped);
         _ = ResumeJoinsAsync(stopped);
+        if (followUpgradesAsync is not null) _upgrading = followUpgradesAsync(CancellationTokenSource.CreateLinkedTokenSource(_ending.Token, stopped).Token);
     }
 
     /// <summary>Stops the background work. Unfinished work resumes at the next start.</summary>
     /// <param name="finishCalls">Waits for the app's running calls, so that the objects they create still get into the list of private objects.</param>
     public async Task StopAsync(Func<Task>? finishCalls = null)
     {
+        _ending.Cancel();
         await Maintenance.StopAsync().ConfigureAwait(false);
+        if (!_upgrading.IsCompleted) await Task.WhenAny(_upgrading, Task.Delay(StopTimeout)).ConfigureAwait(false);
         if (finishCalls is not null) await finishCalls().ConfigureAwait(false);
         Attachments.Stop();
         if (!_setup.IsStepped) await PrivateIndex.StopAsync().ConfigureAwait(false);
@@ -210,6 +215,9 @@ internal sealed class Device : INamedObjects
         ObjectInvitation invitation, string? name, string? part, CancellationToken cancel)
     {
         InvitationRedeemer.RequireUnexpired(invitation, Journal, Maintenance.Notes.Now);
+        // An app may open its old invitation at each start, which would fetch the space again, and take the name from the group.
+        if (invitation.TypeName != GroupType.Id && await IsUpgradedAsync(invitation.Object).ConfigureAwait(false))
+            throw HhsException.Invalid($"the invitation is to a space that has ended: {UpgradeRecord.Advice}");
         PartTerms? terms = null;
         if (part is not null)
         {
@@ -348,6 +356,9 @@ internal sealed class Device : INamedObjects
         return await LastCopy.DescribeLossAsync(new(_setup.Objects, id), Attachments, isConnected, cancel).ConfigureAwait(false);
     }
 
+    private Task<bool> IsUpgradedAsync(ContentHash id) =>
+        _host.EnterStoreAsync(() => Task.FromResult(UpgradeRecord.Of(Journal, id)?.Group is { } group && Journal.Contains(group, group)));
+
     // A group answers the messages of a space with rules, but the calls for spaces would promise what it cannot do.
     private async Task<NameBinding> ResolveNonGroupAsync(string name, Func<Task<ObjectHandle>> find, CancellationToken cancel)
     {
@@ -476,4 +487,6 @@ internal sealed class Device : INamedObjects
         }
         return null;
     }
+
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 }

@@ -61,6 +61,9 @@ internal sealed record ObjectMachineSetup(IForeignObjects Foreign, SecretKey Ide
     /// <summary>Called with an object's id after it has stored entries that may refer to attachments. Optional.</summary>
     public Action<ContentHash>? OnAttachmentReferences { get; init; }
 
+    /// <summary>Called after an object has stored new work for the upgrade of a space. A host that polls for that work needs none.</summary>
+    public Action? OnUpgradeDue { get; init; }
+
     /// <summary>Returns true if a caller has stopped waiting. If this is not set, only a request's deadline ends its wait.</summary>
     public Predicate<object>? HasStoppedWaiting { get; init; }
 

@@ -1,3 +1,5 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Private;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Ruled;
 using Hhs.Protocols.Sync;
@@ -55,7 +57,10 @@ internal sealed class ObjectUpkeep(LocalObject local, ObjectMachineSetup setup, 
         if (timer == ObjectTimer.Seal)
         {
             if (!_seals.IsPending) return false;
-            _seals.Run(mayWrite, admit);
+            // Nothing becomes final in an upgraded space. A seal would also hide the notice, which an outline takes to be its device's last content.
+            bool isUpgraded = local.Members is { Moves.Count: > 0 };
+            _seals.Run(mayWrite && !isUpgraded, admit);
+            if (isUpgraded && mayWrite) RecordUpgrade();
             _finality.Check(isRead: false);
             if (SpaceWithRules is { } space) _amendments.Check(space);
             return true;
@@ -93,6 +98,20 @@ internal sealed class ObjectUpkeep(LocalObject local, ObjectMachineSetup setup, 
     {
         _members.OnProgress(progress);
         _seals.OnProgress(progress);
+    }
+
+    private void RecordUpgrade()
+    {
+        try
+        {
+            if (UpgradeRecord.Of(local.Journal, local.Replica.Id) is not null) return;
+            new UpgradeRecord(local.Replica.Id).Save(local.Journal);
+            setup.OnUpgradeDue?.Invoke();
+        }
+        catch (JournalException)
+        {
+            // The next load tries again, and so does opening the name as a group.
+        }
     }
 
     /// <summary>The timers of the upkeep, in the order in which their work runs.</summary>

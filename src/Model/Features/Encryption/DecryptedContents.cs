@@ -102,6 +102,9 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
         return writer.ToArray();
     }
 
+    /// <inheritdoc cref="MoveNotes.EntryOf"/>
+    public int NoticeOf(ContentHash to, string author) => _builder.MoveNotes.EntryOf(to, author);
+
     /// <summary>Returns true if <see cref="AttachmentMentions"/> counts an entry of the decrypted log.</summary>
     public bool MayMentionAttachment(int entry) => _builder.AttachmentMentions.BinarySearch(entry) >= 0;
 

@@ -27,6 +27,9 @@ internal sealed class MoveNotes(PrivateObject obj)
         }
     }
 
+    /// <summary>Returns the number of the first entry in which a device has announced a new object.</summary>
+    public int EntryOf(ContentHash to, string author) => _byAuthor[author].Where(note => note.Value == to).Min(note => note.Key);
+
     public void Add(int entry, ContentHash to)
     {
         string author = obj.AuthorOf(entry);

@@ -63,18 +63,19 @@ internal sealed class EntryAuthors(DecryptedContents contents) : IEntryAuthors
         return _byHistory.TryGetValue(history, out var known) ? known : _byHistory[history] = Search(device, at, judge);
     }
 
+    /// <summary>Returns the sorted ids of the invitations by which a person has joined, at a version of the encrypted log.</summary>
+    public string[] LinksOf(string person, DagVersion at, RightsJudge judge)
+    {
+        var joins = _outer.EntriesTagged(at, PrivateTags.Person, person).Where(entry => _outer.Claims.JoinIn(entry) is not null && judge.Counts(entry));
+        return [.. joins.Select(entry => _outer.Claims.JoinIn(entry)!.Link!).Distinct().Order(StringComparer.Ordinal)];
+    }
+
     private RuleAuthor? Search(string device, DagVersion at, RightsJudge judge)
     {
         var right = judge.Of(device, at);
         if (right < Right.Write) return null;
         string person = IsOwnerKey(device) ? device : judge.DeviceOf(device, at)!.Value.Person;
         return new(person, NameOf(right), LinksOf(person, at, judge));
-    }
-
-    private string[] LinksOf(string person, DagVersion at, RightsJudge judge)
-    {
-        var joins = _outer.EntriesTagged(at, PrivateTags.Person, person).Where(entry => _outer.Claims.JoinIn(entry) is not null && judge.Counts(entry));
-        return [.. joins.Select(entry => _outer.Claims.JoinIn(entry)!.Link!).Distinct().Order(StringComparer.Ordinal)];
     }
 
     private static string NameOf(Right right) => right switch

@@ -2,8 +2,10 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
 using Hhs.Groups;
+using Hhs.Model.Types.Ruled;
 using Hhs.Node.Control;
 using Hhs.Protocols.Sync;
 
@@ -36,6 +38,7 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         using var discovery = new LocalDiscoverySearch(node, settings, errors, context.Report.Json);
         discovery.Start(id, inviters);
         await work(new(context, settings, node, errors, progressLine));
+        await new UpgradeUpkeep(node.Device).DeleteDueAsync(CancellationToken.None);
     }
 
     public SearchTimeout NewTimeout(ContentHash? joined = null) => new(node, settings, errors, TimeProvider.System) { Joined = joined };
@@ -106,11 +109,22 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         if (status.Access >= MemberAccess.Read) await Sealing.WarnIfSealerIsGoneAsync(handle, Warn);
         if (group is not null) GroupFinality.Warn(group, Warn);
         if (status.MissingEntries > 0) DamageCheck.Warn(context.Report, node.Journal, id);
-        await MovedObject.WarnAsync(context.Report, node.PrivateIndex.Home, status);
+        if (status is { TypeId: RuledSpaceType.Id, Moves.Count: > 0 }) await FollowUpgradeAsync(handle, name, cancel);
+        else await MovedObject.WarnAsync(context.Report, node.PrivateIndex.Home, status);
 
         void Warn(string message) => context.Report.Warn(name is null ? message : $"{name}: {message}");
 
         string LocalName() => new ObjectNames(node.Journal).All.FirstOrDefault(one => one.Id == id).Name ?? $"{id}";
+    }
+
+    // A node follows an upgrade in the background, but this one exits too soon.
+    private async Task FollowUpgradeAsync(ObjectHandle space, string? name, CancellationToken cancel)
+    {
+        if (name is not null && SpaceFollower.IsOldName(name) && UpgradeRecord.Of(node.Journal, space.Id) is { IsFollowed: true }) return;
+        var group = await new SpaceFollower(node.Device, space).FollowAsync(settings.Objects.FetchTimeout, cancel);
+        context.Report.Warn($"{name ?? "the space"} is a group now: its owner has upgraded it");
+        await UntilSyncedAsync(group, NewTimeout(), accessKey: null, isNew: false, name, cancel);
+        JoinCommand.SaveInviters(node, group, settings);
     }
 
     // Waits until this node has all entries that the connected peers have announced, and one peer has this node's changes.

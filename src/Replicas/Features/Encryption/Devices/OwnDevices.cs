@@ -1,5 +1,6 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
@@ -65,7 +66,16 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         foreach (var one in unused.UnionBy(created, one => one.Handle.Id))
             await unusedObjects.ReplaceAsync(one, record, words.KeyId, id => JoinAsync(id, person)).ConfigureAwait(false);
         await fetch.NameAllAsync(record).ConfigureAwait(false);
-        foreach (var id in home.Objects) yield return (fetch.WithLocalName(id), await JoinWithPaperAsync(id, person).ConfigureAwait(false));
+        var objects = home.Objects;
+        foreach (var id in objects)
+        {
+            yield return (fetch.WithLocalName(id), await JoinWithPaperAsync(id, person).ConfigureAwait(false));
+            // The lost devices may not have followed an upgrade, so that home lacks the group. Only now is the phrase at hand.
+            if (await FindUpgradeAsync(id).ConfigureAwait(false) is not { } group || objects.Contains(group)) continue;
+            var named = fetch.WithLocalName(id) with { Id = group };
+            bool isMissing = await fetch.FetchAsync([named]).ConfigureAwait(false) is [_];
+            yield return (named, isMissing ? HomeFetch.NoPeerHasIt : await JoinAsync(group, person).ConfigureAwait(false));
+        }
         await home.UpdateAsync().ConfigureAwait(false);
     }
 
@@ -89,6 +99,12 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
             if (people.Member(person.ToString()) is { Right: Right.Own }) return true;
         }
         return false;
+    }
+
+    private async Task<ContentHash?> FindUpgradeAsync(ContentHash id)
+    {
+        var status = await (await host.FollowAsync(id).ConfigureAwait(false)).StatusAsync().ConfigureAwait(false);
+        return status is { TypeId: RuledSpaceType.Id, Moves: [var only] } ? only.To : null;
     }
 
     private bool IsGroup(ContentHash id) => StoredGroups.IsGroup(host.Journal, id);

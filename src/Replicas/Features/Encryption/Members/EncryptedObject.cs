@@ -1,5 +1,6 @@
 using Hhs.Actors.Private;
 using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
 
@@ -175,7 +176,7 @@ internal sealed class EncryptedObject(LocalObject local, ISealRequests seals)
     {
         if (members.AccessAt(Log.FrontierVersion).End is { } removed) return removed.Refusal;
         if (ContentsAt(on) is not var (contents, at)) return LocalObject.NoReadAccess;
-        if (members.Moves is [var move, ..]) return MoveMessages.Refusal(move.To);
+        if (members.Moves is [var move, ..]) return members.TypeId == RuledSpaceType.Id ? MoveMessages.Upgraded : MoveMessages.Refusal(move.To);
         // Check the write permission at the latest version, not at the edit's own version.
         // If the permission was lost in between, the log would accept the edit, but every member would ignore it.
         if (!members.MayWrite) return NoWriter;

@@ -23,6 +23,9 @@ internal static class MoveMessages
     public static Reject Refusal(ContentHash to) =>
         new(RejectCode.InvalidOperation, $"the object is read-only: its owner has a new recovery phrase, and the object has moved to {to}");
 
+    /// <summary>The error for a write to a space with rules that has a notice. A change of the phrase never moves such a space.</summary>
+    public static readonly Reject Upgraded = new(RejectCode.InvalidOperation, $"the space is read-only: {UpgradeRecord.Advice}");
+
     /// <summary>Command that adds a member to the copy, together with her <see cref="PaperDevice"/>.</summary>
     /// <param name="Changes">The changes that add the member and her real devices, in their payload form.</param>
     /// <param name="Paper">The paper device's card. It needs an entry of its own, or lists would show it as a device that nobody knows.</param>
