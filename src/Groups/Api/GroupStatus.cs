@@ -32,7 +32,7 @@ public sealed record GroupStatus(
 /// <param name="Text">A sentence for the user, in English.</param>
 public sealed record GroupTrouble(GroupTroubleKind Kind, string Text)
 {
-    /// <summary>The ids of the people whom the text names, in its order, so that an app can show its own names.</summary>
+    /// <summary>The ids of the people whom the text names, in its order, so that an app can show its own names. A doubt can also name an invitation.</summary>
     public IReadOnlyList<string> People { get; init; } = Array.Empty<string>();
 
     /// <summary>For <see cref="GroupTroubleKind.Undone"/>, the entries of the writes, at most the last 1,000.</summary>

@@ -3,7 +3,6 @@ using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Groups;
-using Hhs.Protocols.Sync;
 
 namespace Hhs.Groups;
 

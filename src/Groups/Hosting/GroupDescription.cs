@@ -60,7 +60,7 @@ internal static class GroupDescription
         {
             _ when condition.HasFork => null,
             SealerLag.Behind when isWaiting => "The sealer lacks changes that were final, and is getting them back.",
-            SealerLag.LacksChapters => "The sealer lacks older changes that this device does not keep. The group waits until a manager is online.",
+            SealerLag.LacksChapters => "The sealer lacks older changes that this device cannot supply. The group waits until a manager is online.",
             SealerLag.OtherLine => "The sealer follows another history of the group. If that lasts, an owner must take the group over with another sealer.",
             _ => null,
         };

@@ -8,7 +8,7 @@ internal enum SealerLag
     /// <summary>It lacks seals that it can get from this device.</summary>
     Behind,
 
-    /// <summary>It lacks a chapter that this device does not keep.</summary>
+    /// <summary>It lacks a chapter that this device cannot supply.</summary>
     LacksChapters,
 
     /// <summary>It follows a line that this device has declined.</summary>
@@ -126,7 +126,8 @@ internal sealed record GroupCondition
         if (chapter.Index < parts.Holdings.First.Index) return SealerLag.LacksChapters;
         var own = parts.Holdings.Next;
         bool isBehind = chapter == own ? place.Count < parts.Logs.Chapters.CountOf(own) : chapter.Index < own.Index;
-        return isBehind ? SealerLag.Behind : SealerLag.None;
+        if (isBehind) return SealerLag.Behind;
+        return chapter.End is null ? SealerLag.None : SealerLag.LacksChapters;
     }
 
     private static KeyId PersonOf(Roster roster, KeyId key) => roster.FindReader(key) is { Kind: ReaderKind.Device } device ? device.Person : key;

@@ -38,7 +38,12 @@ internal sealed class Absence
     /// <param name="isLevel">True if the device has the same seals as the connected sealer.</param>
     public void Advance(bool isLevel)
     {
-        if (_own.Right < Right.Own) return;
+        if (_own.Right < Right.Own)
+        {
+            (_lastContact, _levelAt, _away) = (null, null, default);
+            _logs.Diary.Remove(Note.Absence);
+            return;
+        }
         long now = _environment.Seconds();
 
         // An idle connection causes no steps. The elapsed time counts, because on most systems it stops while the device sleeps.

@@ -56,6 +56,29 @@ public sealed class RecoveryTests
     }
 
     [Fact]
+    public void Members_who_cannot_supply_a_restored_relays_missing_chapter_say_so_until_an_owner_comes()
+    {
+        var (cat, backup) = (_network.Join("cat1"), Relay.Store.Copy());
+        _network.Disconnect(cat);
+        Ann.Take("a");
+        _network.Settle();
+        Ann.TakeOver(Relay);
+        var newcomer = _network.Join("dan1");
+        Relay.Restart(backup);
+        newcomer.Take("d");
+        foreach (var member in new[] { newcomer, cat })
+        {
+            _network.Connect(member, Relay);
+            _network.Settle();
+            Assert.Contains("lacks older changes", Assert.Single(TroublesOf(member)).Text, StringComparison.Ordinal);
+        }
+
+        _network.Sync(Relay, Ann);
+        Assert.Equal(["a", "d"], cat.FinalSeats.Keys);
+        Assert.All([newcomer, cat], member => Assert.Empty(TroublesOf(member)));
+    }
+
+    [Fact]
     public void An_undone_write_is_reported_for_a_week_although_its_device_restarts_before_and_after_it_has_read_the_new_line()
     {
         var bob = _network.Join("bob1");
