@@ -1,5 +1,6 @@
 using Hhs.Actors.Tests;
 using Hhs.Node.Output;
+using Hhs.Node.Tests.Commands;
 
 namespace Hhs.Node.Tests.Groups;
 
@@ -40,9 +41,46 @@ public sealed class ReleasedGroupTests
             && failed.Errors.Contains("update", StringComparison.OrdinalIgnoreCase);
     }
 
-    private static async Task<string> RunAsync(string released, DataFolder data, params string[] arguments)
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_released_devices_change_of_the_phrase_harms_no_group_of_its_user()
+    {
+        string released = ReleasedProgram.Before(3441, "groups");
+        using DataFolder server = new(), laptop = new(), phone = new();
+        await using var relay = server.StartHere("relay", "--listen", "ws://127.0.0.1:0", "--json");
+        string address = Club.AddressIn(await relay.LineWithAsync("listening"));
+        await laptop.FoundAsync("--sealer", address);
+        await laptop.JsonAsync("create", "text", "diary", "--private");
+        await laptop.JsonAsync("insert", "diary", "0", "zebras");
+        await laptop.JsonAsync("sync", "--peer", address);
+        string oldWords = (await laptop.JsonAsync("id", "--words"))[0].Text("words");
+        await TypeAsync(released, phone, oldWords, "device", "add", "--peer", address);
+        await laptop.JsonAsync("sync");
+
+        string newWords = (await laptop.JsonAsync("id", "--new-words"))[0].Text("words");
+        string moved = await TypeAsync(released, phone, newWords, "id", "--new-words", "--typed", "--move", "--yes", "--peer", address);
+        Assert.Contains("diary has moved", moved, StringComparison.Ordinal);
+        await laptop.HhsAsync("sync", "diary");
+        await WritesAsync("a1");
+
+        var followed = await LostDeviceCommandTests.TypeAsync(laptop, newWords, "id", "--new-words", "--typed", "--yes");
+        Assert.Contains("The old phrase still opens and owns this group", followed.Output + followed.Errors, StringComparison.Ordinal);
+        await WritesAsync("a2");
+
+        async Task WritesAsync(string seat)
+        {
+            string entry = await laptop.BookAsync(seat, "Ann");
+            await laptop.JsonAsync("sync", "club");
+            Assert.Equal(("live", true), await laptop.FateAsync(entry));
+        }
+    }
+
+    private static Task<string> RunAsync(string released, DataFolder data, params string[] arguments) => TypeAsync(released, data, null, arguments);
+
+    private static async Task<string> TypeAsync(string released, DataFolder data, string? line, params string[] arguments)
     {
         await using var hhs = HhsProcess.StartOther(released, [.. arguments, "--data", data.Path]);
+        if (line is not null) await hhs.Input.WriteLineAsync(line);
+        hhs.Input.Close();
         string output = await hhs.Output.ReadToEndAsync(TestContext.Current.CancellationToken);
         Assert.True(await hhs.EndAsync() == 0, output + hhs.Errors);
         return output;
