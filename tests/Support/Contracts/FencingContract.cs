@@ -53,6 +53,47 @@ public abstract class FencingContract
     }
 
     [Fact]
+    public void A_former_owner_of_a_group_that_begins_a_log_stores_nothing_and_leaves_the_new_owners_log_of_that_name_alone()
+    {
+        var (older, newer) = OwnersOfOneGroup();
+        newer.Append("next", new byte[] { 1 });
+        Commit(newer, New);
+        older.Append("next", new byte[] { 8 });
+        Fenced(() => Commit(older, Old));
+
+        newer.Append("next", new byte[] { 2 });
+        Commit(newer, New);
+        var reopened = OpenGroup(New);
+        Assert.Equal([1, 2], Enumerable.Range(0, reopened.CountOf("next")).Select(position => (int)reopened.Read("next", position).Span[0]));
+    }
+
+    [Theory]
+    [InlineData("first"), InlineData("next")]
+    public void A_former_owner_of_a_group_deletes_no_log_of_the_new_owner(string log)
+    {
+        var (older, newer) = OwnersOfOneGroup();
+        newer.Append("next", new byte[] { 1 });
+        Commit(newer, New);
+        older.Append(log, new byte[] { 8 });
+        older.Drop(log);
+        Assert.True(Record.Exception(() => Commit(older, Old)) is null or JournalException { Fault: JournalFault.Fenced });
+
+        Assert.Equal(["first", "next"], OpenGroup(New).Logs);
+    }
+
+    [Fact]
+    public void The_owner_of_a_group_drops_a_log_that_a_former_owner_has_acquired_late()
+    {
+        var (_, newer) = OwnersOfOneGroup();
+        Old.Acquire(newer.IdOf("first"));
+        newer.Drop("first");
+        Commit(newer, New);
+
+        Assert.Empty(GroupLogs.Of(New, ObjectId(1)));
+        Assert.Empty(New.Objects);
+    }
+
+    [Fact]
     public void IsLatest_tells_a_writer_that_another_node_has_since_acquired_the_object()
     {
         var older = Old.Acquire(ObjectId(1));
@@ -114,4 +155,29 @@ public abstract class FencingContract
     protected static void Append(IJournal journal, Epoch epoch, params JournalEntry[] entries) => journal.Append([new(ObjectId(1), entries, epoch)]);
 
     protected static void Fenced(Action write) => Assert.Equal(JournalFault.Fenced, Assert.Throws<JournalException>(write).Fault);
+
+    // The group has the log "first", and has moved from the old node to the new one.
+    private (GroupStore Older, GroupStore Newer) OwnersOfOneGroup()
+    {
+        var older = OpenGroup(Old);
+        older.Append("first", new byte[] { 0 });
+        Commit(older, Old);
+        return (older, OpenGroup(New));
+    }
+
+    private static GroupStore OpenGroup(IJournal journal)
+    {
+        var epoch = journal.Acquire(ObjectId(1));
+        return new(journal, ObjectId(1), () =>
+        {
+            if (!((IServerStore)journal).IsLatest(ObjectId(1), epoch)) throw new JournalException(JournalFault.Fenced, "the group has another owner");
+        });
+    }
+
+    private static void Commit(GroupStore store, IJournal journal)
+    {
+        var changes = store.Take();
+        journal.Append(store.Prepare(changes));
+        store.Finish(changes);
+    }
 }

@@ -12,6 +12,7 @@ internal sealed class GroupStore : IGroupStore
     private readonly SortedDictionary<string, GroupLog> _logs = new(StringComparer.Ordinal);
     private readonly List<GroupLogs.Listed> _dropped = [];   // The logs that were dropped since the last commit began.
     private readonly List<GroupLogs.Listed> _obsolete = [];   // The logs that can be deleted at any time.
+    private readonly long _owner;   // It differs between the nodes that have had the group. It is 0 in a store of one process.
     private long _lastGeneration;
 
     /// <summary>The changes of one commit.</summary>
@@ -28,6 +29,7 @@ internal sealed class GroupStore : IGroupStore
         {
             _lastGeneration = Math.Max(_lastGeneration, listed.Generation);
             var epoch = journal.Acquire(listed.Id);
+            _owner = epoch.Number % OwnersMax;
             if (_logs.ContainsKey(listed.Name) || !journal.TryGetSummary(listed.Id, out var summary)) _obsolete.Add(listed);
             else _logs.Add(listed.Name, new(journal, listed, summary) { Epoch = epoch });
         }
@@ -58,7 +60,7 @@ internal sealed class GroupStore : IGroupStore
     public int Append(string log, ReadOnlyMemory<byte> record)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(record.Length, IGroupStore.RecordBytesMax);
-        if (!_logs.TryGetValue(log, out var found)) _logs.Add(log, found = new(_journal, new(_group, ++_lastGeneration, log), stored: null));
+        if (!_logs.TryGetValue(log, out var found)) _logs.Add(log, found = new(_journal, new(_group, NextGeneration(), log), stored: null));
         found.Append(record.Span);
         return found.Count - 1;
     }
@@ -112,8 +114,29 @@ internal sealed class GroupStore : IGroupStore
         // The oldest go first. Otherwise a crash could bring back a log from before an earlier deletion.
         foreach (var log in _obsolete.OrderBy(log => log.Generation).ToArray())
         {
-            GroupLogs.Drop(_journal, log);
+            Delete(log);
             _obsolete.Remove(log);
         }
     }
+
+    // A former owner may still begin or drop a log of the same name. With its own generation, it cannot touch the present owner's.
+    private long NextGeneration() => _lastGeneration = _owner == 0 ? _lastGeneration + 1 : (((_lastGeneration / OwnersMax) + 1) * OwnersMax) + _owner;
+
+    private void Delete(GroupLogs.Listed log)
+    {
+        try
+        {
+            GroupLogs.Drop(_journal, log);
+        }
+        // A former owner may have acquired the log late. Only the present owner takes it back, so it is checked before and after.
+        catch (JournalException refused) when (refused.Fault == JournalFault.Fenced && _requireOwnership is not null)
+        {
+            _requireOwnership();
+            _journal.Acquire(log.Id);
+            _requireOwnership();
+            GroupLogs.Drop(_journal, log);
+        }
+    }
+
+    private const long OwnersMax = 1_000_000;
 }
