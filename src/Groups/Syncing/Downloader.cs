@@ -27,6 +27,12 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
                 _ => MessageCodec.Write((GetPiece)request),
             });
         }
+    }
+
+    /// <summary>Goes on from the newest base if the next chapter is dropped. Call it before <see cref="Advance"/>, because no further step may come.</summary>
+    public void SkipIfUnserved(IReadOnlyList<GroupPeer> peers)
+    {
+        var next = holdings.Next;
         if (holdings.CanSkip && peers.Any(HasDroppedNext) && !peers.Any(peer => access.IsTrusted(peer) && HasMoreOf(peer, next))) holdings.SkipToNewestBase();
     }
 

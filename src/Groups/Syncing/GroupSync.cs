@@ -119,6 +119,7 @@ internal sealed class GroupSync
     public void Advance()
     {
         if (_peers.Count == 0) return;
+        _downloader.SkipIfUnserved(_peers);
         var wanted = _holdings.WantedBases.ToList();
         _downloader.Advance(_peers, wanted);
         var news = (_logs.Forks.Version, _environment.IsFull(), _own.All.Count, wanted.Count, Erasure);

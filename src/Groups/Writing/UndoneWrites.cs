@@ -19,14 +19,13 @@ internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds see
         };
     }
 
-    /// <summary>Takes back the own writes of all chapters that the state does not have yet, on any branch.</summary>
+    /// <summary>Takes back the own writes that the state does not have yet, from all chapters and branches.</summary>
     public void TakeBack(FinalState state)
     {
         _hasGoneBack = true;
 
-        // A device that goes on from a later base has not seen where a takeover has cut the earlier chapters.
-        int first = IsUnchecked ? 0 : logs.Roster.FindChapter(state.Place.ChapterId)!.Index;
-        var writes = seeds.OpenedChapters.Where(chapter => !(logs.Roster.FindChapter(chapter)?.Index < first)).SelectMany(OwnWritesIn);
+        // The chapters before a loaded base count too, because the device has not seen on which branch they have ended.
+        var writes = seeds.OpenedChapters.SelectMany(OwnWritesIn);
         foreach (var write in writes.Where(write => write.Number > state.NumberOf(write.Device)).OrderBy(write => write.Number).ToList())
         {
             if (outbox.Restore(write)) Reported.AddCandidate(write.Id);

@@ -151,6 +151,38 @@ public sealed class AbsenceTests
         Assert.Contains("only an owner", wish.Error?.Detail);
     }
 
+    [Fact]
+    public void A_device_asks_for_the_base_as_soon_as_it_learns_that_its_next_chapter_is_dropped()
+    {
+        _network.Disconnect(_bob);
+        Ann.Take("a");
+        Forget(Ann);
+
+        _network.Connect(_bob, Relay);
+        _network.Settle();
+        Assert.Equal(["a"], _bob.FinalSeats.Keys);
+    }
+
+    [Fact]
+    public void A_device_sends_a_write_again_that_a_restored_relay_has_sealed_in_a_chapter_which_all_others_have_dropped()
+    {
+        _network.Disconnect(_bob);
+        var backup = Relay.Store.Copy();
+        Ann.Take("1");
+        _network.Settle();
+        Ann.Take("2");
+        Forget(Ann);
+        Relay.Restart(backup);
+        _bob.Take("b");
+        _network.Sync(Relay, _bob);
+        _network.Disconnect(_bob);
+
+        _network.Sync(Relay, Ann);
+        _network.Sync(Relay, _bob);
+        Assert.Equal(["1", "2", "b"], Ann.FinalSeats.Keys);
+        Assert.Contains("is sent again", Assert.Single(_bob.Warnings));
+    }
+
     private TestNode Ann => _network.Ann;
 
     private TestNode Relay => _network.Relay;
