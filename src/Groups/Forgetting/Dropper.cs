@@ -86,7 +86,7 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
             if (_known.Head == Roster.Head.Id && _known.First == first) return _known;
             int oldest = logs.Chapters.Stored.Select(Roster.FindChapter).OfType<Chapter>().Append(first).Min(chapter => chapter.Index);
             oldest = Math.Min(oldest, IndexIn(Note.LeftLine) ?? oldest);
-            return _known = (Roster.Head.Id, first, oldest, Roster.Bases.LastOrDefault(each => each.Detail is DecisionDetail.Based { IsNow: true }));
+            return _known = (Roster.Head.Id, first, oldest, Roster.ForgottenAt);
         }
     }
 

@@ -20,12 +20,7 @@ internal static class BaseCodec
         var to = new JsonBuffer();
         WriteText(to, state.Items.Rules.Text);
         WriteCount(to, state.Numbers.Count);
-        foreach (var (device, number) in state.Numbers.Select(each => (Id: each.Key.Hash.ToBytes(), each.Value)).OrderBy(each => each.Id, ByBytes))
-        {
-            to.Add(device);
-            BinaryPrimitives.WriteInt64BigEndian(to.Room(sizeof(long)), number);
-            to.Advance(sizeof(long));
-        }
+        to.Add(state.Numbers.Rows.Span);
         WriteCount(to, state.Items.Maps.Count);
         foreach (string name in state.Items.Maps.Select(map => map.Name).Order(StringComparer.Ordinal))
         {
@@ -56,6 +51,4 @@ internal static class BaseCodec
         WriteCount(to, Encoding.UTF8.GetByteCount(text));
         to.AddUtf8(text);
     }
-
-    private static readonly Comparer<byte[]> ByBytes = Comparer<byte[]>.Create((one, other) => one.AsSpan().SequenceCompareTo(other));
 }

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Collections.Immutable;
 using System.Text;
 using System.Text.Unicode;
 using Hhs.Model.Types.Record;
@@ -21,18 +20,11 @@ internal ref struct BaseReader(ReadOnlySpan<byte> bytes)
         return rules.Maps.Keys.All(name => items[name] is not null) ? new(items, numbers) : null;
     }
 
-    private ImmutableDictionary<KeyId, long>? ReadNumbers()
+    private DeviceNumbers? ReadNumbers()
     {
-        if (!TryReadCount(ContentHash.SizeBytes + sizeof(long), out int count)) return null;
-        var numbers = ImmutableDictionary.CreateBuilder<KeyId, long>();
-        for (ReadOnlySpan<byte> previous = []; count > 0; count--)
-        {
-            var device = Take(ContentHash.SizeBytes);
-            if (device.SequenceCompareTo(previous) <= 0) return null;
-            numbers.Add(new(ContentHash.FromDigest(device)), BinaryPrimitives.ReadInt64BigEndian(Take(sizeof(long))));
-            previous = device;
-        }
-        return numbers.ToImmutable();
+        if (!TryReadCount(DeviceNumbers.RowBytes, out int count)) return null;
+        var rows = Take(count * DeviceNumbers.RowBytes);
+        return DeviceNumbers.AreSorted(rows) ? new(rows.ToArray()) : null;
     }
 
     private List<(string Name, ItemMap Items)>? ReadMaps()
@@ -51,23 +43,46 @@ internal ref struct BaseReader(ReadOnlySpan<byte> bytes)
         return maps;
     }
 
+    // A page interprets this loop, and pays for each call. So the UTF-8 of all texts is checked at once, and keys are decoded at once.
     private ItemMap? ReadItems()
     {
         if (!TryReadCount(ShortestItemBytes, out int count)) return null;
         if (count == 0) return ItemMap.Empty;
-        var (keys, texts) = (new StringBuilder(), new JsonBuffer());
+        var (keyBytes, texts) = (new JsonBuffer(), new JsonBuffer());
         int[] keyStarts = new int[count + 1], textStarts = new int[count + 1], masks = new int[count];
-        string previous = "";
         for (int row = 0; row < count; row++)
         {
-            if (!TryReadText(out var keyText) || !TryReadText(out var item) || !IsItem(item)) return null;
-            string key = Encoding.UTF8.GetString(keyText);
-            if (key.Length >= RecordPayloads.NameUnitsMax || string.CompareOrdinal(key, previous) <= 0) return null;
-            keys.Append(previous = key);
+            if (!TryReadBytes(out var key) || !TryReadBytes(out var item)) return null;
+            keyBytes.Add(key);
             texts.Add(item);
-            (keyStarts[row + 1], textStarts[row + 1], masks[row]) = (keys.Length, texts.Length, 1);
+            (keyStarts[row + 1], textStarts[row + 1], masks[row]) = (keyBytes.Length, texts.Length, 1);
         }
-        return new ItemTable(new(keys.ToString(), keyStarts, texts.Written.ToArray(), textStarts), masks, [count], []).ToMaps()[0];
+
+        // An item begins with a brace, so no character can span two of them.
+        byte[] all = texts.Written.ToArray();
+        if (!Utf8.IsValid(all) || DecodeKeys(keyBytes.Written, keyStarts) is not { } keys) return null;
+        ReadOnlySpan<char> previous = [];
+        for (int row = 0; row < count; row++)
+        {
+            var key = keys.AsSpan(keyStarts[row], keyStarts[row + 1] - keyStarts[row]);
+            if (key.Length >= RecordPayloads.NameUnitsMax || key.SequenceCompareTo(previous) <= 0) return null;
+            if (!IsItem(all.AsSpan(textStarts[row], textStarts[row + 1] - textStarts[row]))) return null;
+            previous = key;
+        }
+        return new ItemTable(new(keys, keyStarts, all, textStarts), masks, [count], []).ToMaps()[0];
+    }
+
+    // Returns all keys in one text, and changes their offsets from bytes to UTF-16 units.
+    private static string? DecodeKeys(ReadOnlySpan<byte> keys, int[] starts)
+    {
+        if (Ascii.IsValid(keys)) return Encoding.ASCII.GetString(keys);
+        for (int row = 1, from = 0; row < starts.Length; row++)
+        {
+            var key = keys[from..starts[row]];
+            if (!Utf8.IsValid(key)) return null;
+            (from, starts[row]) = (starts[row], starts[row - 1] + Encoding.UTF8.GetCharCount(key));
+        }
+        return Encoding.UTF8.GetString(keys);
     }
 
     // The scanner declines a few canonical texts, such as those with long arrays. The parser decides on those.
@@ -86,12 +101,14 @@ internal ref struct BaseReader(ReadOnlySpan<byte> bytes)
         _ => true,
     };
 
-    private bool TryReadText(out ReadOnlySpan<byte> text)
+    private bool TryReadText(out ReadOnlySpan<byte> text) => TryReadBytes(out text) && Utf8.IsValid(text);
+
+    private bool TryReadBytes(out ReadOnlySpan<byte> field)
     {
-        text = [];
+        field = [];
         if (!TryReadCount(1, out int length)) return false;
-        text = Take(length);
-        return Utf8.IsValid(text);
+        field = Take(length);
+        return true;
     }
 
     // A count must fit the remaining bytes, so that it cannot make the reader allocate much more than its input.

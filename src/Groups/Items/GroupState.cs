@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
-
 namespace Hhs.Groups;
 
 /// <summary>The state on which the members of a group agree. A base holds it.</summary>
 /// <param name="Items">The rules and the items.</param>
 /// <param name="Numbers">The highest write number of each device.</param>
-internal sealed record GroupState(GroupItems Items, ImmutableDictionary<KeyId, long> Numbers);
+internal sealed record GroupState(GroupItems Items, DeviceNumbers Numbers);

@@ -6,7 +6,8 @@ internal sealed class BaseChecker(GroupLogs logs, BaseLoader loader)
     private (GroupState? State, byte[]? Key, EncryptedBase? Base) _computed;
 
     /// <summary>The bases of the line that differ from this device's state.</summary>
-    public IEnumerable<Decision> Disputed => logs.Roster.Bases.Where(IsDisputed);
+    public IEnumerable<Decision> Disputed =>
+        logs.Diary.All(Note.CheckedBase).Select(note => logs.Roster.Find(note.Key)).OfType<Decision>().Where(IsDisputed);
 
     public bool IsDisputed(Decision sealedBase) => Find(sealedBase.Id) is { IsTrue: false };
 

@@ -18,7 +18,7 @@ internal sealed class FinalState(ContentHash chapter, GroupState start)
 
     public ChapterPlace Place { get; set; } = ChapterPlace.StartOf(chapter);
 
-    public long NumberOf(KeyId device) => State.Numbers.GetValueOrDefault(device);
+    public long NumberOf(KeyId device) => State.Numbers[device];
 
     /// <summary>Judges the transactions of the chapter's next block.</summary>
     /// <param name="block">The block.</param>

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Hhs.Model.Packing;
 using Hhs.Model.Types.Ruled;
 
@@ -27,7 +26,7 @@ internal sealed class GroupSnapshot
         if (reader.Final is { } read)
         {
             read.Place.Write(fields.Hash(parts.Loader.Origin!.File)).Hash(reader.At).List(reader.Guesses, guess => fields.Hash(guess.Key).Hash(guess.Value));
-            foreach (var state in new[] { read.State, read.Start }) fields.List(state.Numbers, number => fields.KeyId(number.Key).Long(Bounded(number.Value)));
+            fields.Bytes(read.State.Numbers.Rows.Span).Bytes(read.Start.Numbers.Rows.Span);
         }
 
         var writer = new SnapshotWriter();
@@ -51,7 +50,7 @@ internal sealed class GroupSnapshot
         if (!_fields.Flag() || _fields.Hash() != parts.Loader.Origin?.File) return;
         var (place, at) = (ChapterPlace.Read(_fields), _fields.Hash());
         var guesses = _fields.List(() => (Chapter: _fields.Hash(), Key: _fields.Hash()));
-        var (numbers, startNumbers) = (ReadNumbers(), ReadNumbers());
+        var (numbers, startNumbers) = (new DeviceNumbers(_fields.Bytes()), new DeviceNumbers(_fields.Bytes()));
 
         // After a takeover since the snapshot, the diary has the outcome of a rewind that the snapshot would repeat.
         if (!isSameLine || parts.Logs.Roster.FindChapter(place.ChapterId) is not { } chapter) return;
@@ -61,10 +60,4 @@ internal sealed class GroupSnapshot
         parts.Reader.At = at;
         parts.Reader.Replace(new(place.ChapterId, new(items[1], startNumbers)) { State = new(items[0], numbers), Place = place }, isRewind: false);
     }
-
-    // A false base can have any number. Beyond this range they all compare alike with those of writes.
-    private static long Bounded(long number) => Math.Clamp(number, 0, FieldReader.LongMax);
-
-    private ImmutableDictionary<KeyId, long> ReadNumbers() =>
-        ImmutableDictionary.CreateRange(_fields.List(() => KeyValuePair.Create(_fields.KeyId(), _fields.Long())));
 }

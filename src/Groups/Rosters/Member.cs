@@ -1,3 +1,4 @@
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups;
@@ -6,6 +7,7 @@ namespace Hhs.Groups;
 internal sealed class Member(KeyId id)
 {
     private readonly List<(int Number, Right Right, KeyId[] Links)> _history = new(1);
+    private (Right Right, KeyId[]? Links, RuleAuthor? Author) _lastAuthor;
 
     public KeyId Id => id;
 
@@ -45,6 +47,15 @@ internal sealed class Member(KeyId id)
             if (_history[i].Number <= seal) return (_history[i].Right, _history[i].Links);
         }
         return (Right.None, []);
+    }
+
+    /// <summary>Returns her as the rules see her, for a result of <see cref="At"/>. Each of her transactions needs that, so the last is kept.</summary>
+    public RuleAuthor AsAuthor(Right right, KeyId[] links)
+    {
+        if (_lastAuthor.Right == right && _lastAuthor.Links == links) return _lastAuthor.Author!;
+        string[] names = [.. links.Select(link => link.ToString()).Distinct().Order(StringComparer.Ordinal)];
+        _lastAuthor = (right, links, new(id.ToString(), Rights.NameOf(right), names));
+        return _lastAuthor.Author;
     }
 
     public void Change(Right right, Decision decision)

@@ -26,6 +26,9 @@ internal sealed class Reader(NewReader admitted, int number)
     /// <summary>The number of the seal that admitted the reader.</summary>
     public int In => number;
 
+    /// <summary>The position among all stays of the roster.</summary>
+    public int Order { get; set; }
+
     /// <summary>The number of the seal that put the reader out, or the largest number while she is in.</summary>
     public int Out { get; set; } = int.MaxValue;
 

@@ -11,7 +11,8 @@ namespace Hhs.Groups;
 internal sealed class Roster
 {
     private readonly List<Decision> _line = [], _reigns = [], _bases = [], _contests = [];
-    private readonly List<Reader> _stays = [], _openLinks = [];
+    private readonly List<Reader> _openLinks = [];
+    private readonly ReaderStays _stays = new();
     private readonly List<Chapter> _chapters = [];
     private readonly Dictionary<ContentHash, Decision> _byId = [];
     private readonly Dictionary<KeyId, Member> _members = [];
@@ -37,13 +38,16 @@ internal sealed class Roster
 
     public IReadOnlyList<Decision> Bases => _bases;
 
+    /// <summary>The newest base with <c>now</c>, or null.</summary>
+    public Decision? ForgottenAt { get; private set; }
+
     public IReadOnlyList<Decision> Contests => _contests;
 
     /// <summary>The people who have a right.</summary>
     public IEnumerable<Member> Members => _members.Values.Where(member => member.Right > Right.None);
 
     /// <summary>The readers that are in, in the order of their admission.</summary>
-    public IEnumerable<Reader> Readers => _stays.Where(reader => reader.IsIn);
+    public IEnumerable<Reader> Readers => _stays.Present;
 
     public IReadOnlyList<Reader> OpenLinks => _openLinks;
 
@@ -72,7 +76,7 @@ internal sealed class Roster
 
     public Reader? DeviceAt(KeyId key, int seal) => ReaderAt(key, seal) is { Kind: ReaderKind.Device } device ? device : null;
 
-    public IEnumerable<Reader> ReadersAt(int seal) => _stays.Where(reader => reader.IsInAt(seal));
+    public IEnumerable<Reader> ReadersAt(int seal) => _stays.At(seal);
 
     public Chapter? FindChapter(ContentHash id) => Find(id) is { } seal && ChapterAt(seal.Number) is var chapter && chapter.Id == id ? chapter : null;
 
@@ -104,9 +108,10 @@ internal sealed class Roster
     public RuleAuthor? AuthorAt(KeyId device, int seal)
     {
         if (DeviceAt(device, seal) is not { } reader) return null;
-        var (right, links) = _members[reader.Person].At(seal);
+        var member = _members[reader.Person];
+        var (right, links) = member.At(seal);
         if (right < Right.Write) return null;
-        return new(reader.Person.ToString(), Rights.NameOf(right), [.. links.Select(link => link.ToString()).Distinct().Order(StringComparer.Ordinal)]);
+        return member.AsAuthor(right, links);
     }
 
     public bool IsStruck(KeyId person, KeyId device) => _struck.Contains((person, device));
@@ -166,7 +171,7 @@ internal sealed class Roster
     private void PutOut(KeyId key, Decision decision)
     {
         var reader = _readers[key];
-        reader.Out = decision.Number;
+        _stays.End(reader, decision.Number);
         ReaderCount--;
         if (reader.Kind == ReaderKind.Link) _openLinks.Remove(reader);
     }
@@ -183,7 +188,8 @@ internal sealed class Roster
                 _struck.Add((person, device));
                 if (FindReader(device)?.Person != person || FindReader(device)!.Kind != ReaderKind.Device) _members[person].UnknownStrikes++;
                 break;
-            case DecisionDetail.Based:
+            case DecisionDetail.Based(_, var isNow):
+                if (isNow) ForgottenAt = decision;
                 _bases.Add(decision);
                 Present.Bases.Add(decision);
                 break;

@@ -120,6 +120,8 @@ internal sealed class RosterLog
         _positions.RemoveRange(number - 1, _positions.Count - number + 1);
     }
 
-    private const string Name = "roster";
+    /// <summary>The name of the log in the store.</summary>
+    public const string Name = "roster";
+
     private const int SealsCached = 8;
 }

@@ -55,6 +55,15 @@ public sealed class BaseCodecTests
     }
 
     [Fact]
+    public void A_base_is_not_read_if_a_character_spans_two_keys()
+    {
+        byte[] split = BaseWith(Stock, ("a?", "{}"), ("?b", "{}"));
+        Assert.NotNull(BaseCodec.TryRead(BaseWith(Stock, ("aé", "{}"), ("b", "{}"))));
+        foreach (byte half in (byte[])[0xA9, 0xC3]) split[Array.LastIndexOf(split, (byte)'?')] = half;
+        Assert.Null(BaseCodec.TryRead(split));
+    }
+
+    [Fact]
     public void A_damaged_base_is_refused_or_is_the_canonical_form_of_a_usable_state()
     {
         var tagged = Transact(Stock, RuledPayloads.Put("ink", Literal.Map.Of(("n", 10), ("tags", new Literal.Array("é\"", 1.5, true)))));
