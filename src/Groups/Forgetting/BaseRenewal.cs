@@ -23,6 +23,9 @@ internal sealed class BaseRenewal(GroupLogs logs, OwnKeys own, GroupReader reade
         else if (IsDue(_known.Ended.With(present, work: 0), isUrgent) && environment.HasCome(_notBefore)) writer.EndChapter();
     }
 
+    /// <summary>Returns the work for which a base of so many items is written before its time.</summary>
+    public static int WorkFor(int items) => Math.Max(WorkMin, items / ItemsPerTransaction);
+
     private Roster Roster => logs.Roster;
 
     private void WriteBase()
@@ -35,12 +38,15 @@ internal sealed class BaseRenewal(GroupLogs logs, OwnKeys own, GroupReader reade
     private Backlog EndedSince(Decision newest) => Roster.Chapters.Skip(Roster.ChapterAt(newest.Number).Index).SkipLast(1)
         .Aggregate(default(Backlog), (backlog, chapter) => backlog.With(logs.Chapters.Of(chapter), KeyWork));
 
+    // A newcomer checks each chapter's key, with one X25519 for each reader.
+    private int KeyWork => Math.Max(KeyWorkMin, Roster.ReaderCount / ReadersPerTransaction);
+
     private bool IsDue(Backlog backlog, bool isUrgent)
     {
         if (isUrgent) return backlog.Work > 0;
         if (backlog.Bytes > BytesMin && backlog.Bytes > (long)loader.Newest!.Pieces.Length * GroupLimits.PieceBytes) return true;
         var items = reader.Final!.Start.Items;
-        return backlog.Work >= WorkMin && backlog.Work >= items.Maps.Sum(map => items[map.Name]!.Count) / ItemsPerTransaction;
+        return backlog.Work >= WorkMin && backlog.Work >= WorkFor(items.Maps.Sum(map => items[map.Name]!.Count));
     }
 
     // It uses only this device's clock. If that differed much from the sealer's, each transaction would cause a base.
@@ -59,7 +65,7 @@ internal sealed class BaseRenewal(GroupLogs logs, OwnKeys own, GroupReader reade
 
     // A base costs its author one upload of all items. This bounds that cost for each transaction.
     private const int ItemsPerTransaction = 32;
-    private const int KeyWork = 16, BytesMin = 1 << 20;
+    private const int KeyWorkMin = 16, ReadersPerTransaction = 6, BytesMin = 1 << 20;
 
     // An import would otherwise cause one base after the other.
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
