@@ -31,6 +31,8 @@ internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
         [
             new("group 20000 3 --alone", TimeoutMinutes: 45),
             new("group-aims", TimeoutMinutes: 20),
+            new("group-newcomer", TimeoutMinutes: 20),
+            new("group-years", TimeoutMinutes: 20),
             new("crowd 200 away", TimeoutMinutes: 20),
             .. CompanySteps.Where(step => step.Words[0] is "rush" or "warm" or "efcore"),
             .. CompanyDeviceSteps.Where(step => step.Words[0] is "first-sync" or "catalogue"),
@@ -70,6 +72,8 @@ internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
             new("crowd 3", TimeoutMinutes: 10),
             new("group 30 0 app --alone --guests=3", TimeoutMinutes: 10),
             new("group-aims 10 2 2 2 1 final relay write --tiered", TimeoutMinutes: 10),
+            new("group-newcomer 20 2 5 1 app", TimeoutMinutes: 10),
+            new("group-years 4 5 100 10", TimeoutMinutes: 10),
             new("tab 10 1", TimeoutMinutes: 10),
             new("soak 1000 100 1000", TimeoutMinutes: 10),
         ]),

@@ -1,6 +1,5 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Bench.RuledSpaces;
 using Hhs.Groups;
 using Hhs.Groups.Tests;
@@ -8,24 +7,17 @@ using Hhs.Groups.Tests;
 namespace Hhs.Bench.GroupAims;
 
 /// <summary>A copy of a <see cref="ClubHistory"/> on its founder's node, which seals. Each measured device gets a copy of its own.</summary>
-internal sealed class Club(HhsNode node, GroupHandle group) : IAsyncDisposable
+internal sealed class Club(HhsNode node, GroupHandle group, int storedSeals) : IAsyncDisposable
 {
     public static async Task<Club> StartAsync(MemoryGroupStore logs, params string[] origins)
     {
         var journal = new MemoryJournal();
-        Histories.Store([ClubHistory.Create], journal);
-        var store = new GroupStore(journal, ClubHistory.Create.Hash);
-        foreach (string log in logs.Logs)
-        {
-            for (int position = 0; position < logs.CountOf(log); position++) store.Append(log, logs.Read(log, position));
-        }
-        journal.Append(store.Prepare(store.Take()));
-
+        new LogMirror(journal, ClubHistory.Create).Follow(logs);
         var node = await HhsNode.StartAsync(new()
         {
             Store = journal, Identity = ClubHistory.Founder.Signing, Listen = [new("ws://127.0.0.1:0")], Transport = new() { Origins = origins },
         });
-        return new(node, new(await node.FollowAsync(ClubHistory.Create.Hash)));
+        return new(node, new(await node.FollowAsync(ClubHistory.Create.Hash)), logs.CountOf(RosterLog.Name));
     }
 
     /// <summary>Returns the first screen of a further guest, before her first write.</summary>
@@ -36,6 +28,9 @@ internal sealed class Club(HhsNode node, GroupHandle group) : IAsyncDisposable
     }
 
     public Task<string> InviteAsync() => group.Object.InviteAsync(MemberRight.Write);
+
+    /// <summary>Returns true if a base was sealed since the start.</summary>
+    public async Task<bool> HasNewBaseAsync() => (await group.LogAsync()).Seals.Any(seal => seal.Number > storedSeals && seal.Action == "base");
 
     public Task RemoveAsync(int guest) => group.RemoveAsync(ClubHistory.PersonOf(guest));
 

@@ -6,12 +6,16 @@ namespace Hhs.Bench.GroupAims;
 /// <summary>Writes each <see cref="ClubHistory"/> once, and keeps it in a folder for the other rows and for later runs.</summary>
 internal sealed class ClubHistories(TextWriter output, string folder)
 {
-    public MemoryGroupStore Of(GroupShape shape)
+    /// <summary>Returns the folder that a command line names, or null.</summary>
+    public static string? FolderIn(string[] words) => words.LastOrDefault(word => word.StartsWith(Option, StringComparison.Ordinal))?[Option.Length..];
+
+    /// <inheritdoc cref="ClubHistory.Write"/>
+    public MemoryGroupStore Of(GroupShape shape, int? since = null)
     {
-        string file = Path.Combine(Directory.CreateDirectory(folder).FullName, $"club-{shape.Posts}-{shape.Guests}");
+        string file = Path.Combine(Directory.CreateDirectory(folder).FullName, $"club-{shape.Posts}-{shape.Guests}-since-{since}");
         if (File.Exists(file)) return Load(file);
         var before = Environment.CpuUsage.TotalTime;
-        var logs = ClubHistory.Write(shape);
+        var logs = ClubHistory.Write(shape, since);
         double seconds = (Environment.CpuUsage.TotalTime - before).TotalSeconds;
         output.WriteLine($"Wrote a group of {shape.Posts:N0} posts and {shape.Guests:N0} guests in {seconds:0.0} s.");
         Save(logs, $"{file}.new");
@@ -41,4 +45,6 @@ internal sealed class ClubHistories(TextWriter output, string folder)
         while (reader.BaseStream.Position < reader.BaseStream.Length) logs.Append(reader.ReadString(), reader.ReadBytes(reader.ReadInt32()));
         return logs;
     }
+
+    public const string Option = "--histories=";
 }

@@ -26,7 +26,9 @@ internal sealed class ClubHistory
 
     private ClubHistory()
     {
-        var environment = new GroupEnvironment(() => [Founder], () => DateTimeOffset.UtcNow, () => TimeSpan.Zero, SystemRandom.Instance, (_, _) => { });
+        // A second passes with each write, because the founder pauses between two bases.
+        var environment = new GroupEnvironment(
+            () => [Founder], () => DateTimeOffset.UtcNow, () => TimeSpan.FromSeconds(_writes), SystemRandom.Instance, (_, _) => { });
         _replica = GroupReplica.TryOpen(Create, _store, new GroupView(Create.Hash, SystemRandom.Instance), environment, snapshot: null, out _)!;
         Decide(_replica.Actions.Found(GroupLog.Rules));
     }
@@ -36,13 +38,15 @@ internal sealed class ClubHistory
     public static Entry Create { get; } =
         Entry.Make(GroupCreate.PayloadOf(Founder, CardsOf(0, Founder), Founder.Signing.KeyId, new byte[GroupCrypto.KeyBytes]), Position.Empty);
 
-    public static MemoryGroupStore Write(GroupShape shape)
+    /// <summary>Returns the logs. The founder writes bases by herself, and a further one before the last <paramref name="since"/> posts.</summary>
+    public static MemoryGroupStore Write(GroupShape shape, int? since)
     {
         var history = new ClubHistory();
         for (int post = 0; post < shape.Posts; post++)
         {
             while (history._joined < Math.Min(shape.Guests, 1 + (2L * shape.Guests * post / shape.Posts))) history.Join(++history._joined);
             if (post == shape.Posts * 3 / 4 && shape.Guests > 0) history.RemoveFirstGuest();
+            if (post == shape.Posts - since) history.WriteBase();
             history.Post(post, isReply: post % 5 == 4 && post < shape.Posts - GroupScreen.PageSize);
         }
         return history._store;
@@ -72,6 +76,13 @@ internal sealed class ClubHistory
     {
         Decide(_replica.Actions.Take(KeyId.Parse(_members[1].Person), Right.None));
         _members.RemoveAt(1);
+    }
+
+    private void WriteBase()
+    {
+        Decide(_replica.Actions.EndChapter());
+        if (_replica.Roster.Present.Bases.Count == 0) _replica.Parts.BaseWriter.Write(_replica.Parts.Reader.Final!.Start, _replica.PresentKey!);
+        _replica.Advance();
     }
 
     private void Post(int number, bool isReply)

@@ -9,7 +9,7 @@ internal sealed record GroupAimsOptions(int Posts, int Members, int Online, int 
     public string[] Rows => Words.Any(AllRows.Contains) ? [.. AllRows.Where(Words.Contains)] : AllRows;
 
     /// <summary>The folder that keeps the groups' histories for later runs, or null.</summary>
-    public string? Histories => Words.LastOrDefault(word => word.StartsWith(HistoriesOption, StringComparison.Ordinal))?[HistoriesOption.Length..];
+    public string? Histories => ClubHistories.FolderIn(Words);
 
     /// <summary>True if the measured relays and apps keep tiered compilation. They then start sooner, but their times vary more.</summary>
     public bool IsTiered => Words.Contains(TieredOption);
@@ -20,8 +20,8 @@ internal sealed record GroupAimsOptions(int Posts, int Members, int Online, int 
     /// <summary>Returns the reason why the scenario cannot run, or null.</summary>
     public string? FindError()
     {
-        if (Words.FirstOrDefault(word => !AllRows.Contains(word) && word != TieredOption && word != HistoriesOption + Histories) is { } unknown)
-            return $"unknown '{unknown}': use {string.Join(", ", AllRows)}, {TieredOption} or {HistoriesOption}FOLDER";
+        if (Words.FirstOrDefault(word => !AllRows.Contains(word) && word != TieredOption && word != ClubHistories.Option + Histories) is { } unknown)
+            return $"unknown '{unknown}': use {string.Join(", ", AllRows)}, {TieredOption} or {ClubHistories.Option}FOLDER";
         if (Posts < GroupScreen.PageSize) return $"POSTS must be at least {GroupScreen.PageSize}";
         if (Members is < 2 or > 2_000) return "MEMBERS must be from 2 to 2000";
         if (Online < 1 || Writes < 1 || Rounds < 1) return "ONLINE, WRITES and ROUNDS must be at least 1";
@@ -29,7 +29,7 @@ internal sealed record GroupAimsOptions(int Posts, int Members, int Online, int 
         return hasPages && Site.Folder is null ? "pages need 'dotnet publish src/Tab -c Release -o artifacts/tab'" : null;
     }
 
-    private const string HistoriesOption = "--histories=", TieredOption = "--tiered";
+    private const string TieredOption = "--tiered";
 
     private static readonly string[] AllRows = ["final", "relay", "write", "visit", "removal", "sync"];
 }
