@@ -69,8 +69,12 @@ internal sealed class Welcomer(GroupLogs logs, OwnKeys own, ReceivedSecrets secr
     }
 
     private IEnumerable<KeyId> SealedAuthorsFor(Reader reader) =>
-        Roster.Chapters.Skip((NeedsOnlySecret(reader) ? NewestBaseChapter : Roster.ChapterAt(reader.In)).Index).SelectMany(chapter =>
+        Roster.Chapters.Skip(FirstChapterFor(reader)).SelectMany(chapter =>
             logs.Chapters.Of(chapter).WelcomesFor(reader.Key).Where(welcome => !(welcome.Block > chapter.Last?.Count)).Select(welcome => welcome.Author));
+
+    // A link can be years old, so only the chapters that are still here can have its welcomes.
+    private int FirstChapterFor(Reader reader) =>
+        Math.Max((NeedsOnlySecret(reader) ? NewestBaseChapter : Roster.ChapterAt(reader.In)).Index, loader.FirstChapter?.Index ?? 0);
 
     // Returns the seeds with the newest last, or null. Those of dropped chapters are left out, if a later base makes up for them.
     private List<byte[]>? SeedsFor(Reader reader)
