@@ -27,7 +27,7 @@ internal sealed class DialCheck(PeerWorld world)
     /// <summary>Tells a peer to dial at once. That resets its back-off, so its earlier dials no longer count as too fast.</summary>
     public void DialNow(HonestPeer caller)
     {
-        foreach (var (_, pair) in _pairs.Where(each => each.Key.From == caller.Name)) pair.Dials.Clear();
+        ResetPauses(caller);
         caller.Tab.DialNow();
     }
 
@@ -46,6 +46,12 @@ internal sealed class DialCheck(PeerWorld world)
         if (!AreAllConnected()) world.Until(PostponedSecondsMax, AreAllConnected);
 
         bool AreAllConnected() => Kept().TrueForAll(kept => kept.State.IsConnected);
+    }
+
+    /// <summary>Forgets a peer's dials, because its back-off starts again.</summary>
+    public void ResetPauses(HonestPeer caller)
+    {
+        foreach (var (_, pair) in _pairs.Where(each => each.Key.From == caller.Name)) pair.Dials.Clear();
     }
 
     /// <summary>Checks a minute in which nothing went wrong.</summary>

@@ -11,6 +11,7 @@ public class GroupTests
     {
         var counters = RunSeeds(Plan.FirstWithGroup, 8);
         string[] situations = ["joins", "removals", "restored sealers", "crashes in a write", "crashes after a commit", "writes that are in the review"];
+        situations = [.. situations, "calls to forget", "erased traces that were searched for"];
         Assert.All(situations, situation => Assert.NotEqual(0, counters[situation]));
     }
 
@@ -19,6 +20,7 @@ public class GroupTests
     {
         var counters = RunSeeds(Plan.FirstWithGroup + 8, Edition.Of(400, small: 100));
         string[] situations = ["final writes that a takeover has undone", "revoked devices", "second devices", "starts with a snapshot"];
+        situations = [.. situations, "crashes between a commit and its deletions", "drops without a call", "moves to another relay", "states given up for a base"];
         Assert.All(situations, situation => Assert.NotEqual(0, counters[situation]));
     }
 

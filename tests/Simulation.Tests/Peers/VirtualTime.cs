@@ -9,11 +9,14 @@ internal sealed class VirtualTime(World world) : TimeProvider
     /// <summary>By how much the wall clock is wrong. Timers are not affected.</summary>
     public TimeSpan Error { get; set; }
 
+    /// <summary>The time that has passed only on the wall clock.</summary>
+    public TimeSpan Skipped { get; set; }
+
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
     public override long GetTimestamp() => world.Now.Ticks;
 
-    public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch.AddYears(57) + world.Now + Error;
+    public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch.AddYears(57) + world.Now + Skipped + Error;
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {

@@ -9,6 +9,8 @@ namespace Hhs.Simulation.Tests.Peers.Groups;
 /// <summary>The world of one run: a group, its members' devices, and a relay.</summary>
 internal sealed class Club
 {
+    private readonly List<ClubPeer> _sealers = [], _formerRelays = [];
+
     public Club(Plan plan, PeerWorld world)
     {
         World = world;
@@ -18,19 +20,20 @@ internal sealed class Club
         random.Shuffle(later);
         foreach (string name in First.Concat(later).Take(plan.Honest)) AddDevice(name, random);
         Sealer = plan.Open == GroupPlan.RelaySeals ? Relay : Founder;
+        _sealers.Add(Sealer);
     }
 
     public PeerWorld World { get; }
 
     public ContentHash Id { get; private set; }
 
-    public ClubPeer Relay { get; }
+    public ClubPeer Relay { get; private set; }
 
-    public ClubPeer Sealer { get; }
+    public ClubPeer Sealer { get; private set; }
 
     public List<ClubPeer> Devices { get; } = [];
 
-    public IEnumerable<ClubPeer> Peers => Devices.Prepend(Relay);
+    public IEnumerable<ClubPeer> Peers => Devices.Prepend(Relay).Concat(_formerRelays);
 
     /// <summary>The owner's first device. It is never removed.</summary>
     public ClubPeer Founder => Devices[0];
@@ -43,8 +46,19 @@ internal sealed class Club
     /// <summary>The changes of members whose callers still wait.</summary>
     public List<MemberCall> Calls { get; } = [];
 
-    /// <summary>Only such a sealer can contradict itself, and so make an owner take over.</summary>
-    public bool WasSealerRestored => Sealer.Restores > 0;
+    /// <summary>Only such a sealer can contradict itself.</summary>
+    public bool WasSealerRestored => _sealers.Exists(sealer => sealer.Restores > 0);
+
+    /// <summary>True if an owner may have taken over, which can undo final writes.</summary>
+    public bool MayGoBack => WasSealerRestored || _sealers.Count > 1;
+
+    /// <summary>The texts that the founder has deleted before a finished call to forget.</summary>
+    public List<(string Text, ClubWrite Deletion)> Erased { get; } = [];
+
+    /// <summary>The chapter of each sealed transaction, by the end of its signature in hex.</summary>
+    public SortedDictionary<string, ContentHash> Transactions { get; } = new(StringComparer.Ordinal);
+
+    public event Action<ClubPeer>? Added;
 
     public RuledCounters Counters { get; } = new();
 
@@ -61,6 +75,18 @@ internal sealed class Club
         Relay.Follow();
         Founder.Apply(new GroupMessages.Found(ClubRules.Text));
         Founder.Apply(new SpaceMessages.Write(ClubRules.Opening));
+    }
+
+    /// <summary>Starts an empty relay, which the founder is about to make the sealer.</summary>
+    public ClubPeer MoveToNewRelay()
+    {
+        _formerRelays.Add(Relay);
+        Sealer = Relay = new(this, World.AddHonest($"relay{_sealers.Count + 1}"), person: null);
+        Relay.Peer.Time.Skipped = Founder.Peer.Time.Skipped;
+        _sealers.Add(Sealer);
+        Added?.Invoke(Relay);
+        Relay.Follow();
+        return Relay;
     }
 
     /// <summary>Schedules a step, or the rest of one.</summary>

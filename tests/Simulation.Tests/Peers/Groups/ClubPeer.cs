@@ -1,3 +1,4 @@
+using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
@@ -12,6 +13,7 @@ namespace Hhs.Simulation.Tests.Peers.Groups;
 internal sealed class ClubPeer
 {
     private readonly Club _club;
+    private bool _isLost;
 
     /// <param name="club">The club.</param>
     /// <param name="peer">The process and its disk.</param>
@@ -52,6 +54,15 @@ internal sealed class ClubPeer
     /// <summary>It dies after so many further steps that change its disk, before anybody hears of the last one. Null for never.</summary>
     public int? CommitsBeforeCrash { get; set; }
 
+    /// <summary>The writes to its disk that still succeed once a base is on its way. Null if it does not crash then.</summary>
+    public int? WritesAfterNextBase { get; set; }
+
+    /// <summary>True once it has given up its state for a base. It may then not know the outcome of a write.</summary>
+    public bool HasSkipped { get; set; }
+
+    /// <summary>True once it has warned that a takeover has undone writes which it had dropped.</summary>
+    public bool HasReportedLoss { get; set; }
+
     /// <summary>The group in its memory, or null if the peer is down or has not loaded it.</summary>
     public GroupContext? Group => (Host?.Machine as GroupMachine)?.Context;
 
@@ -67,11 +78,30 @@ internal sealed class ClubPeer
         if (Peer.IsUp) Peer.Follow(_club.Id);
     }
 
+    public void GoOnline()
+    {
+        _club.World.Dials.ResetPauses(Peer);
+        Peer.Tab.SetOnline(true);
+    }
+
+    /// <summary>Ends the peer for good.</summary>
+    public void Lose()
+    {
+        _isLost = true;
+        Peer.Die();
+    }
+
+    /// <summary>Searches its file, including deleted data. The journal has a group's records in Base64, which spells the same bytes in three ways.</summary>
+    public bool Holds(byte[] bytes) => Peer.Disk.Contains(bytes) || Enumerable.Range(0, 3).Any(skipped =>
+        Peer.Disk.Contains(Encoding.ASCII.GetBytes(Convert.ToBase64String(bytes, skipped, (bytes.Length - skipped) / 3 * 3))));
+
     public void Restart()
     {
-        if (Peer.IsUp) return;
-        (Peer.Disk.WritesBeforeCrash, CommitsBeforeCrash) = (null, null);
+        if (Peer.IsUp || _isLost) return;
+        (Peer.Disk.WritesBeforeCrash, CommitsBeforeCrash, WritesAfterNextBase) = (null, null, null);
         Peer.Restart();
+        var diaries = Actors.Journal.GroupLogs.Of(Peer.Tab.Journal, _club.Id).Where(log => log.Name.StartsWith("diary/", StringComparison.Ordinal));
+        if (diaries.Count(log => Peer.Tab.Journal.TryGetSummary(log.Id, out _)) > 1) _club.Counters.Add("crashes between a commit and its deletions");
         if (Peer.Tab.Journal.Persistent?.Snapshots?.Read(_club.Id) is not null) _club.Counters.Add("starts with a snapshot");
         if (Follows) Follow();
     }

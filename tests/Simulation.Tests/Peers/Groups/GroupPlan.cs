@@ -16,7 +16,11 @@ internal static class GroupPlan
         Add(ClubMembers.Join, 1, within: 1);
         Add(ClubMembers.Join, devices - random.Next(2, 4), within: Seconds / 2);
         foreach (string step in ClubMembers.Rare.Concat(ClubFaults.All).Where(_ => random.Next(5) < 2)) Add(step, random.Pick([1, 1, 2, 3]));
-        return new(seed, devices, Kind, random.Next(3) == 0 ? DeviceSeals : RelaySeals, [.. steps.OrderBy(step => step.At)]);
+        string sealer = random.Next(3) == 0 ? DeviceSeals : RelaySeals;
+        Add(ClubForgetting.Forget, random.Pick([0, 0, 1, 1, 2]));
+        Add(ClubForgetting.Absence, random.Pick([0, 0, 0, 1]));
+        Add(ClubMove.Move, random.Pick([0, 0, 0, 1]));
+        return new(seed, devices, Kind, sealer, [.. steps.OrderBy(step => step.At)]);
 
         void Add(string name, int times, double within = Seconds)
         {

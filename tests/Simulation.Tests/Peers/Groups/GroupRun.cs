@@ -1,3 +1,4 @@
+using Hhs.Groups;
 using Hhs.Simulation.Tests.Peers.Ruled;
 
 namespace Hhs.Simulation.Tests.Peers.Groups;
@@ -9,7 +10,7 @@ internal sealed class GroupRun
     private readonly Random _random;
     private readonly Club _club;
     private readonly SettledCheck _settled;
-    private readonly Dictionary<HonestPeer, (ClubPeer Peer, StepCheck Check)> _peers;
+    private readonly Dictionary<HonestPeer, (ClubPeer Peer, StepCheck Check)> _peers = [];
     private readonly Dictionary<ClubPeer, long> _diskChanges = [];
     private readonly HashSet<(TimeSpan, string)> _warnings = [];
 
@@ -17,8 +18,8 @@ internal sealed class GroupRun
     {
         (_plan, _random, _club) = (plan, new(~plan.Seed), new(plan, world));
         _settled = new(_club);
-        _peers = _club.Peers.ToDictionary(peer => peer.Peer, peer => (peer, new StepCheck(_club, peer)));
-        foreach (var peer in _club.Peers) peer.Peer.Warned += OnWarned;
+        foreach (var peer in _club.Peers) Watch(peer);
+        _club.Added += Watch;
         world.Stepped = OnStepped;
     }
 
@@ -48,7 +49,8 @@ internal sealed class GroupRun
         if (Settle() is { } unsettled) return unsettled;
         _club.Calls.Clear();
         new ClubMembers(_club, _random).JoinNext(_club.Founder);
-        return Settle() ?? WriteLast() ?? FindChatter() ?? CheckWrites() ?? new RelayCheck(_club).FindSecret();
+        return Settle() ?? WriteLast() ?? FindChatter() ?? CheckWrites()
+            ?? new RelayCheck(_club).FindSecret() ?? new ErasureCheck(_club).FindRemains();
     }
 
     private void Run(Step step)
@@ -56,8 +58,15 @@ internal sealed class GroupRun
         _club.Trace($"* {step}");
         var random = new Random(step.Seed);
         bool isKnown = new ClubWrites(_club, random).Run(step.What) || new ClubMembers(_club, random).Run(step.What)
-            || new ClubFaults(_club, random).Run(step.What);
+            || new ClubFaults(_club, random).Run(step.What) || new ClubForgetting(_club, random).Run(step.What)
+            || new ClubMove(_club, random).Run(step.What);
         if (!isKnown) throw new ArgumentException($"there is no step '{step.What}'", nameof(step));
+    }
+
+    private void Watch(ClubPeer peer)
+    {
+        _peers.Add(peer.Peer, (peer, new(_club, peer)));
+        peer.Peer.Warned += warning => OnWarned(peer, warning);
     }
 
     private void OnStepped(HonestPeer stepped)
@@ -66,11 +75,17 @@ internal sealed class GroupRun
         bool hasCommitted = _diskChanges.GetValueOrDefault(peer) != stepped.Disk.Changes;
         _diskChanges[peer] = stepped.Disk.Changes;
         if (hasCommitted && peer.CommitsBeforeCrash-- == 0) stepped.Die();
+        if (peer is { WritesAfterNextBase: { } writes, Group: { } group } && IsNearDrop(group.Replica))
+            (stepped.Disk.WritesBeforeCrash, peer.WritesAfterNextBase) = (writes, null);
         if (check.Look() is { } broken) World.Found(broken);
     }
 
-    private void OnWarned(string warning)
+    private static bool IsNearDrop(GroupReplica replica) =>
+        replica.Parts.Logs.Requests.List.Entries.Any(entry => entry.Body is Request.Base) || !replica.Parts.Dropper.HasForgotten;
+
+    private void OnWarned(ClubPeer peer, string warning)
     {
+        peer.HasReportedLoss |= warning.Contains("cannot be repeated", StringComparison.Ordinal);
         if (warning.Contains("a call has failed", StringComparison.Ordinal)) World.Found(new("exception", warning));
         if (warning.Contains("was final", StringComparison.Ordinal) && !_warnings.Add((World.World.Now, warning))) World.Found(new("twice", warning));
     }

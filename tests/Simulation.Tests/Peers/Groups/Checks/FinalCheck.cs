@@ -22,7 +22,11 @@ internal sealed class FinalCheck(Club club, ClubPeer device)
     {
         var reign = replica.Roster.Reigns[^1];
         string[] undone = _kept.Restores == device.Restores ? [.. _kept.Receipts.Except(receipts)] : [];
-        if (undone is [var first, ..] && _kept.Reign == reign.Id) return new("final", $"{first} was final on {device.Name}, and is gone without a takeover");
+
+        // A restored sealer's fork leaves no proof in a dropped chapter. A device then leaves its branch for a base.
+        bool mayLeaveBranch = club.WasSealerRestored && device.HasSkipped;
+        if (undone is [var first, ..] && _kept.Reign == reign.Id && !mayLeaveBranch)
+            return new("final", $"{first} was final on {device.Name}, and is gone without a takeover");
 
         // After a takeover, a device shows its old state until it can read the new line.
         if (!(replica.Parts.Reader.Chapter?.Start >= reign.Number)) return null;

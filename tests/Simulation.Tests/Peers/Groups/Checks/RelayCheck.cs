@@ -16,9 +16,7 @@ internal sealed class RelayCheck(Club club)
         return keys.Any(Holds) ? new("plain", "the relay holds a key") : null;
     }
 
-    // The journal has a group's records in Base64, which spells the same bytes in three ways.
-    private bool Holds(byte[] bytes) => club.Relay.Peer.Disk.Contains(bytes) || Enumerable.Range(0, 3).Any(skipped =>
-        club.Relay.Peer.Disk.Contains(Encoding.ASCII.GetBytes(Convert.ToBase64String(bytes, skipped, (bytes.Length - skipped) / 3 * 3))));
+    private bool Holds(byte[] bytes) => club.Relay.Holds(bytes);
 
     private static readonly string[] Texts = [ClubRules.Secret, ClubRules.Receipts, "Only its holder", "transact"];
 }

@@ -13,7 +13,7 @@ internal sealed class SettledCheck(Club club)
             if (WhyUnsettled(peer, founder) is { } why) return new("progress", $"{peer.Name} {why}");
         }
         // The link of a guest can be lost with a sealer's disk. She then waits for a line that has it.
-        var call = club.Calls.Find(call => !club.WasSealerRestored || club.Members.Contains(call.Device));
+        var call = club.Calls.Find(call => !club.MayGoBack || club.Members.Contains(call.Device));
         return call is null ? null : new("call", $"there is no end to {call}");
     }
 
@@ -24,6 +24,8 @@ internal sealed class SettledCheck(Club club)
         if (condition.HasFork) return "knows of a fork that nobody repairs";
         if (replica.Roster.Head.Id != founder.Replica.Roster.Head.Id) return "has another roster than the founder";
         if (replica.Parts.Holdings.Progress != founder.Replica.Parts.Holdings.Progress) return "has other blocks than the founder";
+        if (replica.Parts.Dropper.NeedsScrub) return "has not scrubbed its store";
+        if (!replica.Parts.Dropper.HasForgotten) return replica.Parts.Holdings.HasNewestBase ? "has not forgotten" : "has not forgotten, and lacks the base";
         if (peer == club.Relay) return null;
         if (!condition.IsCurrent) return "cannot read the present chapter";
         if (condition.IsHoldingBack) return "holds its writes back";

@@ -8,11 +8,13 @@ internal sealed class StepCheck(Club club, ClubPeer peer)
 {
     private readonly ChangesCheck? _changes = peer.HasSubscriber ? new(club, peer) : null;
     private (GroupContext? Group, long Changes, ContentHash Head, ChapterPlace? Place, int Forks) _seen;
+    private (GroupParts? Parts, ContentHash? File, int Drops) _origin;
 
     public FinalCheck Final { get; } = new(club, peer);
 
     public Violation? Look()
     {
+        if (peer.Group is { } loaded) WatchOrigin(loaded.Replica.Parts);
         if (peer is not { IsDurable: true, Group: { Replica: var replica } group }) return null;
         if (replica.Sync.Peers.FirstOrDefault(other => other.IsIgnored) is { } ignored)
             return new("honest", $"{peer.Name} ignores {club.Peers.First(other => other.Key == ignored.Node).Name}");
@@ -21,8 +23,24 @@ internal sealed class StepCheck(Club club, ClubPeer peer)
         if (now == _seen) return null;
         if ((now.Head, now.Forks) != (_seen.Head, _seen.Forks)) club.Trace($"{peer.Name} is at {head.Number} {head.Kind} {head.Id.Short}, with {forks} forks");
         _seen = now;
-        bool hasForked = forks > 0 || replica.Roster.Reigns.Count > 1;
+        new ErasureCheck(club).NoteTransactions(replica);
+        bool hasForked = forks > 0 || replica.Roster.Reigns.Any(reign => reign.Detail is DecisionDetail.Reign { IsRepair: true });
         if (hasForked && !club.WasSealerRestored) return new("fork", $"{peer.Name} knows of a fork, but the sealer was never restored");
         return Final.Look(group) ?? _changes?.Look(group);
+    }
+
+    // Loading a base replaces the origin and the state, and dropping only the origin.
+    private void WatchOrigin(GroupParts parts)
+    {
+        if (_origin.Parts != parts) parts.Reader.Replaced += (_, _) => OnReplaced(parts);
+        else if (parts.Dropper.Count > _origin.Drops) club.Counters.Add(parts.Dropper.ForgottenAt is null ? "drops without a call" : "drops after a call");
+        _origin = (parts, parts.Loader.Origin?.File, parts.Dropper.Count);
+    }
+
+    private void OnReplaced(GroupParts parts)
+    {
+        if (_origin.File is null || _origin.File == parts.Loader.Origin!.File) return;
+        peer.HasSkipped = true;
+        club.Counters.Add("states given up for a base");
     }
 }

@@ -17,7 +17,7 @@ internal sealed class WriteCheck(Club club, HashSet<string> everFinal)
     private string? WhatIsWrong(ClubWrite write)
     {
         bool counts = _counted.Contains(write.Receipt);
-        if (!counts && everFinal.Contains(write.Receipt) && !club.WasSealerRestored) return "was final, but does not count";
+        if (!counts && everFinal.Contains(write.Receipt) && !club.MayGoBack) return "was final, but does not count";
         if (write.Id is not { } id) return counts && WasRefused(write) ? "was refused at once, but counts" : null;
         if (write.Device.Group is not { View: var view }) return "is on a device that cannot load the group";
         bool isIn = club.Members.Contains(write.Device);
@@ -26,14 +26,15 @@ internal sealed class WriteCheck(Club club, HashSet<string> everFinal)
             bool isDenied = isIn && view.Show().Settlement.Explain(id) is { IsFinal: false } or { Verdict.IsLive: false };
             if (counts) return isDenied ? "counts, but its device denies that" : Count("count");
             if (write.IsAfterBackup) return Count("were lost with a restored disk");
-            return !isIn && club.WasSealerRestored ? Count("were undone after their device's removal") : "is lost";
+            if (club.MayGoBack && write.Device.HasReportedLoss) return Count("were undone after their drop, with a warning");
+            return !isIn && club.MayGoBack ? Count("were undone after their device's removal") : "is lost";
         }
         if (reason == Outbox.Removed) return Count("are in the review of a removed device");
         if (reason == Outbox.OutcomeUnknown) return MayBeUnknown(write.Device) ? Count("have an unknown outcome") : "has an unknown outcome without a cause";
         return counts ? "is in the review, but counts" : Count("are in the review");
     }
 
-    private bool MayBeUnknown(ClubPeer device) => device.Restores > 0 || device.MayReturn || club.WasSealerRestored;
+    private bool MayBeUnknown(ClubPeer device) => device.Restores > 0 || device.MayReturn || device.HasSkipped || club.WasSealerRestored;
 
     private static bool WasRefused(ClubWrite write) =>
         write.Response is { IsCompleted: true, Result: ObjectProtocol.Refused { Why.Code: not RejectCode.NotStored } };

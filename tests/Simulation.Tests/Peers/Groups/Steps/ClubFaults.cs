@@ -21,13 +21,21 @@ internal sealed class ClubFaults(Club club, Random random)
         club.After(random.NextDouble() / 2, () => Hit(victim, fault));
     }
 
+    /// <summary>Mostly lets a peer crash in one of the writes with which it stores a new base, drops chapters, or scrubs its store.</summary>
+    public void MayCrashInDrop()
+    {
+        if (random.Next(4) == 0) return;
+        var victim = random.Pick([club.Founder, club.Relay, random.Pick([.. club.Peers.Where(peer => peer.Follows)])]);
+        Crash(victim, "crashes around a drop", () => victim.WritesAfterNextBase = random.Next(random.Pick([8, 32])));
+    }
+
     public void GoOffline(ClubPeer victim)
     {
         if (!victim.Peer.IsUp) return;
         club.Trace($"{victim.Name} goes offline");
         victim.Peer.Tab.SetOnline(false);
         club.World.Pump();
-        Later(() => victim.Peer.Tab.SetOnline(true));
+        Later(victim.GoOnline);
     }
 
     private void Hit(ClubPeer victim, string fault)

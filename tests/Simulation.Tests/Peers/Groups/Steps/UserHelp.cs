@@ -11,8 +11,10 @@ internal sealed class UserHelp(Club club)
     {
         if (club.Founder.Group?.Replica is not { } founder) return;
         if (club.WasSealerRestored && HasRivalRepairs(founder.Roster)) TakeOver("two repairs were sealed");
-        else if (club.WasSealerRestored && HasLostBlocks(founder)) TakeOver("a chapter's last blocks were lost");
+        else if (club.MayGoBack && HasLostBlocks(founder)) TakeOver("a chapter's last blocks were lost");
+        else if (club.WasSealerRestored && HasLostBase(founder)) TakeOver("a base was lost with the blocks before it");
         else if (club.WasSealerRestored && HasUnknownRepairer(founder.Roster)) TakeOver("a branch lacks the author of the repair");
+        else if (club.WasSealerRestored && founder.Parts.Takeovers.WithholdsRepair) TakeOver("the owner was away for thirty days");
         foreach (var device in club.Members.Where(device => device.Group?.Replica.Condition.Doubted.Count > 0).ToList()) EndDoubts(device);
     }
 
@@ -24,6 +26,8 @@ internal sealed class UserHelp(Club club)
 
     private bool HasLostBlocks(GroupReplica founder) => founder.Parts.Holdings.Next is { Last: { } last } chapter
         && !Replicas.Any(other => other.Parts.Logs.Chapters.CopiesOf(chapter.Id).Any(copy => copy.Reaches(last)));
+
+    private bool HasLostBase(GroupReplica founder) => !founder.Condition.IsCurrent && !Replicas.Any(other => other.Parts.Holdings.HasNewestBase);
 
     private void TakeOver(string cause)
     {
