@@ -21,6 +21,9 @@ internal sealed record GroupEnvironment(
     /// <summary>Returns true if a full disk has refused the latest commit.</summary>
     public Func<bool> IsDiskFull { get; init; } = () => false;
 
+    /// <summary>The node's attachments, or null if it has no store for them.</summary>
+    public IAttachmentKeeper? Attachments { get; set; }
+
     public MultiplyAll Multiply { get; init; } = KeyBoxes.MultiplyNow;
 
     public Action<string> Warn { get; init; } = _ => { };

@@ -24,7 +24,18 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
     public bool NeedsScrub => ForgottenAt is { } now && OldestUnscrubbed < IndexOf(now) && Known.Oldest >= IndexOf(now);
 
     /// <summary>True if this node's store has nothing from before <see cref="ForgottenAt"/>.</summary>
-    public bool HasForgotten => ForgottenAt is not { } now || (Known.Oldest >= IndexOf(now) && !NeedsScrub && !logs.Diary.Has(Note.OldSpace));
+    public bool HasForgotten =>
+        ForgottenAt is not { } now || (Known.Oldest >= IndexOf(now) && !NeedsScrub && !HasAttachmentsToErase && !logs.Diary.Has(Note.OldSpace));
+
+    /// <summary>True from the drop behind <see cref="ForgottenAt"/> until <see cref="AttachmentEraser"/> is done.</summary>
+    public bool HasAttachmentsToErase => logs.Diary.Find(Note.AttachmentsDue) is { } note && new FieldReader(note).Flag();
+
+    /// <summary>Asks for another scrub, because attachments were deleted after the drop. It counts as a drop, which a running scrub has missed.</summary>
+    public void ScrubAgain()
+    {
+        logs.Diary.Put(Note.Unscrubbed, default, new FieldWriter().Int(0).ToArray());
+        Count++;
+    }
 
     /// <summary>Sentences about the old bytes that the last scrub has left, or null.</summary>
     public string? Remains => logs.Diary.Find(Note.Remains) is { } note ? Encoding.UTF8.GetString(note.Span) : null;

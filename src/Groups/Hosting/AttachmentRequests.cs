@@ -23,7 +23,8 @@ internal sealed class AttachmentRequests : IGroupRequests
 
     public bool TryHandle(object request, object caller)
     {
-        if (request is not ObjectProtocol.Ask(NamingMessages.GetNamed scan, null) || !_context.View.IsReady) return false;
+        if (request is not ObjectProtocol.Ask(NamingMessages.GetNamed scan, null)) return false;
+        if (!_context.View.IsReady) return TryAnswerAsRelay(caller);
         var found = ScanChanges(scan) ?? ScanAll(scan);
         // The chapters that this device cannot read yet may refer to any file.
         _context.Answer(caller, new ObjectProtocol.Answered(found with { IsWhole = found.IsWhole && _context.Replica.Parts.Reader.IsCurrent }));
@@ -48,6 +49,16 @@ internal sealed class AttachmentRequests : IGroupRequests
     public void RemoveCaller(object caller) { }
 
     public void End(Reject why) { }
+
+    // A relay knows only the ids that members have named to it, and no sizes.
+    private bool TryAnswerAsRelay(object caller)
+    {
+        var (replica, journal) = (_context.Replica, _context.Host.Journal);
+        if (!journal.TryGetSetting(StoreKeys.Relay + replica.Id, out _)) return false;
+        var ids = replica.Parts.NamedAttachments.FindLive();
+        _context.Answer(caller, new ObjectProtocol.Answered(new NamingMessages.Naming(ids, Sizes: [], Met: [], IsWhole: false, ids.Length)));
+        return true;
+    }
 
     private NamingMessages.Naming? ScanChanges(NamingMessages.GetNamed scan)
     {

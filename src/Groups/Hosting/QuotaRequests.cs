@@ -45,12 +45,7 @@ internal sealed class QuotaRequests(GroupContext context) : IGroupRequests
 
     private Reader? DeviceOf(string key) => KeyId.TryParse(key, out var id) && Roster.FindReader(id) is { Kind: ReaderKind.Device } device ? device : null;
 
-    // A manager can add and remove anybody's card without asking, so only keys that have signed something here count.
-    private HashSet<KeyId> ActiveKeys()
-    {
-        var chapters = context.Replica.Parts.Logs.Chapters;
-        return [.. Roster.Line.Select(seal => seal.Author), .. Roster.Chapters.SelectMany(chapter => chapters.Of(chapter).Claims.Writers)];
-    }
+    private HashSet<KeyId> ActiveKeys() => context.Replica.Parts.ActiveDevices.FindAll();
 
     private const int PayersMax = 256;
 }

@@ -60,6 +60,7 @@ internal sealed class RunningGroup
             IsChosenPeer = key => host.Setup.IsChosenPeer(key),
             IsFull = () => host.IsFull,
             IsDiskFull = host.Setup.IsDiskFull,
+            Attachments = new AttachmentKeeper(host),
             Multiply = multiplier.Multiply,
             Warn = message => gate.Emit(new ObjectEffect.Warn(message)),
         };

@@ -36,6 +36,16 @@ internal static class GroupTransactions
     /// <summary>Returns true if a transaction only gives a missing number its first value. Its refusal loses nothing, so no review shows it.</summary>
     public static bool IsCounterStart(Literal.Map transaction) => transaction.Text(GuardedObject.Nonce) == RuledSpace.StartTag.Key;
 
+    /// <summary>Returns true if a transaction that has passed <see cref="CheckForm"/> deletes an item.</summary>
+    public static bool Deletes(Literal.Map transaction)
+    {
+        foreach (var operation in transaction["ops"] is Literal.Array operations ? operations.Items : [])
+        {
+            if (((Literal.Map)((Literal.Map)operation)["payload"]!).Text("action") == "delete") return true;
+        }
+        return false;
+    }
+
     private static bool IsAmendment(Literal.Map transaction) => transaction.Text("action") == "rules";
 
     private static readonly Reject OtherAction = new(RejectCode.InvalidOperation, "a write to a group has the action transact or rules");

@@ -29,10 +29,15 @@ internal sealed class GroupParts
         Takeovers = new(logs, Own, Reader, lines, Absence, environment);
 
         Holdings = new(logs, Own, Loader);
-        Sync = new(logs, Own, Holdings, lines, environment);
+        ActiveDevices = new(logs);
+        SeenAttachments = new(logs, Reader, Outbox, environment);
+        NamedAttachments = new(logs, Holdings, ActiveDevices, environment);
+        var attachments = new AttachmentSync(logs, Own, Reader, Outbox, SeenAttachments, NamedAttachments, environment);
+        Sync = new(logs, Own, Holdings, lines, attachments, ActiveDevices, environment);
         Renewal = new(logs, Own, Reader, Loader, BaseWriter, environment);
         Forget = new(logs, Own, Reader, Outbox, BaseWriter);
         Dropper = new(logs, Own, Holdings, new(logs, Seeds, Loader, Bases, Reader, Review, Undone), environment);
+        AttachmentEraser = new(logs, Own, Reader, Dropper, SeenAttachments, NamedAttachments, ActiveDevices, environment);
     }
 
     public GroupLogs Logs { get; }
@@ -77,6 +82,12 @@ internal sealed class GroupParts
 
     public Holdings Holdings { get; }
 
+    public ActiveDevices ActiveDevices { get; }
+
+    public SeenAttachments SeenAttachments { get; }
+
+    public NamedAttachments NamedAttachments { get; }
+
     public GroupSync Sync { get; }
 
     public BaseRenewal Renewal { get; }
@@ -84,4 +95,6 @@ internal sealed class GroupParts
     public ForgetRequest Forget { get; }
 
     public Dropper Dropper { get; }
+
+    public AttachmentEraser AttachmentEraser { get; }
 }

@@ -115,6 +115,8 @@ internal sealed class GroupReplica : IOutbox
             if (Read()) Write();
         }
         Parts.Dropper.Advance();
+        Parts.AttachmentEraser.Advance();
+        Sync.WantsToFreeRoom = Parts.Outbox.HasDeletion || Parts.Forget.IsUnderWay;
         Sync.Erasure = Parts.Dropper.Erasure;
         Sync.Advance();
         Parts.Logs.Flush();
@@ -208,6 +210,7 @@ internal sealed class GroupReplica : IOutbox
     {
         bool isOwn = Own.Find(write.Device) is not null;
         _observer.AddFinal(write.At(Roster, at, isOwn), verdict, after);
+        Parts.SeenAttachments.OnJudged(write);
         if (isOwn) Parts.Outbox.OnJudged(write, verdict, Roster.ChapterAt(at));
     }
 

@@ -7,6 +7,10 @@ internal sealed class BaseFiles(IGroupStore store)
 {
     public int CountOf(ContentHash file) => store.CountOf(NameOf(file));
 
+    /// <summary>Returns a file's size. It reads the last piece, because all others are full.</summary>
+    public long BytesOf(ContentHash file) =>
+        CountOf(file) is > 0 and var count ? ((count - 1L) * PieceBytesMax) + Read(file, count - 1).Length : 0;
+
     public bool IsComplete(Request.Base request) => CountOf(request.File) == request.Pieces.Length;
 
     public ReadOnlyMemory<byte> Read(ContentHash file, int piece) => store.Read(NameOf(file), piece);

@@ -61,6 +61,12 @@ internal abstract record GroupMessage
         public bool IsFull { get; init; }
 
         public Erasure Erasure { get; init; }
+
+        /// <summary>True if the receiver is full, and the sender's writes must go into its reserve, because one of them deletes.</summary>
+        public bool WantsToFreeRoom { get; init; }
+
+        /// <summary>True if the sender is a relay that waits for a manager's list of attachments.</summary>
+        public bool WantsAttachments { get; init; }
     }
 
     /// <summary>Asks for the roster's blocks after the first of these seals that the receiver's line has.</summary>
@@ -78,6 +84,16 @@ internal abstract record GroupMessage
 
     /// <summary>Answers <see cref="GetPiece"/>. It is empty if the sender lacks the piece.</summary>
     public sealed record Piece(ReadOnlyMemory<byte> Bytes) : GroupMessage;
+
+    /// <summary>Names attachments to a relay. From a relay, it asks for those that it has deleted.</summary>
+    /// <param name="Chapter">The chapter in which they are needed.</param>
+    /// <param name="Needed">The attachments to keep.</param>
+    /// <param name="Unused">Part of a manager's list: the attachments of deleted items.</param>
+    /// <param name="End">Whether this ends a manager's list.</param>
+    public sealed record Attachments(ContentHash Chapter, ContentHash[] Needed, ContentHash[] Unused, ListEnd End = ListEnd.None) : GroupMessage;
+
+    /// <summary>The reason why a manager has named all attachments that the group needs. The numbers are sent.</summary>
+    public enum ListEnd { None, AfterDrop, BeforeForgetting }
 
     /// <summary>Passes on requests, or a chapter's entries, that wait for a seal.</summary>
     public sealed record Unsealed(GroupEntry[] Entries) : GroupMessage

@@ -52,6 +52,18 @@ internal sealed class GroupPeer(PeerId id, KeyId node, Action<PeerId, byte[]> se
     /// <summary>The time at which to pass on the entries again that the peer had no room for.</summary>
     public TimeSpan? RetryAt { get; set; }
 
+    /// <summary>The chapter in which this relay was told the attachments of the outbox, and the number of the last such write.</summary>
+    public (ContentHash Chapter, long Number) NamedWrites { get; set; }
+
+    /// <summary>The base for which this relay was told the attachments that other objects need too.</summary>
+    public ContentHash NamedSharedAt { get; set; }
+
+    /// <summary>The chapter in which this relay was sent the whole list of attachments, and its oldest chapter then, or -1 before forgetting.</summary>
+    public (ContentHash Chapter, int Drop) Listed { get; set; }
+
+    /// <summary>The value of <see cref="GroupMessage.Status.WantsToFreeRoom"/> in this node's last status.</summary>
+    public bool AskedForReserve { get; set; }
+
     public bool HasDeclined { get; set; }
 
     public long Received { get; set; }

@@ -1,3 +1,4 @@
+using Hhs.Model.Types.Sealed;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
 using static Hhs.Groups.GroupMessage;
@@ -19,14 +20,18 @@ internal sealed class GroupSync
     private readonly Downloader _downloader;
     private readonly Uploader _uploader;
     private readonly LaterSeals _laterSeals;
+    private readonly AttachmentSync _attachments;
+    private readonly ActiveDevices _active;
     private readonly List<GroupPeer> _peers = [];
     private readonly Dictionary<PeerId, GroupPeer> _byId = [];
     private readonly RecentCache<PeerId, GroupPeer> _departedStrangers = new(DepartedMax);
-    private (int Forks, bool IsFull, int Keys, int MissingBases, Erasure Erasure) _announced;
+    private (int Forks, bool IsFull, int Keys, int MissingBases, Erasure Erasure, bool WantsAttachments) _announced;
     private (int Keys, KeyProof[] All) _proofs = (1, []);
 
-    public GroupSync(GroupLogs logs, OwnKeys own, Holdings holdings, LineChooser lines, GroupEnvironment environment)
+    public GroupSync(
+        GroupLogs logs, OwnKeys own, Holdings holdings, LineChooser lines, AttachmentSync attachments, ActiveDevices active, GroupEnvironment environment)
     {
+        (_attachments, _active) = (attachments, active);
         (_logs, _own, _holdings, _environment) = (logs, own, holdings, environment);
         (Access, _room) = (new(logs, environment), new(logs, environment));
         _downloader = new(logs, lines, holdings, Access, _room, environment);
@@ -55,6 +60,9 @@ internal sealed class GroupSync
 
     /// <summary>True if the sealer or a chosen relay has no room for further writes.</summary>
     public bool IsRelayFull => _peers.Exists(peer => peer.Status is { IsFull: true } && (Access.IsSealer(peer) || Access.IsChosenRelay(peer)));
+
+    /// <summary>True if this device's writes must reach a full relay, because they delete items, or an erasure waits for them.</summary>
+    public bool WantsToFreeRoom { get; set; }
 
     /// <summary>The highest term of the trusted peers' lines.</summary>
     public long HighestTerm => _peers.Where(Access.IsTrusted).Select(peer => (peer.Status?.Takeover?.Body as Takeover)?.Term ?? 0).DefaultIfEmpty().Max();
@@ -118,11 +126,12 @@ internal sealed class GroupSync
     /// <summary>Sends all that is due. Call it at the end of each step.</summary>
     public void Advance()
     {
+        _room.Advance();
         if (_peers.Count == 0) return;
         _downloader.SkipIfUnserved(_peers);
         var wanted = _holdings.WantedBases.ToList();
         _downloader.Advance(_peers, wanted);
-        var news = (_logs.Forks.Version, _environment.IsFull(), _own.All.Count, wanted.Count, Erasure);
+        var news = (_logs.Forks.Version, _environment.IsFull(), _own.All.Count, wanted.Count, Erasure, _attachments.WantsList);
         var full = _holdings.Progress;
         var (rosterOnly, hasSealer) = (full with { Next = null }, _peers.Exists(peer => Access.IsSealer(peer) && IsTaking(peer)));
         foreach (var peer in _peers.Where(peer => !peer.IsIgnored))
@@ -130,9 +139,11 @@ internal sealed class GroupSync
             bool isTrusted = Access.IsTrusted(peer);
             var own = isTrusted ? full : rosterOnly;
             if (own != peer.Told && (_own.IsSealer || !_holdings.IsDevice)) _uploader.Push(peer, own);
+            if (peer.AskedForReserve != NeedsReserveOf(peer)) AskForReserve(peer);
             bool mustConfirm = peer.Received - peer.ReceivedAsTold >= GroupPeer.ConfirmBytes;
             if (own != peer.Told || peer.NeedsStatus || mustConfirm || news != _announced) SendStatus(peer, own);
             if (!isTrusted || peer.Known is null) continue;
+            if (peer.Known.Head == own.Head && !Access.IsDevice(peer)) _attachments.Advance(peer);
             _uploader.ForwardRequests(peer, own);
 
             // While the sealer is connected, the others get the entries from it, with their seals.
@@ -165,6 +176,15 @@ internal sealed class GroupSync
 
     private static bool IsTaking(GroupPeer peer) => peer is { IsIgnored: false, Status: { IsFull: false, Forks: [] } };
 
+    private bool NeedsReserveOf(GroupPeer peer) => WantsToFreeRoom && peer.Status is { IsFull: true };
+
+    // The peer has declined the earlier writes, and may take them now.
+    private void AskForReserve(GroupPeer peer)
+    {
+        (peer.AskedForReserve, peer.NeedsStatus) = (NeedsReserveOf(peer), true);
+        if (peer.AskedForReserve) peer.RetryAt = _environment.Elapsed();
+    }
+
     private void OnStatus(GroupPeer peer, Status status)
     {
         foreach (var proof in status.Proofs.Where(proof => !peer.Keys.Contains(proof.Member.KeyId)))
@@ -173,6 +193,7 @@ internal sealed class GroupSync
             else peer.Strikes++;
         }
         peer.Confirm(status.Received);
+        if (_own.Device is null && Access.RightOf(peer) > Right.None) _active.Add(peer.Node);
 
         // A status that has crossed this node's blocks does not have them yet.
         var (known, next) = (peer.Known?.Next, status.Progress.Next);
@@ -203,6 +224,7 @@ internal sealed class GroupSync
             case GetChapter request: _uploader.Answer(peer, request); break;
             case GetPiece request: _uploader.Answer(peer, request); break;
             case Piece piece: _downloader.Take(peer, piece); break;
+            case Attachments named: _attachments.Receive(peer, named, Access); break;
             case Unsealed unsealed: OnUnsealed(peer, unsealed.Entries); break;
             case Blocks blocks:
                 long version = _logs.Version;
@@ -220,7 +242,7 @@ internal sealed class GroupSync
         bool isTrusted = Access.IsTrusted(peer);
         foreach (var entry in entries.TakeWhile(_ => !peer.IsIgnored))
         {
-            var why = _room.Takes(entry) ? _logs.TryAddPending(entry, peer.Id) : PendingEntries.NoRoom;
+            var why = _room.Takes(entry, peer) ? _logs.TryAddPending(entry, peer.Id) : PendingEntries.NoRoom;
             if (why == GroupLogs.BadSignature) peer.Strikes = GroupPeer.StrikesMax;
             else if (MayPassLater(why)) peer.HasDeclined = true;
             else if (why is not null && !isTrusted) peer.Strikes++;
@@ -245,6 +267,8 @@ internal sealed class GroupSync
             FirstChapter = _holdings.First.Start,
             Forks = [.. _logs.Forks.Open],
             Proofs = Proofs(),
+            WantsToFreeRoom = peer.AskedForReserve,
+            WantsAttachments = _attachments.WantsList,
             Received = peer.Received,
             HasDeclined = peer.HasDeclined,
             IsFull = _environment.IsFull(),

@@ -12,6 +12,7 @@ internal static class MessageCodec
         foreach (var seal in new[] { status.HeadSeal, status.Takeover, status.ChapterSeal }) writer.Bytes(seal is null ? [] : seal.Bytes.Span);
         writer.Int(status.FirstChapter).List(status.Forks, fork => fork.Write(writer));
         writer.List(status.Proofs, proof => writer.Key(proof.Member).Fixed(proof.Signature.Span));
+        writer.Flag(status.WantsToFreeRoom).Flag(status.WantsAttachments);
         return writer.Long(status.Received).Flag(status.HasDeclined).Flag(status.IsFull).Byte((int)status.Erasure).ToArray();
     }
 
@@ -26,6 +27,12 @@ internal static class MessageCodec
     public static byte[] Write(GetPiece request) => new FieldWriter().Byte(GetPieceKind).Hash(request.File).Int(request.Index).ToArray();
 
     public static byte[] Write(Piece piece) => new FieldWriter().Byte(PieceKind).Bytes(piece.Bytes.Span).ToArray();
+
+    public static byte[] Write(Attachments named)
+    {
+        var writer = new FieldWriter().Byte(AttachmentsKind).Hash(named.Chapter);
+        return writer.List(named.Needed, file => writer.Hash(file)).List(named.Unused, file => writer.Hash(file)).Byte((int)named.End).ToArray();
+    }
 
     /// <summary>Writes stored blocks without parsing them.</summary>
     public static byte[] WriteBlocks(bool isAnswer, IReadOnlyCollection<ReadOnlyMemory<byte>> blocks) =>
@@ -44,7 +51,7 @@ internal static class MessageCodec
     public static GroupMessage? TryRead(ContentHash group, ReadOnlyMemory<byte> bytes, out Reject why)
     {
         var reader = new FieldReader(bytes);
-        GroupMessage message = reader.Byte(StatusKind, UnsealedKind, "the kind of a message") switch
+        GroupMessage message = reader.Byte(StatusKind, AttachmentsKind, "the kind of a message") switch
         {
             GetRosterKind => new GetRoster(reader.List(1, KnownSealsMax, "the number of known seals", reader.Hash)),
             GetChapterKind => new GetChapter(reader.Hash(), reader.Int()),
@@ -52,6 +59,7 @@ internal static class MessageCodec
             BlocksKind => new Blocks(reader.Flag(), reader.List(0, ItemsMax, "the number of blocks", () => ReadBlock(group, reader)!)),
             PieceKind => new Piece(reader.Bytes()),
             UnsealedKind => new Unsealed(reader.List(1, ItemsMax, "the number of entries", () => GroupEntry.Read(group, reader)!)),
+            AttachmentsKind => ReadAttachments(reader),
             _ => ReadStatus(group, reader),
         };
         why = reader.Error ?? default;
@@ -69,6 +77,13 @@ internal static class MessageCodec
         return block;
     }
 
+    private static Attachments ReadAttachments(FieldReader reader)
+    {
+        return new(reader.Hash(), ReadIds(), ReadIds(), (ListEnd)reader.Byte((int)ListEnd.None, (int)ListEnd.BeforeForgetting, "the end of a list"));
+
+        ContentHash[] ReadIds() => reader.List(0, AttachmentsMax, "the number of attachments", reader.Hash);
+    }
+
     private static Status ReadStatus(ContentHash group, FieldReader reader)
     {
         var status = new Status(new(reader.Hash(), ChapterPlace.ReadOptional(reader)))
@@ -79,6 +94,8 @@ internal static class MessageCodec
             FirstChapter = reader.Int(),
             Forks = reader.List(0, Forks.CountMax, "the number of forks", () => Fork.Read(reader, group)!),
             Proofs = reader.List(0, ProofsMax, "the number of member keys", () => new KeyProof(reader.Key(), reader.Fixed(SignatureCheck.Bytes))),
+            WantsToFreeRoom = reader.Flag(),
+            WantsAttachments = reader.Flag(),
             Received = reader.Long(),
             HasDeclined = reader.Flag(),
             IsFull = reader.Flag(),
@@ -101,9 +118,10 @@ internal static class MessageCodec
         return entry;
     }
 
-    public const int KnownSealsMax = 64, ProofsMax = 8;
+    public const int KnownSealsMax = 64, ProofsMax = 8, AttachmentsMax = 8_192;
 
     private const int ItemsMax = 1_024;
 
     private const int StatusKind = 1, GetRosterKind = 2, GetChapterKind = 3, GetPieceKind = 4, BlocksKind = 5, PieceKind = 6, UnsealedKind = 7;
+    private const int AttachmentsKind = 8;
 }

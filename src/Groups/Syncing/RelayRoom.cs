@@ -1,11 +1,24 @@
+using Hhs.Model.Types.Sealed;
+
 namespace Hhs.Groups;
 
 /// <summary>Decides what a relay still takes once a group has used up its quota: removals, and the few entries with which the group can free room.</summary>
+/// <remarks>
+/// A relay cannot tell which transactions delete. So a device that says it deletes may write into a reserve, and a new base frees that again.
+/// Each higher right has a larger reserve, so a member who uses hers up cannot stop a manager's deletions.
+/// </remarks>
 internal sealed class RelayRoom(GroupLogs logs, GroupEnvironment environment)
 {
     private long _downloaded;
 
-    public bool Takes(GroupEntry entry)
+    /// <summary>Notes the group's size when the relay becomes full. The reserves count from there, however many bases follow.</summary>
+    public void Advance()
+    {
+        if (!environment.IsFull()) logs.Diary.Remove(Note.FullAt);
+        else if (!logs.Diary.Has(Note.FullAt) && !environment.IsDiskFull()) logs.Diary.Put(Note.FullAt, default, new FieldWriter().Long(Bytes).ToArray());
+    }
+
+    public bool Takes(GroupEntry entry, GroupPeer from)
     {
         if (!environment.IsFull()) return true;
         var present = logs.Chapters.Of(Roster.Present);
@@ -13,9 +26,10 @@ internal sealed class RelayRoom(GroupLogs logs, GroupEnvironment environment)
         {
             Removal or Request.Contest => true,
             Request.End => present.TransactionBytes > 0,
-            Request.Base request => Roster.Present.Bases.Count < BasesMax && request.Pieces.Length <= PiecesMax(),
+            Request.Base request => HasRoomForBase(request) && request.Pieces.Length <= PiecesMax(),
             ChapterEntry.Key => present.KeyBlocks.Count + logs.Entries.List.Count < KeysMax,
             ChapterEntry.Welcome welcome => present.WelcomesFor(welcome.ReaderId).Count + logs.Entries.List.Count == 0,
+            ChapterEntry.Transaction => from.Status!.WantsToFreeRoom && from.Keys.Contains(entry.Author) && HasReserveFor(entry.Author),
             _ => false,
         };
     }
@@ -27,14 +41,32 @@ internal sealed class RelayRoom(GroupLogs logs, GroupEnvironment environment)
 
     private Roster Roster => logs.Roster;
 
+    private Decision? NewestBase => Roster.Bases is [.., var newest] ? newest : null;
+
+    private long BytesSinceBase =>
+        Roster.Chapters.Skip(Roster.ChapterAt(NewestBase?.Number ?? 0).Index).Sum(chapter => logs.Chapters.Of(chapter).TransactionBytes);
+
+    // The size that the next base can have at most.
+    private long Bytes => BytesSinceBase + (NewestBase?.Detail is DecisionDetail.Based(var file, _) ? logs.Files.BytesOf(file) : 0);
+
+    private bool HasReserveFor(KeyId device)
+    {
+        long reserve = ReserveBytes * (long)(Roster.PowerAt(device, Roster.Head.Number) - Right.Read);
+        return logs.Diary.Find(Note.FullAt) is { } note && Bytes + logs.Entries.List.Bytes < new FieldReader(note).Long() + reserve;
+    }
+
+    // Other bases must not stop an owner's erasure.
+    private bool HasRoomForBase(Request.Base request) => Roster.Present.Bases.Count < BasesMax
+        || (request.IsNow && !Roster.Present.Bases.Exists(each => each.Detail is DecisionDetail.Based { IsNow: true }));
+
     // A true base is not larger than the previous one and the transactions since.
     private long PiecesMax()
     {
-        var previous = Roster.Bases is [.., var newest] ? newest : null;
-        long bytes = Roster.Chapters.Skip(Roster.ChapterAt(previous?.Number ?? 0).Index).Sum(chapter => logs.Chapters.Of(chapter).TransactionBytes);
-        int pieces = previous?.Detail is DecisionDetail.Based(var file, _) ? logs.Files.CountOf(file) : 1;
-        return pieces + ((bytes + GroupLimits.PieceBytes - 1) / GroupLimits.PieceBytes);
+        int pieces = NewestBase?.Detail is DecisionDetail.Based(var file, _) ? logs.Files.CountOf(file) : 1;
+        return pieces + ((BytesSinceBase + GroupLimits.PieceBytes - 1) / GroupLimits.PieceBytes);
     }
 
+    // It is more than the largest transaction, which may cross a reserve's end.
+    private const int ReserveBytes = 1 << 20;
     private const int BasesMax = 2, KeysMax = 4, DownloadBytesMax = 64 << 10;
 }

@@ -83,7 +83,8 @@ internal sealed class Uploader(GroupLogs logs, PeerAccess access, GroupEnvironme
 
     private static long Forward(GroupPeer peer, PendingList pending, long after)
     {
-        while (after < pending.LastNumber && peer.HasRoom && peer.RetryAt is null)
+        // A full relay declines transactions, but it needs the requests and keys behind them to free room.
+        while (after < pending.LastNumber && peer.HasRoom && (peer.RetryAt is null || peer.Status!.IsFull))
         {
             var next = MessageCodec.Fitting(pending.After(after).Where(each => each.From != peer.Id), each => each.Entry.Bytes.Length);
             if (next.Count == 0) return pending.LastNumber;

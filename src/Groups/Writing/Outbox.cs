@@ -10,6 +10,7 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
 {
     private readonly Dictionary<ContentHash, OpenedWrite> _byId = [];
     private readonly Dictionary<KeyId, SortedSet<OpenedWrite>> _byDevice = [];
+    private int _deleting;
 
     public int Count => _byId.Count;
 
@@ -17,6 +18,9 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
 
     /// <summary>The highest number among the writes, or 0.</summary>
     public long HighestNumber => _byDevice.Values.Select(writes => writes.Max!.Number).DefaultIfEmpty().Max();
+
+    /// <summary>True if a write deletes an item.</summary>
+    public bool HasDeletion => _deleting > 0;
 
     public bool HasAnyUpTo(long number) => _byDevice.Values.Any(writes => writes.Min!.Number <= number);
 
@@ -52,6 +56,9 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
     /// <summary>Returns a device's writes with a higher number, in order.</summary>
     public IEnumerable<OpenedWrite> After(KeyId device, long number) =>
         _byDevice[device] is var writes && number < writes.Max!.Number ? writes.GetViewBetween(Bound(number + 1), writes.Max) : [];
+
+    /// <summary>Returns the writes of all devices with a higher number.</summary>
+    public IEnumerable<OpenedWrite> After(long number) => _byDevice.Keys.SelectMany(device => After(device, number));
 
     /// <summary>Handles the final verdict on a write of this device.</summary>
     public void OnJudged(OpenedWrite write, SettledVerdict verdict, Chapter chapter)
@@ -99,6 +106,7 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
     private void Show(OpenedWrite write)
     {
         _byId.Add(write.Id, write);
+        if (GroupTransactions.Deletes(write.Transaction)) _deleting++;
         if (!_byDevice.TryGetValue(write.Device, out var writes)) _byDevice.Add(write.Device, writes = new(Order));
         writes.Add(write);
         observer.AddPending(write.At(logs.Roster, logs.Roster.Head.Number, isOwn: true));
@@ -107,6 +115,7 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
     private void Remove(OpenedWrite write)
     {
         if (!_byId.Remove(write.Id)) return;
+        if (GroupTransactions.Deletes(write.Transaction)) _deleting--;
         logs.Diary.Remove(Note.OutboxWrite, write.Id);
         _byDevice[write.Device].Remove(write);
         if (_byDevice[write.Device].Count == 0) _byDevice.Remove(write.Device);

@@ -49,6 +49,12 @@ internal static class StoreKeys
     /// </summary>
     public const string AttachmentsReminded = "attachments-reminded/";
 
+    /// <summary>Key prefix, followed by a group's id. The setting holds the ids of attachments that this device must delete if nothing needs them.</summary>
+    public const string AttachmentsUnused = "attachments-unused/";
+
+    /// <summary>Key prefix, followed by a group's id. The setting holds the ids of attachments that a relay has deleted, and wants again.</summary>
+    public const string AttachmentsWanted = "attachments-wanted/";
+
     /// <summary>Key prefix, followed by an object's id. The setting holds the object's allow list: the peers that may sync it.</summary>
     public const string Audience = "audience/";
 
@@ -226,8 +232,14 @@ internal static class StoreKeys
     /// <summary>Key prefix, followed by an object's id. The setting holds the users for whom this relay hosts the object.</summary>
     public const string Relay = "relay/";
 
+    /// <summary>Key prefix, followed by the id of an attachment that a group has given up. The relay refuses it. The setting holds the day.</summary>
+    public const string RelayErased = "relay-erased/";
+
     /// <summary>Key prefix, followed by a hosted private object's id. The setting holds its removed and current members among the allowed keys.</summary>
     public const string RelayRemoved = "relay-removed/";
+
+    /// <summary>Key prefix, followed by a hosted group's id. The setting holds the ids of attachments that the relay must drop if nothing needs them.</summary>
+    public const string RelayUnused = "relay-unused/";
 
     /// <summary>Key prefix, followed by an object's id and a name. In an app or page, the setting caches a result computed from the object's log.</summary>
     public const string Result = "result/";

@@ -38,6 +38,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private readonly RelayBook _book;
     private readonly RetentionPeriod _retention;
     private readonly RemovedDevices _removed;
+    private readonly UnusedGroupFiles _unused;
     private readonly HashSet<KeyId> _warnedOfFiles = [];
     private readonly FetchQueue _queue;
     private readonly RecentRefusals _refusals = new();
@@ -51,6 +52,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private readonly Dictionary<ContentHash, DateTimeOffset> _savedLastUse = [];
     private Queue<ContentHash>? _objectsToScan;   // The objects that remain to be scanned for attachment references. Null if no scan is running.
     private HashSet<KeyId> _groupDevices = [];   // The owners of attachments that the running scan has found in a group.
+    private HashSet<ContentHash> _groupFiles = [];   // The attachments that it has found named in a group.
     private (int Objects, long Bytes) _reportedTotals;
     private long _changeNumber;
 
@@ -72,6 +74,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             HasOtherObjects = key => _removed.MayUseAny(key, DataObjects()),
             RetentionGrace = quotas.Retain / 100,
         };
+        _unused = new(setup, _book, objects, OnDrop, _dropping.ContainsKey);
         _queue = new(setup.Settings.FetchesMax, setup.Settings.FetchesPerKeyMax);
         RelayRecord.RemoveUnreadable(setup.Journal);
         foreach (var hosted in RelayRecord.Load(setup.Journal))
@@ -98,6 +101,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         Receive<RemovedFound>(found => _removed.OnAnswered(found.Id, found.Result));
         Receive<AttachmentsScanned>(OnAttachmentsScanned);
         Receive<GroupScanned>(OnGroupScanned);
+        Receive<UnusedGroupFiles.Scanned>(scanned => _unused.OnScanned(scanned, Self));
         Receive<ObjectsProtocol.Dropped>(dropped => OnDropped(dropped.Id));
         Receive<ObjectsProtocol.DropFailed>(failed => _log.Error("Object {0} could not be dropped, and will be retried: {1}", failed.Id, failed.Why));
         Receive<Terminated>(terminated => OnDeskTerminated(terminated.ActorRef));
@@ -105,6 +109,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         {
             OnSweep();
             foreach (var hosted in _book.Hosted.Where(MayChangePayer)) FindPayers(hosted, isRetry: true);
+            _unused.OnSweep(Self);
         });
     }
 
@@ -123,7 +128,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     private sealed record RemovedFound(ContentHash Id, GetRemovedDevices.Result? Result);
 
-    private sealed record GroupScanned(string[] Devices, DateTimeOffset ExpiryTime);
+    private sealed record GroupScanned(ContentHash Id, string[] Devices, DateTimeOffset ExpiryTime);
 
     private sealed record AttachmentsScanned(ContentHash By, ContentHash[]? Ids, DateTimeOffset ExpiryTime);
 
@@ -156,6 +161,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         Timers.StartPeriodicTimer(nameof(SweepTick), SweepTick.Instance, _setup.Settings.SweepEvery);
         OnSweep();
         StartFetches();
+        _unused.OnSweep(Self);
     }
 
     protected override void PostStop() => RelayMetrics.AddHosted(-_reportedTotals.Objects, -_reportedTotals.Bytes);
@@ -241,7 +247,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private Fetch? TryRequest(ContentHash id, KeyId key, ContentHash? by, out RelayLimit? limit)
     {
         limit = null;
-        if (GroupLogs.IsLog(id) || IsOperatorObject(id)) return null;
+        if (GroupLogs.IsLog(id) || IsOperatorObject(id) || _unused.IsErased(id)) return null;
         var now = ReadClock();
         var verdict = _book.Ask(id, key, now, ExpiryTime(now));
         foreach (var dropped in verdict.Dropped) Drop(dropped);
@@ -305,6 +311,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         }
         foreach (var (desk, key) in fetch.Requesters) desk.Tell(new RelayDeskProtocol.Answered(ended.Id, key));
         CheckDeclined(ended.Id);
+        _unused.DropUnused();
         UpdateMetrics();
         StartFetches();
     }
@@ -364,6 +371,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         bool hasShrunk = _book.Find(id) is { Pieces: null } before && bytes < before.Bytes;   // A group has dropped a log.
         var stop = _book.Grew(id, bytes, ReadClock());
         if (hasShrunk) foreach (var resumed in _book.Resume()) PublishMode(resumed, TopicMode.Passive);
+        if (hasShrunk || _setup.Groups.Contains(id)) _unused.Check(id, Self);
         if (_book.Find(id) is { Pieces: null, Bytes: > 0 }) _removed.OnGrew(id);
         if (_book.Find(id) is { Stopped: null } grown && _book.ExceedsRemovedShare(grown)) WarnOfFiles(grown.Owner);
         UpdateMetrics();
@@ -523,6 +531,9 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         // Remove the hosting record, unless a peer has asked the relay to host the object again since the drop began.
         if (_book.Find(id) is null) Release(id);
         Context.System.EventStream.Publish(new RelayProtocol.Dropped(id));
+        if (_dropping.Count > 0) return;
+        foreach (var resumed in _book.Resume()) PublishMode(resumed, TopicMode.Passive);
+        _unused.DropUnused();
     }
 
     private void Release(ContentHash id)
@@ -549,14 +560,16 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         {
             (_objectsToScan, _book.ReferencesScannedAt) = (null, expiryTime);
             (_book.GroupDevices, _groupDevices) = (_groupDevices, []);
+            (_book.GroupFiles, _groupFiles) = (_groupFiles, []);
             OnSweep();
             return;
         }
-        if (StoredGroups.IsGroup(_setup.Journal, id))
-        {
-            ScanGroup(id, expiryTime);
-            return;
-        }
+        if (StoredGroups.IsGroup(_setup.Journal, id)) ScanGroup(id, expiryTime);
+        else ScanReferences(id, expiryTime);
+    }
+
+    private void ScanReferences(ContentHash id, DateTimeOffset expiryTime)
+    {
         _objects.Ask(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Ask(new NamingMessages.GetNamed(null, [], InFull: false))), ReplyTimeout).PipeTo(
             Self,
             success: answer => new AttachmentsScanned(id, answer is ObjectProtocol.Answered(NamingMessages.Naming naming) ? naming.Ids : [], expiryTime),
@@ -569,14 +582,15 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         string[] owners = [.. _book.Hosted.Where(hosted => hosted.Pieces is not null).Select(hosted => $"{hosted.Owner}").Distinct()];
         _objects.Ask(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Ask(new GroupDeviceMessages.FindDevices(owners))), ReplyTimeout).PipeTo(
             Self,
-            success: answer => new GroupScanned(answer is ObjectProtocol.Answered(string[] devices) ? devices : owners, expiryTime),
-            failure: _ => new GroupScanned(owners, expiryTime));
+            success: answer => new GroupScanned(id, answer is ObjectProtocol.Answered(string[] devices) ? devices : owners, expiryTime),
+            failure: _ => new GroupScanned(id, owners, expiryTime));
     }
 
     private void OnGroupScanned(GroupScanned scanned)
     {
         _groupDevices.UnionWith(scanned.Devices.Select(device => KeyId.Parse(device)));
-        ScanNextObject(scanned.ExpiryTime);
+        if (ReferenceMarkers.Has(_setup.Journal, scanned.Id)) ScanReferences(scanned.Id, scanned.ExpiryTime);
+        else ScanNextObject(scanned.ExpiryTime);
     }
 
     private void OnAttachmentsScanned(AttachmentsScanned scanned)
@@ -588,6 +602,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         var ids = scanned.Ids ?? [.. _book.Hosted.Where(hosted => hosted.Owner == by?.Owner).Select(hosted => hosted.Id)];
         var lastUsed = by?.LastUsed ?? ReadClock();
         foreach (var id in ids.Where(id => _book.Find(id) is { Pieces: not null })) _book.Used(id, lastUsed);
+        if (StoredGroups.IsGroup(_setup.Journal, scanned.By)) _groupFiles.UnionWith(ids);
         ScanNextObject(scanned.ExpiryTime);
     }
 

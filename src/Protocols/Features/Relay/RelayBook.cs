@@ -52,6 +52,9 @@ namespace Hhs.Protocols.Relay;
     /// <remarks>A relay cannot read which files a group refers to, and the members of an idle group send no reminders.</remarks>
     internal IReadOnlySet<KeyId> GroupDevices { get; set; } = new HashSet<KeyId>();
 
+    /// <summary>The attachments that the last scan has found named in a group. They are kept like that too, even if their owner is no member.</summary>
+    internal IReadOnlySet<ContentHash> GroupFiles { get; set; } = new HashSet<ContentHash>();
+
     /// <summary>The objects that are hosted or being fetched.</summary>
     public IReadOnlyCollection<HostedObject> Hosted => _hosted.Values;
 
@@ -215,7 +218,7 @@ namespace Hhs.Protocols.Relay;
     private bool IsKeptWhileThereIsRoom(HostedObject hosted)
     {
         if (_groups.Contains(hosted.Id) || IsProtectedHome(hosted)) return true;
-        return hosted.Pieces is null ? IsGroup(hosted.Id) && _groups.Add(hosted.Id) : GroupDevices.Contains(hosted.Owner);
+        return hosted.Pieces is null ? IsGroup(hosted.Id) && _groups.Add(hosted.Id) : GroupDevices.Contains(hosted.Owner) || GroupFiles.Contains(hosted.Id);
     }
 
     // Removes the expired files of groups, and then expired groups and home objects (which are kept for account recovery), until there is enough capacity.

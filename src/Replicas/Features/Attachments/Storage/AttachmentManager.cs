@@ -37,6 +37,7 @@ internal sealed class AttachmentManager : IAttachmentManager
     private readonly AttachmentInventory _inventory;
     private readonly LossChecks _lossChecks;
     private readonly PendingTransfers _pending;
+    private readonly GroupAttachmentWork _groups;
 
     public AttachmentManager(AttachmentManagerSetup setup)
     {
@@ -55,6 +56,7 @@ internal sealed class AttachmentManager : IAttachmentManager
         _inventory = new(setup, _queue, _records, _references, search, _copies);
         _lossChecks = new(setup, _queue, _records, _references, search, _uploader, _inventory, _copies);
         _pending = new(setup, _queue, _role, _records, _downloads, _references, _disk, _uploader, _scans, _inventory);
+        _groups = new(setup, _queue, _records, FreeOfAsync, Offer);
         setup.Peers.PeerJoined += _peerEvents.OnJoined;
     }
 
@@ -85,7 +87,11 @@ internal sealed class AttachmentManager : IAttachmentManager
     // The following methods receive events from the host.
 
     /// <summary>Reports that an object has stored entries that may contain a reference to an attachment.</summary>
-    public void OnObjectChanged(ContentHash id) => _scans.OnObjectChanged(id);
+    public void OnObjectChanged(ContentHash id)
+    {
+        _scans.OnObjectChanged(id);
+        if (!_role.IsForwarding) _groups.OnObjectChanged(id);
+    }
 
     /// <summary>Reports that the store has refused a write, which pauses automatic downloads.</summary>
     public void OnWriteRefused()
@@ -110,7 +116,7 @@ internal sealed class AttachmentManager : IAttachmentManager
     {
         switch (kind)
         {
-            case AttachmentEvent.Noticed: _scans.OnObjectChanged(id); break;
+            case AttachmentEvent.Noticed: OnObjectChanged(id); break;
             case AttachmentEvent.Added when _records.Find(id) is { } record: OnAdded(record); break;
             case AttachmentEvent.Open: _open.OpenRemote(id, size); break;
             case AttachmentEvent.Sought: _peerEvents.FetchFor(size, id); break;

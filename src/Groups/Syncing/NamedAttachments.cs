@@ -1,0 +1,103 @@
+using Hhs.Model.Types.Sealed;
+using static Hhs.Groups.GroupMessage;
+
+namespace Hhs.Groups;
+
+/// <summary>The attachments that members have named to a relay, each with the last chapter that needed it. A relay cannot read the items.</summary>
+/// <remarks>Any member can keep an attachment. Only a manager's whole list shows that one is unused. Source: docs/protocol/groups.md#attachments.</remarks>
+internal sealed class NamedAttachments(GroupLogs logs, Holdings holdings, ActiveDevices active, GroupEnvironment environment)
+{
+    private int? _count;
+
+    public int Count => _count ??= logs.Diary.All(Note.NamedAttachment).Count;
+
+    /// <summary>True if a manager's list covers all chapters that the relay has dropped.</summary>
+    public bool IsListed => ListedBefore >= holdings.First.Index;
+
+    /// <summary>Returns the attachments that the group may still need.</summary>
+    public ContentHash[] FindLive()
+    {
+        int cutoff = Cutoff;
+        return [.. All.Where(each => each.Name.Chapter.Index >= cutoff).Select(each => each.File)];
+    }
+
+    /// <summary>Takes a member's message. Returns the needed attachments that the relay has deleted, so that the member uploads them again.</summary>
+    public ContentHash[] Take(Attachments message, KeyId node, Right right)
+    {
+        if (Roster.FindChapter(message.Chapter) is not { } chapter || chapter.Index < holdings.First.Index) return [];
+        foreach (var file in message.Needed) Keep(file, chapter, node, right);
+        if (right >= Right.Manage) TakeList(message, chapter, right);
+        if (Count > 0) environment.Attachments?.Mark();
+        return Array.FindAll(message.Needed, file => Find(file) is not null && environment.Attachments?.Allow(file) == true);
+    }
+
+    /// <summary>Returns the unused attachments that the group may delete.</summary>
+    /// <param name="forgottenBefore">The index of the chapter before which an owner wants all erased.</param>
+    public List<ContentHash> FindUnused(int forgottenBefore)
+    {
+        var (cutoff, devices, unused) = (Cutoff, active.FindAll(), new List<ContentHash>());
+        foreach (var (file, name) in All.Where(each => each.Name.Chapter.Index < cutoff))
+        {
+            // Anybody can found a group, and name another object's attachment there. So its payer must have had a part in that.
+            if (environment.Attachments?.PayerOf(file) is not { } payer) Remove([file]);
+            else if (name.IsOwn || (name.Chapter.Index < forgottenBefore && devices.Contains(payer))) unused.Add(file);
+        }
+        return unused;
+    }
+
+    public void Remove(IEnumerable<ContentHash> files)
+    {
+        foreach (var file in files) logs.Diary.Remove(Note.NamedAttachment, file);
+        _count = null;
+    }
+
+    private Roster Roster => logs.Roster;
+
+    private List<(ContentHash File, Name Name)> All => logs.Diary.All(Note.NamedAttachment).ConvertAll(note => (note.Key, Read(note.Value)));
+
+    private int ListedBefore => logs.Diary.Find(Note.AttachmentsListed) is { } note ? Roster.FindChapter(new FieldReader(note).Hash())?.Index ?? 0 : 0;
+
+    private int Cutoff => Math.Min(ListedBefore, holdings.First.Index);
+
+    private void Keep(ContentHash file, Chapter chapter, KeyId node, Right right)
+    {
+        var known = Find(file);
+        if (known?.Chapter.Index >= chapter.Index || (known is null && !HasRoomFor(right))) return;
+        bool isOwn = known?.IsOwn == true || (environment.Attachments?.PayerOf(file) is { } payer ? payer == node : known is null);
+        Put(file, new(chapter, isOwn));
+    }
+
+    private void TakeList(Attachments message, Chapter chapter, Right right)
+    {
+        foreach (var file in message.Unused.Where(file => HasRoomFor(right) && Find(file) is null)) Put(file, new(Roster.Chapters[0], IsOwn: false));
+        if (message.End == ListEnd.None) return;
+
+        // A list that waited for a later drop would miss the items written meanwhile. Only an owner's base with "now" follows at once.
+        var before = message.End == ListEnd.BeforeForgetting && right == Right.Own ? chapter : holdings.First;
+        if (before.Index > ListedBefore) logs.Diary.Put(Note.AttachmentsListed, default, before.Id.ToBytes());
+    }
+
+    private bool HasRoomFor(Right right) => Count < (right >= Right.Manage ? 2 * CountMax : CountMax);
+
+    private Name? Find(ContentHash file) => logs.Diary.Find(Note.NamedAttachment, file) is { } note ? Read(note) : null;
+
+    private void Put(ContentHash file, Name name)
+    {
+        _count = Count + (logs.Diary.Has(Note.NamedAttachment, file) ? 0 : 1);
+        logs.Diary.Put(Note.NamedAttachment, file, new FieldWriter().Int(name.Chapter.Start).Flag(name.IsOwn).ToArray());
+    }
+
+    // A takeover may have shortened the line.
+    private Name Read(ReadOnlyMemory<byte> note)
+    {
+        var reader = new FieldReader(note);
+        return new(Roster.ChapterAt(Math.Min(reader.Int(), Roster.Head.Number)), reader.Flag());
+    }
+
+    /// <summary>The names that members may bring. Managers have as many again, so that no member can crowd out their list.</summary>
+    private const int CountMax = 1 << 17;
+
+    /// <param name="Chapter">The last chapter that needed the attachment.</param>
+    /// <param name="IsOwn">True if its payer has named it, or it was named before it was uploaded.</param>
+    private sealed record Name(Chapter Chapter, bool IsOwn);
+}

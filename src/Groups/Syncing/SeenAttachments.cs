@@ -1,0 +1,49 @@
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Groups;
+
+/// <summary>The attachments that a device has seen in transactions. It remembers them, so that they can be deleted after their items.</summary>
+internal sealed class SeenAttachments(GroupLogs logs, GroupReader reader, Outbox outbox, GroupEnvironment environment)
+{
+    public List<ContentHash> All => logs.Diary.All(Note.SeenAttachment).ConvertAll(note => note.Key);
+
+    public static IEnumerable<ContentHash> In(OpenedWrite write) => In(write.Plain.Json.Span);
+
+    public void OnJudged(OpenedWrite write)
+    {
+        foreach (var file in In(write).Where(file => logs.Diary.Find(Note.SeenAttachment, file) is not { IsEmpty: true }))
+        {
+            logs.Diary.Put(Note.SeenAttachment, file, default);
+            environment.Attachments?.Allow(file);   // This device may be a relay too.
+        }
+    }
+
+    /// <summary>Returns the attachments of the final items and of the outbox. The device must have a state.</summary>
+    public HashSet<ContentHash> FindLive()
+    {
+        var items = reader.Final!.State.Items;
+        var ofItems = items.Maps.SelectMany(map => items[map.Name]!.ToSorted()).SelectMany(item => In(item.Text));
+        return [.. ofItems, .. outbox.After(0).SelectMany(In)];
+    }
+
+    /// <summary>Notes that attachments were deleted here. Each is remembered until the next drop, because a relay may still ask.</summary>
+    public void OnDeleted(IEnumerable<ContentHash> files)
+    {
+        foreach (var file in files)
+        {
+            if (logs.Diary.Find(Note.SeenAttachment, file) is { IsEmpty: true }) logs.Diary.Put(Note.SeenAttachment, file, Deleted);
+            else logs.Diary.Remove(Note.SeenAttachment, file);
+        }
+    }
+
+    private static IEnumerable<ContentHash> In(ReadOnlySpan<byte> json)
+    {
+        if (!ReferenceMarkers.MayContainReference(json)) return [];
+        var finder = new ReferenceFinder([]);
+        finder.SearchPayload(json);
+        return finder.References.Select(file => file.Id);
+    }
+
+    private static readonly byte[] Deleted = [1];
+}

@@ -1,0 +1,74 @@
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Types.Sealed;
+using static Hhs.Groups.GroupMessage;
+
+namespace Hhs.Groups.Tests.Forgetting;
+
+/// <summary>A relay deletes attachments only on a manager's word.</summary>
+public sealed class NamedAttachmentTests
+{
+    private readonly TestNetwork _network = TestNetwork.Started();
+    private readonly Keeper _keeper = new();
+
+    [Theory]
+    [InlineData("member", false), InlineData("removed", false), InlineData("manager", true)]
+    public void A_false_list_counts_only_from_a_present_manager(string author, bool isDeleted)
+    {
+        var (ann, relay, file) = (_network.Ann, _network.Relay, ContentHash.Of("photo"u8));
+        var eve = _network.Join("eve1", author == "member" ? Right.Write : Right.Manage);
+        (relay.Environment.Attachments, _keeper.Payer) = (_keeper, ann.Key);
+        Send(ann, new(relay.Roster.Present.Id, [file], []));
+        if (author == "removed") ann.Remove(eve);
+
+        // The relay drops while no honest manager is there to send a list.
+        ann.Take("a");
+        _network.Settle();
+        ann.Do(actions => actions.EndChapter());
+        ann.Replica.Parts.BaseWriter.Write(ann.Replica.Parts.Reader.Final!.Start, ann.Replica.PresentKey!);
+        ann.Advance();
+        _network.Settle();
+        _network.Disconnect(ann);
+        relay.IsFull = true;
+        relay.Advance();
+        Assert.Equal(relay.Roster.Present, relay.Replica.Parts.Holdings.First);
+        Assert.Empty(_keeper.Deleted);
+
+        Send(eve, new(relay.Roster.Present.Id, [], [file], ListEnd.BeforeForgetting));
+
+        Assert.Equal(isDeleted, _keeper.Deleted.Contains(file));
+    }
+
+    private void Send(TestNode from, Attachments message)
+    {
+        _network.Inject(from, _network.Relay, MessageCodec.Write(message));
+        _network.Settle();
+    }
+
+    private sealed class Keeper : IAttachmentKeeper
+    {
+        public List<ContentHash> Deleted { get; } = [];
+
+        public KeyId Payer { get; set; }
+
+        public bool HasAny { get; private set; }
+
+        public void Mark() => HasAny = true;
+
+        public KeyId? PayerOf(ContentHash file) => Payer;
+
+        public IReadOnlyList<ContentHash> FindShared() => [];
+
+        public bool TryDelete(IReadOnlyCollection<ContentHash> files, bool areHosted)
+        {
+            Deleted.AddRange(files);
+            return true;
+        }
+
+        public bool IsDeleting() => false;
+
+        public bool Allow(ContentHash file) => false;
+
+        public void OfferAgain(IReadOnlyCollection<ContentHash> files) { }
+    }
+}
