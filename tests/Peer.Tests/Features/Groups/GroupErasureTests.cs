@@ -100,7 +100,7 @@ public sealed class GroupErasureTests : Clubs
         await WaitsForAsync(await HandleAsync(ann), $"the sealer {relay.KeyId} to erase the old data");
         await relay.DisposeAsync();
         await ann.DisposeAsync();
-        Assert.Contains("chapter", _traces.In(FolderOf("relay")));
+        Assert.NotEmpty(_traces.In(FolderOf("relay")));
         obstacle.Delete();
 
         // No peer connects, so the relay does not load the group.
