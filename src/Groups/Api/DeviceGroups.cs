@@ -123,6 +123,7 @@ internal sealed class DeviceGroups(Device device)
         var choice = sealer is null ? null : SealerChoice.Parse(sealer);
         var source = await OpenAsync(name, cancel).ConfigureAwait(false);
         RequireNoCluster(source);
+        await device.PrivateIndex.Home.Fetch.CatchUpAsync([source.Id]).WaitAsync(cancel).ConfigureAwait(false);
         byte[] items = await source.AskAsync<byte[]>(new UpgradeMessages.GetCopy(), null, cancel).ConfigureAwait(false);
         choice ??= await FindSealerAsync(cancel).ConfigureAwait(false);
         var copy = await device.OpenGroupAsync(newName, replacesRefused: true, () => NewPayload(choice.Key), FinishAsync, cancel).ConfigureAwait(false);

@@ -119,6 +119,31 @@ public interface IGroup<T> where T : class
     /// <exception cref="HhsException">The person is unknown, you may not remove her, or no owner would remain.</exception>
     Task RemoveAsync(string person, string? words = null, CancellationToken cancel = default);
 
+    // Erasing and repairing.
+
+    /// <summary>Erases all deleted and overwritten items, with their attachments, from this device and the sealer. Only an owner may.</summary>
+    /// <remarks>Delete the items first. Each other member's device erases them when it next syncs.</remarks>
+    /// <param name="cancel">Cancels the wait. The request stays queued.</param>
+    /// <returns>Sentences for the user that name the copies which the call cannot reach.</returns>
+    /// <exception cref="HhsException">You are no owner, or the sealer stays away for a minute.</exception>
+    Task<IReadOnlyList<string>> ForgetAsync(CancellationToken cancel = default);
+
+    /// <summary>Makes another relay or device the sealer, for example because the relay's key is lost. It needs an owner's recovery phrase.</summary>
+    /// <remarks>Final writes that this device cannot get are rolled back. Their devices send them again, and report that.</remarks>
+    /// <param name="sealer">The address or key id of the new sealer, or null for this device.</param>
+    /// <param name="words">An owner's recovery phrase. Null takes the phrase that is still stored on this device.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The phrase is no owner's, or the new sealer stays away for a minute.</exception>
+    Task TakeOverAsync(string? sealer, string? words = null, CancellationToken cancel = default);
+
+    /// <summary>Trusts the people that <see cref="GroupTroubleKind.Doubts"/> names, so that this device shares its writes again.</summary>
+    Task EndDoubtsAsync(CancellationToken cancel = default);
+
+    /// <summary>Replaces this device's items by those that a manager has published last. Use it after <see cref="GroupTroubleKind.Contested"/>.</summary>
+    /// <remarks>Without that trouble, it changes nothing.</remarks>
+    /// <exception cref="HhsException">No manager has published other items yet.</exception>
+    Task ReloadAsync(CancellationToken cancel = default);
+
     // The state of the sync.
 
     /// <summary>Returns your right, the sealer, the number of writes that are not final, and any troubles.</summary>

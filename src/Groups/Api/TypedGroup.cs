@@ -90,6 +90,15 @@ internal sealed class TypedGroup<T> : IGroup<T> where T : class
 
     public Task RemoveAsync(string person, string? words = null, CancellationToken cancel = default) => _group.RemoveAsync(person, words, cancel);
 
+    public Task<IReadOnlyList<string>> ForgetAsync(CancellationToken cancel = default) => GroupErasure.ForgetAsync(_group.Object, cancel);
+
+    public Task TakeOverAsync(string? sealer, string? words = null, CancellationToken cancel = default) =>
+        GroupTakeover.TakeOverAsync(_group.Object, sealer, words, cancel);
+
+    public Task EndDoubtsAsync(CancellationToken cancel = default) => GroupTakeover.EndDoubtsAsync(_group.Object, cancel);
+
+    public Task ReloadAsync(CancellationToken cancel = default) => GroupTakeover.LoadNewestBaseAsync(_group.Object, cancel);
+
     public Task<GroupStatus> StatusAsync(CancellationToken cancel = default) => _group.StatusAsync(cancel);
 
     public IAsyncEnumerable<GroupStatus> WatchStatusAsync(CancellationToken cancel = default) => _group.WatchStatus(cancel);

@@ -63,6 +63,36 @@ public sealed class UserGroups
     public Task<IGroup<T>> JoinAsync<T>(string name, string invitation, CancellationToken cancel = default) where T : class =>
         JoinWithAsync<T>(ArgumentChecks.NotNull(name), ArgumentChecks.NotNull(invitation), null, cancel);
 
+    /// <summary>Turns a space with rules that you own into a group of the same name. The members' devices follow by themselves.</summary>
+    /// <remarks>Items, authors, rights and attachments stay. Open invitations end. Afterwards, open the name with <c>OpenAsync</c>.</remarks>
+    /// <param name="name">The space's name on your devices. If it is a group already, the call does nothing.</param>
+    /// <param name="sealer">The address or key id of the group's sealer. The default is that of a new group.</param>
+    /// <param name="cancel">Cancels the wait. Repeat the call to finish the upgrade.</param>
+    /// <returns>The group's id.</returns>
+    /// <exception cref="HhsException">The name is no space with rules, you are not its owner, or no sealer can be chosen.</exception>
+    public Task<ContentHash> UpgradeAsync(string name, string? sealer = null, CancellationToken cancel = default)
+    {
+        ArgumentChecks.NotNull(name);
+        return IdOfAsync(RunAsync((groups, stop) => groups.UpgradeAsync(name, sealer, stop), cancel));
+    }
+
+    /// <summary>Founds a group that you own, with the rules and the final items of a group that you manage. Use it if all owners are gone.</summary>
+    /// <remarks>The old group stays as it is. Invite its members to the new one.</remarks>
+    /// <param name="name">The name of the old group.</param>
+    /// <param name="newName">The name of the new group.</param>
+    /// <param name="sealer">The address or key id of its sealer. The default is that of a new group.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <returns>The new group's id.</returns>
+    /// <exception cref="HhsException">You are no manager, the new name is in use, or no sealer can be chosen.</exception>
+    public Task<ContentHash> CopyAsync(string name, string newName, string? sealer = null, CancellationToken cancel = default)
+    {
+        ArgumentChecks.NotNull(name);
+        ArgumentChecks.NotNull(newName);
+        return IdOfAsync(RunAsync((groups, stop) => groups.CopyAsync(name, newName, sealer, stop), cancel));
+    }
+
+    private static async Task<ContentHash> IdOfAsync(Task<ObjectHandle> opening) => (await opening.ConfigureAwait(false)).Id;
+
     private async Task<IGroup<T>> FoundOrOpenAsync<[DynamicallyAccessedMembers(RuledShape.Constructors)] T>(
         string name, string? rules, JsonSerializerContext? types, string? sealer, CancellationToken cancel) where T : class
     {

@@ -11,7 +11,7 @@ internal sealed class Retention
     public Retention(GroupLogs logs, GroupEnvironment environment)
     {
         (_logs, _environment) = (logs, environment);
-        if (logs.Diary.Find(Note.Retention) is not { } note) return;
+        if (logs.Diary.Find(Note.WaitingBase) is not { } note) return;
         var reader = new FieldReader(note);
         _waiting = (reader.Hash(), reader.Long(), reader.Long());
     }
@@ -28,7 +28,7 @@ internal sealed class Retention
             return;
         }
         _waiting = null;
-        _logs.Diary.Remove(Note.Retention);
+        _logs.Diary.Remove(Note.WaitingBase);
     }
 
     /// <summary>Reads the clock, and returns <see cref="Base"/> if its time is up.</summary>
@@ -44,7 +44,7 @@ internal sealed class Retention
     private void Save(ContentHash seal, long age)
     {
         _waiting = (seal, age, _environment.Seconds());
-        _logs.Diary.Put(Note.Retention, default, new FieldWriter().Hash(seal).Long(age).Long(_waiting.Value.ReadAt).ToArray());
+        _logs.Diary.Put(Note.WaitingBase, default, new FieldWriter().Hash(seal).Long(age).Long(_waiting.Value.ReadAt).ToArray());
     }
 
     public const long Period = 30 * Day;

@@ -7,9 +7,8 @@ namespace Hhs.Groups;
 internal enum Note
 {
     OutboxWrite = 1, ReviewItem, Refused, KeyCheck, Secret, OriginFile, PendingRequest, PendingEntry, OwnRequest, Invitation, Pin, Suspects, Fork,
-    CheckedBase, TakenOver, ReadUpTo, ReadCopy, Retention, Unscrubbed, BaseSeen, Forget, DroppedWrite, LeftLine, Remains, OldSpace, Adopted,
-    OwnCard = 40, Absence, UndoneWrite,
-    SeenAttachment = 60, NamedAttachment, AttachmentsListed, AttachmentsDue, ActiveDevice, FullAt,
+    CheckedBase, TakenOver, ReadUpTo, ReadCopy, WaitingBase, Unscrubbed, BaseSeen, Forget, DroppedWrite, LeftLine, Remains, OldSpace, Adopted,
+    OwnCard, LastContact, UndoneWrite, SeenAttachment, NamedAttachment, AttachmentsListed, AttachmentsDue, ActiveDevice, FullAt,
 }
 
 /// <summary>This node's own notes about a group: all that does not follow from the sealed logs. It is a small, encrypted, durable dictionary.</summary>

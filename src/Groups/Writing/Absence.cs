@@ -19,7 +19,7 @@ internal sealed class Absence
     public Absence(GroupLogs logs, OwnKeys own, GroupEnvironment environment)
     {
         (_logs, _own, _environment) = (logs, own, environment);
-        if (logs.Diary.Find(Note.Absence) is not { } note) return;
+        if (logs.Diary.Find(Note.LastContact) is not { } note) return;
         var reader = new FieldReader(note);
         (_lastContact, _away) = (reader.Long(), (reader.Long(), reader.Long()));
     }
@@ -41,7 +41,7 @@ internal sealed class Absence
         if (_own.Right < Right.Own)
         {
             (_lastContact, _levelAt, _away) = (null, null, default);
-            _logs.Diary.Remove(Note.Absence);
+            _logs.Diary.Remove(Note.LastContact);
             return;
         }
         long now = _environment.Seconds();
@@ -64,7 +64,7 @@ internal sealed class Absence
     {
         if (_lastContact is { } saved && Math.Abs(time - saved) < SaveInterval) return;
         (_lastContact, _away) = (time, away);
-        _logs.Diary.Put(Note.Absence, default, new FieldWriter().Long(time).Long(away.From).Long(away.To).ToArray());
+        _logs.Diary.Put(Note.LastContact, default, new FieldWriter().Long(time).Long(away.From).Long(away.To).ToArray());
     }
 
     private bool HasGap(long from, long to)

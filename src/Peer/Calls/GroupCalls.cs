@@ -18,6 +18,12 @@ internal static class GroupCalls
         Idempotent("group.status", async call => StatusToJson(await (await GetGroupAsync(call).ConfigureAwait(false)).StatusAsync().ConfigureAwait(false))),
         Once("group.setRight", SetRightAsync),
         Once("group.remove", RemoveAsync),
+        Idempotent("group.forget", ForgetAsync),
+        Once("group.takeOver", TakeOverAsync),
+        Once("group.endDoubts", call => ChangeAsync(call, GroupTakeover.EndDoubtsAsync)),
+        Once("group.reload", call => ChangeAsync(call, GroupTakeover.LoadNewestBaseAsync)),
+        Idempotent("group.upgrade", UpgradeAsync),
+        Once("group.copy", CopyAsync),
     ];
 
     /// <summary>Describes a group for a page, even if it has not arrived yet.</summary>
@@ -79,10 +85,40 @@ internal static class GroupCalls
         return await CallResults.DoneAsync(group.RemoveAsync(call.Text("person"), call.TextOrNull("words"))).ConfigureAwait(false);
     }
 
+    private static async Task<Literal> ForgetAsync(CallArguments call)
+    {
+        var unreached = await GroupErasure.ForgetAsync(await call.GetObjectAsync().ConfigureAwait(false), default).ConfigureAwait(false);
+        return CallResults.List(unreached.Select(sentence => (Literal)sentence));
+    }
+
+    private static Task<Literal> TakeOverAsync(CallArguments call) =>
+        ChangeAsync(call, (group, cancel) => GroupTakeover.TakeOverAsync(group, call.TextOrNull("sealer"), call.TextOrNull("words"), cancel));
+
+    private static async Task<Literal> ChangeAsync(CallArguments call, Func<ObjectHandle, CancellationToken, Task> change) =>
+        await CallResults.DoneAsync(change(await call.GetObjectAsync().ConfigureAwait(false), default)).ConfigureAwait(false);
+
+    private static async Task<Literal> UpgradeAsync(CallArguments call)
+    {
+        string name = call.Text("name");
+        var group = await new DeviceGroups(call.Peer.Device).UpgradeAsync(name, call.TextOrNull("sealer")).ConfigureAwait(false);
+        return await DescribeAsync(group, name).ConfigureAwait(false);
+    }
+
+    private static async Task<Literal> CopyAsync(CallArguments call)
+    {
+        string name = call.Text("newName");
+        var group = await new DeviceGroups(call.Peer.Device).CopyAsync(call.Text("name"), name, call.TextOrNull("sealer")).ConfigureAwait(false);
+        return await DescribeAsync(group, name).ConfigureAwait(false);
+    }
+
     private static Literal StatusToJson(GroupStatus status) => Literal.Map.Of(
         ("access", NameOf(status.Access)), ("sealer", status.Sealer), ("isSealer", status.IsSealer), ("isReady", status.IsReady),
         ("unsent", status.Unsent), ("unsealed", status.Unsealed),
-        ("troubles", CallResults.List(status.Troubles.Select(trouble => (Literal)Literal.Map.Of(("kind", NameOf(trouble.Kind)), ("text", trouble.Text))))));
+        ("troubles", CallResults.List(status.Troubles.Select(TroubleToJson))));
+
+    private static Literal TroubleToJson(GroupTrouble trouble) => Literal.Map.Of(
+        ("kind", NameOf(trouble.Kind)), ("text", trouble.Text), ("people", CallResults.List(trouble.People.Select(person => (Literal)person))),
+        ("writes", CallResults.List(trouble.Writes.Select(write => (Literal)write.ToString()))));
 
     private static string NameOf(Enum value)
     {

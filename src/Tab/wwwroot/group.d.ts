@@ -28,8 +28,20 @@ export interface GroupStatus {
   unsent: number;
   /** The number of writes that are not final yet. */
   unsealed: number;
-  /** The problems that the page should show. `text` is a sentence for the user, in English. */
-  troubles: { kind: 'paused' | 'holdingBack' | 'doubts' | 'contested' | 'full' | 'oldPeer' | 'unknownFormat' | 'linksClosed'; text: string }[];
+  /** The problems that the page should show. */
+  troubles: GroupTrouble[];
+}
+
+/** A problem of a group. */
+export interface GroupTrouble {
+  kind: 'paused' | 'holdingBack' | 'doubts' | 'contested' | 'full' | 'oldPeer' | 'unknownFormat' | 'linksClosed'
+    | 'sealerAway' | 'behind' | 'sealerLeft' | 'undone' | 'notAdmitted';
+  /** A sentence for the user, in English. */
+  text: string;
+  /** The ids of the people whom the text names, in its order, so that the page can show its own names. */
+  people: string[];
+  /** For 'undone', the entries of the writes, at most the last 1,000. */
+  writes: string[];
 }
 
 /**
@@ -73,6 +85,21 @@ export interface Group extends Pick<Space, 'explain' | 'map' | 'rules' | 'setRul
   setRight(person: string, right: Right, options?: { words?: string }): Promise<void>;
   /** Removes a member with all her devices, and closes the invitations that she made or used. To leave, pass `me`. Removing an owner needs the phrase. */
   remove(person: string, options?: { words?: string }): Promise<void>;
+
+  /**
+   * Erases all deleted and overwritten items, with their attachments, from this device and the sealer. Other devices follow when they sync.
+   * Only an owner may. The result has sentences for the user that name the copies which the call cannot reach.
+   */
+  forget(): Promise<string[]>;
+  /**
+   * Makes another relay the sealer, by its address or key id, or without `sealer` this device. It needs an owner's recovery phrase: `words`, or the stored one.
+   * Final writes that this device cannot get are rolled back. Their devices send them again, and report that.
+   */
+  takeOver(options?: { sealer?: string; words?: string }): Promise<void>;
+  /** Trusts the people that the trouble 'doubts' names, so that this device shares its writes again. */
+  endDoubts(): Promise<void>;
+  /** Replaces this device's items by those that a manager has published last. Use it after the trouble 'contested'. */
+  reload(): Promise<void>;
 
   /** Your right, the sealer, the number of writes that are not final, and any troubles. */
   status(): Promise<GroupStatus>;

@@ -93,6 +93,15 @@ export class Group {
    */
   async remove(person, options) { await this.#space.ask('group.remove', { person, words: options?.words }); }
 
+  forget() { return this.#space.ask('group.forget'); }
+
+  /** @param {{ sealer?: string, words?: string }} [options] */
+  async takeOver(options) { await this.#space.ask('group.takeOver', knownOptions(options, ['sealer', 'words'])); }
+
+  async endDoubts() { await this.#space.ask('group.endDoubts'); }
+
+  async reload() { await this.#space.ask('group.reload'); }
+
   get presence() { return this.#space.presence; }
 
   status() { return this.#space.ask('group.status'); }
@@ -140,13 +149,26 @@ export class Group {
 }
 
 /**
- * Returns the options of `hhs.group` as the peer takes them. A misspelled `sealer` would found a group that this page seals, so it is refused.
+ * Returns the options of `hhs.group` as the peer takes them.
  * @param {unknown} options
  */
 export function groupArguments(options) {
-  const given = options ?? {};
-  if (Object.prototype.toString.call(given) !== '[object Object]') throw new HhsError('InvalidOperation', 'the options are to be an object, such as { rules }');
-  const { rules, sealer, invitation, ...others } = /** @type {Record<string, unknown>} */ (given), [unknown] = Object.keys(others);
-  if (unknown) throw new HhsError('InvalidOperation', `'${unknown}' is not an option of a group, which has 'rules', 'sealer' and 'invitation'`);
+  const { rules, sealer, invitation } = knownOptions(options, ['rules', 'sealer', 'invitation']);
   return { rules: rules === undefined || rules === null ? undefined : textOf(rules), sealer, invitation };
+}
+
+/**
+ * Returns the options of a call, and refuses any other. A misspelled `sealer` would make this page the sealer.
+ * @param {unknown} options
+ * @param {string[]} names
+ */
+export function knownOptions(options, names) {
+  const given = /** @type {Record<string, unknown>} */ (options ?? {});
+  if (Object.prototype.toString.call(given) !== '[object Object]') {
+    throw new HhsError('InvalidOperation', `the options are to be an object, such as { ${names[0]} }`);
+  }
+  const unknown = Object.keys(given).find(name => !names.includes(name));
+  if (unknown === undefined) return given;
+  const known = new Intl.ListFormat('en-GB').format(names.map(name => `'${name}'`));
+  throw new HhsError('InvalidOperation', `'${unknown}' is not an option of a group, which has ${known}`);
 }

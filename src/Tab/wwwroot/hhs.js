@@ -3,7 +3,7 @@
 import { Attachments, setFetchMax } from './attachments.js';
 import { checkedOptions, checkForFamily, checkForServer } from './create-options.js';
 import { MapFamily } from './family.js';
-import { Group, groupArguments } from './group.js';
+import { Group, groupArguments, knownOptions } from './group.js';
 import { HhsError, OwnLink } from './link.js';
 import { followStoreSync } from './listen.js';
 import { LocalUser } from './local-user.js';
@@ -186,6 +186,21 @@ class Hhs {
    * @param {import('./group.js').GroupOptions} [options]
    */
   async group(name, options) { return this.#object(await this.#link.call('group.named', { ...groupArguments(options), name: normal(name) })); }
+
+  /**
+   * @param {string} name
+   * @param {{ sealer?: string }} [options]
+   */
+  async upgrade(name, options) { return this.#object(await this.#link.call('group.upgrade', { ...knownOptions(options, ['sealer']), name: normal(name) })); }
+
+  /**
+   * @param {string} name
+   * @param {string} newName
+   * @param {{ sealer?: string }} [options]
+   */
+  async copyGroup(name, newName, options) {
+    return this.#object(await this.#link.call('group.copy', { ...knownOptions(options, ['sealer']), name: normal(name), newName: normal(newName) }));
+  }
 
   async create(type, options) {
     const given = withRulesText(options, { name: options?.name, type });

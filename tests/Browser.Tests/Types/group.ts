@@ -19,6 +19,9 @@ typeOf((await club.readFinal()).Seats).is<Record<string, Seat>>();
 typeOf(await club.whyRefused({ do: [['Seats', 'put', '12', { by: club.me }]] })).is<string | null>();
 await untyped.transact({ do: [['Tables', 'delete', '1']] });
 await club.setRight(club.me, 'own', { words: '' });
+typeOf(await club.forget()).is<string[]>();
+await club.takeOver({ sealer: '', words: '' });
+typeOf(await hhs.upgrade<typeof rules>('club')).is<typeof club>();
 for await (const [lost] of club.watchReview()) typeOf(lost.do![0][0]).is<'Seats'>();
 
 typeOf(useAll(seats)).is<Map<string, Seat> | undefined>();

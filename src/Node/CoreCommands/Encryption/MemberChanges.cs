@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Private;
+using Hhs.Model.Types.Sealed;
 using Hhs.Node.Commands.Nodes;
 
 namespace Hhs.Node.Commands.Members;
@@ -44,7 +45,11 @@ internal sealed class MemberChanges(CommandContext context, string target)
     {
         await using var sync = await RemovalSync.BeginAsync(context, target, peers, cancel);
         var people = await PersonNames.OfAsync(sync.Object);
-        var (entry, changed) = await sync.Editor.SetRightAsync(people.Parse(user, target), right, cancel);
+        var key = people.Parse(user, target);
+        if (await OwnerChanges.TryRunAsync(context.Report, sync, people, key, (Right)right, cancel)) return ExitCode.Ok;
+        if (right == MemberRight.Own && sync.SealTimeout is null)
+            throw CommandException.BadInput("the role must be read, write or manage: only a group gets new owners");
+        var (entry, changed) = await sync.Editor.SetRightAsync(key, right, cancel);
         var member = ObjectMember.Of(changed);
         string rightText = MemberTable.RightOf(member);
         context.Report.Write(() => new JsonObject
@@ -61,8 +66,10 @@ internal sealed class MemberChanges(CommandContext context, string target)
         await using var removal = await RemovalSync.BeginAsync(context, target, peers, cancel);
         var handle = removal.Object;
         var people = await PersonNames.OfAsync(handle);
+        var key = people.Parse(user, target);
+        if (await OwnerChanges.TryRunAsync(context.Report, removal, people, key, Right.None, cancel)) return ExitCode.Ok;
         var before = await handle.LinksAsync(cancel);
-        var result = await removal.Editor.RemoveAsync(people.Parse(user, target), cancel);
+        var result = await removal.Editor.RemoveAsync(key, cancel);
         var (entry, removed) = result;
         if (result.IsLeaving)
         {

@@ -44,7 +44,7 @@ internal static class MembersCommand
     private static Command Role(Func<ParseResult, MemberChanges> changes)
     {
         var (user, peer) = (UserArgument(), KnownPeers.Option());
-        var role = new Argument<string>("ROLE") { Description = "read, write or manage" };
+        var role = new Argument<string>("ROLE") { Description = "read, write or manage. In a group also own, which needs your recovery phrase" };
         var command = new Command("role", "Raise or lower a user's role") { user, role, peer };
         command.SetAction((parsed, cancel) =>
             changes(parsed).RunAsync(on => on.SetRightAsync(parsed.GetValue(user)!, Right(parsed.GetValue(role)!), parsed.GetValue(peer)!, cancel)));
@@ -55,7 +55,8 @@ internal static class MembersCommand
             "read" => MemberRight.Read,
             "write" => MemberRight.Write,
             "manage" => MemberRight.Manage,
-            _ => throw CommandException.BadInput($"the role must be read, write or manage: '{text}' is not"),
+            "own" => MemberRight.Own,
+            _ => throw CommandException.BadInput($"the role must be read, write or manage, or in a group own: '{text}' is not"),
         };
     }
 

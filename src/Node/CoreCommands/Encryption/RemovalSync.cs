@@ -25,8 +25,10 @@ internal sealed class RemovalSync : IAsyncDisposable
     /// <summary>Gets the editor of the object's members. In a group, it waits for a seal only as long as one can be expected.</summary>
     public MembershipEditor Editor => new(Object) { Warn = _report.Warn, SealTimeout = SealTimeout ?? default };
 
-    // Null unless the object is a group.
-    private TimeSpan? SealTimeout { get; init; }
+    public HhsNode Node => _node;
+
+    /// <summary>Gets the time that a seal may take, or null if the object is no group.</summary>
+    public TimeSpan? SealTimeout { get; private init; }
 
     /// <summary>Starts a node, and waits until it has the latest changes from the object's peers.</summary>
     /// <param name="context">The command's context.</param>

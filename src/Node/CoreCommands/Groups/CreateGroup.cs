@@ -15,22 +15,16 @@ internal static class CreateGroup
         var name = new Argument<string>("NAME") { Description = "Name of the group on this device. Peers know it by its id" };
         var rules = Options.Path("--rules", "FILE", "A JSON file of maps, and of rules that every member's device enforces");
         var text = new Option<string?>("--rules-content") { Hidden = true };
-        var sealer = new Option<string?>("--sealer")
-        {
-            Description = "The node that makes writes final: the address that 'hhs relay' prints, or its key id. Default: this device",
-            HelpName = "PEER",
-        };
+        var sealer = GroupOptions.Sealer();
         var command = new PreparedCommand("group", Description, RulesFile.Pass(rules, text)) { name, rules, text, sealer };
         command.SetAction((parsed, cancel) => RunAsync(
             new(parsed),
             parsed.GetValue(name)!,
             parsed.GetValue(text) ?? throw CommandException.BadInput("a group needs rules: add --rules FILE. 'hhs --help' has an example"),
-            parsed.GetValue(sealer) is { } peer ? ParseSealer(peer) : null,
+            GroupOptions.ParseSealer(parsed.GetValue(sealer)),
             cancel));
         return command;
     }
-
-    private static string ParseSealer(string text) => KeyId.TryParse(NameNormalizer.Clean(text), out var key) ? $"{key}" : $"{Peers.Parse([text])[0]}";
 
     private static async Task<int> RunAsync(CommandContext context, string name, string rules, string? sealer, CancellationToken cancel)
     {

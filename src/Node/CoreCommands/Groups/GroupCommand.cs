@@ -1,62 +1,16 @@
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using Hhs.Actors.Node;
-using Hhs.Groups;
-
 namespace Hhs.Node.Commands.Groups;
 
-/// <c>hhs group status GROUP</c>: shows this device's right in a group, the writes that wait, and the troubles.
+/// <c>hhs group</c>: the commands that only a group has.
 internal static class GroupCommand
 {
-    public static Command Make()
+    public static Command Make() => new("group", "Show, erase, move or upgrade a group ('hhs create group'). Its other commands are those of a space")
     {
-        var target = new Argument<string>("GROUP") { Description = "Name, id, or the first 6 or more characters of an id" };
-        var status = new Command("status", "Show your right, the sealer, the writes that are not sent or not final, and any trouble") { target };
-        status.SetAction((parsed, cancel) => ShowStatusAsync(new(parsed), parsed.GetValue(target)!, cancel));
-        return new("group", "Show the status of a group ('hhs create group'). Its other commands are those of a space") { status };
-    }
-
-    private static async Task<int> ShowStatusAsync(CommandContext context, string target, CancellationToken cancel)
-    {
-        await using var store = await context.OpenStoredAsync();
-        var handle = await ObjectCommand.OpenAsync(store, target, null);
-        if (!await GroupHandle.IsGroupAsync(handle, cancel)) throw TypeNames.WrongTypeError(handle, "group status", "group");
-        var group = new GroupHandle(handle);
-        var status = await group.StatusAsync(cancel);
-        string? person = (await group.SelfAsync(cancel)).Person;
-        context.Report.Write(() => JsonOf(handle.Id, status, person), () => string.Join('\n', LinesOf(status, person, target)));
-        return ExitCode.Ok;
-    }
-
-    private static JsonObject JsonOf(ContentHash id, GroupStatus status, string? person) => new()
-    {
-        ["id"] = id.ToString(), ["person"] = person, ["right"] = RightOf(status), ["removed"] = status.Access == MemberAccess.Ended,
-        ["sealer"] = status.Sealer, ["isSealer"] = status.IsSealer, ["ready"] = status.IsReady, ["unsent"] = status.Unsent, ["unsealed"] = status.Unsealed,
-        ["queued"] = status.Requests,
-        ["troubles"] = JsonLine.Array(status.Troubles, trouble => new JsonObject
-        {
-            ["kind"] = JsonNamingPolicy.CamelCase.ConvertName(trouble.Kind.ToString()), ["says"] = trouble.Text,
-        }),
+        GroupStatusCommand.Make(),
+        GroupRepairCommands.Forget(),
+        GroupRepairCommands.TakeOver(),
+        GroupRepairCommands.EndDoubts(),
+        GroupRepairCommands.Reload(),
+        GroupUpgradeCommands.Upgrade(),
+        GroupUpgradeCommands.Copy(),
     };
-
-    private static IEnumerable<string> LinesOf(GroupStatus status, string? person, string target)
-    {
-        yield return Line("right", status.Access switch
-        {
-            MemberAccess.None => "none: this device is no member",
-            MemberAccess.Ended => "none: this device was removed",
-            _ => $"{RightOf(status)}, as {person}",
-        });
-        yield return Line("sealer", status.IsSealer ? "this device: others' writes become final while 'hhs serve' runs here" : status.Sealer);
-        if (!status.IsReady) yield return Line("items", GroupText.WhyNotReady(status, target));
-        yield return Line("unsent", status.Unsent == 0 ? "none" : $"{GroupText.WritesAre(status.Unsent)} only on this device: run 'hhs sync {target}'");
-        yield return Line("unsealed", status.Unsealed == 0 ? "none" : $"{GroupText.WritesAre(status.Unsealed)} not final yet");
-        if (status.Requests > 0) yield return Line("queued", $"{GroupText.RequestsAre(status.Requests)} waiting for the sealer");
-        if (status.Troubles.Count == 0) yield return Line("trouble", "none");
-        foreach (var trouble in status.Troubles) yield return Line("trouble", Report.Visible(trouble.Text));
-    }
-
-    private static string RightOf(GroupStatus status) => status.Access < MemberAccess.Read ? "none" : status.Access.ToString().ToLowerInvariant();
-
-    private static string Line(string label, string value) => $"{label,-11}{value}";
 }

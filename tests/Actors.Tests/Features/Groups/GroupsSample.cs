@@ -10,9 +10,9 @@ public sealed class GroupsSample
     record Club(MapMember<Loan> Loans);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_guest_borrows_a_tool_through_a_relay_and_her_loan_outlasts_her_removal()
+    public async Task A_guest_borrows_a_tool_through_a_relay_and_her_loan_outlasts_her_removal_until_it_is_erased()
     {
-        string rules = """{ "maps": { "Loans": { "add": { "Borrow for yourself.": "after.by == author" } } } }""";
+        string rules = """{ "maps": { "Loans": { "add": { "Borrow for yourself.": "after.by == author" }, "remove": {} } } }""";
         await using var relay = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Enabled = true } });
         await using var ann = await HhsNode.StartAsync(new() { Peers = [relay.Address()] });
         await using var bob = await HhsNode.StartAsync(new());
@@ -32,5 +32,10 @@ public sealed class GroupsSample
         Assert.Equal(club.Me, Assert.Single(await club.MembersAsync()).Person);
         Assert.Equal($"{relay.KeyId}", (await club.StatusAsync()).Sealer);
         await Eventually.Holds(async () => (await club.ReadFinalAsync(maps => maps.Loans)).GetValueOrDefault("drill")?.By == joined.Me, "Ann has the loan");
+
+        await club.Map(maps => maps.Loans).RemoveAsync("drill");
+        foreach (string limit in await club.ForgetAsync()) Console.WriteLine(limit);
+
+        Assert.Empty(await club.ReadFinalAsync(maps => maps.Loans));
     }
 }

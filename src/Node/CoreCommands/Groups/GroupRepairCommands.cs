@@ -1,0 +1,91 @@
+using System.Text.Json.Nodes;
+using Hhs.Actors.Node;
+using Hhs.Groups;
+using Hhs.Node.Commands.Members;
+using Hhs.Node.Commands.Nodes;
+
+namespace Hhs.Node.Commands.Groups;
+
+/// <c>hhs group forget</c>, <c>take-over</c>, <c>end-doubts</c> and <c>reload</c>. Each first connects to the group's peers.
+internal static class GroupRepairCommands
+{
+    public static Command Forget()
+    {
+        var (target, peer) = (GroupOptions.Target(), KnownPeers.Option());
+        var command = new Command("forget", "Erase deleted and overwritten items from this device, the sealer and each device that syncs") { target, peer };
+        command.SetAction((parsed, cancel) => RunAsync(new(parsed), parsed.GetValue(target)!, parsed.GetValue(peer)!, ForgetAsync, cancel));
+        return command;
+    }
+
+    public static Command TakeOver()
+    {
+        var (target, sealer, peer) = (GroupOptions.Target(), GroupOptions.Sealer("a connected relay, or else this device"), KnownPeers.Option());
+        var command = new Command("take-over", "Move a group to another sealer. It needs an owner's recovery phrase") { target, sealer, peer };
+        command.SetAction((parsed, cancel) =>
+        {
+            string? chosen = GroupOptions.ParseSealer(parsed.GetValue(sealer));
+            string[] peers = GroupOptions.PeersWith(parsed.GetValue(peer)!, chosen);
+            return RunAsync(new(parsed), parsed.GetValue(target)!, peers, (report, contact, stop) => TakeOverAsync(report, contact, chosen, stop), cancel);
+        });
+        return command;
+    }
+
+    public static Command EndDoubts() => Simple(
+        "end-doubts", "Trust the people whom this device doubts, as 'hhs group status' shows them", GroupTakeover.EndDoubtsAsync, "this device doubts nobody");
+
+    public static Command Reload() => Simple(
+        "reload", "Replace contested items by those that a manager has published last", GroupTakeover.LoadNewestBaseAsync, "the items are up to date");
+
+    private static Command Simple(string name, string description, Func<ObjectHandle, CancellationToken, Task> change, string done)
+    {
+        var (target, peer) = (GroupOptions.Target(), KnownPeers.Option());
+        var command = new Command(name, description) { target, peer };
+        command.SetAction((parsed, cancel) => RunAsync(new(parsed), parsed.GetValue(target)!, parsed.GetValue(peer)!, ChangeAsync, cancel));
+        return command;
+
+        async Task ChangeAsync(Report report, SealerContact contact, CancellationToken cancel)
+        {
+            await change(contact.Group, cancel);
+            report.Write(() => new JsonObject { ["done"] = done }, () => done);
+        }
+    }
+
+    private static async Task<int> RunAsync(
+        CommandContext context, string target, string[] peers, Func<Report, SealerContact, CancellationToken, Task> run, CancellationToken cancel)
+    {
+        if (!context.HasStore) throw CommandException.NotFound($"there is no store in {context.DataDirectory}: give another --data");
+        if (!ObjectCommand.IsGroup(context, target))
+            throw new CommandException(ExitCode.Refused, $"'{target}' is not a group. 'hhs group upgrade' turns a space with rules into one");
+        var contact = await SealerContact.StartAsync(context, target, peers, cancel);
+        await using var node = contact.Node;
+        await run(context.Report, contact, cancel);
+        await KnownPeers.SendToPeersAsync(node, [contact.Group.Id]);
+        return ExitCode.Ok;
+    }
+
+    private static async Task ForgetAsync(Report report, SealerContact contact, CancellationToken cancel)
+    {
+        const string Done = "the deleted and overwritten items are erased";
+        var unreached = await GroupErasure.ForgetAsync(contact.Group, cancel);
+        report.Write(
+            () => new JsonObject { ["done"] = Done, ["unreached"] = JsonLine.Array(unreached, sentence => sentence) },
+            () => string.Join('\n', [Done, .. unreached.Select(Report.Visible)]));
+    }
+
+    private static async Task TakeOverAsync(Report report, SealerContact contact, string? sealer, CancellationToken cancel)
+    {
+        sealer ??= await FindRelayAsync(contact, cancel);
+        await GroupTakeover.TakeOverAsync(contact.Group, sealer, OwnerChanges.ReadWordsIfNeeded(report, contact.Node), cancel);
+        var status = await new GroupHandle(contact.Group).StatusAsync(cancel);
+        string done = $"the group is now sealed by {GroupText.SealerOf(status)}";
+        report.Write(() => new JsonObject { ["done"] = done, ["sealer"] = status.Sealer }, () => done);
+    }
+
+    // The present sealer comes last, because the command is for moving away from it.
+    private static async Task<string> FindRelayAsync(SealerContact contact, CancellationToken cancel)
+    {
+        string present = (await new GroupHandle(contact.Group).StatusAsync(cancel)).Sealer;
+        var connected = (await contact.Node.PeersAsync(cancel)).Select(peer => peer.KeyId).OrderBy(key => $"{key}" == present);
+        return $"{(await SealerChoice.FindAsync(contact.Node.Device, [.. connected], cancel)).Key}";
+    }
+}
