@@ -25,4 +25,8 @@ internal static class MessageHints
 
     /// <summary>Advice in an error message, which is followed by the key id of the user to remove.</summary>
     public const string RemoveUser = "Remove this user there instead:";
+
+    public const string OpenGroup = "Open its name with Groups.OpenAsync, or with hhs.group in a page";
+
+    public const string CopyGroup = "a manager calls Groups.CopyAsync, or hhs.copyGroup in a page";
 }

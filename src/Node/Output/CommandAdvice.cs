@@ -31,6 +31,8 @@ internal static class CommandAdvice
         (MessageHints.NetworkAddress, "give --peer with an address of the network"),
         (MessageHints.JoinById, "If it is yours, fetch it with: hhs join"),
         (MessageHints.RemoveUser, "'hhs members OBJECT remove KEYID' removes this user there:"),
+        (MessageHints.OpenGroup, "Run 'hhs sync' to follow it"),
+        (MessageHints.CopyGroup, "a manager runs 'hhs group copy'"),
 
         // The following messages come from the projects Model and Protocols. Those projects cannot use MessageHints, so their wording is repeated here.
         (", so the store is damaged", ": run 'hhs verify'"),

@@ -74,6 +74,44 @@ public sealed class ReleasedGroupTests
         }
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_released_device_that_writes_during_an_upgrade_stops_at_the_notice_and_follows_with_that_write_after_its_update()
+    {
+        string released = ReleasedProgram.Before(3441, "groups");
+        using DataFolder server = new(), ann = new(), bob = new();
+        await using var relay = server.StartHere("relay", "--listen", "ws://127.0.0.1:0", "--json");
+        string address = Club.AddressIn(await relay.LineWithAsync("listening"));
+        string space = (await ann.JsonAsync("create", "space", "club", "--rules", ann.Write("rules.json", Club.Rules)))[0].Text("id");
+        await ann.BookAsync("a1", "Ann");
+        await ann.JsonAsync("sync", "club", "--peer", address);
+        string invitation = await ann.InviteAsync("--peer", address);
+        await ann.JsonAsync("sync", "club");
+        await RunAsync(released, bob, "join", invitation, "--name", "club", "--until-synced");
+
+        string group = (await ann.JsonAsync("group", "upgrade", "club"))[0].Text("id");
+        await RunAsync(released, bob, "tx", "club", "--require", "Seats absent b1", "--do", """Seats put b1 {"name":"Bob"}""");
+        await RunAsync(released, bob, "sync", "club");
+        await using (var refused = HhsProcess.StartOther(released, "tx", "club", "--do", """Seats put b2 {"name":"Bob"}""", "--data", bob.Path))
+        {
+            Assert.NotEqual(0, await refused.EndAsync());
+            Assert.Contains("read-only", refused.Errors, StringComparison.Ordinal);
+        }
+        await ann.JsonAsync("sync");
+        Assert.DoesNotContain("Bob", await ann.SaysAsync(0, "show", "club"), StringComparison.Ordinal);
+
+        Assert.Contains("upgraded it to a group. Run 'hhs sync club'", await bob.SaysAsync(0, "show", "club"), StringComparison.Ordinal);
+        Assert.Equal(group, (await bob.JsonAsync("sync", "club"))[^1].Text("id"));
+        await bob.JsonAsync("sync");
+        await ann.JsonAsync("sync", "club");
+        Assert.Contains("Bob", await ann.SaysAsync(0, "show", "club"), StringComparison.Ordinal);
+        Assert.Contains("Ann", await bob.SaysAsync(0, "show", "club"), StringComparison.Ordinal);
+
+        Assert.Contains("A relay keeps it encrypted", await ann.SaysAsync(0, "group", "forget", "club"), StringComparison.Ordinal);
+        await bob.JsonAsync("sync");
+        foreach (var device in new[] { ann, bob })
+            Assert.DoesNotContain(space, (await device.JsonAsync("list")).Select(line => line.Text("id")));
+    }
+
     private static Task<string> RunAsync(string released, DataFolder data, params string[] arguments) => TypeAsync(released, data, null, arguments);
 
     private static async Task<string> TypeAsync(string released, DataFolder data, string? line, params string[] arguments)

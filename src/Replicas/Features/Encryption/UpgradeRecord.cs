@@ -42,5 +42,5 @@ internal sealed record UpgradeRecord(ContentHash Space)
     }
 
     /// <summary>The advice for a call that names an upgraded space.</summary>
-    public const string Advice = "its owner has upgraded it to a group. Open its name with Groups.OpenAsync, or with hhs.group in a page, or run 'hhs sync'";
+    public const string Advice = $"its owner has upgraded it to a group. {MessageHints.OpenGroup}";
 }
