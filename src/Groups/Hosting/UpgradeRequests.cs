@@ -87,20 +87,25 @@ internal sealed class UpgradeRequests(GroupContext context) : IGroupRequests
     {
         if (Replica.Own.Device is null || !context.View.IsReady) return new ObjectProtocol.Refused(NoItems);
         if (!Diary.Has(Note.OldSpace)) Diary.Put(Note.OldSpace, default, adopt.Space.ToBytes());
-        foreach (var leftover in adopt.Leftovers.Where(leftover => !Diary.Has(Note.Adopted, leftover.Entry)))
+
+        // A device that was restored from a backup comes to the same numbers, so its writes cannot count twice.
+        int number = 0;
+        foreach (var leftover in adopt.Leftovers)
         {
+            if (leftover is Leftover.Unsent) number++;
+            if (Diary.Has(Note.Adopted, leftover.Entry)) continue;
             Diary.Put(Note.Adopted, leftover.Entry, default);
-            Adopt(leftover);
+            Adopt(leftover, number);
         }
         return new ObjectProtocol.Applied(Replica.Id);
     }
 
-    private void Adopt(Leftover leftover)
+    private void Adopt(Leftover leftover, int number)
     {
         switch (leftover)
         {
             case Leftover.Unsent(_, var transaction):
-                Replica.Add(transaction);
+                Replica.Parts.Outbox.AddWithNumber(transaction, number);
                 break;
             case Leftover.RolledBack(var entry, var transaction, var reason):
                 // The write is never sent. Its number only sets it apart from others with the same text.

@@ -4,7 +4,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Model.Types.Sealed;
-using Hhs.Protocols.Sync;
 
 namespace Hhs.Groups;
 

@@ -38,7 +38,13 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
     {
         var device = own.Device!.Signing.KeyId;
         long known = Math.Max(highest, _byDevice.GetValueOrDefault(device)?.Max?.Number ?? 0);
-        var plain = new PlainWrite(device, Math.Max(known + 1, environment.UtcNow().ToUnixTimeMilliseconds()), JsonText.Write(transaction));
+        return AddWithNumber(transaction, Math.Max(known + 1, environment.UtcNow().ToUnixTimeMilliseconds()));
+    }
+
+    /// <summary>Adds a write with a given number. If the device has used a higher one already, the write goes to the review.</summary>
+    public ContentHash AddWithNumber(Literal.Map transaction, long number)
+    {
+        var plain = new PlainWrite(own.Device!.Signing.KeyId, number, JsonText.Write(transaction));
         var write = new OpenedWrite(plain.IdIn(logs.Group), plain, transaction);
         Restore(write);
         return write.Id;

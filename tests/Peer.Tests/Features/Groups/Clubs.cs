@@ -42,6 +42,18 @@ public abstract partial class Clubs : Apps
     protected async Task<HhsNode> NodeAsync(string name, params HhsNode[] peers) => Ended(await HhsNode.StartAsync(
         new() { DataDirectory = FolderOf(name), Listen = [new("ws://127.0.0.1:0")], Peers = [.. peers.Select(peer => peer.Address())] }));
 
+    /// <summary>Replaces the folder of a stopped host by a copy of another.</summary>
+    protected void CopyFolder(string from, string to)
+    {
+        if (Directory.Exists(FolderOf(to))) Directory.Delete(FolderOf(to), recursive: true);
+        foreach (string file in Directory.GetFiles(FolderOf(from), "*", SearchOption.AllDirectories))
+        {
+            string copy = Path.Join(FolderOf(to), Path.GetRelativePath(FolderOf(from), file));
+            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+            File.Copy(file, copy);
+        }
+    }
+
     protected static Task<IGroup<Club>> OpenAsync(UserGroups groups) => groups.OpenAsync<Club>("club", Rules, cancel: Cancel);
 
     protected static Task<IGroup<Club>> JoinAsync(UserGroups groups, string invitation) => groups.JoinAsync<Club>("club", invitation, Cancel);

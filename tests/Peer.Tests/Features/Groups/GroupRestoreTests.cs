@@ -95,13 +95,7 @@ public sealed class GroupRestoreTests : TroubledClubs
     private async Task<HhsNode> CopyAsync(HhsNode relay, string from, string to)
     {
         await relay.DisposeAsync();
-        if (Directory.Exists(FolderOf(to))) Directory.Delete(FolderOf(to), recursive: true);
-        foreach (string file in Directory.GetFiles(FolderOf(from), "*", SearchOption.AllDirectories))
-        {
-            string copy = Path.Join(FolderOf(to), Path.GetRelativePath(FolderOf(from), file));
-            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-            File.Copy(file, copy);
-        }
+        CopyFolder(from, to);
         return await StoringRelayAsync();
     }
 
