@@ -6,10 +6,13 @@ internal sealed class BaseChecker(GroupLogs logs, BaseLoader loader)
     private (GroupState? State, byte[]? Key, EncryptedBase? Base) _computed;
 
     /// <summary>The bases of the line that differ from this device's state.</summary>
+    /// <remarks>A base whose chapter has ended without a key is not among them. Nobody can load it, and a repair can cause that for an honest one.</remarks>
     public IEnumerable<Decision> Disputed =>
-        logs.Diary.All(Note.CheckedBase).Select(note => logs.Roster.Find(note.Key)).OfType<Decision>().Where(IsDisputed);
+        logs.Diary.All(Note.CheckedBase).Select(note => logs.Roster.Find(note.Key)).OfType<Decision>()
+            .Where(each => Find(each.Id)!.Verdict == Verdict.False);
 
-    public bool IsDisputed(Decision sealedBase) => Find(sealedBase.Id) is { IsTrue: false };
+    /// <summary>Returns true if a base is false or has no key, so that newcomers need another.</summary>
+    public bool IsDisputed(Decision sealedBase) => Find(sealedBase.Id) is { Verdict: not Verdict.True };
 
     /// <summary>Rises with each check.</summary>
     public int Version { get; private set; }
@@ -22,7 +25,8 @@ internal sealed class BaseChecker(GroupLogs logs, BaseLoader loader)
             if (key is null && chapter.End is null) return;
             var own = key is null ? null : Compute(start, key);
             bool isTrue = own?.File == ((DecisionDetail.Based)sealedBase.Detail!).File;
-            Save(sealedBase.Id, new(isTrue, key ?? [], own?.File ?? default, own?.Digest ?? default));
+            var verdict = own is null ? Verdict.NoKey : isTrue ? Verdict.True : Verdict.False;
+            Save(sealedBase.Id, new(verdict, key ?? [], own?.File ?? default, own?.Digest ?? default));
             Version++;
 
             // The device can later begin with this state. If the base is true, it can also serve it without ever downloading it.
@@ -49,7 +53,7 @@ internal sealed class BaseChecker(GroupLogs logs, BaseLoader loader)
         {
             var sealedBase = logs.Roster.Find(seal);
             if (sealedBase is not null && isKept(logs.Roster.ChapterAt(sealedBase.Number).Id)) continue;
-            if (sealedBase is not null && IsDisputed(sealedBase)) Save(seal, new(IsTrue: false, [], default, default));
+            if (sealedBase is not null && IsDisputed(sealedBase)) Save(seal, new(Find(seal)!.Verdict, [], default, default));
             else logs.Diary.Remove(Note.CheckedBase, seal);
         }
     }
@@ -67,12 +71,17 @@ internal sealed class BaseChecker(GroupLogs logs, BaseLoader loader)
     {
         if (logs.Diary.Find(Note.CheckedBase, seal) is not { } note) return null;
         var reader = new FieldReader(note);
-        return new(reader.Flag(), reader.Bytes().ToArray(), reader.Hash(), reader.Hash());
+        return new((Verdict)reader.Byte(), reader.Bytes().ToArray(), reader.Hash(), reader.Hash());
     }
 
-    private void Save(ContentHash seal, Result result) =>
-        logs.Diary.Put(Note.CheckedBase, seal, new FieldWriter().Flag(result.IsTrue).Bytes(result.Key).Hash(result.File).Hash(result.Digest).ToArray());
+    private void Save(ContentHash seal, Result result)
+    {
+        var note = new FieldWriter().Byte((int)result.Verdict).Bytes(result.Key).Hash(result.File).Hash(result.Digest);
+        logs.Diary.Put(Note.CheckedBase, seal, note.ToArray());
+    }
+
+    private enum Verdict { False, True, NoKey }
 
     /// <summary>The result of one check. The file and the digest are those of this device's own state.</summary>
-    private sealed record Result(bool IsTrue, byte[] Key, ContentHash File, ContentHash Digest);
+    private sealed record Result(Verdict Verdict, byte[] Key, ContentHash File, ContentHash Digest);
 }
