@@ -30,10 +30,10 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
     /// <summary>True from the drop behind <see cref="ForgottenAt"/> until <see cref="AttachmentEraser"/> is done.</summary>
     public bool HasAttachmentsToErase => logs.Diary.Find(Note.AttachmentsDue) is { } note && new FieldReader(note).Flag();
 
-    /// <summary>Asks for another scrub, because attachments were deleted after the drop. It counts as a drop, which a running scrub has missed.</summary>
+    /// <summary>Asks for another scrub, because more was deleted after the drop. It counts as a drop, which a running scrub has missed.</summary>
     public void ScrubAgain()
     {
-        logs.Diary.Put(Note.Unscrubbed, default, new FieldWriter().Int(0).ToArray());
+        SetOldestUnscrubbed(BeforeAllChapters);
         Count++;
     }
 
@@ -61,8 +61,7 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
     public void OnOldSpaceDeleted()
     {
         logs.Diary.Remove(Note.OldSpace);
-        logs.Diary.Put(Note.Unscrubbed, default, new FieldWriter().Int(0).ToArray());
-        Count++;
+        ScrubAgain();
     }
 
     public void Advance()
@@ -87,7 +86,7 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
     // Until a fork is repaired, an owner may have to go on from any of the chapters.
     private bool MayDrop => logs.Forks.Open.Count == 0 && (IsRelay ? holdings.HasNewestBase : history.IsSettled);
 
-    private int? OldestUnscrubbed => IndexIn(Note.Unscrubbed);
+    private int? OldestUnscrubbed => IndexIn(Note.Unscrubbed) + BeforeAllChapters;
 
     private (ContentHash Head, Chapter? First, int Oldest, Decision? Now) Known
     {
@@ -101,6 +100,8 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
         }
     }
 
+    private void SetOldestUnscrubbed(int index) => logs.Diary.Put(Note.Unscrubbed, default, new FieldWriter().Int(index - BeforeAllChapters).ToArray());
+
     private int? IndexIn(Note kind) => logs.Diary.Find(kind) is { } note ? new FieldReader(note).Int() : null;
 
     private int IndexOf(Decision sealedBase) => Roster.ChapterAt(sealedBase.Number).Index;
@@ -113,7 +114,7 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
         if (IsRelay) holdings.BeginAt(Roster.ChapterAt(sealedBase.Number));
         else if (!history.TryBeginAt(sealedBase)) return;
 
-        logs.Diary.Put(Note.Unscrubbed, default, new FieldWriter().Int(oldest).ToArray());
+        SetOldestUnscrubbed(oldest);
         DropBefore(holdings.First);
     }
 
@@ -128,4 +129,7 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
 
         bool IsKept(ContentHash chapter) => Roster.FindChapter(chapter)?.Index >= first.Index;
     }
+
+    // An upgraded space is older than the first chapter, which may be the one with the base.
+    private const int BeforeAllChapters = -1;
 }

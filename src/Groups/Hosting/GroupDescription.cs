@@ -115,7 +115,8 @@ internal static class GroupDescription
 
     private static List<KeyId> LinksClosedByRemovals(Roster roster, DateTimeOffset now)
     {
-        var sinceLastOpening = roster.Line.Reverse().TakeWhile(decision => decision.Kind != EntryKind.Open);
+        var newestFirst = Enumerable.Range(0, roster.Line.Count).Select(back => roster.Line[roster.Head.Number - back]);
+        var sinceLastOpening = newestFirst.TakeWhile(decision => decision.Kind != EntryKind.Open);
         var removed = sinceLastOpening.Where(decision => decision.Kind is EntryKind.Take or EntryKind.Strike).SelectMany(removal => removal.Removed);
         return [.. removed.Where(key => roster.FindReader(key) is { UsesLeft: > 0, Terms.Ends: var ends } && ends > now.ToUnixTimeSeconds())];
     }

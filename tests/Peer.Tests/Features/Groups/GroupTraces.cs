@@ -28,6 +28,17 @@ internal sealed class GroupTraces(string text)
         }
     }
 
+    /// <summary>Takes a sample of each entry of a space, after the first ones.</summary>
+    public void RecordSpace(IJournal journal, ContentHash space, int skipped)
+    {
+        foreach (var entry in journal.ReadIndex(space).Skip(skipped).ToList())
+        {
+            Assert.True(journal.TryReadPayload(space, entry.Header.Hash, out var json));
+            var fields = JsonElement.Parse(json.Span).EnumerateObject().Select(field => Encoding.UTF8.GetBytes(field.Value.ToString()));
+            Record("space", fields.MaxBy(value => value.Length));
+        }
+    }
+
     public void RecordSnapshots(string folder)
     {
         foreach (string file in SnapshotsIn(folder)) Record("snapshot", File.ReadAllBytes(file));
