@@ -1,6 +1,6 @@
-import { field, form, h } from '../group/index.js';
+import { field, form, h } from '../group-app.js';
 
-/** @import { Group } from '../group/index.js' */
+/** @import { Group } from '../group-app.js' */
 
 /** @param {Group} group */
 export async function bank(group) {
@@ -39,7 +39,7 @@ export async function bank(group) {
  * @param {string} to
  * @param {number} minutes
  * @param {string} note
- * @returns {import('../group/index.js').Operation[]}
+ * @returns {import('../group-app.js').Operation[]}
  */
 function payment(group, to, minutes, note) {
   const { me } = group;

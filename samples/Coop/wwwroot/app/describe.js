@@ -1,4 +1,4 @@
-/** @import { Group, Operation } from '../group/index.js' */
+/** @import { Group, Operation } from '../group-app.js' */
 
 /**
  * Describes a rolled-back transaction by its first operation.

@@ -1,8 +1,8 @@
-import { attach, field, folded, form, h, photoField, picture, text } from '../group/index.js';
+import { attach, field, folded, form, h, photoField, picture, text } from '../group-app.js';
 
 /** @typedef {{ by: string, at: number, text: string, replyTo?: string, photo?: import('../hhs.js').Attachment }} Post */
 
-/** @param {import('../group/index.js').Group} group */
+/** @param {import('../group-app.js').Group} group */
 export function forum(group) {
   const posts = group.map('Posts');
 

@@ -1,4 +1,4 @@
-import { start } from '../group/index.js';
+import { start } from '../group-app.js';
 import { bank } from './bank.js';
 import { describe } from './describe.js';
 import { forum } from './forum.js';

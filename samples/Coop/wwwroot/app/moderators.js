@@ -1,8 +1,8 @@
-import { h } from '../group/index.js';
+import { h } from '../group-app.js';
 
 /**
  * A role of the app's own is an item under the member's id.
- * @param {import('../group/index.js').Group} group
+ * @param {import('../group-app.js').Group} group
  * @param {string} person
  */
 export async function moderatorActions(group, person) {

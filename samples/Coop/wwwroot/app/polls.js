@@ -1,6 +1,6 @@
-import { field, folded, form, h } from '../group/index.js';
+import { field, folded, form, h } from '../group-app.js';
 
-/** @import { Group } from '../group/index.js' */
+/** @import { Group } from '../group-app.js' */
 /** @typedef {{ by: string, at: number, question: string, options: string[], isOpen: boolean }} Poll */
 
 /** @param {Group} group */

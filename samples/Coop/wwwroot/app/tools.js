@@ -1,6 +1,6 @@
-import { field, form, h } from '../group/index.js';
+import { field, form, h } from '../group-app.js';
 
-/** @import { Group } from '../group/index.js' */
+/** @import { Group } from '../group-app.js' */
 
 /** @param {Group} group */
 export async function tools(group) {

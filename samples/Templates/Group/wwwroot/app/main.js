@@ -1,7 +1,7 @@
 // Your screens. Each is drawn again after every change. README.md lists the calls.
-import { field, folded, form, h, start, text } from '../group/index.js';
+import { field, folded, form, h, start, text } from '../group-app.js';
 
-/** @import { Group } from '../group/index.js' */
+/** @import { Group } from '../group-app.js' */
 /** @typedef {{ by: string, at: number, text: string }} Post */
 
 start({
