@@ -22,10 +22,20 @@ internal sealed class Neighbour(IPage page)
 
     public Task FoundAsync(string name) => SubmitAsync("Found a group", new { name });
 
-    public async Task JoinAsync(string name)
+    public Task JoinAsync(string name) => SubmitAsync("Join the group", new { name });
+
+    /// <summary>Enters the phrase on the first screen, and waits for the group.</summary>
+    public async Task AddDeviceAsync(string words)
     {
-        await ClickAsync("I am new here");
-        await SubmitAsync("Join the group", new { name });
+        await UntilAsync("() => Object.assign(fieldOf('Your recovery phrase')?.closest('details') ?? {}, { open: true }).tagName");
+        await SubmitAsync("Add this device", new { words });
+        // No call tells when the relay has the other device's list of groups. Until then, the page asks to try again.
+        await UntilAsync("""
+            () => {
+              if (textOf(document.body).includes('The group was not found')) idleControl('Add this device')?.click();
+              return document.querySelector('nav') !== null;
+            }
+            """);
     }
 
     /// <summary>Loads the page anew, even if only the part behind the # differs.</summary>
@@ -56,8 +66,8 @@ internal sealed class Neighbour(IPage page)
     {
         await ClickAsync("Show the phrase");
         string words = await page.EvaluateExpressionAsync<string>("textOf(document.querySelector('.phrase'))");
-        await ClickAsync("I have written it down");
-        await NoLongerSeesAsync("Write down your recovery phrase");
+        await ClickAsync("I have saved it");
+        await NoLongerSeesAsync("Save your recovery phrase");
         return words;
     }
 
@@ -65,7 +75,7 @@ internal sealed class Neighbour(IPage page)
     public Task<T> RunAsync<T>(string statements) => page.EvaluateFunctionAsync<T>($$"""
         async () => {
           const hhs = window.store ??= await (await import('/hhs.js')).open({ store: 'coop' });
-          const space = await hhs.open(localStorage.getItem('coop')), me = await space.author();
+          const space = await hhs.open(localStorage.getItem('coop')), me = space.me ?? await space.author();
           {{statements}}
         }
         """);
@@ -93,7 +103,9 @@ internal sealed class Neighbour(IPage page)
 
     public Task SeesAsync(string text, string within = "") => UntilAsync("(text, within) => textOf(part(within)).includes(text)", text, within);
 
-    public Task SeesFinalAsync(string within) => UntilAsync("within => textOf(part(within)?.querySelector('.badge')) === 'final'", within);
+    public Task SeesFinalAsync(string within) => UntilAsync("within => part(within)?.querySelector('.badge.pending') === null", within);
+
+    public Task SeesWaitingAsync(string within) => UntilAsync("within => Boolean(part(within)?.querySelector('.badge.pending'))", within);
 
     public Task NoLongerSeesAsync(string text) => UntilAsync("text => !textOf(document.body).includes(text)", text);
 

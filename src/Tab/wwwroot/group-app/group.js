@@ -2,11 +2,12 @@ import { button } from './controls.js';
 import { h } from './dom.js';
 import { latest, list } from './list.js';
 import { displayNames, Nameless } from './names.js';
-import { changesAnything } from './operations.js';
-import { isAlwaysOnSealer } from './sealer.js';
+import { OldSpace } from './old-space.js';
+import { changesAnything, isEqual } from './operations.js';
 
-/** @import { Access, Hhs, Member, Query, RuledMap, Sealing, Space, SpaceTransaction } from '../hhs.js' */
+/** @import { Access, Group as LibraryGroup, GroupStatus, Hhs, Query, RuledMap, SpaceTransaction } from '../hhs.js' */
 /** @import { Child } from './dom.js' */
+/** @typedef {Awaited<ReturnType<LibraryGroup['members']>>[number]} Member */
 /** @typedef {[map: string, action: 'put' | 'update' | 'increment' | 'delete', key: string, ...value: object[]]} Operation */
 
 const CatchUpMs = 60_000;
@@ -17,16 +18,12 @@ export class Group {
   me = '';
   /** @type {Access} */
   access = 'none';
-  /** @type {Member[]} The present members, ordered by name, without the confirmed always-on sealer. */
+  /** @type {GroupStatus} */
+  status = { access: 'none', sealer: '', isSealer: false, isReady: false, unsent: 0, unsealed: 0, troubles: [] };
+  /** @type {Member[]} The present members, ordered by name. */
   members = [];
-  /** @type {Member[]} */
-  allMembers = [];
-  /** @type {Member[]} For a manager: the guests whose link was revoked while they joined. */
-  lateGuests = [];
   /** @type {Map<string, { name: string }>} The names of present and former members. */
   people = new Map();
-  /** @type {Sealing} */
-  sealing = { device: '', person: '', isThisDevice: false, isMember: true, unsealed: 0 };
   /** The text of the group's own rules, which can be older than this page. */
   rules = '';
   isOnline = false;
@@ -34,37 +31,55 @@ export class Group {
   canSend = false;
   /** The number of changes that are only on this device. */
   unsent = 0;
-  /** The number of changes that a damaged store has lost. */
-  missing = 0;
   /** @type {ReturnType<typeof displayNames>} */
   #names = new Map();
+  /** @type {{ review?: ReturnType<LibraryGroup['review']>, final?: Promise<Record<string, Record<string, unknown>>> }} Read at most once for a drawing. */
+  #cache = {};
 
   /**
    * @param {Hhs} hhs
-   * @param {Space} space
+   * @param {LibraryGroup} space An upgrade replaces it.
    */
   constructor(hhs, space) {
     this.hhs = hhs;
     this.space = space;
+    this.me = space.me;
   }
 
   get isOwner() { return this.access === 'own'; }
   get canManage() { return this.isOwner || this.access === 'manage'; }
   get canWrite() { return this.canManage || this.access === 'write'; }
 
+  /** Whether this is a space with rules that no owner has upgraded yet. It lacks the calls that only groups have. */
+  get isOldFormat() { return this.space instanceof OldSpace; }
+
   /** Reads the state that all screens need. */
   async refresh() {
     const { hhs, space } = this;
-    const [me, status, people, allMembers, sealing, rules, peers] = await Promise.all([
-      space.author(), space.status(), this.map('People').all(), space.members(), space.sealing(), space.rules(), hhs.peers(),
+    const [status, people, members, rules, peers] = await Promise.all([
+      space.status(), this.map('People').all(), space.members(), space.rules(), hhs.peers(),
     ]);
-    Object.assign(this, { me, people, allMembers, sealing, rules, access: status.access, missing: status.missingEntries });
+    Object.assign(this, { me: space.me, status, people, members, rules, access: status.access, unsent: status.unsent });
     this.isOnline = peers.some(peer => peer.isConnected);
-    this.canSend = peers.some(peer => peer.isConnected && !peer.trouble) || (this.isOnline && this.unsent === 0);
+    const isRefused = this.isOldFormat ? this.unsent > 0 && peers.every(peer => !peer.isConnected || peer.trouble) : status.troubles.some(isFull);
+    this.canSend = this.isOnline && !isRefused;
+    this.#cache = {};
     this.#names = displayNames(this);
-    this.members = allMembers.filter(member => !isAlwaysOnSealer(this, member));
     this.members.sort((one, other) => this.nameOf(one.person).localeCompare(this.nameOf(other.person)));
-    this.lateGuests = this.canManage ? await space.lateGuests() : [];
+  }
+
+  /**
+   * Reports each change of the items, the members or the status, until the store closes.
+   * @param {() => void} onChange
+   */
+  async follow(onChange) {
+    if (this.space instanceof OldSpace) this.space = await this.space.follow(onChange);
+    // The status goes on after a removal. The hooks' stream `any` reports all other changes without reading them.
+    const streams = [this.space.watchStatus(), /** @type {any} */ (this.space).told({ all: true }, undefined, 'any')];
+    await Promise.all(streams.map(async stream => {
+      const changes = stream[Symbol.asyncIterator]();
+      while (!(await changes.next()).done) onChange();
+    }));
   }
 
   /**
@@ -96,7 +111,7 @@ export class Group {
   transact(operations) { return this.space.transact({ do: operations }); }
 
   /** @param {readonly Operation[]} operations */
-  async allows(operations) { return this.canWrite && (await this.space.check({ do: operations })).isAllowed; }
+  async allows(operations) { return this.canWrite && await this.space.whyRefused({ do: operations }) === null; }
 
   /**
    * A button that makes one transaction, or nothing if the rules would refuse it or it would change nothing.
@@ -171,16 +186,16 @@ export class Group {
   }
 
   /**
-   * Shows whether an item can still be rolled back.
+   * A mark while an item can still be rolled back, and nothing afterwards.
    * @param {string} map
    * @param {string} key
    */
   async finality(map, key) {
-    return await this.map(map).isFinal(key) ? h('span.badge.final', {}, 'final') : h('span.badge.pending', {}, 'not final');
+    return !await this.#isFinal(map, key) && h('span.badge.pending', {}, 'not saved yet');
   }
 
   /**
-   * The author, the time that the author claims, and the finality of an item.
+   * The author, the time that the author claims, and the mark of `finality`.
    * @param {string} map
    * @param {string} key
    * @param {{ by: string, at?: number }} item
@@ -208,7 +223,24 @@ export class Group {
     const hue = [...person].reduce((sum, letter) => sum * 31 % 360 + letter.charCodeAt(0), 0);
     return h('span.avatar', { style: `--hue: ${hue}`, 'aria-hidden': true }, [...this.nameOf(person)][0]);
   }
+
+  /**
+   * The library's `isFinal` is also false for a final item whose last write by this member was rolled back. All members must see the same mark.
+   * @param {string} map
+   * @param {string} key
+   */
+  async #isFinal(map, key) {
+    const { space } = this;
+    if (await space.isFinal(map, key)) return true;
+    // Reading all final items is slow, so the usual case avoids it: a write that is on its way, without any rollback.
+    if (this.status.unsealed > 0 && (await (this.#cache.review ??= space.review())).length === 0) return false;
+    const [final, item] = await Promise.all([this.#cache.final ??= space.readFinal(), this.map(map).get(key)]);
+    return isEqual(item, Object.hasOwn(final[map] ?? {}, key) ? final[map][key] : null);
+  }
 }
+
+/** @param {import('../hhs.js').GroupTrouble} trouble */
+const isFull = trouble => trouble.kind === 'full';
 
 /**
  * A chosen person stays a choice after leaving the group, or an edit would silently drop her.

@@ -29,7 +29,7 @@ async function changesItem(group, [map, action, key, value]) {
  * @param {any} other
  * @returns {boolean}
  */
-function isEqual(one, other) {
+export function isEqual(one, other) {
   const areObjects = one instanceof Object && other instanceof Object;
   if (!areObjects) return (one ?? null) === (other ?? null);
   return Object.keys({ ...one, ...other }).every(name => isEqual(one[name], other[name]));

@@ -1,6 +1,21 @@
-/** @import { Hhs, Space } from '../hhs.js' */
+import { OldSpace } from './old-space.js';
 
-/** The groups in this browser, and the one that was open last. */
+/** @import { Group, Hhs, Space } from '../hhs.js' */
+/** @typedef {Awaited<ReturnType<Hhs['objects']>>} Objects */
+
+/**
+ * The id of the group that was open last in this tab, or else in any tab. It needs no runtime.
+ * @param {string} appName
+ */
+export function lastGroupId(appName) {
+  try {
+    return sessionStorage.getItem(appName) ?? localStorage.getItem(appName);
+  } catch {
+    return null;   // the browser blocks site data
+  }
+}
+
+/** The groups in this browser. A space of the old format counts as one, until this device has followed its upgrade. */
 export class StoredGroups {
   /**
    * @param {Hhs} hhs
@@ -11,30 +26,29 @@ export class StoredGroups {
     this.name = name;
   }
 
-  /** The group of this tab comes first, or else the last one of any tab. */
-  async ids() {
-    const last = this.#storages.map(storage => storage.getItem(this.name)).find(Boolean);
-    const ids = [];
-    for (const { id, name } of await this.hhs.objects()) {
-      if (id === last) ids.unshift(id);
-      else if (name !== null || await this.#isJoined(id)) ids.push(id);
-    }
-    return ids;
+  async all() {
+    const objects = await this.hhs.objects();
+    const opened = await Promise.all(objects.map(({ id }) => this.#open(id, objects)));
+    const groups = opened.filter(group => group !== null);
+    return [...new Map(groups.map(group => [group.id, group])).values()];
+  }
+
+  /** The group that was open last, or else any. */
+  async last() {
+    const id = lastGroupId(this.name);
+    return (id && await this.open(id)) || (await this.all()).at(0) || null;
   }
 
   /**
-   * Returns null if this browser lacks the group, or cannot read it.
+   * Returns null if this browser lacks the group, or cannot read it. The id of an upgraded space gives its group.
    * @param {string} id
    */
-  async open(id) {
-    if (!(await this.ids()).includes(id)) return null;
-    const object = await this.hhs.open(id);
-    return object.type === 'space' ? /** @type {Space} */ (object) : null;
-  }
+  async open(id) { return this.#open(id, await this.hhs.objects()); }
 
-  /** @param {Space} space */
-  remember(space) {
-    for (const storage of this.#storages) storage.setItem(this.name, space.id);
+  /** @param {Group} group */
+  remember(group) {
+    if (this.hhs.notKept) return;
+    for (const storage of [sessionStorage, localStorage]) storage.setItem(this.name, group.id);
   }
 
   /** A name for a new group. */
@@ -46,14 +60,66 @@ export class StoredGroups {
   }
 
   /**
-   * An object has no name after a refused join, and after an interrupted one, which the library finishes by itself.
+   * A name for a group to join. A join that waits or was refused keeps its name, so each group needs its own.
    * @param {string} id
    */
-  async #isJoined(id) {
-    const object = await this.hhs.open(id);
-    return object.type === 'space' && (await object.status()).access !== 'none';
+  async nameFor(id) {
+    const stored = (await this.hhs.objects()).find(object => object.id === id);
+    return stored?.name ?? `${this.name}-${id.replace(/\W/g, '').slice(0, 12)}`;
   }
 
-  // A browser that blocks site data throws at any use of these.
-  get #storages() { return this.hhs.notKept ? [] : [sessionStorage, localStorage]; }
+  /**
+   * @param {string} id
+   * @param {Objects} objects
+   * @returns {Promise<Group | null>}
+   */
+  async #open(id, objects) {
+    const stored = objects.find(object => object.id === id);
+    if (!stored) return null;
+    const object = /** @type {unknown} */ (await this.hhs.open(id));
+    const { type } = /** @type {Group | Space} */ (object);
+    if (type === 'group') return readable(/** @type {Group} */ (object));
+    return type === 'space' ? this.#openSpace(/** @type {Space} */ (object), stored.name, objects) : null;
+  }
+
+  /**
+   * A space has no name after a refused join, and after an interrupted one, which the library finishes by itself.
+   * @param {Space} space
+   * @param {string | null} name
+   * @param {Objects} objects
+   */
+  async #openSpace(space, name, objects) {
+    const { access, movedTo } = await space.status();
+    if (name === null && access === 'none') return null;
+    const group = await this.#successor(movedTo, name, objects);
+    if (group) return group;
+    const findGroup = async () => {
+      const found = await this.#successor((await space.status()).movedTo, name, await this.hhs.objects());
+      if (found) this.remember(found);
+      return found;
+    };
+    return /** @type {Group} */ (/** @type {unknown} */ (new OldSpace(space, { name, me: await space.author() }, findGroup)));
+  }
+
+  /**
+   * The library moves a space's name to its group last, after it has copied this device's unsent writes.
+   * @param {string[]} movedTo
+   * @param {string | null} spaceName
+   * @param {Objects} objects
+   */
+  async #successor(movedTo, spaceName, objects) {
+    const stored = objects.find(({ id, name }) => movedTo.includes(id) && (name !== null || spaceName === null));
+    if (!stored) return null;
+    const object = /** @type {Group} */ (/** @type {unknown} */ (await this.hhs.open(stored.id)));
+    return object.type === 'group' ? readable(object) : null;
+  }
+}
+
+/**
+ * A group is stored before its join is decided, and stays after a refusal.
+ * @param {Group} group
+ */
+async function readable(group) {
+  const { isReady, access } = await group.status();
+  return isReady || access === 'ended' ? group : null;
 }

@@ -1,107 +1,137 @@
 // The ways into a group: found one, join by a link, or add a device with the recovery phrase.
-import { button, copyable, field, folded, form, notice } from './controls.js';
-import { addThisDevice } from './devices.js';
+import relay from '../relay.js';
+import { button, field, folded, form, notice } from './controls.js';
 import { h } from './dom.js';
 import { redraw, show } from './drawing.js';
-import { messageOf, showError } from './errors.js';
+import { showError } from './errors.js';
 import { groupIdOf, invitationIn } from './invitations.js';
+import { Incomplete, join, LinkRefusal } from './joining.js';
 import { nameField, setName } from './names.js';
 import { phraseField } from './phrase.js';
 import { confirmIfPermanent, fetchRules } from './rules-file.js';
-import { StoredGroups } from './stored-groups.js';
+import { lastGroupId, StoredGroups } from './stored-groups.js';
 import { clearWaitWarnings, deviceTroubles } from './troubles.js';
 
-/** @import { Hhs, HhsError, Space } from '../hhs.js' */
+/** @import { Group, Hhs } from '../hhs.js' */
 /** @import { App } from './start.js' */
 
 /** No event reports the progress of a join, which may also run in the background or in another tab. */
 const PollMs = 1000;
+const NamesShown = 5;
 
 export const isWelcomeAddress = () => location.hash === '#welcome' || location.hash.startsWith('#join=');
 
 /**
- * Opens the group of the page's link, or else the last one. If this browser lacks it, the first screen is shown.
- * @param {Hhs} hhs
- * @param {App} app
- * @returns {Promise<Space>}
+ * The id of the group that `enter` will probably open, or null if the visitor gets the first screen. It needs no runtime.
+ * @param {string} appName
  */
-export async function enter(hhs, app) {
-  const groups = new StoredGroups(hhs, app.name);
+export function expectedGroupId(appName) {
+  const id = lastGroupId(appName);
+  if (!isWelcomeAddress()) return id;
   const invitation = invitationIn(location.hash);
-  const id = isWelcomeAddress() ? invitation && groupIdOf(invitation) : (await groups.ids())[0];
-  const stored = id ? await groups.open(id) : null;
-  const space = stored ?? await showWelcome(groups, app);
-  groups.remember(space);
-  if (isWelcomeAddress()) history.replaceState(null, '', location.pathname);   // an invitation is a secret
-  return space;
+  return invitation && groupIdOf(invitation) === id ? id : null;
 }
 
 /**
- * @param {StoredGroups} groups
+ * Opens the group of the page's link, or else the last one. A newcomer gets the first screen at once, while the runtime starts.
+ * @param {Hhs | Promise<Hhs>} opening
  * @param {App} app
- * @returns {Promise<Space>}
+ * @returns {Promise<Group>}
  */
-async function showWelcome(groups, app) {
-  const timer = setInterval(redraw, PollMs);
-  const space = await new Promise(resolve => new Welcome(groups, app, resolve).show());
-  clearInterval(timer);
-  return space;
+export async function enter(opening, app) {
+  const starting = Promise.resolve(opening).then(hhs => new StoredGroups(hhs, app.name));
+  const welcome = new Welcome(starting, app);
+  if (expectedGroupId(app.name) === null) welcome.show();
+  const groups = await starting;
+  const stored = isWelcomeAddress() ? await invitedGroup(groups, invitationIn(location.hash)) : await groups.last();
+  const group = stored && !welcome.isBusy ? stored : await welcome.whenEntered(groups);
+  groups.remember(group);
+  if (isWelcomeAddress()) history.replaceState(null, '', location.pathname);   // an invitation is a secret
+  return group;
+}
+
+/**
+ * The stored group of an invitation, unless the visitor needs the invitation to come back.
+ * @param {StoredGroups} groups
+ * @param {string | null} invitation
+ */
+async function invitedGroup(groups, invitation) {
+  const group = invitation ? await groups.open(groupIdOf(invitation)) : null;
+  return group && !['none', 'ended'].includes((await group.status()).access) ? group : null;
 }
 
 /** @param {string} words */
 const lettersOf = words => words.toLowerCase().replace(/[^a-z]/g, '');
 
-/** The first screen. */
+/** The first screen. Its forms work before the runtime has started, and wait for it. */
 class Welcome {
-  #isLoading = false;
-  #ownerCard = '';
+  /** @type {StoredGroups | null} Null until the runtime has started. */
+  #groups = null;
+  /** The text of the work that hides the forms, if any. */
+  #work = '';
   /** @type {{ invitation: string, hash: string } | null} A pasted link stays out of the browser's history. It counts until the address changes. */
   #pasted = null;
   #refused = { invitation: '', reason: '' };
+  /** @type {(group: Group) => void} */
+  #onEntered = () => {};
+  /** @type {Promise<Group>} */
+  #entered = new Promise(resolve => { this.#onEntered = resolve; });
+  #starting;
+  #app;
 
   /**
-   * @param {StoredGroups} groups
+   * @param {Promise<StoredGroups>} starting
    * @param {App} app
-   * @param {(space: Space) => void} onEntered
    */
-  constructor(groups, app, onEntered) {
-    this.hhs = groups.hhs;
-    this.groups = groups;
-    this.app = app;
-    this.onEntered = onEntered;
+  constructor(starting, app) {
+    this.#starting = starting;
+    this.#app = app;
   }
+
+  get isBusy() { return this.#work !== ''; }
 
   show() { show(() => this.#draw()); }
 
+  /** @param {StoredGroups} groups */
+  async whenEntered(groups) {
+    this.#groups = groups;
+    this.show();
+    const timer = setInterval(redraw, PollMs);
+    const group = await this.#entered;
+    clearInterval(timer);
+    return group;
+  }
+
   get #invitation() { return this.#pasted?.hash === location.hash ? this.#pasted.invitation : invitationIn(location.hash); }
 
+  // The stored groups come last, so that their arrival does not move a field in which the visitor types.
   #draw() {
+    const groups = this.#groups;
     return h('div', {}, h('main.welcome', {},
-      h('h1', {}, this.app.title),
-      h('p', {}, this.app.about),
-      deviceTroubles(this.hhs),
-      this.#isLoading && this.#progress(),
-      h('div', { hidden: this.#isLoading }, h('section', {}, !this.#isLoading && this.#storedGroups(), this.#choices()))));
+      h('h1', {}, this.#app.title),
+      h('p', {}, this.#app.about),
+      groups && deviceTroubles(groups.hhs),
+      this.isBusy && this.#progress(),
+      h('div', { hidden: this.isBusy }, h('section', {}, this.#choices(), groups && !this.isBusy && this.#storedGroups(groups)))));
   }
 
   #choices() {
     const invitation = this.#invitation;
     if (!invitation && !location.hash.startsWith('#join=')) return [this.#existingGroupCard(), this.#newGroupCard()];
     if (invitation && invitation !== this.#refused.invitation) return [this.#invitedCard(invitation)];
-    const reason = invitation ? this.#refused.reason : 'It is incomplete.';
-    return [notice('This link does not work', h('p', {}, 'Ask a manager for a new one.'), h('small', {}, reason)), this.#existingGroupCard()];
+    return [notice('This link does not work', h('p', {}, invitation ? this.#refused.reason : Incomplete)), this.#existingGroupCard()];
   }
 
   /**
-   * Neither choice is the default, because a member who joins again becomes a second person, with a second vote.
+   * A member who joins again becomes a second person, with a second vote, so the other way stands beside the form.
    * @param {string} invitation
    */
   #invitedCard(invitation) {
     return h('article', { 'data-key': 'invited' },
       h('h2', {}, 'You are invited'),
-      h('p', {}, 'Are you a member already? Then add this device, or you would count as two people.'),
-      this.#deviceChoice(),
-      folded('I am new here', form('Join the group', ({ name }) => this.#join(invitation, name), nameField())));
+      form('Join the group', ({ name }) => this.#join(invitation, name), nameField()),
+      h('p.hint', {}, 'Are you a member already? Then add this device instead, or you would count as two people.'),
+      this.#deviceChoice());
   }
 
   #existingGroupCard() {
@@ -114,39 +144,37 @@ class Welcome {
   #deviceChoice() {
     return folded('I am a member on another device',
       form('Add this device', ({ words }) => this.#addDevice(words), phraseField()),
-      h('small', {}, 'This also replaces a lost device. If the phrase is lost too, join as a new member, and have a manager remove the old one.'));
+      h('small', {}, 'If the other device is lost, remove it afterwards under Settings. If the phrase is lost too, join as a new member, and tell a manager.'));
   }
 
   #newGroupCard() {
-    const showCard = async () => { this.#ownerCard = await this.hhs.ownerCard(); };
-    const owners = h('details', {},
-      h('summary', {}, 'With a second owner'),
-      h('p.hint', {}, 'A second owner keeps the group going without you, and cannot be added or removed later. '
-        + 'She sends you her owner card from this screen, and then opens your invitation in the same browser.'),
-      h('div.row', {}, field('textarea', 'owners', 'The other owners’ cards', { required: false })),
-      this.#ownerCard ? copyable('Your owner card', this.#ownerCard) : button('Show my owner card', showCard));
     return h('article', { 'data-key': 'new' },
       h('h2', {}, 'Start a new group'),
-      form('Found a group', values => this.#found(values), nameField(), owners));
+      form('Found a group', ({ name }) => this.#found(name), nameField()));
   }
 
-  async #storedGroups() {
-    const spaces = await Promise.all((await this.groups.ids()).map(id => this.groups.open(id)));
-    const rows = spaces.filter(space => space !== null).map(async space => {
-      const people = /** @type {Map<string, any>} */ (await space.map('People').find({ orderBy: 'name', take: 5 }));
+  /**
+   * A group has no title of its own, so its members' names tell it from others.
+   * @param {StoredGroups} groups
+   */
+  async #storedGroups(groups) {
+    const lastId = lastGroupId(groups.name);
+    const rows = (await groups.all()).map(async group => {
+      const { access, isReady } = await group.status();
+      const people = /** @type {Map<string, any>} */ (isReady ? await group.map('People').find({ orderBy: 'name', take: NamesShown }) : new Map());
       const names = [...people.values()].map(({ name }) => name).filter(name => typeof name === 'string');
-      return h('div.row', { 'data-key': space.id },
-        h('div.grow', {}, names.join(', '), h('small', {}, space.id.slice(0, 6))),
-        button('Open', () => this.onEntered(space)));
+      const details = [group.id === lastId && 'opened last', access === 'ended' && 'you are no longer in it'];
+      return h('div.row', { 'data-key': group.id },
+        h('div.grow', {}, names.join(', ') || 'A group', h('small', {}, details.filter(Boolean).join(' · '))),
+        button('Open', () => this.#onEntered(group)));
     });
     return rows.length > 0 && h('article', { 'data-key': 'stored' }, h('h2', {}, 'Your groups in this browser'), rows);
   }
 
-  /** A relay does not announce the total. */
-  async #progress() {
-    const entries = (await this.hhs.objects()).reduce((sum, object) => sum + object.entries, 0);
+  #progress() {
     return h('article', { 'data-key': 'progress' },
-      h('p', { role: 'status' }, `Loading the group. Changes so far: ${entries.toLocaleString('en')}`),
+      h('p', { role: 'status' }, this.#work),
+      h('p.hint', {}, 'The first time can take a minute.', this.#invitation && ' If it does not end, the link may be too old: ask a manager for a new one.'),
       button('Stop waiting', () => location.replace(location.pathname)));
   }
 
@@ -154,18 +182,19 @@ class Welcome {
   async #openLink(link) {
     const invitation = invitationIn(link);
     if (!invitation) throw new Error('That is no invitation link. Paste all of it.');
-    const stored = await this.groups.open(groupIdOf(invitation));
-    if (stored) this.onEntered(stored);
+    const stored = this.#groups && await invitedGroup(this.#groups, invitation);
+    if (stored) this.#onEntered(stored);
     else this.#pasted = { invitation, hash: location.hash };
   }
 
-  /** @param {Record<string, string>} values */
-  async #found({ name, owners }) {
-    const rules = await fetchRules();
-    if (rules === null) throw new Error('Founding a group needs a connection to the site.');
-    if (!confirmIfPermanent(rules)) return;
-    const cards = owners ? owners.split(/(?=hhs-owner:)/) : [];
-    await this.#enterAs(name, await this.hhs.space(await this.groups.freeName(), { rules, owners: cards }));
+  /** @param {string} name */
+  #found(name) {
+    return this.#run('Starting the group…', async groups => {
+      const rules = await fetchRules();
+      if (rules === null) throw new Error('Founding a group needs a connection to the site.');
+      if (!confirmIfPermanent(rules)) return;
+      await this.#enterAs(name, await groups.hhs.group(await groups.freeName(), { rules, sealer: relay }));
+    });
   }
 
   /**
@@ -174,47 +203,56 @@ class Welcome {
    */
   async #join(invitation, name) {
     try {
-      await this.#load(async () => this.#enterAs(name, await this.hhs.space(this.app.name, { invitation, private: true })));
+      await this.#run('Joining the group…', async groups => {
+        const stored = await invitedGroup(groups, invitation);
+        if (stored) this.#onEntered(stored);
+        else await this.#enterAs(name, await join(groups, invitation));
+      });
     } catch (failure) {
-      if (!['InvalidOperation', 'Declined'].includes(/** @type {HhsError} */ (failure).code)) throw failure;
-      this.#refused = { invitation, reason: messageOf(failure) };
+      if (!(failure instanceof LinkRefusal)) throw failure;
+      this.#refused = { invitation, reason: failure.message };
     }
   }
 
   /** @param {string} words */
-  async #addDevice(words) {
-    const stored = await this.hhs.words();
-    if (stored && lettersOf(stored) !== lettersOf(words) && (await this.groups.ids()).length > 0) {
-      throw new Error('This browser has a group under another recovery phrase. First open that group, and write its phrase down or sign out.');
-    }
-    await this.#load(async () => {
-      const ids = await addThisDevice(this.hhs, words);
+  #addDevice(words) {
+    return this.#run('Looking for your group…', async groups => {
+      const stored = await groups.hhs.words();
+      if (stored && lettersOf(stored) !== lettersOf(words) && (await groups.all()).length > 0) {
+        throw new Error('This browser has a group under another recovery phrase. First open that group, and save its phrase or sign out.');
+      }
+      const ids = await groups.hhs.addDevice(words);
       const invitation = this.#invitation;
       const id = ids.find(one => !invitation || one === groupIdOf(invitation));
-      if (!id) throw new Error('The group was not found with this phrase. Check the connection, open the app on your other device, and try again.');
-      const object = await this.hhs.open(id);
-      this.onEntered(/** @type {Space} */ (await object.whenHere()));
+      if (id) await (await groups.hhs.open(id)).whenHere();
+      const group = id && await groups.open(id);
+      if (!group) throw new Error('The group was not found with this phrase. Check the connection, open the app on your other device, and try again.');
+      this.#onEntered(group);
     });
   }
 
   /**
    * The visitor is a member even if the rules refuse the name. The page then asks for another.
    * @param {string} name
-   * @param {Space} space
+   * @param {Group} group
    */
-  async #enterAs(name, space) {
-    await setName(space, name).catch(showError);
-    this.onEntered(space);
+  async #enterAs(name, group) {
+    await setName(group, name).catch(showError);
+    this.#onEntered(group);
   }
 
-  /** @param {() => Promise<void>} work */
-  async #load(work) {
-    this.#isLoading = true;
+  /**
+   * Hides the forms, which keep their entries, and does the work once the runtime has started.
+   * @param {string} text
+   * @param {(groups: StoredGroups) => Promise<void>} work
+   */
+  async #run(text, work) {
+    this.#work = text;
     this.show();
     try {
-      await work();
+      await work(await this.#starting);
     } finally {
-      this.#isLoading = false;
+      this.#work = '';
       clearWaitWarnings();
     }
   }

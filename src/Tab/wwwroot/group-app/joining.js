@@ -1,0 +1,65 @@
+// Joins a group by an invitation, which can also be one to a space of the old format.
+import { messageOf } from './errors.js';
+import { groupIdOf } from './invitations.js';
+import { OldSpace } from './old-space.js';
+
+/** @import { Group, HhsError } from '../hhs.js' */
+/** @import { StoredGroups } from './stored-groups.js' */
+
+export const Incomplete = 'A part of it is missing. Copy all of it, or ask a manager for a new one.';
+const Outdated = 'The group was upgraded after this link was made. Ask a manager for a new one.';
+
+/** The link cannot admit this visitor. The message says why. */
+export class LinkRefusal extends Error {}
+
+/**
+ * Resolves when this device can read the group.
+ * @param {StoredGroups} groups
+ * @param {string} invitation
+ * @returns {Promise<Group>}
+ */
+export async function join(groups, invitation) {
+  try {
+    return await (isToGroup(invitation) ? joinGroup(groups, invitation) : joinOldSpace(groups, invitation));
+  } catch (failure) {
+    const { code, message } = /** @type {HhsError} */ (failure);
+    if (!['InvalidOperation', 'Declined'].includes(code)) throw failure;
+    throw new LinkRefusal(message.startsWith('that is no invitation') ? Incomplete : messageOf(failure));
+  }
+}
+
+/**
+ * The type's name follows the version, the id and its own length, and has at most 64 bytes.
+ * @param {string} invitation
+ */
+function isToGroup(invitation) {
+  const start = invitation.slice('hhs:'.length).padEnd(132, 'A').slice(0, 132);
+  return atob(start.replaceAll('-', '+').replaceAll('_', '/')).startsWith('hhs-actors/group_', 34);
+}
+
+/**
+ * A device that has missed an upgrade keeps its unsent writes only if it joins under the name of its old space.
+ * @param {StoredGroups} groups
+ * @param {string} invitation
+ */
+async function joinGroup(groups, invitation) {
+  const spaces = (await groups.all()).filter(one => one instanceof OldSpace);
+  for (const { name } of spaces) {
+    const upgraded = name && await groups.hhs.group(name, { invitation }).catch(() => null);   // the link is to another group
+    if (upgraded) return upgraded;
+  }
+  return groups.hhs.group(await groups.nameFor(groupIdOf(invitation)), { invitation });
+}
+
+/**
+ * @param {StoredGroups} groups
+ * @param {string} invitation
+ */
+async function joinOldSpace(groups, invitation) {
+  const { hhs } = groups;
+  const id = groupIdOf(invitation);
+  await hhs.space(await groups.nameFor(id), { invitation, private: true });
+  const group = await groups.open(id);
+  if (!group) throw new LinkRefusal(Outdated);
+  return group;
+}
