@@ -1,4 +1,5 @@
 // Shows failures. index.html loads this file by itself, so that it also reports a syntax error in the app.
+import { failureText, withoutIds } from './sentences.js';
 
 const box = /** @type {HTMLElement} */ (document.getElementById('error'));
 const [message, close] = box.children;
@@ -10,9 +11,15 @@ addEventListener('keydown', event => {
 });
 addEventListener('error', onScriptError, { capture: true });   // a failed download does not bubble
 
-/** @param {unknown} failure */
+/**
+ * The sentence that a member reads. The library's own text goes to the console.
+ * @param {unknown} failure
+ */
 export function messageOf(failure) {
-  return failure instanceof Error ? failure.message : String(failure);
+  if (!(failure instanceof Error)) return withoutIds(String(failure));
+  if (failure.name !== 'HhsError') return withoutIds(failure.message);
+  console.warn(failure);
+  return failureText(/** @type {import('../hhs.js').HhsError} */ (failure));
 }
 
 /** @param {unknown} failure */

@@ -15,7 +15,7 @@ const FilesAtOnce = 4;
 export async function exportGroup(group, name, { withFiles }) {
   const exportedAt = new Date().toISOString();
   const members = group.members.map(({ person, right }) => ({ person, right, name: group.nameOf(person) }));
-  const maps = await group.space.values();
+  const maps = await group.space.read();
   const wanted = withFiles ? attachmentsIn(maps) : [];
   const files = await readFiles(group, wanted);
 

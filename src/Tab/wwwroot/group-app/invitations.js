@@ -1,42 +1,20 @@
 // Invitation links. The secret is behind the #, which a browser does not send to the site.
-import { button, copyable } from './controls.js';
+import { button, copyable, notice } from './controls.js';
+import { dayOf } from './days.js';
 import { h } from './dom.js';
+import { readNote, writeNote } from './notes.js';
 
-/** @import { Space } from '../hhs.js' */
+/** @import { GroupRoster } from '../hhs.js' */
 /** @import { Group } from './group.js' */
+/** @typedef {GroupRoster['invitations'][number]} Invitation */
+/** @typedef {Pick<Invitation, 'link' | 'openedBy' | 'used'> & { expiresAt?: number | null }} OpenLink */
 
-const Uses = 20;
-const WeekSeconds = 7 * 24 * 3600;
+/** The most that the library allows. */
+const Uses = 1000;
+const Days = 30;
 
-/** The last link that this page has made for one purpose. The store does not keep its secret. */
-export class LastLink {
-  url = '';
-  #id = '';
-  #expiresAt = 0;
-
-  /**
-   * @param {Space} space
-   * @param {{ uses: number, expires: number }} options
-   */
-  async renew(space, options) {
-    const before = await usableLinks(space);
-    const invitation = await space.invite({ right: 'write', ...options });
-    this.#id = (await usableLinks(space)).find(id => !before.includes(id)) ?? '';
-    this.#expiresAt = Date.now() + 1000 * options.expires;
-    this.url = `${location.origin}${location.pathname}#join=${invitation}`;
-  }
-
-  /** @param {Space} space */
-  async state(space) {
-    if (!this.url) return 'none';
-    return Date.now() < this.#expiresAt && (await usableLinks(space)).includes(this.#id) ? 'usable' : 'ended';
-  }
-}
-
-const link = new LastLink();
-
-/** @param {Space} space */
-const usableLinks = async space => (await space.links()).filter(one => one.used < one.uses).map(one => one.link);
+/** The last link that this page has made. Nothing stores its secret. */
+let made = { id: '', url: '' };
 
 /**
  * Mail programs break long links into lines, and some escape the colon.
@@ -57,22 +35,85 @@ export function groupIdOf(invitation) {
 }
 
 /** @param {Group} group */
-export async function invitationsCard({ space, canSend }) {
-  const state = await link.state(space);
-  const isUsable = state === 'usable';
-  const open = await space.links();
-  const invite = () => link.renew(space, { uses: Uses, expires: WeekSeconds });
+export async function invitationsCard(group) {
+  const open = await openLinks(group);
+  const isUsable = open.some(one => one.link === made.id);
 
-  async function revoke() {
-    for (const one of await space.links()) await space.closeLink(one.link);
+  async function closeAll() {
+    for (const one of await openLinks(group)) await group.space.closeLink(one.link);
   }
 
   return h('article', { 'data-key': 'invitations' },
-    h('p', {}, `A link admits up to ${Uses} people within a week. Send it like a password.`),
-    isUsable && copyable('Invitation link', link.url),
-    state === 'ended' && h('p.hint', {}, 'Your last link no longer works. Removing a member also revokes the link that they used.'),
-    !canSend && h('p.hint', {}, 'A new link needs a working connection to the relay.'),
-    // This row disappears with its button, so the card gets the focus. The Tab key then leads to the link, and not to its revocation.
-    canSend && !isUsable && h('div.actions', { 'data-key': 'invite' }, button('Invite', invite, 'button')),
-    open.length > 0 && h('div.actions', {}, button('Revoke all links', revoke)));
+    h('p', {}, `A link admits up to ${Uses.toLocaleString('en')} people within ${Days} days. Send it like a password.`),
+    isUsable && copyable('Invitation link', made.url),
+    open.map(one => h('p.hint', { 'data-key': one.link }, describe(group, one))),
+    !isUsable && open.length > 0 && h('p.hint', {}, 'A link is shown only once. If you no longer have it, make another.'),
+    !group.canSend && h('p.hint', {}, 'A new link needs a working connection to the server.'),
+    // This row disappears with its button, so the card gets the focus. The Tab key then leads to the link, and not to its closing.
+    group.canSend && !isUsable && h('div.actions', { 'data-key': 'invite' }, button('Invite', () => invite(group), 'button')),
+    open.length > 0 && h('div.actions', {}, button('Close all links', closeAll)));
+}
+
+/**
+ * Tells each manager that the link has closed by itself, until one of them has made a new one.
+ * @param {Group} group
+ */
+export function closedLinkNotice(group) {
+  const newest = group.roster?.invitations.at(-1);
+  const reason = group.canManage && newest && whyClosed(group, newest);
+  if (!reason || readNote(group, 'closed link') === `${newest.link} ${reason}`) return null;
+
+  async function renew() {
+    await invite(group);
+    location.hash = '#members';
+  }
+
+  return notice('The invitation link has closed',
+    h('p', {}, `${reason} Nobody can join by it any more.`),
+    h('div.actions', {},
+      group.canSend && button('Get a new link', renew, 'button'),
+      button('We need none', () => writeNote(group, 'closed link', `${newest.link} ${reason}`))));
+}
+
+/**
+ * Whether a person's removal would close a link, because she has made or used it. Without a roster, any open link may be hers.
+ * @param {Group} group
+ * @param {string} person
+ */
+export async function knowsOpenLink(group, person) {
+  const known = group.roster?.people.find(one => one.person === person)?.invitations;
+  return (await openLinks(group)).some(one => known?.includes(one.link) ?? true);
+}
+
+/**
+ * @param {Group} group
+ * @param {Invitation} newest
+ */
+function whyClosed({ status }, newest) {
+  if (status.troubles.some(trouble => trouble.kind === 'linksClosed')) return 'Somebody who knew it has left, or has lost a right or a device.';
+  if (newest.state === 'usedUp') return 'It has admitted all the people that it was made for.';
+  return newest.state === 'expired' && 'It has expired.';
+}
+
+/**
+ * @param {Group} group
+ * @returns {Promise<OpenLink[]>}
+ */
+const openLinks = async group => group.roster?.invitations.filter(one => one.state === 'open') ?? group.space.links();
+
+/**
+ * @param {Group} group
+ * @param {OpenLink} link
+ */
+function describe(group, { openedBy, used, expiresAt }) {
+  const whose = openedBy === group.me ? 'Your link' : `The link of ${group.nameOf(openedBy)}`;
+  return `${whose} is open${expiresAt ? ` until ${dayOf(expiresAt)}` : ''}. People who have joined by it: ${used}.`;
+}
+
+/** @param {Group} group */
+async function invite({ space, me }) {
+  const before = (await space.links()).map(one => one.link);
+  const invitation = await space.invite({ right: 'write', uses: Uses, expires: Days * 24 * 3600 });
+  const id = (await space.links()).find(one => one.openedBy === me && !before.includes(one.link))?.link ?? '';
+  made = { id, url: `${location.origin}${location.pathname}#join=${invitation}` };
 }

@@ -1,10 +1,12 @@
-// Rules do not govern membership. The library's own rights do: managers invite and remove, and owners appoint managers.
-import { button, notice } from './controls.js';
+// Rules do not govern membership. The library's own rights do: managers invite and remove, and owners appoint managers and owners.
+import { button, folded } from './controls.js';
+import { dayOf } from './days.js';
 import { h } from './dom.js';
-import { invitationsCard } from './invitations.js';
-import { claimsToBeSealer, sealerCards } from './sealer.js';
+import { deletionQuestion, erasureQuestion } from './erasure.js';
+import { invitationsCard, knowsOpenLink } from './invitations.js';
+import { demotionQuestion, promotionQuestion, secondOwnerAdvice } from './owners.js';
+import { ask, openQuestion } from './question.js';
 
-/** @import { Member } from '../hhs.js' */
 /** @import { Group } from './group.js' */
 /** @import { App } from './start.js' */
 
@@ -19,72 +21,43 @@ let shownCount = PageSize;
  * @param {App} app
  */
 export function members(group, app) {
-  const late = group.lateGuests;
-  const listed = new Set([...group.allMembers, ...late].map(member => member.person));
-  const former = [...group.people.keys()].filter(person => !listed.has(person));
-  const present = group.members.filter(member => !claimsToBeSealer(group, member));
-  const ordered = [...present.filter(needsDecision), ...present.filter(member => !needsDecision(member))];
-  const shown = ordered.slice(0, shownCount);
+  const present = new Set(group.members.map(member => member.person));
+  const former = [...group.people.keys()].filter(person => !present.has(person));
+  const shown = group.members.slice(0, shownCount);
+  const admitted = canErase(group) ? group.roster?.people.map(({ person }) => person) ?? [] : [];
+  const nameless = admitted.filter(person => !present.has(person) && !group.people.has(person)).reverse();
   return h('section', {},
-    group.canManage && invitationsCard(group),
-    late.map(({ person }) => lateCard(group, person)),
+    group.canManage && [openQuestion(group, app), invitationsCard(group)],
+    secondOwnerAdvice(group),
     shown.map(member => memberCard(group, app, member)),
     former.slice(0, shownCount - shown.length).map(person => formerCard(group, person)),
-    present.length + former.length > shownCount && button('Show more', () => { shownCount += PageSize; }),
-    sealerCards(group, person => personActions(group, app, person)));
+    nameless.length > 0 && folded('Former members without a name', h('section', {}, nameless.slice(0, shownCount).map(person => formerCard(group, person)))),
+    Math.max(present.size + former.length, nameless.length) > shownCount && button('Show more', () => { shownCount += PageSize; }));
 }
 
 /** @param {Group} group */
-export function decisionNotice(group) {
-  if (!group.canManage) return null;
-  if (group.lateGuests.length === 0 && !group.members.some(needsDecision)) return null;
-  return notice('Somebody waits for your decision',
-    h('p', {}, 'Under ', h('a', { href: '#members' }, 'Members'), ', admit the people that you know, and remove the others.'));
-}
-
-/** @param {Member} member */
-const needsDecision = member => member.isExtra || member.isShutOut;
+const canErase = group => group.isOwner && !group.isOldFormat;
 
 /**
  * @param {Group} group
  * @param {App} app
- * @param {string} person
+ * @param {Group['members'][number]} member
  */
-function personActions(group, app, person) {
-  return [app.memberActions?.(group, person), clearName(group, person)];
-}
-
-/**
- * @param {Group} group
- * @param {App} app
- * @param {Member} member
- */
-function memberCard(group, app, { person, right, isExtra, isShutOut }) {
+function memberCard(group, app, { person, right }) {
   const outranks = right === 'manage' ? group.isOwner : right !== 'own' && group.canManage;
   const otherRight = right === 'write' ? 'manage' : 'write';
-  const details = [roles[right], person === group.me && 'you', person.slice(0, 6)].filter(Boolean).join(' · ');
+  const changesOwners = group.isOwner && !group.isOldFormat && person !== group.me;
   return h('article', { 'data-key': person },
-    group.personRow(person, details),
-    group.hasNamesake(person) && h('p.hint', {}, 'This name appears twice. One person may have joined again on a second device.'),
-    isExtra && h('p.hint', {}, 'This person’s link has admitted more people than it was made for. They can already read everything.'),
-    isShutOut && h('p.hint', {}, 'This person cannot read new changes until a manager admits them. It may be a removed member under a new name.'),
+    group.personRow(person, [roles[right], person === group.me && 'you', admissionOf(group, person)].filter(Boolean).join(' · ')),
+    group.hasNamesake(person) && h('p.hint', {}, 'This name appears twice. One person may have joined again, or somebody has taken another’s name.'),
     h('div.actions', {},
-      ...personActions(group, app, person),
-      outranks && (isExtra || isShutOut) && button('Admit', () => group.space.addMember(person)),
-      outranks && group.isOwner && button(`Make ${roles[otherRight]}`, () => group.space.setMemberRight(person, otherRight)),
-      outranks && button('Remove', () => remove(group, person))));
-}
-
-/**
- * @param {Group} group
- * @param {string} person
- */
-function lateCard(group, person) {
-  return h('article', { 'data-key': person },
-    group.personRow(person, `came by a revoked link · ${person.slice(0, 6)}`),
-    h('div.actions', {},
-      button('Admit', () => admit(group, person)),
-      button('Turn away', () => group.space.removeMember(person))));
+      app.memberActions?.(group, person),
+      clearName(group, person),
+      outranks && group.isOwner && button(`Make ${roles[otherRight]}`, () => group.space.setRight(person, otherRight)),
+      changesOwners && right !== 'own' && button('Make owner', () => ask(promotionQuestion, person)),
+      changesOwners && right === 'own' && button('Make manager', () => ask(demotionQuestion, person)),
+      outranks && button('Remove', () => remove(group, person)),
+      outranks && canErase(group) && button('Erase', () => ask(erasureQuestion, person))));
 }
 
 /**
@@ -93,8 +66,21 @@ function lateCard(group, person) {
  */
 function formerCard(group, person) {
   return h('article', { 'data-key': person },
-    group.personRow(person, 'former member'),
-    h('div.actions', {}, clearName(group, person), group.canManage && button('Admit again', () => admit(group, person))));
+    group.personRow(person, ['former member', admissionOf(group, person)].filter(Boolean).join(' · ')),
+    h('div.actions', {},
+      clearName(group, person),
+      group.canManage && button('Delete their entries', () => ask(deletionQuestion, person)),
+      canErase(group) && button('Erase', () => ask(erasureQuestion, person))));
+}
+
+/**
+ * @param {Group} group
+ * @param {string} person
+ */
+function admissionOf({ roster }, person) {
+  const index = roster?.people.findIndex(one => one.person === person) ?? -1;
+  const joinedAt = roster?.people[index]?.joinedAt;
+  return index >= 0 && `no. ${index + 1}${joinedAt ? ` · since ${dayOf(joinedAt)}` : ''}`;
 }
 
 /**
@@ -109,17 +95,10 @@ function clearName(group, person) {
  * @param {Group} group
  * @param {string} person
  */
-async function admit(group, person) {
-  if (confirm(`Admit ${group.nameOf(person)}? They can then read everything.`)) await group.space.addMember(person, 'write');
-}
-
-/**
- * @param {Group} group
- * @param {string} person
- */
 async function remove(group, person) {
-  const sealerWarning = person === group.sealing.person ? ' Nothing becomes final then, until an owner takes over.' : '';
-  if (!confirm(`Remove ${group.nameOf(person)}? Their changes that have not arrived here are lost.${sealerWarning}`)) return;
+  const closing = await knowsOpenLink(group, person) ? '\n\nThis also closes the invitation link that they know. You can get a new one afterwards.' : '';
+  if (!confirm(`Remove ${group.nameOf(person)}? They keep what they have read, but see nothing new.${closing}`)) return;
   await group.catchUp();
-  await group.space.removeMember(person);
+  await group.space.remove(person);
+  ask(deletionQuestion, person);
 }

@@ -1,43 +1,56 @@
 // A member's name is her item in the map People.
 import { field, form, notice } from './controls.js';
-import { SealerName } from './sealer.js';
 
 /** @import { Group } from './group.js' */
 
 export const Nameless = 'A newcomer';
+const Former = 'A former member';
+
+/** Greek and Cyrillic letters, each before the Latin letter that it resembles. */
+const Lookalikes = 'аaвbсcԁdеeһhнhіiјjкkмmоoрpԛqѕsтtԝwхxуyαaβbεeηhιiκkμmνnοoρpτtυyχxζz';
+const LatinOf = new Map(Lookalikes.match(/../g)?.map(([other, latin]) => [other, latin]));
 
 /**
- * The names to show. Anybody can choose any name, so the start of the id tells namesakes apart.
- * @param {Group} group
+ * The names to show. Anybody can choose any name at any time, so all namesakes get their member's number, and none looks like the original.
+ * The number follows from the order of admission, which no member controls.
+ * @param {Pick<Group, 'people' | 'members' | 'roster'>} group
  * @returns {Map<string, { shown: string, hasNamesake: boolean }>}
  */
-export function displayNames({ people, allMembers, sealing }) {
-  const persons = [...new Set([...people.keys(), ...allMembers.map(member => member.person)])];
-  const names = persons.map(person => ({ person, name: readable(people.get(person)?.name) }));
-  const uses = new Map();
-  for (const key of names.map(({ name }) => plain(name))) uses.set(key, (uses.get(key) ?? 0) + 1);
-  return new Map(names.map(({ person, name }) => {
-    const isShared = uses.get(plain(name)) > 1;
-    const isUnconfirmed = isSealerName(name) && person !== sealing.person;
-    const notes = [isUnconfirmed && 'not confirmed', (isShared || isUnconfirmed) && person.slice(0, 6)].filter(Boolean);
-    const shown = notes.length > 0 ? `${name} (${notes.join(', ')})` : name;
-    return [person, { shown, hasNamesake: isShared && name !== Nameless }];
-  }));
+export function displayNames({ people, members, roster }) {
+  const numbers = new Map(roster?.people.map(({ person }, index) => [person, index + 1]));
+  const present = new Set(members.map(member => member.person));
+  /** @type {ReturnType<typeof displayNames>} */
+  const names = new Map();
+  /** @type {Map<string, { person: string, name: string }[]>} */
+  const alike = new Map();
+  for (const person of [...new Set([...people.keys(), ...present, ...numbers.keys()])].sort()) {
+    const name = readable(people.get(person)?.name) || (present.has(person) ? Nameless : '');
+    const look = lookOf(name);
+    if (name) alike.set(look, [...alike.get(look) ?? [], { person, name }]);
+    else names.set(person, { shown: Former, hasNamesake: false });
+  }
+  for (const namesakes of alike.values()) {
+    const isShared = namesakes.length > 1;
+    for (const [index, { person, name }] of namesakes.entries()) {
+      const mark = numbers.has(person) ? `no. ${numbers.get(person)}` : `${index + 1} of ${namesakes.length}`;
+      const shown = isShared || (numbers.has(person) && mayDeceive(name)) ? `${name} (${mark})` : name;
+      names.set(person, { shown, hasNamesake: isShared && name !== Nameless });
+    }
+  }
+  return names;
 }
 
 export const nameField = () => field('input', 'name', 'Your name', { maxlength: 40 });
 
 /**
  * An update keeps the fields that an app has added to the map.
- * @param {import('../hhs.js').Space} space
+ * @param {Group['space']} space
  * @param {string} name
  */
 export async function setName(space, name) {
-  if (isSealerName(name)) throw new Error('That name is reserved. Choose another.');
   const people = space.map('People');
-  const me = await space.author();
-  if (await people.get(me)) await people.update(me, { name });
-  else await people.put(me, { name });
+  if (await people.get(space.me)) await people.update(space.me, { name });
+  else await people.put(space.me, { name });
 }
 
 /** @param {Group} group */
@@ -52,22 +65,31 @@ export function nameNotice(group) {
 }
 
 /**
- * Line breaks and direction marks in a name would change the text around it.
+ * Line breaks and direction marks would change the text around a name, and brackets could imitate a member's number.
  * @param {unknown} written
+ * @returns {string} Empty if nothing is visible.
  */
 function readable(written) {
-  if (typeof written !== 'string' || plain(written) === '') return Nameless;
-  return written.replace(/\p{Bidi_Control}/gu, '').replace(/\s+/g, ' ').trim();
+  if (typeof written !== 'string') return '';
+  if (written === 'Always-on sealer') return 'Always-on computer';   // the name that `hhs sealer` writes into a space of the old format
+  const name = written.normalize('NFKC').replace(/\p{Bidi_Control}/gu, '').replace(/[\s\p{Ps}\p{Pe}]+/gu, ' ').trim();
+  return /[^\s\p{C}\p{Default_Ignorable_Code_Point}\u2800]/u.test(name) ? name : '';
 }
 
 /**
- * A name without case, spaces, invisible characters and an imitated id.
+ * Equal for names that a reader may confuse: it ignores case, accents, all but letters, and the differences of similar letters.
  * @param {string} name
  */
-function plain(name) {
-  const visible = name.normalize('NFKC').replace(/[\s\p{C}\p{Default_Ignorable_Code_Point}]/gu, '');
-  return visible.toLowerCase().replace(/\([\w+/]{6}\)$/, '');
+function lookOf(name) {
+  const letters = name.normalize('NFKD').toLowerCase().replace(/\P{L}|\p{Default_Ignorable_Code_Point}/gu, '');
+  return [...letters].map(letter => LatinOf.get(letter) ?? letter).join('').replace(/[iı]/g, 'l').replaceAll('rn', 'm').replaceAll('vv', 'w') || name;
 }
 
-/** @param {string} name */
-const isSealerName = name => plain(name) === plain(SealerName);
+/**
+ * No table has all similar letters. So a name also gets its number if it has digits, or mixes Latin letters with others.
+ * @param {string} name
+ */
+function mayDeceive(name) {
+  const isMixed = /\p{Script=Latin}/u.test(name) && /[^\P{L}\p{Script=Latin}]/u.test(name);
+  return isMixed || /\p{N}/u.test(name) || lookOf(name) === lookOf(Former);
+}

@@ -1,22 +1,25 @@
 // The frame around the screens: the connection, the tabs, and the notices.
 import { notice } from './controls.js';
-import { lostDeviceNotice } from './devices.js';
 import { h } from './dom.js';
+import { erasureNotice } from './erasure.js';
 import { messageOf } from './errors.js';
-import { decisionNotice, members } from './members.js';
+import { groupTroubles } from './group-troubles.js';
+import { closedLinkNotice } from './invitations.js';
+import { members } from './members.js';
+import { moveNotice } from './moving.js';
 import { nameNotice } from './names.js';
 import { phraseNotice } from './phrase.js';
 import { review } from './review.js';
 import { rulesNotice } from './rules.js';
-import { noSealerNotice, sealingStatus } from './sealing.js';
 import { settings } from './settings.js';
-import { deviceTroubles, groupTroubles } from './troubles.js';
+import { deviceTroubles } from './troubles.js';
+import { upgradeNotice } from './upgrade.js';
 
 /** @import { Child } from './dom.js' */
 /** @import { Group } from './group.js' */
 /** @import { App } from './start.js' */
 
-const notices = [groupTroubles, noSealerNotice, lostDeviceNotice, decisionNotice, rulesNotice, nameNotice, phraseNotice, review];
+const notices = [moveNotice, groupTroubles, erasureNotice, closedLinkNotice, upgradeNotice, rulesNotice, nameNotice, phraseNotice, review];
 
 /**
  * @param {Group} group
@@ -55,8 +58,17 @@ export function page(group, app) {
  * @param {App} app
  */
 function header(group, app) {
-  const connection = group.isOnline ? h('span.online', {}, 'Online') : h('span.offline', {}, 'Offline');
-  return h('header', {},
-    h('div.row', {}, h('h1.grow', {}, app.title), h('span', { role: 'status' }, connection), group.avatar(group.me)),
-    group.access !== 'ended' && h('small', {}, sealingStatus(group)));
+  return h('header', {}, h('div.row', {}, h('h1.grow', {}, app.title), h('div.state', { role: 'status' }, state(group)), group.avatar(group.me)));
+}
+
+/**
+ * Nothing shows while all is well. A screen reader still announces that the connection is back.
+ * @param {Group} group
+ */
+function state({ isOnline, access, status: { unsent, unsealed } }) {
+  const backlog = unsent > 0 ? `${unsent} not sent` : unsealed > 0 && `${unsealed} waiting`;
+  return [
+    isOnline ? h('span.spoken', {}, 'Online') : h('span.offline', {}, 'Offline'),
+    access !== 'ended' && backlog && h('span.backlog', {}, backlog),
+  ];
 }

@@ -2,10 +2,9 @@
 import { button, folded } from './controls.js';
 import { devicesCard } from './devices.js';
 import { h } from './dom.js';
-import { messageOf } from './errors.js';
 import { exportGroup } from './export.js';
 import { nameForm } from './names.js';
-import { takeOverSetting } from './sealing.js';
+import { leaveSetting } from './owners.js';
 import { storageHint } from './storage.js';
 
 /** @import { Group } from './group.js' */
@@ -17,10 +16,10 @@ import { storageHint } from './storage.js';
 export function settings(group, app) {
   return h('section', {},
     h('article', { 'data-key': 'group' },
-      group.personRow(group.me, group.me.slice(0, 6)),
+      group.personRow(group.me, 'you'),
       group.canWrite && folded('Change your name', nameForm(group)),
-      takeOverSetting(group),
       folded('The rules', h('pre', {}, group.rules)),
+      leaveSetting(group),
       h('a.quiet', { href: '#welcome' }, 'Open, join or found another group')),
     group.access !== 'ended' && devicesCard(group),
     h('article', { 'data-key': 'data' },
@@ -40,7 +39,8 @@ async function signOut({ hhs }) {
     await hhs.signOut();
   } catch (failure) {
     if (/** @type {import('../hhs.js').HhsError} */ (failure).code !== 'Declined') throw failure;
-    const reason = await hhs.words() ? 'you have not written down your recovery phrase' : messageOf(failure);
+    console.warn(failure);
+    const reason = await hhs.words() ? 'you have not written down your recovery phrase' : 'the server does not have all that this browser has';
     if (confirm(`You may lose your data and your membership: ${reason}.\n\nSign out anyway?`)) await hhs.signOut({ lose: true });
   }
 }

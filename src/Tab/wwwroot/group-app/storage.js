@@ -1,4 +1,4 @@
-// A browser may delete a site's data, unless it has granted persistent storage.
+// A browser may delete a site's data, unless it has granted persistent storage. Safari does so after a week, except for an app on the home screen.
 import { h } from './dom.js';
 import { redraw } from './drawing.js';
 
@@ -11,6 +11,19 @@ export async function askForPersistence() {
 }
 
 export function storageHint() {
+  if (isIosBrowser()) {
+    return [
+      h('p.hint', {}, 'This browser may delete your data after a week without a visit. To prevent that, tap Share, and then Add to Home Screen.'),
+      h('p.hint', {}, 'The app there starts empty, and counts as another device. Add it with your recovery phrase, and do not join again.'),
+    ];
+  }
   if (isPersistent) return h('p.hint', {}, 'This browser has agreed to keep your data.');
-  return h('p.hint', {}, 'This browser may delete your data, and you then need your recovery phrase. A bookmark and regular visits make that less likely.');
+  return h('p.hint', {}, 'This browser may delete your data, and you then need your recovery phrase. Installing the app makes that less likely.');
+}
+
+/** An iPad calls itself a Mac, but no Mac has a touch screen. */
+function isIosBrowser() {
+  const { userAgent, maxTouchPoints } = navigator;
+  const isIos = /iPhone|iPad/.test(userAgent) || (userAgent.includes('Macintosh') && maxTouchPoints > 1);
+  return isIos && !matchMedia('(display-mode: standalone)').matches;
 }

@@ -1,30 +1,40 @@
-// Notices about the store, the connection and the member's access.
+// Notices about the store and the connection. The library's own texts go to the console.
 import relay from '../relay.js';
-import { button, folded, notice } from './controls.js';
+import { button, notice } from './controls.js';
 import { h } from './dom.js';
 import { redraw } from './drawing.js';
+import { warningText } from './sentences.js';
 
 /** @import { Hhs } from '../hhs.js' */
-/** @import { Group } from './group.js' */
 
-const WarningsMax = 20;
+/** @type {Set<string>} It is bounded, because all sentences come from one table. */
+const warnings = new Set();
+let isSlow = false;
+/** @type {Map<string, string>} */
+const logged = new Map();
 
-/** A removed sealer and waiting guests have their own notices, which stay for as long as they are true. */
-const ShownElsewhere = /was the sealer of the space|Add or remove each of/;
-
-/** @type {string[]} */
-let warnings = [];
-
-/** @param {string} message */
+/** @param {string} message A warning of the library. */
 export function addWarning(message) {
-  if (ShownElsewhere.test(message)) return;
-  warnings = [...new Set([...warnings, message])].slice(-WarningsMax);
+  console.warn(message);
+  const sentence = warningText(message);
+  if (sentence) warnings.add(sentence);
+  if (message.startsWith('still waiting for')) isSlow = true;
   redraw();
 }
 
-/** Removes the warnings by which a slow call has said what it waits for. */
+/** Ends the notice about a call that waits for the server. */
 export function clearWaitWarnings() {
-  warnings = warnings.filter(message => !message.includes('waiting for'));
+  isSlow = false;
+}
+
+/**
+ * Writes a lasting trouble to the console, but not at each drawing.
+ * @param {string} subject
+ * @param {string} text
+ */
+export function logTrouble(subject, text) {
+  if (logged.get(subject) !== text) console.warn(text);
+  logged.set(subject, text);
 }
 
 /**
@@ -32,37 +42,16 @@ export function clearWaitWarnings() {
  * @param {Hhs} hhs
  */
 export async function deviceTroubles(hhs) {
+  if (hhs.notKept) logTrouble('store', hhs.notKept);
+  if (!document.querySelector('[aria-busy]')) clearWaitWarnings();   // no control waits any more
   return [
-    hhs.notKept && notice('This browser does not keep your data', h('p', {}, `Closing the page deletes it: ${hhs.notKept}.`)),
+    hhs.notKept && notice('This browser does not keep your data',
+      h('p', {}, 'Closing the page deletes it. Use a window that is not private, and allow this site to store data.')),
     await connectionTrouble(hhs),
-    warnings.length > 0 && notice('Warning', warnings.map(message => h('p', {}, message)), button('Understood', () => { warnings = []; })),
+    isSlow && notice('The server is slow to answer', h('p', {}, 'The app keeps trying. Check your connection.')),
+    warnings.size > 0 && notice('Please note', [...warnings].map(sentence => h('p', {}, sentence)), button('Understood', () => warnings.clear())),
   ];
 }
-
-/** @param {Group} group */
-export function groupTroubles(group) {
-  return [
-    group.access === 'ended' && removalNotice(group),
-    group.access === 'none' && notice('A manager must admit you', admissionHint(group)),
-    group.access === 'read' && notice('You can only read in this group'),
-    group.missing > 0 && notice('This browser’s copy is damaged', h('p', {}, 'Some changes are missing until the relay sends them again.')),
-  ];
-}
-
-/** @param {Group} group */
-function removalNotice(group) {
-  const isStillMember = group.allMembers.some(member => member.person === group.me);
-  return notice(isStillMember ? 'This device was revoked' : 'You were removed from this group',
-    !isStillMember && h('p', {}, 'A manager has removed you, or has revoked your link before you joined.'),
-    h('p', {}, 'You still see the group as it was then. The others may not see your last changes.'),
-    isStillMember ? h('a', { href: '#welcome' }, 'Add it again with your phrase') : admissionHint(group));
-}
-
-/**
- * A manager sees no name of a guest who came by a revoked link.
- * @param {Group} group
- */
-const admissionHint = group => h('small', {}, `Only a manager can admit you. Tell them that your id begins with ${group.me.slice(0, 6)}.`);
 
 /**
  * The store also remembers the relay's earlier addresses, whose failures do not matter.
@@ -72,12 +61,12 @@ async function connectionTrouble(hhs) {
   const peers = await hhs.peers();
   const peer = peers.find(one => one.isConnected) ?? peers.find(one => one.address.startsWith(relay)) ?? peers[0];
   if (!peer?.trouble) return null;
+  logTrouble('connection', peer.trouble);
   if (peer.isConnected) {
-    return notice('Changes are not getting through',
-      h('p', {}, 'Yours stay on this device for now. Pass this on to the person who runs the site:'),
-      h('small', {}, peer.trouble));
+    const cause = /no room/.test(peer.trouble) ? 'The server has no room left.' : 'The server does not take them.';
+    return notice('Changes are not getting through', h('p', {}, `${cause} Yours stay on this device for now. Tell the person who runs the site.`));
   }
-  return notice('The relay cannot be reached',
+  return notice('The server cannot be reached',
     h('small', {}, 'Your changes are sent later. If your network works, reload the page.'),
-    h('div.actions', {}, button('Reload', () => location.reload()), folded('Details', h('small', {}, peer.trouble))));
+    button('Reload', () => location.reload()));
 }

@@ -1,0 +1,135 @@
+// Erases a person: removes her, deletes her name and her items, and makes the server and all devices forget them.
+// Each step can be repeated, so a note of the person and the chosen maps is enough to go on after a reload.
+import { button, form, notice } from './controls.js';
+import { h } from './dom.js';
+import { redraw } from './drawing.js';
+import { knowsOpenLink } from './invitations.js';
+import { readNote, writeNote } from './notes.js';
+import { deleteItems, itemsOf } from './own-items.js';
+import { closeQuestion, questionCard } from './question.js';
+import { find } from './sentences.js';
+
+/** @import { Group } from './group.js' */
+/** @import { Item, Kept } from './own-items.js' */
+/** @import { App } from './start.js' */
+/** @typedef {{ person: string, maps: string[] }} Erasure */
+
+/** @type {import('./sentences.js').Table} The copies that `forget` cannot reach. */
+const Limits = [
+  [/^The members' other devices/, 'The members’ devices forget when they next open the app.'],
+  [/^The devices of removed people/, 'The devices of former members, and revoked devices, keep all that they have read.'],
+  [/^A relay that does not seal/, 'Another server that carries the group forgets when it next hears from it.'],
+  [/^A write that is unsent/, 'A member’s unsent or refused change stays on their device, with any text that it quotes.'],
+  [/^This group began as a copy/, 'The server keeps an encrypted copy from before the upgrade, by default for 90 days.'],
+  [/^Backups, exports/, 'Backups, exports and screenshots stay as they are.'],
+  [/^If the browser keeps|^This device's store/, 'This browser may keep traces in its own files for a while.'],
+  [/^The store of the sealer/, 'The server may keep encrypted traces. The person who runs the site finds the reason in its log.'],
+];
+const OtherLimit = 'Other copies may remain.';
+
+let isRunning = false;
+/** @type {{ title: string, kept: Kept[], limits: string[] } | null} */
+let result = null;
+
+/** @type {import('./question.js').Question} */
+export async function erasureQuestion(group, person, app) {
+  const isMember = group.members.some(member => member.person === person);
+  const items = await entriesOf(group, person);
+
+  /** @param {Record<string, any>} values */
+  function begin({ maps = [] }) {
+    closeQuestion();
+    return erase(group, app, { person, maps: [...maps, 'People'] });
+  }
+
+  return questionCard(`Erase ${group.nameOf(person)}?`, 'Cancel',
+    h('p', {}, `This ${isMember ? 'removes them from the group, and ' : ''}deletes their name and the entries that you choose. It cannot be undone.`),
+    h('p.hint', {}, 'The server and the members’ devices then forget all that was ever deleted. What others have written about the person stays.'),
+    isMember && await knowsOpenLink(group, person) && h('p.hint', {}, 'It also closes the invitation link that they know.'),
+    readNote(group, 'erasure') ? h('p', {}, 'Another erasure must finish first.') : form('Erase for good', begin, mapChoice(items)));
+}
+
+/** @type {import('./question.js').Question} */
+export async function deletionQuestion(group, person, app) {
+  const items = await entriesOf(group, person);
+  const title = `${group.nameOf(person)} is no longer in the group`;
+  if (items.length === 0) return questionCard(title, 'Close', h('p', {}, 'They have left no entries.'));
+
+  /** @param {Record<string, any>} values */
+  async function deleteChosen({ maps }) {
+    const kept = await deleteItems(group, app, person, maps);
+    result = kept.length > 0 ? { title: 'Some entries were not deleted', kept, limits: [] } : null;
+    closeQuestion();
+  }
+
+  return questionCard(title, 'Keep them',
+    h('p', {}, 'Their entries, such as sign-ups, stay unless you delete them.'),
+    form('Delete these entries', deleteChosen, mapChoice(items)));
+}
+
+/**
+ * @param {Group} group
+ * @param {App} app
+ */
+export function erasureNotice(group, app) {
+  if (isRunning) return notice('Erasing a person', h('p', {}, 'This needs the server, and can take a minute. Keep the page open.'));
+  /** @type {Erasure | null} */
+  const unfinished = group.isOwner ? readNote(group, 'erasure') : null;
+  if (unfinished) {
+    return notice('An erasure is not finished',
+      h('p', {}, 'Parts of the person’s data may still be there. Finish it while you are online.'),
+      h('div.actions', {},
+        button('Finish the erasure', () => erase(group, app, unfinished), 'button'),
+        button('Give it up', () => writeNote(group, 'erasure', null))));
+  }
+  return result && notice(result.title,
+    list('The group’s rules keep these:', result.kept.map(({ map, count, reason }) => `${map} (${count}): ${reason}`)),
+    list('The erasure cannot reach everything:', result.limits),
+    button('Understood', () => { result = null; }));
+}
+
+/**
+ * @param {Group} group
+ * @param {App} app
+ * @param {Erasure} erasure
+ */
+async function erase(group, app, { person, maps }) {
+  writeNote(group, 'erasure', { person, maps });
+  isRunning = true;
+  redraw();
+  scrollTo(0, 0);
+  try {
+    // The removal comes first, so that she adds nothing meanwhile.
+    if ((await group.space.members()).some(member => member.person === person)) await group.space.remove(person);
+    await group.catchUp();
+    const kept = await deleteItems(group, app, person, maps);
+    const limits = (await group.space.forget()).map(limitText);
+    result = { title: kept.length > 0 ? 'The person is erased only in part' : 'The person is erased', kept, limits: [...new Set(limits)] };
+    writeNote(group, 'erasure', null);
+  } finally {
+    isRunning = false;
+  }
+}
+
+/** @param {string} limit */
+function limitText(limit) {
+  console.info(limit);
+  return find(Limits, limit) ?? OtherLimit;
+}
+
+/** @type {(group: Group, person: string) => Promise<Item[]>} Her items except her name. */
+const entriesOf = async (group, person) => (await itemsOf(group, person)).filter(({ map }) => map !== 'People');
+
+/**
+ * A club may want to keep some of her items, such as the minutes that she took.
+ * @param {Item[]} items
+ */
+function mapChoice(items) {
+  const boxes = [...new Set(items.map(({ map }) => map))].map(map => h('label', { 'data-key': map },
+    h('input', { type: 'checkbox', name: 'maps', value: map, checked: true }),
+    ` ${map} (${items.filter(item => item.map === map).length})`));
+  return boxes.length > 0 && h('fieldset', {}, h('legend', {}, 'Entries to delete'), boxes);
+}
+
+/** @type {(title: string, lines: string[]) => import('./dom.js').Child} */
+const list = (title, lines) => lines.length > 0 && [h('p', {}, title), h('ul', {}, lines.map(line => h('li', {}, line)))];

@@ -1,0 +1,131 @@
+// Notices about the member's access and the group's troubles, each with the action that helps.
+import { button, folded, notice } from './controls.js';
+import { h } from './dom.js';
+import { move, mustMove } from './moving.js';
+import { readNote, writeNote } from './notes.js';
+import { hasLeft } from './owners.js';
+import { phraseForm } from './phrase.js';
+import { logTrouble } from './troubles.js';
+
+/** @import { GroupTrouble } from '../hhs.js' */
+/** @import { Child } from './dom.js' */
+/** @import { Group } from './group.js' */
+
+const TellOperator = 'Tell the person who runs the site.';
+
+/** @type {Record<GroupTrouble['kind'], (group: Group, trouble: GroupTrouble) => Child>} */
+const notices = {
+  behind: group => notice('The server is catching up',
+    h('p', {}, 'It lacks a part of the group, and gets it back when a manager opens the app. Your changes wait, and are not lost.'),
+    repair(group)),
+  contested,
+  doubts,
+  full,
+  holdingBack: group => !has(group, 'doubts') && notice('Your changes wait',
+    h('p', {}, 'Somebody is being removed. Your changes are sent once the server has confirmed that, so that the person cannot read them.')),
+  linksClosed: () => null,   // closedLinkNotice has it
+  notAdmitted: () => notice('The group has lost your admission',
+    h('p', {}, 'That can happen when it moves to a new server. The app asks again by itself. If this stays, ask a manager for a new link.')),
+  oldPeer: () => notice('The server needs an update', h('p', {}, `Your changes wait until then. ${TellOperator}`)),
+  paused: group => notice('The group is paused',
+    h('p', {}, 'The server has lost track of the latest changes. An owner’s device repairs that when it is online. Your changes wait, and are not lost.'),
+    repair(group)),
+  sealerAway: () => null,   // the header counts the waiting changes, and the notices of the connection and of a move say why
+  sealerLeft: (group, { people }) => notice('The group depends on a removed device',
+    h('p', {}, `A device of ${namesOf(group, people)} still saves all changes, and could stop the group. Let the server do that.`),
+    phraseForm(group, 'Move the group', words => move(group, words))),
+  undone,
+  unknownFormat: () => notice('This app needs an update',
+    h('p', {}, `Other members use a newer version. Reload the page. If this stays: ${TellOperator}`),
+    button('Reload', () => location.reload(), 'button')),
+};
+
+/** @param {Group} group */
+export async function groupTroubles(group) {
+  const { access, status } = group;
+  if (hasLeft(group)) return leftNotice();
+  if (access === 'ended') return removalNotice(group);
+  for (const [index, { text }] of status.troubles.entries()) logTrouble(`group ${index}`, text);
+  const isMoving = status.troubles.length > 0 && await mustMove(group);
+  const shown = status.troubles.filter(({ kind }) => !isMoving || kind !== 'behind');
+  return [
+    access === 'none' && !has(group, 'notAdmitted') && notice('You are not in this group yet', h('p', {}, 'If this stays, ask a manager for a new link.')),
+    access === 'read' && notice('You can only read in this group'),
+    shown.map(trouble => notices[trouble.kind](group, trouble)),
+  ];
+}
+
+function leftNotice() {
+  return notice('You have left this group', h('p', {}, 'You still see it as it was then. To delete it from this browser, sign out under Settings.'));
+}
+
+/** @param {Group} group */
+function removalNotice(group) {
+  const isStillMember = group.members.some(member => member.person === group.me);
+  return notice(isStillMember ? 'This device was revoked' : 'You were removed from this group',
+    h('p', {}, 'You still see the group as it was then. The others may not see your last changes.'),
+    isStillMember ? h('a', { href: '#welcome' }, 'Add it again with your phrase') : h('p', {}, 'To come back, ask a manager for a new link.'));
+}
+
+/**
+ * @param {Group} group
+ * @param {GroupTrouble} trouble
+ */
+function contested(group, { people: [author, ...critics] }) {
+  return notice('Your copy of the group may be wrong',
+    h('p', {}, `It came from ${namesOf(group, [author])}, and does not match that of ${namesOf(group, critics)}.`),
+    button('Load the newest copy', () => group.space.reload(), 'button'));
+}
+
+/**
+ * @param {Group} group
+ * @param {GroupTrouble} trouble
+ */
+function doubts(group, { people }) {
+  const names = namesOf(group, people);
+  const trust = () => confirm(`Share your changes with ${names}?`) && group.space.endDoubts();
+  return notice('A removal was undone',
+    h('p', {}, `The group lets ${names} in again. Your changes wait until a manager has repeated the removal, or you agree to share them.`),
+    h('div.actions', {}, group.canManage && h('a', { href: '#members' }, 'Go to Members'), button('Share my changes', trust)));
+}
+
+/**
+ * @param {Group} group
+ * @param {GroupTrouble} trouble
+ */
+function full(group, { text }) {
+  if (text.startsWith('This device')) return notice('This device is full', h('p', {}, 'Your last change was not saved. Free some space, and make it again.'));
+  return notice('The server is full', h('p', {}, `It has no room for more. Your changes wait on this device, and are not lost. ${TellOperator}`));
+}
+
+/**
+ * The library reports this for a week, so the member can put it away until more writes are undone.
+ * @param {Group} group
+ * @param {GroupTrouble} trouble
+ */
+function undone(group, { writes }) {
+  const [name, state] = writes.length > 0 ? ['repeated', writes.at(-1)] : ['lost', group.status.sealer];
+  if (readNote(group, name) === state) return null;
+  const outlook = writes.length > 0 ? 'The app sends them again, and tells you if one is refused.' : 'The older ones are lost. Check your entries.';
+  return notice('The server had lost some of your changes', h('p', {}, outlook), button('Understood', () => writeNote(group, name, state)));
+}
+
+/** @param {Group} group */
+function repair(group) {
+  return group.isOwner && folded('If this lasts',
+    h('p', {}, 'Let the server go on from this device. Use the one that is most up to date: members must send again what it lacks.'),
+    phraseForm(group, 'Go on from this device', words => move(group, words)));
+}
+
+/** @type {(group: Group, kind: GroupTrouble['kind']) => boolean} */
+const has = (group, kind) => group.status.troubles.some(trouble => trouble.kind === kind);
+
+/**
+ * An id that is no person's stands for an invitation.
+ * @param {Group} group
+ * @param {string[]} ids
+ */
+function namesOf(group, ids) {
+  const isPerson = (/** @type {string} */ id) => group.people.has(id) || group.roster?.people.some(one => one.person === id);
+  return new Intl.ListFormat('en').format(new Set(ids.map(id => isPerson(id) ? group.nameOf(id) : 'the holders of a closed link')));
+}

@@ -1,0 +1,80 @@
+// Finds and deletes a person's items. An item is hers if its field `by` is her id, or its key ends with her id.
+import { messageOf } from './errors.js';
+
+/** @import { Group, Operation } from './group.js' */
+/** @import { App } from './start.js' */
+/** @typedef {{ map: string, key: string, item: any }} Item */
+/** @typedef {{ map: string, reason: string, count: number }} Kept Items that could not be deleted, for one reason. */
+
+/** One deletion can enable another, as a loan's does that of the tool. A deletion can also lose against another member's change. */
+const PassesMax = 8;
+
+/**
+ * @param {Group} group
+ * @param {string} person
+ * @returns {Promise<Item[]>}
+ */
+export async function itemsOf(group, person) {
+  const maps = Object.entries(await group.space.read());
+  const all = maps.flatMap(([map, items]) => Object.entries(items).map(([key, item]) => /** @type {Item} */ ({ map, key, item })));
+  return all.filter(({ key, item }) => item.by === person || key.endsWith(person));
+}
+
+/**
+ * Deletes her items in some maps, and waits until that is final. It can be repeated after an interruption.
+ * @param {Group} group
+ * @param {App} app
+ * @param {string} person
+ * @param {string[]} maps
+ * @returns {Promise<Kept[]>}
+ */
+export async function deleteItems(group, app, person, maps) {
+  const remaining = async () => (await itemsOf(group, person)).filter(({ map }) => maps.includes(map));
+  /** @type {Map<string, string>} */
+  const reasons = new Map();
+  let items = await remaining();
+  for (let pass = 0; pass < PassesMax && items.length > 0; pass++) {
+    let last = '';
+    for (const item of items) {
+      try {
+        last = await deleteItem(group, app, item) ?? last;
+      } catch (failure) {
+        if (/** @type {import('../hhs.js').HhsError} */ (failure).code !== 'RuleFails') throw failure;
+        reasons.set(`${item.map} ${item.key}`, messageOf(failure));
+      }
+    }
+    if (!last) break;
+    if (!group.isOldFormat) await group.space.whenFinal(last);   // an old space may wait for days
+    items = await remaining();
+  }
+  return summarize(items, reasons);
+}
+
+/**
+ * @param {Group} group
+ * @param {App} app
+ * @param {Item} found
+ * @returns {Promise<string | undefined>} The transaction's entry, if there is one.
+ */
+async function deleteItem(group, app, { map, key }) {
+  const item = await group.map(map).get(key);   // an earlier deletion may have changed it
+  if (!item) return undefined;
+  /** @type {readonly Operation[]} */
+  const operations = await app.deleteItem?.(group, map, key, item) ?? [[map, 'delete', key]];
+  return operations.length > 0 ? (await group.transact(operations)).entry : undefined;
+}
+
+/**
+ * @param {Item[]} items
+ * @param {Map<string, string>} reasons
+ */
+function summarize(items, reasons) {
+  /** @type {Map<string, Kept>} */
+  const kept = new Map();
+  for (const { map, key } of items) {
+    const reason = reasons.get(`${map} ${key}`) ?? 'The app keeps this.';
+    const count = (kept.get(`${map} ${reason}`)?.count ?? 0) + 1;
+    kept.set(`${map} ${reason}`, { map, reason, count });
+  }
+  return [...kept.values()];
+}
