@@ -27,6 +27,7 @@ internal sealed class MemberQueries(GroupContext context) : IGroupRequests
     private object? Answer(IObjectQuery query) => query switch
     {
         GroupMessages.GetEvents(var most) => GroupDescription.EventsOf(Replica, most),
+        GroupMessages.GetRoster => GroupRoster.Of(Roster, context.Host.UtcNow.ToUnixTimeSeconds()),
         GroupMessages.GetSelf => new GroupSelf(Replica.Own.Person?.ToString(), HasNothing()),
         GroupMessages.GetStatus => GroupDescription.StatusOf(Replica, context.Host.UtcNow),
         GroupMessages.HasItems => context.View.IsReady,

@@ -16,6 +16,7 @@ internal static class GroupCalls
         Idempotent("group.named", OpenNamedAsync),
         Idempotent("group.readFinal", SpaceCalls.ReadFinalMapsAsync),
         Idempotent("group.status", async call => StatusToJson(await (await GetGroupAsync(call).ConfigureAwait(false)).StatusAsync().ConfigureAwait(false))),
+        Idempotent("group.roster", RosterAsync),
         Once("group.setRight", SetRightAsync),
         Once("group.remove", RemoveAsync),
         Idempotent("group.forget", ForgetAsync),
@@ -63,6 +64,21 @@ internal static class GroupCalls
         string? stored = await CollectionObject.OrDefaultAsync(group.AskAsync<string>(new RuledMessages.GetRules())).ConfigureAwait(false);
         if (stored is null || stored == rules || RuledCalls.AreSameJson(RuledCalls.ReadRules(rules).Text, stored)) return;
         group.Host.Warn($"the page's rules differ from those of the group '{name}', which count. To change them, call setRules");
+    }
+
+    private static async Task<Literal> RosterAsync(CallArguments call)
+    {
+        var group = await call.GetObjectAsync().ConfigureAwait(false);
+        var (people, invitations) = await group.AskAsync<GroupRoster>(new GroupMessages.GetRoster()).ConfigureAwait(false);
+        return Literal.Map.Of(("people", CallResults.List(people.Select(PersonToJson))), ("invitations", CallResults.List(invitations.Select(LinkToJson))));
+
+        static Literal PersonToJson(GroupRoster.Person person) =>
+            Literal.Map.Of(("person", person.Id), ("joinedAt", TimeToJson(person.JoinedAt)), ("invitations", CallResults.Texts(person.Invitations)));
+
+        static Literal LinkToJson(GroupRoster.Invitation link) => Literal.Map.Of(
+            ("link", link.Link), ("openedBy", link.OpenedBy), ("used", link.Used), ("expiresAt", TimeToJson(link.ExpiresAt)), ("state", link.State));
+
+        static Literal TimeToJson(long seconds) => seconds == 0 ? CallResults.Null : 1000.0 * seconds;
     }
 
     private static async Task<Literal> SetRightAsync(CallArguments call)

@@ -44,6 +44,17 @@ export interface GroupTrouble {
   writes: string[];
 }
 
+/** The people who have ever been members of a group, and its invitations. Times are milliseconds since 1970. */
+export interface GroupRoster {
+  /**
+   * In the order of their first admission, which is the same on all devices. `joinedAt` is `null` for the founder.
+   * `invitations` has the `link` of each open invitation that the person's removal would close.
+   */
+  people: { person: string; joinedAt: number | null; invitations: string[] }[];
+  /** The open invitations and the newest one, with the oldest first. `used` counts the people who have joined by one. */
+  invitations: { link: string; openedBy: string; used: number; expiresAt: number | null; state: 'open' | 'usedUp' | 'expired' | 'closed' }[];
+}
+
 /**
  * End-to-end encrypted maps, whose rules every member's device enforces. A relay or a device, the sealer, makes the writes final.
  * A write works offline. If it breaks a rule, it fails with the code `RuleFails`. If it does so only in the sealer's order, it waits in the review.
@@ -74,6 +85,8 @@ export interface Group extends Pick<Space, 'explain' | 'map' | 'rules' | 'setRul
 
   /** The members, with their rights and devices. */
   members(): Promise<Pick<Member, 'devices' | 'name' | 'person' | 'right'>[]>;
+  /** The order of admissions, which tells namesakes apart, and the state of the invitations. */
+  roster(): Promise<GroupRoster>;
   /**
    * An invitation for as many people as `uses`, 1 by default. `for` is your name for the one guest. After `expires` seconds, the sealer refuses guests.
    * It resolves when a guest needs only the sealer to join, so the page may then close. Keep the invitation secret.

@@ -72,6 +72,8 @@ export class Group {
 
   members() { return this.#space.members(); }
 
+  roster() { return this.#space.ask('group.roster'); }
+
   /** @param {{ right?: string }} [options] */
   invite(options) { return this.#space.ask('members.invite', options); }
 

@@ -71,6 +71,9 @@ internal static class GroupMessages
     /// <summary>Query for this device's place in the group. The response is a <c>GroupSelf</c>.</summary>
     public sealed record GetSelf : Query;
 
+    /// <summary>Query for the order of admissions, and the state of invitations. The response is a <c>GroupRoster</c>.</summary>
+    public sealed record GetRoster : Query;
+
     /// <summary>Query for the group's status. The response is a <c>GroupStatus</c>.</summary>
     public sealed record GetStatus : Query;
 

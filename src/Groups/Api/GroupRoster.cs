@@ -1,0 +1,47 @@
+namespace Hhs.Groups;
+
+/// <summary>The people who have ever been members, and the invitations that matter now.</summary>
+/// <param name="People">Present and former members, in the order of their first admission.</param>
+/// <param name="Invitations">The open invitations and the newest one, with the oldest first.</param>
+internal sealed record GroupRoster(GroupRoster.Person[] People, GroupRoster.Invitation[] Invitations)
+{
+    /// <summary>Describes a roster at a time, in seconds since 1970.</summary>
+    public static GroupRoster Of(Roster roster, long now)
+    {
+        var links = roster.Line.Where(decision => decision.Kind == EntryKind.Open).Select(open => roster.FindReader(open.Admitted[0].Key)!).ToList();
+        var admissions = roster.Line.SelectMany(decision => decision.Rights, (decision, change) => (change.Person, decision.Time));
+        return new(
+            [.. admissions.DistinctBy(admission => admission.Person).Select(first => new Person($"{first.Person}", first.Time, OpenLinksOf(first.Person)))],
+            [.. links.Where(link => IsOpen(link) || link == links[^1]).Select(Describe)]);
+
+        bool IsOpen(Reader link) => StateOf(link, now) == Open;
+
+        string[] OpenLinksOf(KeyId person) => [.. roster.FindMember(person)!.KnownLinks.Where(IsOpen).Select(link => $"{link.Key}")];
+
+        Invitation Describe(Reader link) =>
+            new($"{link.Key}", $"{link.Person}", link.Terms!.Uses - link.UsesLeft, link.Terms.Ends == LinkTerms.Never ? 0 : link.Terms.Ends, StateOf(link, now));
+    }
+
+    /// <summary>A present or former member.</summary>
+    /// <param name="Id">Her key id.</param>
+    /// <param name="JoinedAt">The sealer's time of her first admission, in seconds since 1970. The founder has 0.</param>
+    /// <param name="Invitations">The open invitations that she has made or used, which her removal closes.</param>
+    public sealed record Person(string Id, long JoinedAt, string[] Invitations);
+
+    /// <summary>An invitation.</summary>
+    /// <param name="Link">Its key id.</param>
+    /// <param name="OpenedBy">The key id of the person who made it.</param>
+    /// <param name="Used">The number of people who have joined by it.</param>
+    /// <param name="ExpiresAt">Its end in seconds since 1970, or 0 if it has none.</param>
+    /// <param name="State">One of <c>open</c>, <c>usedUp</c>, <c>closed</c> and <c>expired</c>.</param>
+    public sealed record Invitation(string Link, string OpenedBy, int Used, long ExpiresAt, string State);
+
+    private static string StateOf(Reader link, long now) => link switch
+    {
+        { UsesLeft: 0 } => "usedUp",
+        { IsIn: false } => "closed",
+        _ => now < link.Terms!.Ends ? Open : "expired",
+    };
+
+    private const string Open = "open";
+}
