@@ -24,6 +24,8 @@ export class Group {
   members = [];
   /** @type {Map<string, { name: string }>} The names of present and former members. */
   people = new Map();
+  /** @type {import('../hhs.js').GroupRoster | null} Null in a space of the old format. */
+  roster = null;
   /** The text of the group's own rules, which can be older than this page. */
   rules = '';
   isOnline = false;
@@ -56,10 +58,11 @@ export class Group {
   /** Reads the state that all screens need. */
   async refresh() {
     const { hhs, space } = this;
-    const [status, people, members, rules, peers] = await Promise.all([
+    const [status, people, members, rules, peers, roster] = await Promise.all([
       space.status(), this.map('People').all(), space.members(), space.rules(), hhs.peers(),
+      this.isOldFormat ? null : space.roster().catch(() => null),   // the screens also work without it
     ]);
-    Object.assign(this, { me: space.me, status, people, members, rules, access: status.access, unsent: status.unsent });
+    Object.assign(this, { me: space.me, status, people, members, rules, roster, access: status.access, unsent: status.unsent });
     this.isOnline = peers.some(peer => peer.isConnected);
     const isRefused = this.isOldFormat ? this.unsent > 0 && peers.every(peer => !peer.isConnected || peer.trouble) : status.troubles.some(isFull);
     this.canSend = this.isOnline && !isRefused;

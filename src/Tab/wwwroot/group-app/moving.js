@@ -2,6 +2,7 @@
 import relay from '../relay.js';
 import { notice } from './controls.js';
 import { h } from './dom.js';
+import { admitThisDevice, isRefusal } from './operator.js';
 import { phraseForm } from './phrase.js';
 
 /** @import { Group } from './group.js' */
@@ -45,8 +46,14 @@ export async function mustMove({ hhs, status, access, isOldFormat, isOnline }) {
  * @param {Group} group
  * @param {string} words
  */
-export async function move(group, words) {
-  await group.space.takeOver({ sealer: siteRelay, words });
+export async function move({ hhs, space }, words) {
+  try {
+    await admitThisDevice(hhs);
+  } catch (failure) {
+    // An owner needs no setup link if the server carries the group already.
+    if ((await hhs.peers()).some(peer => peer.isConnected && isRefusal(peer.trouble))) throw failure;
+  }
+  await space.takeOver({ sealer: siteRelay, words });
 }
 
 /** @param {string} address */

@@ -8,6 +8,7 @@ import { closedLinkNotice } from './invitations.js';
 import { members } from './members.js';
 import { moveNotice } from './moving.js';
 import { nameNotice } from './names.js';
+import { refusalNotice } from './operator.js';
 import { phraseNotice } from './phrase.js';
 import { review } from './review.js';
 import { rulesNotice } from './rules.js';
@@ -19,7 +20,7 @@ import { upgradeNotice } from './upgrade.js';
 /** @import { Group } from './group.js' */
 /** @import { App } from './start.js' */
 
-const notices = [moveNotice, groupTroubles, erasureNotice, closedLinkNotice, upgradeNotice, rulesNotice, nameNotice, phraseNotice, review];
+const notices = [moveNotice, refusalNotice, groupTroubles, erasureNotice, closedLinkNotice, upgradeNotice, rulesNotice, nameNotice, phraseNotice, review];
 
 /**
  * @param {Group} group

@@ -3,6 +3,7 @@ import relay from '../relay.js';
 import { button, notice } from './controls.js';
 import { h } from './dom.js';
 import { redraw } from './drawing.js';
+import { isRefusal } from './operator.js';
 import { warningText } from './sentences.js';
 
 /** @import { Hhs } from '../hhs.js' */
@@ -62,6 +63,7 @@ async function connectionTrouble(hhs) {
   const peer = peers.find(one => one.isConnected) ?? peers.find(one => one.address.startsWith(relay)) ?? peers[0];
   if (!peer?.trouble) return null;
   logTrouble('connection', peer.trouble);
+  if (isRefusal(peer.trouble)) return null;   // refusalNotice has it
   if (peer.isConnected) {
     const cause = /no room/.test(peer.trouble) ? 'The server has no room left.' : 'The server does not take them.';
     return notice('Changes are not getting through', h('p', {}, `${cause} Yours stay on this device for now. Tell the person who runs the site.`));
