@@ -2,6 +2,7 @@
 import { button, download } from './controls.js';
 import { h } from './dom.js';
 import { redraw } from './drawing.js';
+import { withoutMetadata } from './photo-copy.js';
 
 /** @import { Attachment, HhsError } from '../hhs.js' */
 /** @import { Group } from './group.js' */
@@ -19,18 +20,13 @@ const states = new Map();
 export const photoField = (name = 'photo') => h('input', { type: 'file', name, accept: 'image/*', 'aria-label': 'Photo' });
 
 /**
- * Stores a chosen photo, and returns the value for the item.
+ * Stores a chosen photo without its position, and returns the value for the item.
  * @param {Group} group
  * @param {File} [file]
  */
 export async function attach(group, file) {
   if (!file?.name) return undefined;
-  try {
-    (await createImageBitmap(file)).close();
-  } catch {
-    throw new Error('This browser cannot read that picture. Choose a JPEG or a PNG.');
-  }
-  return group.hhs.attach(file);
+  return group.hhs.attach(await withoutMetadata(file));
 }
 
 /**
@@ -47,7 +43,7 @@ export function picture(group, photo) {
   const save = async () => download(await group.hhs.blob(photo));
   return h('div', {},
     isSmall ? image(group, shown) : h('small', {}, 'This photo has no preview.'),
-    h('div.actions', {}, canSave && button(`Save the original (${(photo.size / 1e6).toFixed(1)} MB)`, save)));
+    h('div.actions', {}, canSave && button(`Save the photo (${(photo.size / 1e6).toFixed(1)} MB)`, save)));
 }
 
 const delay = (/** @type {number} */ ms) => new Promise(resolve => setTimeout(resolve, ms));
@@ -96,5 +92,5 @@ async function image({ hhs }, file) {
   const src = await hhs.url(file);   // asked each time, because old URLs are revoked
   return h('div', {},
     h('img', { src, alt: 'Photo', onerror }),
-    states.get(id) === 'unsent' && h('small', {}, 'The relay has not confirmed this photo yet.'));
+    states.get(id) === 'unsent' && h('small', { 'data-unstored': '' }, 'This photo is not sent yet.'));
 }
