@@ -60,7 +60,7 @@ export interface GroupRoster {
  * A write works offline. If it breaks a rule, it fails with the code `RuleFails`. If it does so only in the sealer's order, it waits in the review.
  * A change of members resolves once it is sealed. After a minute without the sealer it fails with `TimedOut`, and the request stays queued.
  */
-export interface Group extends Pick<Space, 'explain' | 'map' | 'rules' | 'setRules' | 'transact' | 'whenFinal'>,
+export interface Group extends Pick<Space, 'explain' | 'hasRules' | 'map' | 'rules' | 'setRules' | 'transact' | 'whenFinal'>,
   Pick<ReplicatedObject, 'id' | 'links' | 'name' | 'onSync' | 'presence'> {
   readonly type: 'group';
   /** Your id, which the rules see as `author`. It is the same on all your devices. */

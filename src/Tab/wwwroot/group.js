@@ -64,6 +64,9 @@ export class Group {
 
   rules() { return this.#space.rules(); }
 
+  /** @param {unknown} rules */
+  hasRules(rules) { return this.#space.hasRules(rules); }
+
   /**
    * @param {unknown} rules
    * @param {{ key?: string }} [options]

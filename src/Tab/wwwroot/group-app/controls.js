@@ -2,7 +2,9 @@
 import { h } from './dom.js';
 import { saveDraft, sendDraft } from './drafts.js';
 import { redraw } from './drawing.js';
+import { runButton } from './edits.js';
 import { hideError, showError } from './errors.js';
+import { withRulesHint } from './rules-match.js';
 
 /** @import { Child } from './dom.js' */
 
@@ -16,13 +18,13 @@ let copied = '';
 export function button(label, work, tag = 'button.quiet') {
   /** @param {MouseEvent} event */
   function onclick(event) {
-    if (isFirstClick(event)) run(/** @type {HTMLElement} */ (event.currentTarget), work);
+    if (isFirstClick(event)) run(/** @type {HTMLElement} */ (event.currentTarget), () => runButton(work));
   }
   return h(tag, { type: 'button', 'data-key': label, onclick }, label);
 }
 
 /**
- * A form that is emptied once its work has succeeded.
+ * A form that is emptied once its work has succeeded. It never overwrites another member's edit: see drafts.js and edits.js.
  * @param {string} label The text of its button.
  * @param {(values: Record<string, any>) => unknown} work Gets the values of the fields by their names.
  *   Texts are trimmed, and the type `number` gives a number. A checkbox gives a boolean, but those with values give an array.
@@ -34,12 +36,13 @@ export function form(label, work, ...fields) {
     event.preventDefault();
     const element = /** @type {HTMLFormElement} */ (event.currentTarget);
     return run(element, async () => {
-      if (await sendDraft(element, () => work(valuesOf(element)))) fold(element.closest('details'));
+      if (await sendDraft(element, () => valuesOf(element), work)) fold(element.closest('details'));
     });
   }
   const oninput = (/** @type {Event} */ event) => saveDraft(/** @type {HTMLFormElement} */ (event.currentTarget));
   const submit = h('button', { onclick: isFirstClick }, label);   // a handler that returns false cancels the click
-  return h('form', { onsubmit, oninput, 'data-key': label }, ...fields, submit);
+  const conflicts = h('div.conflicts', { 'data-kept': '', 'data-unstored': '' });
+  return h('form', { onsubmit, oninput, 'data-key': label }, ...fields, conflicts, submit);
 }
 
 /**
@@ -50,7 +53,10 @@ export function form(label, work, ...fields) {
  * @param {Record<string, unknown>} [attributes]
  */
 export function field(tag, name, label, attributes = {}) {
-  if (attributes.type === 'checkbox') return h('label', {}, h(tag, { name, ...attributes }), ' ', label);
+  if (attributes.type === 'checkbox') {
+    const state = typeof attributes.value === 'boolean' && { value: null, checked: attributes.value };
+    return h('label', {}, h(tag, { name, ...attributes, ...state }), ' ', label);
+  }
   const all = { name, 'aria-label': label, required: '', autocomplete: 'off', ...attributes };
   const element = h(tag, all, tag === 'textarea' && String(attributes.value ?? ''));
   return h(tag === 'textarea' ? 'label.field.wide' : 'label.field', { 'data-key': name }, h('small', {}, label), element);
@@ -146,7 +152,7 @@ async function run(control, work) {
   try {
     await work();
   } catch (failure) {
-    showError(failure);
+    showError(withRulesHint(failure));
   }
   control.removeAttribute('aria-busy');
   redraw();

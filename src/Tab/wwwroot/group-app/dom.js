@@ -46,6 +46,7 @@ export function text(written) {
 
 /**
  * Makes the children of `shown` equal to those of `wanted`. Elements are reused, so a form keeps its text when others write.
+ * The children of an element with `data-kept` stay as they are.
  * If the focused control is removed, the nearest remaining ancestor gets the focus, so the keyboard keeps its place.
  * @param {HTMLElement} shown
  * @param {HTMLElement} wanted
@@ -56,9 +57,19 @@ export function patch(shown, wanted) {
   patchChildren(shown, wanted);
   for (const element of focusPath) {
     if (element.tabIndex < 0) element.tabIndex = -1;   // a container takes the focus only with this attribute
-    if (element !== document.activeElement) element.focus({ preventScroll: true });
+    if (element !== document.activeElement) focusInPlace(element);
     if (element === document.activeElement) return;
   }
+}
+
+/**
+ * Chrome for Android lacks the option `preventScroll`.
+ * @param {HTMLElement} element
+ */
+function focusInPlace(element) {
+  const [left, top] = [scrollX, scrollY];
+  element.focus();
+  scrollTo({ left, top, behavior: 'instant' });
 }
 
 /** @param {unknown} value */
@@ -117,7 +128,7 @@ function update(old, node) {
       if (old.getAttribute(name) !== value) old.setAttribute(name, value);
     }
     setHandlers(old, handlersOf.get(node) ?? {});
-    patchChildren(old, node);
+    if (!node.hasAttribute('data-kept')) patchChildren(old, node);
   } else if (old.nodeValue !== node.nodeValue) {
     old.nodeValue = node.nodeValue;
   }

@@ -1,105 +1,195 @@
-// Keeps the entries of unsent forms over a change of the screen or a reload. They end with the browser's tab.
+// A form's draft: the fields that the user has changed, each with the value from which she began.
+// After each drawing, the other fields follow the item. If the item's value of a changed field has changed too, the two edits are merged.
+// If they conflict, the form saves nothing until she has chosen. A draft outlasts a change of the screen and a reload.
+import { showConflicts } from './conflicts.js';
+import { patch } from './dom.js';
+import { draftIdOf, loadDraft, storeDraft, storeSentDraft } from './draft-storage.js';
+import { endDrawing, runForm } from './edits.js';
+import { drawnValues, fieldsOf, isSame, merge, read, write } from './fields.js';
 
-/** @typedef {Record<string, string | boolean>} Draft */
+export { deleteDrafts, draftIdOf } from './draft-storage.js';
 
-const Prefix = 'draft ';
+/** @import { Conflict } from './conflicts.js' */
+/** @import { SentDraft } from './draft-storage.js' */
+/** @import { Field, Value } from './fields.js' */
+/** @typedef {{ base: Value, value: Value, sent?: Value }} Edit `sent` tells the user's own save from another member's. */
 
-/** @type {WeakSet<HTMLFormElement>} */
-const restored = new WeakSet();
+/**
+ * @typedef {object} Draft
+ * @property {Record<string, Edit>} edits By the names of the fields.
+ * @property {number} inputs Counts the user's inputs.
+ * @property {boolean} [isEditor] Whether the form is known to edit an item. In another form, a new initial value, such as the time, is no conflict.
+ * @property {string} [lostEntry] The transaction of the review that this draft replaces.
+ */
 
-/** @param {HTMLFormElement} form */
+/** @type {WeakMap<HTMLFormElement, Draft>} */
+const drafts = new WeakMap();
+/** The id of the form to unfold as soon as it appears. */
+let reopenedId = '';
+/** @type {Set<string>} The transactions of the review whose drafts have been sent again. */
+export const replacedEntries = new Set();
+
+/**
+ * Call it after each input.
+ * @param {HTMLFormElement} form
+ */
 export function saveDraft(form) {
-  const id = draftIdOf(form);
-  if (id) withStorage(storage => storage.setItem(id, draftOf(form)));
+  const draft = noteEdits(form);
+  draft.inputs++;
+  storeDraft(draftIdOf(form), draft);
 }
 
-/** Fills the forms that have just appeared. */
+/**
+ * Patches the page, and keeps the user's entries.
+ * @param {HTMLElement} root
+ * @param {HTMLElement} wanted
+ */
+export function patchPage(root, wanted) {
+  for (const form of document.forms) noteEdits(form);
+  patch(root, wanted);
+  endDrawing();
+  restoreDrafts();
+}
+
+/** Fills the forms that have just appeared, and brings all forms up to date with their items. */
 export function restoreDrafts() {
-  for (const form of [...document.forms].filter(one => !restored.has(one))) {
-    restored.add(form);
+  for (const form of document.forms) {
     const id = draftIdOf(form);
-    const draft = savedDraft(id);
-    if (draft && formsWith(id).length === 1) fill(form, JSON.parse(draft));
+    if (!drafts.has(form)) drafts.set(form, (formsWith(id).length === 1 && loadDraft(id)) || emptyDraft());
+    reconcile(form, document.activeElement);
+    if (id && id === reopenedId) reveal(form);
   }
 }
 
 /**
  * Empties a form once its work has succeeded. If the user has typed more meanwhile, the entries stay.
+ * @template T
  * @param {HTMLFormElement} form
- * @param {() => unknown} work
+ * @param {() => T} readValues
+ * @param {(values: T) => unknown} work
  * @returns {Promise<boolean>} Whether the form was emptied.
  */
-export async function sendDraft(form, work) {
+export async function sendDraft(form, readValues, work) {
   const id = draftIdOf(form);
-  const sent = savedDraft(id);
-  await work();
-  if (savedDraft(id) !== sent) return false;
-  withStorage(storage => storage.removeItem(id));
+  const draft = noteEdits(form);
+  const hasConflicts = reconcile(form, null).length > 0;
+  const values = readValues();
+  const sent = { id, hash: location.hash, draft: structuredClone(draft) };
+  for (const edit of Object.values(draft.edits)) edit.sent = edit.value.map(part => part.trim());
+
+  function beforeEdit() {
+    if (!hasConflicts) return;
+    draft.isEditor = true;
+    throw new Error('Somebody else has changed this meanwhile. Choose what to keep, and save again.');
+  }
+
+  await runForm({ isInTurn: id !== '', beforeEdit, onWritten: entry => storeSentDraft(entry, sent) }, () => work(values));
+  if (draft.lostEntry) replacedEntries.add(draft.lostEntry);
   const shown = form.isConnected ? form : formsWith(id)[0];   // the user may have left the screen, and come back
+  const latest = shown ? drafts.get(shown) : loadDraft(id);
+  if (latest && latest.inputs !== sent.draft.inputs) return false;
+  storeDraft(id, null);
+  if (shown) drafts.set(shown, emptyDraft());
   shown?.reset();
   return true;
 }
 
-export function deleteDrafts() {
-  withStorage(storage => {
-    for (const id of Object.keys(storage).filter(key => key.startsWith(Prefix))) storage.removeItem(id);
-  });
-}
-
 /**
- * The form's place in the page. It is empty outside the app's own screens, so a phrase or a link is never stored.
- * @param {HTMLFormElement} form
+ * Puts a lost edit back into its form, where it merges with the winner's.
+ * @param {string} entry
+ * @param {SentDraft} sent
  */
-function draftIdOf(form) {
-  const groupId = form.closest('[data-drafts]')?.getAttribute('data-drafts');
-  if (!groupId) return '';
-  const keys = [];
-  for (let at = /** @type {HTMLElement | null} */ (form); at; at = at.parentElement) keys.push(at.dataset.key);
-  return Prefix + JSON.stringify([groupId, ...keys]);
+export function reopenDraft(entry, { id, hash, draft }) {
+  const hasEntries = Object.keys(loadDraft(id)?.edits ?? {}).length > 0;
+  if (hasEntries && !confirm('The form has entries that you have not saved. Replace them?')) return;
+  const edits = Object.fromEntries(Object.entries(draft.edits).map(([name, { base, value }]) => [name, { base, value }]));
+  const reopened = { edits, inputs: 0, isEditor: true, lostEntry: entry };
+  storeDraft(id, reopened);
+  const forms = formsWith(id);
+  if (forms.length === 1) {
+    drafts.set(forms[0], reopened);
+    reconcile(forms[0], null);
+  }
+  reopenedId = id;
+  if (location.hash !== hash) location.hash = hash;
 }
 
-/** @param {string} id */
-const savedDraft = id => withStorage(storage => storage.getItem(id));
+/** @returns {Draft} */
+const emptyDraft = () => ({ edits: {}, inputs: 0 });
 
 /** @param {string} id */
 const formsWith = id => id ? [...document.forms].filter(form => draftIdOf(form) === id) : [];
 
-/** @type {(form: HTMLFormElement) => NodeListOf<HTMLInputElement>} */
-const inputsOf = form => form.querySelectorAll('[name]:not([type=file], [type=password], [type=hidden])');
-
-/** @param {HTMLInputElement} input */
-const isChoice = input => input.type === 'checkbox' || input.type === 'radio';
-
-/** @param {HTMLInputElement} input */
-const keyOf = input => isChoice(input) ? `${input.name} ${input.value}` : input.name;
-
-/** @param {HTMLFormElement} form */
-function draftOf(form) {
-  const entries = [...inputsOf(form)].map(input => [keyOf(input), isChoice(input) ? input.checked : input.value]);
-  return JSON.stringify(Object.fromEntries(entries));
+/**
+ * Reads the fields into the draft. A script can change a field without an event, so this also runs before each patch.
+ * @param {HTMLFormElement} form
+ */
+function noteEdits(form) {
+  const draft = drafts.get(form) ?? emptyDraft();
+  drafts.set(form, draft);
+  const drawn = drawnValues(form);
+  for (const [name, field] of fieldsOf(form)) {
+    const value = read(field);
+    if (Object.hasOwn(draft.edits, name)) draft.edits[name].value = value;
+    else if (!isSame(field, value, drawn[name])) draft.edits[name] = { base: drawn[name], value };
+  }
+  return draft;
 }
+
+/**
+ * Writes the draft into the fields, on top of the values that the screen has drawn.
+ * @param {HTMLFormElement} form
+ * @param {Element | null} typedIn This control's text is merged later, because that would move the caret.
+ */
+function reconcile(form, typedIn) {
+  const draft = drafts.get(form) ?? emptyDraft();
+  const before = JSON.stringify(draft);
+  const drawn = drawnValues(form);
+  /** @type {Conflict[]} */
+  const conflicts = [];
+  for (const [name, field] of fieldsOf(form)) {
+    const theirs = drawn[name];
+    const edit = Object.hasOwn(draft.edits, name) ? draft.edits[name] : null;
+    if (!edit || isSame(field, edit.value, theirs) || isUnchanged(field, edit)) {
+      delete draft.edits[name];
+      write(field, theirs);
+      continue;
+    }
+    if (edit.sent && isSame(field, edit.sent, theirs)) edit.base = theirs;
+    const value = isSame(field, edit.base, theirs) ? edit.value : merge(field, edit, theirs);
+    if (value === null) conflicts.push({ name, field, theirs, choose: choice => resolve(form, name, theirs, choice) });
+    else if (field[0] !== typedIn) Object.assign(edit, { base: theirs, value });
+    write(field, edit.value);
+  }
+  if (JSON.stringify(draft) !== before) storeDraft(draftIdOf(form), draft);
+  showConflicts(form, draft.isEditor ? conflicts : []);
+  return conflicts;
+}
+
+/**
+ * @param {Field} field
+ * @param {Edit} edit
+ */
+const isUnchanged = (field, { base, value }) => isSame(field, value, base);
 
 /**
  * @param {HTMLFormElement} form
- * @param {Draft} draft
+ * @param {string} name
+ * @param {Value} theirs The value that the user has seen.
+ * @param {import('./merge-lines.js').Choice} choice
  */
-function fill(form, draft) {
-  for (const input of inputsOf(form)) {
-    const value = draft[keyOf(input)];
-    if (typeof value === 'boolean') input.checked = value;
-    if (typeof value === 'string') input.value = value;
-  }
+function resolve(form, name, theirs, choice) {
+  const draft = noteEdits(form);
+  const field = fieldsOf(form).get(name);
+  if (!field || !draft.edits[name]) return;
+  draft.edits[name] = { base: theirs, value: merge(field, draft.edits[name], theirs, choice) ?? theirs };
+  reconcile(form, null);
+  storeDraft(draftIdOf(form), draft);
 }
 
-/**
- * The storage throws if it is blocked or full. Forms still work then.
- * @template T
- * @param {(storage: Storage) => T} work
- */
-function withStorage(work) {
-  try {
-    return work(sessionStorage);
-  } catch {
-    return null;
-  }
+/** @param {HTMLFormElement} form */
+function reveal(form) {
+  reopenedId = '';
+  for (let at = form.closest('details'); at; at = at.parentElement?.closest('details') ?? null) at.open = true;
+  form.scrollIntoView({ block: 'center' });
 }

@@ -1,6 +1,6 @@
 // Draws the current view, one drawing at a time. All requests that arrive meanwhile cause one more drawing.
-import { patch } from './dom.js';
-import { restoreDrafts } from './drafts.js';
+import { patchPage } from './drafts.js';
+import { beginDrawing } from './edits.js';
 import { showError } from './errors.js';
 
 /** An outdated drawing can mix two states, so it is skipped. This limit keeps a stream of changes from freezing the page. */
@@ -32,12 +32,12 @@ async function draw() {
   if (!view) return;
   const canSkip = !isUserWaiting && skipped < SkippedMax;
   isUserWaiting = false;
+  beginDrawing();
   const wanted = await view();
   if (isRequested && canSkip) {
     skipped++;
     return;
   }
   skipped = 0;
-  patch(root, wanted);
-  restoreDrafts();
+  patchPage(root, wanted);
 }

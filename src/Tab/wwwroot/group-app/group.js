@@ -1,5 +1,6 @@
 import { button } from './controls.js';
 import { h } from './dom.js';
+import { transact, watchedMap } from './edits.js';
 import { latest, list } from './list.js';
 import { displayNames, Nameless } from './names.js';
 import { OldSpace } from './old-space.js';
@@ -99,7 +100,7 @@ export class Group {
    * @param {string} name A map of rules.json.
    * @returns {RuledMap<any>}
    */
-  map(name) { return this.space.map(name); }
+  map(name) { return watchedMap(this, name); }
 
   /** A key for a new item in a transaction. It passes the rule `key.endsWith(author)`. */
   newKey() {
@@ -111,7 +112,7 @@ export class Group {
    * Changes several items together, or none.
    * @param {readonly Operation[]} operations
    */
-  transact(operations) { return this.space.transact({ do: operations }); }
+  transact(operations) { return transact(this, operations); }
 
   /** @param {readonly Operation[]} operations */
   async allows(operations) { return this.canWrite && await this.space.whyRefused({ do: operations }) === null; }

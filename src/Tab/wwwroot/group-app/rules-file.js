@@ -4,14 +4,27 @@ const StringOrComment = /("(?:[^"\\]|\\.)*")|\/\/.*|\/\*[^]*?\*\//g;
 const StringOrTrailingComma = /("(?:[^"\\]|\\.)*")|,(?=\s*[}\]])/g;
 const People = '"People": { "fields": { "name": "string" }, "add": {}, "edit": {}, "check": { "Choose only your own name.": "key == author" } }';
 
-/** @returns {Promise<string | null>} The text, or null if the site cannot be reached. */
+/** @returns {Promise<string | null>} The rules of the running release, or null if the site cannot be reached. */
 export async function fetchRules() {
-  const response = await fetch('rules.json', { cache: 'no-cache' }).catch(() => null);
-  if (response?.status === 404) throw new Error('The site has no file rules.json.');
-  const text = response?.ok ? await response.text().catch(() => null) : null;
-  const maps = parse(text ?? '')?.maps;
-  if (maps && !hasNames(maps.People)) throw new Error(`rules.json needs this map for the members’ names, with no other required field: ${People}`);
+  const text = await fetchText('default');
+  if (text !== null) requireNames(text);
   return text;
+}
+
+/**
+ * @param {'default' | 'no-cache'} cache The service worker answers 'default' from the running release, and passes 'no-cache' on to the site.
+ * @returns {Promise<string | null>} Null if the site cannot be reached.
+ */
+export async function fetchText(cache) {
+  const response = await fetch('rules.json', { cache }).catch(() => null);
+  if (response?.status === 404) throw new Error('The site has no file rules.json.');
+  return response?.ok ? response.text().catch(() => null) : null;
+}
+
+/** @param {string} text */
+export function requireNames(text) {
+  const maps = parse(text)?.maps;
+  if (maps && !hasNames(maps.People)) throw new Error(`rules.json needs this map for the members’ names, with no other required field: ${People}`);
 }
 
 /**

@@ -1,25 +1,34 @@
-// A group keeps its rules until an owner adopts the site's new ones.
+// A group keeps its rules until an owner adopts the site's new ones. A page keeps its own until it is reloaded.
 import { button, folded, notice } from './controls.js';
 import { h } from './dom.js';
-import { redraw } from './drawing.js';
-import { messageOf } from './errors.js';
-import { confirmIfPermanent, differences, fetchRules, isPermanent } from './rules-file.js';
+import { reloadNewest } from './release.js';
+import { confirmIfPermanent, differences, isPermanent } from './rules-file.js';
+import { rulesMatch } from './rules-match.js';
 
 /** @import { Group } from './group.js' */
 
-/** @type {{ state?: string, newRules?: string, mistake?: string }} The latest comparison with the site's file. */
-let comparison = {};
 let isPostponed = false;
 
 /** @param {Group} group */
 export function rulesNotice(group) {
-  if (!group.canWrite || isPostponed) return null;
-  compareIfOutdated(group);
-  const { newRules, mistake } = comparison;
+  if (group.access === 'ended') return null;
+  const { behind, newRules, mistake } = rulesMatch(group);
+  if (behind === 'page') {
+    return notice('There is a new version of this app',
+      h('p', {}, 'Reload before you write more. Text that you have typed stays.'),
+      button('Reload', reloadNewest, 'button'));
+  }
   if (mistake && group.isOwner) {
     return notice('rules.json has a mistake', h('pre', {}, mistake), h('p', {}, 'Correct the file, and reload. The group keeps its rules meanwhile.'));
   }
-  if (!newRules) return null;
+  return newRules && group.canWrite && !isPostponed ? adoptionNotice(group, newRules) : null;
+}
+
+/**
+ * @param {Group} group
+ * @param {string} newRules
+ */
+function adoptionNotice(group, newRules) {
   const postpone = button('Not now', () => { isPostponed = true; });
   const title = 'This site has new rules';
   if (!group.isOwner) return notice(title, h('small', {}, 'New features may not work until an owner has adopted them.'), postpone);
@@ -33,24 +42,4 @@ export function rulesNotice(group) {
     h('p', {}, 'They apply once you adopt them for the group.'),
     folded('Show the differences', h('pre', {}, differences(group.rules, newRules).join('\n\n'))),
     h('div.actions', {}, button('Adopt these rules', adopt, 'button'), postpone));
-}
-
-/**
- * Fetches the file again after each amendment, or a page that has long been open would offer the former rules.
- * The page does not wait for it, because the network may be silent.
- * @param {Group} group
- */
-async function compareIfOutdated(group) {
-  const state = `${group.isOnline} ${group.rules}`;
-  if (comparison.state === state) return;
-  comparison = { state };
-  const result = comparison;
-  try {
-    const text = await fetchRules();
-    if (text === null || await group.space.hasRules(text)) return;
-    result.newRules = text;
-  } catch (failure) {
-    result.mistake = messageOf(failure);
-  }
-  redraw();
 }

@@ -1,0 +1,29 @@
+// Shows another member's version of the fields that the user has changed too, and lets her choose.
+import { button } from './controls.js';
+import { h, patch } from './dom.js';
+import { hasLines, labelOf, textOf } from './fields.js';
+
+/** @import { Field, Value } from './fields.js' */
+/** @typedef {{ name: string, field: Field, theirs: Value, choose: (choice: import('./merge-lines.js').Choice) => void }} Conflict */
+
+/**
+ * @param {HTMLFormElement} form
+ * @param {Conflict[]} conflicts
+ */
+export async function showConflicts(form, conflicts) {
+  const place = form.querySelector('.conflicts');
+  if (place instanceof HTMLElement) patch(place, await h('div', {}, conflicts.map(card)));
+}
+
+/** @param {Conflict} conflict */
+function card({ name, field, theirs, choose }) {
+  return h('article.notice', { 'data-key': name },
+    h('b', { role: 'status' }, `Somebody else has also changed “${labelOf(field)}”`),
+    h('small', {}, 'Their version:'),
+    h('p.text.quote', { dir: 'auto' }, textOf(field, theirs) || '(empty)'),
+    hasLines(field) && h('small', {}, 'You choose only for the lines that you have both changed.'),
+    h('div.actions', {},
+      hasLines(field) && button('Keep both', () => choose('both')),
+      button('Keep mine', () => choose('mine')),
+      button('Keep theirs', () => choose('theirs'))));
+}
