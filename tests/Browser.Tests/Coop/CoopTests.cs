@@ -2,7 +2,7 @@ using Hhs.Browser.Tests.Chromium;
 
 namespace Hhs.Browser.Tests.Coop;
 
-/// <summary>Three people in samples/Coop. Ann founds it, so her browser seals.</summary>
+/// <summary>Three people in samples/Coop. Ann founds it, and the site's relay seals.</summary>
 [Trait("Category", "Long")]
 public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
@@ -23,8 +23,7 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
 
         var ann = await Neighbour.VisitAsync(anns, app.Address);
         await ann.FoundAsync("Ann");
-        await ann.SeesAsync("This device makes changes final");
-        await ann.SeesAsync("Online");
+        await ann.SeesAllSavedAsync();
         await ann.OpenAsync("Members");
         string link = await ann.InviteAsync();
 
@@ -33,7 +32,7 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await bob.JoinAsync("Bob");
         var cy = await Neighbour.VisitAsync(cys, link);
         await cy.JoinAsync("Cy");
-        await cy.SeesAsync("Ann’s device makes changes final");
+        await cy.SeesAllSavedAsync();
 
         await PostAsync(ann, bob, cy);
         Assert.Matches(@"Changes so far: \d", await bob.Page.EvaluateExpressionAsync<string>("shownProgress"));
@@ -124,15 +123,16 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await cy.NoLongerSeesAsync("a flat tyre");
     }
 
-    // Bob's work reaches the others only after Ann has sealed theirs. So no hash decides the winner.
+    // Bob's work reaches the others only after theirs is final.
     private static async Task WorkOfflineAsync(CoopApp app, Neighbour ann, Neighbour bob, Neighbour cy)
     {
         await OpenAsync("Tools", ann, bob, cy);
         await ann.SubmitAsync("Lend", new { name = "Drill" });
-        await bob.SeesAsync("available final", within: "Drill");
+        await bob.SeesAsync("available", within: "Drill");
         await bob.SubmitAsync("Lend", new { name = "Saw" });
         await cy.ClickAsync("Borrow", within: "Saw");
-        await bob.SeesAsync("borrowed by Cy final", within: "Saw");
+        await bob.SeesAsync("borrowed by Cy", within: "Saw");
+        foreach (var member in (Neighbour[])[ann, bob, cy]) await member.SeesFinalAsync("borrowed by Cy");
         await bob.WhenAppIsKeptAsync();
         app.Disconnect();
         foreach (var member in (Neighbour[])[ann, bob, cy]) await member.SeesAsync("Offline");
@@ -140,16 +140,16 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await bob.ClickAsync("Return", within: "Saw");
         await bob.SeesAsync("available", within: "Saw");
         await bob.ClickAsync("Borrow", within: "Drill");
-        await bob.SeesAsync("borrowed by Bob not final");
+        await bob.SeesAsync("borrowed by Bob not saved yet");
         await bob.Page.ReloadAsync();
-        await bob.SeesAsync("borrowed by Bob not final");
+        await bob.SeesAsync("borrowed by Bob not saved yet");
         await bob.OpenAsync("Forum");
         await bob.SeesPhotoAsync();
         await bob.SubmitAsync("Reply", new { text = "Is this spam?" }, within: "Cheap watches Your reply");
-        await bob.SeesAsync("not final", within: "Is this spam?");
+        await bob.SeesWaitingAsync("Is this spam?");
         await bob.ClickAsync("Edit", within: Question);
         await bob.SubmitAsync("Save", new { text = "Who mends boats?" });
-        await bob.SeesAsync("not final", within: "Who mends boats?");
+        await bob.SeesWaitingAsync("Who mends boats?");
         await bob.Page.GoToAsync("about:blank");
 
         app.Connect();
@@ -164,15 +164,17 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await cy.ClickAsync("Borrow", within: "Saw");
         await cy.SeesAsync("borrowed by Cy", within: "Saw");
         await cy.ClickAsync("Borrow", within: "Drill");
-        await cy.SeesAsync("borrowed by Cy final", within: "Drill");   // Ann's seal of the loan also covers the earlier changes
+        await cy.SeesFinalAsync("From Ann · borrowed by Cy");
+        await ann.SeesAllSavedAsync();
         await bob.Page.GoToAsync($"{app.Address}/#tools");
     }
 
     private static async Task ReviewAsync(Neighbour bob, Neighbour cy)
     {
-        await bob.SeesAsync("Your loan: Drill rolled back Somebody else has borrowed this tool.");
-        await bob.SeesAsync("Your post: Is this spam? rolled back That post is gone.");
-        await bob.SeesAsync("Your change of Posts: by Bob, Who mends boats? rolled back Ann removed this first.");
+        await bob.SeesAsync("Your loan: Drill not saved Somebody else has borrowed this tool.");
+        await bob.SeesAsync("Your post: Is this spam? not saved That post is gone.");
+        await bob.SeesAsync("Your change in Posts not saved Somebody else has removed this first. Who mends boats?");
+        await bob.SpeaksPlainlyAsync();
         await bob.ClickAsync("Dismiss", within: "Who mends boats?");
         await bob.SeesButtonsAsync("Your loan", "Dismiss");
         await bob.SeesButtonsAsync("From Ann · borrowed by Cy");
@@ -183,12 +185,10 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await bob.ClickAsync("Dismiss", within: "Your post");
         await bob.NoLongerSeesAsync("Your post");
 
-        // Once all is sealed, Cy's return cannot sort before Bob's loan and revive it.
-        await bob.SeesAsync("all final");
         await cy.ClickAsync("Return", within: "Drill");
         await bob.ClickAsync("Retry");
-        await bob.NoLongerSeesAsync("rolled back");
-        await cy.SeesAsync("borrowed by Bob final");
+        await bob.NoLongerSeesAsync("Your loan");
+        await cy.SeesFinalAsync("borrowed by Bob");
     }
 
     private static async Task RemoveAsync(Neighbour ann, Neighbour bob, Neighbour cy)

@@ -9,7 +9,7 @@ export async function bank(group) {
   const canPay = payees.length > 0 && await group.allows(payment(group, payees[0].person, 1, ''));
 
   // Trust only the final balance: a payer can still spend the rest elsewhere.
-  const final = /** @type {Record<string, { minutes: number }>} */ (await group.space.items('Accounts', { final: true }));
+  const final = /** @type {Record<string, { minutes: number }>} */ ((await group.space.readFinal()).Accounts ?? {});
 
   /** @param {string} person */
   function account(person) {
@@ -18,12 +18,18 @@ export async function bank(group) {
     return group.personRow(person, '',
       minutes === undefined
         ? [h('small', {}, 'no account'), group.action('Open account', [['Accounts', 'put', person, { minutes: 120 }]])]
-        : [minutes !== finalMinutes && h('span.badge.pending', {}, `${finalMinutes} min are final`), h('b', {}, `${minutes} min`)]);
+        : [minutes !== finalMinutes && h('span.badge.pending', {}, `${finalMinutes} min are saved`), h('b', {}, `${minutes} min`)]);
   }
+
+  /**
+   * `group.transact` would require that `lastPayment` is unchanged, but payments from two devices do not conflict.
+   * @param {Record<string, any>} values
+   */
+  const pay = ({ to, minutes, note }) => group.space.transact({ do: payment(group, to, minutes, note) });
 
   return h('section', {},
     h('article', {}, h('h2', {}, 'Time bank'), group.members.map(({ person }) => account(person))),
-    canPay && h('article', {}, form('Pay', ({ to, minutes, note }) => group.transact(payment(group, to, minutes, note)),
+    canPay && h('article', {}, form('Pay', pay,
       group.chooseMember('to', 'To', { members: payees }),
       field('input', 'minutes', 'Minutes', { type: 'number', min: 1 }),
       field('input', 'note', 'For which help?'))),

@@ -4,7 +4,7 @@ import { describe } from './describe.js';
 import { forum } from './forum.js';
 import { moderatorActions } from './moderators.js';
 import { polls } from './polls.js';
-import { tools } from './tools.js';
+import { deleteItem, tools } from './tools.js';
 
 start({
   name: 'coop',
@@ -13,4 +13,5 @@ start({
   screens: { Forum: forum, Polls: polls, Tools: tools, Time: bank },
   memberActions: moderatorActions,
   describe,
+  deleteItem,
 });

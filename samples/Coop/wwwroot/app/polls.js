@@ -26,7 +26,7 @@ async function card(group, key, poll) {
   const cast = await group.map('Votes').find({ where: { poll: key } });
   const votes = new Map([...cast].filter(([, vote]) => isFor(poll, vote)));
   const myKey = `${key}:${group.me}`;   // the rules allow no other key, so a second vote replaces the first
-  const trial = group.canWrite && poll.isOpen && await group.space.check({ do: [['Votes', 'put', myKey, { poll: key, option: 0 }]] });
+  const refusal = group.canWrite && poll.isOpen && await group.space.whyRefused({ do: [['Votes', 'put', myKey, { poll: key, option: 0 }]] });
 
   /**
    * @param {string} text
@@ -46,7 +46,7 @@ async function card(group, key, poll) {
     group.byline('Polls', key, poll),
     h('h2', {}, poll.question),
     poll.options.map(answer),
-    trial && !trial.isAllowed && h('p.hint', {}, trial.reason),
+    refusal && h('p.hint', {}, refusal),
     h('div.actions', {},
       poll.isOpen ? group.action('Close the poll', [['Polls', 'update', key, { isOpen: false }]]) : h('small', {}, 'This poll is closed.'),
       group.action('Remove', [['Polls', 'delete', key]])));

@@ -11,6 +11,17 @@ export async function tools(group) {
 }
 
 /**
+ * A lent tool can be deleted only with its loan, as when its owner is erased.
+ * @param {Group} _group
+ * @param {string} map
+ * @param {string} key
+ * @returns {import('../group-app.js').Operation[] | undefined}
+ */
+export function deleteItem(_group, map, key) {
+  return map === 'Tools' ? [['Loans', 'delete', key], ['Tools', 'delete', key]] : undefined;
+}
+
+/**
  * A loan has its tool's key, so a tool has one borrower at a time.
  * @param {Group} group
  * @param {string} key
