@@ -103,7 +103,7 @@ internal sealed class ExamplePromises(Action<string> broken)
         string? poll = (change.After ?? change.Before)!.Text("poll");
         if (change.After is null)
         {
-            Require(change.IsByModerator && poll is null, "votes are not suppressed");
+            Require(poll is null ? change.IsByModerator : change.Write.Author.Right == "own", "only an owner, who erases a person, removes a vote");
             _unusedVotes.Remove(change.Key);
             return;
         }
