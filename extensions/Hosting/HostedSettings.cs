@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
+using Hhs.Actors.Configuration;
 using Hhs.Actors.Settings;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -54,7 +55,7 @@ internal sealed partial class HostedSettings(IServiceProvider services, ILoggerF
     {
         try
         {
-            options.Settings = HostConfiguration.Read(section, Hocon, LogIgnored, IsStrict ? null : OnInvalid);
+            options.Settings = HostConfiguration.Read(section, WithDefaults(Hocon), LogIgnored, IsStrict ? null : OnInvalid);
         }
         catch (ConfigurationException wrong)
         {
@@ -81,6 +82,9 @@ internal sealed partial class HostedSettings(IServiceProvider services, ILoggerF
         if (options.Settings.Singletons.IsShared || options.IsPreliminary) return false;
         return Section?.GetSection("cluster").Exists() == true;
     }
+
+    private Config WithDefaults(Config hocon) =>
+        services.GetService<HhsDefaults>() is { } defaults ? HoconSections.WithoutPlainHhs(hocon).WithFallback(defaults.Value) : hocon;
 
     private void OnInvalid(string key, string reason)
     {
@@ -120,3 +124,6 @@ internal sealed partial class HostedSettings(IServiceProvider services, ILoggerF
 
 /// <summary>The section that the app has passed to <c>AddHhs</c>.</summary>
 internal sealed record HhsSection(IConfigurationSection Value);
+
+/// <summary>Settings that replace those of reference.conf. The section and the app's HOCON override them.</summary>
+internal sealed record HhsDefaults(Config Value);

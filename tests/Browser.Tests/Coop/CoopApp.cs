@@ -4,9 +4,7 @@ using System.Collections.Concurrent;
 using Hhs.Actors.Node;
 using Hhs.Browser.Tests.Chromium;
 using Hhs.Hosting.Tests.Stress;
-using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc.Testing;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -24,6 +22,11 @@ internal sealed class CoopApp : WebApplicationFactory<Coop::Program>
     public ConcurrentDictionary<string, string> Edits { get; } = new();
 
     public string RelayQuota { get; init; } = "256 MiB";
+
+    /// <summary>In development, a page asks for a new release before it starts. In production, it starts from its kept release.</summary>
+    public string Environment { get; init; } = "Development";
+
+    public string? WebFolder { get; init; } = Site.Folder;
 
     public void Start()
     {
@@ -52,9 +55,10 @@ internal sealed class CoopApp : WebApplicationFactory<Coop::Program>
     }
 
     protected override void ConfigureWebHost(IWebHostBuilder builder) => builder
+        .UseEnvironment(Environment)
         .UseContentRoot(Checkout.At("samples/Coop"))
-        .UseSetting("WebFolder", Site.Folder)
-        .ConfigureServices(services => services.AddSingleton<IStartupFilter>(new EditedFiles(Edits)))
+        .UseSetting("GroupApp:WebFolder", WebFolder)
+        .ConfigureServices((host, _) => host.HostingEnvironment.WebRootFileProvider = new EditedFiles(Edits, host.HostingEnvironment.WebRootFileProvider))
         .UseSetting("Hhs:relay:object-bytes-max", RelayQuota)
         .UseSetting("Hhs:data-directory", "")
         .UseSetting("Hhs:listen:0", "ws://127.0.0.1:0")
@@ -62,18 +66,4 @@ internal sealed class CoopApp : WebApplicationFactory<Coop::Program>
         .UseSetting("Hhs:transport:origins:0", Address)
         .UseSetting("Logging:LogLevel:Default", "Error")
         .UseSetting("Logging:LogLevel:Microsoft.Hosting.Lifetime", "Error");
-
-    private sealed class EditedFiles(IReadOnlyDictionary<string, string> edits) : IStartupFilter
-    {
-        public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app => next(app.Use(ServeAsync));
-
-        private Task ServeAsync(HttpContext context, RequestDelegate next)
-        {
-            string path = context.Request.Path;
-            if (!edits.TryGetValue(path, out string? text)) return next(context);
-            context.Response.Headers.CacheControl = "no-cache";
-            context.Response.ContentType = Path.GetExtension(path) == ".js" ? "text/javascript" : "application/json";
-            return context.Response.WriteAsync(text);
-        }
-    }
 }

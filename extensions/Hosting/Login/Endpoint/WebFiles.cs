@@ -22,6 +22,16 @@ internal static class WebFiles
             .CacheOutput(policy => policy.NoCache());
     }
 
+    /// <summary>Whether the file's name has a hash of its content, as in most files of the runtime.</summary>
+    public static bool HasVersion(string path) => Regex.IsMatch(path, @"^_framework/.+\.\w{10}\.\w+$");
+
+    /// <summary>The kinds of compressed copies that the client can decode, the smallest first.</summary>
+    public static IEnumerable<(string Encoding, string Ending)> AcceptedCopies(HttpRequest request)
+    {
+        var accepted = request.GetTypedHeaders().AcceptEncoding.Where(encoding => encoding.Quality != 0);
+        return Compressed.Where(copy => accepted.Any(encoding => encoding.Value == copy.Encoding));
+    }
+
     private static IResult Serve(HttpContext http, string root)
     {
         if (!Directory.Exists(root)) return Results.Text(MissingFolderMessage, statusCode: StatusCodes.Status404NotFound);
@@ -29,12 +39,12 @@ internal static class WebFiles
         string name = (string)http.GetRouteValue("file")!;
         string? type = Path.GetExtension(name) switch { ".js" => "text/javascript", ".wasm" => "application/wasm", _ => null };
         if (type is null || files.GetFileInfo(name) is not { Exists: true, PhysicalPath: { } path }) return Results.NotFound();
-        var (accepted, headers) = (http.Request.GetTypedHeaders().AcceptEncoding.Where(encoding => encoding.Quality != 0), http.Response.Headers);
-        var compressed = Compressed.FirstOrDefault(copy => accepted.Any(encoding => encoding.Value == copy.Encoding) && File.Exists(path + copy.Ending));
+        var headers = http.Response.Headers;
+        var compressed = AcceptedCopies(http.Request).FirstOrDefault(copy => File.Exists(path + copy.Ending));
         (headers.ContentEncoding, headers.Vary, path) = (compressed.Encoding, "Accept-Encoding", path + compressed.Ending);
         // By default a service worker controls only the pages under its own URL path. This header lets it control all of the app's pages.
         if (name == "offline.js") headers["Service-Worker-Allowed"] = "/";
-        bool hasVersion = Regex.IsMatch(name, @"^_framework/.+\.\w{10}\.\w+$");
+        bool hasVersion = HasVersion(name);
         headers.CacheControl = hasVersion ? "max-age=31536000, immutable" : "no-cache";
         // The ETag is a hash of the file's content, because length and modification time are not enough.
         // Two releases of dotnet.js can have the same length, and reproducible container images give all files the same time.

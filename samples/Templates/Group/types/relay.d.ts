@@ -1,3 +1,0 @@
-/** The relay's address, as `KEY@URL`. Program.cs serves this module. */
-declare const relay: string;
-export default relay;
