@@ -8,10 +8,11 @@ import { ESLint } from 'eslint';
 import globals from 'globals';
 import ts from 'typescript';
 import typescriptEslint from 'typescript-eslint';
+import { compareWithDeclarations } from './declarations.mjs';
 
 const generatedFolders = new Set(['.git', 'artifacts', 'bin', 'dist', 'node_modules', 'obj', 'TestResults']);
 const bundles = new Set(['samples/Team/wwwroot/app.js']);
-const groupFolders = ['samples/Coop/wwwroot', 'samples/Templates/Group/wwwroot', 'samples/Templates/Group/types'];
+const groupFolders = ['samples/Coop/wwwroot', 'samples/Templates/Group/wwwroot'];
 
 /**
  * @param {string} folder A path from the repository's root that ends with a slash, or the empty string.
@@ -59,7 +60,9 @@ function checkTypes(files) {
   const program = ts.createProgram(files, options);
   const problems = files.flatMap(file => ts.getPreEmitDiagnostics(program, program.getSourceFile(file)));
   process.stdout.write(ts.formatDiagnostics(problems, ts.createCompilerHost(options)));
-  return problems.length;
+  const differences = compareWithDeclarations('src/Tab/wwwroot/group-app.js', options);
+  for (const difference of differences) console.log(difference);
+  return problems.length + differences.length;
 }
 
 const exempt = new Set(readFileSync(new URL('exempt.txt', import.meta.url), 'utf8').split(/\r?\n/));

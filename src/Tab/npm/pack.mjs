@@ -24,6 +24,7 @@ const runtime = ['worker.js', 'store.js', 'noble.js', 'results-file.js', 'offlin
 runtime.push(...readdirSync(site).filter(file => /^indexeddb.*\.js$/.test(file)));
 const isModule = file => /\.(js|d\.ts|schema\.json)$/.test(file) && file !== 'blank.js' && !runtime.includes(file);
 for (const file of readdirSync(site).filter(isModule)) cpSync(`${site}/${file}`, `${staged}/${file}`);
+cpSync(`${site}/group-app`, `${staged}/group-app`, { recursive: true, filter: isPacked });
 for (const part of runtime) cpSync(`${site}/${part}`, `${staged}/runtime/${part}`, { recursive: true, filter: isPacked });
 for (const [from, to] of [['src/Tab/npm/README.md', 'README.md'], ['LICENSE', 'LICENSE']]) cpSync(from, `${staged}/${to}`);
 

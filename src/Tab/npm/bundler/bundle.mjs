@@ -1,12 +1,13 @@
-// Writes the scripts of src/Tab/wwwroot into a published site, with hhs.js as one file: node src/Tab/npm/bundler/bundle.mjs [SITE]
+// Writes the scripts of src/Tab/wwwroot into a published site, with two bundles: node src/Tab/npm/bundler/bundle.mjs [SITE]
 // "dotnet publish src/Tab" calls it last. The default site is artifacts/tab/wwwroot.
 //
 // hhs.js contains every module that it imports. The address of each such module gets a stub that forwards to hhs.js.
 // So react.js, the editors and a page's own imports share their state and classes with hhs.js. All other scripts are copied unchanged.
+// group-app.js contains the folder group-app in the same way, and imports the library from hhs.js.
 // The worker imports its scripts together with the runtime's loader, so joining those would save no round trip.
 /// <reference types="node" />
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
 import { esbuild } from './install.mjs';
@@ -15,25 +16,40 @@ import { esbuild } from './install.mjs';
 
 const sources = fileURLToPath(new URL('../../wwwroot', import.meta.url));
 const site = process.argv[2] ?? fileURLToPath(new URL('../../../../artifacts/tab/wwwroot', import.meta.url));
-const options = { absWorkingDir: sources, bundle: true, write: false, charset: 'utf8' };
+const options = { absWorkingDir: sources, bundle: true, write: false, charset: 'utf8', external: ['*/relay.js'] };
 const compressors = { '.br': brotliCompressSync, '.gz': gzipSync };
-const Entry = 'hhs.js';
+const Entry = 'hhs.js', GroupApp = 'group-app.js';
 
 if (!existsSync(join(site, '_framework'))) throw new Error(`${site} has no runtime: run "dotnet publish src/Tab" first`);
-const modules = await findModules();
-const bundle = await makeBundle(modules);
-for (const file of readdirSync(sources, { recursive: true, encoding: 'utf8' }).filter(name => /\.(js|d\.ts)$/.test(name))) {
-  if (file === Entry) writeScript(file, bundle);
-  else if (modules.has(file)) writeScript(file, makeStub(file, modules));
-  else writeScript(file, readSource(file));
+const allFiles = readdirSync(sources, { recursive: true, encoding: 'utf8' }).map(file => file.replaceAll('\\', '/'));
+const modules = await findExports([Entry, ...await findImports(Entry)]);
+const groupModules = await findExports(allFiles.filter(file => /^group-app\/.*\.js$/.test(file)));
+for (const file of allFiles.filter(name => /\.(js|css|d\.ts)$/.test(name))) writeScript(file, await publishedText(file));
+
+/** @param {string} file */
+function publishedText(file) {
+  if (file === Entry) return makeBundle(modules);
+  if (file === GroupApp) return makeGroupBundle();
+  if (modules.has(file)) return makeStub(file, modules, `./${Entry}`);
+  if (groupModules.has(file)) return makeStub(file, groupModules, `../${GroupApp}`);
+  return readSource(file);
 }
 
-/** @returns {Promise<Modules>} hhs.js, and then all modules that it imports. */
-async function findModules() {
-  /** @param {string[]} entryPoints */
-  const analyze = async entryPoints => (await esbuild.build({ ...options, entryPoints, format: 'esm', outdir: 'out', metafile: true })).metafile;
-  const imported = Object.keys((await analyze([Entry])).inputs).filter(file => file !== Entry);
-  const files = [Entry, ...imported];
+/** @param {string[]} entryPoints */
+async function analyze(entryPoints) {
+  return (await esbuild.build({ ...options, entryPoints, format: 'esm', outdir: 'out', outbase: '.', metafile: true })).metafile;
+}
+
+/** @param {string} entry */
+async function findImports(entry) {
+  return Object.keys((await analyze([entry])).inputs).filter(file => file !== entry);
+}
+
+/**
+ * @param {string[]} files
+ * @returns {Promise<Modules>}
+ */
+async function findExports(files) {
   const mutable = files.find(file => /^export (let|var) /m.test(readSource(file)));
   if (mutable) throw new Error(`${mutable} exports a variable, but its stub could forward only the first value: export a function`);
   const { outputs } = await analyze(files);
@@ -63,13 +79,42 @@ async function makeBundle(modules) {
   ].join('\n');
 }
 
+/** @returns {Promise<string>} */
+async function makeGroupBundle() {
+  const files = [...groupModules.keys()];
+  const contents = [
+    `export * from './${GroupApp}';`,
+    ...files.map((file, index) => `import * as module${index} from './${file}';`),
+    `export const internalModules = { ${files.map((file, index) => `'${file}': module${index}`).join(', ')} };`,
+  ].join('\n');
+  const plugins = [{ name: 'share the library', setup: shareLibrary }];
+  const { outputFiles } = await esbuild.build({ ...options, stdin: { contents, resolveDir: sources }, format: 'esm', plugins });
+  return `// Generated from the folder group-app. Types: group-app.d.ts. The export internalModules is only for the stubs there.\n${outputFiles[0].text}`;
+}
+
 /**
- * offline.js recognizes a stub by its first words.
+ * Keeps the library's modules out of a bundle, because their state must exist only once.
+ * @param {{ onResolve: Function, onLoad: Function }} build
+ */
+function shareLibrary(build) {
+  build.onResolve({ filter: /^\.\.?\/[^/]+$/ }, (/** @type {{ path: string, resolveDir: string }} */ { path, resolveDir }) => {
+    const file = basename(path);
+    if (file === 'relay.js') return { path: './relay.js', external: true };
+    if (join(resolveDir, path) !== join(sources, file) || !modules.has(file)) return undefined;
+    return file === Entry ? { path: `./${Entry}`, external: true } : { path: file, namespace: 'stub' };
+  });
+  build.onLoad({ filter: /./, namespace: 'stub' }, (/** @type {{ path: string }} */ { path }) => (
+    { contents: makeStub(path, modules, `./${Entry}`), resolveDir: sources }));
+}
+
+/**
+ * offline.js and the server of a group's app recognize a stub by its first words.
  * @param {string} file
  * @param {Modules} modules
+ * @param {string} bundle The bundle's path, as the stub imports it.
  */
-function makeStub(file, modules) {
-  return `import { internalModules } from './${Entry}';   // generated: the code of this module is there\n${exportsOf(file, modules)}`;
+function makeStub(file, modules, bundle) {
+  return `import { internalModules } from '${bundle}';   // generated: the code of this module is there\n${exportsOf(file, modules)}`;
 }
 
 /**
