@@ -28,6 +28,17 @@ internal sealed class CoopApp : WebApplicationFactory<Coop::Program>
 
     public string? WebFolder { get; init; } = Site.Folder;
 
+    /// <summary>A deployment whose addresses this one takes, with a new relay.</summary>
+    public CoopApp Replaces
+    {
+        init
+        {
+            _site.Dispose();
+            _relay.Dispose();
+            (_site, _relay) = (value._site, value._relay);
+        }
+    }
+
     public void Start()
     {
         UseKestrel(0);

@@ -5,6 +5,7 @@ import { move, mustMove } from './moving.js';
 import { readNote, writeNote } from './notes.js';
 import { hasLeft } from './owners.js';
 import { phraseForm } from './phrase.js';
+import { reloadNewest } from './release.js';
 import { logTrouble } from './troubles.js';
 
 /** @import { GroupTrouble } from '../hhs.js' */
@@ -36,8 +37,8 @@ const notices = {
     phraseForm(group, 'Move the group', words => move(group, words))),
   undone,
   unknownFormat: () => notice('This app needs an update',
-    h('p', {}, `Other members use a newer version. Reload the page. If this stays: ${TellOperator}`),
-    button('Reload', () => location.reload(), 'button')),
+    h('p', {}, 'Other members use a newer version. Reload the page. If this stays, tell the person who runs the site.'),
+    button('Reload', reloadNewest, 'button')),
 };
 
 /** @param {Group} group */

@@ -1,9 +1,9 @@
 // A site that is deployed anew has another relay, with another key. The group waits until an owner has made that relay its sealer.
-import relay from '../relay.js';
 import { notice } from './controls.js';
 import { h } from './dom.js';
 import { admitThisDevice, isRefusal } from './operator.js';
 import { phraseForm } from './phrase.js';
+import { relay } from './site.js';
 
 /** @import { Group } from './group.js' */
 
@@ -38,7 +38,7 @@ export async function mustMove({ hhs, status, access, isOldFormat, isOnline }) {
   const peers = await hhs.peers();
   const isConnected = (/** @type {string} */ key) => peers.some(peer => peer.isConnected && keyOf(peer.address) === key);
   if (!isOnline && peers.some(peer => peer.trouble)) findNewRelay(hhs).catch(console.warn);
-  return isConnected(keyOf(siteRelay)) && !isConnected(status.sealer) && !status.isSealer;
+  return isConnected(keyOf(siteRelay)) && !isConnected(status.sealer);
 }
 
 /**

@@ -61,7 +61,7 @@ async function deleteItem(group, app, { map, key }) {
   if (!item) return undefined;
   /** @type {readonly Operation[]} */
   const operations = await app.deleteItem?.(group, map, key, item) ?? [[map, 'delete', key]];
-  return operations.length > 0 ? (await group.transact(operations)).entry : undefined;
+  return operations.length > 0 ? (await group.space.transact({ do: operations })).entry : undefined;
 }
 
 /**

@@ -1,10 +1,11 @@
 // Notices about the store and the connection. The library's own texts go to the console.
-import relay from '../relay.js';
 import { button, notice } from './controls.js';
 import { h } from './dom.js';
 import { redraw } from './drawing.js';
 import { isRefusal } from './operator.js';
+import { reloadNewest } from './release.js';
 import { warningText } from './sentences.js';
+import { relay } from './site.js';
 
 /** @import { Hhs } from '../hhs.js' */
 
@@ -70,5 +71,5 @@ async function connectionTrouble(hhs) {
   }
   return notice('The server cannot be reached',
     h('small', {}, 'Your changes are sent later. If your network works, reload the page.'),
-    button('Reload', () => location.reload()));
+    button('Reload', reloadNewest));
 }
