@@ -20,7 +20,8 @@ internal sealed class InapplicableRequests(GroupContext context) : IGroupRequest
 
     private static Reject? WhyNot(object request) => request switch
     {
-        ObjectProtocol.Apply { Command: SealMessages.Appoint } => Ruling.No("a group gets its sealer when it is founded, so none can be appointed"),
+        ObjectProtocol.Apply { Command: SealMessages.Appoint } =>
+            Ruling.No("a group gets another sealer by a takeover: an owner calls TakeOverAsync, or takeOver in a page"),
         ObjectProtocol.Apply { Command: SpaceMessages.Write(var payload) } when payload.Text("action") == "seal" =>
             Ruling.No("a group's sealer seals each write by itself: wait until your write is final"),
         ObjectProtocol.Apply { Command: IMemberCommand } => Ruling.No("a group has no such change of members: invite, set a right, or remove a member"),

@@ -109,7 +109,7 @@ public sealed class GroupOpeningTests : Clubs
         var club = await OpenAsync(ann.Groups);
         var space = await ann.OpenAsync<SpaceHandle>(club.Id, Cancel);
         await RefusedAsync("by itself", () => space.SealAsync(Cancel));
-        await RefusedAsync("when it is founded", () => space.Object.AppointSealerAsync(words: null, cancel: Cancel));
+        await RefusedAsync("calls TakeOverAsync", () => space.Object.AppointSealerAsync(words: null, cancel: Cancel));
         await RefusedAsync("are final", () => ann.Members.UndoAsync(club.Id, KeyId.Parse(club.Me), Cancel));
         await RefusedAsync("a group cannot be copied", () => space.Object.AskAsync<object>(new ObjectCopy.Get(null)));
         await RefusedAsync("not a key id", () => club.RemoveAsync("Bob", cancel: Cancel));
