@@ -29,14 +29,14 @@ internal sealed class StatusRequests : IGroupRequests
         {
             var (replica, view) = (_context.Replica, _context.View);
             int entries = replica.Roster.Line.Count + (replica.Parts.Reader.Final?.Place.Count ?? 0) + replica.Parts.Outbox.Count;
-            var removal = replica.Own.Reader is { IsIn: false } removed ? replica.Roster.Line[removed.Out] : null;
+            var removal = OwnRemoval.Of(replica.Roster, replica.Own.Reader);
             return new(replica.Id, view.IsReady ? RuledSpaceType.Id : GroupType.Id, entries, view.IsReady ? view.Version : Position.Of([replica.Id]))
             {
                 IsPrivate = true,
                 IsGroup = true,
                 Access = removal is null ? (MemberAccess)replica.Own.Right : MemberAccess.Ended,
-                EndedBy = removal is null ? null : replica.Roster.FindReader(removal.Author)?.Person ?? removal.Author,
-                EndCause = removal?.Kind == EntryKind.Strike ? AccessEnd.Causes.DeviceRemoved : AccessEnd.Causes.PersonRemoved,
+                EndedBy = removal?.By,
+                EndCause = removal?.Cause ?? AccessEnd.Causes.PersonRemoved,
             };
         }
     }

@@ -29,6 +29,10 @@ public sealed class SharedGroupTests
         await ann.JsonAsync("sync", "club");
         await bob.JsonAsync("sync", "club");
         Assert.Equal("none", (await bob.StatusAsync()).Text("right"));
+        Assert.Matches("club +you were removed, by ", await bob.SaysAsync(0, "list"));
+        var listed = Assert.Single(await bob.JsonAsync("list"));
+        Assert.Equal((await ann.StatusAsync()).Text("person"), listed.GetProperty("ended").Text("by"));
+        foreach (var folder in new[] { ann, server }) Assert.DoesNotContain("removed", await folder.SaysAsync(0, "list"), StringComparison.Ordinal);
         Assert.DoesNotContain("Secret", await bob.SaysAsync(0, "show", "club"), StringComparison.Ordinal);
         await bob.SaysAsync(ExitCode.Refused, "tx", "club", "--do", """Seats put a3 {"name":"Bob"}""");
 
@@ -52,6 +56,7 @@ public sealed class SharedGroupTests
         Assert.Equal("read", (await bob.StatusAsync()).Text("right"));
         await ann.JsonAsync("members", "club", "role", person, "write");
         await bob.JsonAsync("sync");
+        Assert.DoesNotContain("removed", await ann.SaysAsync(0, "list"), StringComparison.Ordinal);   // It must leave the logs to the running node.
         string entry = await bob.BookAsync("a1", "Bob");
         await bob.JsonAsync("sync");
 

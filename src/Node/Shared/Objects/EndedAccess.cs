@@ -23,7 +23,7 @@ internal sealed record EndedAccess(AccessEnd End, string? By = null)
         status.End is { } end ? new EndedAccess(end) { IsGroup = status.IsGroup }.WithName((await home.ReadAsync()).Names) : null;
 
     /// <summary>
-    /// Returns the private objects in a store to which this device has lost access.
+    /// Returns the private objects and groups in a store to which this device has lost access.
     /// It needs no secret key, because the members' roles are not encrypted. People's names are encrypted, so the results have none.
     /// </summary>
     public static Dictionary<ContentHash, EndedAccess> AllIn(CommandContext context, IJournal journal)
@@ -31,8 +31,14 @@ internal sealed record EndedAccess(AccessEnd End, string? By = null)
         var ended = new Dictionary<ContentHash, EndedAccess>();
         var homes = PrivateObjects.HomesIn(journal);
         var objects = PrivateObjects.In(journal).Where(id => !homes.Contains(id)).ToList();
-        if (objects.Count == 0 || DeviceKeyOf(context) is not { } deviceKey) return ended;
-        string[] keys = [.. MemberKeys.IdsIn(journal).Prepend(deviceKey).Select(key => key.ToString())];
+        var groups = GroupLogs.All(journal);
+        if (objects.Count + groups.Count == 0 || DeviceKeyOf(context) is not { } deviceKey) return ended;
+        KeyId[] ids = [deviceKey, .. MemberKeys.IdsIn(journal)];
+        foreach (var group in groups)
+        {
+            if (Hhs.Groups.OwnRemoval.Read(journal, group.Key, ids) is { } end) ended[group.Key] = new(end) { IsGroup = true };
+        }
+        string[] keys = [.. ids.Select(key => key.ToString())];
         foreach (var id in objects)
         {
             var replica = ReplicaStorage.Load(id, journal, new(id, journal, PayloadCacheBytes), TypeNames.Types);

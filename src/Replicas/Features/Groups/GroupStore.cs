@@ -22,14 +22,15 @@ internal sealed class GroupStore : IGroupStore
     /// <param name="journal">The journal.</param>
     /// <param name="group">The group's id.</param>
     /// <param name="requireOwnership">See <see cref="ObjectMachineSetup.RequireOwnership"/>.</param>
-    public GroupStore(IJournal journal, ContentHash group, Action? requireOwnership = null)
+    /// <param name="isReadOnly">True to leave the logs to their present writer. Such a store must not be committed.</param>
+    public GroupStore(IJournal journal, ContentHash group, Action? requireOwnership = null, bool isReadOnly = false)
     {
         (_journal, _group, _requireOwnership) = (journal, group, requireOwnership);
         foreach (var listed in GroupLogs.Of(journal, group).OrderByDescending(listed => listed.Generation))
         {
             _lastGeneration = Math.Max(_lastGeneration, listed.Generation);
-            var epoch = journal.Acquire(listed.Id);
-            _owner = epoch.Number % OwnersMax;
+            Epoch? epoch = isReadOnly ? null : journal.Acquire(listed.Id);
+            _owner = (epoch?.Number ?? 0) % OwnersMax;
             if (_logs.ContainsKey(listed.Name) || !journal.TryGetSummary(listed.Id, out var summary)) _obsolete.Add(listed);
             else _logs.Add(listed.Name, new(journal, listed, summary) { Epoch = epoch });
         }
