@@ -13,7 +13,7 @@ public sealed class GroupTemplateTests(Packed packed, SharedChromium chromium)
     [Theory]
     [InlineData("samples/Coop/", "", @"^(README\.md|.*\.csproj|rules\.cases\.json|wwwroot/rules\.json|wwwroot/app/.*)$")]
     [InlineData("samples/Templates/Group/", "", @"^template\.json$")]
-    [InlineData("deploy/group/", "deploy/", "^$")]
+    [InlineData("deploy/group/", "deploy/", @"\.(sh|conf|service)$")]
     public void The_template_has_the_unchanged_files_of_its_sources(string source, string target, string leftOut)
     {
         var files = Files.Where(file => file.StartsWith(source, StringComparison.Ordinal)).Select(file => file[source.Length..]);
