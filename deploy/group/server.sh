@@ -7,6 +7,7 @@ cd /opt/hhs-group
 domain=${2:-}
 data=/var/lib/hhs-group
 copy=$data.copy
+secret=$data/operator-secret
 unit=/etc/systemd/system/hhs-group.service
 site=/etc/nginx/conf.d/hhs-group.conf
 
@@ -65,6 +66,8 @@ install_site() {
   local previous=
   if [ -e $site ]; then previous=$(cat $site); else get_certificate; fi
   sed "s/group\.example/$domain/g" deploy/nginx.conf >$site
+  # nginx allows this setting only once, and the server may have its own.
+  if [[ $(nginx -t 2>&1) == *'"server_names_hash_bucket_size" directive is duplicate'* ]]; then sed -i '/^server_names_hash_bucket_size/d' $site; fi
   if ! nginx -t -q; then
     if [ -n "$previous" ]; then echo "$previous" >$site; else rm $site; fi
     fail "nginx refuses its configuration. The app and its data are unchanged."
@@ -102,6 +105,12 @@ replace_data() {
   mv -T $copy $data
 }
 
+# curl gets the secret on its input, because all users of the server can read its arguments.
+ask_app() {
+  type curl &>/dev/null || apt-get install -qy curl >&2
+  echo "Authorization: Bearer $(<$secret)" | curl --fail --silent --show-error --noproxy '*' --header @- --data-raw "$2" "http://127.0.0.1:4100/operator/$1"
+}
+
 case $1 in
   install)
     take_lock
@@ -114,6 +123,9 @@ case $1 in
     back_up
     ;;
   log) journalctl --unit hhs-group --lines 100 --no-pager ;;
+  secret) if [ -e $secret ]; then cat $secret; fi ;;
+  groups) ask_app list "" ;;
+  drop) ask_app drop "$2" || fail "No group was dropped. Compare the id with those that 'groups' shows." ;;
   restore)
     take_lock
     require_same_domain
@@ -122,4 +134,5 @@ case $1 in
     replace_data
     install_app
     ;;
+  *) fail "The scripts on the server are older than yours. Deploy first." ;;
 esac

@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # Deploys, backs up and restores a group's app over SSH. Run it on your own computer, in the app's folder.
-# See docs/peer-to-peer/deploy.md in the manual of Hhs.Actors.
+# A project's own deploy/site.sh runs this file from the package Hhs.Hosting. See docs/peer-to-peer/deploy.md in the manual of Hhs.Actors.
 set -euo pipefail
 umask 077   # a backup has the relay's private key
 exec </dev/null   # ssh would consume the caller's input, such as further pasted commands
 
-usage="usage: bash $0 deploy|backup|log USER@DOMAIN
-       bash $0 restore USER@DOMAIN BACKUP"
+usage="usage: bash $0 deploy|backup|log|link|groups USER@DOMAIN
+       bash $0 restore USER@DOMAIN BACKUP
+       bash $0 drop USER@DOMAIN GROUP"
 
 fail() {
   echo "$1" >&2
@@ -34,11 +35,28 @@ upload() {
   esac
   # The project is named, because an editor may have put a solution beside it.
   dotnet publish ./*.csproj --self-contained --runtime $runtime --output "$work/next"
-  cp -R "$(dirname "$0")" "$work/deploy"
+  cp -R "$(dirname "${BASH_SOURCE[0]}")" "$work/deploy"
   # This is one connection, because 'ufw limit' blocks the sixth in 30 seconds. --touch gives each file a new time, and so a new ETag.
   local unpack="mkdir -p /opt/hhs-group && cd /opt/hhs-group && rm -rf next && tar -xzf - --touch --no-same-owner"
   # By default, a Mac's tar adds metadata, which becomes warnings and further files on Linux.
   COPYFILE_DISABLE=1 tar -czf - --no-xattrs -C "$work" next deploy | as_root "sh -c '$unpack'"
+}
+
+# The server's own updates do not reach the .NET in the app. Its files have the date of their build, and a newer one comes almost every month.
+report_dotnet() {
+  echo "It includes .NET $(sed -n '/"version"/{s/.*: *"//;s/".*//p;q;}' "$work"/next/*.runtimeconfig.json), which only a deployment updates."
+  if [ -n "$(find "$work/next" -name libcoreclr.so -mtime +$dotnet_days_max)" ]; then
+    echo "Warning: that .NET is over $dotnet_days_max days old, so it probably lacks security fixes. Update your .NET SDK, and deploy again." >&2
+  fi
+}
+
+# The secret is behind the #, which a browser does not send, so nginx cannot log it. An app from an earlier template has none.
+print_link() {
+  local secret
+  secret=$(on_server secret)
+  [ -n "$secret" ] || return 0
+  echo "Open this setup link to found a group. Keep it secret, because it lets anybody store groups on your server:"
+  echo "https://$domain/#found=$secret"
 }
 
 wait_for_app() {
@@ -78,6 +96,7 @@ back_up() {
 [[ ${2:-} =~ ^([a-z_][a-z0-9._-]*)@([a-z0-9][a-z0-9.-]*)$ ]] || fail "$usage"
 user=${BASH_REMATCH[1]}
 domain=${BASH_REMATCH[2]}
+dotnet_days_max=60
 backups=$HOME/hhs-backups/$domain
 unfinished=$backups/unfinished-$$
 work=$(mktemp -d)
@@ -89,12 +108,24 @@ case $1 in
     upload
     on_server install "$domain"
     wait_for_app
-    # Invitations and the sealer depend on the relay's key, so it must not exist only on the server.
+    # The relay seals with its key, so that must not exist only on the server.
     has_backup || back_up
     echo "The app runs at https://$domain"
+    report_dotnet
+    print_link
     ;;
   backup) back_up ;;
-  log) on_server log ;;
+  log | groups) on_server "$1" ;;
+  link)
+    link=$(print_link)
+    [ -n "$link" ] || fail "The app on the server is from an earlier template, which has no setup link."
+    echo "$link"
+    ;;
+  drop)
+    # The server's shell reads the id, so it may have only the characters of Base64.
+    [[ ${3:-} =~ ^[A-Za-z0-9+/]{43}=$ ]] || fail "$usage"
+    on_server drop "$3"
+    ;;
   restore)
     [ $# = 3 ] || fail "$usage"
     tar -tzf "$3" ./identity.json ./store.db >/dev/null || fail "$3 is not a complete backup. The server is unchanged."
@@ -102,6 +133,8 @@ case $1 in
     on_server restore "$domain" <"$3"
     wait_for_app
     echo "The restored app runs at https://$domain"
+    report_dotnet
+    print_link
     ;;
   *) fail "$usage" ;;
 esac

@@ -1,8 +1,8 @@
-using System.Net;
-using System.Net.WebSockets;
+using System.Text.RegularExpressions;
 using Hhs.Actors.Tests;
 using Hhs.Browser.Tests.Chromium;
 using Hhs.Browser.Tests.Coop;
+using static Hhs.Browser.Tests.Deployed.GroupServer;
 
 namespace Hhs.Browser.Tests.Deployed;
 
@@ -10,69 +10,31 @@ namespace Hhs.Browser.Tests.Deployed;
 [Trait("Category", "Long")]
 public sealed class DeployedGroupTests
 {
-    private const string OneConnectionForEachAddress = """
-        { "Hhs": { "transport": { "inbound-per-address-max": 1, "inbound-per-address-counts-loopback": true }, "mesh": { "handshake-timeout": "10m" } } }
-        """;
-
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_deployed_group_with_a_sealer_survives_the_loss_of_its_server()
+    public async Task A_deployed_group_is_sealed_by_its_relay_heals_after_a_restore_and_moves_after_a_loss_without_a_backup()
     {
         await using var server = await GroupServer.CreateAsync();
-        await server.RunAsync(Command("site.sh deploy"));
+        string link = LinkIn(server, await server.RunAsync(Command("deploy")));
+        Assert.Equal(link, LinkIn(server, await server.RunAsync(Command("link"))));
         await using var browser = await server.LaunchBrowserAsync();
-        var ann = await Neighbour.VisitAsync(browser.DefaultContext, server.Address);
+        var ann = await Neighbour.VisitAsync(browser.DefaultContext, link);
         await ann.FoundAsync("Ann");
+        await ann.WriteDownPhraseAsync();
         await ann.WhenAppIsKeptAsync();
         await AssertCompressedAsync(server);
+        await AssertLaterVisitIsCheapAsync(server, ann);
 
-        await ann.SeesAsync("Online");
-        await ann.OpenAsync("Members");
-        string link = await ann.InviteAsync();
-        string sealer = await SealerCommandAsync(ann);
-        await server.RunAsync(sealer);
-        await ann.ClickAsync("Confirm the sealer");
-        await ann.SeesAsync("The always-on sealer makes changes final");
-        await PostAsync(ann, "Before the backup");
-        await server.RunAsync(Command("site.sh backup"));
-        await ann.ReconnectAsync();
-        await PostAsync(ann, "After the backup");
+        var bob = await Neighbour.VisitAsync(await browser.CreateBrowserContextAsync(), server.Address);
+        await AssertStrangerCannotFoundAsync(server, bob);
+        await RestoreOldBackupAsync(server, ann, bob);
+        string newLink = await MoveToEmptyServerAsync(server, ann, bob);
 
-        // With all devices off, Bob can get the group only from the backup.
-        await ann.Page.CloseAsync();
-        await server.RunAsync("stop_service sealer");
-        await server.LoseDiskAsync();
-        Assert.Contains("Use 'restore'", await server.RunAsync(Command("site.sh deploy"), exitCode: 1), StringComparison.Ordinal);
-        await server.RunAsync(RestoreCommand(server));
-        var bob = await Neighbour.VisitAsync(await browser.CreateBrowserContextAsync(), link);
-        await bob.JoinAsync("Bob");
-        await bob.SeesFinalAsync("Before the backup");
-
-        await server.RunAsync(sealer);
-        await bob.SeesFinalAsync("After the backup");
-        await PostAsync(bob, "After the restore");
-    }
-
-    [Fact(Timeout = Hang.Test)]
-    public async Task An_update_replaces_the_page_and_the_settings_and_keeps_the_relays_key()
-    {
-        await using var server = await GroupServer.CreateAsync();
-        await server.RunAsync($"echo old >wwwroot/old.js; {Command("site.sh deploy")}");
-        string relay = await server.Http.GetStringAsync("relay.js", Cancel);
-        Assert.Equal("600\n", await server.RunAsync("stat --format %a ~/hhs-backups/*/*"));
-
-        await File.WriteAllTextAsync(server.At("project/appsettings.Production.json"), OneConnectionForEachAddress, Cancel);
-        await server.RunAsync($"mv wwwroot/old.js wwwroot/new.js; {Command("site.sh deploy")}");
-
-        Assert.Equal("old\n", await server.Http.GetStringAsync("new.js", Cancel));
-        using var removed = await server.Http.GetAsync("old.js", Cancel);
-        Assert.Equal(HttpStatusCode.NotFound, removed.StatusCode);
-        await AssertClientsAreLimitedAsync(server);
-        await AssertPort80ServesOnlyChallengesAsync(server);
-        await AssertFailedUpdatesChangeNothingAsync(server);
-        await AssertMistakesAreRefusedAsync(server);
-        Assert.Equal(relay, await server.Http.GetStringAsync("relay.js", Cancel));
+        Assert.NotEqual(link, newLink);
+        string logs = await server.RunAsync("cat ~/*.log ~/sent");
+        Assert.All([link, newLink], each => Assert.DoesNotContain(each.Split("#found=")[1], logs, StringComparison.Ordinal));
+        await AssertGroupIsDroppedAsync(server);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -87,7 +49,7 @@ public sealed class DeployedGroupTests
             certbot certonly --webroot-path "$DISK/var/www/app" --cert-name app.example
             cp -r package/runtime/. package/*.js "$DISK/var/www/app"
             echo '<!DOCTYPE html>' >"$DISK/var/www/app/index.html"
-            cp deploy/nginx-static.conf "$DISK/etc/nginx/conf.d"
+            cp sites/nginx-static.conf "$DISK/etc/nginx/conf.d"
             systemctl reload-or-restart nginx
             """);
         await Eventually.Holds(() => File.Exists(server.At("pid")), "nginx listens");   // it binds before it writes the file
@@ -105,23 +67,82 @@ public sealed class DeployedGroupTests
             """);
 
         await AssertCompressedAsync(server);
+        await server.AssertRevalidatedAsync("hhs.js");
     }
 
-    private static string Command(string part) => Checkout.Samples("docs/peer-to-peer/deploy.md", "sh")
-        .Single(block => block.Contains(part, StringComparison.Ordinal)).Replace("forum.example", "127.0.0.1", StringComparison.Ordinal);
+    private static string LinkIn(GroupServer server, string output) =>
+        server.Address + Assert.Single(Regex.Matches(output, @"^https://127\.0\.0\.1(/#found=\S{20,})$", RegexOptions.Multiline)).Groups[1].Value;
 
-    private static string RestoreCommand(GroupServer server)
+    private static async Task<string[]> GroupsAsync(GroupServer server) =>
+        [.. Regex.Matches(await server.RunAsync(Command("groups")), @"^\S{43}=", RegexOptions.Multiline).Select(id => id.Value)];
+
+    private static async Task AssertLaterVisitIsCheapAsync(GroupServer server, Neighbour member)
     {
-        string newest = Directory.GetFiles(server.At("hhs-backups/127.0.0.1")).Max(StringComparer.Ordinal)!;
-        return Command("site.sh restore").Replace("DATE.tar.gz", Path.GetFileName(newest), StringComparison.Ordinal);
+        int before = server.Answers.Length;
+        await member.GoToAsync(server.Address);
+        await PostAsync(member, "Before the backup");
+
+        var answers = server.Answers[before..];
+        TestContext.Current.TestOutputHelper?.WriteLine($"later visit: {string.Join(", ", answers)}");
+        Assert.InRange(answers.Length, 0, 5);
+        Assert.DoesNotContain(answers, answer => answer.Status != "304");
     }
 
-    private static async Task<string> SealerCommandAsync(Neighbour owner)
+    // The page offers her no form, and the relay refuses a group that she founds without the page.
+    private static async Task AssertStrangerCannotFoundAsync(GroupServer server, Neighbour stranger)
     {
-        await owner.ClickAsync("Set up an always-on sealer");
-        await owner.SeesAsync("Run this on the machine");
-        string shown = await owner.Page.EvaluateExpressionAsync<string>("part('Run this on the machine').querySelector('input').value");
-        return Command("hhs sealer").Replace("'LINK' --install", $"'{shown.Split('\'')[1]}'", StringComparison.Ordinal);
+        await stranger.SeesAsync("To start a new group, ask");
+        await stranger.NoLongerSeesAsync("Found a group");
+        await server.RunAsync($"hhs create group own --rules wwwroot/rules.json --sealer {await server.RelayAsync()} --data ~/eve");
+        await server.RunAsync("hhs sync own --data ~/eve", exitCode: 1);
+        Assert.Single(await GroupsAsync(server));
+    }
+
+    // With Ann's page closed, Bob can get the group only from the backup. His join then contradicts what the relay has sealed since.
+    private static async Task RestoreOldBackupAsync(GroupServer server, Neighbour ann, Neighbour bob)
+    {
+        await ann.OpenAsync("Members");
+        string invitation = await ann.InviteAsync();
+        await server.RunAsync(Command("backup"));
+        await ann.ReconnectAsync();
+        await PostAsync(ann, "After the backup");
+        await ann.Page.GoToAsync("about:blank");
+
+        await server.LoseDiskAsync();
+        Assert.Contains("Use 'restore'", await server.RunAsync(Command("deploy"), exitCode: 1), StringComparison.Ordinal);
+        await server.RunAsync(server.RestoreCommand);
+        await bob.GoToAsync(invitation);
+        await bob.JoinAsync("Bob");
+        await bob.SeesFinalAsync("Before the backup");
+
+        await ann.GoToAsync(server.Address);
+        await bob.SeesFinalAsync("After the backup");
+        await PostAsync(bob, "After the restore");
+        await ann.SeesFinalAsync("After the restore");
+    }
+
+    private static async Task<string> MoveToEmptyServerAsync(GroupServer server, Neighbour ann, Neighbour bob)
+    {
+        await Task.WhenAll(ann.Page.GoToAsync("about:blank"), bob.Page.GoToAsync("about:blank"));
+        await server.LoseDiskAsync();
+        string link = LinkIn(server, await server.RunAsync($"rm -r ~/hhs-backups; {Command("deploy")}"));
+
+        await ann.GoToAsync(link);
+        await ann.ClickAsync("Move the group");
+        await PostAsync(ann, "After the move");
+        await bob.GoToAsync(server.Address);
+        await bob.SeesFinalAsync("After the move");
+        await PostAsync(bob, "On the new server");
+        await ann.SeesFinalAsync("On the new server");
+        return link;
+    }
+
+    private static async Task AssertGroupIsDroppedAsync(GroupServer server)
+    {
+        string drop = Command("drop").Replace("GROUP", Assert.Single(await GroupsAsync(server)), StringComparison.Ordinal);
+        await server.RunAsync(drop);
+        Assert.Empty(await GroupsAsync(server));
+        Assert.Contains("No group was dropped", await server.RunAsync(drop, exitCode: 1), StringComparison.Ordinal);
     }
 
     private static async Task PostAsync(Neighbour member, string text)
@@ -133,8 +154,9 @@ public sealed class DeployedGroupTests
 
     private static async Task AssertCompressedAsync(GroupServer server)
     {
-        TestContext.Current.TestOutputHelper?.WriteLine($"first visit: {server.SentBytes} bytes");
-        Assert.InRange(server.SentBytes, 2_000_000, 4_500_000);
+        long sent = server.Answers.Sum(answer => answer.Bytes);
+        TestContext.Current.TestOutputHelper?.WriteLine($"first visit: {sent} bytes");
+        Assert.InRange(sent, 2_000_000, 4_500_000);
 
         string file = Directory.GetFiles(server.At("runtime/_framework"), "Hhs.Tab.*.wasm")[0];
         foreach (var (accepted, expected) in new[] { ("gzip, br", "br"), ("gzip, br;q=0", "gzip"), ("identity", null) })
@@ -152,46 +174,5 @@ public sealed class DeployedGroupTests
             using var answer = await server.Http.GetAsync(unversioned, Cancel);
             Assert.True(answer.Headers.CacheControl?.NoCache, unversioned);
         }
-    }
-
-    // The limit is one connection. Each client claims another address, which nginx must replace.
-    private static async Task AssertClientsAreLimitedAsync(GroupServer server)
-    {
-        var relay = new UriBuilder(server.Address) { Scheme = "wss", Path = "relay" }.Uri;
-        using ClientWebSocket first = new(), second = new();
-        first.Options.SetRequestHeader("X-Forwarded-For", "192.0.2.1");
-        second.Options.SetRequestHeader("X-Forwarded-For", "192.0.2.2");
-        second.Options.CollectHttpResponseDetails = true;
-        await first.ConnectAsync(relay, server.Http, Cancel);
-        await Assert.ThrowsAsync<WebSocketException>(() => second.ConnectAsync(relay, server.Http, Cancel));
-        Assert.Equal(HttpStatusCode.TooManyRequests, second.HttpStatusCode);
-    }
-
-    private static async Task AssertPort80ServesOnlyChallengesAsync(GroupServer server)
-    {
-        Assert.Equal("proof", await server.Http.GetStringAsync($"{server.PlainAddress}/.well-known/acme-challenge/token", Cancel));
-        using var page = await server.Http.GetAsync(server.PlainAddress, Cancel);
-        Assert.Equal("https", page.Headers.Location?.Scheme);
-    }
-
-    private static async Task AssertFailedUpdatesChangeNothingAsync(GroupServer server)
-    {
-        string deploy = Command("site.sh deploy");
-        await server.RunAsync($"rm wwwroot/new.js; echo 'mistake;' >>deploy/nginx.conf; {deploy}", exitCode: 1);
-        await server.RunAsync("nginx -t");
-        Assert.Equal("old\n", await server.Http.GetStringAsync("new.js", Cancel));
-
-        Assert.DoesNotContain("restore", await server.RunAsync($"SSH_FAILS_AT=identity.json {deploy}", exitCode: 255), StringComparison.Ordinal);
-        string busy = await server.RunAsync($"flock \"$DISK/opt/hhs-group\" {Command("site.sh backup")}", exitCode: 1);
-        Assert.Contains("is still running", busy, StringComparison.Ordinal);
-        Assert.Equal("next\n", await server.RunAsync("echo next | { bash deploy/site.sh log root@127.0.0.1 >/dev/null; cat; }"));
-    }
-
-    private static async Task AssertMistakesAreRefusedAsync(GroupServer server)
-    {
-        string truncated = await server.RunAsync($"truncate --size=-100 ~/hhs-backups/*/*; {RestoreCommand(server)}", exitCode: 1);
-        Assert.Contains("not a complete backup", truncated, StringComparison.Ordinal);
-        Assert.Contains("another domain", await server.RunAsync("bash deploy/site.sh deploy root@localhost", exitCode: 1), StringComparison.Ordinal);
-        Assert.StartsWith("usage", await server.RunAsync("bash deploy/site.sh deploy https://127.0.0.1", exitCode: 1), StringComparison.Ordinal);
     }
 }

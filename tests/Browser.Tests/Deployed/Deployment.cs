@@ -184,11 +184,12 @@ internal sealed class Deployment : IDisposable
         }
     }
 
-    internal static X509Certificate2 SelfSigned()
+    internal static X509Certificate2 SelfSigned(string? domain = null)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var (request, names) = (new CertificateRequest("CN=team", key, HashAlgorithmName.SHA256), new SubjectAlternativeNameBuilder());
         names.AddIpAddress(IPAddress.Loopback);
+        if (domain is not null) names.AddDnsName(domain);
         request.CertificateExtensions.Add(names.Build());
         return request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
     }

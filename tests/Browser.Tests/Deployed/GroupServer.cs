@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.IO.Compression;
+using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
@@ -14,7 +15,7 @@ namespace Hhs.Browser.Tests.Deployed;
 internal sealed class GroupServer : IAsyncDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("hhs-server-").FullName;
-    private readonly X509Certificate2 _certificate = Deployment.SelfSigned();
+    private readonly X509Certificate2 _certificate = Deployment.SelfSigned(LongDomain);
     private readonly Dictionary<string, int> _ports = [];
 
     private GroupServer()
@@ -35,9 +36,34 @@ internal sealed class GroupServer : IAsyncDisposable
 
     public string PlainAddress => $"http://127.0.0.1:{_ports["80"]}";
 
-    /// <summary>The bytes that nginx has sent in answers, without WebSockets.</summary>
-    public long SentBytes => File.ReadLines(At("sent")).Select(line => line.Split(' '))
-        .Where(words => words is [not "101", _]).Sum(words => long.Parse(words[1], CultureInfo.InvariantCulture));
+    /// <summary>The address at which nginx expects the app.</summary>
+    public string AppAddress => $"http://127.0.0.1:{_ports["4100"]}";
+
+    /// <summary>The address at which nginx expects the relay.</summary>
+    public string RelayAddress => $"ws://127.0.0.1:{_ports["4101"]}";
+
+    public string PublicRelayAddress => $"wss://127.0.0.1:{_ports["443"]}/relay";
+
+    /// <summary>The answers that nginx has sent, without WebSockets.</summary>
+    public (string Status, long Bytes, string Path)[] Answers =>
+    [
+        .. File.ReadLines(At("sent")).Select(line => line.Split(' ')).Where(words => words is [not "101", _, _])
+            .Select(words => (words[0], long.Parse(words[1], CultureInfo.InvariantCulture), words[2])),
+    ];
+
+    /// <summary>The manual's command that restores the newest backup.</summary>
+    public string RestoreCommand =>
+        Command("restore").Replace("DATE.tar.gz", Path.GetFileName(Backups.Max(StringComparer.Ordinal)), StringComparison.Ordinal);
+
+    private string[] Backups => Directory.GetFiles(At("hhs-backups/127.0.0.1"));
+
+    /// <summary>A domain that the certificate also has. It is too long for nginx's default hash table on any processor.</summary>
+    public static string LongDomain { get; } = $"{new string('a', 60)}.{new string('b', 60)}.{new string('c', 60)}.example";
+
+    /// <summary>Returns the manual's line with a command of site.sh.</summary>
+    public static string Command(string name, string domain = "127.0.0.1") => Checkout.Samples("docs/peer-to-peer/deploy.md", "sh")
+        .SelectMany(block => block.Split('\n')).Single(line => line.Contains($"site.sh {name} ", StringComparison.Ordinal))
+        .Replace("forum.example", domain, StringComparison.Ordinal);
 
     public static async Task<GroupServer> CreateAsync()
     {
@@ -59,6 +85,22 @@ internal sealed class GroupServer : IAsyncDisposable
     {
         string hash = Convert.ToBase64String(SHA256.HashData(_certificate.PublicKey.ExportSubjectPublicKeyInfo()));
         return SharedChromium.LaunchAsync(null, $"--ignore-certificate-errors-spki-list={hash}");
+    }
+
+    /// <summary>Returns the relay's key id and address, as the site names them.</summary>
+    public async Task<string> RelayAsync() => Regex.Match(await Http.GetStringAsync("relay.js"), @"[\w+/]{43}=@wss://[\d.:]+/relay").Value;
+
+    /// <summary>Checks that a browser which has a file that nginx has compressed does not get it again.</summary>
+    public async Task AssertRevalidatedAsync(string path)
+    {
+        using HttpRequestMessage first = new(HttpMethod.Get, path), second = new(HttpMethod.Get, path);
+        foreach (var request in new[] { first, second }) request.Headers.Add("Accept-Encoding", "gzip");
+        using var full = await Http.SendAsync(first);
+        Assert.True(full.Headers.ETag?.IsWeak);
+        second.Headers.IfNoneMatch.Add(full.Headers.ETag!);
+        second.Headers.IfModifiedSince = full.Content.Headers.LastModified;
+        using var again = await Http.SendAsync(second);
+        Assert.Equal(HttpStatusCode.NotModified, again.StatusCode);
     }
 
     public Task LoseDiskAsync() =>
@@ -96,18 +138,25 @@ internal sealed class GroupServer : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await RunAsync("stop_service sealer; stop_service hhs-group; stop_service nginx");
+        await RunAsync("stop_service hhs-group; stop_service nginx");
         foreach (string log in Directory.GetFiles(_folder, "*.log")) TestContext.Current.TestOutputHelper?.WriteLine(await File.ReadAllTextAsync(log));
         Http.Dispose();
         _certificate.Dispose();
         Directory.Delete(_folder, recursive: true);
     }
 
+    /// <summary>Copies files of deploy/ into a folder of the project, with this server's paths and ports.</summary>
+    public void AddScripts(string folder, IEnumerable<string> files)
+    {
+        Directory.CreateDirectory(At($"project/{folder}"));
+        foreach (string file in files) File.WriteAllText(At($"project/{folder}/{Path.GetFileName(file)}"), Relocate(File.ReadAllText(file)));
+    }
+
+    // Like Debian's, this nginx has a default site on port 80.
     private void WriteFiles()
     {
-        Directory.CreateDirectory(At("project/deploy"));
-        foreach (string file in Directory.GetFiles(Checkout.At("deploy/group")).Append(Checkout.At("deploy/nginx-static.conf")))
-            File.WriteAllText(At($"project/deploy/{Path.GetFileName(file)}"), Relocate(File.ReadAllText(file)));
+        AddScripts("deploy", Directory.GetFiles(Checkout.At("deploy/group")));
+        AddScripts("sites", Directory.GetFiles(Checkout.At("deploy"), "*.conf"));
 
         using var key = _certificate.GetECDsaPrivateKey()!;
         File.WriteAllText(At("fullchain.pem"), _certificate.ExportCertificatePem());
@@ -116,8 +165,9 @@ internal sealed class GroupServer : IAsyncDisposable
         File.WriteAllText(At("nginx.conf"), $$"""
             daemon off; master_process off; pid {{At("pid")}}; error_log stderr; events {}
             http {
-                log_format sent '$status $bytes_sent'; access_log {{At("sent")}} sent; {{folders}}
+                log_format sent '$status $bytes_sent $request_uri'; access_log {{At("sent")}} sent; {{folders}}
                 include /etc/nginx/mime.types; include {{At("disk/etc/nginx/conf.d/*.conf")}};
+                server { listen 127.0.0.1:{{_ports["80"]}} default_server; server_name _; return 404; }
             }
             """);
     }

@@ -3,8 +3,15 @@
 
 # Like the real ssh, this one consumes its input even if the command does not.
 ssh() {
+  echo "ssh $*" >>"$TEST/commands.log"
   [ -z "${SSH_FAILS_AT:-}" ] || [[ $* != *"$SSH_FAILS_AT"* ]] || return 255
   bash -c "${*:2}" && cat >/dev/null
+}
+
+# Each domain points to this machine.
+curl() {
+  echo "curl $*" >>"$TEST/commands.log"
+  command curl --noproxy '*' --connect-to ::127.0.0.1: "$@"
 }
 
 useradd() { :; }
@@ -38,6 +45,7 @@ dotnet() {
   cp --remove-destination "$BUILT"/Hhs.Samples.Coop* "$output"
   cp -R wwwroot appsettings*.json "$output"
   ln -s "$TEST/runtime" "$output/hhs-web"
+  touch --date "${DOTNET_BUILT:-now}" "$output/libcoreclr.so"
 }
 
 systemctl() {
@@ -76,7 +84,4 @@ stop_service() {
   flock "$TEST/$1.lock" true
 }
 
-hhs() {
-  [[ " $* " != *" --install "* ]] || return 1
-  start_service sealer "$HHS_PROGRAM" "$@" --data "$TEST/sealer" --timeout 300
-}
+hhs() { "$HHS_PROGRAM" "$@"; }
