@@ -21,6 +21,7 @@ const Reasons = [
 /** @type {Table} */
 const Failures = [
   [/^word (\d+) is mistyped: '(.*)' is not/, 'Word $1, “$2”, is not a word of a recovery phrase. Check its spelling.'],
+  [/^word (\d+) is mistyped: '(.*)' has/, 'Word $1, “$2”, has a wrong letter.'],
   [/(\d+) words?, and a recovery phrase has (\d+)/, 'A recovery phrase has $2 words, and you have typed $1.'],
   [/a word is mistyped|too long: a recovery phrase/, 'This is not the right recovery phrase. Check each word, and their order.'],
   [/needs an owner's recovery phrase/, 'This needs the recovery phrase of an owner, and that was not one.'],
@@ -29,9 +30,12 @@ const Failures = [
   [/invitation is closed/, `The link was closed. ${AskForLink}`],
   [/older than your removal|you were removed from the group/, `You were removed from the group after this link was made. ${AskForLink}`],
   [/you are a member already/, 'You are a member already. Add this device with your recovery phrase.'],
+  [/belongs to this recovery phrase|not a device of this recovery phrase|phrase is another one/, 'That is not your recovery phrase.'],
+  [/the space is read-only/, 'The group is being upgraded. Try again in a moment.'],
+  [/cannot decrypt some of the space's changes/, 'This device cannot read the latest changes yet. Try again when another member has been online.'],
   [/keeps one owner/, 'A group needs an owner. First make another member an owner.'],
   [/at most (\d+) owners/, 'A group has at most $1 owners.'],
-  [/at most (\d+) devices in a group/, 'A member has at most $1 devices. Revoke one first.'],
+  [/at most (\d+) devices in a group/, 'A member has at most $1 devices. Remove one first.'],
   [/devices, phrases and open invitations/, 'The group is full. Close the links that you do not need, or remove a member.'],
   [/only an owner/, 'Only an owner can do that.'],
   [/only a manager/, 'Only a manager can do that.'],

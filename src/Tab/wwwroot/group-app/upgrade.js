@@ -1,8 +1,8 @@
 // The button by which an owner turns a space of the old format into a group, and what the members see meanwhile.
-import relay from '../relay.js';
 import { button, notice } from './controls.js';
 import { h } from './dom.js';
 import { OldSpace } from './old-space.js';
+import { relay } from './site.js';
 
 /** @import { Group } from './group.js' */
 

@@ -1,5 +1,4 @@
 // The ways into a group: found one, join by a link, or add a device with the recovery phrase.
-import relay from '../relay.js';
 import { button, field, folded, form, notice } from './controls.js';
 import { h } from './dom.js';
 import { redraw, show } from './drawing.js';
@@ -7,8 +6,10 @@ import { showError } from './errors.js';
 import { groupIdOf, invitationIn } from './invitations.js';
 import { Incomplete, join, LinkRefusal } from './joining.js';
 import { nameField, setName } from './names.js';
+import { admitThisDevice, askOperator, mayFound } from './operator.js';
 import { phraseField } from './phrase.js';
 import { confirmIfPermanent, fetchRules } from './rules-file.js';
+import { relay } from './site.js';
 import { lastGroupId, StoredGroups } from './stored-groups.js';
 import { clearWaitWarnings, deviceTroubles } from './troubles.js';
 
@@ -72,6 +73,8 @@ class Welcome {
   /** @type {{ invitation: string, hash: string } | null} A pasted link stays out of the browser's history. It counts until the address changes. */
   #pasted = null;
   #refused = { invitation: '', reason: '' };
+  /** @type {boolean | null} */
+  #mayFound = null;
   /** @type {(group: Group) => void} */
   #onEntered = () => {};
   /** @type {Promise<Group>} */
@@ -147,7 +150,14 @@ class Welcome {
       h('small', {}, 'If the other device is lost, remove it afterwards under Settings. If the phrase is lost too, join as a new member, and tell a manager.'));
   }
 
+  // The screen does not wait for the site's answer, because the network may be silent.
   #newGroupCard() {
+    mayFound().then(isAllowed => {
+      if (isAllowed !== this.#mayFound) redraw();
+      this.#mayFound = isAllowed;
+    });
+    if (this.#mayFound === null) return null;
+    if (!this.#mayFound) return askOperator();
     return h('article', { 'data-key': 'new' },
       h('h2', {}, 'Start a new group'),
       form('Found a group', ({ name }) => this.#found(name), nameField()));
@@ -193,6 +203,7 @@ class Welcome {
       const rules = await fetchRules();
       if (rules === null) throw new Error('Founding a group needs a connection to the site.');
       if (!confirmIfPermanent(rules)) return;
+      await admitThisDevice(groups.hhs);
       await this.#enterAs(name, await groups.hhs.group(await groups.freeName(), { rules, sealer: relay }));
     });
   }
