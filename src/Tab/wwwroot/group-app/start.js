@@ -70,16 +70,5 @@ async function run(app) {
   });
   askForPersistence();
   nameThisDevice(hhs).catch(console.warn);   // the list of devices also works without names
-  await followChanges(group);
-}
-
-/** @param {Group} group */
-async function followChanges(group) {
-  group.space.onAccess(redraw);
-  group.space.onSync(({ unsaved }) => {
-    group.unsent = unsaved;
-    redraw();
-  });
-  const changes = group.space.changes({ all: true })[Symbol.asyncIterator]();   // writes, seals and rollbacks
-  while (!(await changes.next()).done) redraw();
+  await group.follow(redraw);
 }
