@@ -37,5 +37,6 @@ internal static class DataFolder
         }
     }
 
-    private const string NodeFilePatterns = "identity.json*\nstore.db*\nrecovery.key\ntracker.announcements*\ncontrol.sock\nnode.snapshot-*\n";
+    private const string NodeFilePatterns =
+        "identity.json*\nstore.db*\nrecovery.key\noperator-secret*\ntracker.announcements*\ncontrol.sock\nnode.snapshot-*\n";
 }

@@ -102,6 +102,11 @@ namespace Hhs.Actors.Mesh;
             UpdateTopics(set.Topic);
         });
         Receive<MeshProtocol.SetRelay>(set => _relay = set.Access);
+        Receive<MeshProtocol.SetMembers>(set =>
+        {
+            _sessions.Members = set.Keys;
+            Send(_sessions.Peers.Where(session => session.Info is { } peer && set.Added.Contains(peer.KeyId)), new MeshProtocol.AskRelayAgain());
+        });
         Receive<MeshProtocol.OfferToPool>(offer => Send(_sessions.Peers, new MeshProtocol.Offer([offer.Topic.ToString()])));
         Receive<MeshProtocol.Watch>(_ =>
         {
@@ -341,7 +346,8 @@ namespace Hhs.Actors.Mesh;
     private void OnAccepted(Accepted accepted)
     {
         var connection = accepted.Connection;
-        if (_sessions.ReachedLimit(connection is ILoginConnection) is { } limit)
+        bool hasMadeRoom = TryEvictStranger();
+        if (!hasMadeRoom && _sessions.ReachedLimit(connection is ILoginConnection) is { } limit)
         {
             _log.Info("The connection from {0} is refused: there are {1} sessions already", connection.Remote, limit);
             SyncMetrics.ConnectionRefused("too many sessions");
@@ -351,6 +357,16 @@ namespace Hhs.Actors.Mesh;
         var id = NextSessionId();
         _dialler.Accepted(id);
         StartSession(id, connection, null, accepted.IsRelayed);
+    }
+
+    // A new connection may be a member's or a guest's, so strangers must not keep all places of a members-only relay.
+    private bool TryEvictStranger()
+    {
+        // The listeners refuse at their own limit, and an evicted connection takes a moment to close. So an eighth of their places is kept free.
+        int places = Math.Min(_setup.Settings.SessionsMax, _setup.InboundMax - (_setup.InboundMax / 8));
+        if (_sessions.TakeOldestStranger(places) is not { } stranger) return false;
+        stranger.Actor.Tell(new MeshProtocol.CloseSession(new(RejectCode.TimedOut, "the relay needs this place for its members"), IsFault: false));
+        return true;
     }
 
     private PeerId NextSessionId() => new($"session-{++_sessionNumber}");
@@ -466,6 +482,9 @@ public sealed record MeshSetup(HandshakeSettings Handshake, IRandomSource Random
     /// The node advertises its rank, because a device that is out of space deletes an attachment only if a peer of higher rank has a copy.
     /// </summary>
     internal CopyRank Rank { get; init; }
+
+    /// <summary>The number of connections that a listener accepts.</summary>
+    internal int InboundMax { get; init; } = int.MaxValue;
 
     /// <summary>The events that sessions raise when a peer may have attachments or asks for an attachment.</summary>
     internal AttachmentPeerEvents Joins { get; init; } = new();

@@ -150,6 +150,16 @@ public static class MeshProtocol
     /// <summary>Reply to <see cref="AskRelay"/>: the topic is now available, or the relay will not host it.</summary>
     internal sealed record RelayDone(string Topic, RelayLimit? Limit = null);
 
+    /// <summary>Tells the mesh the devices that may use this node's members-only relay. A stranger's session then gives way to a new connection.</summary>
+    internal sealed record SetMembers(IReadOnlySet<KeyId> Keys)
+    {
+        /// <summary>The keys that are new. Their sessions get <see cref="AskRelayAgain"/>.</summary>
+        public IReadOnlySet<KeyId> Added { get; init; } = Keys;
+    }
+
+    /// <summary>Tells a session to ask the relay again for the objects that it has refused the peer.</summary>
+    internal sealed record AskRelayAgain;
+
     /// <summary>Asks the mesh to check that the connections to a key still work, because the peer was seen at another address.</summary>
     internal sealed record ProbePeer(KeyId KeyId);
 

@@ -11,6 +11,10 @@ internal sealed class MeshSessions(LoginTopics logins, MeshSettings settings)
     private readonly HashSet<MeshSession> _peers = [];
     private readonly Dictionary<KeyId, List<MeshSession>> _withAttachments = [];
     private int _inboundCount;
+    private long _lastNumber;
+
+    /// <summary>The devices that may use the node's members-only relay. Null on any other node.</summary>
+    public IReadOnlySet<KeyId>? Members { get; set; }
 
     public IEnumerable<MeshSession> All => _all.Values;
 
@@ -38,8 +42,19 @@ internal sealed class MeshSessions(LoginTopics logins, MeshSettings settings)
         return count >= limit ? limit : null;
     }
 
+    /// <summary>If a members-only relay's places are taken, returns the oldest inbound session that is no member's, and marks it as evicted.</summary>
+    public MeshSession? TakeOldestStranger(int places)
+    {
+        if (Members is not { } members || _inboundCount < places) return null;
+        var inbound = _peers.Where(session => session is { IsInbound: true, IsEvicted: false });
+        var oldest = inbound.Where(session => session.Info is not { } peer || !members.Contains(peer.KeyId)).MinBy(session => session.Number);
+        oldest?.IsEvicted = true;
+        return oldest;
+    }
+
     public void Add(PeerId id, MeshSession session)
     {
+        session.Number = ++_lastNumber;
         _all.Add(id, session);
         if (session.IsInbound) _inboundCount++;
         if (session.IsLogin) logins.SessionCount++;
@@ -78,6 +93,11 @@ internal sealed class MeshSession(IActorRef actor, bool isInbound, bool isLogin)
     public bool IsInbound => isInbound;
 
     public bool IsLogin => isLogin;
+
+    /// <summary>The session's position in the order of their starts.</summary>
+    public long Number { get; set; }
+
+    public bool IsEvicted { get; set; }
 
     /// <summary>The peer's details. Null before the handshake, and after the mesh has closed the session.</summary>
     public MeshProtocol.PeerInfo? Info { get; set; }

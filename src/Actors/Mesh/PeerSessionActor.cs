@@ -171,6 +171,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         Receive<MeshProtocol.OfferAll>(_ => _session.Topics.WantAll());
         Receive<MeshProtocol.LeaveTopic>(leave => _session.Topics.StopSyncing(leave.Topic.ToString()));
         Receive<MeshProtocol.RelayDone>(done => _session.OnRelayDone(done.Topic, Now, done.Limit));
+        Receive<MeshProtocol.AskRelayAgain>(_ => _session.Topics.AskRelayAgain());
         Receive<MeshProtocol.TopicsChanged>(changed =>
         {
             _nodeTopics = changed.Topics;

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Attachments;
+using Hhs.Protocols.Relay;
 using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Mesh;
@@ -62,7 +63,7 @@ internal sealed class PeerTopics : IOpenTopics
 
     public bool MayFetch(string topic) => MayUseRelay && !_topics.Contains(topic) && ContentHash.TryParse(topic, out _);
 
-    public bool IsStopped(string topic) => MayUseRelay && _setup.Relay!.Stopped.ContainsKey(topic);
+    public RelayLimit? WhyStopped(string topic) => MayUseRelay && _setup.Relay!.Stopped.TryGetValue(topic, out var limit) ? limit : null;
 
     private bool MayUseRelay => _setup.Relay?.Admits(_peer) == true;
 

@@ -1,14 +1,15 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Akka.Actor;
+using Hhs.Protocols.Relay;
 
 namespace Hhs.Actors.Mesh;
 
 /// <summary>Gives sessions access to this node's relay. To peers that are not allowed, the node behaves as if it had no relay.</summary>
 /// <param name="Actor">The node's <c>RelayDeskActor</c>, which forwards requests to the relay.</param>
 /// <param name="Allowed">The key ids that may have objects hosted, or null to allow every key.</param>
-/// <param name="Stopped">The topics of hosted objects that have exceeded a quota. The relay desk writes this set, and sessions read it.</param>
-internal sealed record RelayAccess(IActorRef Actor, ImmutableHashSet<KeyId>? Allowed, ConcurrentDictionary<string, bool> Stopped)
+/// <param name="Stopped">The topics of hosted objects that have exceeded a quota, or are not admitted. The relay writes them, and sessions read them.</param>
+internal sealed record RelayAccess(IActorRef Actor, ImmutableHashSet<KeyId>? Allowed, ConcurrentDictionary<string, RelayLimit> Stopped)
 {
     public bool Admits(KeyId key) => Allowed is null || Allowed.Contains(key);
 }

@@ -162,8 +162,12 @@ namespace Hhs.Actors.Node;
         ];
         // A transport from the app replaces the built-in transport for its scheme.
         foreach (var transport in transports) _node.Transports[transport.Scheme] = transport;
-        var setup = _features.AddTo(new MeshSetup(_node.Handshake, SystemRandom.Instance, _node.Transports, _settings.Mesh) { Journal = journal });
-        _node.Mesh = StartEssential(MeshActor.Props(setup), "mesh");
+        var setup = new MeshSetup(_node.Handshake, SystemRandom.Instance, _node.Transports, _settings.Mesh)
+        {
+            InboundMax = limits.InboundMax,
+            Journal = journal,
+        };
+        _node.Mesh = StartEssential(MeshActor.Props(_features.AddTo(setup)), "mesh");
         _features.OnMeshStarted();
         ApplyBlocked(LoadBlocked(journal));
     }

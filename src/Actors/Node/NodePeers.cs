@@ -19,8 +19,10 @@ public sealed class NodePeers
 {
     private readonly NodeClient _client;
     private readonly NodeProtocol.Ready _ready;
+    private readonly bool _isMembersOnly;
 
-    internal NodePeers(NodeClient link, NodeProtocol.Ready ready) => (_client, _ready) = (link, ready);
+    internal NodePeers(NodeClient link, NodeProtocol.Ready ready, RelaySettings relay) =>
+        (_client, _ready, _isMembersOnly) = (link, ready, relay is { Enabled: true, MembersOnly: true });
 
     /// <summary>The addresses on which the node accepts connections, with the ports that were actually bound.</summary>
     public IReadOnlyList<Uri> Listening => _ready.Listening;
@@ -108,6 +110,19 @@ public sealed class NodePeers
     /// <summary>Returns the objects that this node hosts as a relay. The list is empty if the node is not a relay.</summary>
     public async Task<IReadOnlyList<HostedObject>> HostedAsync(CancellationToken cancel = default) =>
         (await HostingAsync(cancel).ConfigureAwait(false)).Objects;
+
+    /// <summary>Lets a device bring its groups and private objects to this relay for an hour. They and their members then stay admitted.</summary>
+    /// <remarks>Without <see cref="RelaySettings.MembersOnly"/>, the call does nothing. Dropping an object ends its admission.</remarks>
+    public Task AdmitGroupsOfAsync(KeyId device, CancellationToken cancel = default) =>
+        _isMembersOnly ? _client.AskAsync<Status.Success>(new AdmissionProtocol.AdmitGroupsOf(device), cancel: cancel) : Task.CompletedTask;
+
+    /// <summary>Returns the objects that this members-only relay has admitted. The list is empty for any other node.</summary>
+    internal async Task<AdmissionProtocol.Admitted[]> AdmittedAsync(CancellationToken cancel = default) =>
+        _isMembersOnly ? await _client.AskAsync<AdmissionProtocol.Admitted[]>(new AdmissionProtocol.GetAdmitted(), cancel: cancel).ConfigureAwait(false) : [];
+
+    /// <summary>Drops an object from this members-only relay, and ends its admission. Returns false if it was not admitted.</summary>
+    internal async Task<bool> RevokeAsync(ContentHash id, CancellationToken cancel = default) =>
+        _isMembersOnly && await _client.AskAsync<bool>(new AdmissionProtocol.Revoke(id), cancel: cancel).ConfigureAwait(false);
 
     /// <summary>
     /// Waits up to three seconds for the peers that this node has dialled to send the addresses of further peers that sync the same objects (peer exchange).

@@ -15,7 +15,7 @@ internal sealed class NodeRuntime
         (Client, Ready, Settings) = (client, ready, settings);
         Scheduler = new(client.System, ready.Journal);
         Objects = new(this);
-        Peers = new(client, ready);
+        Peers = new(client, ready, settings.Relay);
         Parts = new(client, ready.Journal);
         Addresses = new(client, ready, settings);
         Attachments = new(client, ready, settings, Scheduler);

@@ -116,6 +116,7 @@ internal sealed class SectionReader(Config config) : ConfigReader(config)
         Enabled = Flag("hhs.relay.enabled"),
         Allow = [.. Strings("hhs.relay.allow").Select(Allowed)],
         ServeAll = Flag("hhs.relay.serve-all"),
+        MembersOnly = Flag("hhs.relay.members-only"),
         Blind = Flag("hhs.relay.blind"),
         Doors = new()
         {

@@ -1,14 +1,18 @@
 using Hhs.Actors.Objects;
+using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups;
 
 /// <summary>Tells a relay which devices belong to a group, so that a removed one neither holds the group's quota nor fills the relay with files.</summary>
 internal sealed class QuotaRequests(GroupContext context) : IGroupRequests
 {
+    private (GetMemberNodes.Result Result, int ActiveVersion)? _members;
+
     public bool TryHandle(object request, object caller)
     {
         object? answer = (request as ObjectProtocol.Ask)?.Query switch
         {
+            GetMemberNodes => MemberNodes(),
             GetPayers query => PayersInsteadOf(query.Payer),
             GetRemovedDevices query => RemovedAmong(query.Keys, query.Previous),
             _ => null,
@@ -24,6 +28,30 @@ internal sealed class QuotaRequests(GroupContext context) : IGroupRequests
     public void End(Reject why) { }
 
     private Roster Roster => context.Replica.Roster;
+
+    private GetMemberNodes.Result MemberNodes()
+    {
+        var (active, head) = (context.Replica.Parts.ActiveDevices, Position.Of([Roster.Head.Id]));
+        if (_members is var (last, version) && last.Rights.Equals(head) && version == active.Version) return last;
+        var nodes = active.NodesByDevice();
+        _members = (new([.. Roster.Members.Select(Listed)], head) { Migrants = Migrants() }, active.Version);
+        return _members.Value.Result;
+
+        MemberList.Listed Listed(Member member)
+        {
+            var devices = member.Readers.Where(reader => reader is { Kind: ReaderKind.Device, IsIn: true }).Select(device => device.Key);
+            return new($"{member.Id}", member.Right, [.. devices.SelectMany(device => nodes[device].Prepend(device)).Select(key => $"{key}")]);
+        }
+    }
+
+    // Only an upgrade admits people ahead of the first base.
+    private string[] Migrants()
+    {
+        if (Roster.Bases is not [var first, ..]) return [];
+        var named = Roster.Line.Take(first.Number).SelectMany(decision => decision.Rights).Select(change => change.Person).Distinct();
+        string[] people = [.. named.Where(person => Roster.FindMember(person)!.At(first.Number).Right > Right.None).Select(person => $"{person}")];
+        return people.Length > 1 ? people : [];
+    }
 
     private string[] PayersInsteadOf(string payer)
     {

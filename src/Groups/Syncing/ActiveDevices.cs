@@ -4,10 +4,23 @@ namespace Hhs.Groups;
 internal sealed class ActiveDevices(GroupLogs logs)
 {
     /// <summary>Notes a member's node that has opened the group on this relay. The note outlives the chapters that she has written to.</summary>
-    public void Add(KeyId node)
+    /// <param name="node">The key that the connection has proved.</param>
+    /// <param name="device">The node's key in the roster. It is another one after the device has changed its person, or has returned after a strike.</param>
+    public void Add(KeyId node, KeyId device)
     {
-        if (!logs.Diary.Has(Note.ActiveDevice, node.Hash)) logs.Diary.Put(Note.ActiveDevice, node.Hash, default);
+        byte[] value = device == node ? [] : device.Hash.ToBytes();
+        if (logs.Diary.Find(Note.ActiveDevice, node.Hash) is { } noted && noted.Span.SequenceEqual(value)) return;
+        logs.Diary.Put(Note.ActiveDevice, node.Hash, value);
+        Version++;
     }
+
+    /// <summary>The number of changes since the group was loaded.</summary>
+    public int Version { get; private set; }
+
+    /// <summary>Returns the nodes that have another key in the roster, by that key.</summary>
+    public ILookup<KeyId, KeyId> NodesByDevice() => logs.Diary.All(Note.ActiveDevice)
+        .Where(note => note.Value.Length == ContentHash.SizeBytes)
+        .ToLookup(note => new KeyId(ContentHash.FromDigest(note.Value.Span)), note => new KeyId(note.Key));
 
     public HashSet<KeyId> FindAll() =>
     [

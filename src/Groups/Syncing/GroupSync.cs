@@ -193,7 +193,7 @@ internal sealed class GroupSync
             else peer.Strikes++;
         }
         peer.Confirm(status.Received);
-        if (_own.Device is null && Access.RightOf(peer) > Right.None) _active.Add(peer.Node);
+        if (_own.Device is null && Access.DeviceOf(peer) is { } device) _active.Add(peer.Node, device);
 
         // A status that has crossed this node's blocks does not have them yet.
         var (known, next) = (peer.Known?.Next, status.Progress.Next);

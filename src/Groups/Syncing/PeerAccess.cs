@@ -15,6 +15,11 @@ internal sealed class PeerAccess(GroupLogs logs, GroupEnvironment environment)
 
     public bool IsDevice(GroupPeer peer) => peer.Keys.Exists(key => Roster.FindReader(key) is not null);
 
+    /// <summary>Returns the peer's key that is in the group, or null.</summary>
+    public KeyId? DeviceOf(GroupPeer peer) => peer.Keys.FindIndex(key => Roster.PowerAt(key, Roster.Head.Number) > Right.None) is >= 0 and var index
+        ? peer.Keys[index]
+        : null;
+
     public Right RightOf(GroupPeer peer)
     {
         var right = Right.None;

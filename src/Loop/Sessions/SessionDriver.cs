@@ -328,7 +328,9 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
     private string? DescribeRelayLimits()
     {
         if (_relayLimits.Count == 0) return null;
-        return $"the relay has no room for {_relayLimits.Count} {(_relayLimits.Count == 1 ? "object" : "objects")}: {_relayLimits.Values.First().Reason()}";
+        // A quota comes first, because a page hides the refusal that each guest meets until she has joined.
+        var limit = _relayLimits.Values.FirstOrDefault(limit => limit != RelayLimit.NotAdmitted, RelayLimit.NotAdmitted);
+        return $"the relay has no room for {_relayLimits.Count} {(_relayLimits.Count == 1 ? "object" : "objects")}: {limit.Reason()}";
     }
 
     private void Arm(SessionTimer timer, TimeSpan after)

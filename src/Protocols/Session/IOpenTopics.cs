@@ -1,3 +1,5 @@
+using Hhs.Protocols.Relay;
+
 namespace Hhs.Protocols.Session;
 
 /// <summary>The topics (object ids) on this node that the peer of one session is allowed to sync.</summary>
@@ -27,9 +29,9 @@ internal interface IOpenTopics
     bool MayFetch(string topic);
 
     /// <summary>
-    /// Returns whether this node's relay has stopped syncing the topic because the object is too large. Always false if the peer may not use the relay.
+    /// Returns the limit by which this node's relay has stopped syncing the topic, or null. Always null if the peer may not use the relay.
     /// </summary>
-    bool IsStopped(string topic) => false;
+    RelayLimit? WhyStopped(string topic) => null;
 
     /// <summary>Returns true once for each round of refusals that the peer was sent. A device leaves and rejoins the topic to replay its writes.</summary>
     bool TryExcuseLeave() => false;

@@ -204,6 +204,12 @@ internal sealed class SessionTopics
         return true;
     }
 
+    /// <summary>Asks the local relay for the declined topics again, because the peer's rights have grown. The peer is asked for each one that opens.</summary>
+    public void AskRelayAgain()
+    {
+        foreach (string topic in _declinedByUs.Where(topic => _openTopics!.MayFetch(topic))) _session.Emit(new SessionEffect.AskRelay(topic));
+    }
+
     /// <summary>Joins or declines a topic after the local relay has fetched or refused it.</summary>
     public void OnRelayDone(string topic, RelayLimit? limit = null)
     {
@@ -335,7 +341,7 @@ internal sealed class SessionTopics
 
     private void SendNoCapacity(string topic, RelayLimit? limit)
     {
-        if (_openTopics!.IsStopped(topic)) limit = RelayLimit.Growth;
+        limit = _openTopics!.WhyStopped(topic) ?? limit;
         if (limit is { } reached && _session.Remote!.Kind == PeerKind.Native) _session.Send(new MuxFrame.NoRoom(topic, reached));
     }
 

@@ -232,6 +232,12 @@ internal static class StoreKeys
     /// <summary>Key prefix, followed by an object's id. The setting holds the users for whom this relay hosts the object.</summary>
     public const string Relay = "relay/";
 
+    /// <summary>Key prefix, followed by the id of an object that a members-only relay has admitted. After an upgrade, it holds the other object's id.</summary>
+    public const string RelayAdmitted = "relay-admitted/";
+
+    /// <summary>The setting marks a relay that was members-only when it last ran.</summary>
+    public const string RelayMembersOnly = "relay-members-only";
+
     /// <summary>Key prefix, followed by the id of an attachment that a group has given up. The relay refuses it. The setting holds the day.</summary>
     public const string RelayErased = "relay-erased/";
 

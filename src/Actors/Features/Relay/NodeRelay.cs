@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
@@ -21,6 +22,8 @@ internal sealed class NodeRelay(NodeContext node)
         var settings = node.Settings;
         if (!settings.Relay.Enabled) return;
         var journal = OutageTolerantJournal.Of(node.Journal);
+        if (!settings.Relay.MembersOnly) AdmittedObjects.NoteOpenRelay(journal);
+        else if (settings.Singletons.IsShared) throw new ConfigurationException("hhs.relay.members-only: a cluster cannot do this. Run a single relay");
         var hosted = RelayRecord.Load(journal);
         var setup = new RelaySetup(
             journal, node.JournalActor, node.Mesh, discovery, settings.Relay, settings.Objects.FetchTimeout, settings.Clock, hosted, settings.Singletons)
@@ -40,7 +43,7 @@ internal sealed class NodeRelay(NodeContext node)
 
     public bool TryHandle(object message)
     {
-        if (message is not (RelayProtocol.Drop or RelayProtocol.GetHosted)) return false;
+        if (message is not (RelayProtocol.Drop or RelayProtocol.GetHosted or AdmissionProtocol.Request)) return false;
         if (!Actor.IsNobody()) Actor.Forward(message);
         else if (message is RelayProtocol.GetHosted) node.Actor.Sender.Tell(new RelayProtocol.Hosted([]));
         return true;

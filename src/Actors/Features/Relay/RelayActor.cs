@@ -39,6 +39,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private readonly RetentionPeriod _retention;
     private readonly RemovedDevices _removed;
     private readonly UnusedGroupFiles _unused;
+    private readonly RelayAdmission? _admission;   // Null unless the relay is members-only.
+    private readonly HeldRequests _held = new();
     private readonly HashSet<KeyId> _warnedOfFiles = [];
     private readonly FetchQueue _queue;
     private readonly RecentRefusals _refusals = new();
@@ -72,6 +74,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             IsGroup = id => StoredGroups.IsGroup(setup.Journal, id),
             IsRemoved = _removed.Contains,
             HasOtherObjects = key => _removed.MayUseAny(key, DataObjects()),
+            ExceedsMemberRoom = hosted => _admission?.ExceedsRoom(hosted) == true,
             RetentionGrace = quotas.Retain / 100,
         };
         _unused = new(setup, _book, objects, OnDrop, _dropping.ContainsKey);
@@ -88,13 +91,26 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             if (ReadClock() - hosted.LastUsed < quotas.Retain) EnqueueFetch(hosted.Id, hosted.Owner, null);
             else OnDrop(hosted.Id);
         }
+        if (setup.Settings.MembersOnly) _admission = new(setup, _book, FindMembers, OnDrop);
         Receive<RelayDeskProtocol.Hello>(OnHello);
         Receive<RelayDeskProtocol.Asked>(OnAsked);
         Receive<RelayDeskProtocol.Follow>(OnFollow);
         Receive<RelayDeskProtocol.Users>(OnUsers);
         Receive<RelayDeskProtocol.Grew>(grew => OnGrew(grew.Id, grew.Bytes));
         Receive<RelayProtocol.GetHosted>(_ => Sender.Tell(new RelayProtocol.Hosted(_book.Hosted.OrderBy(o => o.Id).ToArray()) { Refused = _refusals.All }));
-        Receive<RelayProtocol.Drop>(drop => OnDrop(drop.Id));
+        Receive<RelayProtocol.Drop>(drop =>
+        {
+            _admission?.Revoke(drop.Id);
+            OnDrop(drop.Id);
+        });
+        Receive<AdmissionProtocol.AdmitGroupsOf>(admit =>
+        {
+            _admission!.AdmitGroupsOf(admit.Device);
+            Sender.Tell(new Status.Success(null));
+        });
+        Receive<AdmissionProtocol.GetAdmitted>(_ => Sender.Tell(_admission!.List()));
+        Receive<AdmissionProtocol.Revoke>(revoke => Sender.Tell(_admission!.Revoke(revoke.Id)));
+        Receive<MembersFound>(OnMembersFound);
         Receive<FetchActor.Ended>(OnFetched);
         Receive<DeclinedStatus>(OnDeclinedStatus);
         Receive<PayersFound>(OnPayersFound);
@@ -110,6 +126,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             OnSweep();
             foreach (var hosted in _book.Hosted.Where(MayChangePayer)) FindPayers(hosted, isRetry: true);
             _unused.OnSweep(Self);
+            _admission?.OnSweep();
         });
     }
 
@@ -127,6 +144,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private sealed record PayersFound(ContentHash Id, string[] Keys, bool IsRetry);
 
     private sealed record RemovedFound(ContentHash Id, GetRemovedDevices.Result? Result);
+
+    private sealed record MembersFound(ContentHash Id, GetMemberNodes.Result? Result);
 
     private sealed record GroupScanned(ContentHash Id, string[] Devices, DateTimeOffset ExpiryTime);
 
@@ -159,6 +178,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     protected override void PreStart()
     {
         Timers.StartPeriodicTimer(nameof(SweepTick), SweepTick.Instance, _setup.Settings.SweepEvery);
+        _admission?.Start();
         OnSweep();
         StartFetches();
         _unused.OnSweep(Self);
@@ -221,9 +241,28 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     private void OnAsked(RelayDeskProtocol.Asked asked)
     {
-        if (TryRequest(asked.Id, asked.Key, null, out var limit) is { } fetch) fetch.Requesters.Add((Sender, asked.Key));
-        else Sender.Tell(new RelayDeskProtocol.Answered(asked.Id, asked.Key, limit));
+        bool mayBecomeMember = _admission is { IsAsking: true } && !_admission.MayAsk(asked.Id, asked.Key);
+        if (!mayBecomeMember || !_held.TryAdd(asked, Sender)) Decide(asked, Sender);
+    }
+
+    private void Decide(RelayDeskProtocol.Asked asked, IActorRef desk)
+    {
+        if (TryRequest(asked.Id, asked.Key, null, out var limit) is { } fetch) fetch.Requesters.Add((desk, asked.Key));
+        else desk.Tell(new RelayDeskProtocol.Answered(asked.Id, asked.Key, limit));
         StartFetches();
+    }
+
+    private void FindMembers(ContentHash id, GetMemberNodes query) =>
+        _objects.Ask(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Ask(query)), ReplyTimeout).PipeTo(
+            Self,
+            success: answer => new MembersFound(id, answer is ObjectProtocol.Answered(GetMemberNodes.Result result) ? result : null),
+            failure: _ => new MembersFound(id, null));
+
+    private void OnMembersFound(MembersFound found)
+    {
+        _admission!.OnAnswered(found.Id, found.Result);
+        if (_admission.IsLoading) return;
+        foreach (var (asked, desk) in _held.Take(all: !_admission.IsAsking)) Decide(asked, desk);
     }
 
     // Handles a hosted object's request for another object that it depends on.
@@ -246,7 +285,13 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     private Fetch? TryRequest(ContentHash id, KeyId key, ContentHash? by, out RelayLimit? limit)
     {
-        limit = null;
+        // This refusal is neither logged nor listed, because keys cost nothing. It comes first, so it says nothing about the id.
+        limit = _admission?.MayAsk(id, key) == false ? RelayLimit.NotAdmitted : null;
+        if (limit is not null)
+        {
+            RelayMetrics.Requested("refused");
+            return null;
+        }
         if (GroupLogs.IsLog(id) || IsOperatorObject(id) || _unused.IsErased(id)) return null;
         var now = ReadClock();
         var verdict = _book.Ask(id, key, now, ExpiryTime(now));
@@ -374,6 +419,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         if (hasShrunk || _setup.Groups.Contains(id)) _unused.Check(id, Self);
         if (_book.Find(id) is { Pieces: null, Bytes: > 0 }) _removed.OnGrew(id);
         if (_book.Find(id) is { Stopped: null } grown && _book.ExceedsRemovedShare(grown)) WarnOfFiles(grown.Owner);
+        _admission?.OnGrew(id);
         UpdateMetrics();
         if (stop is not { } quota) return;
         // First try to free space by dropping unused objects.
@@ -440,7 +486,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     private void Stop(HostedObject hosted, RelayStop quota)
     {
-        var why = new Reject(RejectCode.OverLimit, $"{hosted.Bytes} bytes of object {hosted.Id} are stored, which exceeds {SettingName(quota)}");
+        string limit = _admission?.ExceedsRoom(hosted) == true ? "its member's own room (hhs.relay.members-only)" : SettingName(quota);
+        var why = new Reject(RejectCode.OverLimit, $"{hosted.Bytes} bytes of object {hosted.Id} are stored, which exceeds {limit}");
         RelayMetrics.Stopped(quota.ToString());
         if (StoredGroups.IsGroup(_setup.Journal, hosted.Id)) _log.Warning("Group {0} takes no more transactions: {1}", hosted.Id, why);
         else _log.Warning("Object {0} is no longer synced: {1}", hosted.Id, why);
@@ -523,6 +570,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         _removed.Forget(id);
         _dropping[id] = Stopwatch.GetTimestamp();
         _objects.Tell(new ObjectsProtocol.Drop(id));
+        _admission?.OnDropped(id);
     }
 
     private void OnDropped(ContentHash id)
@@ -612,7 +660,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     {
         _refusals.Add(new(attachment.Owner, quota == RelayStop.KeyBytes ? RelayLimit.BytesPerKey : RelayLimit.Bytes, ReadClock()));
         RelayMetrics.Stopped(quota.ToString());
-        string reason = quota == RelayStop.KeyBytes && _book.ExceedsRemovedShare(attachment)
+        string reason = _admission?.ExceedsRoom(attachment) == true ? "its owner is no longer a member"
+            : quota == RelayStop.KeyBytes && _book.ExceedsRemovedShare(attachment)
             ? "its owner was removed from a private object, and may use only half of the room. Set hhs.relay.bytes-per-key-max to change that"
             : $"attachments may use only four fifths of {SettingName(quota)}";
         _log.Info("Attachment {0} is declined: {1}", attachment.Id, reason);
@@ -664,7 +713,7 @@ internal sealed record RelaySetup(
     IReadOnlyList<HostedObject> Hosted, ISingletonHost Singletons)
 {
     /// <summary>The ids of the hosted objects that have exceeded a quota. See <see cref="RelayAccess.Stopped"/>.</summary>
-    public ConcurrentDictionary<string, bool> Stopped { get; } = new(StringComparer.Ordinal);
+    public ConcurrentDictionary<string, RelayLimit> Stopped { get; } = new(StringComparer.Ordinal);
 
     public NodeGroups Groups { get; init; } = new();
 
@@ -678,7 +727,7 @@ internal sealed record RelaySetup(
         bool isFullGroup = mode == TopicMode.Dormant && StoredGroups.IsGroup(Journal, id);
         Groups.SetFull(id, isFullGroup);
         if (isFullGroup) mode = TopicMode.Passive;
-        if (mode == TopicMode.Dormant) Stopped[id.ToString()] = true;
+        if (mode == TopicMode.Dormant) Stopped[id.ToString()] = RelayLimit.Growth;
         else Stopped.TryRemove(id.ToString(), out _);
         return mode;
     }

@@ -61,6 +61,7 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
             _relay?.Tell(get);
         });
         Receive<RelayProtocol.Drop>(drop => _relay?.Tell(drop));
+        Receive<AdmissionProtocol.Request>(request => _relayProxy.Forward(request));
         Receive<RelayProtocol.Hosted>(hosted =>
         {
             foreach (var requester in _listRequesters) requester.Tell(hosted);

@@ -27,6 +27,13 @@ public sealed record RelaySettings
     /// </summary>
     public bool ServeAll { get; init; }
 
+    /// <summary>Whether the relay stores only admitted groups, and the attachments and a few small objects of their members.</summary>
+    /// <remarks>
+    /// <see cref="Node.NodePeers.AdmitGroupsOfAsync"/> admits groups. So does the first start with this setting, for all that the relay has stored until then.
+    /// A cluster refuses the setting. Source: docs/operations/relays.md#only-your-groups.
+    /// </remarks>
+    public bool MembersOnly { get; init; }
+
     /// <summary>True if only the keys in <see cref="Allow"/> may sync hosted objects.</summary>
     internal bool IsPrivate => Allow.Count > 0 && !ServeAll;
 

@@ -77,6 +77,7 @@ internal static class RelayCommand
     /// <summary>Returns a phrase that says which peers may store objects on a relay.</summary>
     public static string Describe(RelaySettings relay)
     {
+        if (relay is { Enabled: true, MembersOnly: true }) return "the members of admitted groups";
         if (relay.Allow.Count == 0) return "everyone (keys cost nothing: --allow keeps strangers from filling the disk)";
         string keys = relay.Allow.Count == 1 ? "1 key" : $"{relay.Allow.Count} keys";
         return relay.ServeAll ? $"{keys}; anybody who knows an id can download" : keys;

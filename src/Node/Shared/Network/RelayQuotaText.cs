@@ -9,8 +9,11 @@ namespace Hhs.Node.Commands.Nodes;
 internal static class RelayQuotaText
 {
     /// <summary>Returns the warning for the first object that a relay refuses.</summary>
-    public static string Warning(MeshProtocol.RelayFull full) =>
-        $"the relay {full.Relay} is full and does not store all your objects: {full.Refused.Limit.Reason()}. 'hhs peers' names them";
+    public static string Warning(MeshProtocol.RelayFull full)
+    {
+        string state = full.Refused.Limit == RelayLimit.NotAdmitted ? "" : "is full and ";
+        return $"the relay {full.Relay} {state}does not store all your objects: {full.Refused.Limit.Reason()}. 'hhs peers' names them";
+    }
 
     /// <summary>Returns the lines that <c>hhs peers</c> prints below a relay, one for each quota that was reached.</summary>
     public static IEnumerable<string> Lines(MeshProtocol.PeerInfo peer, IJournal journal)

@@ -38,6 +38,9 @@ namespace Hhs.Protocols.Relay;
     /// <summary>Returns whether a removed key's files could belong to another object. They then have no limit of their own.</summary>
     internal Func<KeyId, bool> HasOtherObjects { get; init; } = _ => false;
 
+    /// <summary>Returns whether an object is beyond the room that a members-only relay gives its owner.</summary>
+    internal Func<HostedObject, bool> ExceedsMemberRoom { get; init; } = _ => false;
+
     /// <summary>Extra time added to the retention period. After a restart, an object's saved <c>LastUsed</c> time may be out of date by this much.</summary>
     internal TimeSpan RetentionGrace { get; init; }
 
@@ -244,6 +247,7 @@ namespace Hhs.Protocols.Relay;
         IsTooLarge(hosted, _quotas) ? RelayStop.ObjectBytes
         : Exceeds(hosted, _usageByKey.GetValueOrDefault(hosted.Owner), _quotas.BytesPerKeyMax) ? RelayStop.KeyBytes
         : Exceeds(hosted, TotalUsageFor(hosted.Owner), _quotas.BytesMax) ? RelayStop.AllBytes
+        : ExceedsMemberRoom(hosted) ? RelayStop.KeyBytes
         : ExceedsRemovedShare(hosted) && !HasOtherObjects(hosted.Owner) ? RelayStop.KeyBytes
         : null;
 

@@ -19,6 +19,8 @@ public enum RelayLimit
     Bytes = 4,
     /// <summary>The object was hosted, but has grown beyond one of the size limits.</summary>
     Growth = 5,
+    /// <summary>The relay stores only its operator's groups, and a little for each of their members.</summary>
+    NotAdmitted = 6,
 }
 
 /// <summary>User-facing texts for <see cref="RelayLimit"/>.</summary>
@@ -32,6 +34,7 @@ public static class RelayLimitText
         RelayLimit.Objects => $"the relay has reached its number of objects ({limit.Option()})",
         RelayLimit.Bytes => $"the relay has used up its space ({limit.Option()})",
         RelayLimit.Growth => "the data has grown beyond a size limit of the relay",
+        RelayLimit.NotAdmitted => "the relay carries only its operator's groups and their members (hhs.relay.members-only)",
         _ => "the relay has reached one of its limits",
     };
 

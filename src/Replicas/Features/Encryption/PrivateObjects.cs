@@ -60,6 +60,12 @@ internal static class PrivateObjects
     public static bool IsHome(IJournal journal, ContentHash id) => IsPrivate(journal, id) && journal.TryReadPayload(id, id, out var create)
         && LiteralReader.TryRead(create.Span, out var literal, out _) && literal is Literal.Map map && !map.Has("change");
 
+    /// <summary>Returns the person who has signed the first entry of a home object, or null for any other object.</summary>
+    public static KeyId? PersonOfHome(IJournal journal, ContentHash id) => IsHome(journal, id) && journal.TryReadPayload(id, id, out var create)
+        && LiteralReader.TryRead(create.Span, out var literal, out _) && KeyId.TryParse((literal as Literal.Map)?.Text("author") ?? "", out var person)
+        ? person
+        : null;
+
     /// <summary>Returns true if the user owns any private object in the store.</summary>
     public static bool AreOwnedBy(PublicKey person, IJournal journal) =>
         In(journal).Any(id => journal.TryReadPayload(id, id, out var create) && create.Span.IndexOf(Encoding.ASCII.GetBytes(person.ToBase64())) >= 0);

@@ -32,7 +32,9 @@ internal sealed class NodeBlindRelays(NodeContext node)
         var relay = node.Settings.Relay;
         bool isRelay = relay.Enabled || relay.Blind;
         if (!isRelay || node.Settings.Singletons.IsShared) return null;
-        var setup = new BlindRelaySetup(node.Handshake, SystemRandom.Instance, relay.Doors, RelayActor.Allowed(relay), node.Settings.Mesh.HandshakeTimeout);
+        // Members reach each other through the relay's store, so only strangers would gain from a door.
+        var allowed = relay is { Enabled: true, MembersOnly: true } ? [.. relay.Allow] : RelayActor.Allowed(relay);
+        var setup = new BlindRelaySetup(node.Handshake, SystemRandom.Instance, relay.Doors, allowed, node.Settings.Mesh.HandshakeTimeout);
         var blindRelay = node.Actor.StartActor(BlindRelayActor.Props(setup), "doors");
         return new BlindRelayRequests(blindRelay, relay.Doors, limits).TryHandle;
     }

@@ -104,7 +104,8 @@ internal sealed class EncryptedObject(LocalObject local, ISealRequests seals)
     }
 
     /// <summary>Returns true if a query reads only the unencrypted parts of the log.</summary>
-    public static bool NeedsNoKey(IObjectQuery query) => query is MemberMessages.GetMembers or LinkMessages.GetLinks or GetPayers or GetRemovedDevices;
+    public static bool NeedsNoKey(IObjectQuery query) =>
+        query is MemberMessages.GetMembers or LinkMessages.GetLinks or GetMemberNodes or GetPayers or GetRemovedDevices;
 
     /// <summary>Returns a copy of the status with the fields that only a private object has.</summary>
     public ObjectProtocol.Status WithAccess(ObjectProtocol.Status status)

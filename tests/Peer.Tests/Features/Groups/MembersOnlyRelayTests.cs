@@ -1,0 +1,258 @@
+using System.Text.RegularExpressions;
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Actors.Relay;
+using Hhs.Actors.Tests;
+using Hhs.Actors.Tests.Relay;
+using Hhs.Groups;
+using Hhs.Model.Hashing;
+using Hhs.Peer.Tests.Attachments;
+
+namespace Hhs.Peer.Tests.Groups;
+
+/// <summary>A relay that carries only its operator's groups. Ann has the operator's link, Bob is a member, and Eve is a stranger or is removed.</summary>
+public sealed class MembersOnlyRelayTests : Towns
+{
+    private readonly RelayClock _clock = new();
+    private HhsNode _relay = null!;
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_guest_stores_files_and_her_phrase_alone_finds_the_group_on_a_restored_relay()
+    {
+        await StartRelayAsync();
+        var (ann, ofAnn) = await FoundAsync();
+        var bob = await ConnectAsync("bob");
+        await bob.TextAsync("notes", isPrivate: true, Cancel);
+        await RefusalAsync(bob);
+        var ofBob = await AdmitAsync(ofAnn, bob.Groups);
+        Assert.Equal(TransferOutcome.Whole, (await OfferFileAsync(bob)).Outcome);
+        await FinalAsync(PostAsync(ofBob, "hello"));
+        await Eventually.Holds(() => bob.Connections is [{ IsConnected: true, Trouble: null }], "Bob's refused objects are stored");
+        await SyncAllAsync(bob);
+        var (words, lost) = ((await bob.Devices.WordsAsync(Cancel))!, bob.KeyId);
+        foreach (var stopped in new IAsyncDisposable[] { ann, bob, _relay }) await stopped.DisposeAsync();
+
+        CopyFolder("relay", "restored");
+        await StartRelayAsync("restored");
+        var phone = await ConnectAsync("phone");
+        Assert.Contains(ofAnn.Id, await phone.Devices.AddAsync(words, Cancel));
+        var club = await phone.Groups.OpenAsync<Club>("club", cancel: Cancel);
+        await ShowsAsync(club, "hello");
+        Assert.Equal(TransferOutcome.Whole, (await OfferFileAsync(phone)).Outcome);
+
+        // The lost device has uploaded the home object, which must outlive its removal.
+        await phone.Devices.RemoveAsync(words, lost, Cancel);
+        await SyncAllAsync(phone);
+        bob = await ConnectAsync("bob");
+        Assert.Equal(TransferOutcome.Declined, (await OfferFileAsync(bob)).Outcome);
+        Assert.Equal(bob.KeyId, (await _relay.Peers.HostedAsync(Cancel)).Single(hosted => hosted.Id == HomeOf(phone)).Owner);
+
+        // It returns with a new key in the roster, and connects with its old one.
+        await bob.Devices.AddAsync(words, Cancel);
+        await FinalAsync(PostAsync(await bob.Groups.OpenAsync<Club>("club", cancel: Cancel), "back"));
+        Assert.Equal(TransferOutcome.Whole, (await OfferFileAsync(bob)).Outcome);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_stranger_stores_nothing_even_if_her_own_object_names_a_member()
+    {
+        await StartRelayAsync();
+        var (ann, ofAnn) = await FoundAsync();
+        await SyncAllAsync(ann);
+        var eve = await ConnectAsync("eve");
+        var own = await OpenAsync(eve.Groups);
+        await PostAsync(own, "spam");
+        await eve.TextAsync("public", cancel: Cancel);
+        var space = await eve.RuledSpaceAsync<Town>("town", TownRules, cancel: Cancel);
+        await (await ObjectOfAsync(space)).AddMemberAsync(await ann.Devices.CardAsync(Cancel), MemberRight.Write, cancel: Cancel);
+
+        await RefusalAsync(eve, objects: 4);
+        Assert.Equal(TransferOutcome.Declined, (await OfferFileAsync(eve)).Outcome);
+        await StoresAsync(ofAnn.Id, HomeOf(ann));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_removed_member_loses_her_own_room_and_stores_nothing_more_while_her_files_stay()
+    {
+        await StartRelayAsync();
+        var (ann, ofAnn) = await FoundAsync();
+        var eve = await ConnectAsync("eve");
+        var ofEve = await AdmitAsync(ofAnn, eve.Groups);
+        var notes = await eve.TextAsync("notes", isPrivate: true, Cancel);
+        var (file, _) = await OfferFileAsync(eve);
+        await StoresAsync(ofAnn.Id, HomeOf(ann), HomeOf(eve), notes.Id, file);
+
+        await ofAnn.RemoveAsync(ofEve.Me, cancel: Cancel);
+        await StoresAsync(ofAnn.Id, HomeOf(ann), file);
+        await WhenAsync(ofEve, status => status.Access == MemberAccess.Ended);
+        await eve.DisposeAsync();
+        eve = await ConnectAsync("eve");
+
+        await RefusalAsync(eve);
+        Assert.Equal(TransferOutcome.Declined, (await OfferFileAsync(eve)).Outcome);
+        await StoresAsync(ofAnn.Id, HomeOf(ann), file);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_members_own_room_takes_no_group_and_only_a_few_small_objects()
+    {
+        await StartRelayAsync();
+        var (ann, ofAnn) = await FoundAsync();
+        var bob = await ConnectAsync("bob");
+        await AdmitAsync(ofAnn, bob.Groups);
+        await StoresAsync(ofAnn.Id, HomeOf(ann), HomeOf(bob));
+
+        var own = await bob.Groups.OpenAsync<Club>("own", Rules, cancel: Cancel);
+        for (int number = 0; number < RelayAdmission.MemberObjectsMax; number++) await bob.TextAsync($"text-{number}", isPrivate: true, Cancel);
+        await RefusalAsync(bob, objects: 2);
+        await Eventually.Holds(async () => (await HostedAsync()).Length == 2 + RelayAdmission.MemberObjectsMax, "Bob's room is full");
+        Assert.DoesNotContain(own.Id, await HostedAsync());
+
+        var large = await ann.LogAsync("large", cancel: Cancel);
+        for (int number = 0; number < 100; number++) await large.AppendAsync(new string('x', RelayAdmission.MemberBytesMax / 80), Cancel);
+        await Eventually.Holds(async () => (await _relay.Peers.HostedAsync(Cancel)).Any(hosted => hosted.Stopped is not null), "Ann's log is stopped");
+        await FinalAsync(PostAsync(ofAnn, "still final"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_link_lets_a_device_bring_groups_for_an_hour_and_only_a_few_devices_at_a_time()
+    {
+        await StartRelayAsync();
+        var (late, replaced) = (await ConnectAsync("late"), await ConnectAsync("replaced"));
+        await _relay.Peers.AdmitGroupsOfAsync(late.KeyId, Cancel);
+        _clock.Jump(days: 1);
+        var club = await OpenAsync(late.Groups);
+        await RefusalAsync(late);
+
+        await _relay.Peers.AdmitGroupsOfAsync(late.KeyId, Cancel);
+        await FinalAsync(PostAsync(club, "admitted afterwards"));
+
+        await _relay.Peers.AdmitGroupsOfAsync(replaced.KeyId, Cancel);
+        for (byte number = 0; number < RelayAdmission.FoundersMax; number++) await _relay.Peers.AdmitGroupsOfAsync(new(ContentHash.Of([number])), Cancel);
+        await OpenAsync(replaced.Groups);
+        await RefusalAsync(replaced);
+        await StoresAsync(club.Id, HomeOf(late));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_owner_with_the_link_moves_the_group_to_an_empty_relay_and_the_members_follow()
+    {
+        await StartRelayAsync();
+        var (ann, ofAnn) = await FoundAsync();
+        var bob = await ConnectAsync("bob");
+        await FinalAsync(PostAsync(await AdmitAsync(ofAnn, bob.Groups), "before"));
+        await ShowsAsync(ofAnn, "before");
+        foreach (var stopped in new IAsyncDisposable[] { ann, bob, _relay }) await stopped.DisposeAsync();
+
+        await StartRelayAsync("next");
+        (ann, bob) = (await ConnectAsync("ann"), await ConnectAsync("bob"));
+        var ofBob = await OpenAsync(bob.Groups);
+        await RefusalAsync(bob);
+        await _relay.Peers.AdmitGroupsOfAsync(ann.KeyId, Cancel);
+        await (await OpenAsync(ann.Groups)).TakeOverAsync($"{_relay.KeyId}", cancel: Cancel);
+
+        await FinalAsync(PostAsync(ofBob, "after"));
+        await StoresAsync(ofAnn.Id, HomeOf(ann), HomeOf(bob));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_earlier_space_takes_new_members_and_upgrades_without_the_link_and_then_lets_nobody_in()
+    {
+        await StartRelayAsync(isMembersOnly: false);
+        var (ann, eve) = (await ConnectAsync("ann"), await ConnectAsync("eve"));
+        var town = await ann.RuledSpaceAsync<Town>("town", TownRules, cancel: Cancel);
+        var space = (await ObjectOfAsync(town)).Id;
+        await InviteAsync(town, eve);
+        await SyncAllAsync(ann, eve);
+        foreach (var stopped in new IAsyncDisposable[] { ann, eve, _relay }) await stopped.DisposeAsync();
+
+        await StartRelayAsync();
+        (ann, eve, var bob) = (await ConnectAsync("ann"), await ConnectAsync("eve"), await ConnectAsync("bob"));
+        var (file, outcome) = await OfferFileAsync(eve);
+        Assert.Equal(TransferOutcome.Whole, outcome);
+        town = await ann.RuledSpaceAsync<Town>("town", cancel: Cancel);
+        await FinalAsync(PostAsync(await InviteAsync(town, bob), "new member"));
+        await StoresAsync(space, file, HomeOf(ann), HomeOf(eve), HomeOf(bob));
+
+        await UpgradeAsync(ann);
+        var group = await GroupAsync(ann.Groups);
+        await HasFinalAsync(group, "new member");
+        await group.RemoveAsync((await group.MembersAsync(Cancel)).Single(member => member.Devices.Contains($"{eve.KeyId}")).Person, cancel: Cancel);
+
+        await StoresAsync(space, group.Id, file, HomeOf(ann), HomeOf(bob));
+        Assert.Equal(TransferOutcome.Declined, (await OfferFileAsync(eve)).Outcome);
+        Assert.Equal([("group", 2), ("upgraded space", 0)], (await _relay.Peers.AdmittedAsync(Cancel)).Select(one => (one.Kind, one.Members)).Order());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_strangers_earlier_space_brings_few_groups_and_nothing_of_her_stays_once_the_operator_drops_them()
+    {
+        await StartRelayAsync(isMembersOnly: false);
+        var eve = await ConnectAsync("eve");
+        await eve.RuledSpaceAsync<Town>("town", TownRules, cancel: Cancel);
+        await OfferFileAsync(eve);
+        await SyncAllAsync(eve);
+        foreach (var stopped in new IAsyncDisposable[] { eve, _relay }) await stopped.DisposeAsync();
+
+        await StartRelayAsync();
+        var (ann, ofAnn) = await FoundAsync();
+        eve = await ConnectAsync("eve");
+        for (int number = 0; number < SpaceUpgrades.GroupsMax; number++)
+            await FinalAsync(PostAsync(await eve.Groups.OpenAsync<Club>($"club-{number}", Rules, cancel: Cancel), "spam"));
+        await OpenAsync(eve.Groups);
+        await RefusalAsync(eve, objects: 1);
+
+        var hers = (await _relay.Peers.AdmittedAsync(Cancel)).Where(one => one.Id != ofAnn.Id).ToList();
+        Assert.Equal(1 + SpaceUpgrades.GroupsMax, hers.Count);
+        foreach (var one in hers) Assert.True(await _relay.Peers.RevokeAsync(one.Id, Cancel));
+        await StoresAsync(ofAnn.Id, HomeOf(ann));
+        foreach (var stopped in new IAsyncDisposable[] { eve, _relay }) await stopped.DisposeAsync();
+
+        await StartRelayAsync();
+        await RefusalAsync(await ConnectAsync("eve"));
+        await StoresAsync(ofAnn.Id, HomeOf(ann));
+    }
+
+    private async Task StartRelayAsync(string folder = "relay", bool isMembersOnly = true) => _relay = Ended(await HhsNode.StartAsync(new()
+    {
+        DataDirectory = FolderOf(folder), Listen = [new("ws://127.0.0.1:0")], Clock = _clock, Relay = new() { Enabled = true, MembersOnly = isMembersOnly },
+    }));
+
+    private async Task<HhsPeer> ConnectAsync(string name)
+    {
+        var device = Start(name, _relay);
+        await device.OpenAsync(Cancel);
+        return device;
+    }
+
+    private async Task<(HhsPeer Ann, IGroup<Club> Club)> FoundAsync()
+    {
+        var ann = await ConnectAsync("ann");
+        await _relay.Peers.AdmitGroupsOfAsync(ann.KeyId, Cancel);
+        return (ann, await OpenAsync(ann.Groups));
+    }
+
+    private static ContentHash HomeOf(HhsPeer device) => device.Opened.PrivateIndex.Home.Id!.Value;
+
+    private static string TroubleOf(HhsPeer device) => device.Connections.FirstOrDefault(peer => peer.IsConnected)?.Trouble ?? "";
+
+    private static Task RefusalAsync(HhsPeer device, int? objects = null) => Eventually.Holds(
+        () => Regex.IsMatch(TroubleOf(device), $"{objects} objects?: the relay carries only its operator's groups"), "the device says why it is refused");
+
+    private async Task<ContentHash[]> HostedAsync() => [.. (await _relay.Peers.HostedAsync(Cancel)).Select(hosted => hosted.Id)];
+
+    private Task StoresAsync(params ContentHash[] ids) => Eventually.Holds(async () =>
+    {
+        var stored = _relay.Runtime.Ready.Journal.ReplicatedObjects().Select(summary => summary.ObjectId);
+        return ids.ToHashSet().SetEquals(stored) && ids.ToHashSet().SetEquals(await HostedAsync());
+    }, $"the relay stores exactly these {ids.Length} objects");
+
+    private async Task<(ContentHash Id, TransferOutcome Outcome)> OfferFileAsync(HhsPeer device)
+    {
+        await Eventually.Holds(() => device.Connections.Any(peer => peer.IsConnected), "the device is connected");
+        var file = await Unkept.FilesOf(device.Opened).AddAsync(new MemoryStream(Guid.NewGuid().ToByteArray()), "photo.jpg", cancel: Cancel);
+        return (file.Id, (await device.Opened.AttachmentPeers.OfferAsync(file.Id, _relay.KeyId, Cancel)).Outcome);
+    }
+}
