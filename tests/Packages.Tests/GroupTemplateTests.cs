@@ -25,6 +25,17 @@ public sealed class GroupTemplateTests(Packed packed, SharedChromium chromium)
     [Fact]
     public void The_screen_has_fewer_than_60_lines() => Assert.InRange(Lines($"samples/Templates/Group/{Screen}").Count(), 1, 59);
 
+    [Fact]
+    public void A_new_project_has_fewer_than_100_lines_beside_its_rules_and_its_screen()
+    {
+        const string Folder = "content/Group/";
+        var package = packed.Packages["Hhs.Templates"];
+        var files = package.Files.Where(file => file.StartsWith(Folder, StringComparison.Ordinal)).Select(file => file[Folder.Length..]);
+        string[] others = [.. files.Except([Rules, Screen, ".template.config/template.json"])];
+        Assert.Contains("Program.cs", others);
+        Assert.InRange(others.Sum(file => package.Read(Folder + file).TrimEnd().Split('\n').Length), 1, 99);
+    }
+
     [Fact(Timeout = Hang.Test)]
     public async Task A_new_project_runs_the_forum_shows_the_manuals_edits_after_a_reload_and_publishes_without_its_key()
     {
@@ -35,6 +46,7 @@ public sealed class GroupTemplateTests(Packed packed, SharedChromium chromium)
         Assert.DoesNotMatch(":509[01]", File.ReadAllText(At("appsettings.json")));   // the co-op's ports
 
         await using var ann = await GroupMember.VisitAsync(chromium, site);
+        await ann.SeesAsync("title, h1", "Our forum", "Our forum");
         await ann.PressAsync("Found a group", new { name = "Ann" });
         await using var bob = await GroupMember.VisitAsync(chromium, await ann.InviteAsync());
         await bob.PressAsync("I am new here");
@@ -90,7 +102,7 @@ public sealed class GroupTemplateTests(Packed packed, SharedChromium chromium)
     {
         string folder = packed.Outside.At("club-app");
         await packed.Outside.DotnetAsync(Project, "publish", "--no-build", "-c", "Debug", "-o", folder);
-        Assert.All([Rules, Screen, "wwwroot/group/index.js", "hhs-web/hhs.js"], file => Assert.True(File.Exists(Path.Combine(folder, file)), file));
+        Assert.All([Rules, Screen, "hhs-web/group-app.js", "hhs-web/group-app/style.css", "hhs-web/hhs.js"], file => Assert.True(File.Exists(Path.Combine(folder, file)), file));
         Assert.True(File.Exists(At("relay.hhs-data/identity.json")));
         Assert.Empty(Directory.GetFiles(folder, "identity.json", SearchOption.AllDirectories));
     }

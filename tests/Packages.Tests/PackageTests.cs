@@ -184,6 +184,8 @@ public sealed partial class PackageTests(Packed packed)
         while (archive.GetNextEntry() is { } entry) names.Add(entry.Name);
         Assert.All(["hhs.js", "hhs.d.ts", "react.js", "rules.schema.json", "runtime/worker.js", "runtime/_framework/dotnet.js"],
             name => Assert.Contains($"package/{name}", names));
+        Assert.All(["group-app.js", "group-app.d.ts", "group-app/style.css"],
+            name => Assert.Contains($"package/{name}", names));
         Assert.All(["runtime", "runtime/_framework"], folder => Assert.Contains($"package/{folder}/{Notices}", names));
     }
 
