@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Hhs.Actors.Tests;
 using Hhs.Browser.Tests.Chromium;
 
 namespace Hhs.Packages.Tests;
@@ -43,13 +44,25 @@ internal sealed class GroupMember(Visitor visitor) : IAsyncDisposable
         await visitor.ShowsAsync(reason);
     }
 
-    /// <summary>Reloads from the site, once the app is kept for offline use. The service worker would answer with that copy if the site is slow.</summary>
-    public async Task ReloadAsync()
+    /// <summary>Waits until the app is kept for offline use.</summary>
+    public Task WhenKeptAsync() => visitor.UntilAsync("""
+        Promise.all(['/_framework/dotnet.js', '/app/main.js'].map(file => caches.match(file))).then(files => files.every(Boolean))
+        """);
+
+    /// <summary>Reloads until the page has this text. A service worker answers with its kept copy if the site is slow.</summary>
+    public Task ReloadUntilAsync(string text) => Eventually.Holds(async () =>
     {
-        await visitor.UntilAsync("caches.match('/_framework/dotnet.js').then(Boolean)");
-        await visitor.Page.SetBypassServiceWorkerAsync(true);
         await visitor.Page.ReloadAsync();
-    }
+        await visitor.UntilAsync("Boolean(document.querySelector('nav'))");
+        return await visitor.Page.EvaluateFunctionAsync<bool>("text => document.documentElement.outerHTML.includes(text)", text);
+    }, text);
+
+    public Task WhenUpgradedAsync() => visitor.UntilAsync("""
+        (async () => {
+          const hhs = await (window.store ??= import('/hhs.js').then(library => library.open({ store: 'group' })));
+          return (await hhs.open(localStorage.getItem('group'))).type === 'group';
+        })()
+        """);
 
     public ValueTask DisposeAsync() => visitor.DisposeAsync();
 }

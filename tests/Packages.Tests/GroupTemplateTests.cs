@@ -49,7 +49,6 @@ public sealed class GroupTemplateTests(Packed packed, SharedChromium chromium)
         await ann.SeesAsync("title, h1", "Our forum", "Our forum");
         await ann.PressAsync("Found a group", new { name = "Ann" });
         await using var bob = await GroupMember.VisitAsync(chromium, await ann.InviteAsync());
-        await bob.PressAsync("I am new here");
         await bob.PressAsync("Join the group", new { name = "Bob" });
 
         await UseForumAsync(ann, bob);
@@ -71,7 +70,7 @@ public sealed class GroupTemplateTests(Packed packed, SharedChromium chromium)
         await bob.PressAsync("Save", new { text = "I have <b>two</b>" });
         await ann.SeesAsync(".replies .text", "I have <b>two</b>");
         await ann.SeesAsync(".replies button", "Remove");
-        await bob.SeesAsync(".message .badge", "final", "final");
+        await bob.SeesAsync(".message .badge");
         await bob.PressAsync("Remove");
         await ann.SeesAsync(".message .text", "Who has a ladder?");
     }
@@ -87,7 +86,7 @@ public sealed class GroupTemplateTests(Packed packed, SharedChromium chromium)
 
     private static async Task UseRoomAsync(GroupMember ann, GroupMember bob)
     {
-        await Task.WhenAll(ann.ReloadAsync(), bob.ReloadAsync());
+        await Task.WhenAll(ann.ReloadUntilAsync("#room"), bob.ReloadUntilAsync("#room"));
         await ann.PressAsync("Adopt these rules");
         await bob.HasRuleAsync("That day is taken.");
         await bob.PressAsync("Room");

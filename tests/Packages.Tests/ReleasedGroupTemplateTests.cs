@@ -33,7 +33,7 @@ public sealed class ReleasedGroupTemplateTests(Packed packed, SharedChromium chr
         Move();
         await using var moved = Run(New);
         await moved.ReadBehindAsync("Now listening on: ");
-        await Task.WhenAll(ann.ReloadAsync(), bob.ReloadAsync());
+        await Task.WhenAll(ann.ReloadUntilAsync("group-app.js"), bob.ReloadUntilAsync("group-app.js"));
         await ann.PressAsync("Upgrade");
         await Task.WhenAll(ann.WhenUpgradedAsync(), bob.WhenUpgradedAsync());
         await bob.PressAsync("Post", new { text = "After" });
