@@ -9,6 +9,9 @@ internal static class GroupAppDefaults
         hhs {
           relay.enabled = true
 
+          # Anybody can open the site, and must not fill the relay.
+          relay.members-only = true
+
           # Pages reach each other only through the relay, so it must serve all devices of a group at once.
           sync.peers-max = 256
         }

@@ -22,6 +22,7 @@ public static class HhsGroupAppExtensions
         services.AddSingleton<GroupAppPage>();
         services.AddSingleton<GroupAppRelease>();
         services.AddSingleton<GroupAppEndpoint>();
+        services.AddSingleton<OperatorSecret>().AddHostedService(provider => provider.GetRequiredService<OperatorSecret>());
         return services;
     }
 
@@ -36,6 +37,7 @@ public static class HhsGroupAppExtensions
         var routes = endpoints.MapGroup("");
         // The output cache ignores the Vary header, and would serve a compressed file even to clients that cannot decode it.
         routes.MapMethods("/{**file}", ["GET", "HEAD"], site.ServeAsync).CacheOutput(policy => policy.NoCache());
+        routes.MapOperatorRoutes();
         return routes;
     }
 }

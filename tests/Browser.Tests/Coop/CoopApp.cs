@@ -6,6 +6,7 @@ using Hhs.Browser.Tests.Chromium;
 using Hhs.Hosting.Tests.Stress;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Mvc.Testing;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Browser.Tests.Coop;
@@ -38,6 +39,9 @@ internal sealed class CoopApp : WebApplicationFactory<Coop::Program>
             (_site, _relay) = (value._site, value._relay);
         }
     }
+
+    /// <summary>Settings of the app that replace those of this class.</summary>
+    public (string Key, string Value)[] Settings { get; init; } = [];
 
     public void Start()
     {
@@ -76,5 +80,6 @@ internal sealed class CoopApp : WebApplicationFactory<Coop::Program>
         .UseSetting("Hhs:announce:0", $"ws://127.0.0.1:{_relay.Port}")
         .UseSetting("Hhs:transport:origins:0", Address)
         .UseSetting("Logging:LogLevel:Default", "Error")
-        .UseSetting("Logging:LogLevel:Microsoft.Hosting.Lifetime", "Error");
+        .UseSetting("Logging:LogLevel:Microsoft.Hosting.Lifetime", "Error")
+        .UseConfiguration(new ConfigurationBuilder().AddInMemoryCollection(Settings.ToDictionary(one => one.Key, string? (one) => one.Value)).Build());
 }

@@ -9,7 +9,7 @@ import { showError } from './errors.js';
 
 const LinkStart = '#found=';
 
-/** The secret survives a reload of its tab, until the server has admitted this device. */
+/** The secret survives a reload of its tab, until a group is founded or moved, or the user signs out. */
 const StorageKey = 'hhs-operator-secret';
 
 const NeedsLink = 'That needs the setup link of this site. Ask the person who runs it, and open the link in this browser.';
@@ -48,7 +48,8 @@ export function askOperator() {
  * @param {Hhs} hhs
  */
 export async function admitThisDevice(hhs) {
-  if (!await post(hhs.keyId)) throw new Error(secret ? WrongLink : NeedsLink);
+  await requireAdmission(hhs);
+  forgetStoredSecret();
 }
 
 /**
@@ -56,9 +57,10 @@ export async function admitThisDevice(hhs) {
  * @param {Hhs} hhs
  */
 export async function useOperatorLink(hhs) {
+  if (!opened) hhs.onSignedOut(forgetStoredSecret);
   opened = hhs;
   if (!secret || (await hhs.objects().catch(() => [])).length === 0) return;
-  await admitThisDevice(hhs).catch(showError);
+  await requireAdmission(hhs).catch(showError);
 }
 
 /**
@@ -82,6 +84,15 @@ export async function refusalNotice(group) {
     h('small', {}, 'It is enough that one member does this.'));
 }
 
+/** @param {Hhs} hhs */
+async function requireAdmission(hhs) {
+  if (!await post(hhs.keyId)) throw new Error(secret ? WrongLink : NeedsLink);
+}
+
+function forgetStoredSecret() {
+  withStorage(storage => storage.removeItem(StorageKey));
+}
+
 function takeSecretFromAddress() {
   if (!location.hash.startsWith(LinkStart)) return false;
   secret = location.hash.slice(LinkStart.length);
@@ -96,12 +107,12 @@ function takeSecretFromAddress() {
  * @param {string} device The key id to admit, or an empty string for none.
  */
 async function post(device) {
-  const headers = { Authorization: `Bearer ${secret}` };
+  const headers = { Authorization: `Bearer ${encodeURIComponent(secret)}` };
   const response = await fetch('operator/admit', { method: 'POST', headers, body: device }).catch(() => null);
   if (!response || response.status >= 500) throw new Error(NoConnection);
   // A site without this route has a relay that anybody may use.
   const isAccepted = response.ok || response.status === 404 || response.status === 405;
-  if (device || !isAccepted) withStorage(storage => storage.removeItem(StorageKey));
+  if (!isAccepted) forgetStoredSecret();
   return isAccepted;
 }
 

@@ -6,7 +6,7 @@ import { showError } from './errors.js';
 import { groupIdOf, invitationIn } from './invitations.js';
 import { Incomplete, join, LinkRefusal } from './joining.js';
 import { nameField, setName } from './names.js';
-import { admitThisDevice, askOperator, mayFound } from './operator.js';
+import { admitThisDevice, askOperator, mayFound, useOperatorLink } from './operator.js';
 import { phraseField } from './phrase.js';
 import { confirmIfPermanent, fetchRules } from './rules-file.js';
 import { relay } from './site.js';
@@ -44,6 +44,7 @@ export async function enter(opening, app) {
   const welcome = new Welcome(starting, app);
   if (expectedGroupId(app.name) === null) welcome.show();
   const groups = await starting;
+  useOperatorLink(groups.hhs);
   const stored = isWelcomeAddress() ? await invitedGroup(groups, invitationIn(location.hash)) : await groups.last();
   const group = stored && !welcome.isBusy ? stored : await welcome.whenEntered(groups);
   groups.remember(group);
