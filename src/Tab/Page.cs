@@ -37,7 +37,8 @@ internal static partial class Page
         if (hasKeyFile) _store!.RecoveryKey = new WorkerKey();
         var journal = _store ?? (IJournal)new MemoryJournal();
         new UserSetting(journal).Recover(Note);
-        _peer = new(journal, PortFrames.ConnectAsync, WebCrypto.VerifyAsync, createLogin: PeerLogin.Create);
+        var environment = PeerEnvironment.Default with { OnGroupGeneration = OnGroupGeneration };
+        _peer = new(journal, PortFrames.ConnectAsync, WebCrypto.VerifyAsync, environment: environment, createLogin: PeerLogin.Create);
         _peer.PeersChanged += () => Tell(PeersChanged, "{}");
         _peer.Logged += Note;
         _peer.Erasing = OnErasing;
@@ -96,6 +97,15 @@ internal static partial class Page
     {
         if (EraseResults(collection, keepsId) is { Length: > 0 } error) throw new JournalException(JournalFault.Full, error);
     }
+
+    private static void OnGroupGeneration(ContentHash group, int? generation)
+    {
+        if (SetGeneration(group.ToString(), generation) is { Length: > 0 } error) throw new JournalException(JournalFault.Full, error);
+    }
+
+    /// <summary>Removes a group's stored screens from the disk if they are of another generation. Returns an error message, or an empty string.</summary>
+    [JSImport("setGeneration", "worker")]
+    private static partial string SetGeneration(string group, int? generation);
 
     /// <summary>Removes a collection's stored results from the disk. Returns an error message, or an empty string on success.</summary>
     [JSImport("eraseResults", "worker")]

@@ -18,6 +18,7 @@ internal sealed class RunningGroup
     private readonly ContentRequests _contents;
     private readonly IReadOnlyList<IGroupRequests> _handlers;
     private (ContentHash Head, ContentHash? Seed, GroupCondition Condition) _shown = (default, null, new());
+    private int? _generation = NotReported;
     private TimeSpan? _timerAt;
     private bool _hasEnded;
     private bool _isStepping;   // It stays true after an exception, whose state must not be saved.
@@ -136,11 +137,22 @@ internal sealed class RunningGroup
             Replica.Advance();
             _eraser.Check();
         }
+        if (advances) ReportGeneration();
         if (advances) ShowChanges();
         _gate.Release();
         _snapshots.Check(Replica, _context.View, _gate.IsIdle);
         ArmTimer();
         _isStepping = false;
+    }
+
+    // This comes before the step's commit, so that no crash leaves the host's copies behind an erasure or a removal.
+    private void ReportGeneration()
+    {
+        if (Host.Setup.OnGroupGeneration is not { } report) return;
+        var dropper = Replica.Parts.Dropper;
+        int? generation = Replica.Own.IsIn && dropper.HasForgotten ? dropper.ForgottenAt?.Number ?? 0 : null;
+        if (generation != _generation) report(Replica.Id, generation);
+        _generation = generation;
     }
 
     private void ShowChanges()
@@ -172,6 +184,7 @@ internal sealed class RunningGroup
     private (GroupWrite, SettledVerdict)? FindFinal(ContentHash id) =>
         Replica.History().Where(each => each.Write.Id == id).Select(each => ((GroupWrite, SettledVerdict)?)each).FirstOrDefault();
 
+    private const int NotReported = -1;
     private static readonly TimeSpan TimerMin = TimeSpan.FromMilliseconds(5);
 
     // Refuses writes while the store takes none.

@@ -100,6 +100,7 @@ internal sealed class OpenObjects(
         NewGroup = environment.NewGroup ?? (host => new GroupMachine(host)),
         IsDiskFull = () => _isDiskFull,
         Scrubber = new(journal, () => loop.Now, (delay, scrub) => loop.Schedule(delay, scrub)),
+        OnGroupGeneration = environment.OnGroupGeneration,
         Clock = environment.Time,
         Snapshots = environment.Snapshots,
         OnAttachmentReferences = id => MayReferenceAttachments?.Invoke(id),
@@ -272,6 +273,7 @@ internal sealed class OpenObjects(
         Close(id, new(RejectCode.Declined, "the object was deleted"));
         return TryStore(() =>
         {
+            environment.OnGroupGeneration?.Invoke(id, null);
             ObjectSettingsCleanup.DeleteBeforeEntries(journal, id);
             Actors.Journal.GroupLogs.DropWithLogs(journal, id);
             AttachmentIndex.Remove(journal, id);

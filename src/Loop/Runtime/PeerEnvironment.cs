@@ -72,6 +72,9 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
     /// <summary>Makes the machine of a group, for tests and for tabs that take turns. Null for the plain machine.</summary>
     public Func<IGroupHost, IGroupMachine>? NewGroup { get; init; }
 
+    /// <inheritdoc cref="ObjectMachineSetup.OnGroupGeneration"/>
+    public Action<ContentHash, int?>? OnGroupGeneration { get; init; }
+
     /// <inheritdoc cref="AttachmentManagerSetup.IsShared"/>
     public bool IsStoreShared { get; init; }
 

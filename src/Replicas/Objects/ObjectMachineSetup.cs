@@ -52,6 +52,13 @@ internal sealed record ObjectMachineSetup(IForeignObjects Foreign, SecretKey Ide
     /// <summary>Scrubs the store after a group has forgotten. It must be set together with <see cref="NewGroup"/>.</summary>
     public StoreScrubber? Scrubber { get; init; }
 
+    /// <summary>Gets a group's id and generation when the group is loaded, and before each commit that changes the generation. Optional.</summary>
+    /// <remarks>
+    /// Each erasure begins a new generation, so the host must then delete its own copies of the items, such as a page's stored screen.
+    /// The generation is null while the host may keep none: during an erasure, and while this device is no member.
+    /// </remarks>
+    public Action<ContentHash, int?>? OnGroupGeneration { get; init; }
+
     /// <summary>The wall clock.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 

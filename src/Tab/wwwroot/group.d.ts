@@ -118,6 +118,13 @@ export interface Group extends Pick<Space, 'explain' | 'hasRules' | 'map' | 'rul
   status(): Promise<GroupStatus>;
   /** The result of `status`, now and after each change. Use it to learn that you were removed. */
   watchStatus(options?: { signal?: AbortSignal }): AsyncIterable<GroupStatus>;
+  /**
+   * Runs `draw`, and stores the JSON that it returns, so that `storedScreen` can give it to the next visit. `undefined` deletes the screen of that key.
+   * A sign-out, your removal, a drop and an erasure delete the group's screens. **Read the items inside `draw`**, so that a late screen cannot outlast those.
+   * `draw` gets a number that changes with each erasure, by which you can delete other copies. It is `null` while the group permits no copy.
+   * Nothing is stored with a login, without OPFS, or above 256 KiB. The call fails only if `draw` does.
+   */
+  storeScreen(key: string, draw: (generation: number | null) => unknown): Promise<void>;
   /** Waits until the group can be read, after `hhs.join`. An invitation that is used up is refused. */
   whenHere(): Promise<this>;
   /** Waits as `whenHere` does, and until all is here that the connected peers have. Without a peer it waits for one. */

@@ -2,6 +2,7 @@
 
 import { HhsError } from './link.js';
 import { RuledSpace, textOf } from './ruled.js';
+import { storeScreen } from './stored-screen.js';
 
 /**
  * @typedef {import('./hhs.js').SpaceTransaction} SpaceTransaction
@@ -10,6 +11,7 @@ import { RuledSpace, textOf } from './ruled.js';
 
 /** The peer presents a group's items as a space with rules. This class offers those calls of that space which a group has. */
 export class Group {
+  #link;
   #space;
 
   /**
@@ -17,6 +19,7 @@ export class Group {
    * @param {{ id: string, name: string | null, me: string }} told
    */
   constructor(link, { id, name, me }) {
+    this.#link = link;
     this.#space = new RuledSpace(link, /** @type {any} */ ({ id, name, type: 'group' }));
     this.id = id;
     this.name = name ?? null;
@@ -116,6 +119,12 @@ export class Group {
 
   /** @param {(state: object) => void} report */
   onSync(report) { return this.#space.onSync(report); }
+
+  /**
+   * @param {string} key
+   * @param {(generation: number | null) => unknown} draw
+   */
+  storeScreen(key, draw) { return storeScreen(this.#link, this.id, key, draw); }
 
   whenSynced() { return this.#space.whenSynced(); }
 

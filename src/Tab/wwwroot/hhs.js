@@ -1,6 +1,7 @@
 // Replicated data in a web page: kept by the browser, written offline, synced with peers that nobody has to trust. Types: hhs.d.ts.
 
 import { Attachments, setFetchMax } from './attachments.js';
+import { isReleaseCached, keepRelease } from './cached-release.js';
 import { checkedOptions, checkForFamily, checkForServer } from './create-options.js';
 import { MapFamily } from './family.js';
 import { Group, groupArguments, knownOptions } from './group.js';
@@ -28,6 +29,7 @@ import './unread.js';
 
 export { live } from './live.js';
 export { isCurrent } from './stored-results.js';
+export { storedScreen } from './stored-screen.js';
 export { HhsError, ReplicatedObject };
 
 // objects.js cannot import these classes, because they need map.js, which imports objects.js.
@@ -44,7 +46,7 @@ export async function open({
   if (typeof storedResults !== 'boolean') throw new HhsError('InvalidOperation', "'storedResults' must be true or false");
   if (storedResults && !server) throw new HhsError('InvalidOperation', "'storedResults' needs a 'server'");
   const login = server ? new Login(server, token, requireLogin, verifyAllSignatures) : null, from = folder(runtime ?? login?.runtime);
-  const refreshed = refresh(from, storedResults ? ['results-file.js'] : []);
+  const refreshed = isReleaseCached() ? Promise.resolve() : refresh(from, storedResults ? ['results-file.js'] : []);
   const [why, ofUser] = await Promise.all([whyNothingIsKept(keep), login?.findStore()]);
   const usesResults = storedResults && !why, lastVisit = usesResults ? await readResults(ofUser) : undefined;
   if (!lastVisit) await refreshed;
@@ -91,12 +93,14 @@ async function start(link, login, { fetchMax, peers, via }) {
 performance.setResourceTimingBufferSize?.(10_000);
 
 /** Lets this page open without a network from now on. Done when all its files are kept. */
-export async function keepOffline({ runtime, server } = {}) {
+export async function keepOffline({ runtime, server, cacheFirst = false } = {}) {
+  if (cacheFirst && server) throw new HhsError('InvalidOperation', "'cacheFirst' does not work with a 'server'");
   const served = runtime ? undefined : server && new Login(server).runtime, from = folder(runtime ?? served);
   // MapHhs lets the worker serve folders above its own: here the nearest one that has this page, too.
   let above = new URL(served ? '..' : '.', from);
   while (served && !location.pathname.startsWith(above.pathname)) above = new URL('..', above);
   if (!('serviceWorker' in navigator)) throw new HhsError('Unsupported', 'this browser keeps no sites for offline use, or not this one: that takes https or localhost');
+  if (cacheFirst) return keepRelease(from).catch(failure => { throw new HhsError('NotStored', failure.message); });
   const register = async () => {
     // On a silent network, register() would queue behind the browser's own check for an update, which has no timeout.
     const script = new URL('offline.js', from), known = await navigator.serviceWorker.getRegistration(above);

@@ -1,6 +1,7 @@
 // How a page talks to the peer, which runs in a worker: of this page, or of another tab.
 
 import { AddBatch } from './add-batch.js';
+import { isReleaseCached } from './cached-release.js';
 import { bounded } from './unread.js';
 
 /** Something was refused, or cannot be done. */
@@ -360,7 +361,7 @@ export class PeerWorker {
   }
 
   open(how) {
-    this.send({ start: { ...how, isWatched: !!this.#onLoading } });
+    this.send({ start: { ...how, isWatched: !!this.#onLoading, isCached: isReleaseCached() } });
     return this.#opened;
   }
 

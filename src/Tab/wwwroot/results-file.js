@@ -8,7 +8,7 @@ const WriteDelayMs = 100, RetryMs = 50, OpenAttempts = 20, RemoveMs = 2000;
 
 /**
  * @typedef {{ key: string, name: string, json: string, bytes: number, isHandle: boolean, isState?: boolean }} Entry
- *   A view's result, a collection's sync state, or a collection's id and kind. The `name` of a family ends with a slash.
+ *   A view's result, a group's screen, a collection's sync state, or a collection's id and kind. The `name` of a family ends with a slash.
  * @typedef {{ identity: { keyId: string }, idempotent: string[] }} StoreInfo
  * @typedef {{ name: string, isState?: boolean, onExpired: () => void }} Ticket
  * @typedef {object} SyncHandle
@@ -105,6 +105,13 @@ export class ResultsFile {
   }
 
   /**
+   * @param {string} group The id by which `erase` finds the screen.
+   * @param {string} key
+   * @param {string} [json] Without it, the screen goes.
+   */
+  saveScreen(group, key, json) { this.#put({ key, name: group, isHandle: false }, json); }
+
+  /**
    * Runs a call of a page. It stores the answers that open a collection or family, and erases everything after a sign-out.
    * @param {string} call
    * @param {string} args
@@ -115,7 +122,7 @@ export class ResultsFile {
     if (call === 'family.open') return this.#saveHandle(`${JSON.parse(args).family}/`, run);
     if (this.#isWrite(call, args)) return this.#runWrite(run);
     const answer = await run();
-    if (call === 'login.signOut' && answer[0] === '+') {
+    if (call.endsWith('.signOut') && answer[0] === '+') {
       this.#isSignedOut = this.#isDirty = true;
       this.#entries.clear();
       this.write();

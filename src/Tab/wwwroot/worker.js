@@ -10,6 +10,8 @@ const unsentWarnings = [];   // the latest ones, until a page listens
 const UnsentWarningsMax = 32;
 let storage = opfs;   // or an IndexedDbStore
 let results, resultsPrefix, identity;   // the ResultsFile, if a page has asked for one; only a store in OPFS has a prefix for it
+/** @type {Map<string, number>} The generation of each group whose screens may be stored. Each erasure begins a new one. */
+const generations = new Map();
 let idempotent;   // the names of the calls that may be repeated; set when the peer has started
 let page, started, login, serverAddress, onLogin, last = 0;
 let lastCheck = 'unanswered';   // the result of the page's last request to the app's server: a key of LoginTroubles
@@ -24,15 +26,17 @@ onmessage = async ({ data }) => {
   try {
     if (data.load) return postMessage({ loaded: await load().catch(failure => `${failure}`) });   // whoever needs it hears why not
     if (data.start) started = Promise.race([crash(), start(data.start)]);
-    if (data.call === 'results.start') started = started.then(startResults);   // later messages wait, to keep their order
+    if (data.call === 'results.start' || data.call === 'results.saveScreen') started = started.then(startResults);   // later messages wait, to keep their order
     await started;
     if (data.call === 'login.begin') data.args = takeLogin(JSON.parse(data.args));
     if (data.call === 'login.token') {
       takeLogin({ ...login, ...JSON.parse(data.args) });
       postMessage({ tab, n, answer: '+{}' });
     }
+    else if (data.call === 'results.generation') postMessage({ tab, n, answer: `+${generations.get(JSON.parse(data.args).group) ?? null}` });
     else if (data.call?.startsWith('results.')) {
       if (data.call === 'results.save') results?.save(JSON.parse(data.args));
+      if (data.call === 'results.saveScreen') saveScreen(JSON.parse(data.args));
       postMessage({ tab, n, answer: '+{}' });
     }
     else if (data.call) {
@@ -238,6 +242,24 @@ function eraseResults(name, keepsId) {
   }
 }
 
+/**
+ * Returns an error, or the empty string.
+ * @param {string} group
+ * @param {number | null} generation
+ */
+function setGeneration(group, generation) {
+  const mustErase = generation === null || generation !== (generations.get(group) ?? generation);
+  generations.delete(group);
+  const error = mustErase ? eraseResults(group, true) : '';
+  if (generation !== null && error === '') generations.set(group, generation);
+  return error;
+}
+
+// A screen that was begun before an erasure may arrive after it. With a login, only the server can permit a stored result.
+function saveScreen({ group, generation, key, json }) {
+  if (generations.get(group) === generation && !serverAddress) results?.saveScreen(group, key, json);
+}
+
 // Fails the pending writes, and has the page start a new worker. The page sends idempotent calls again by itself.
 function onCommitFailed({ reason, firstLost, isRepeated }) {
   console.info(`hhs: ${reason}`);
@@ -264,12 +286,14 @@ async function watched(url, integrity) {
   return answer;
 }
 
-async function start({ store, notKept, isWatched, ...how }) {
-  if (isWatched) dotnet.withResourceLoader((type, name, url, integrity) => type === 'dotnetjs' ? null : watched(url, integrity));
+async function start({ store, notKept, isWatched, isCached, ...how }) {
+  // The service worker has checked the files of a cached release, and they come too quickly for a progress bar.
+  if (isCached) dotnet.withResourceLoader((type, name, url) => type === 'dotnetjs' ? null : fetch(url));
+  else if (isWatched) dotnet.withResourceLoader((type, name, url, integrity) => type === 'dotnetjs' ? null : watched(url, integrity));
   // What runs often is compiled. That costs more than it gains as early as the runtime begins with it: a first sync took a third more of the processor.
   const made = dotnet.withRuntimeOptions(['--jiterpreter-minimum-trace-hit-count=20000']).create();
   const [runtime, why] = await Promise.race([Promise.all([made, notKept ?? openStoreWithResults(store, how)]), broken]);
-  runtime.setModuleImports('worker', { tell, eraseResults, note: warn });
+  runtime.setModuleImports('worker', { tell, eraseResults, setGeneration, note: warn });
   runtime.setModuleImports('file', storage.calls);
   runtime.setModuleImports('crypto', cryptoCalls(runtime));
   runtime.setModuleImports('blobs', blobCalls);

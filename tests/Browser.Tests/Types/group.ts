@@ -1,5 +1,5 @@
 // The types of a group.
-import { open, type Group, type GroupStatus, type RuledGroup } from '../../../src/Tab/wwwroot/hhs.js';
+import { keepOffline, open, storedScreen, type Group, type GroupStatus, type RuledGroup } from '../../../src/Tab/wwwroot/hhs.js';
 import { useAll, useGroupStatus, useIsFinal, useMembers, usePresence, useReview, useSync } from '../../../src/Tab/wwwroot/react.js';
 
 type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false;
@@ -22,6 +22,9 @@ await club.setRight(club.me, 'own', { words: '' });
 typeOf(await club.forget()).is<string[]>();
 await club.takeOver({ sealer: '', words: '' });
 typeOf(await hhs.upgrade<typeof rules>('club')).is<typeof club>();
+await club.storeScreen('seats', async () => [...await seats.all()]);
+typeOf(await storedScreen<[string, Seat][]>('club', 'seats')).is<[string, Seat][] | undefined>();
+await keepOffline({ cacheFirst: true });
 for await (const [lost] of club.watchReview()) typeOf(lost.do![0][0]).is<'Seats'>();
 
 typeOf(useAll(seats)).is<Map<string, Seat> | undefined>();

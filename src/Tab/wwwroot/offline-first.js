@@ -1,0 +1,171 @@
+// A service worker that serves the site from a complete cached release, without asking the server. A page asks for it by keepOffline({ cacheFirst: true }).
+//
+// release.json lists a release's files with their hashes. Each release has a cache of its own, which gets that list last.
+// So a cache with the list is whole, and a download that breaks off changes nothing. Source: docs/platforms/browser.md#start-from-the-cache.
+
+/**
+ * @typedef {{ name: string, cache: Cache, text: string, files: Map<string, string>, checkFirst: boolean }} Release `files` has the hash of each URL.
+ * @typedef {Event & { waitUntil(work: Promise<unknown>): void }} WorkerEvent
+ * @typedef {WorkerEvent & { request: Request, clientId: string, resultingClientId: string, respondWith(answer: Promise<Response>): void }} RequestEvent
+ */
+
+/** @type {{ skipWaiting(): Promise<void>, clients: { claim(): Promise<void> }, addEventListener(type: string, listener: (event: any) => void): void }} */
+const serviceWorker = /** @type {any} */ (self);
+const listUrl = new URL('release.json', location.href).href;
+const cachePrefix = `hhs release ${listUrl} `;
+const ListMs = 4000, ReloadMs = 30_000, DownloadMs = 240_000, IdleMs = 20_000;
+const PinsMax = 64;
+const Gone = '';
+
+/** @type {Promise<Release | undefined> | undefined} */
+let newest;
+/** @type {Map<string, Promise<Release | undefined>>} The release with which each page or worker has begun, so that it does not get a mixture. */
+const pins = new Map();
+let checks = 0;
+
+serviceWorker.addEventListener('install', (/** @type {WorkerEvent} */ event) => event.waitUntil(update().then(() => serviceWorker.skipWaiting())));
+
+serviceWorker.addEventListener('activate', (/** @type {WorkerEvent} */ event) => {
+  newest = undefined;   // the worker before this one may have cached another
+  event.waitUntil(serviceWorker.clients.claim());
+});
+
+serviceWorker.addEventListener('message', (/** @type {WorkerEvent & MessageEvent} */ event) => {
+  event.waitUntil(update().then(() => '', String).then(trouble => event.ports[0].postMessage(trouble)));
+});
+
+serviceWorker.addEventListener('fetch', (/** @type {RequestEvent} */ event) => {
+  const { method, mode, url, cache } = event.request;
+  if (method !== 'GET' || new URL(url).origin !== location.origin) return;
+  const asksForServer = !event.request.destination && !url.endsWith('.js') && ['no-cache', 'no-store', 'reload'].includes(cache);
+  if (!asksForServer) event.respondWith(mode === 'navigate' ? servePage(event) : serveFile(event, url));
+});
+
+/** @param {RequestEvent} event */
+async function servePage(event) {
+  const isReload = ['no-cache', 'reload'].includes(event.request.cache);
+  if (isReload || (await findNewest())?.checkFirst) {
+    const updating = update().catch(() => {});
+    event.waitUntil(updating);
+    await Promise.race([updating, delay(ReloadMs)]);
+  } else {
+    event.waitUntil(updateLater());
+  }
+  return serveFile(event, event.request.url.split(/[?#]/)[0]);
+}
+
+/**
+ * @param {RequestEvent} event
+ * @param {string} url
+ */
+async function serveFile({ request, clientId, resultingClientId }, url) {
+  const chosen = (request.mode !== 'navigate' && pins.get(clientId)) || findNewest();
+  if (resultingClientId) pins.set(resultingClientId, chosen);
+  if (pins.size > PinsMax) pins.delete([...pins.keys()][0]);
+  const release = await chosen;
+  const cached = release?.files.has(url) && await release.cache.match(url, { ignoreVary: true }).catch(() => undefined);
+  return cached || fetch(request);
+}
+
+// A page asks for the update once it has started. A broken release never does, and must be replaced too.
+async function updateLater() {
+  const before = checks;
+  await delay(IdleMs);
+  if (checks === before) await update().catch(() => {});
+}
+
+/** @returns {Promise<Release | undefined>} */
+function findNewest() {
+  return newest ??= readNewest().catch(() => undefined);
+}
+
+async function readNewest() {
+  for (const name of (await cacheNames()).reverse()) {
+    const cache = await caches.open(name), list = await cache.match(listUrl);
+    if (list) return releaseOf(name, cache, await list.text());
+  }
+  return undefined;
+}
+
+/**
+ * @param {string} name
+ * @param {Cache} cache
+ * @param {string} text
+ * @returns {Release}
+ */
+function releaseOf(name, cache, text) {
+  const { files, checkFirst } = JSON.parse(text);
+  const hashes = new Map(Object.entries(files).map(([path, hash]) => [new URL(path, listUrl).href, String(hash)]));
+  return { name, cache, text, files: hashes, checkFirst: checkFirst === true };
+}
+
+// The lock also covers a newer script, which installs itself while this one runs.
+async function update() {
+  checks++;
+  const text = await fetchList();
+  await navigator.locks.request(cachePrefix, async () => {
+    if (text === Gone) await deleteCaches();
+    const before = await readNewest();
+    newest = Promise.resolve(before);
+    if (text === Gone) throw new Error(`${listUrl} is not there`);
+    if (text === null && !before) throw new Error(`${listUrl} cannot be fetched`);
+    if (text === null || (text === before?.text && await isWhole(before))) return;
+    newest = Promise.resolve(await download(text, before));
+  });
+}
+
+/** Returns null without a network, or if a portal or a maintenance page answers. A site that has no list any more must not stay cached for ever. */
+async function fetchList() {
+  try {
+    const answer = await fetch(listUrl, { cache: 'no-cache', signal: AbortSignal.timeout(ListMs) });
+    if (answer.status === 404) return Gone;
+    const text = await answer.text();
+    return answer.ok && JSON.parse(text).files ? text : null;
+  } catch {
+    return null;
+  }
+}
+
+/** @param {Release} release */
+const isWhole = async ({ cache, files }) => (await cache.keys()).length > files.size;
+
+/**
+ * The release before stays, because open pages may still load its files.
+ * @param {string} text
+ * @param {Release | undefined} before
+ */
+async function download(text, before) {
+  await deleteCaches(before?.name);
+  const name = cachePrefix + crypto.randomUUID(), release = releaseOf(name, await caches.open(name), text);
+  const signal = AbortSignal.timeout(DownloadMs);
+  await Promise.all([...release.files].map(async ([url, hash]) => {
+    const unchanged = before?.files.get(url) === hash && await before.cache.match(url, { ignoreVary: true });
+    await release.cache.put(url, unchanged || await fetchChecked(url, hash, signal));
+  }));
+  await release.cache.put(listUrl, new Response(text));
+  return release;
+}
+
+/**
+ * The browser's own cache mostly has the file from the page's first visit. The hash tells whether that copy is the right one.
+ * @param {string} url
+ * @param {string} integrity
+ * @param {AbortSignal} signal
+ */
+async function fetchChecked(url, integrity, signal) {
+  const attempt = (/** @type {RequestCache} */ cache) => fetch(url, { cache, integrity, signal, redirect: 'error' });
+  const answer = await attempt('force-cache').catch(() => attempt('reload')).catch(() => null);
+  if (!answer?.ok) throw new Error(`${url} cannot be fetched, or does not have the hash that release.json gives`);
+  return answer;
+}
+
+/** @param {string} [kept] */
+async function deleteCaches(kept) {
+  for (const name of await cacheNames()) if (name !== kept) await caches.delete(name);
+}
+
+/** The oldest comes first. */
+const cacheNames = async () => (await caches.keys()).filter(name => name.startsWith(cachePrefix));
+
+/** @param {number} ms */
+const delay = ms => new Promise(next => setTimeout(next, ms));
