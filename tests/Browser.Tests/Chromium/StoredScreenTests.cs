@@ -68,7 +68,7 @@ public sealed class StoredScreenTests(ChromiumFixture chromium) : IClassFixture<
         await InPageAsync(page, "await club.storeScreen('posts', generation => same(generation, null));");
 
         await InPageAsync(page, $"window.club = await device.group('own', {{ rules: {Rules} }});");
-        await GoesAsync(page, "a drop", () => InPageAsync(page, "await club.map('Posts').drop();"));
+        await GoesAsync(page, "a drop", () => InPageAsync(page, "await club.map('Posts').place.space.drop();"));   // A page's group has no such call.
         await InPageAsync(page, $"window.club = await device.group('last', {{ rules: {Rules} }});");
         await GoesAsync(page, "a sign-out", () => InPageAsync(page, "await device.signOut({ lose: true });"));
     }
@@ -161,9 +161,10 @@ public sealed class StoredScreenTests(ChromiumFixture chromium) : IClassFixture<
         // The worker writes all screens together, so the late one would be on the disk no later than that of another group.
         await InPageAsync(page, $$"""
             await arrive('{{text}}');
-            const other = await (await hhs.open({ store: 'club' })).group('other', { rules: {{Rules}} });
+            const second = await hhs.open({ store: 'club' }), other = await second.group('other', { rules: {{Rules}} });
             await other.storeScreen('other', () => '{{cause}}');
             await until(async () => await stored('other') === '{{cause}}');
+            await second.close();
             """);
         Assert.False(_profile.Contains(text));
     }

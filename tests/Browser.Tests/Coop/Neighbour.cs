@@ -144,9 +144,9 @@ internal sealed class Neighbour(IPage page)
         return await page.EvaluateExpressionAsync<string>("document.querySelector('[readonly]').value");
     }
 
-    // The service worker keeps the runtime's loader last.
+    // The service worker takes over only with a whole release.
     public Task WhenAppIsKeptAsync() =>
-        Eventually.Holds(() => page.EvaluateExpressionAsync<bool>("caches.match('/_framework/dotnet.js').then(Boolean)"), "the app is kept");
+        Eventually.Holds(() => page.EvaluateExpressionAsync<bool>("navigator.serviceWorker.controller !== null"), "the app is kept");
 
     public async Task ReconnectAsync()
     {

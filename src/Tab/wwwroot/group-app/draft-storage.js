@@ -70,17 +70,20 @@ export async function dropSettledDrafts({ space }) {
 export function deleteDrafts() {
   attempt(() => {
     for (const storage of [sessionStorage, localStorage]) {
-      for (const key of Object.keys(storage).filter(one => one.startsWith(Unsent) || one.startsWith(Sent))) storage.removeItem(key);
+      for (const key of draftKeys(storage)) storage.removeItem(key);
     }
   });
 }
+
+/** @param {Storage} storage */
+export const draftKeys = storage => Object.keys(storage).filter(key => key.startsWith(Unsent) || key.startsWith(Sent));
 
 /**
  * The storage throws if it is blocked or full. Forms still work then.
  * @template T
  * @param {() => T} work
  */
-function attempt(work) {
+export function attempt(work) {
   try {
     return work();
   } catch {

@@ -13,12 +13,19 @@ let drawing = Promise.resolve();
 let isRequested = false;
 let isUserWaiting = false;
 let skipped = 0;
+/** @type {(() => void)[]} */
+const afterNext = [];
 
 /** @param {() => Promise<HTMLElement>} next Returns an element whose children are the whole page. */
 export function show(next) {
   view = next;
   isUserWaiting = true;
   redraw();
+}
+
+/** @param {() => void} work Runs once, when the next drawing is in the page. */
+export function afterDrawing(work) {
+  afterNext.push(work);
 }
 
 export function redraw() {
@@ -40,4 +47,5 @@ async function draw() {
   }
   skipped = 0;
   patchPage(root, wanted);
+  for (const work of afterNext.splice(0)) work();
 }

@@ -1,15 +1,17 @@
 // Opens the store and the group, and draws the page again after each change.
-import { keepOffline, open } from '../hhs.js';
-import relay from '../relay.js';
+import { open } from '../hhs.js';
 import { nameThisDevice } from './devices.js';
 import { deleteDrafts } from './drafts.js';
 import { redraw, show } from './drawing.js';
-import { messageOf, showError, showStartStatus } from './errors.js';
+import { showError, showStartStatus } from './errors.js';
 import { Group } from './group.js';
+import { drawAndStore, showLastScreen } from './last-screen.js';
 import { page } from './page.js';
+import { keepRelease } from './release.js';
+import { relay, title } from './site.js';
 import { askForPersistence } from './storage.js';
 import { addWarning } from './troubles.js';
-import { enter, isWelcomeAddress } from './welcome.js';
+import { enter, expectedGroupId, isWelcomeAddress } from './welcome.js';
 
 /** @import { Child } from './dom.js' */
 /** @import { Operation } from './group.js' */
@@ -30,11 +32,10 @@ const RefreshMs = 30_000;
 
 /**
  * Runs the app. It needs `rules.json` beside the page, with the map `People`.
- * @param {App} app
+ * @param {Omit<App, 'title'>} app
  */
 export function start(app) {
-  document.title = app.title;
-  run(app).catch(failure => {
+  run({ ...app, title }).catch(failure => {
     showStartStatus('The app cannot start.');
     showError(failure);
   });
@@ -42,26 +43,17 @@ export function start(app) {
 
 /** @param {App} app */
 async function run(app) {
-  const hhs = await open({
-    store: app.name,
-    peers: [relay],
-    fetchMax: 0,   // a file is downloaded only when a screen shows it
-    onLoading: part => showStartStatus(`Starting… ${Math.round(100 * part)}%`),
-  });
-  keepOffline().catch(failure => addWarning(`This page may not open offline: ${messageOf(failure)}`));
-  hhs.onCleared(() => location.reload());
-  hhs.onSignedOut(() => {
-    deleteDrafts();
-    location.replace(location.pathname);
-  });
-  hhs.onWarning(addWarning);
-  hhs.onPeers(redraw);
+  const groupId = expectedGroupId(app.name);
+  if (groupId) await showLastScreen(app, groupId);   // first, because the runtime's start would delay it
   addEventListener('hashchange', redraw);
   addEventListener('focus', redraw);   // another tab may have joined, or deleted the phrase
   setInterval(() => document.hidden || redraw(), RefreshMs);
 
-  const group = new Group(hhs, await enter(hhs, app));
-  const view = () => group.refresh().then(() => page(group, app));
+  const opening = openStore(app.name);
+  const space = await enter(opening, app);
+  const hhs = await opening;
+  const group = new Group(hhs, space);
+  const view = () => drawAndStore(group, app, () => group.refresh().then(() => page(group, app)));
   show(view);
   addEventListener('hashchange', () => {
     if (isWelcomeAddress()) return location.reload();
@@ -71,4 +63,24 @@ async function run(app) {
   askForPersistence();
   nameThisDevice(hhs).catch(console.warn);   // the list of devices also works without names
   await group.follow(redraw);
+}
+
+/** @param {string} store */
+async function openStore(store) {
+  const hhs = await open({
+    store,
+    peers: [relay],
+    fetchMax: 0,   // a file is downloaded only when a screen shows it
+    onLoading: part => showStartStatus(`Starting… ${Math.round(100 * part)}%`),
+  });
+  keepRelease().catch(failure => addWarning(`This page may not open offline: ${failure}`));
+  hhs.onCleared(() => location.reload());
+  hhs.onSignedOut(() => {
+    deleteDrafts();
+    location.replace(location.pathname);
+  });
+  hhs.objects().then(objects => objects.length > 0 || deleteDrafts(), console.warn);   // the page may have ended during a sign-out
+  hhs.onWarning(addWarning);
+  hhs.onPeers(redraw);
+  return hhs;
 }
