@@ -13,6 +13,7 @@ using Hhs.Bench.Mutations;
 using Hhs.Bench.Parts;
 using Hhs.Bench.Peers;
 using Hhs.Bench.Privacy;
+using Hhs.Bench.ReturnVisit;
 using Hhs.Bench.RuledSpaces;
 using Hhs.Bench.Runner;
 using Hhs.Bench.Soak;
@@ -145,6 +146,8 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
             a => GroupAimsScenario.RunAsync(output, new(a.Int("POSTS"), a.Int("MEMBERS"), a.Int("ONLINE"), a.Int("WRITES"), a.Int("ROUNDS"), a.Rest))),
         new("group-newcomer POSTS=20000 MEMBERS=60 SINCE=500 ROUNDS=3 ROW-OR-OPTION...", "A group's first sync, beside ten posts, Jazz and a space.",
             a => NewcomerScenario.RunAsync(output, new(a.Int("POSTS"), a.Int("MEMBERS"), a.Int("SINCE"), a.Int("ROUNDS"), a.Rest))),
+        new("return-visit POSTS=2000 ROUNDS=5 OPTION...", "A return visit to the template, beside plain HTML, the previous release and Jazz.",
+            a => ReturnVisitScenario.RunAsync(output, a.Int("POSTS"), a.Int("ROUNDS"), a.Rest)),
         new("group-years MEMBERS=200 DEPARTURES=1000 TRANSACTIONS=100000 ITEMS=5000", "A group after ten years, beside a fresh one.",
             a => TenYearsScenario.RunAsync(output, a.Int("MEMBERS"), a.Int("DEPARTURES"), a.Int("TRANSACTIONS"), a.Int("ITEMS"))),
         new("crowd MEMBERS=60 FOUNDER=away PEERS-MAX=0", "The bytes of a group whose guests join by one link. The founder is 'away' or 'online'.",

@@ -12,10 +12,10 @@ const crypto = await WasmCrypto.create()
 
 /**
  * Writes each post as a private transaction, and returns the invitation for jazz-page.mjs.
- * @param {{ posts: Record<string, object> }} question
+ * @param {{ posts: Record<string, object>, page?: string }} question `page` is the site's HTML.
  */
-export async function found ({ posts }) {
-  const port = await listen()
+export async function found ({ posts, page = '<!DOCTYPE html>' }) {
+  const port = await listen(page)
   const server = createWebSocketPeer({ id: 'server', role: 'server', expectPings: false, websocket: new WebSocket(`ws://127.0.0.1:${port}`) })
   const { node } = await LocalNode.withNewlyCreatedAccount({ creationProps: { name: 'founder' }, peers: [server], crypto })
   const group = node.createGroup()
@@ -29,11 +29,12 @@ export async function found ({ posts }) {
   return { port, map: map.id, group: group.id, secret }
 }
 
-async function listen () {
+/** @param {string} page */
+async function listen (page) {
   const { outputFiles } = await build({ entryPoints: ['jazz-page.mjs'], bundle: true, minify: true, format: 'esm', write: false })
   const http = createServer((request, response) => request.url === '/group-page.mjs'
     ? response.writeHead(200, { 'content-type': 'text/javascript', 'cache-control': 'max-age=3600' }).end(outputFiles[0].contents)
-    : response.writeHead(200, { 'content-type': 'text/html' }).end('<!DOCTYPE html>'))
+    : response.writeHead(200, { 'content-type': 'text/html' }).end(page))
   await once(http.listen(0, '127.0.0.1'), 'listening')
 
   const secret = crypto.newRandomAgentSecret()

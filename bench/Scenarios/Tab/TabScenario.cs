@@ -127,7 +127,7 @@ internal static class TabScenario
         while (!changes.Current.Added.Any(added => added.Equals((Literal)element)));
     }
 
-    private const string Chromium = "/usr/bin/chromium";
+    public const string Chromium = "/usr/bin/chromium";
     private const int Rounds = 3;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 }

@@ -1,0 +1,153 @@
+using System.Text.Json.Nodes;
+using Hhs.Bench.Peers;
+using Hhs.Bench.RuledSpaces;
+using Hhs.Browser.Tests;
+
+namespace Hhs.Bench.ReturnVisit;
+
+/// <summary>Measures a member's later visit to the template. See bench/README.md#a-return-visit.</summary>
+internal sealed class ReturnVisitScenario(TextWriter output, string folder, VisitTimer timer, JsonObject posts, int rounds)
+{
+    private readonly Side _online = new(), _offline = new(), _released = new();
+    private readonly Figures _plain = new(), _jazz = new();
+
+    public static async Task<int> RunAsync(TextWriter output, int posts, int rounds, string[] options)
+    {
+        bool isAlone = options is ["--alone"];
+        if (FindError(options, isAlone) is { } error)
+        {
+            Console.Error.WriteLine(error);
+            return 2;
+        }
+        var folder = Directory.CreateTempSubdirectory("hhs-bench-");
+        try
+        {
+            await using var timer = new VisitTimer(folder.FullName);
+            await timer.StartAsync();
+            var scenario = new ReturnVisitScenario(output, folder.FullName, timer, MakePosts(posts), rounds);
+            await scenario.MeasureOursAsync();
+            if (!isAlone) await scenario.MeasureReleasedAsync();
+            if (!isAlone) await scenario.MeasureJazzAsync();
+            scenario.Print();
+            return 0;
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    private static string? FindError(string[] options, bool isAlone)
+    {
+        if (!isAlone && options.Length > 0) return "the only option is --alone";
+        return isAlone || Directory.Exists(PreviousRelease.PageFiles) ? null : "the previous release is missing: run .ci/released, or pass --alone";
+    }
+
+    private static JsonObject MakePosts(int count)
+    {
+        var random = new Random(1);
+        string Text() => string.Join(' ', Enumerable.Range(0, 24).Select(_ => random.GetString("abcdefghijklmnopqrstuvwxyz", 7)));
+        JsonNode Post(int number) => new JsonObject { ["at"] = 1_700_000_000_000 + 1000L * number, ["text"] = Text() };
+        return new(Enumerable.Range(0, count).Select(number => KeyValuePair.Create($"{number}", (JsonNode?)Post(number))));
+    }
+
+    private async Task MeasureOursAsync()
+    {
+        await using var site = new TemplateSite("ours", folder, timer);
+        await site.StartAsync(posts.ToJsonString());
+        await JoinAsync(site);
+        string plain = await WritePlainPageAsync();
+        await timer.VisitAsync("plain", plain, "content");
+        for (int round = 0; round < rounds; round++)
+        {
+            _plain.Add((await timer.VisitAsync("plain", plain, "content"))["content"].Milliseconds);
+            await ReturnAsync(site, _online);
+        }
+        await site.DisposeAsync();
+        for (int round = 0; round < rounds; round++) await ReturnAsync(site, _offline, isOnline: false);
+    }
+
+    private async Task MeasureReleasedAsync()
+    {
+        await using var site = new TemplateSite("released", folder, timer);
+        await site.StartReleasedAsync(posts.ToJsonString());
+        await JoinAsync(site);
+        for (int round = 0; round < rounds; round++) await ReturnAsync(site, _released);
+    }
+
+    private async Task MeasureJazzAsync()
+    {
+        if (await Library.InstallAsync(output) is { } why) throw new InvalidOperationException($"Jazz could not be installed: {why}");
+        using var jazz = new Library("jazz");
+        var invitation = await jazz.AskAsync("found", ("posts", posts), ("page", $$"""
+            <!DOCTYPE html><link rel="icon" href="data:,"><script type="module">{{timer.Script("visit-probe.mjs")}}
+            import { visitMap } from './group-page.mjs'
+            const finish = await visitMap(location.hash ? 'Join' : 'Next', decodeURIComponent(location.hash.slice(1)))
+            mark('content')
+            if (location.hash) await finish()
+            mark('done')
+            </script>
+            """));
+        string address = $"http://127.0.0.1:{invitation["port"]}/";
+        await timer.VisitAsync("Jazz", $"{address}#{Uri.EscapeDataString(invitation.ToJsonString())}", "done");
+        await timer.VisitAsync("Jazz", address, "done");
+        for (int round = 0; round < rounds; round++) _jazz.Add((await timer.VisitAsync("Jazz", address, "done"))["content"].Milliseconds);
+    }
+
+    private async Task JoinAsync(TemplateSite site)
+    {
+        var founded = await timer.VisitAsync($"{site.Name}, founder", $"{site.Address}found.html", "invitation");
+        await timer.VisitAsync(site.Name, $"{site.Address}#join={founded["invitation"].Text}", "write", LateWork);
+        await timer.VisitAsync(site.Name, site.Address, "write");
+    }
+
+    private async Task ReturnAsync(TemplateSite site, Side side, bool isOnline = true)
+    {
+        site.TakeRequests();
+        var marks = await timer.VisitAsync(site.Name, site.Address, "write", isOnline ? LateWork : default);
+        var (content, write, requests) = (marks["content"].Milliseconds, marks["write"].Milliseconds, site.TakeRequests() + (isOnline ? WebSockets : 0));
+        output.WriteLine($"{site.Name}, {(isOnline ? "online" : "offline")}: content {content:0} ms, write {write:0} ms, {requests} requests");
+        side.Content.Add(content);
+        side.Write.Add(write);
+        side.Requests.Add(requests);
+    }
+
+    private async Task<string> WritePlainPageAsync()
+    {
+        File.Copy(Checkout.At("src/Tab/wwwroot/group-app/style.css"), Path.Combine(folder, "style.css"));
+        var newest = posts.TakeLast(GroupScreen.PageSize).Select(post => $"""<article><p class="message">{post.Value!["text"]}</p></article>""");
+        await File.WriteAllTextAsync(Path.Combine(folder, "plain.html"), $"""
+            <!DOCTYPE html><meta charset="utf-8"><link rel="icon" href="data:,"><script>{timer.Script("visit-probe.mjs")}</script>
+            <link rel="stylesheet" href="style.css">{string.Concat(newest)}
+            """);
+        return $"{timer.Origin}/plain.html";
+    }
+
+    private void Print() => Comparison.PrintTo(output,
+    [
+        .. LinesOf("online", _online),
+        .. LinesOf("offline", _offline),
+        new("requests of a visit", "5", _online.Requests, ("released", _released.Requests)),
+    ]);
+
+    private Comparison[] LinesOf(string network, Side side) =>
+    [
+        new($"first content, {network}, ms", "2 x", side.Content, ("plain HTML", _plain), ("released", _released.Content)),
+        new("the same beside Jazz, ms", "0.5 x", side.Content, ("Jazz", _jazz)),
+        new($"first write, {network}, ms", "0.75 x", side.Write, ("released", _released.Write)),
+    ];
+
+    private const int WebSockets = 1;
+
+    // The page and the browser look for updates some seconds after the start, and those requests count too.
+    private static readonly TimeSpan LateWork = TimeSpan.FromSeconds(6);
+
+    private sealed class Side
+    {
+        public Figures Content { get; } = new();
+
+        public Figures Write { get; } = new();
+
+        public Figures Requests { get; } = new();
+    }
+}

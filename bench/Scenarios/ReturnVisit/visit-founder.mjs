@@ -1,0 +1,21 @@
+// The founder's page: it writes each post as a transaction, and reports an invitation. The previous release has only a space with rules.
+import { open } from './hhs.js'
+import relay from './relay.js'
+
+const BatchSize = 100
+
+async function found () {
+  const hhs = await open({ peers: [relay] })
+  const [rules, posts] = await Promise.all(['rules.json', 'posts.json'].map(async file => (await fetch(file)).json()))
+  const group = hhs.group ? await hhs.group('group', { rules, sealer: relay }) : await hhs.space('group', { rules })
+  const by = group.me ?? await group.author(), invitation = await group.invite({ right: 'write' })
+  const write = ([key, post]) => group.map('Posts').put(`${key}:${by}`, { ...post, by })
+  const entries = Object.entries(posts)
+  while (entries.length > 0) await Promise.all(entries.splice(0, BatchSize).map(write))
+  while ((await (hhs.group ? group.status() : group.sealing())).unsealed > 0) await new Promise(resolve => setTimeout(resolve, 500))
+  await group.whenSynced()
+  return invitation
+}
+
+const report = (name, body) => fetch(`{{marks}}/${name}`, { method: 'POST', body })
+found().then(invitation => report('invitation', invitation), failure => report('error', String(failure)))
