@@ -132,6 +132,8 @@ public sealed partial class ReferenceConfTests
         "hhs.journal.postgresql.connection-string" => "\"Host=db\"",
         "hhs.journal.postgresql.schema" or "hhs.journal.akka-persistence.plugin" or "hhs.journal.akka-persistence.prefix" => "elsewhere",
         "hhs.relay.allow" => $"[\"{new string('A', 43)}=\"]",
+        "hhs.relay.push.contact" => "\"mailto:ann@club.example\"",
+        "hhs.relay.push.services" => "[\"push.example\"]",
         "hhs.announce" => "[\"wss://127.0.0.1:4001\"]",
         "hhs.trackers" => "[\"ws://127.0.0.1:4001\"]",
         "hhs.transport.trusted-proxies" => "[\"10.0.0.0/8\"]",

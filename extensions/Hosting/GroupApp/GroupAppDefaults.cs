@@ -8,6 +8,7 @@ internal static class GroupAppDefaults
     public static Config Hocon => ConfigurationFactory.ParseString("""
         hhs {
           relay.enabled = true
+          relay.push.enabled = true
 
           # Anybody can open the site, and must not fill the relay.
           relay.members-only = true

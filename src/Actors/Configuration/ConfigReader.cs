@@ -39,6 +39,8 @@ internal class ConfigReader(Config config)
         return OriginalVersion.TryFind(version, out _, out string why) ? version : throw new ConfigurationException($"{key}: {why}");
     }
 
+    public string Text(string key) => config.GetString(key);
+
     public IReadOnlyList<string> Strings(string key) => [.. config.GetStringList(key)];
 
     public TimeSpan Time(string key)

@@ -417,7 +417,11 @@ namespace Hhs.Actors.Node;
 
     // Closes the store. Akka has stopped all child actors by now, so every write that the journal actor accepted is already stored.
     /// <inheritdoc/>
-    protected override void PostStop() => _store.Close();
+    protected override void PostStop()
+    {
+        _features.OnStopped();
+        _store.Close();
+    }
 
     // After a failure, the journal actor and the objects actor are restarted, because they can rebuild their state from the store.
     // All other children resume with their state. They learned it (synced objects, peers, addresses) from messages that nobody would send again.

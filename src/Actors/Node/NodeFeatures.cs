@@ -75,6 +75,7 @@ internal sealed class NodeFeatures
         Mesh = _relay.Actor.IsNobody() ? objects.Mesh : _relay.Actor,
         Relay = _relay.Actor,
         Groups = _relay.Groups,
+        Push = _relay.Push,
         Logins = _logins,
         MayName = _attachmentEvents.Notice,
         Checks = _node.Settings.Checks,
@@ -101,6 +102,8 @@ internal sealed class NodeFeatures
         ready with { BlindRelayAddresses = [.. _blindRelays.Addresses], AttachmentEventSink = _attachmentEvents, Joins = _joins };
 
     public void OnPeerAdded(MeshProtocol.AddPeer add) => _discovery.OnPeerAdded(add);
+
+    public void OnStopped() => _relay.OnStopped();
 
     public void OnStoreFailed() => _attachmentEvents.Refused();
 

@@ -84,6 +84,9 @@ public sealed record ObjectServices(
 
     internal NodeGroups Groups { get; init; } = new();
 
+    /// <inheritdoc cref="ObjectMachineSetup.Push"/>
+    internal IPushSender? Push { get; init; }
+
     /// <summary>Scrubs the store for all groups. A scrub has a thread of its own, because it can wait long.</summary>
     internal StoreScrubber Scrubber { get; init; } = new(Journal, () => Stopwatch.GetElapsedTime(0), (delay, scrub) =>
         Task.Delay(delay).ContinueWith(_ => scrub(), CancellationToken.None, TaskContinuationOptions.LongRunning, TaskScheduler.Default));
@@ -109,6 +112,7 @@ public sealed record ObjectServices(
             StampFor = StampFor,
             NewGroup = NewGroup ?? (host => new GroupMachine(host)),
             IsGroupFull = Groups.IsFull,
+            Push = Push,
             Scrubber = Scrubber,
             Clock = Clock,
             OnAttachmentReferences = MayName,

@@ -142,7 +142,27 @@ internal sealed class SectionReader(Config config) : ConfigReader(config)
             ObjectBytesMax = LongBytes("hhs.relay.object-bytes-max"),
             Retain = Time("hhs.relay.retain"),
         },
+        Push = new()
+        {
+            Enabled = Flag("hhs.relay.push.enabled"),
+            Contact = Text("hhs.relay.push.contact") is { Length: > 0 } contact ? PushContact(contact) : null,
+            Services = Strings("hhs.relay.push.services") is [_, ..] services
+                ? [.. services.Select(PushService)]
+                : throw new ConfigurationException("hhs.relay.push.services must be a list with at least one host"),
+            Delay = Time("hhs.relay.push.delay"),
+            QuietTime = Time("hhs.relay.push.quiet-time"),
+        },
     };
+
+    private static string PushContact(string text) =>
+        VapidTokens.IsContact(text)
+            ? text
+            : throw new ConfigurationException($"hhs.relay.push.contact: '{text}' is not a contact, such as mailto:ann@club.example or https://club.example");
+
+    private static string PushService(string text) =>
+        PushServices.IsValid(text)
+            ? text
+            : throw new ConfigurationException($"hhs.relay.push.services: '{text}' is not a host or an origin in lower case, such as push.example");
 
     private static KeyId Allowed(string text) =>
         KeyId.TryParse(text, out var key)

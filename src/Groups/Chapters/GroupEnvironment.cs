@@ -1,3 +1,4 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Types.Sealed;
 using Hhs.Protocols;
 
@@ -23,6 +24,12 @@ internal sealed record GroupEnvironment(
 
     /// <summary>The node's attachments, or null if it has no store for them.</summary>
     public IAttachmentKeeper? Attachments { get; set; }
+
+    /// <summary>The way to the push services, or null if this node sends no notifications.</summary>
+    public IPushSender? Push { get; set; }
+
+    /// <summary>Asks for a further step when a task has ended.</summary>
+    public Action<Task> WakeAfter { get; init; } = _ => { };
 
     public MultiplyAll Multiply { get; init; } = KeyBoxes.MultiplyNow;
 

@@ -19,6 +19,7 @@ internal sealed class RunningGroup
     private readonly IReadOnlyList<IGroupRequests> _handlers;
     private (ContentHash Head, ContentHash? Seed, GroupCondition Condition) _shown = (default, null, new());
     private int? _generation = NotReported;
+    private (GroupMessage.PushReply? Reply, bool IsWaiting) _shownPush;
     private TimeSpan? _timerAt;
     private bool _hasEnded;
     private bool _isStepping;   // It stays true after an exception, whose state must not be saved.
@@ -62,6 +63,8 @@ internal sealed class RunningGroup
             IsFull = () => host.IsFull,
             IsDiskFull = host.Setup.IsDiskFull,
             Attachments = new AttachmentKeeper(host),
+            Push = host.Setup.Push,
+            WakeAfter = task => host.Do(new ObjectEffect.Await(task, () => group!.Step())),
             Multiply = multiplier.Multiply,
             Warn = message => gate.Emit(new ObjectEffect.Warn(message)),
         };
@@ -167,7 +170,9 @@ internal sealed class RunningGroup
 
         var now = (Head: head.Id, Seed: Replica.Parts.Reader.PresentSeed?.Entry, Condition: _contents.HasWatchers ? Replica.Condition : _shown.Condition);
         bool hasChanged = (now.Head, now.Seed) != (_shown.Head, _shown.Seed) || !now.Condition.IsSameAs(_shown.Condition);
-        _shown = now;
+        var push = (Replica.Parts.Push.Subscriber.Reply, Replica.Parts.Push.Subscriber.IsWaiting);
+        hasChanged |= push != _shownPush;
+        (_shown, _shownPush) = (now, push);
         if (hasChanged) _contents.NotifyChanged();
         else _contents.NotifySubscribers();
     }

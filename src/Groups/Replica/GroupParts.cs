@@ -34,6 +34,7 @@ internal sealed class GroupParts
         NamedAttachments = new(logs, Holdings, ActiveDevices, environment);
         var attachments = new AttachmentSync(logs, Own, Reader, Outbox, SeenAttachments, NamedAttachments, environment);
         Sync = new(logs, Own, Holdings, lines, attachments, ActiveDevices, environment);
+        Push = new(logs, Own, Holdings, Sync, Sealer, environment);
         Renewal = new(logs, Own, Reader, Loader, BaseWriter, environment);
         Forget = new(logs, Own, Reader, Outbox, BaseWriter);
         Dropper = new(logs, Own, Holdings, new(logs, Seeds, Loader, Bases, Reader, Review, Undone), environment);
@@ -89,6 +90,8 @@ internal sealed class GroupParts
     public NamedAttachments NamedAttachments { get; }
 
     public GroupSync Sync { get; }
+
+    public GroupPush Push { get; }
 
     public BaseRenewal Renewal { get; }
 

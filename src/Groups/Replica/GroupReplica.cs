@@ -119,6 +119,7 @@ internal sealed class GroupReplica : IOutbox
         Sync.WantsToFreeRoom = Parts.Outbox.HasDeletion || Parts.Forget.IsUnderWay;
         Sync.Erasure = Parts.Dropper.Erasure;
         Sync.Advance();
+        Parts.Push.Advance();
         Parts.Logs.Flush();
     }
 

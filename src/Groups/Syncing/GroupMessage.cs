@@ -1,3 +1,5 @@
+using Hhs.Actors.Objects;
+
 namespace Hhs.Groups;
 
 /// <summary>How far a node has got: its line's newest seal, and its place in the first chapter that it does not have whole.</summary>
@@ -15,6 +17,22 @@ internal enum Erasure
 
     /// <summary>The node has deleted the data, but its store cannot overwrite all of it.</summary>
     Partial,
+}
+
+/// <summary>A sealer's verdict on a device's push subscription. The numbers are sent.</summary>
+internal enum PushVerdict
+{
+    /// <summary>The sealer sends this device no notifications.</summary>
+    Unavailable,
+
+    Off,
+    On,
+
+    /// <summary>The push service has ended the subscription, or it is for another key. The browser must subscribe again.</summary>
+    Expired,
+
+    /// <summary>The sealer does not post to that push service.</summary>
+    Unlisted,
 }
 
 /// <summary>A member key's statement that a node speaks for it. The connection proves the node's key.</summary>
@@ -100,4 +118,16 @@ internal abstract record GroupMessage
     {
         public override IEnumerable<GroupEntry> SignedEntries => Entries;
     }
+
+    /// <summary>Gives the sealer this device's push subscription, or with null says that it has none.</summary>
+    public sealed record PushRequest(PushSubscription? Subscription) : GroupMessage;
+
+    /// <summary>Answers <see cref="PushRequest"/>, with the sealer's VAPID key unless it is unavailable.</summary>
+    public sealed record PushReply(PushVerdict Verdict, byte[] Key) : GroupMessage
+    {
+        public static readonly PushReply Unavailable = new(PushVerdict.Unavailable, []);
+    }
+
+    /// <summary>Tells the sealer that the user sees the writes up to a place, so that they need no notification.</summary>
+    public sealed record Seen(ChapterPlace Place) : GroupMessage;
 }

@@ -67,6 +67,9 @@ internal sealed class GroupSync
     /// <summary>The highest term of the trusted peers' lines.</summary>
     public long HighestTerm => _peers.Where(Access.IsTrusted).Select(peer => (peer.Status?.Takeover?.Body as Takeover)?.Term ?? 0).DefaultIfEmpty().Max();
 
+    /// <summary>Raised for each message about notifications.</summary>
+    public event Action<GroupPeer, GroupMessage>? PushMessageReceived;
+
     public void Join(PeerId id, KeyId node)
     {
         Leave(id);
@@ -226,6 +229,7 @@ internal sealed class GroupSync
             case Piece piece: _downloader.Take(peer, piece); break;
             case Attachments named: _attachments.Receive(peer, named, Access); break;
             case Unsealed unsealed: OnUnsealed(peer, unsealed.Entries); break;
+            case PushRequest or PushReply or Seen: PushMessageReceived?.Invoke(peer, message); break;
             case Blocks blocks:
                 long version = _logs.Version;
                 _downloader.Take(peer, blocks);

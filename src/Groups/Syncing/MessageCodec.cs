@@ -1,3 +1,4 @@
+using Hhs.Actors.Objects;
 using static Hhs.Groups.GroupMessage;
 
 namespace Hhs.Groups;
@@ -34,6 +35,26 @@ internal static class MessageCodec
         return writer.List(named.Needed, file => writer.Hash(file)).List(named.Unused, file => writer.Hash(file)).Byte((int)named.End).ToArray();
     }
 
+    public static byte[] Write(PushRequest request)
+    {
+        var writer = new FieldWriter().Byte(PushRequestKind).Flag(request.Subscription is not null);
+        return (request.Subscription is null ? writer : Write(writer, request.Subscription)).ToArray();
+    }
+
+    public static byte[] Write(PushReply reply) => new FieldWriter().Byte(PushReplyKind).Byte((int)reply.Verdict).Fixed(reply.Key).ToArray();
+
+    public static byte[] Write(Seen seen) => seen.Place.Write(new FieldWriter().Byte(SeenKind)).ToArray();
+
+    public static FieldWriter Write(FieldWriter writer, PushSubscription subscription) =>
+        writer.Text(subscription.Endpoint).Fixed(subscription.BrowserKey).Fixed(subscription.Secret).Fixed(subscription.RelayKey);
+
+    public static PushSubscription ReadSubscription(FieldReader reader)
+    {
+        var subscription = new PushSubscription(reader.Text(), ReadPushKey(reader), reader.Fixed(PushSubscription.SecretBytes).ToArray(), ReadPushKey(reader));
+        reader.Require(subscription.IsWellFormed, "the push endpoint is empty, too long, or not ASCII");
+        return subscription;
+    }
+
     /// <summary>Writes stored blocks without parsing them.</summary>
     public static byte[] WriteBlocks(bool isAnswer, IReadOnlyCollection<ReadOnlyMemory<byte>> blocks) =>
         WriteAll(new FieldWriter().Byte(BlocksKind).Flag(isAnswer), blocks);
@@ -51,7 +72,7 @@ internal static class MessageCodec
     public static GroupMessage? TryRead(ContentHash group, ReadOnlyMemory<byte> bytes, out Reject why)
     {
         var reader = new FieldReader(bytes);
-        GroupMessage message = reader.Byte(StatusKind, AttachmentsKind, "the kind of a message") switch
+        GroupMessage message = reader.Byte(StatusKind, SeenKind, "the kind of a message") switch
         {
             GetRosterKind => new GetRoster(reader.List(1, KnownSealsMax, "the number of known seals", reader.Hash)),
             GetChapterKind => new GetChapter(reader.Hash(), reader.Int()),
@@ -60,6 +81,9 @@ internal static class MessageCodec
             PieceKind => new Piece(reader.Bytes()),
             UnsealedKind => new Unsealed(reader.List(1, ItemsMax, "the number of entries", () => GroupEntry.Read(group, reader)!)),
             AttachmentsKind => ReadAttachments(reader),
+            PushRequestKind => new PushRequest(reader.Flag() ? ReadSubscription(reader) : null),
+            PushReplyKind => ReadPushReply(reader),
+            SeenKind => new Seen(ChapterPlace.Read(reader)),
             _ => ReadStatus(group, reader),
         };
         why = reader.Error ?? default;
@@ -83,6 +107,14 @@ internal static class MessageCodec
 
         ContentHash[] ReadIds() => reader.List(0, AttachmentsMax, "the number of attachments", reader.Hash);
     }
+
+    private static PushReply ReadPushReply(FieldReader reader)
+    {
+        var verdict = (PushVerdict)reader.Byte((int)PushVerdict.Unavailable, (int)PushVerdict.Unlisted, "the verdict on a subscription");
+        return verdict == PushVerdict.Unavailable ? PushReply.Unavailable : new(verdict, ReadPushKey(reader));
+    }
+
+    private static byte[] ReadPushKey(FieldReader reader) => reader.Fixed(PushSubscription.KeyBytes).ToArray();
 
     private static Status ReadStatus(ContentHash group, FieldReader reader)
     {
@@ -123,5 +155,5 @@ internal static class MessageCodec
     private const int ItemsMax = 1_024;
 
     private const int StatusKind = 1, GetRosterKind = 2, GetChapterKind = 3, GetPieceKind = 4, BlocksKind = 5, PieceKind = 6, UnsealedKind = 7;
-    private const int AttachmentsKind = 8;
+    private const int AttachmentsKind = 8, PushRequestKind = 9, PushReplyKind = 10, SeenKind = 11;
 }

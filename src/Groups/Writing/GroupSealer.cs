@@ -4,6 +4,9 @@ namespace Hhs.Groups;
 /// <remarks>A seal shares one commit with its entries, and leaves the node only after that commit. Source: docs/protocol/groups.md#what-nodes-do.</remarks>
 internal sealed class GroupSealer(GroupLogs logs, OwnKeys own, GroupEnvironment environment)
 {
+    /// <summary>Raised with the entries of each new block of a chapter.</summary>
+    public event Action<GroupEntry[]>? Sealed;
+
     /// <summary>Seals all that counts. After its own fork it waits for an owner, because each further seal would deepen the split.</summary>
     public void Run()
     {
@@ -26,6 +29,7 @@ internal sealed class GroupSealer(GroupLogs logs, OwnKeys own, GroupEnvironment 
         var seal = new ChapterSeal(logs.Chapters.Of(Roster.Present).Tip, Roster.Head.Id, ChapterSeal.OrderOf(entries));
         if (logs.TryAppend(Roster.Present, Block.Of(GroupEntry.Sign(logs.Group, seal, own.Node), entries)) is { } why)
             throw new System.Diagnostics.UnreachableException($"the sealer refuses its own seal: {why.Detail}");
+        Sealed?.Invoke(entries);
     }
 
     private void Seal(GroupEntry request)

@@ -25,6 +25,7 @@ internal static class GroupCalls
         Once("group.reload", call => ChangeAsync(call, GroupTakeover.LoadNewestBaseAsync)),
         Idempotent("group.upgrade", UpgradeAsync),
         Once("group.copy", CopyAsync),
+        Idempotent("group.push", SetPushAsync),
     ];
 
     /// <summary>Describes a group for a page, even if it has not arrived yet.</summary>
@@ -125,6 +126,19 @@ internal static class GroupCalls
         string name = call.Text("newName");
         var group = await new DeviceGroups(call.Peer.Device).CopyAsync(call.Text("name"), name, call.TextOrNull("sealer")).ConfigureAwait(false);
         return await DescribeAsync(group, name).ConfigureAwait(false);
+    }
+
+    private static async Task<Literal> SetPushAsync(CallArguments call)
+    {
+        var subscription = call.TextOrNull("endpoint") is { } endpoint
+            ? new PushSubscription(endpoint, Key("browserKey"), Key("secret"), Key("relayKey"))
+            : null;
+        if (subscription is { IsWellFormed: false }) throw CallArguments.InvalidArgument("endpoint", "and its keys are to be a push subscription");
+        var group = await call.GetObjectAsync().ConfigureAwait(false);
+        var status = await group.AskAsync<GroupMessages.PushStatus>(new GroupMessages.SetPush(subscription, call.Flag("isVisible"))).ConfigureAwait(false);
+        return Literal.Map.Of(("state", status.State), ("key", Convert.ToBase64String(status.Key)));
+
+        byte[] Key(string name) => call.Text(name) is var text && System.Buffers.Text.Base64.IsValid(text) ? Convert.FromBase64String(text) : [];
     }
 
     private static Literal StatusToJson(GroupStatus status) => Literal.Map.Of(

@@ -46,6 +46,9 @@ internal sealed record ObjectMachineSetup(IForeignObjects Foreign, SecretKey Ide
     /// <summary>Returns true for a group that has reached a quota of this relay.</summary>
     public Predicate<ContentHash> IsGroupFull { get; init; } = _ => false;
 
+    /// <summary>Sends the notifications of the groups that this relay seals. Null if it sends none.</summary>
+    public IPushSender? Push { get; init; }
+
     /// <summary>Returns true if a full disk has refused the latest commit.</summary>
     public Func<bool> IsDiskFull { get; init; } = () => false;
 

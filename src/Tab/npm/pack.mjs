@@ -20,7 +20,8 @@ process.on('exit', () => rmSync(staged, { recursive: true, force: true }));
 // Only the large files keep their Brotli copies. Their names have versions, so a server never sends an outdated copy.
 const isPacked = file => file.endsWith('.wasm.br') || !/\.(br|gz)$/.test(file);
 // An app serves these; its bundler takes the other modules.
-const runtime = ['worker.js', 'store.js', 'noble.js', 'results-file.js', 'offline.js', 'offline-first.js', '.nojekyll', 'THIRD-PARTY-NOTICES.txt', '_framework'];
+const runtime = ['worker.js', 'store.js', 'noble.js', 'results-file.js', '.nojekyll', 'THIRD-PARTY-NOTICES.txt', '_framework'];
+runtime.push('offline.js', 'offline-first.js', 'push-worker.js');
 runtime.push(...readdirSync(site).filter(file => /^indexeddb.*\.js$/.test(file)));
 const isModule = file => /\.(js|d\.ts|schema\.json)$/.test(file) && file !== 'blank.js' && !runtime.includes(file);
 for (const file of readdirSync(site).filter(isModule)) cpSync(`${site}/${file}`, `${staged}/${file}`);

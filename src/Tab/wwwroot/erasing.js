@@ -1,6 +1,7 @@
 // Deletes the store of a user who signs out. A mark in localStorage outlasts a crash, so that the next open() finishes the work.
 import { editsPrefix } from './last-edits.js';
 import { HhsError } from './link.js';
+import { stopAllPushes } from './push.js';
 import { deleteStoredData, OpfsUnavailableError } from './stored-data.js';
 
 export const ToErase = 'hhs erase ';
@@ -11,6 +12,7 @@ const EraseMs = 10_000;
  * @param {string} store
  */
 export async function erase(store) {
+  await stopAllPushes(store);
   const removeAll = () => deleteStoredData(store, wasInOpfs(store));
   const mayHaveData = await navigator.locks?.query().then(() => true, ({ name }) => name !== 'SecurityError');
   for (let left = mayHaveData ? 50 : 0; left > 0; left--) {

@@ -56,6 +56,17 @@ export interface GroupRoster {
 }
 
 /**
+ * Whether this browser is notified of a group's writes. Apart from 'on' and 'off', each value says why it cannot be:
+ * - 'offline': turning notifications on needs the relay.
+ * - 'denied': the user has blocked them in the browser's settings.
+ * - 'needsHomeScreen': an iPhone or iPad notifies only for an app on the Home Screen.
+ * - 'unsupported': the browser has no Web Push, or keeps no data for this page.
+ * - 'notOffered': the group's sealer sends none.
+ * - 'unlisted': the relay does not post to this browser's push service.
+ */
+export type NotificationState = 'on' | 'off' | 'offline' | 'denied' | 'needsHomeScreen' | 'unsupported' | 'notOffered' | 'unlisted';
+
+/**
  * End-to-end encrypted maps, whose rules every member's device enforces. A relay or a device, the sealer, makes the writes final.
  * A write works offline. If it breaks a rule, it fails with the code `RuleFails`. If it does so only in the sealer's order, it waits in the review.
  * A change of members resolves once it is sealed. After a minute without the sealer it fails with `TimedOut`, and the request stays queued.
@@ -113,6 +124,17 @@ export interface Group extends Pick<Space, 'explain' | 'hasRules' | 'map' | 'rul
   endDoubts(): Promise<void>;
   /** Replaces this device's items by those that a manager has published last. Use it after the trouble 'contested'. */
   reload(): Promise<void>;
+
+  /**
+   * Has the relay notify this browser of other people's writes that no visible page shows. Call it directly in a click, because it asks for permission.
+   * Each notification has the same `title` and `text`, and a click opens `url`. The defaults are the page's title, an English sentence and the page's path.
+   * It lasts until `stopNotifying`, a sign-out or your removal. It fails with `Declined` if the browser cannot reach its push service.
+   */
+  notify(options?: { title?: string; text?: string; url?: string }): Promise<NotificationState>;
+  /** Ends this browser's notifications of the group. It works offline. */
+  stopNotifying(): Promise<void>;
+  /** Whether this browser is notified, or why it cannot be. */
+  notifications(): Promise<NotificationState>;
 
   /** Your right, the sealer, the number of writes that are not final, and any troubles. */
   status(): Promise<GroupStatus>;

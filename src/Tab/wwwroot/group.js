@@ -1,6 +1,7 @@
 // Groups: encrypted maps with rules, whose sealer makes writes final. The peer's side is GroupCalls.cs. Types: group.d.ts.
 
 import { HhsError } from './link.js';
+import { pushOf } from './push.js';
 import { RuledSpace, textOf } from './ruled.js';
 import { storeScreen } from './stored-screen.js';
 
@@ -13,6 +14,7 @@ import { storeScreen } from './stored-screen.js';
 export class Group {
   #link;
   #space;
+  #push;
 
   /**
    * @param {import('./link.js').Link} link
@@ -25,6 +27,7 @@ export class Group {
     this.name = name ?? null;
     this.type = 'group';
     this.me = me;
+    this.#push = pushOf(link, this.#space);
   }
 
   /**
@@ -109,6 +112,18 @@ export class Group {
   async endDoubts() { await this.#space.ask('group.endDoubts'); }
 
   async reload() { await this.#space.ask('group.reload'); }
+
+  /** @param {{ title?: string, text?: string, url?: string }} [options] */
+  async notify(options) {
+    const { title = document.title, text = 'There is something new.', url = location.pathname } = knownOptions(options, ['title', 'text', 'url']);
+    const address = new URL(String(url), location.href);
+    if (address.origin !== location.origin) throw new HhsError('InvalidOperation', "'url' is to be an address of this site");
+    return this.#push.turnOn({ title: String(title), text: String(text), url: address.href });
+  }
+
+  stopNotifying() { return this.#push.turnOff(); }
+
+  notifications() { return this.#push.state(); }
 
   get presence() { return this.#space.presence; }
 

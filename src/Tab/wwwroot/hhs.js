@@ -21,6 +21,7 @@ import './erasing.js';
 import './last-edits.js';
 import './login-probe.js';
 import './presence.js';
+import './push.js';
 import './stored-access.js';
 import './stored-data.js';
 import './stored-saving.js';
@@ -53,6 +54,7 @@ export async function open({
   const storeName = why ? undefined : store ?? ofUser ?? await defaultStore(from);
   if (!login && !why) await LocalUser.finishSignOut(storeName);
   const link = why ? new OwnLink(from, why, onLoading) : new SharedLink(from, storeName, onLoading, refreshed);
+  if (!why) link.site = { runtime: from, store: storeName };
   const localUser = login ? null : new LocalUser(link, storeName);
   if (name || !times) link.stamps = { name, times };
   if (usesResults) link.results = new StoredResults(ofUser, link, login, lastVisit);

@@ -33,6 +33,9 @@ export class Link {
   /** Name and times of what this page writes. Each call has them, since tabs share a peer. */
   stamps;
 
+  /** @type {{ runtime: URL, store: string } | undefined} The runtime's folder and the store's name, unless the data is only in memory. */
+  site;
+
   /** Called when a dial of the app's server needs the current login. The argument is `'opened'` if a WebSocket was accepted unexpectedly. */
   onDial;
 

@@ -14,12 +14,15 @@ internal sealed class Firefox : WebDriver
     private TcpClient? _marionette;
     private int _commands;
 
+    /// <summary>Lines of user.js that replace or add to the usual ones.</summary>
+    public string MorePreferences { get; init; } = "";
+
     /// <summary>Starts the browser, always with the same profile, and returns its version.</summary>
     public async Task<string> StartAsync()
     {
         Assert.SkipUnless(File.Exists(Executable), "Debian's package firefox-esr is not installed");
         var profile = Home.CreateSubdirectory("profile");
-        await File.WriteAllTextAsync(Path.Combine(profile.FullName, "user.js"), Preferences);
+        await File.WriteAllTextAsync(Path.Combine(profile.FullName, "user.js"), $"{Preferences}\n{MorePreferences}");
         string portFile = Path.Combine(profile.FullName, "MarionetteActivePort");
         File.Delete(portFile);
         var firefox = Start(new(Executable, ["--headless", "--marionette", "--no-remote", "--profile", profile.FullName])
@@ -49,6 +52,9 @@ internal sealed class Firefox : WebDriver
             await SendAsync("SwitchToWindow", "", new { handle = next });
         };
     }
+
+    /// <summary>Runs statements without <c>eval</c>, which a page's content security policy may forbid. They cannot import the page's modules.</summary>
+    public async Task<string> ExecuteAsync(string script) => $"{await SendAsync("ExecuteScript", "", new { script, args = Array.Empty<string>() })}";
 
     public override ValueTask DisposeAsync()
     {

@@ -1,3 +1,4 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Sealed;
@@ -17,6 +18,7 @@ internal sealed class GroupSamples
         _network.Connect(Ann, _network.Relay);
         var bob = _network.Join("bob1", Right.Manage);
         bob.Take("a", "a note");
+        AddPushMessages(bob);
         bob.Do(actions => actions.AddCard(bob.Person!.CardOf("bob2")));
         bob.Do(actions => actions.Strike(bob.Person!.RevocationOf(TestPerson.KeyOf("bob2"))));
         var link = _network.Invite(Ann);
@@ -60,6 +62,15 @@ internal sealed class GroupSamples
     private TestNode Ann => _network.Ann;
 
     private IEnumerable<GroupMessage> Parsed => _sent.Select(bytes => MessageCodec.TryRead(Group, bytes, out _)!);
+
+    private void AddPushMessages(TestNode bob)
+    {
+        var key = new byte[PushSubscription.KeyBytes];
+        var subscription = new PushSubscription("https://push.example/bob", key, new byte[PushSubscription.SecretBytes], key);
+        _sent.AddRange([MessageCodec.Write(new GroupMessage.PushRequest(subscription)), MessageCodec.Write(new GroupMessage.PushRequest(null))]);
+        _sent.AddRange([MessageCodec.Write(new GroupMessage.PushReply(PushVerdict.On, key)), MessageCodec.Write(GroupMessage.PushReply.Unavailable)]);
+        _sent.Add(MessageCodec.Write(new GroupMessage.Seen(bob.Replica.Parts.Holdings.Progress.Next!)));
+    }
 
     private void Fork(TestNode bob)
     {

@@ -17,10 +17,14 @@ internal sealed class NodeRelay(NodeContext node)
     /// <summary>The node's groups. The relay marks those that have reached a quota.</summary>
     public NodeGroups Groups { get; } = new();
 
+    /// <summary>Sends the groups' notifications, or null if this node sends none.</summary>
+    public PushSender? Push { get; private set; }
+
     public void Start(IActorRef discovery)
     {
         var settings = node.Settings;
         if (!settings.Relay.Enabled) return;
+        if (settings.Relay.Push.Enabled) Push = CreatePushSender();
         var journal = OutageTolerantJournal.Of(node.Journal);
         if (!settings.Relay.MembersOnly) AdmittedObjects.NoteOpenRelay(journal);
         else if (settings.Singletons.IsShared) throw new ConfigurationException("hhs.relay.members-only: a cluster cannot do this. Run a single relay");
@@ -39,7 +43,17 @@ internal sealed class NodeRelay(NodeContext node)
         node.Mesh.Tell(new MeshProtocol.SetRelay(new(Actor, RelayActor.Allowed(settings.Relay), setup.Stopped)));
     }
 
-    public void OnObjectsStarted() => Actor.Tell(new RelayProtocol.Begin(node.Objects));
+    public void OnObjectsStarted()
+    {
+        Actor.Tell(new RelayProtocol.Begin(node.Objects));
+        if (Push is null) return;
+
+        // A group may owe notifications from before the restart, and would sleep until a member comes.
+        var notifying = GroupLogs.All(node.Journal).Where(logs => logs.Any(log => log.Name == IPushSender.MarkLog));
+        foreach (var logs in notifying) node.Objects.Tell(new ObjectsProtocol.ToObject(logs.Key, ObjectProtocol.GetStatus.Instance), ActorRefs.Nobody);
+    }
+
+    public void OnStopped() => Push?.Dispose();
 
     public bool TryHandle(object message)
     {
@@ -47,5 +61,12 @@ internal sealed class NodeRelay(NodeContext node)
         if (!Actor.IsNobody()) Actor.Forward(message);
         else if (message is RelayProtocol.GetHosted) node.Actor.Sender.Tell(new RelayProtocol.Hosted([]));
         return true;
+    }
+
+    private PushSender CreatePushSender()
+    {
+        var (push, clock) = (node.Settings.Relay.Push, node.Settings.Clock);
+        var tokens = new VapidTokens(node.Identity, VapidTokens.SubjectOf(push.Contact, node.Settings.Announce), clock);
+        return new(push, tokens, PushSender.CreateHandler(), clock, node.Warn);
     }
 }

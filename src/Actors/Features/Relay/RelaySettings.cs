@@ -48,4 +48,7 @@ public sealed record RelaySettings
 
     /// <summary>The storage quotas and the retention period of hosted objects.</summary>
     public RelayQuotaSettings Quotas { get; init; } = new();
+
+    /// <summary>The notifications of groups' members.</summary>
+    public PushSettings Push { get; init; } = new();
 }

@@ -80,6 +80,14 @@ internal static class GroupMessages
     /// <summary>Query for the newest roster seals and final writes, at most <c>Most</c> of each. The response is <c>GroupEvents</c>.</summary>
     public sealed record GetEvents(int Most) : Query;
 
+    /// <summary>Passes on the browser's push subscription, or that it has none. The response is a <see cref="PushStatus"/>.</summary>
+    /// <param name="Subscription">The subscription, or null.</param>
+    /// <param name="IsVisible">True if the user sees the group now, so that its writes so far need no notification.</param>
+    public sealed record SetPush(PushSubscription? Subscription, bool IsVisible) : Query;
+
+    /// <summary>The sealer's verdict on a subscription as push.js names it, and the sealer's VAPID key if it is known.</summary>
+    public sealed record PushStatus(string State, byte[] Key);
+
     /// <summary>A command that other objects refuse.</summary>
     public abstract record Command : IObjectCommand
     {

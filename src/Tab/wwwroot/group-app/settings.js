@@ -4,6 +4,7 @@ import { devicesCard } from './devices.js';
 import { h } from './dom.js';
 import { exportGroup } from './export.js';
 import { nameForm } from './names.js';
+import { notificationsCard } from './notifications.js';
 import { leaveSetting } from './owners.js';
 import { storageHint } from './storage.js';
 
@@ -21,6 +22,7 @@ export function settings(group, app) {
       folded('The rules', h('pre', {}, group.rules)),
       leaveSetting(group),
       h('a.quiet', { href: '#welcome' }, 'Open, join or found another group')),
+    notificationsCard(group),
     group.access !== 'ended' && devicesCard(group),
     h('article', { 'data-key': 'data' },
       h('h2', {}, 'Your data'),

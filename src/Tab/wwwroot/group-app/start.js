@@ -6,6 +6,7 @@ import { redraw, show } from './drawing.js';
 import { showError, showStartStatus } from './errors.js';
 import { Group } from './group.js';
 import { drawAndStore, showLastScreen } from './last-screen.js';
+import { followNotifications } from './notifications.js';
 import { page } from './page.js';
 import { keepRelease } from './release.js';
 import { relay, title } from './site.js';
@@ -43,6 +44,7 @@ export function start(app) {
 
 /** @param {App} app */
 async function run(app) {
+  followNotifications(app.name);
   const groupId = expectedGroupId(app.name);
   if (groupId) await showLastScreen(app, groupId);   // first, because the runtime's start would delay it
   addEventListener('hashchange', redraw);
