@@ -97,9 +97,8 @@ export type Item = any;
 export type Operation = [map: string, action: 'put' | 'update' | 'increment' | 'delete', key: string, ...value: object[]];
 
 /** The contents of an element: nodes and texts, also in arrays and promises. `false`, `null` and `undefined` are left out. */
-export type Child = Contents | Contents[] | Promise<Contents>;
-type Contents = Content | Promise<Content> | (Content | Promise<Content>)[];
-type Content = Node | string | number | false | null | undefined;
+export type Child = Contents | Promise<Contents>;
+type Contents = Node | string | number | false | null | undefined | Child[];
 
 /**
  * An element. A string always becomes text, never HTML.

@@ -1,8 +1,6 @@
 // Builds elements, and updates the page with them. A string always becomes text, never HTML.
 
-/** @typedef {Node | string | number | false | null | undefined} Content */
-/** @typedef {Content | Promise<Content> | (Content | Promise<Content>)[]} Contents */
-/** @typedef {Contents | Contents[] | Promise<Contents>} Child */
+/** @typedef {import('../group-app.js').Child} Child */
 
 /** The user or a running action sets these attributes, so a redraw keeps them. */
 const StateAttributes = ['open', 'aria-busy', 'tabindex'];
