@@ -8,7 +8,6 @@ import { deleteItem, tools } from './tools.js';
 
 start({
   name: 'coop',
-  title: 'Our co-op',
   about: 'A forum, polls, a tool library and a time bank. Only members can read them, and every member’s device enforces the rules.',
   screens: { Forum: forum, Polls: polls, Tools: tools, Time: bank },
   memberActions: moderatorActions,

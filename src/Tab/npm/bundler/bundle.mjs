@@ -16,7 +16,7 @@ import { esbuild } from './install.mjs';
 
 const sources = fileURLToPath(new URL('../../wwwroot', import.meta.url));
 const site = process.argv[2] ?? fileURLToPath(new URL('../../../../artifacts/tab/wwwroot', import.meta.url));
-const options = { absWorkingDir: sources, bundle: true, write: false, charset: 'utf8', external: ['*/relay.js'] };
+const options = { absWorkingDir: sources, bundle: true, write: false, charset: 'utf8' };
 const compressors = { '.br': brotliCompressSync, '.gz': gzipSync };
 const Entry = 'hhs.js', GroupApp = 'group-app.js';
 
@@ -99,7 +99,6 @@ async function makeGroupBundle() {
 function shareLibrary(build) {
   build.onResolve({ filter: /^\.\.?\/[^/]+$/ }, (/** @type {{ path: string, resolveDir: string }} */ { path, resolveDir }) => {
     const file = basename(path);
-    if (file === 'relay.js') return { path: './relay.js', external: true };
     if (join(resolveDir, path) !== join(sources, file) || !modules.has(file)) return undefined;
     return file === Entry ? { path: `./${Entry}`, external: true } : { path: file, namespace: 'stub' };
   });

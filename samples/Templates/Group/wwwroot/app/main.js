@@ -1,4 +1,4 @@
-// Your screens. Each is drawn again after every change. README.md lists the calls.
+// Your screens. Each is drawn again after every change. The manual lists the calls in docs/reference/group-app.md.
 import { field, folded, form, h, start, text } from '../group-app.js';
 
 /** @import { Group } from '../group-app.js' */
@@ -6,7 +6,6 @@ import { field, folded, form, h, start, text } from '../group-app.js';
 
 start({
   name: 'group',   // the browser's store: with a new name, every device starts empty
-  title: 'Our forum',
   about: 'Only members can read it, and it works offline.',
   screens: { Forum: forum },
 });
