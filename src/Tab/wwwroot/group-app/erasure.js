@@ -17,7 +17,7 @@ import { find } from './sentences.js';
 /** @type {import('./sentences.js').Table} The copies that `forget` cannot reach. */
 const Limits = [
   [/^The members' other devices/, 'The members’ devices forget when they next open the app.'],
-  [/^The devices of removed people/, 'The devices of former members, and revoked devices, keep all that they have read.'],
+  [/^The devices of removed people/, 'The devices of former members, and removed devices, keep all that they have read.'],
   [/^A relay that does not seal/, 'Another server that carries the group forgets when it next hears from it.'],
   [/^A write that is unsent/, 'A member’s unsent or refused change stays on their device, with any text that it quotes.'],
   [/^This group began as a copy/, 'The server keeps an encrypted copy from before the upgrade, by default for 90 days.'],

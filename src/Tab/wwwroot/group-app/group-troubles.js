@@ -63,7 +63,7 @@ function leftNotice() {
 /** @param {Group} group */
 function removalNotice(group) {
   const isStillMember = group.members.some(member => member.person === group.me);
-  return notice(isStillMember ? 'This device was revoked' : 'You were removed from this group',
+  return notice(isStillMember ? 'This device was removed' : 'You were removed from this group',
     h('p', {}, 'You still see the group as it was then. The others may not see your last changes.'),
     isStillMember ? h('a', { href: '#welcome' }, 'Add it again with your phrase') : h('p', {}, 'To come back, ask a manager for a new link.'));
 }

@@ -29,26 +29,36 @@ export async function itemsOf(group, person) {
  * @returns {Promise<Kept[]>}
  */
 export async function deleteItems(group, app, person, maps) {
-  const remaining = async () => (await itemsOf(group, person)).filter(({ map }) => maps.includes(map));
   /** @type {Map<string, string>} */
   const reasons = new Map();
+  /** An app's transaction may leave its item in place, and must not count twice. */
+  const done = new Set();
+  const remaining = async () => (await itemsOf(group, person)).filter(({ map }) => maps.includes(map));
   let items = await remaining();
-  for (let pass = 0; pass < PassesMax && items.length > 0; pass++) {
-    let last = '';
-    for (const item of items) {
+  for (let pass = 0; pass < PassesMax; pass++) {
+    /** @type {[id: string, entry: string][]} */
+    const written = [];
+    for (const item of items.filter(one => !done.has(idOf(one)))) {
       try {
-        last = await deleteItem(group, app, item) ?? last;
+        reasons.delete(idOf(item));
+        const entry = await deleteItem(group, app, item);
+        if (entry) written.push([idOf(item), entry]);
       } catch (failure) {
         if (/** @type {import('../hhs.js').HhsError} */ (failure).code !== 'RuleFails') throw failure;
-        reasons.set(`${item.map} ${item.key}`, messageOf(failure));
+        reasons.set(idOf(item), messageOf(failure));
       }
     }
-    if (!last) break;
-    if (!group.isOldFormat) await group.space.whenFinal(last);   // an old space may wait for days
+    if (written.length === 0) break;
+    for (const [id, entry] of written) {
+      if (group.isOldFormat || await group.space.whenFinal(entry)) done.add(id);   // an old space may take days to make it final
+    }
     items = await remaining();
   }
   return summarize(items, reasons);
 }
+
+/** @param {Item} item */
+const idOf = ({ map, key }) => `${map} ${key}`;
 
 /**
  * @param {Group} group
@@ -71,8 +81,9 @@ async function deleteItem(group, app, { map, key }) {
 function summarize(items, reasons) {
   /** @type {Map<string, Kept>} */
   const kept = new Map();
-  for (const { map, key } of items) {
-    const reason = reasons.get(`${map} ${key}`) ?? 'The app keeps this.';
+  for (const item of items) {
+    const { map } = item;
+    const reason = reasons.get(idOf(item)) ?? 'The app keeps this.';
     const count = (kept.get(`${map} ${reason}`)?.count ?? 0) + 1;
     kept.set(`${map} ${reason}`, { map, reason, count });
   }

@@ -3,7 +3,7 @@
 /** @typedef {[pattern: RegExp, sentence: string][]} Table The first match counts. A sentence can quote its pattern's groups as `$1`. */
 
 const AskForLink = 'Ask a manager for a new link.';
-const Unexpected = 'That did not work. Reload the page, and try again. If it happens again, tell the person who runs the site.';
+export const Unexpected = 'That did not work. Reload the page, and try again. If it happens again, tell the person who runs the site.';
 const NoRoom = 'This device could not save the change. Free some space on it, and try again.';
 const Damaged = 'The data that has arrived is damaged. Try again later.';
 const Reload = 'This page has lost its data. Reload it.';
