@@ -3,12 +3,12 @@ using Hhs.Browser.Tests.Chromium;
 
 namespace Hhs.Browser.Tests.Coop;
 
-/// <summary>The part of samples/Coop that every group's app has: wwwroot/group.</summary>
+/// <summary>The part of samples/Coop that every group's app has: group-app.js.</summary>
 [Trait("Category", "Long")]
 public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_link_on_a_second_device_adds_no_member_and_the_phrase_replaces_a_lost_sealer()
+    public async Task A_link_on_a_second_device_adds_no_member_and_the_phrase_replaces_a_lost_device()
     {
         var phones = await chromium.StartAsync();
         var tablets = await chromium.StartAsync();
@@ -23,52 +23,42 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         string link = await phone.InviteAsync();
 
         var tablet = await Neighbour.VisitAsync(tablets, link);
-        await tablet.SeesButtonsAsync("You are invited", "I am a member on another device", "I am new here");
+        await tablet.SeesButtonsAsync("You are invited", "Join the group", "I am a member on another device");
         await tablet.PressAsync("I am a member on another device");
         await tablet.TypeAsync("Your recovery phrase", words);
         Assert.DoesNotContain(words, await tablet.Page.EvaluateExpressionAsync<string>("JSON.stringify(sessionStorage)"), StringComparison.Ordinal);
-        await tablet.ClickAsync("Add this device");
-        // No call tells when the relay has the phone's list of groups. Until then, the page asks to try again.
-        await tablet.UntilAsync("""
-            () => {
-              if (textOf(document.body).includes('The group was not found')) idleControl('Add this device')?.click();
-              return document.querySelector('nav') !== null;
-            }
-            """);
-        await tablet.SeesAsync("Your other device makes changes final");
+        await tablet.AddDeviceAsync(words);
         Assert.Equal("", await tablet.Page.EvaluateExpressionAsync<string>("location.hash"));
         Assert.Equal(1, await tablet.RunAsync<int>("return (await space.members()).length;"));
 
-        await tablet.ClickAsync("Take over and revoke");
-        await phone.SeesAsync("This device was revoked");
-        await tablet.NoLongerSeesAsync("Have you lost a device?");
+        await tablet.OpenAsync("Settings");
+        await tablet.ClickAsync("This one is lost");
+        await tablet.SubmitAsync("Remove the device", new { words });
+        await phone.SeesAsync("This device was removed");
+        await phone.SpeaksPlainlyAsync();
+        await tablet.OpenAsync("Forum");
         await tablet.SubmitAsync("Post", new { text = "I have a tablet" });
         await tablet.SeesFinalAsync("I have a tablet");
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_visitor_with_an_own_group_joins_by_a_link_and_neither_bad_items_nor_a_removed_sealer_go_unnoticed()
+    public async Task A_visitor_with_an_own_group_joins_by_a_link_and_neither_bad_items_nor_a_namesake_go_unnoticed()
     {
         var anns = await chromium.StartAsync();
         var bobs = await chromium.StartAsync();
         await using var app = new CoopApp();
         app.Start();
         var (ann, bob) = (await Neighbour.VisitAsync(anns, app.Address), await Neighbour.VisitAsync(bobs, app.Address));
-        await ann.ClickAsync("With a second owner");
-        await ann.ClickAsync("Show my owner card");
-        await ann.SeesAsync("Copy");
-        string owners = await ann.Page.EvaluateExpressionAsync<string>("document.querySelector('[readonly]').value");
-        await bob.SubmitAsync("Found a group", new { name = "Bob", owners });
+        await bob.FoundAsync("Bob");
         await bob.OpenAsync("Members");
-        await bob.SeesAsync("A newcomer owner");
+        await bob.SeesAsync("Bob owner");
 
         await ann.FoundAsync("Ann");
         await JoinAfterADeadLinkAsync(ann, bob);
         await PostPhotosAsync(ann, bob);
         await ExportAsync(ann);
         await WriteBadItemsAsync(ann, bob);
-        await PretendToBeTheSealerAsync(ann, bob);
-        await RemoveTheSealerAsync(ann);
+        await ClearANameAsync(ann, bob);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -107,13 +97,14 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         await ann.RunAsync<object>("""
             for (let count = 0; count < 5; count++) await space.map('Shares').add({ payer: me, debtor: me, cents: 1, note: 'x'.repeat(40_000) });
             """);
-        await ann.SeesAsync("no room", within: "Changes are not getting through");
+        await ann.SeesAsync("no room", within: "The server is full");
         await ann.SubmitAsync("Split", new { cents = "1" });
         await ann.SeesAsync("not sent");
         await ann.OpenAsync("Members");
         await ann.SeesButtonsAsync("A link admits");
         app.Disconnect();
-        await ann.SeesButtonsAsync("The relay cannot be reached", "Reload", "Details");
+        await ann.SeesButtonsAsync("The server cannot be reached", "Reload");
+        await ann.SpeaksPlainlyAsync();
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -127,7 +118,7 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         await ann.OpenAsync("Members");
 
         await ann.PressAsync("Invite");
-        await ann.SeesButtonsAsync("A link admits", "Copy", "Revoke all links");
+        await ann.SeesButtonsAsync("A link admits", "Copy", "Close all links");
         await ann.Page.Keyboard.PressAsync("Tab");
 
         Assert.Equal("Invitation link", await ann.Page.EvaluateExpressionAsync<string>("document.activeElement.getAttribute('aria-label')"));
@@ -137,7 +128,7 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
     {
         await ann.OpenAsync("Members");
         string dead = await ann.InviteAsync();
-        await ann.ClickAsync("Revoke all links");
+        await ann.ClickAsync("Close all links");
         string link = await ann.InviteAsync();   // The relay then has the revocation too.
 
         await bob.GoToAsync(dead);
@@ -148,7 +139,9 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         await bob.SeesAsync("You are invited");
         Assert.NotEqual(link, await bob.Page.EvaluateExpressionAsync<string>("location.href"));
         await bob.JoinAsync("ANN\u3164");
-        await ann.SeesAsync("This name appears twice");
+        await ann.SeesAsync("This name appears twice", within: "Ann (no. 1) owner");
+        await ann.SeesAsync("(no. 2) member");
+        await ann.SpeaksPlainlyAsync();
         await bob.OpenAsync("Settings");
         await bob.ClickAsync("Change your name");
         await bob.SubmitAsync("Save the name", new { name = "Bob" });
@@ -166,7 +159,7 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         await ann.OpenAsync("Forum");
         await ann.Page.EvaluateFunctionAsync(ChoosePhoto, false);
         await ann.SubmitAsync("Post", new { text = "Broken" });
-        await ann.SeesAsync("cannot read that picture");
+        await ann.SeesAsync("This browser cannot read it");
         await ann.Page.EvaluateFunctionAsync(ChoosePhoto, true);
         await ann.SubmitAsync("Post", new { text = "Our garden (https://forum.example/garden)." });
 
@@ -220,30 +213,12 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         await ann.SeesAsync("When? Monday");
     }
 
-    private static async Task PretendToBeTheSealerAsync(Neighbour ann, Neighbour bob)
+    private static async Task ClearANameAsync(Neighbour ann, Neighbour bob)
     {
-        await bob.RunAsync<object>("await space.map('People').put(me, { name: 'Always-on sealer' });");
-        await ann.SeesAsync("Always-on sealer (not confirmed", within: "When? Monday");
-        await ann.OpenAsync("Time");
-        await ann.SeesButtonsAsync("Time bank", "Open account", "Open account");
         await ann.OpenAsync("Members");
         await ann.ClickAsync("Make moderator", within: "Ann owner");
-        await ann.ClickAsync("This is a person");
         await ann.ClickAsync("Clear the name");
         await bob.SubmitAsync("Save the name", new { name = "Bob" }, within: "Tell the others your name");
-    }
-
-    private static async Task RemoveTheSealerAsync(Neighbour ann)
-    {
-        await ann.RunAsync<object>("""
-            const bob = (await space.members()).find(member => member.person !== me);
-            await space.appointSealer(await hhs.words(), bob.devices[0]);
-            """);
-        await ann.SeesAsync("Bob’s device makes changes final");
-        await ann.OpenAsync("Members");
-        await ann.ClickAsync("Remove", within: "Bob member");
-        await ann.ClickAsync("Take over", within: "Nothing becomes final");
-        await ann.SeesAsync("This device makes changes final · all final");
     }
 
     // Noise does not compress, so this picture is large enough to get a preview.
@@ -269,9 +244,9 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         """;
 
     private const string ExpensesApp = """
-        import { field, form, h, start } from '../group/index.js';
+        import { field, form, h, start } from '../group-app.js';
 
-        start({ name: 'coop', title: 'Our expenses', screens: { Expenses: expenses } });
+        start({ name: 'coop', screens: { Expenses: expenses } });
 
         async function expenses(group) {
           const shares = [...(await group.map('Shares').all()).values()];
