@@ -110,6 +110,8 @@ public sealed class GroupAppTests : IAsyncLifetime
     {
         Write("wwwroot/song #1.txt", new('a', GroupAppRelease.OwnFileBytesMax));
         Write("wwwroot/too-large.txt", new('a', GroupAppRelease.OwnFileBytesMax + 1));
+        Write("hhs-web/_framework/dotnet.js", Versioned);
+        Write("hhs-web/_framework/Hhs.Tab.outdated00.wasm", "");
         Write("wwwroot/notes.unknown-kind", "");
         await StartAsync();
         await JsonAsync("/release.json");
@@ -118,7 +120,10 @@ public sealed class GroupAppTests : IAsyncLifetime
         var release = await JsonAsync("/release.json");
         var files = release["files"]!.AsObject();
         Assert.Equal(
-            ["./", Versioned, "app/main.js", "group-app.js", "hhs.js", "icon.png", "manifest.webmanifest", "relay.js", "rules.json", "song%20%231.txt"],
+            [
+                "./", Versioned, "_framework/dotnet.js", "app/main.js", "group-app.js", "hhs.js",
+                "icon.png", "manifest.webmanifest", "relay.js", "rules.json", "song%20%231.txt",
+            ],
             files.Select(file => file.Key).Order(StringComparer.Ordinal));
         foreach (var (address, hash) in files)
             Assert.Equal($"sha256-{Convert.ToBase64String(SHA256.HashData(await _http.GetByteArrayAsync(address)))}", (string?)hash);

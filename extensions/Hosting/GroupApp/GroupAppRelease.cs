@@ -11,15 +11,23 @@ internal sealed class GroupAppRelease(IWebHostEnvironment environment, GroupAppF
     public GroupAppFile Make()
     {
         var own = files.ListOwn(OwnFileBytesMax).Where(path => GroupAppFiles.TypeOf(path) is not null);
-        var code = files.ListLibrary().Where(path => Path.GetExtension(path) is ".js" or ".wasm" && !IsStub(path));
         var hashes = new JsonObject();
-        foreach (string path in GroupAppPage.Paths.Union(own).Union(code).Order(StringComparer.Ordinal))
+        foreach (string path in GroupAppPage.Paths.Union(own).Union(ListCode()).Order(StringComparer.Ordinal))
         {
             // An editor may have deleted the file meanwhile.
             if ((files.FindOwn(path) ?? page.Find(path) ?? files.FindInLibrary(path)) is { } file) hashes[AddressOf(path)] = $"sha256-{file.Hash}";
         }
         // A developer wants her edit at the next reload. A member wants the page at once.
         return GroupAppFile.Of(new JsonObject { ["files"] = hashes, ["checkFirst"] = environment.IsDevelopment() }.ToJsonString());
+    }
+
+    // Publishing into a used folder leaves the files of earlier runtimes there. The runtime's loader names only its own.
+    private IEnumerable<string> ListCode()
+    {
+        string loader = files.FindInLibrary("_framework/dotnet.js")?.ReadText() ?? "";
+        return files.ListLibrary()
+            .Where(path => Path.GetExtension(path) is ".js" or ".wasm")
+            .Where(path => WebFiles.HasVersion(path) ? loader.Contains(Path.GetFileName(path), StringComparison.Ordinal) : !IsStub(path));
     }
 
     private static string AddressOf(string path) => path == GroupAppPage.Html ? "./" : new PathString($"/{path}").ToUriComponent()[1..];
