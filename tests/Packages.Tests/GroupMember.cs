@@ -53,7 +53,7 @@ internal sealed class GroupMember(Visitor visitor) : IAsyncDisposable
     public Task ReloadUntilAsync(string text) => Eventually.Holds(async () =>
     {
         await visitor.Page.ReloadAsync();
-        await visitor.UntilAsync("document.querySelector('header [role=status]')?.textContent === 'Online'");   // the stored screen says "Updating…"
+        await visitor.UntilAsync("document.querySelector('header [role=status]')?.textContent.includes('Online') ?? false");   // a stored screen is "Updating…"
         return await visitor.Page.EvaluateFunctionAsync<bool>("text => document.documentElement.outerHTML.includes(text)", text);
     }, text);
 
