@@ -18,8 +18,11 @@ internal sealed record GroupRoster(GroupRoster.Person[] People, GroupRoster.Invi
 
         string[] OpenLinksOf(KeyId person) => [.. roster.FindMember(person)!.KnownLinks.Where(IsOpen).Select(link => $"{link.Key}")];
 
-        Invitation Describe(Reader link) =>
-            new($"{link.Key}", $"{link.Person}", link.Terms!.Uses - link.UsesLeft, link.Terms.Ends == LinkTerms.Never ? 0 : link.Terms.Ends, StateOf(link, now));
+        Invitation Describe(Reader link)
+        {
+            var (_, uses, ends) = link.Terms!;
+            return new($"{link.Key}", $"{link.Person}", uses - link.UsesLeft, ends == LinkTerms.Never ? 0 : ends, StateOf(link, now));
+        }
     }
 
     /// <summary>A present or former member.</summary>

@@ -85,6 +85,11 @@ public sealed class MembershipTests(ChromiumFixture chromium) : IClassFixture<Ch
         await ann.ClickAsync("Leave the group");
         await ann.ClickAsync("Leave");
         await bob.SeesAsync("Ann former member");
+        await ann.SeesAsync("You have left this group");
+        await ann.Page.EvaluateExpressionAsync("window.confirm = question => question.startsWith('Delete your copy')");
+        await ann.ClickAsync("Sign out");
+        await ann.SeesAsync("Join your group");
+        Assert.DoesNotContain("hhs-note", await ann.Page.EvaluateExpressionAsync<string>("JSON.stringify(localStorage)"), StringComparison.Ordinal);
     }
 
     private async Task<(Neighbour Ann, Neighbour Bob)> StartClubAsync(CoopApp app)
@@ -115,10 +120,9 @@ public sealed class MembershipTests(ChromiumFixture chromium) : IClassFixture<Ch
     private static async Task RemoveAndDeleteEntriesAsync(Neighbour ann, Neighbour bob)
     {
         await bob.RunAsync<object>("""
-            await space.map('Posts').add({ by: me, at: 1, text: 'The minutes of May' });
-            await space.map('Tools').add({ by: me, name: 'Drill' });
+            const post = { by: me, at: 1, text: 'The minutes of May' }, tool = { by: me, name: 'Drill' };
+            await space.whenFinal((await space.transact({ do: [['Posts', 'put', me, post], ['Tools', 'put', me, tool]] })).entry);
             """);
-        await bob.SeesAllSavedAsync();
         await ann.Page.EvaluateExpressionAsync("window.confirm = question => Boolean(window.asked = question)");
         await ann.ClickAsync("Remove", within: "Bob manager");
         await ann.SeesAsync("Posts (1) Tools (1)", within: "Bob is no longer in the group");

@@ -100,7 +100,7 @@ async function erase(group, app, { person, maps }) {
   scrollTo(0, 0);
   try {
     // The removal comes first, so that she adds nothing meanwhile.
-    if ((await group.space.members()).some(member => member.person === person)) await group.space.remove(person);
+    await remove(group, person);
     await group.catchUp();
     const kept = await deleteItems(group, app, person, maps);
     const limits = (await group.space.forget()).map(limitText);
@@ -108,6 +108,20 @@ async function erase(group, app, { person, maps }) {
     writeNote(group, 'erasure', null);
   } finally {
     isRunning = false;
+  }
+}
+
+/**
+ * A request from before a reload may go through first, and the second one is then refused.
+ * @param {Group} group
+ * @param {string} person
+ */
+async function remove({ space }, person) {
+  const isMember = async () => (await space.members()).some(member => member.person === person);
+  try {
+    if (await isMember()) await space.remove(person);
+  } catch (failure) {
+    if (await isMember()) throw failure;
   }
 }
 

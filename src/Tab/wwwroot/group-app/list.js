@@ -1,7 +1,7 @@
 // A map's items in pages. Other members wrote them, so one item's failure must not hide the rest.
 import { button, folded } from './controls.js';
 import { h } from './dom.js';
-import { messageOf } from './errors.js';
+import { withoutIds } from './sentences.js';
 
 /** @import { Query } from '../hhs.js' */
 /** @import { Group } from './group.js' */
@@ -36,8 +36,8 @@ export async function list(group, map, query, draw, emptyText, id = JSON.stringi
       console.error(failure);
       const removal = group.action('Remove', [[map, 'delete', key]]).catch(() => null);   // the key itself may be the fault
       return h('article', { 'data-key': key },
-        h('small', {}, `This item cannot be shown: ${messageOf(failure)}`),
-        folded('Its contents', h('pre', {}, JSON.stringify(item)), removal));
+        h('small', {}, 'This item cannot be shown.'),
+        folded('Its contents', h('pre', {}, withoutIds(JSON.stringify(item))), removal));
     }
   }
 

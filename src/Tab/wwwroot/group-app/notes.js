@@ -2,6 +2,8 @@
 
 /** @import { Group } from './group.js' */
 
+const Prefix = 'hhs-note ';
+
 /** @type {Map<string, string | null>} For a browser whose storage is blocked or full. */
 const unstored = new Map();
 
@@ -35,5 +37,13 @@ export function writeNote(group, name, value) {
   }
 }
 
+export function deleteNotes() {
+  try {
+    for (const key of Object.keys(localStorage).filter(one => one.startsWith(Prefix))) localStorage.removeItem(key);
+  } catch {
+    // A blocked storage has no notes.
+  }
+}
+
 /** @type {(group: Group, name: string) => string} */
-const keyOf = (group, name) => `note ${group.space.id} ${group.me} ${name}`;
+const keyOf = (group, name) => `${Prefix}${group.space.id} ${group.me} ${name}`;

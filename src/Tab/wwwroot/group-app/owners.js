@@ -19,7 +19,7 @@ export function secondOwnerAdvice(group) {
 /** @type {import('./question.js').Question} */
 export function promotionQuestion(group, person) {
   return questionCard(`Make ${group.nameOf(person)} an owner?`, 'Cancel',
-    h('p', {}, 'An owner can do all that you can, even remove you. Make sure that they have written down their recovery phrase.'),
+    h('p', {}, 'An owner can do all that you can, even remove you. Make sure that they have saved their recovery phrase.'),
     h('p.hint', {}, 'To hand the group over, leave it afterwards, under Settings.'),
     phraseForm(group, 'Yes, make an owner', words => setRight(group, person, 'own', words)));
 }

@@ -73,7 +73,7 @@ const Codes = {
 /** @type {Table} The warnings that a member can act on. Lasting troubles have their own notices, and the other warnings concern only developers. */
 const Warnings = [
   [/a new transaction resembles it/, 'An earlier change of yours may still go through. Check later that it does not count twice.'],
-  [/counts again|reported as refused, but it counts/, 'A change of yours has gone through after all. If you made it again, check that it does not count twice.'],
+  [/counts again|reported as refused, but it counts/, 'A change of yours counts after all. If you made it again, check that it does not count twice.'],
   [/can still count despite its dismissal/, 'The change that you gave up may still go through. Do not make it again yet.'],
   [/final changes? (was|were) rolled back/, 'Some saved changes were undone. Check your recent entries.'],
   [/has undone the amendment/, 'Two owners have changed the rules at the same time, and only one change counts. Check the rules under Settings.'],

@@ -7,6 +7,7 @@ import { nameForm } from './names.js';
 import { notificationsCard } from './notifications.js';
 import { leaveSetting } from './owners.js';
 import { storageHint } from './storage.js';
+import { StoredGroups } from './stored-groups.js';
 
 /** @import { Group } from './group.js' */
 
@@ -31,18 +32,27 @@ export function settings(group, app) {
       h('div.actions', {},
         button('Export', () => exportGroup(group, app.name, { withFiles: false })),
         group.isOnline && button('Export with files', () => exportGroup(group, app.name, { withFiles: true })),
-        button('Sign out', () => signOut(group)))));
+        button('Sign out', () => signOut(group, app)))));
 }
 
-/** @param {Group} group */
-async function signOut({ hhs }) {
+/**
+ * @param {Group} group
+ * @param {import('./start.js').App} app
+ */
+async function signOut({ hhs }, app) {
+  const statuses = await Promise.all((await new StoredGroups(hhs, app.name).all()).map(one => one.status()));
+  // The server keeps nothing for a former member, so the library would always warn of a loss.
+  if (statuses.every(({ access }) => access === 'ended')) {
+    if (confirm('Delete your copy of the group from this browser? You cannot get it back.')) await hhs.signOut({ lose: true });
+    return;
+  }
   if (!confirm('Delete all your groups from this browser? You come back with your recovery phrase.')) return;
   try {
     await hhs.signOut();
   } catch (failure) {
     if (/** @type {import('../hhs.js').HhsError} */ (failure).code !== 'Declined') throw failure;
     console.warn(failure);
-    const reason = await hhs.words() ? 'you have not written down your recovery phrase' : 'the server does not have all that this browser has';
+    const reason = await hhs.words() ? 'you have not saved your recovery phrase' : 'the server does not have all that this browser has';
     if (confirm(`You may lose your data and your membership: ${reason}.\n\nSign out anyway?`)) await hhs.signOut({ lose: true });
   }
 }

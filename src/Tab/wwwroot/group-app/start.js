@@ -6,6 +6,7 @@ import { redraw, show } from './drawing.js';
 import { showError, showStartStatus } from './errors.js';
 import { Group } from './group.js';
 import { drawAndStore, showLastScreen } from './last-screen.js';
+import { deleteNotes } from './notes.js';
 import { followNotifications } from './notifications.js';
 import { page } from './page.js';
 import { keepRelease } from './release.js';
@@ -26,6 +27,7 @@ import { enter, expectedGroupId, isWelcomeAddress } from './welcome.js';
  * @property {Record<string, (group: Group) => Child>} screens The tabs, by their titles. Each is called again after each change.
  * @property {(group: Group, person: string) => Child} [memberActions] More contents for a member's card.
  * @property {(group: Group, first: Operation) => Promise<Description>} [describe] Describes a rolled-back transaction.
+ * @property {(group: Group, map: string, key: string, item: any) => Operation[] | undefined | Promise<Operation[] | undefined>} [deleteItem]
  */
 
 /** Some states have no event, such as the expiry of a link. */
@@ -79,6 +81,7 @@ async function openStore(store) {
   hhs.onCleared(() => location.reload());
   hhs.onSignedOut(() => {
     deleteDrafts();
+    deleteNotes();
     location.replace(location.pathname);
   });
   hhs.objects().then(objects => objects.length > 0 || deleteDrafts(), console.warn);   // the page may have ended during a sign-out
