@@ -174,7 +174,7 @@ internal sealed class SessionTopics
     /// </summary>
     public void OnNoCapacity(string topic, RelayLimit limit)
     {
-        if (_visits.TryRecordNoCapacity(topic) || (!_joined.Contains(topic) && !_requests.Contains(topic))) return;
+        if (_visits.TryRecordNoCapacity(topic, limit) || (!_joined.Contains(topic) && !_requests.Contains(topic))) return;
         if (!IsOpen(topic) || !_noCapacity.Add(topic)) return;
         _session.Emit(new SessionEffect.NoRoom(topic, limit));
     }

@@ -1,4 +1,5 @@
 using Hhs.Protocols.Mux;
+using Hhs.Protocols.Relay;
 using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Session;
@@ -103,7 +104,7 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
     {
         if (!_visited.TryGetValue(topic, out var visited)) return;
         visited.IsRequested = false;
-        if (visited.State.Answer == VisitAnswer.NoRoom) return;
+        if (visited.State.Answer is VisitAnswer.NoRoom or VisitAnswer.NotAdmitted) return;
         // The peer may finish its own download and stop syncing before it confirms that it has the whole attachment.
         // So if the peer stopped a running sync, request the attachment again, up to a few times.
         bool shouldRetry = wasJoined && visited.State.Told is not null && visited.Retries++ < RetriesMax;
@@ -116,10 +117,10 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
     /// Reporting the refusal is left to the code that requested the attachment.
     /// In a report from the session, the attachment would look like an ordinary object that fails to sync.
     /// </remarks>
-    public bool TryRecordNoCapacity(string topic)
+    public bool TryRecordNoCapacity(string topic, RelayLimit limit)
     {
         if (!_visited.TryGetValue(topic, out var visited)) return topics.IsQuiet(topic);
-        visited.State = visited.State with { Answer = VisitAnswer.NoRoom };
+        visited.State = visited.State with { Answer = limit == RelayLimit.NotAdmitted ? VisitAnswer.NotAdmitted : VisitAnswer.NoRoom };
         return true;
     }
 

@@ -241,8 +241,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     private void OnAsked(RelayDeskProtocol.Asked asked)
     {
-        bool mayBecomeMember = _admission is { IsAsking: true } && !_admission.MayAsk(asked.Id, asked.Key);
-        if (!mayBecomeMember || !_held.TryAdd(asked, Sender)) Decide(asked, Sender);
+        if (_admission is not { IsAsking: true } || !_held.TryAdd(asked, Sender)) Decide(asked, Sender);
     }
 
     private void Decide(RelayDeskProtocol.Asked asked, IActorRef desk)
@@ -255,7 +254,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private void FindMembers(ContentHash id, GetMemberNodes query) =>
         _objects.Ask(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Ask(query)), ReplyTimeout).PipeTo(
             Self,
-            success: answer => new MembersFound(id, answer is ObjectProtocol.Answered(GetMemberNodes.Result result) ? result : null),
+            success: answer => new MembersFound(id, MemberQueries.ResultOf(answer)),
             failure: _ => new MembersFound(id, null));
 
     private void OnMembersFound(MembersFound found)
@@ -486,7 +485,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     private void Stop(HostedObject hosted, RelayStop quota)
     {
-        string limit = _admission?.ExceedsRoom(hosted) == true ? "its member's own room (hhs.relay.members-only)" : SettingName(quota);
+        string limit = _admission?.ExceedsRoom(hosted) == true ? "its room on this relay (hhs.relay.members-only)" : SettingName(quota);
         var why = new Reject(RejectCode.OverLimit, $"{hosted.Bytes} bytes of object {hosted.Id} are stored, which exceeds {limit}");
         RelayMetrics.Stopped(quota.ToString());
         if (StoredGroups.IsGroup(_setup.Journal, hosted.Id)) _log.Warning("Group {0} takes no more transactions: {1}", hosted.Id, why);

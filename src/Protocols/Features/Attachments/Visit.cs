@@ -22,6 +22,7 @@ internal enum VisitAnswer
     Accepted,
     Rejected,
     NoRoom,
+    NotAdmitted,
 }
 
 /// <summary>The reason why this node contacts a peer about an attachment.</summary>

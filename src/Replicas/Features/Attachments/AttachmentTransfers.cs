@@ -45,7 +45,8 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
             for (var poll = new PollTimer(time); ; await poll.PauseAsync(cancel).ConfigureAwait(false))
             {
                 var visit = await VisitAsync(attachment, to, VisitKind.Transfer, cancel).ConfigureAwait(false);
-                if (visit?.Answer != VisitAnswer.NoRoom && stored.IsCompleteAtPeer(visit)) return new(TransferOutcome.Whole, PeerHasAll: true);
+                bool isRefused = visit?.Answer is VisitAnswer.NoRoom or VisitAnswer.NotAdmitted;
+                if (!isRefused && stored.IsCompleteAtPeer(visit)) return new(TransferOutcome.Whole, PeerHasAll: true);
                 if (OutcomeOf(visit) is { } outcome) return new(outcome);
                 if (poll.HasTimedOut(Math.Min(visit!.SentBytes, progressBytesMax) / (PieceCodec.Bytes / 2))) return new(TransferOutcome.Silent);
             }
@@ -129,6 +130,8 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
         null => TransferOutcome.Silent,
         VisitAnswer.Rejected => TransferOutcome.No,
         VisitAnswer.NoRoom => TransferOutcome.Declined,
+        // A relay that is still downloading a group takes its members for strangers. A refusal would be remembered for a day.
+        VisitAnswer.NotAdmitted => TransferOutcome.Silent,
         _ => null,
     };
 

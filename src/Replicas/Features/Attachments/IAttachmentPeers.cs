@@ -65,7 +65,7 @@ internal enum TransferOutcome
     /// </summary>
     No,
 
-    /// <summary>No piece was transferred for 30 seconds, or the peer has disconnected.</summary>
+    /// <summary>No piece was transferred for 30 seconds, the peer has disconnected, or it is a relay that has not admitted this device.</summary>
     Silent,
 
     /// <summary>The peer is a relay that has no space for the attachment.</summary>

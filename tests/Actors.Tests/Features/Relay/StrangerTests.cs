@@ -1,8 +1,10 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
+using Hhs.Actors.Singletons;
 using Hhs.Actors.Tests.Hostile;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -73,6 +75,23 @@ public sealed class StrangerTests
         await Eventually.Holds(
             async () => await eve.Peers.BlindRelayErrorsAsync(Cancel) is [var error] && $"{error}".Contains("may not stand by", StringComparison.Ordinal),
             "Eve is told");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_cluster_refuses_the_setting()
+    {
+        var refusal = await Assert.ThrowsAsync<ConfigurationException>(() => HhsNode.StartAsync(RelaySettings with { Singletons = new SharedSingletons() }));
+
+        Assert.Contains("hhs.relay.members-only", refusal.Message, StringComparison.Ordinal);
+    }
+
+    private sealed class SharedSingletons : ISingletonHost
+    {
+        public bool IsShared => true;
+
+        public IActorRef Start(IActorContext context, string name, Props props) => context.ActorOf(props, name);
+
+        public bool HasSuccessor(ActorSystem system) => false;
     }
 
     private static HhsSettings RelaySettings => new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Enabled = true, MembersOnly = true } };

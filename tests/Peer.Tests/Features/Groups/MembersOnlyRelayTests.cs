@@ -46,7 +46,7 @@ public sealed class MembersOnlyRelayTests : Towns
         await phone.Devices.RemoveAsync(words, lost, Cancel);
         await SyncAllAsync(phone);
         bob = await ConnectAsync("bob");
-        Assert.Equal(TransferOutcome.Declined, (await OfferFileAsync(bob)).Outcome);
+        await FileIsRefusedAsync(bob);
         Assert.Equal(bob.KeyId, (await _relay.Peers.HostedAsync(Cancel)).Single(hosted => hosted.Id == HomeOf(phone)).Owner);
 
         // It returns with a new key in the roster, and connects with its old one.
@@ -69,7 +69,7 @@ public sealed class MembersOnlyRelayTests : Towns
         await (await ObjectOfAsync(space)).AddMemberAsync(await ann.Devices.CardAsync(Cancel), MemberRight.Write, cancel: Cancel);
 
         await RefusalAsync(eve, objects: 4);
-        Assert.Equal(TransferOutcome.Declined, (await OfferFileAsync(eve)).Outcome);
+        await FileIsRefusedAsync(eve);
         await StoresAsync(ofAnn.Id, HomeOf(ann));
     }
 
@@ -91,7 +91,7 @@ public sealed class MembersOnlyRelayTests : Towns
         eve = await ConnectAsync("eve");
 
         await RefusalAsync(eve);
-        Assert.Equal(TransferOutcome.Declined, (await OfferFileAsync(eve)).Outcome);
+        await FileIsRefusedAsync(eve);
         await StoresAsync(ofAnn.Id, HomeOf(ann), file);
     }
 
@@ -111,6 +111,7 @@ public sealed class MembersOnlyRelayTests : Towns
         Assert.DoesNotContain(own.Id, await HostedAsync());
 
         var large = await ann.LogAsync("large", cancel: Cancel);
+        await SyncAllAsync(ann);
         for (int number = 0; number < 100; number++) await large.AppendAsync(new string('x', RelayAdmission.MemberBytesMax / 80), Cancel);
         await Eventually.Holds(async () => (await _relay.Peers.HostedAsync(Cancel)).Any(hosted => hosted.Stopped is not null), "Ann's log is stopped");
         await FinalAsync(PostAsync(ofAnn, "still final"));
@@ -140,21 +141,27 @@ public sealed class MembersOnlyRelayTests : Towns
     public async Task An_owner_with_the_link_moves_the_group_to_an_empty_relay_and_the_members_follow()
     {
         await StartRelayAsync();
-        var (ann, ofAnn) = await FoundAsync();
-        var bob = await ConnectAsync("bob");
-        await FinalAsync(PostAsync(await AdmitAsync(ofAnn, bob.Groups), "before"));
-        await ShowsAsync(ofAnn, "before");
+        var (ann, bob) = (await ConnectAsync("ann"), await ConnectAsync("bob"));
+        await _relay.Peers.AdmitGroupsOfAsync(ann.KeyId, Cancel);
+        var ofAnn = await ann.Groups.OpenAsync<Town>("town", TownRules, cancel: Cancel);
+        var ofBob = await bob.Groups.JoinAsync<Town>("town", await ofAnn.InviteAsync(MemberRight.Write, cancel: Cancel), Cancel);
+        await FinalAsync(PostAsync(ofBob, "before"));
+        await HasFinalAsync(ofAnn, "before");
         foreach (var stopped in new IAsyncDisposable[] { ann, bob, _relay }) await stopped.DisposeAsync();
 
         await StartRelayAsync("next");
         (ann, bob) = (await ConnectAsync("ann"), await ConnectAsync("bob"));
-        var ofBob = await OpenAsync(bob.Groups);
+        ofBob = await GroupAsync(bob.Groups);
+        var photo = await bob.Attachments.AddAsync(new MemoryStream(new byte[2_000]), "photo.jpg", cancel: Cancel);
+        await ofBob.TransactAsync((all, tx) => tx.Put(all.Posts, "photo", new(ofBob.Me, "while refused", photo)), Cancel);
         await RefusalAsync(bob);
+        Assert.Equal(TransferOutcome.Silent, (await bob.Opened.AttachmentPeers.OfferAsync(photo.Id, _relay.KeyId, Cancel)).Outcome);
         await _relay.Peers.AdmitGroupsOfAsync(ann.KeyId, Cancel);
-        await (await OpenAsync(ann.Groups)).TakeOverAsync($"{_relay.KeyId}", cancel: Cancel);
+        await (await GroupAsync(ann.Groups)).TakeOverAsync($"{_relay.KeyId}", cancel: Cancel);
 
-        await FinalAsync(PostAsync(ofBob, "after"));
-        await StoresAsync(ofAnn.Id, HomeOf(ann), HomeOf(bob));
+        await HasFinalAsync(ofBob, "before", "photo");
+        await StoresAsync(ofAnn.Id, HomeOf(ann), HomeOf(bob), photo.Id);
+        await Eventually.Holds(async () => (await bob.Attachments.StatusAsync(photo, Cancel)).IsElsewhere, "the relay has the refused photo");
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -182,8 +189,28 @@ public sealed class MembersOnlyRelayTests : Towns
         await group.RemoveAsync((await group.MembersAsync(Cancel)).Single(member => member.Devices.Contains($"{eve.KeyId}")).Person, cancel: Cancel);
 
         await StoresAsync(space, group.Id, file, HomeOf(ann), HomeOf(bob));
-        Assert.Equal(TransferOutcome.Declined, (await OfferFileAsync(eve)).Outcome);
+        await FileIsRefusedAsync(eve);
         Assert.Equal([("group", 2), ("upgraded space", 0)], (await _relay.Peers.AdmittedAsync(Cancel)).Select(one => (one.Kind, one.Members)).Order());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_upgraded_space_takes_only_a_few_more_writes()
+    {
+        await StartRelayAsync();
+        var (ann, eve) = (await ConnectAsync("ann"), await ConnectAsync("eve"));
+        await _relay.Peers.AdmitGroupsOfAsync(ann.KeyId, Cancel);
+        var ofEve = await InviteAsync(await ann.RuledSpaceAsync<Town>("town", TownRules, cancel: Cancel), eve);
+        var (me, space) = (await ofEve.AuthorAsync(Cancel), (await ObjectOfAsync(ofEve)).Id);
+        await SyncAllAsync(eve);
+        eve.Opened.SetOnline(false);
+        for (int number = 0; number < 70; number++)
+            await ofEve.TransactAsync((all, tx) => tx.Put(all.Posts, $"{number}", new(me, new('x', RelayAdmission.MemberBytesMax / 70))), Cancel);
+        await UpgradeAsync(ann);
+        await Eventually.Holds(async () => (await _relay.Peers.AdmittedAsync(Cancel)).Any(one => one.Kind == "upgraded space"), "the relay has noticed");
+
+        eve.Opened.SetOnline(true);
+
+        await Eventually.Holds(async () => (await _relay.Peers.HostedAsync(Cancel)).Any(one => one.Id == space && one.Stopped is not null), "it is stopped");
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -248,6 +275,13 @@ public sealed class MembersOnlyRelayTests : Towns
         var stored = _relay.Runtime.Ready.Journal.ReplicatedObjects().Select(summary => summary.ObjectId);
         return ids.ToHashSet().SetEquals(stored) && ids.ToHashSet().SetEquals(await HostedAsync());
     }, $"the relay stores exactly these {ids.Length} objects");
+
+    private async Task FileIsRefusedAsync(HhsPeer device)
+    {
+        var (file, outcome) = await OfferFileAsync(device);
+        Assert.Equal(TransferOutcome.Silent, outcome);
+        Assert.DoesNotContain(file, await HostedAsync());
+    }
 
     private async Task<(ContentHash Id, TransferOutcome Outcome)> OfferFileAsync(HhsPeer device)
     {

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace Hhs.Actors.Relay;
 
-/// <summary>The requests of unknown keys that wait for a query of the members, because a device does not offer a refused attachment again for a day.</summary>
+/// <summary>The requests that wait for a query of the members, so that a join or removal counts as soon as it is stored.</summary>
 /// <remarks>In a busy group, some query is always running. So a request waits for only two results, of which the first may be outdated.</remarks>
 internal sealed class HeldRequests
 {

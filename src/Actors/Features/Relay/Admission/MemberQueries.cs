@@ -19,6 +19,14 @@ internal sealed class MemberQueries(Action<ContentHash, GetMemberNodes> send)
     /// <summary>True if the members of all objects are known.</summary>
     public bool IsComplete => _unanswered.Count == 0 && _failed.Count == 0;
 
+    /// <summary>Returns the members in an object's response, or null if it is worth asking again. An invalid object has none.</summary>
+    public static GetMemberNodes.Result? ResultOf(object response) => response switch
+    {
+        ObjectProtocol.Answered(GetMemberNodes.Result result) => result,
+        ObjectProtocol.Refused({ Code: RejectCode.Declined or RejectCode.NotStored or RejectCode.TimedOut }) => null,
+        _ => new([], Position.Empty),
+    };
+
     public bool Contains(ContentHash id) => _results.ContainsKey(id) || _unanswered.Contains(id) || _failed.Contains(id);
 
     /// <summary>Asks an object now, or after its running query.</summary>

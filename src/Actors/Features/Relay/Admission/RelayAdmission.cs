@@ -25,6 +25,7 @@ internal sealed class RelayAdmission
     private readonly OrderedDictionary<KeyId, DateTimeOffset> _founders = [];   // The devices that may bring groups, and until when.
     private readonly Dictionary<ContentHash, KeyId?> _personal = [];   // The members' own objects. The value is the person of a home object.
     private readonly HashSet<(ContentHash Id, KeyId Key)> _unwanted = [];   // The requests that have brought an object that was then dropped.
+    private readonly Dictionary<ContentHash, long> _replacedBytes = [];   // The sizes of the spaces when they were found to be upgraded.
     private RelayMembers _members = new([]);
     private ImmutableHashSet<KeyId> _published = [];
 
@@ -41,7 +42,7 @@ internal sealed class RelayAdmission
             _personal.Add(id, PrivateObjects.PersonOfHome(Journal, id));
     }
 
-    /// <summary>True while a query may still show that a refused key is a member's.</summary>
+    /// <summary>True while a running query may still change the members.</summary>
     public bool IsAsking => !_queries.IsIdle;
 
     /// <inheritdoc cref="MemberQueries.IsLoading"/>
@@ -84,6 +85,7 @@ internal sealed class RelayAdmission
     public void OnDropped(ContentHash id)
     {
         _personal.Remove(id);
+        _replacedBytes.Remove(id);
         if (_queries.Forget(id)) Update();
     }
 
@@ -111,10 +113,14 @@ internal sealed class RelayAdmission
         return true;
     }
 
-    /// <summary>Returns whether an object may grow no further: it is beyond its member's own room, or is a former member's attachment.</summary>
-    public bool ExceedsRoom(HostedObject hosted) => hosted.Pieces is null
-        ? _personal.ContainsKey(hosted.Id) && RoomOf(hosted).Sum(one => one.Bytes) > MemberBytesMax
-        : HasLostMember(hosted);
+    /// <summary>Returns whether an object may grow no further.</summary>
+    public bool ExceedsRoom(HostedObject hosted)
+    {
+        if (hosted.Pieces is not null) return HasLostMember(hosted);
+        // Late devices still bring a few writes to an upgraded space. But a person whom the group has removed can write there too.
+        if (_replacedBytes.TryGetValue(hosted.Id, out long bytes)) return hosted.Bytes - bytes > MemberBytesMax;
+        return _personal.ContainsKey(hosted.Id) && RoomOf(hosted).Sum(one => one.Bytes) > MemberBytesMax;
+    }
 
     public AdmissionProtocol.Admitted[] List() => [.. _admitted.Ids.Order().Select(Describe)];
 
@@ -141,7 +147,8 @@ internal sealed class RelayAdmission
     {
         if (_queries.IsLoading) return;
         if (_queries.IsComplete) _upgrades.MarkReplaced(_queries.Results);
-        _members = new(_queries.Results.Where(each => !_upgrades.IsReplaced(each.Key)));
+        foreach (var space in _queries.Results.Keys.Where(_upgrades.IsReplaced)) _replacedBytes.TryAdd(space, _book.Find(space)?.Bytes ?? 0);
+        _members = new(_queries.Results.Where(each => !_replacedBytes.ContainsKey(each.Key)));
         Publish();
         foreach (var id in StoredData.Select(hosted => hosted.Id).Where(id => !_admitted.Contains(id)).ToArray())
         {
