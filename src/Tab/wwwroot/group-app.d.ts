@@ -98,7 +98,8 @@ export type Operation = [map: string, action: 'put' | 'update' | 'increment' | '
 
 /** The contents of an element: nodes and texts, also in arrays and promises. `false`, `null` and `undefined` are left out. */
 export type Child = Contents | Promise<Contents>;
-type Contents = Node | string | number | false | null | undefined | Child[];
+/** A `Child` that is no promise itself. */
+export type Contents = Node | string | number | false | null | undefined | Child[];
 
 /**
  * An element. A string always becomes text, never HTML.

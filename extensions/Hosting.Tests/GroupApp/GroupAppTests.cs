@@ -8,7 +8,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
-namespace Hhs.Hosting.Tests;
+namespace Hhs.Hosting.Tests.GroupApp;
 
 /// <summary>The server of a group's app, with small stand-ins for the scripts.</summary>
 public sealed class GroupAppTests : IAsyncLifetime
