@@ -12,7 +12,11 @@ import { hasLines, labelOf, textOf } from './fields.js';
  */
 export async function showConflicts(form, conflicts) {
   const place = form.querySelector('.conflicts');
-  if (place instanceof HTMLElement) patch(place, await h('div', {}, conflicts.map(card)));
+  if (!(place instanceof HTMLElement)) return;
+  const wasEmpty = !place.hasChildNodes();
+  if (wasEmpty && conflicts.length === 0) return;
+  patch(place, await h('div', {}, conflicts.map(card)));
+  if (wasEmpty) place.scrollIntoView({ block: 'center' });   // the error's bar would cover the choices at the bottom
 }
 
 /** @param {Conflict} conflict */

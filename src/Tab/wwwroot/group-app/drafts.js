@@ -4,8 +4,9 @@
 import { showConflicts } from './conflicts.js';
 import { patch } from './dom.js';
 import { draftIdOf, loadDraft, storeDraft, storeSentDraft } from './draft-storage.js';
-import { endDrawing, runForm } from './edits.js';
-import { drawnValues, fieldsOf, isSame, merge, read, write } from './fields.js';
+import { endDrawing, JustChanged, runForm } from './edits.js';
+import { fieldsOf, isSame, merge, read, write } from './fields.js';
+import { catchUp, forgetOrigin, itemValues, noteOrigin } from './item-values.js';
 
 export { deleteDrafts, draftIdOf } from './draft-storage.js';
 
@@ -56,6 +57,7 @@ export function restoreDrafts() {
   for (const form of document.forms) {
     const id = draftIdOf(form);
     if (!drafts.has(form)) drafts.set(form, (formsWith(id).length === 1 && loadDraft(id)) || emptyDraft());
+    noteOrigin(form);
     reconcile(form, document.activeElement);
     if (id && id === reopenedId) reveal(form);
   }
@@ -77,13 +79,17 @@ export async function sendDraft(form, readValues, work) {
   const sent = { id, hash: location.hash, draft: structuredClone(draft) };
   for (const edit of Object.values(draft.edits)) edit.sent = edit.value.map(part => part.trim());
 
-  function beforeEdit() {
-    if (!hasConflicts) return;
+  /** @param {string} itemId */
+  function beforeEdit(itemId) {
+    noteEdits(form);
+    const wasBehind = catchUp(form, itemId);
+    if (!hasConflicts && !wasBehind) return;
     draft.isEditor = true;
-    throw new Error('Somebody else has changed this meanwhile. Choose what to keep, and save again.');
+    throw new Error(reconcile(form, null).length > 0 ? 'Choose what to keep, and save again.' : JustChanged);
   }
 
   await runForm({ isInTurn: id !== '', beforeEdit, onWritten: entry => storeSentDraft(entry, sent) }, () => work(values));
+  forgetOrigin(form);
   if (draft.lostEntry) replacedEntries.add(draft.lostEntry);
   const shown = form.isConnected ? form : formsWith(id)[0];   // the user may have left the screen, and come back
   const latest = shown ? drafts.get(shown) : loadDraft(id);
@@ -127,12 +133,14 @@ const formsWith = id => id ? [...document.forms].filter(form => draftIdOf(form) 
 function noteEdits(form) {
   const draft = drafts.get(form) ?? emptyDraft();
   drafts.set(form, draft);
-  const drawn = drawnValues(form);
+  const before = JSON.stringify(draft);
+  const drawn = itemValues(form);
   for (const [name, field] of fieldsOf(form)) {
     const value = read(field);
     if (Object.hasOwn(draft.edits, name)) draft.edits[name].value = value;
     else if (!isSame(field, value, drawn[name])) draft.edits[name] = { base: drawn[name], value };
   }
+  if (JSON.stringify(draft) !== before) storeDraft(draftIdOf(form), draft);
   return draft;
 }
 
@@ -144,7 +152,7 @@ function noteEdits(form) {
 function reconcile(form, typedIn) {
   const draft = drafts.get(form) ?? emptyDraft();
   const before = JSON.stringify(draft);
-  const drawn = drawnValues(form);
+  const drawn = itemValues(form);
   /** @type {Conflict[]} */
   const conflicts = [];
   for (const [name, field] of fieldsOf(form)) {

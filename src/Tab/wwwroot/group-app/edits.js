@@ -12,12 +12,13 @@ import { isEqual } from './operations.js';
 /**
  * @typedef {object} Sender A form whose work runs.
  * @property {boolean} isInTurn Whether it waits for the other such forms. The kit's own forms do not, because they can take a minute.
- * @property {() => void} beforeEdit Throws if the form must not change an existing item.
+ * @property {(id: string) => void} beforeEdit Throws if the form must not change this existing item.
  * @property {(entry: string) => void} onWritten Gets each transaction that has conditions.
  */
 
 /** @typedef {{ sender?: Sender, items: Items, endTurn?: () => void }} Work A button's work has no sender. */
 
+export const JustChanged = 'Somebody else has just changed this. Check your entries, and save again.';
 const ConditionFieldsMax = 64;
 
 /** @type {Items} */
@@ -34,6 +35,8 @@ export function beginDrawing() { reading = new Map(); }
 
 /** Call it when the drawing's forms and handlers are in the page. */
 export function endDrawing() { shown = new Map(reading); }
+
+export const shownItems = () => shown;
 
 /** @param {string} reason */
 export const isFailedCondition = reason => /condition does not hold/.test(reason);
@@ -104,9 +107,11 @@ export async function transact({ space }, operations) {
   const copies = /** @type {Operation[]} */ (structuredClone(operations));   // the caller may change its objects during the reads
   const items = new Map(work.items);
   for (const [map, , key] of copies) {
-    if (!items.has(idOf(map, key))) items.set(idOf(map, key), await space.map(map).get(key) ?? null);
+    if (!items.has(idOf(map, key))) items.set(idOf(map, key), /** @type {Item | null} */ (await space.map(map).get(key) ?? null));
   }
-  if (copies.some(([map, action, key]) => action !== 'increment' && items.get(idOf(map, key)))) work.sender.beforeEdit();
+  for (const [map, action, key] of copies) {
+    if (action !== 'increment' && items.get(idOf(map, key))) work.sender.beforeEdit(idOf(map, key));
+  }
   const transaction = withConditions(copies, items);
   try {
     const account = await space.transact(transaction);
@@ -115,7 +120,7 @@ export async function transact({ space }, operations) {
     return account;
   } catch (failure) {
     const isLate = failure instanceof Error && isFailedCondition(failure.message);
-    throw isLate ? new Error('Somebody else has just changed this. Check your entries, and save again.', { cause: failure }) : failure;
+    throw isLate ? new Error(JustChanged, { cause: failure }) : failure;
   } finally {
     endTurn(work);
   }

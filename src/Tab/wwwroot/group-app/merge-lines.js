@@ -3,7 +3,7 @@
 /** @typedef {'mine' | 'theirs' | 'both'} Choice */
 /** @typedef {{ start: number, end: number, lines: string[] }} Change It replaces the base's lines from `start` to before `end`. */
 
-/** Bounds the table of the comparison. Beyond it, all lines between the first and the last difference count as one change. */
+/** Bounds the table of the comparison. Beyond it, no common lines are searched between the first and the last difference. */
 const CellsMax = 4_000_000;
 
 /**
@@ -81,7 +81,19 @@ function changesOf(base, edited) {
     if (end > start || to > from) changes.push({ start: head + start, end: head + end, lines: after.slice(from, to) });
     [start, from] = [end + 1, to + 1];
   }
-  return changes;
+  return changes.flatMap(change => byLine(base, change));
+}
+
+/**
+ * If a change keeps the number of lines, each line replaces one. So a conflict about one of them leaves the others alone.
+ * @param {string[]} base
+ * @param {Change} change
+ * @returns {Change[]}
+ */
+function byLine(base, change) {
+  const { start, end, lines } = change;
+  if (lines.length !== end - start) return [change];
+  return lines.flatMap((line, index) => line === base[start + index] ? [] : [{ start: start + index, end: start + index + 1, lines: [line] }]);
 }
 
 /**

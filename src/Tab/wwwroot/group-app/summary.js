@@ -50,7 +50,8 @@ async function firstName(group, keys, ownMap) {
   const maps = Object.keys(JSON.parse(group.rules).maps).filter(map => map !== 'People');
   for (const key of keys) {
     for (const map of maps.filter(one => one !== ownMap || key !== keys.at(-1))) {
-      const name = nameOf(await group.space.map(map).get(key).catch(() => undefined));   // not every text is a valid key
+      const item = await group.space.map(map).get(key).catch(() => undefined);   // not every text is a valid key
+      const name = nameOf(/** @type {Item | undefined} */ (item));
       if (name) return name;
     }
   }
