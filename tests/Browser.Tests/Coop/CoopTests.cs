@@ -35,7 +35,7 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await cy.SeesAllSavedAsync();
 
         await PostAsync(ann, bob, cy);
-        Assert.Matches(@"Changes so far: \d", await bob.Page.EvaluateExpressionAsync<string>("shownProgress"));
+        Assert.Equal("Joining the group…", await bob.Page.EvaluateExpressionAsync<string>("shownProgress"));
         await PayAsync(ann, bob, cy);
         await VoteAsync(ann, bob, cy);
         await WorkOfflineAsync(app, ann, bob, cy);
