@@ -198,10 +198,14 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await ann.ClickAsync("Remove", within: "Cy member");
         await cy.SeesAsync("You were removed");
         await cy.SeesButtonsAsync("");
-        await ann.SeesAsync("Your last link no longer works");
+        await ann.SeesAsync("The invitation link has closed");
         await ann.SeesButtonsAsync("A link admits", "Invite");
+        await ann.ClickAsync("Delete these entries");
+        await ann.SeesAsync("An account stays", within: "Some entries were not deleted");
+        await bob.OpenAsync("Polls");
+        await bob.SeesAsync("Friday your vote 1");
         await ann.ClickAsync("Clear the name", within: "Cy former member");
-        await ann.NoLongerSeesAsync("former member");
+        await ann.NoLongerSeesAsync("Cy former member");
     }
 
     private static Task OpenAsync(string tab, params Neighbour[] members) => Task.WhenAll(members.Select(member => member.OpenAsync(tab)));
