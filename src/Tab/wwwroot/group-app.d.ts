@@ -19,7 +19,7 @@ export interface App {
   describe?: (group: Group, first: Operation) => Promise<Description>;
   /** The transaction that deletes an item when its author is removed or erased, for example with a counter. `undefined` is a plain deletion. */
   deleteItem?: (group: Group, map: string, key: string, item: Item) => Operation[] | undefined | Promise<Operation[] | undefined>;
-  /** Runs before each drawing, and may write, for example to give a free place to the first person who waits. */
+  /** Runs before each drawing, and may write, for example to repeat a sign-up that has lost a race. */
   upkeep?: (group: Group) => Promise<unknown>;
 }
 

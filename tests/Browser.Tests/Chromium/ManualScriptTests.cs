@@ -11,6 +11,7 @@ namespace Hhs.Browser.Tests.Chromium;
 /// <c>card</c>, <c>keyId</c> and <c>publicKey</c>. <c>rules</c> has all maps that docs/peer-to-peer/rules.md declares.
 /// <see cref="SampleTests"/> runs the blocks of docs/platforms/browser.md.
 /// <see cref="EditingPageTests"/> runs those of docs/data/editing.md, and Packages.Tests those of docs/start/tutorial.md and docs/peer-to-peer/first-app.md.
+/// <see cref="Coop.WaitingListTests"/> runs that of docs/peer-to-peer/waiting-list.md.
 /// </remarks>
 [Trait("Category", "Long")]
 public sealed partial class ManualScriptTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
@@ -51,6 +52,7 @@ public sealed partial class ManualScriptTests(ChromiumFixture chromium) : IClass
     private static IEnumerable<string> Pages() => Directory.EnumerateFiles(Checkout.At("docs"), "*.md", SearchOption.AllDirectories)
         .Select(file => Path.GetRelativePath(Checkout.At(""), file).Replace('\\', '/'))
         .Where(page => page is not ("docs/platforms/browser.md" or "docs/data/editing.md" or "docs/start/tutorial.md" or "docs/peer-to-peer/first-app.md"))
+        .Where(page => page is not Coop.WaitingListTests.Page)
         .Order(StringComparer.Ordinal);
 
     // A start of the runtime takes a second. So the next page gets the same peer, emptied, where a script has left nothing but objects.

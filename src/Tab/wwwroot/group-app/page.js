@@ -26,7 +26,8 @@ const notices = [moveNotice, refusalNotice, groupTroubles, erasureNotice, closed
  * @param {Group} group
  * @param {App} app
  */
-export function page(group, app) {
+export async function page(group, app) {
+  await keepUp(group, app);
   const tabs = Object.entries({ ...app.screens, Members: members, Settings: settings })
     .map(([title, screen]) => ({ title, screen, hash: `#${encodeURIComponent(title.toLowerCase())}` }));
   const shown = tabs.find(tab => tab.hash === location.hash) ?? tabs[0];
@@ -52,6 +53,19 @@ export function page(group, app) {
       deviceTroubles(group.hhs),
       ...notices.map(draw),
       h('div.screen', { 'data-drafts': isAppScreen && group.space.id }, draw(shown.screen))));
+}
+
+/**
+ * The next drawing tries again after a failure, such as a write that lost against another tab's.
+ * @param {Group} group
+ * @param {App} app
+ */
+async function keepUp(group, app) {
+  try {
+    await app.upkeep?.(group);
+  } catch (failure) {
+    console.error(failure);
+  }
 }
 
 /**

@@ -28,6 +28,7 @@ import { enter, expectedGroupId, isWelcomeAddress } from './welcome.js';
  * @property {(group: Group, person: string) => Child} [memberActions] More contents for a member's card.
  * @property {(group: Group, first: Operation) => Promise<Description>} [describe] Describes a rolled-back transaction.
  * @property {(group: Group, map: string, key: string, item: any) => Operation[] | undefined | Promise<Operation[] | undefined>} [deleteItem]
+ * @property {(group: Group) => Promise<unknown>} [upkeep] Runs before each drawing, and may write.
  */
 
 /** Some states have no event, such as the expiry of a link. */

@@ -14,6 +14,7 @@ internal sealed class ExamplePromises(Action<string> broken)
 
     private readonly Dictionary<(string Map, string Key), string> _authors = [];
     private readonly Dictionary<string, (string Voter, string? Text)> _unusedVotes = [];
+    private readonly Dictionary<string, double> _lastTickets = [];
 
     public void Check(ExampleWrite write, ExampleSpace old, ExampleSpace now)
     {
@@ -56,9 +57,11 @@ internal sealed class ExamplePromises(Action<string> broken)
         switch (change.Map)
         {
             case "Accounts": break;
+            case "Events": CheckEvent(change); break;
             case "Invites" or "Moderators" or "Voters": Require(change.IsByManager, "writers give and take no roles"); break;
             case "Loans": CheckLoan(change); break;
             case "Motions": Require(!change.IsEdit || change.KeepsAllBut("votes"), "a motion keeps its text"); break;
+            case "Signups": CheckSignup(change); break;
             case "Tasks": CheckTask(change); break;
             case "Votes": CheckVote(change); break;
             default: CheckOwnItem(change); break;
@@ -82,6 +85,25 @@ internal sealed class ExamplePromises(Action<string> broken)
         if (change.Map is "Notices")
             Require(change.Write.Author.Links.Any(link => change.Old["Invites"][link]?.Text("role") == "editor"), "only editors publish");
     }
+
+    private void CheckEvent(Change change)
+    {
+        Require(change.IsByManager || (change.IsEdit && change.KeepsAllBut("tickets")), "only managers plan events");
+        if (change.IsEdit) Require(NumberIn(change.After, "places") >= NumberIn(change.Before, "places"), "a place is not taken back");
+        if (change.Before is null) _lastTickets.Remove(change.Key);
+    }
+
+    private void CheckSignup(Change change)
+    {
+        CheckOwnItem(change);
+        if (change.After?.Text("event") is not { } id) return;
+        double ticket = NumberIn(change.After, "ticket");
+        Require(change.Key == $"{id}:{change.Person}", "each person has one ticket");
+        Require(ticket > _lastTickets.GetValueOrDefault(id, double.MinValue), "nobody jumps the queue");
+        _lastTickets[id] = ticket;
+    }
+
+    private static double NumberIn(Literal.Map? item, string name) => ((Literal.Number)item![name]!).Value;
 
     // A task has no author. Its key names its subject, so any member can add it again.
     private void CheckTask(Change change)

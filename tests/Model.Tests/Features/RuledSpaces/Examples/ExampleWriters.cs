@@ -36,6 +36,7 @@ internal sealed class ExampleWriters(Random random, RuleBook[] texts)
             (_, 0) => new(author, Delete(map, KeyIn(seen, map))),
             (_, 1) => new(author, Altered(Update(map, KeyIn(seen, map)))),
             ("Accounts", 2 or 3) or ("Payments", _) => Payment(seen, author),
+            ("Signups", _) => Signup(seen, author),
             ("Votes", _) when seen.Declares("Polls") => PollVote(seen, author),
             ("Votes", _) => MotionVote(seen, author),
             _ => new(author, Addition(seen, map, author.Person)),
@@ -61,6 +62,14 @@ internal sealed class ExampleWriters(Random random, RuleBook[] texts)
         if (!seen.Declares("Payments")) return new(author, transfer);
         string key = Key(Pick(me, me, to));
         return new(author, [.. transfer, Item("Payments", key, ("by", me), ("to", to), ("minutes", amount)), Update("Accounts", me, ("lastPayment", key))]);
+    }
+
+    private ExampleWrite Signup(ExampleSpace seen, RuleAuthor author)
+    {
+        string id = KeyIn(seen, "Events");
+        if (seen["Events"][id]?["tickets"] is not Literal.Number last) return new(author);
+        var signup = Item("Signups", $"{id}:{author.Person}", ("event", id), ("by", author.Person), ("ticket", last.Value + 1));
+        return new(author, signup, Increment("Events", id, "tickets", 1));
     }
 
     private ExampleWrite PollVote(ExampleSpace seen, RuleAuthor author)
