@@ -260,6 +260,7 @@ public sealed partial class TidyTests
         "127.0.0.1", "192.0.2.7", "0.0.0.0", "localhost", "host", "h", "a", "b", "one", "two", "three", "tracker", "github.com", "zips.z.cash", "www.rfc-editor.org",
         "json-schema.org",   // identifies the version of JSON Schema
         "www.w3.org",   // the namespace of SVG
+        "ns.adobe.com",   // marks XMP in a JPEG
         "automerge.org", "docs.ditto.live", "docs.powersync.com", "dotmimsync.readthedocs.io", "jazz.tools", "zero.rocicorp.dev",   // the products of the comparison
     };
 
