@@ -52,14 +52,17 @@ async function joinGroup(groups, invitation) {
 }
 
 /**
+ * An upgraded space still takes a guest, but its group does not. She would be left with a copy that never changes.
  * @param {StoredGroups} groups
  * @param {string} invitation
  */
 async function joinOldSpace(groups, invitation) {
-  const { hhs } = groups;
   const id = groupIdOf(invitation);
-  await hhs.space(await groups.nameFor(id), { invitation, private: true });
+  const space = await groups.hhs.space(await groups.nameFor(id), { invitation, private: true });
   const group = await groups.open(id);
-  if (!group) throw new LinkRefusal(Outdated);
-  return group;
+  const isLeftBehind = group instanceof OldSpace && (await space.status()).movedTo.length > 0;
+  if (!group) throw new Error('The group has not arrived yet. Try again.');
+  if (!isLeftBehind) return group;
+  await space.drop();
+  throw new LinkRefusal(Outdated);
 }
