@@ -16,8 +16,9 @@ export function upgradeNotice(group) {
     return notice('The group is being upgraded',
       h('p', {}, 'You can write again in a moment, when this device has followed. If this notice stays while you are online, ask a manager for a new link.'));
   }
-  if (!group.isOwner || isPostponed) return null;
-  const upgrade = () => group.hhs.upgrade(String(space.name), { sealer: relay });
+  const { name } = space;   // the library upgrades by name, and a space has none after an interrupted join
+  if (!group.isOwner || name === null || isPostponed) return null;
+  const upgrade = () => group.hhs.upgrade(name, { sealer: relay });
   return notice('Upgrade this group',
     h('p', {}, 'Changes are then saved at once, even while your page is closed. Members can get notifications, and you can hand the group over.'),
     h('p.hint', {}, 'All members and items stay, and the members’ devices follow by themselves. Invitation links stop working. You cannot go back.'),
