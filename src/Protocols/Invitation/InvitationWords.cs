@@ -34,6 +34,10 @@ namespace Hhs.Protocols.Invitation;
     /// <summary>Returns true if the text is one of the 4096 words.</summary>
     internal static bool IsWord(string word) => TryParseWord(word, out _);
 
+    /// <summary>Returns the words that have one letter replaced, among them the word itself.</summary>
+    internal static IEnumerable<string> WithOneOtherLetter(string word) =>
+        word.SelectMany((_, at) => (at % 2 == 0 ? Consonants : Vowels).Select(letter => $"{word[..at]}{letter}{word[(at + 1)..]}"));
+
     /// <summary>Decodes invitation words into bytes. Returns false and the reason, such as the position of a mistyped word, if the text is invalid.</summary>
     public static bool TryRead(string text, out byte[] bytes, out Reject why) => TryRead(text, InvitationCodec.BytesMin / 3 * 2, out bytes, out why);
 

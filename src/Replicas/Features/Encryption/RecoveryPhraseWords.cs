@@ -48,8 +48,12 @@ internal static class RecoveryPhraseWords
             return Reject.Refuse(RejectCode.Malformed, $"{counted}, and a recovery phrase has {Count}", out why);
         }
         why = default;
-        person = Columns.Select(columns => SecretOf(ReadByColumns(words, columns))).FirstOrDefault(secret => secret is not null);
-        return person is not null || Reject.Refuse(RejectCode.HashMismatch, "a word is mistyped, or out of order: the checksum does not match", out why);
+        person = SecretInAnyLayout(words);
+        if (person is not null) return true;
+        string detail = FindMistyped(words) is { } typo
+            ? $"word {typo + 1} is mistyped: '{words[typo]}' has a wrong letter, so the checksum does not match"
+            : "a word is mistyped, or out of order: the checksum does not match";
+        return Reject.Refuse(RejectCode.HashMismatch, detail, out why);
     }
 
     /// <summary>Returns the words of a text, without numbers and punctuation. If the words are numbered from 1, they are sorted by their numbers.</summary>
@@ -67,6 +71,22 @@ internal static class RecoveryPhraseWords
         bool isNumbered = numbers.Order().SequenceEqual(Enumerable.Range(1, words.Count));
         return isNumbered ? [.. words.Zip(numbers).OrderBy(pair => pair.Second).Select(pair => pair.First)] : [.. words];
     }
+
+    // Most wrong letters give another valid word. The checksum has 32 bits, so one in a million of these searches names an innocent word.
+    private static int? FindMistyped(string[] words)
+    {
+        for (int place = 0; place < words.Length; place++)
+        {
+            foreach (string other in InvitationWords.WithOneOtherLetter(words[place]))
+            {
+                if (SecretInAnyLayout([.. words[..place], other, .. words[(place + 1)..]]) is not null) return place;
+            }
+        }
+        return null;
+    }
+
+    private static SecretKey? SecretInAnyLayout(string[] words) =>
+        Columns.Select(columns => SecretOf(ReadByColumns(words, columns))).FirstOrDefault(secret => secret is not null);
 
     // Reorders words that were written down in columns but typed row by row.
     // The caller tries several column counts, and keeps the one that gives a valid checksum.

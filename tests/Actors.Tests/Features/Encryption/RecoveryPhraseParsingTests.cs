@@ -52,6 +52,22 @@ public sealed class RecoveryPhraseParsingTests
         static string Why(string text) => RecoveryPhraseWords.TryRead(text, out _, out var why) ? "" : why.Detail;
     }
 
+    [Theory]
+    [InlineData(1, 0, 0)]
+    [InlineData(1, 6, 1)]
+    [InlineData(1, 23, 3)]
+    [InlineData(2, 11, 2)]
+    public void A_wrong_letter_that_gives_another_valid_word_is_reported_with_that_word(int columns, int place, int letter)
+    {
+        string[] typed = [.. Words.Index().OrderBy(word => word.Index % (24 / columns)).Select(word => word.Item)];
+        char[] letters = typed[place].ToCharArray();
+        letters[letter] = (letter % 2 == 0 ? "bd" : "ai").First(other => other != letters[letter]);
+        typed[place] = new(letters);
+
+        Assert.False(RecoveryPhraseWords.TryRead(string.Join(' ', typed), out _, out var why));
+        Assert.StartsWith($"word {place + 1} is mistyped: '{typed[place]}'", why.Detail, StringComparison.Ordinal);
+    }
+
     private static void AssertRead(string text)
     {
         Assert.True(RecoveryPhraseWords.TryRead(text, out var read, out var why), why.Detail);
