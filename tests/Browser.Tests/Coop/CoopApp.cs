@@ -4,6 +4,7 @@ using System.Collections.Concurrent;
 using Hhs.Actors.Node;
 using Hhs.Browser.Tests.Chromium;
 using Hhs.Hosting.Tests.Stress;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Mvc.Testing;
 using Microsoft.Extensions.Configuration;
@@ -18,6 +19,14 @@ internal sealed class CoopApp : WebApplicationFactory<Coop::Program>
     private readonly PortForwarder _relay = new();
 
     public string Address => $"http://127.0.0.1:{_site.Port}";
+
+    public string RelayUrl => $"ws://127.0.0.1:{_relay.Port}";
+
+    /// <summary>The relay's folder. By default, it keeps its data in memory.</summary>
+    public string DataDirectory { get; init; } = "";
+
+    /// <summary>Gets the path of each request, which waits for the result.</summary>
+    public Func<string, Task> BeforeRequest { get; set; } = _ => Task.CompletedTask;
 
     /// <summary>Texts that the site serves instead of its files, by their paths, as after a developer's edit.</summary>
     public ConcurrentDictionary<string, string> Edits { get; } = new();
@@ -50,16 +59,14 @@ internal sealed class CoopApp : WebApplicationFactory<Coop::Program>
         Connect();
     }
 
-    public void Connect()
-    {
-        _site.ForwardTo(ClientOptions.BaseAddress.Port);
-        _relay.ForwardTo(Services.GetRequiredService<HhsNode>().Peers.Listening[0].Port);
-    }
+    public void Connect() => ForwardTo(ClientOptions.BaseAddress.Port, Services.GetRequiredService<HhsNode>().Peers.Listening[0].Port);
 
-    public void Disconnect()
+    public void Disconnect() => ForwardTo(0, 0);
+
+    public void ForwardTo(int sitePort, int relayPort)
     {
-        _site.ForwardTo(0);
-        _relay.ForwardTo(0);
+        _site.ForwardTo(sitePort);
+        _relay.ForwardTo(relayPort);
     }
 
     public override async ValueTask DisposeAsync()
@@ -74,12 +81,22 @@ internal sealed class CoopApp : WebApplicationFactory<Coop::Program>
         .UseContentRoot(Checkout.At("samples/Coop"))
         .UseSetting("GroupApp:WebFolder", WebFolder)
         .ConfigureServices((host, _) => host.HostingEnvironment.WebRootFileProvider = new EditedFiles(Edits, host.HostingEnvironment.WebRootFileProvider))
+        .ConfigureServices(services => services.AddSingleton<IStartupFilter>(new RequestHook(this)))
         .UseSetting("Hhs:relay:object-bytes-max", RelayQuota)
-        .UseSetting("Hhs:data-directory", "")
+        .UseSetting("Hhs:data-directory", DataDirectory)
         .UseSetting("Hhs:listen:0", "ws://127.0.0.1:0")
-        .UseSetting("Hhs:announce:0", $"ws://127.0.0.1:{_relay.Port}")
+        .UseSetting("Hhs:announce:0", RelayUrl)
         .UseSetting("Hhs:transport:origins:0", Address)
         .UseSetting("Logging:LogLevel:Default", "Error")
         .UseSetting("Logging:LogLevel:Microsoft.Hosting.Lifetime", "Error")
         .UseConfiguration(new ConfigurationBuilder().AddInMemoryCollection(Settings.ToDictionary(one => one.Key, string? (one) => one.Value)).Build());
+
+    private sealed class RequestHook(CoopApp coop) : IStartupFilter
+    {
+        public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app => next(app.Use(async (context, serve) =>
+        {
+            await coop.BeforeRequest(context.Request.Path);
+            await serve(context);
+        }));
+    }
 }

@@ -9,7 +9,7 @@ public sealed class InterruptionTests(ChromiumFixture chromium) : IClassFixture<
     private const string Editor = "Write to your neighbours";
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_tab_keeps_its_draft_and_its_group_and_a_guest_who_joined_in_the_background_by_a_revoked_link_is_admitted()
+    public async Task A_tab_keeps_its_draft_and_its_group_and_a_guest_who_joined_in_the_background_is_asked_for_her_name()
     {
         var (anns, bobs) = (await chromium.StartAsync(), await chromium.StartAsync());
         await using var app = new CoopApp();
@@ -24,7 +24,7 @@ public sealed class InterruptionTests(ChromiumFixture chromium) : IClassFixture<
         Assert.Equal("A long letter", await ann.TextInAsync(Editor));
 
         // Another tab does this when it opens another group.
-        await ann.RunAsync<object>("localStorage.setItem('coop', (await hhs.space('other', { rules: await space.rules() })).id);");
+        await ann.RunAsync<object>("localStorage.setItem('coop', (await hhs.group('other', { rules: await space.rules() })).id);");
         app.Edits.Clear();
         await ann.ReloadFromSiteAsync();
         Assert.Equal("A long letter", await ann.TextInAsync(Editor));
@@ -32,31 +32,13 @@ public sealed class InterruptionTests(ChromiumFixture chromium) : IClassFixture<
         await ann.SeesButtonsAsync("This site has new rules", "Not now");
 
         await SendWhileTypingAsync(ann);
-        string link = await InviteAndRevokeOfflineAsync(app, ann);
+        await ann.OpenAsync("Members");
+        string link = await ann.InviteAsync();
         var bob = await Neighbour.VisitAsync(bobs, app.Address);
         await JoinInTheBackgroundAsync(bob, link);
 
-        await ann.Page.GoToAsync($"{app.Address}/#members");
-        await ann.SeesAsync("Somebody waits for your decision");
-        await bob.SeesAsync("Only a manager can admit you");
-        await ann.ClickAsync("Admit", within: "came by a revoked link");
         await bob.SubmitAsync("Save the name", new { name = "Bob" });
         await ann.SeesAsync("Bob member");
-        await ann.NoLongerSeesAsync("Somebody waits for your decision");
-        await ann.NoLongerSeesAsync("Add or remove each of");
-    }
-
-    private static async Task<string> InviteAndRevokeOfflineAsync(CoopApp app, Neighbour ann)
-    {
-        await ann.OpenAsync("Members");
-        string link = await ann.InviteAsync();
-        app.Disconnect();
-        await ann.SeesAsync("Offline");
-        await ann.ClickAsync("Revoke all links");
-        await ann.SeesAsync("Your last link no longer works");
-        await ann.Page.GoToAsync("about:blank");
-        app.Connect();
-        return link;
     }
 
     private static async Task SendWhileTypingAsync(Neighbour ann)

@@ -3,19 +3,22 @@ using Hhs.Browser.Tests.Chromium;
 
 namespace Hhs.Browser.Tests.Coop;
 
-/// <summary>An owner's page and the real <c>hhs sealer</c>.</summary>
+/// <summary>An app from the first template, which has its own screens, with today's runtime, relay and <c>hhs sealer</c>.</summary>
 [Trait("Category", "Long")]
-public sealed class AlwaysOnSealerTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>, IDisposable
+[Trait("Category", "Compatibility")]
+public sealed class ReleasedTemplateTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>, IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("hhs-sealer-");
     private Process? _machine;
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_owner_confirms_the_machine_that_shows_the_same_code_and_takes_over_when_it_has_died()
+    public async Task An_owner_confirms_the_machine_that_shows_the_same_code_takes_over_when_it_has_died_and_invites_a_guest()
     {
+        ReleasedCoop.SkipWithoutRelease();
         var browser = await chromium.StartAsync();
         await using var app = new CoopApp();
-        app.Start();
+        await using var released = new ReleasedCoop();
+        await released.StartAsync(app, Site.Folder!);
         var ann = await Neighbour.VisitAsync(browser, app.Address);
         await ann.SubmitAsync("Found a group", new { name = "Ann" });
         await ann.OpenAsync("Members");
@@ -47,6 +50,13 @@ public sealed class AlwaysOnSealerTests(ChromiumFixture chromium) : IClassFixtur
         await ann.OpenAsync("Members");
         await ann.ClickAsync("Remove", within: code);
         await ann.NoLongerSeesAsync(code);
+
+        var bob = await Neighbour.VisitAsync(await chromium.StartAsync(), await ann.InviteAsync());
+        await bob.ClickAsync("I am new here");
+        await bob.JoinAsync("Bob");
+        await bob.SeesFinalAsync("Sealed at home");
+        await bob.SubmitAsync("Post", new { text = "Sealed by Ann" });
+        await bob.SeesFinalAsync("Sealed by Ann");
         await ann.OpenAsync("Forum");
         await ann.SeesFinalAsync("Sealed at home");
     }
