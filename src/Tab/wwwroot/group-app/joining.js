@@ -29,12 +29,12 @@ export async function join(groups, invitation) {
 }
 
 /**
- * The type's name follows the version, the id and its own length, and has at most 64 bytes.
+ * The type's name follows the version, the id and the secret, so it ends within the first 99 bytes.
  * @param {string} invitation
  */
 function isToGroup(invitation) {
   const start = invitation.slice('hhs:'.length).padEnd(132, 'A').slice(0, 132);
-  return atob(start.replaceAll('-', '+').replaceAll('_', '/')).startsWith('hhs-actors/group_', 34);
+  return atob(start.replaceAll('-', '+').replaceAll('_', '/')).includes('hhs-actors/group_');
 }
 
 /**
