@@ -120,6 +120,5 @@ export class StoredGroups {
  * @param {Group} group
  */
 async function readable(group) {
-  const { isReady, access } = await group.status();
-  return isReady || access === 'ended' ? group : null;
+  return (await group.status()).isReady ? group : null;
 }

@@ -171,8 +171,8 @@ class Welcome {
   async #storedGroups(groups) {
     const lastId = lastGroupId(groups.name);
     const rows = (await groups.all()).map(async group => {
-      const { access, isReady } = await group.status();
-      const people = /** @type {Map<string, any>} */ (isReady ? await group.map('People').find({ orderBy: 'name', take: NamesShown }) : new Map());
+      const { access } = await group.status();
+      const people = /** @type {Map<string, any>} */ (await group.map('People').find({ orderBy: 'name', take: NamesShown }));
       const names = [...people.values()].map(({ name }) => name).filter(name => typeof name === 'string');
       const details = [group.id === lastId && 'opened last', access === 'ended' && 'you are no longer in it'];
       return h('div.row', { 'data-key': group.id },
