@@ -5,6 +5,9 @@ import { mergeLines } from './merge-lines.js';
 /** @typedef {string[]} Value The values of the chosen boxes or options, or one text. */
 /** @typedef {HTMLInputElement[]} Field */
 
+/** A secret stays one while the user has it shown as text. */
+const Secrets = '[type=password], [autocomplete$=-password]';
+
 /**
  * Leaves out files, secrets, and the controls that the user cannot change.
  * @param {HTMLFormElement} form
@@ -12,7 +15,7 @@ import { mergeLines } from './merge-lines.js';
  */
 export function fieldsOf(form) {
   const fields = new Map();
-  for (const control of form.querySelectorAll(':is(input, textarea, select)[name]:not([type=file], [type=password], [type=hidden])')) {
+  for (const control of form.querySelectorAll(`:is(input, textarea, select)[name]:not([type=file], [type=hidden], ${Secrets})`)) {
     const name = control.getAttribute('name');
     fields.set(name, [...fields.get(name) ?? [], control]);
   }
