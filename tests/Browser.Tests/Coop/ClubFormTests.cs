@@ -58,15 +58,19 @@ public sealed class ClubFormTests(ChromiumFixture chromium) : IClassFixture<Chro
         await ann.UntilAsync("initial => dispatchEvent(new Event('focus')) && fieldOf('New boat').defaultValue !== initial", initial);
         await ann.ClickAsync("Add the boat");
 
+        await bob.ClickAsync("Save");   // without a change
+        await bob.TextInAsync("Name");
+        Assert.True(await bob.Page.EvaluateExpressionAsync<bool>("document.getElementById('error').hidden"));
+
         // Bob changes all fields and changes them back, so the browser no longer lets them follow their defaults.
         await EnterAsync(bob, new { name = "x", seats = "9", keeper = "Bob", shed = "West", isReady = true });
         await EnterAsync(bob, new { name = "Swift", seats = "2", keeper = "Ann", shed = "North", isReady = false, fee = "2.5", crew = "Bob" });
         await EnterAsync(ann, new { name = "Swallow", seats = "4", keeper = "Bob", shed = "South", isReady = true, crew = "Ann" });
         await ann.ClickAsync("Save");
-        await bob.SeesAsync("Swallow, no note, 4, 100, true, Bob, Ann, South");
+        await bob.SeesAsync("Swallow, no note, 4, 1.5, true, Bob, Ann, South");
         await bob.ClickAsync("Save");
-        await ann.SeesAsync("Swallow, no note, 4, 250, true, Bob, Ann+Bob, South");
-        await bob.SeesAsync("4, 250");
+        await ann.SeesAsync("Swallow, no note, 4, 2.5, true, Bob, Ann+Bob, South");
+        await bob.SeesAsync("4, 2.5");
 
         await EnterAsync(bob, new { seats = "8", shed = "West" });
         await EnterAsync(ann, new { seats = "6", shed = "North" });
@@ -77,7 +81,7 @@ public sealed class ClubFormTests(ChromiumFixture chromium) : IClassFixture<Chro
         await bob.ClickAsync("Keep mine", within: "has also changed “Shed”");
         await bob.ClickAsync("Keep theirs", within: "has also changed “Seats”");
         await bob.ClickAsync("Save");
-        await ann.SeesAsync("Swallow, no note, 6, 250, true, Bob, Ann+Bob, West");
+        await ann.SeesAsync("Swallow, no note, 6, 2.5, true, Bob, Ann+Bob, West");
     }
 
     // Ann's edits arrive between Bob's click and his write, as they can while a form attaches a photo.

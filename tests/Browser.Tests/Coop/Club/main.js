@@ -34,10 +34,11 @@ async function eventCard(group, event, id) {
     : [['Signups', 'delete', key], count(-one.taken, -one.waiting)];
   const row = ([key, one]) => h('div.row', {}, h('span.grow', {}, group.nameOf(one.by)),
     group.finality('Signups', key), group.action('Cancel', leave(key, one)));
+  const time = new Date(event.when).toLocaleString([], { dateStyle: 'medium', timeStyle: 'short' });
   const isFull = event.taken >= event.places || waiting.length > 0;
   return h('article', {},
     h('h2', {}, event.title),
-    h('p.hint', {}, `${new Date(event.when).toLocaleString([], { dateStyle: 'medium', timeStyle: 'short' })} · ${event.taken} of ${event.places} places taken`),
+    h('p.hint', {}, `${time} · ${event.taken} of ${event.places} places taken`),
     going.map(row), waiting.length > 0 && h('h3', {}, 'Waiting list'), waiting.map(row),
     !all.some(([key]) => key === myKey) && (isFull ? group.action('Join the waiting list', join(0, 1)) : group.action('Sign up', join(1, 0))));
 }
@@ -56,17 +57,18 @@ let renamed;   // a copy of the boat, taken at the click
 
 // Each kind of field, and a save that writes the whole item.
 function boats(group) {
-  const add = ({ name }) => group.map('Boats').add({ name, seats: 2, isReady: false, keeper: group.me, crew: [], shed: 'North', cents: 100 });
+  const add = ({ name }) =>
+    group.map('Boats').add({ name, seats: 2, isReady: false, keeper: group.me, crew: [], shed: 'North', price: { euros: 1.5, tax: null } });
   const shed = (boat, value) => h('label', {}, h('input', { type: 'radio', name: 'shed', value, checked: boat.shed === value }), value);
   async function save(boat, key, { fee, ...values }) {
     await window.gate;   // a test's way to make the save slow
-    await group.map('Boats').put(key, { ...boat, ...values, cents: Math.round(100 * fee) });
+    await group.map('Boats').put(key, { ...boat, ...values, price: { ...boat.price, euros: fee } });
   }
   const editor = (boat, key) => form('Save', values => save(boat, key, values),
     field('input', 'name', 'Name', { value: boat.name }),
     field('input', 'note', 'Note', { value: boat.note, required: false }),
     field('input', 'seats', 'Seats', { type: 'number', value: boat.seats }),
-    field('input', 'fee', 'Fee', { type: 'number', step: 0.01, value: boat.cents / 100 }),
+    field('input', 'fee', 'Fee', { type: 'number', step: 0.01, value: boat.price.euros }),
     field('input', 'isReady', 'Ready', { type: 'checkbox', value: boat.isReady }),
     group.chooseMember('keeper', 'Keeper', { value: boat.keeper }),
     group.chooseMembers('crew', 'Crew', { value: boat.crew }),
@@ -75,8 +77,8 @@ function boats(group) {
     await group.map('Boats').update(renamed.key, values);
     renamed = null;
   }
-  const facts = ({ name, note, seats, cents, isReady, keeper, crew, shed }) =>
-    [name, note || 'no note', seats, cents, isReady, group.nameOf(keeper), crew.map(person => group.nameOf(person)).sort().join('+'), shed].join(', ');
+  const facts = ({ name, note, seats, price, isReady, keeper, crew, shed }) =>
+    [name, note || 'no note', seats, price.euros, isReady, group.nameOf(keeper), crew.map(person => group.nameOf(person)).sort().join('+'), shed].join(', ');
   return h('section', {},
     form('Add the boat', add, field('input', 'name', 'New boat', { value: `Boat ${Date.now() % 1e6}` })),
     renamed && form('Set the name', rename, field('input', 'name', 'New name', { value: renamed.name })),
