@@ -92,6 +92,8 @@ public sealed class EveryMessageTests : IAsyncLifetime
         Say(new byte[SecretKey.SeedBytes]);
         Say<string[]>([Here.KeyId.ToString()]);
         Say(new GetRemovedDevices.Result([], [], [space.Id]));
+        Say(new GetMemberNodes.Result([], [space.Id]));
+        Say(new PushSubscription("https://push.example/a", new byte[PushSubscription.KeyBytes], new byte[PushSubscription.SecretBytes], new byte[PushSubscription.KeyBytes]));
         Say(1L);
         Say("x");
         Say(false);

@@ -35,10 +35,21 @@ public sealed class NotificationTests : IAsyncLifetime
         await SwitchAsync(to: true);
         string first = Assert.Single(_service.Subscriptions.Keys);
 
-        await _bob.GoToAsync(new($"{app.Address}/blank.html"));
-        string title = await RunAsync("async () => (await (await window.fetch('/manifest.webmanifest')).json()).name");
+        // A tab in the background is still connected. A click brings it to the front.
+        await _bob.ExecuteInBrowserAsync("gBrowser.selectedTab = gBrowser.addTrustedTab('about:blank');");
+        await UntilAsync("() => document.hidden");
+        string title = await RunAsync("() => document.title");
         await WriteAsync(group);
         await Eventually.Holds(async () => await RunAsync(Shown) == $"{title}: There is something new.", "Firefox shows the notification");
+        await ClickNotificationAsync();
+        await UntilAsync("() => !document.hidden");
+
+        // With the app closed, a click opens it.
+        await _bob.GoToAsync(new($"{app.Address}/blank.html"));
+        await WriteAsync(group);
+        await ClickNotificationAsync();
+        await Eventually.Holds(async () => await _bob.ExecuteInBrowserAsync("return gBrowser.currentURI.spec;") == $"{app.Address}/", "the app opens");
+        await _bob.ExecuteInBrowserAsync("gBrowser.removeCurrentTab(); gBrowser.selectTabAtIndex(0);");
 
         // The service ends the subscription, and the next visit replaces it without a click.
         _service.Subscriptions.Clear();
@@ -48,7 +59,6 @@ public sealed class NotificationTests : IAsyncLifetime
         await Eventually.Holds(() => _service.Subscriptions.Keys.Any(channel => channel != first), "Bob has subscribed again");
         await OpenSettingsAsync();
         await SeesAsync("This device tells you");
-        await Eventually.Holds(async () => await RunAsync(Shown) == "", "the visit has closed the notification");
         await _bob.GoToAsync(new($"{app.Address}/blank.html"));
         int delivered = _service.Delivered;
         await WriteAsync(group);
@@ -125,6 +135,12 @@ public sealed class NotificationTests : IAsyncLifetime
         await SeesAsync(to ? "This device tells you" : "Get a notification on this device");
         Assert.Equal(to ? "true" : "false", await RunAsync("() => document.querySelector('[role=switch]').ariaChecked"));
     }
+
+    private Task ClickNotificationAsync() => Eventually.Holds(async () => await _bob.ExecuteInBrowserAsync("""
+        const alert = [...Services.wm.getEnumerator('alert:alert')].find(each => each.gAlertListener && !each.isClicked);
+        if (alert) Object.assign(alert, { isClicked: true }).onAlertClick();
+        return String(Boolean(alert));
+        """) == "true", "a notification is there to click");
 
     private async Task HasNoSubscriptionAsync()
     {

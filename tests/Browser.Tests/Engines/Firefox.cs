@@ -25,7 +25,7 @@ internal sealed class Firefox : WebDriver
         await File.WriteAllTextAsync(Path.Combine(profile.FullName, "user.js"), $"{Preferences}\n{MorePreferences}");
         string portFile = Path.Combine(profile.FullName, "MarionetteActivePort");
         File.Delete(portFile);
-        var firefox = Start(new(Executable, ["--headless", "--marionette", "--no-remote", "--profile", profile.FullName])
+        var firefox = Start(new(Executable, ["--headless", "--marionette", "--remote-allow-system-access", "--no-remote", "--profile", profile.FullName])
         {
             Environment = { ["MOZ_CRASHREPORTER_DISABLE"] = "1", ["MOZ_HEADLESS_WIDTH"] = "640", ["MOZ_HEADLESS_HEIGHT"] = "480" },
         });
@@ -56,6 +56,15 @@ internal sealed class Firefox : WebDriver
     /// <summary>Runs statements without <c>eval</c>, which a page's content security policy may forbid. They cannot import the page's modules.</summary>
     public async Task<string> ExecuteAsync(string script) => $"{await SendAsync("ExecuteScript", "", new { script, args = Array.Empty<string>() })}";
 
+    /// <summary>Runs statements in the browser's own window, which can reach its tabs and notifications.</summary>
+    public async Task<string> ExecuteInBrowserAsync(string script)
+    {
+        await SendAsync("Marionette:SetContext", "", new { value = "chrome" });
+        string result = await ExecuteAsync(script);
+        await SendAsync("Marionette:SetContext", "", new { value = "content" });
+        return result;
+    }
+
     public override ValueTask DisposeAsync()
     {
         _marionette?.Dispose();
@@ -64,7 +73,8 @@ internal sealed class Firefox : WebDriver
 
     protected override async Task<JsonElement> SendAsync(string name, string path, object arguments)
     {
-        string command = JsonSerializer.Serialize<object[]>([0, ++_commands, $"WebDriver:{name}", arguments]);   // ASCII alone
+        string fullName = name.Contains(':', StringComparison.Ordinal) ? name : $"WebDriver:{name}";
+        string command = JsonSerializer.Serialize<object[]>([0, ++_commands, fullName, arguments]);   // ASCII alone
         await _marionette!.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"{command.Length}:{command}"));
         var answer = await ReceiveAsync();
         var (error, result) = (answer[2], answer[3]);

@@ -47,6 +47,8 @@ internal sealed class FirefoxPushService : IAsyncDisposable
         user_pref("network.manage-offline-status", false);
         user_pref("permissions.default.desktop-notification", 1);
         user_pref("alerts.useSystemBackend", false);
+        // Marionette would only pretend to move the focus, and a click could not bring a tab to the front.
+        user_pref("focusmanager.testmode", false);
         """;
 
     public static async Task<FirefoxPushService> StartAsync()

@@ -24,7 +24,7 @@ const AddressStart = '#group=';
 
 /** @type {NotificationState | undefined} The last known state. Drawing does not wait for the server. */
 let state;
-let isReading = false;
+let requestedReads = 0;
 /** @type {boolean | undefined} The position of the switch while a change is under way. */
 let wanted;
 
@@ -69,12 +69,13 @@ export function followNotifications(appName) {
 
 /** @param {Group} group */
 async function readState(group) {
-  if (isReading) return;
-  isReading = true;
+  if (++requestedReads > 1) return;
   const before = state;
-  state = await group.space.notifications().catch(() => 'off');
-  isReading = false;
+  state = await group.space.notifications().catch(() => /** @type {const} */ ('off'));
+  const mayBeOutdated = requestedReads > 1;
+  requestedReads = 0;
   if (state !== before) redraw();
+  else if (mayBeOutdated) await readState(group);
 }
 
 /**
