@@ -24,19 +24,22 @@ public sealed class EnteringTests(ChromiumFixture chromium) : IClassFixture<Chro
 
         var runtime = new TaskCompletionSource();
         app.BeforeRequest = path => path.StartsWith("/_framework/", StringComparison.Ordinal) ? runtime.Task : Task.CompletedTask;
-        var bob = await Neighbour.VisitAsync(await chromium.StartAsync(), closed);
+        var bob = await Neighbour.VisitAsync(await chromium.StartAsync(), link);
         await bob.SeesAsync("Our co-op");
         await bob.SeesButtonsAsync("You are invited", "Join the group", "I am a member on another device");
         await bob.JoinAsync("Bob");
         await bob.SeesAsync("Joining the group");
         runtime.SetResult();
-        await bob.SeesAsync("The link was closed", within: "This link does not work");
-        await bob.NoLongerSeesAsync("Your groups in this browser");
-        await bob.SubmitAsync("Open the link", new { link });
-        await bob.JoinAsync("Bob");
         await bob.SeesAsync("Welcome");
         await ann.OpenAsync("Members");
         await ann.SeesAsync("Bob member");
+
+        var stranger = await Neighbour.VisitAsync(await chromium.StartAsync(), closed);
+        await IsRefusedAsync(stranger, "The link was closed");
+        await stranger.NoLongerSeesAsync("Your groups in this browser");
+        await stranger.SubmitAsync("Open the link", new { link });
+        await IsRefusedAsync(stranger, "admitted all the people that it was made for");
+        await stranger.Page.CloseAsync();
 
         await ann.RunAsync<object>("await space.remove((await space.members()).find(({ person }) => person !== me).person);");
         await bob.SeesAsync("You were removed from this group");
@@ -82,7 +85,7 @@ public sealed class EnteringTests(ChromiumFixture chromium) : IClassFixture<Chro
         await tablet.ClickAsync("I am a member on another device");
         await tablet.SubmitAsync("Add this device", new { words = string.Join(' ', [.. words[..6], "oops", .. words[7..]]) });
         await tablet.SeesAsync("Word 7, “oops”,");
-        await tablet.Page.ClickAsync("[type=checkbox]");
+        await tablet.Page.EvaluateExpressionAsync("document.querySelector('[type=checkbox]').click()");
         await tablet.UntilAsync("() => fieldOf('Your recovery phrase').type === 'text' && fieldOf('Your recovery phrase').value.includes('oops')");
         Assert.False(await tablet.Page.EvaluateExpressionAsync<bool>("JSON.stringify([sessionStorage, localStorage]).includes('oops')"));
         await tablet.SubmitAsync("Add this device", new { words = string.Join(' ', words[1..]) });
@@ -96,7 +99,7 @@ public sealed class EnteringTests(ChromiumFixture chromium) : IClassFixture<Chro
         await tablet.ClickAsync("This one is lost");
         await tablet.SpeaksPlainlyAsync();
         await tablet.SubmitAsync("Remove the device", new { words = string.Join(' ', words) });
-        await phone.SeesAsync("This device was revoked");
+        await phone.SeesAsync("This device was removed");
         await tablet.NoLongerSeesAsync("This one is lost");
 
         await phone.GoToAsync($"{app.Address}/#welcome");
