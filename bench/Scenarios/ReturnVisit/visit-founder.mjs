@@ -6,7 +6,7 @@ const BatchSize = 100
 
 async function found () {
   const hhs = await open({ peers: [relay] })
-  const [rules, posts] = await Promise.all(['rules.json', 'posts.json'].map(async file => (await fetch(file)).json()))
+  const rules = await (await fetch('rules.json')).text(), posts = await (await fetch('posts.json')).json()
   const group = hhs.group ? await hhs.group('group', { rules, sealer: relay }) : await hhs.space('group', { rules })
   const by = group.me ?? await group.author(), invitation = await group.invite({ right: 'write' })
   const write = ([key, post]) => group.map('Posts').put(`${key}:${by}`, { ...post, by })

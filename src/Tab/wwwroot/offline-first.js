@@ -23,7 +23,11 @@ let newest;
 const pins = new Map();
 let checks = 0;
 
-serviceWorker.addEventListener('install', (/** @type {WorkerEvent} */ event) => event.waitUntil(update().then(() => serviceWorker.skipWaiting())));
+serviceWorker.addEventListener('install', (/** @type {WorkerEvent & { addRoutes?(route: object): Promise<void> }} */ event) => {
+  // Without a route, Chromium also requests each page from the server while this worker starts.
+  event.addRoutes?.({ condition: { requestMode: 'navigate' }, source: 'fetch-event' }).catch(() => {});
+  event.waitUntil(update().then(() => serviceWorker.skipWaiting()));
+});
 
 serviceWorker.addEventListener('activate', (/** @type {WorkerEvent} */ event) => {
   newest = undefined;   // the worker before this one may have cached another
@@ -38,7 +42,7 @@ serviceWorker.addEventListener('fetch', (/** @type {RequestEvent} */ event) => {
   const { method, mode, url, cache } = event.request;
   if (method !== 'GET' || new URL(url).origin !== location.origin) return;
   const asksForServer = !event.request.destination && !url.endsWith('.js') && ['no-cache', 'no-store', 'reload'].includes(cache);
-  if (!asksForServer) event.respondWith(mode === 'navigate' ? servePage(event) : serveFile(event, url));
+  if (!asksForServer) event.respondWith(mode === 'navigate' ? servePage(event) : serveFile(event));
 });
 
 /** @param {RequestEvent} event */
@@ -51,14 +55,13 @@ async function servePage(event) {
   } else {
     event.waitUntil(updateLater());
   }
-  return serveFile(event, event.request.url.split(/[?#]/)[0]);
+  return serveFile(event);
 }
 
-/**
- * @param {RequestEvent} event
- * @param {string} url
- */
-async function serveFile({ request, clientId, resultingClientId }, url) {
+/** @param {RequestEvent} event */
+async function serveFile({ request, clientId, resultingClientId }) {
+  // A link adds a query to a page, and a manifest adds one to its icon.
+  const url = request.mode === 'navigate' || request.destination === 'image' ? request.url.split(/[?#]/)[0] : request.url;
   const chosen = (request.mode !== 'navigate' && pins.get(clientId)) || findNewest();
   if (resultingClientId) pins.set(resultingClientId, chosen);
   if (pins.size > PinsMax) pins.delete([...pins.keys()][0]);
