@@ -46,7 +46,7 @@ internal sealed class GroupMember(Visitor visitor) : IAsyncDisposable
 
     /// <summary>Waits until the app is kept for offline use.</summary>
     public Task WhenKeptAsync() => visitor.UntilAsync("""
-        Promise.all(['/_framework/dotnet.js', '/app/main.js'].map(file => caches.match(file))).then(files => files.every(Boolean))
+        Promise.all(['/_framework/dotnet.js', '/app/main.js'].map(file => caches.match(file))).then(files => files.every(Boolean) && !!navigator.serviceWorker.controller)
         """);
 
     /// <summary>Reloads until the page has this text. A service worker answers with its kept copy if the site is slow.</summary>

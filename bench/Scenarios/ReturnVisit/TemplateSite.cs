@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Hhs.Bench.ReturnVisit;
 
-/// <summary>The site and the relay of the template <c>hhs-group</c>, with the probe in front of its script.</summary>
+/// <summary>The site and the relay of the template <c>hhs-group</c>, with the probe in front of the page's first script.</summary>
 internal sealed class TemplateSite(string name, string folder, VisitTimer timer) : IAsyncDisposable
 {
     private WebApplication? _app;
@@ -26,18 +26,20 @@ internal sealed class TemplateSite(string name, string folder, VisitTimer timer)
     public Task StartAsync(string posts)
     {
         CopyToWebRoot(Checkout.At(TemplateFiles));
-        return ServeAsync(Site.Folder!, posts);
+        File.Copy(Path.Combine(Site.Folder!, Loader), Path.Combine(WebRoot, Loader));
+        return ServeAsync(Site.Folder!, Loader, posts);
     }
 
     /// <summary>Serves the previous release's template and runtime. Its screens were files of the co-op.</summary>
     public async Task StartReleasedAsync(string posts)
     {
         string sources = Directory.CreateDirectory(Path.Combine(folder, "sources")).FullName;
-        var archive = new ProcessStartInfo("git", ["-C", Checkout.At(""), "archive", ReleasedCommit, CoopFiles, TemplateFiles]) { RedirectStandardOutput = true };
+        string[] arguments = ["-C", Checkout.At(""), "archive", ReleasedCommit, CoopFiles, TemplateFiles];
+        var archive = new ProcessStartInfo("git", arguments) { RedirectStandardOutput = true };
         using (var git = Process.Start(archive)!) await TarFile.ExtractToDirectoryAsync(git.StandardOutput.BaseStream, sources, overwriteFiles: true);
         CopyToWebRoot(Path.Combine(sources, CoopFiles));
         CopyToWebRoot(Path.Combine(sources, TemplateFiles));
-        await ServeAsync(PreviousRelease.PageFiles, posts);
+        await ServeAsync(PreviousRelease.PageFiles, "app/main.js", posts);
     }
 
     /// <summary>Returns the number of requests since the last call.</summary>
@@ -50,10 +52,10 @@ internal sealed class TemplateSite(string name, string folder, VisitTimer timer)
         await app.DisposeAsync();
     }
 
-    private async Task ServeAsync(string library, string posts)
+    private async Task ServeAsync(string library, string script, string posts)
     {
-        string main = Path.Combine(WebRoot, "app", "main.js");
-        await File.WriteAllTextAsync(main, $"{{ {timer.Script("visit-probe.mjs")} }}\n{await File.ReadAllTextAsync(main)}");
+        string probed = Path.Combine(WebRoot, script);
+        await File.WriteAllTextAsync(probed, $"{{ {timer.Script("visit-probe.mjs")} }}\n{await File.ReadAllTextAsync(probed)}");
         await File.WriteAllTextAsync(Path.Combine(WebRoot, "found.js"), timer.Script("visit-founder.mjs"));
         await File.WriteAllTextAsync(Path.Combine(WebRoot, "found.html"), """<!DOCTYPE html><script type="module" src="found.js"></script>""");
         await File.WriteAllTextAsync(Path.Combine(WebRoot, "posts.json"), posts);
@@ -100,5 +102,6 @@ internal sealed class TemplateSite(string name, string folder, VisitTimer timer)
         return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 
+    private const string Loader = "group-app-loader.js";
     private const string CoopFiles = "samples/Coop/wwwroot", TemplateFiles = "samples/Templates/Group/wwwroot", ReleasedCommit = "07391fb28";
 }

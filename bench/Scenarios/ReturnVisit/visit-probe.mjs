@@ -45,7 +45,7 @@ async function probe () {
   await whenFound(() => document.querySelector('.message'))
   mark('content')
   const written = `New ${Math.random()}`
-  await submitField('form[data-key=Post] textarea', written)
+  await submitField('form[data-key=Post] textarea:not([inert] *)', written)
   await whenFound(() => [...document.querySelectorAll('p.text')].some(post => post.textContent === written))
   mark('write')
 }

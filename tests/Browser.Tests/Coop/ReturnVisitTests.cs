@@ -85,6 +85,7 @@ public sealed class ReturnVisitTests(ChromiumFixture chromium) : IClassFixture<C
         await member.Page.EvaluateExpressionAsync("sessionStorage.hold = 'yes'");
         await member.GoToAsync(app.Address);
         await member.SeesAsync("Updating…");
+        await member.UntilAsync("() => !document.querySelector('[inert]')");
     }
 
     private static Task ReplyAsync(Neighbour member, string post, string text) => member.Page.EvaluateFunctionAsync("""

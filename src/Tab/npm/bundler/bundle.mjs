@@ -1,9 +1,10 @@
-// Writes the scripts of src/Tab/wwwroot into a published site, with two bundles: node src/Tab/npm/bundler/bundle.mjs [SITE]
+// Writes the scripts of src/Tab/wwwroot into a published site, with three bundles: node src/Tab/npm/bundler/bundle.mjs [SITE]
 // "dotnet publish src/Tab" calls it last. The default site is artifacts/tab/wwwroot.
 //
 // hhs.js contains every module that it imports. The address of each such module gets a stub that forwards to hhs.js.
 // So react.js, the editors and a page's own imports share their state and classes with hhs.js. All other scripts are copied unchanged.
 // group-app.js contains the folder group-app in the same way, and imports the library from hhs.js.
+// group-app-loader.js runs before both, so it has its own copy of the few functions that it needs.
 // The worker imports its scripts together with the runtime's loader, so joining those would save no round trip.
 /// <reference types="node" />
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -18,7 +19,7 @@ const sources = fileURLToPath(new URL('../../wwwroot', import.meta.url));
 const site = process.argv[2] ?? fileURLToPath(new URL('../../../../artifacts/tab/wwwroot', import.meta.url));
 const options = { absWorkingDir: sources, bundle: true, write: false, charset: 'utf8' };
 const compressors = { '.br': brotliCompressSync, '.gz': gzipSync };
-const Entry = 'hhs.js', GroupApp = 'group-app.js';
+const Entry = 'hhs.js', GroupApp = 'group-app.js', Loader = 'group-app-loader.js';
 
 if (!existsSync(join(site, '_framework'))) throw new Error(`${site} has no runtime: run "dotnet publish src/Tab" first`);
 const allFiles = readdirSync(sources, { recursive: true, encoding: 'utf8' }).map(file => file.replaceAll('\\', '/'));
@@ -30,9 +31,14 @@ for (const file of allFiles.filter(name => /\.(js|css|d\.ts)$/.test(name))) writ
 function publishedText(file) {
   if (file === Entry) return makeBundle(modules);
   if (file === GroupApp) return makeGroupBundle();
+  if (file === Loader) return makeLoader();
   if (modules.has(file)) return makeStub(file, modules, `./${Entry}`);
   if (groupModules.has(file)) return makeStub(file, groupModules, `../${GroupApp}`);
   return readSource(file);
+}
+
+async function makeLoader() {
+  return (await esbuild.build({ ...options, entryPoints: [Loader], format: 'esm' })).outputFiles[0].text;
 }
 
 /** @param {string[]} entryPoints */

@@ -4,15 +4,14 @@ import { patch } from './dom.js';
 import { eraseOldDrafts } from './draft-erasure.js';
 import { restoreDrafts } from './drafts.js';
 import { afterDrawing } from './drawing.js';
-import { nodeOf, outlineOf } from './outline.js';
+import { outlineOf } from './outline.js';
+import { keyOf, readPage, rememberPlace } from './stored-page.js';
 import { WaitingForms } from './waiting-forms.js';
 
 /** @import { Group } from './group.js' */
-/** @import { Outline } from './outline.js' */
 /** @import { App } from './start.js' */
-/** @typedef {{ group: string, page: Outline }} Screen */
+/** @import { Screen } from './stored-page.js' */
 
-const Updating = 'Updating…';
 const root = /** @type {HTMLElement} */ (document.getElementById('page'));
 
 /**
@@ -24,7 +23,8 @@ const root = /** @type {HTMLElement} */ (document.getElementById('page'));
  */
 export async function drawAndStore(group, app, draw) {
   if (group.isOldFormat) return draw();
-  const key = keyOf(app), { id } = group.space;
+  const { id } = group.space, place = placeOf(app, id), key = keyOf(place);
+  rememberPlace(place);
   let page = root;
   await group.space.storeScreen(key, async generation => {
     page = await draw();
@@ -38,10 +38,13 @@ export async function drawAndStore(group, app, draw) {
 /**
  * Shows the stored screen of the address, and follows the address until the first drawing.
  * @param {App} app
- * @param {string} groupId
+ * @param {string | null} groupId
  */
 export async function showLastScreen(app, groupId) {
-  const first = await read(app, groupId);
+  const read = async () => groupId === null ? null : readPage(storedScreen, placeOf(app, groupId));
+  const first = await read();
+  if (!first && root.hasAttribute('inert')) root.querySelector('main')?.replaceChildren();   // the loader's screen has just been erased
+  root.removeAttribute('inert');
   if (!first) return;
   const live = new AbortController(), waiting = new WaitingForms(root, live.signal);
   let shownAddress = location.href, nextAddress = '';
@@ -52,7 +55,7 @@ export async function showLastScreen(app, groupId) {
       nextAddress = location.href;
       return history.replaceState(null, '', shownAddress);
     }
-    const address = location.href, page = await read(app, groupId);
+    const address = location.href, page = await read();
     if (live.signal.aborted || address !== location.href) return;
     if (waiting.hasAny) return followAddress();
     shownAddress = address;
@@ -69,29 +72,14 @@ export async function showLastScreen(app, groupId) {
   });
 }
 
-/** @param {App} app */
-const keyOf = app => location.hash || `#${encodeURIComponent(Object.keys(app.screens)[0]?.toLowerCase())}`;
-
 /**
- * A screen that cannot be read is none.
  * @param {App} app
- * @param {string} groupId
+ * @param {string} group
  */
-async function read(app, groupId) {
-  try {
-    const screen = /** @type {Screen | undefined} */ (await storedScreen(app.name, keyOf(app)));
-    return screen?.group === groupId ? /** @type {HTMLElement} */ (nodeOf(screen.page)) : null;
-  } catch (failure) {
-    console.warn(failure);
-    return null;
-  }
-}
+const placeOf = (app, group) => ({ store: app.name, group, firstTab: `#${encodeURIComponent(Object.keys(app.screens)[0]?.toLowerCase())}` });
 
 /** @param {HTMLElement} page */
 function display(page) {
-  const status = page.querySelector('header [role=status]');
-  status?.replaceChildren(Updating);
-  status?.setAttribute('id', 'starting');   // it then reports a failure of the start
   patch(root, page);
   restoreDrafts();
 }
@@ -108,5 +96,6 @@ function screenOf(page, group, key) {
   if (screen?.parentElement?.dataset.key !== key) return undefined;
   const frame = [...page.children].filter(part => part.matches('header, nav')).map(part => /** @type {Element} */ (part.cloneNode(true)));
   for (const state of frame.flatMap(part => [...part.querySelectorAll('[role=status] > *, small')])) state.remove();
-  return { group, page: ['div', {}, [...frame.flatMap(outlineOf), ['main', { 'data-key': key }, outlineOf(screen)]]] };
+  const main = { tag: 'main', attributes: { 'data-key': key }, children: outlineOf(screen) };
+  return { group, page: { tag: 'div', attributes: {}, children: [...frame.flatMap(outlineOf), main] } };
 }

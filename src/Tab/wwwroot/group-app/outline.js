@@ -1,6 +1,7 @@
 // Turns a drawn page into JSON, and back. Only listed tags and attributes pass in either direction, and a string always becomes text.
 
-/** @typedef {string | [tag: string, attributes: Record<string, string>, children: Outline[]]} Outline */
+/** @typedef {{ tag: string, attributes: Record<string, string>, children: Outline[] }} ElementOutline */
+/** @typedef {string | ElementOutline} Outline */
 
 const Tags = new Set(('a abbr article aside b blockquote br button caption code col colgroup dd del details div dl dt em fieldset figcaption figure footer form '
   + 'h1 h2 h3 h4 h5 h6 header hr i input ins label legend li main mark meter nav ol optgroup option p pre progress s section select small span strong sub '
@@ -23,7 +24,7 @@ export function outlineOf(node) {
   const attributes = [...node.attributes].filter(({ name, value }) => isAllowed(name, value) && !Invitation.test(value));
   const children = [...node.childNodes].flatMap(outlineOf);
   const isEmptyFold = node instanceof HTMLDetailsElement && children.length < 2;
-  return isEmptyFold ? [] : [[node.localName, Object.fromEntries(attributes.map(({ name, value }) => [name, value])), children]];
+  return isEmptyFold ? [] : [{ tag: node.localName, attributes: Object.fromEntries(attributes.map(({ name, value }) => [name, value])), children }];
 }
 
 /**
@@ -32,7 +33,7 @@ export function outlineOf(node) {
  */
 export function nodeOf(outline) {
   if (typeof outline === 'string') return new Text(outline);
-  const [tag, attributes, children] = outline;
+  const { tag, attributes, children } = outline;
   const element = document.createElement(Tags.has(tag) ? tag : 'div');
   for (const [name, value] of Object.entries(attributes)) if (isAllowed(name, value)) element.setAttribute(name, value);
   element.append(...children.map(nodeOf));

@@ -48,8 +48,7 @@ export function start(app) {
 /** @param {App} app */
 async function run(app) {
   followNotifications(app.name);
-  const groupId = expectedGroupId(app.name);
-  if (groupId) await showLastScreen(app, groupId);   // first, because the runtime's start would delay it
+  await showLastScreen(app, expectedGroupId(app.name));   // first, because the runtime's start would delay it
   addEventListener('hashchange', redraw);
   addEventListener('focus', redraw);   // another tab may have joined, or deleted the phrase
   setInterval(() => document.hidden || redraw(), RefreshMs);
