@@ -25,10 +25,10 @@ function followGeneration(storage, groupId, generation) {
   if (known === generation) return;
   if (known === null) return storage.setItem(mark, generation);
   deleteUnseen(storage, groupId);   // or the drawing would put them back into their forms
-  afterDrawing(() => attempt(() => {
+  afterDrawing(() => {
     deleteUnseen(storage, groupId);
-    storage.setItem(mark, generation);
-  }));
+    attempt(() => storage.setItem(mark, generation));
+  });
 }
 
 /**

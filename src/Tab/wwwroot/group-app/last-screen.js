@@ -69,6 +69,7 @@ export async function showLastScreen(app, groupId) {
     live.abort();
     const isSent = waiting.send();
     if (isSent && nextAddress) location.replace(nextAddress);   // another screen would hide the error
+    return isSent && waiting.hasAny ? waiting.whenDone() : undefined;
   });
 }
 

@@ -4,6 +4,8 @@ import { showError } from './errors.js';
 
 const Changed = 'Not sent, because the page has changed. Check your entries, and send them again.';
 
+const WorkMs = 1000;
+
 export class WaitingForms {
   /** @type {Map<HTMLFormElement, string | null>} Each submitted form, with its entries at that moment. */
   #submitted = new Map();
@@ -37,6 +39,20 @@ export class WaitingForms {
     }
     if (failures.length > 0) showError(failures.join('\n'));   // last, because sending a form hides the error
     return failures.length === 0;
+  }
+
+  /**
+   * Resolves when the sent forms have done their work, or that takes long. A drawing meanwhile would only slow it.
+   * @returns {Promise<void>}
+   */
+  whenDone() {
+    const forms = [...this.#submitted.keys()];
+    return new Promise(resolve => {
+      const observer = new MutationObserver(() => forms.some(form => form.hasAttribute('aria-busy')) || end());
+      const end = () => resolve(observer.disconnect());
+      for (const form of forms) observer.observe(form, { attributeFilter: ['aria-busy'] });
+      setTimeout(end, WorkMs);
+    });
   }
 
   /**
