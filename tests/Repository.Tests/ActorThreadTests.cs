@@ -142,7 +142,7 @@ public sealed class ActorThreadTests
     [
         "Become", "Enter", "Receive", "ReceiveAny", "ReceiveAsync", "ReceiveNews", "ReceiveWithRetry", "ObjectStrategy", "OneForOneStrategy", "nameof",
         "EntryIntake.target", "RulesOf", "_budget.Next", "_intake.Add", "_part.Open", "ObjectMachine", "PartMachine", "ProgressWaiters",
-        "RelayBook.HasOtherObjects", "RemovedDevices",
+        "RelayAdmission", "RelayBook.HasOtherObjects", "RemovedDevices", "UnusedGroupFiles",
         .. typeof(Enumerable).GetMethods().Select(method => method.Name), "ConvertAll", "Exists", "FindAll", "RemoveAll", "RemoveWhere",
     ];
 

@@ -63,7 +63,11 @@ internal sealed class PeerTopics : IOpenTopics
 
     public bool MayFetch(string topic) => MayUseRelay && !_topics.Contains(topic) && ContentHash.TryParse(topic, out _);
 
-    public RelayLimit? WhyStopped(string topic) => MayUseRelay && _setup.Relay!.Stopped.TryGetValue(topic, out var limit) ? limit : null;
+    public bool IsStopped(string topic) => WhyStopped(topic) == RelayLimit.Growth;
+
+    public bool IsUnwanted(string topic) => WhyStopped(topic) == RelayLimit.NotAdmitted;
+
+    private RelayLimit? WhyStopped(string topic) => MayUseRelay && _setup.Relay!.Stopped.TryGetValue(topic, out var limit) ? limit : null;
 
     private bool MayUseRelay => _setup.Relay?.Admits(_peer) == true;
 

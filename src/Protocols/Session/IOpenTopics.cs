@@ -1,5 +1,3 @@
-using Hhs.Protocols.Relay;
-
 namespace Hhs.Protocols.Session;
 
 /// <summary>The topics (object ids) on this node that the peer of one session is allowed to sync.</summary>
@@ -29,9 +27,12 @@ internal interface IOpenTopics
     bool MayFetch(string topic);
 
     /// <summary>
-    /// Returns the limit by which this node's relay has stopped syncing the topic, or null. Always null if the peer may not use the relay.
+    /// Returns whether this node's relay has stopped syncing the topic because the object is too large. Always false if the peer may not use the relay.
     /// </summary>
-    RelayLimit? WhyStopped(string topic) => null;
+    bool IsStopped(string topic) => false;
+
+    /// <summary>Returns whether this node's members-only relay is dropping the topic's object, because it is not admitted.</summary>
+    bool IsUnwanted(string topic) => false;
 
     /// <summary>Returns true once for each round of refusals that the peer was sent. A device leaves and rejoins the topic to replay its writes.</summary>
     bool TryExcuseLeave() => false;

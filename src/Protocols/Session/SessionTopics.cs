@@ -174,7 +174,8 @@ internal sealed class SessionTopics
     /// </summary>
     public void OnNoCapacity(string topic, RelayLimit limit)
     {
-        if (_visits.TryRecordNoCapacity(topic, limit) || (!_joined.Contains(topic) && !_requests.Contains(topic))) return;
+        var answer = limit == RelayLimit.NotAdmitted ? VisitAnswer.NotAdmitted : VisitAnswer.NoRoom;
+        if (_visits.TryRecordNoCapacity(topic, answer) || (!_joined.Contains(topic) && !_requests.Contains(topic))) return;
         if (!IsOpen(topic) || !_noCapacity.Add(topic)) return;
         _session.Emit(new SessionEffect.NoRoom(topic, limit));
     }
@@ -341,7 +342,8 @@ internal sealed class SessionTopics
 
     private void SendNoCapacity(string topic, RelayLimit? limit)
     {
-        limit = _openTopics!.WhyStopped(topic) ?? limit;
+        if (_openTopics!.IsStopped(topic)) limit = RelayLimit.Growth;
+        if (_openTopics.IsUnwanted(topic)) limit = RelayLimit.NotAdmitted;
         if (limit is { } reached && _session.Remote!.Kind == PeerKind.Native) _session.Send(new MuxFrame.NoRoom(topic, reached));
     }
 

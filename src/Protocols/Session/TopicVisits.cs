@@ -1,5 +1,4 @@
 using Hhs.Protocols.Mux;
-using Hhs.Protocols.Relay;
 using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Session;
@@ -117,10 +116,10 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
     /// Reporting the refusal is left to the code that requested the attachment.
     /// In a report from the session, the attachment would look like an ordinary object that fails to sync.
     /// </remarks>
-    public bool TryRecordNoCapacity(string topic, RelayLimit limit)
+    public bool TryRecordNoCapacity(string topic, VisitAnswer answer)
     {
         if (!_visited.TryGetValue(topic, out var visited)) return topics.IsQuiet(topic);
-        visited.State = visited.State with { Answer = limit == RelayLimit.NotAdmitted ? VisitAnswer.NotAdmitted : VisitAnswer.NoRoom };
+        visited.State = visited.State with { Answer = answer };
         return true;
     }
 

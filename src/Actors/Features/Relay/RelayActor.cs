@@ -77,7 +77,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             ExceedsMemberRoom = hosted => _admission?.ExceedsRoom(hosted) == true,
             RetentionGrace = quotas.Retain / 100,
         };
-        _unused = new(setup, _book, objects, OnDrop, _dropping.ContainsKey);
+        _unused = new UnusedGroupFiles(setup, _book, objects, OnDrop, _dropping.ContainsKey);
         _queue = new(setup.Settings.FetchesMax, setup.Settings.FetchesPerKeyMax);
         RelayRecord.RemoveUnreadable(setup.Journal);
         foreach (var hosted in RelayRecord.Load(setup.Journal))
@@ -91,7 +91,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             if (ReadClock() - hosted.LastUsed < quotas.Retain) EnqueueFetch(hosted.Id, hosted.Owner, null);
             else OnDrop(hosted.Id);
         }
-        if (setup.Settings.MembersOnly) _admission = new(setup, _book, FindMembers, OnDrop);
+        if (setup.Settings.MembersOnly) _admission = new RelayAdmission(setup, _book, FindMembers, OnDrop);
         Receive<RelayDeskProtocol.Hello>(OnHello);
         Receive<RelayDeskProtocol.Asked>(OnAsked);
         Receive<RelayDeskProtocol.Follow>(OnFollow);
