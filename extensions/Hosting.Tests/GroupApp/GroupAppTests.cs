@@ -58,7 +58,7 @@ public sealed class GroupAppTests : IAsyncLifetime
     public async Task The_node_is_a_relay_for_256_devices_unless_the_app_sets_another_number(string key, int peersMax)
     {
         var settings = (await StartAsync((key, "99"))).Services.GetRequiredService<HostedSettings>().Value;
-        Assert.Equal((true, peersMax), (settings.Relay.Enabled, settings.Sync.PeersMax));
+        Assert.Equal((true, true, peersMax), (settings.Relay.Enabled, settings.Relay.MembersOnly, settings.Sync.PeersMax));
     }
 
     [Fact(Timeout = Hang.Test)]
