@@ -34,9 +34,21 @@ namespace Hhs.Protocols.Invitation;
     /// <summary>Returns true if the text is one of the 4096 words.</summary>
     internal static bool IsWord(string word) => TryParseWord(word, out _);
 
-    /// <summary>Returns the words that have one letter replaced, among them the word itself.</summary>
-    internal static IEnumerable<string> WithOneOtherLetter(string word) =>
-        word.SelectMany((_, at) => (at % 2 == 0 ? Consonants : Vowels).Select(letter => $"{word[..at]}{letter}{word[(at + 1)..]}"));
+    /// <summary>Returns the index of the word in which one other letter makes the decoded bytes valid, or null. It restores the bytes.</summary>
+    internal static int? FindWrongLetter(byte[] bytes, Func<byte[], bool> isValid)
+    {
+        for (int word = 0; word < bytes.Length / 3 * 2; word++)
+        {
+            foreach (int change in LetterChanges)
+            {
+                FlipBits(bytes, word, change);
+                bool isCorrected = isValid(bytes);
+                FlipBits(bytes, word, change);
+                if (isCorrected) return word;
+            }
+        }
+        return null;
+    }
 
     /// <summary>Decodes invitation words into bytes. Returns false and the reason, such as the position of a mistyped word, if the text is invalid.</summary>
     public static bool TryRead(string text, out byte[] bytes, out Reject why) => TryRead(text, InvitationCodec.BytesMin / 3 * 2, out bytes, out why);
@@ -76,6 +88,13 @@ namespace Hhs.Protocols.Invitation;
         return true;
     }
 
+    private static void FlipBits(byte[] bytes, int word, int bits)
+    {
+        var (at, aligned) = (word * 3 / 2, word % 2 == 0 ? bits << 4 : bits);
+        bytes[at] ^= (byte)(aligned >> 8);
+        bytes[at + 1] ^= (byte)aligned;
+    }
+
     private static string[] Split(string text) => text.Split(Separators, StringSplitOptions.RemoveEmptyEntries);
 
     private static string Word(int number) => Syllable(number >> 6) + Syllable(number & 0x3F);
@@ -99,6 +118,11 @@ namespace Hhs.Protocols.Invitation;
     private const string Consonants = "bdfghjklmnrstvwy";
     private const string Vowels = "aiou";
     private static readonly char[] Separators = ['-', .. InvitationUri.IgnoredChars];
+
+    // The bits of a word that differ if one letter does: a vowel or a consonant, in either syllable.
+    private static readonly int[] LetterChanges =
+        [.. Enumerable.Range(1, 3).Concat(Enumerable.Range(1, 15).Select(consonant => consonant << 2)).SelectMany(bits => new[] { bits, bits << 6 })];
+
     private const int WordsMax = InvitationCodec.BytesMax / 3 * 2;
     private const int TextCharsMax = WordsMax * 8;
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Settings;
 using Hhs.Protocols.Invitation;
@@ -18,7 +19,7 @@ internal static class RecoveryPhraseWords
     {
         var seed = new byte[SecretKey.SeedBytes];
         person.CopySeedTo(seed);
-        return InvitationWords.Write([.. seed, .. Checksum(seed)]);
+        return InvitationWords.Write([.. seed, .. HashOf(seed).ToBytes()[..ChecksumBytes]]);
     }
 
     /// <summary>Generates a new phrase, with spaces between the words.</summary>
@@ -48,7 +49,7 @@ internal static class RecoveryPhraseWords
             return Reject.Refuse(RejectCode.Malformed, $"{counted}, and a recovery phrase has {Count}", out why);
         }
         why = default;
-        person = SecretInAnyLayout(words);
+        person = Columns.Select(columns => SecretOf(ReadByColumns(words, columns))).FirstOrDefault(secret => secret is not null);
         if (person is not null) return true;
         string detail = FindMistyped(words) is { } typo
             ? $"word {typo + 1} is mistyped: '{words[typo]}' has a wrong letter, so the checksum does not match"
@@ -75,32 +76,45 @@ internal static class RecoveryPhraseWords
     // Most wrong letters give another valid word. The checksum has 32 bits, so one in a million of these searches names an innocent word.
     private static int? FindMistyped(string[] words)
     {
-        for (int place = 0; place < words.Length; place++)
+        foreach (int columns in Columns)
         {
-            foreach (string other in InvitationWords.WithOneOtherLetter(words[place]))
-            {
-                if (SecretInAnyLayout([.. words[..place], other, .. words[(place + 1)..]]) is not null) return place;
-            }
+            int? wrong = InvitationWords.FindWrongLetter(BytesOf(ReadByColumns(words, columns)), HasChecksum);
+            if (wrong is { } place) return ReadByColumns(Enumerable.Range(0, Count), columns).ElementAt(place);
         }
         return null;
     }
 
-    private static SecretKey? SecretInAnyLayout(string[] words) =>
-        Columns.Select(columns => SecretOf(ReadByColumns(words, columns))).FirstOrDefault(secret => secret is not null);
-
     // Reorders words that were written down in columns but typed row by row.
     // The caller tries several column counts, and keeps the one that gives a valid checksum.
-    private static IEnumerable<string> ReadByColumns(string[] words, int columns) =>
+    private static IEnumerable<T> ReadByColumns<T>(IEnumerable<T> words, int columns) =>
         words.Index().OrderBy(word => word.Index % columns).Select(word => word.Item);
 
     private static SecretKey? SecretOf(IEnumerable<string> words)
     {
-        if (!InvitationWords.TryRead(string.Join(' ', words), wordsMin: 0, out byte[] bytes, out _)) return null;
-        var seed = bytes.AsSpan(0, SecretKey.SeedBytes);
-        return bytes.AsSpan(SecretKey.SeedBytes).SequenceEqual(Checksum(seed)) ? SecretKey.FromSeed(seed) : null;
+        byte[] bytes = BytesOf(words);
+        return HasChecksum(bytes) ? SecretKey.FromSeed(bytes.AsSpan(0, SecretKey.SeedBytes)) : null;
     }
 
-    private static byte[] Checksum(ReadOnlySpan<byte> seed) => ContentHash.Of([.. "hhs person:"u8, .. seed]).ToBytes()[..ChecksumBytes];
+    private static byte[] BytesOf(IEnumerable<string> words) => InvitationWords.TryRead(string.Join(' ', words), wordsMin: 0, out byte[] bytes, out var why)
+        ? bytes
+        : throw new UnreachableException(why.Detail);
+
+    // The search for a typo calls this thousands of times, so it allocates nothing.
+    private static bool HasChecksum(byte[] bytes)
+    {
+        Span<byte> digest = stackalloc byte[ContentHash.SizeBytes];
+        HashOf(bytes.AsSpan(0, SecretKey.SeedBytes)).CopyTo(digest);
+        return bytes.AsSpan(SecretKey.SeedBytes).SequenceEqual(digest[..ChecksumBytes]);
+    }
+
+    private static ContentHash HashOf(ReadOnlySpan<byte> seed)
+    {
+        var prefix = "hhs person:"u8;
+        Span<byte> text = stackalloc byte[prefix.Length + SecretKey.SeedBytes];
+        prefix.CopyTo(text);
+        seed.CopyTo(text[prefix.Length..]);
+        return ContentHash.Of(text);
+    }
 
     private static readonly int[] Columns = [1, 2, 3, 4, 6];
 
