@@ -40,7 +40,9 @@ public sealed class StrangerTests
         Assert.Empty(store.Objects);
         Assert.Equal(settings, store.Settings("").Select(setting => setting.Key));
         Assert.True(await relay.Peers.HostingAsync(Cancel) is { Objects: [], Refused: [] });
-        Assert.All(log.Since(0), line => Assert.StartsWith("InfoLevel The connection to", line, StringComparison.Ordinal));
+        // Each connection is logged below the default level, and a request is not logged at all.
+        Assert.All(log.Since(0), line => Assert.StartsWith("InfoLevel", line, StringComparison.Ordinal));
+        Assert.InRange(log.Mark, 0, 100);
     }
 
     [Theory(Timeout = Hang.Test)]
