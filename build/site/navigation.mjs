@@ -8,17 +8,18 @@ import { pagePath } from './pages.mjs';
 
 /**
  * @param {string} folder
+ * @param {string} menuFolder The folder of the menu, from which its links start.
  * @returns {MenuItem[]} A group for each heading of the folder's README.md, with the link that begins each row of its table or list.
  */
-function tableMenu(folder) {
+function tableMenu(folder, menuFolder = folder) {
   const sections = readFileSync(`${folder}/README.md`, 'utf8').split(/^## /m).slice(1);
   return sections.map(section => ({
     name: section.split(/\r?\n/)[0],
     items: [...section.matchAll(/^[|-] \[(.+?)\]\((.+?)\)/gm)].map(([, name, link]) => ({
       name,
-      href: path.relative(folder, pagePath(path.join(folder, link))),
+      href: path.relative(menuFolder, pagePath(path.join(folder, link))),
     })),
-  }));
+  })).filter(group => group.items.length > 0);
 }
 
 /** @returns {MenuItem[]} A group for each line of the list in docs/protocol/README.md, with the titles of its pages. */
@@ -61,7 +62,8 @@ export function writeNavigation(pages, typeDocNavigation) {
     { name: 'Protocol', href: 'docs/protocol/' },
     { name: 'Internals', href: 'docs/internals/' },
   ]);
-  writeMenu(`${pages}/docs`, [{ name: 'All pages', href: 'index.md' }, ...tableMenu('docs')]);
+  const manual = ['docs', 'docs/server', 'docs/rows'].flatMap(folder => tableMenu(folder, 'docs'));
+  writeMenu(`${pages}/docs`, [{ name: 'All pages', href: 'index.md' }, ...manual]);
   writeMenu(`${pages}/docs/protocol`, [{ name: 'Overview', href: 'index.md' }, ...protocolMenu()]);
   writeMenu(`${pages}/docs/internals`, [{ name: 'Overview', href: 'index.md' }, ...tableMenu('docs/internals')]);
   writeMenu(`${pages}/api/javascript`, JSON.parse(readFileSync(typeDocNavigation, 'utf8')).map(fromTypeDoc));

@@ -18,7 +18,7 @@ public sealed partial class DocumentTests
 
     [Theory]
     [MemberData(nameof(DocumentsWithSamples))]
-    [Refuses("README.md", "app.Frobnicate(", Instead = "app.MapHhs(", For = "README.md")]
+    [Refuses("README.md", "posts.Frobnicate(", Instead = "posts.AddAsync(", For = "README.md")]
     public void Every_line_of_a_documented_sample_appears_in_the_test_that_runs_it(string document)
     {
         string text = Repository.Read(document);

@@ -4,7 +4,7 @@ using Hhs.Actors.Spaces;
 
 namespace Hhs.Actors.Tests.Samples;
 
-/// <summary>The README's example without a server.</summary>
+/// <summary>The README's example.</summary>
 public sealed class ReadmeSample
 {
     record Post(string By, string Text);

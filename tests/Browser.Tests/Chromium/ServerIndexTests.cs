@@ -10,14 +10,14 @@ using Microsoft.Extensions.Logging;
 
 namespace Hhs.Browser.Tests.Chromium;
 
-/// <summary>Runs the server and the web page of the README.</summary>
+/// <summary>Runs the server and the web page of docs/server/README.md.</summary>
 [Trait("Category", "Long")]
-public sealed class ReadmeTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
+public sealed class ServerIndexTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     record Job(string Title, bool IsClosed = false);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_Readme_sample_page_saves_a_job_shows_the_servers_changes_reports_a_rejected_write_and_reloads_offline()
+    public async Task The_sample_page_saves_a_job_shows_the_servers_changes_reports_a_rejected_write_and_reloads_offline()
     {
         await using var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
         await using var app = BuildApp();
@@ -66,7 +66,7 @@ public sealed class ReadmeTests(ChromiumFixture chromium) : IClassFixture<Chromi
 
         app.MapGet("/login", () => Results.SignIn(new(new ClaimsIdentity([new(ClaimTypes.Name, "ann"), new("team", "north")], "Test"))));
         // The test needs the script's variables, and the script never gets past its last loop.
-        string html = Checkout.Samples("README.md", "html").Single()
+        string html = Checkout.Samples("docs/server/README.md", "html").Single()
             .Replace("keepOffline({", "window.cached = keepOffline({", StringComparison.Ordinal)
             .Replace("for await", "Object.assign(window, { hhs, jobs }); for await", StringComparison.Ordinal);
         app.MapGet("/", () => Results.Content(html, "text/html"));
