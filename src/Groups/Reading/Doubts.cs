@@ -13,6 +13,7 @@ internal sealed class Doubts
     private readonly OwnKeys _own;
     private readonly HashSet<Suspect> _doubted = [];
     private readonly HashSet<Suspect> _gone = [];   // Those that another line has removed, or that left while doubted. The present line has the others.
+    private readonly HashSet<DecisionDetail.Struck> _struck = [];   // The strikes that the line may lack. They last for ever, and so does a card.
 
     public Doubts(GroupLogs logs, OwnKeys own)
     {
@@ -22,6 +23,7 @@ internal sealed class Doubts
         if (logs.Diary.Find(Note.Suspects) is not { } note) return;
         var reader = new FieldReader(note);
         foreach (var set in new[] { _doubted, _gone }) set.UnionWith(reader.List(() => new Suspect(reader.KeyId(), reader.Flag())));
+        _struck.UnionWith(reader.List(() => new DecisionDetail.Struck(reader.KeyId(), reader.KeyId())));
     }
 
     public IReadOnlyCollection<Suspect> Doubted => _doubted;
@@ -36,19 +38,27 @@ internal sealed class Doubts
     public void End()
     {
         _gone.ExceptWith(_doubted);
+        _struck.RemoveWhere(strike => _doubted.Contains(new(strike.Device)));
         _doubted.Clear();
         Save();
     }
 
+    // A takeover may have undone this device's own admission. It must not overlook the seals until its return.
+    private bool IsWatching => _own.Device is not null || _logs.Diary.Has(Note.Suspects);
+
     private void OnExtending(Decision decision)
     {
-        if (_own.Device is null) return;
-        var (roster, before) = (_logs.Roster, (_doubted.Count, _gone.Count));
+        if (!IsWatching) return;
+        var (roster, before) = (_logs.Roster, (_doubted.Count, _gone.Count, _struck.Count));
+
+        // A stolen device can void its strike by making its person leave.
+        if (decision.Kind == EntryKind.Take) _struck.UnionWith(StrikesIn(_logs.Requests.Removals));
+        _doubted.UnionWith(decision.Admitted.Where(IsStruck).Select(reader => new Suspect(reader.Key)));
         Suspect[] arrivals = [.. ArrivalsOf(decision)];
         if (arrivals.Length > 0 && IsSuspicious(SponsorsOf(decision, roster))) _doubted.UnionWith(arrivals);
         else _gone.ExceptWith(arrivals);
         _gone.UnionWith(DeparturesOf(decision).Concat(decision.Spent.Select(link => new Suspect(link))).Where(_doubted.Remove).ToList());
-        if (before != (_doubted.Count, _gone.Count)) Save();
+        if (before != (_doubted.Count, _gone.Count, _struck.Count)) Save();
     }
 
     // A person who learns of her coming removal could quickly bring in another key of her own.
@@ -59,15 +69,38 @@ internal sealed class Doubts
     private void OnSwitched(Roster old, IReadOnlyList<Decision> path)
     {
         var now = _logs.Roster;
-        if (_own.Device is null && !_own.All.Any(key => old.FindReader(key.Signing.KeyId) is not null)) return;
-        _gone.UnionWith(old.Line.SelectMany(DeparturesOf).Where(suspect => !IsPresent(suspect, old)));
-        HashSet<Suspect> suspects = [.. _gone, .. _doubted];
+        if (!IsWatching && !_own.All.Any(key => old.FindReader(key.Signing.KeyId) is not null)) return;
+        Decision[] asked = [.. UnsealedRemovalsAt(old).ExceptBy(path.Select(decision => decision.Request), removal => removal.Request)];
+        _gone.UnionWith(old.Line.SelectMany(decision => ExcludedBy(decision, old)).Where(suspect => !IsPresent(suspect, old)));
+        _gone.UnionWith(asked.SelectMany(removal => ExcludedBy(removal, old)).Except(_logs.Requests.Removals.SelectMany(DeparturesOf)));
+        _struck.UnionWith(StrikesIn(old.Line.Concat(asked)));
+        var struck = path.SelectMany(decision => decision.Admitted).Where(IsStruck).Select(reader => new Suspect(reader.Key));
+        HashSet<Suspect> suspects = [.. _gone, .. _doubted, .. struck];
         foreach (var decision in path.Where(decision => suspects.Overlaps(SponsorsOf(decision, now))))
             suspects.UnionWith(ArrivalsOf(decision).Where(arrival => !IsPresent(arrival, old)));
         _doubted.Clear();
         _doubted.UnionWith(suspects.Where(suspect => IsPresent(suspect, now)));
         _gone.UnionWith(suspects.Except(_doubted));
+        _struck.RemoveWhere(strike => now.IsStruck(strike.Person, strike.Device));
         Save();
+    }
+
+    private bool IsStruck(NewReader reader) => reader.Kind == ReaderKind.Device && _struck.Contains(new(reader.Person, reader.Key));
+
+    private IEnumerable<Decision> UnsealedRemovalsAt(Roster line) =>
+        _logs.Requests.List.Entries.Where(entry => entry.Body is Removal).Select(entry => RosterJudge.Judge(line, entry, time: 0).Decision)
+            .OfType<Decision>().Select(removal => removal with { Number = line.Line.Count });
+
+    private static IEnumerable<DecisionDetail.Struck> StrikesIn(IEnumerable<Decision> decisions) =>
+        decisions.Select(decision => decision.Detail).OfType<DecisionDetail.Struck>();
+
+    // A removal does not list the links of its person that had run out before. On another line they can be open.
+    private static IEnumerable<Suspect> ExcludedBy(Decision decision, Roster line)
+    {
+        if (!decision.IsRemoval) return [];
+        var people = decision.Detail is DecisionDetail.Struck strike ? [strike.Person] : decision.Rights.Select(change => change.Person);
+        var links = people.SelectMany(person => line.FindMember(person)!.KnownLinks).Where(link => link.In < decision.Number);
+        return DeparturesOf(decision).Concat(links.Select(link => new Suspect(link.Key)));
     }
 
     private static Suspect[] SponsorsOf(Decision decision, Roster roster)
@@ -100,6 +133,7 @@ internal sealed class Doubts
     {
         var writer = new FieldWriter();
         foreach (var set in new[] { _doubted, _gone }) writer.List(set, suspect => writer.KeyId(suspect.Key).Flag(suspect.AsOwner));
+        writer.List(_struck, strike => writer.KeyId(strike.Person).KeyId(strike.Device));
         _logs.Diary.Put(Note.Suspects, default, writer.ToArray());
     }
 }
