@@ -46,7 +46,7 @@ internal sealed class Review(GroupLogs logs, IWriteObserver observer)
         logs.Diary.Remove(Note.Refused, write);
     }
 
-    /// <summary>Forgets the dismissed refusals of all other chapters, and the values that their conditions have seen, which may be erased.</summary>
+    /// <summary>Forgets the dismissed refusals of all other chapters, and the values that their reasons quote, which may be erased.</summary>
     public void KeepOnly(Predicate<ContentHash> isKept)
     {
         var items = logs.Diary.All(Note.ReviewItem);
@@ -62,9 +62,16 @@ internal sealed class Review(GroupLogs logs, IWriteObserver observer)
         {
             var reader = new FieldReader(note);
             var (write, reason) = (OpenedWrite.Read(logs.Group, reader), ReasonCodec.Read(reader.Bytes().Span));
-            Save(write, reason is SettledReason.ConditionFails && old.ContainsKey(id) ? ConditionFails : reason);
+            Save(write, old.ContainsKey(id) ? WithoutQuotes(reason) : reason);
         }
     }
+
+    private static SettledReason WithoutQuotes(SettledReason reason) => reason switch
+    {
+        SettledReason.ConditionFails => ConditionFails,
+        SettledReason.RuleFails rule => rule with { Error = null },
+        _ => reason,
+    };
 
     private void Save(OpenedWrite write, SettledReason reason) =>
         logs.Diary.Put(Note.ReviewItem, write.Id, write.Write(new()).Bytes(ReasonCodec.Write(reason)).ToArray());
