@@ -13,7 +13,8 @@ internal static class GroupCreate
     /// <param name="secret">The group's secret: 32 random bytes.</param>
     public static Literal.Map PayloadOf(MemberSecret device, IEnumerable<ReaderCard> cards, KeyId sealer, byte[] secret)
     {
-        var create = new Request.Create(sealer, GroupCrypto.HashOfSecret(secret), [.. cards.Select(card => Admission.Create(device, card, secret))]);
+        var hash = GroupCrypto.HashOfSecret(device.Signing.KeyId, secret);
+        var create = new Request.Create(sealer, hash, [.. cards.Select(card => Admission.Create(device, card, secret))]);
         return GroupType.Create(GroupEntry.Sign(default, create, device.Signing).Bytes.ToArray());
     }
 

@@ -36,7 +36,8 @@ internal static class GroupCrypto
     public static byte[] ChapterKey(ContentHash chapter, ReadOnlySpan<byte> seed, ReadOnlySpan<byte> groupSecret) =>
         Labelled("key").Hash(chapter).Fixed(groupSecret).ToKey(seed);
 
-    public static ContentHash HashOfSecret(ReadOnlySpan<byte> groupSecret) => Labelled("secret").Fixed(groupSecret).ToHash();
+    /// <summary>Returns the hash in <c>create</c>. It covers the author, or a stranger could copy it with an envelope, and have a member open that.</summary>
+    public static ContentHash HashOfSecret(KeyId founder, ReadOnlySpan<byte> groupSecret) => Labelled("secret").KeyId(founder).Fixed(groupSecret).ToHash();
 
     /// <summary>Encrypts with a constant nonce, so the key must encrypt no other text.</summary>
     public static byte[] Encrypt(byte[] key, ReadOnlySpan<byte> plain)

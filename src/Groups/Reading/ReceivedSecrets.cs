@@ -67,13 +67,18 @@ internal sealed class ReceivedSecrets
         {
             if (Envelope.TryOpen(key, _logs.RosterLog.KeysOf(stay).Envelope.Span) is not { } plain) continue;
             if (stay.Link is null) Offer(plain);
-            else if (SecretKey.FromSeed(plain) is var link && link.KeyId == stay.Link.Key) _links.TryAdd(link.KeyId, new(link));
+            else if (new MemberSecret(SecretKey.FromSeed(plain)) is var link && Fits(link, stay.Link)) _links.TryAdd(stay.Link.Key, link);
         }
     }
 
+    // With a false X25519 key from the link's opener, its guests would take each true key for false, whatever a welcome says.
+    private static bool Fits(MemberSecret secret, Reader link) =>
+        secret.Signing.KeyId == link.Key && link.Point.Span.SequenceEqual(X25519.PublicKeyOf(secret.Derive("x25519")));
+
     private void Offer(byte[] secret)
     {
-        if (_secret is not null || GroupCrypto.HashOfSecret(secret) != ((Request.Create)_logs.RosterLog.Create.Body).SecretHash) return;
+        var create = _logs.RosterLog.Create;
+        if (_secret is not null || GroupCrypto.HashOfSecret(create.Author, secret) != ((Request.Create)create.Body).SecretHash) return;
         _secret = secret;
         _logs.Diary.Put(Note.Secret, default, secret);
     }

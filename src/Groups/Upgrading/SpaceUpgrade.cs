@@ -55,7 +55,7 @@ internal sealed class SpaceUpgrade(Device device, ObjectHandle space)
     public async Task AnnounceAsync(ObjectHandle group, CancellationToken cancel)
     {
         byte[] text = await space.AskAsync<byte[]>(new SpaceQueries.GetBase(group.Id), null, cancel).ConfigureAwait(false);
-        if (text.Length > GroupLimits.PiecesMax * (long)GroupLimits.PieceBytes || BaseCodec.TryRead(text) is null)
+        if (text.Length >= GroupLimits.PiecesMax * (long)GroupLimits.PieceBytes || BaseCodec.TryRead(text) is null)
             throw HhsException.Invalid("the space's items do not fit into a group");
         await _follower.AdmitAllAsync(group, cancel).ConfigureAwait(false);
         if (!await _follower.HasNoticeAsync(cancel).ConfigureAwait(false))
