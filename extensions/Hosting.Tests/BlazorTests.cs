@@ -36,7 +36,7 @@ public sealed class BlazorTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_forum_offers_to_create_a_missing_space_and_follows_a_stored_one()
+    public async Task The_forum_offers_to_create_a_missing_group_and_follows_a_stored_one()
     {
         using var folder = new DataFolder();
         await using var services = new ServiceCollection().AddLogging().AddScoped(_ => new HhsPeer { Folder = folder.Path }).BuildServiceProvider();
@@ -45,9 +45,9 @@ public sealed class BlazorTests
         Assert.Contains("Create a forum", await HtmlAsync(), StringComparison.Ordinal);
 
         const string Rules = """{ "maps": { "Posts": { "fields": { "by": "string", "text": "string" }, "add": {} } } }""";
-        var town = await services.GetRequiredService<HhsPeer>().RuledSpaceAsync<Forum.Town>("town", Rules);
+        var town = await services.GetRequiredService<HhsPeer>().Groups.OpenAsync<Forum.Town>("town", Rules);
         component = await renderer.Dispatcher.InvokeAsync(() => renderer.RenderComponentAsync<Forum>());
-        await town.Map(t => t.Posts).AddAsync(new(await town.AuthorAsync(), "hello"));
+        await town.Map(t => t.Posts).AddAsync(new(town.Me, "hello"));
 
         await Eventually.Holds(async () => (await HtmlAsync()).Contains("<p>hello</p>", StringComparison.Ordinal), "the post shows");
 

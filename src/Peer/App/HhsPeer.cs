@@ -565,7 +565,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     }, cancel);
 
     /// <summary>Returns the current state of a collection's sync with the <see cref="Server"/>, and then each new state.</summary>
-    /// <remarks>Without a server, it reports the sync with relays and other peers. Source: docs/peer-to-peer/transactions.md#delivery.</remarks>
+    /// <remarks>Without a server, it reports the sync with relays and other peers. Source: docs/peer-to-peer/sharing.md#delivery.</remarks>
     /// <exception cref="HhsException">The collection does not belong to the server, or cannot be opened.</exception>
     public IAsyncEnumerable<SyncState> SyncStatesAsync(string name, CancellationToken cancel = default) => SyncStates.OfCollectionAsync(name, cancel);
 

@@ -13,7 +13,7 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Tests.Samples;
 
-/// <summary>"Copy into a new space" of docs/peer-to-peer/rules.md. Each cheat also runs against first rules that allow everybody, where it succeeds.</summary>
+/// <summary>docs/reference/ruled-spaces.md#copy-into-a-new-space. Each cheat also runs against first rules that allow everybody, where it succeeds.</summary>
 public sealed class SpaceCopySample : IAsyncDisposable
 {
     private readonly Devices _devices = new();
@@ -79,7 +79,7 @@ public sealed class SpaceCopySample : IAsyncDisposable
     private async Task CreateAsync(bool followsManual)
     {
         (_owner, _copier) = (await _devices.NewAsync(), await _devices.NewAsync());
-        string rules = followsManual ? RulesSample.RulesOfPage(3) : OpenRules;
+        string rules = followsManual ? ManualRules.With("Parts") : OpenRules;
         _shed = await _owner.RuledSpaceAsync<Shed>("shed", rules.Replace("COPIER", $"{Devices.PersonOf(_copier)}", StringComparison.Ordinal));
         _space = await _shed.SpaceAsync();
         await _space.Object.AddMemberAsync(await _copier.Devices.CardAsync());

@@ -8,7 +8,7 @@ namespace Hhs.Browser.Tests.Chromium;
 /// <remarks>
 /// The blocks of a page run in order as one function, under the manual's content security policy.
 /// They get an empty <c>hhs</c> that is reachable through a relay, and another user's
-/// <c>card</c>, <c>keyId</c> and <c>publicKey</c>. <c>rules</c> has all maps that docs/peer-to-peer/rules.md declares.
+/// <c>card</c>, <c>keyId</c> and <c>publicKey</c>. <c>rules</c> has all maps that docs/peer-to-peer/rules.md and docs/reference/rules.md declare.
 /// <see cref="SampleTests"/> runs the blocks of docs/platforms/browser.md.
 /// <see cref="EditingPageTests"/> runs those of docs/data/editing.md, and Packages.Tests those of docs/start/tutorial.md and docs/peer-to-peer/first-app.md.
 /// <see cref="Coop.WaitingListTests"/> runs that of docs/peer-to-peer/waiting-list.md.
@@ -45,7 +45,8 @@ public sealed partial class ManualScriptTests(ChromiumFixture chromium) : IClass
 
     private static JsonObject Rules()
     {
-        var maps = Checkout.Samples("docs/peer-to-peer/rules.md", "json").SelectMany(block => JsonNode.Parse(block)!["maps"]!.AsObject());
+        string[] blocks = [.. Checkout.Samples("docs/peer-to-peer/rules.md", "json"), .. Checkout.Samples("docs/reference/rules.md", "json")];
+        var maps = blocks.SelectMany(block => JsonNode.Parse(block)!["maps"]?.AsObject() ?? []);
         return new() { ["maps"] = new JsonObject(maps.Select(map => KeyValuePair.Create(map.Key, map.Value?.DeepClone()))) };
     }
 

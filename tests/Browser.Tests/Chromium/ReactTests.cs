@@ -175,61 +175,43 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         """);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_sample_with_rules_follows_members_a_rollback_and_a_seal()
-    {
-        var page = await PageAsync();
-        await using var relay = await HhsNode.StartAsync(new()
-        {
-            Listen = [new("ws://127.0.0.1:0")], Transport = new() { Origins = [chromium.Origin] }, Relay = new() { Enabled = true },
-        });
-        // Two members share this page, so each gets a peer in memory.
-        string sample = Checkout.Samples("docs/platforms/react.md", "tsx").Single().Replace("store: 'shed'", "keep: false", StringComparison.Ordinal);
-        string module = await CompileAsync($"const relay = '{relay.Address()}';\n{sample}\nexport {{ hhs, shed, me }};");
-        await page.EvaluateFunctionAsync("module => { window.sample = module; }", module);
-        await AssertAsync("""
-            const visit = async invitation => {
-              location.hash = invitation;
-              const app = await import(URL.createObjectURL(new Blob([sample], { type: 'text/javascript' }))), { box, root, render } = mount();
-              render(e(app.Shed));
-              const shows = text => until(() => box.textContent === text);
-              const click = async () => {
-                await until(() => box.querySelector('button:enabled'));
-                box.querySelector('button').click();
-              };
-              return { ...app, root, shows, click };
-            };
-            const ann = await visit('');
-            await ann.shows('Members: 1Borrow');
-            await ann.shed.whenSynced();
-            const bob = await visit(await ann.shed.invite({ right: 'write' }));
-            for (const member of [ann, bob]) await member.shows('Members: 2Borrow');
+    public Task The_sample_of_a_group_follows_members_a_rollback_and_a_seal() => RunShedAsync(ShedSample, """
+        await bob.hhs.goOnline(false);
+        await bob.click();
+        await bob.shows('Members: 2Yours, not final');
+        await ann.click();
+        await ann.shows('Members: 2Yours, final');
+        await bob.hhs.goOnline();
+        await bob.shows('Members: 2Taken, not finalThat tool is on loan. Dismiss');
+        await bob.click();
+        await bob.shows('Members: 2Taken, final');
 
-            await ann.hhs.goOnline(false);
-            await bob.click();
-            await bob.shows('Members: 2Yours, not final');
-            await ann.hhs.goOnline();
-            await bob.shows('Members: 2Yours, final');
-            await ann.shed.map('Loans').delete('drill');
-            for (const member of [ann, bob]) await member.shows('Members: 2Borrow');
+        await ann.shed.remove(bob.me);
+        """);
 
-            await bob.hhs.goOnline(false);
-            await bob.click();
-            await bob.shows('Members: 2Yours, not final');
-            await ann.click();
-            await until(() => ann.shed.map('Loans').get('drill'));
-            await ann.shed.seal();
-            await bob.hhs.goOnline();
-            await bob.shows('Members: 2Taken, not finalThat tool is on loan. Dismiss');
-            await bob.click();
-            await bob.shows('Members: 2Taken, final');
+    [Fact(Timeout = Hang.Test)]
+    public Task The_same_sample_with_a_space_follows_members_a_rollback_and_a_seal() => RunShedAsync(ShedSampleWithSpace, """
+        await ann.hhs.goOnline(false);
+        await bob.click();
+        await bob.shows('Members: 2Yours, not final');
+        await ann.hhs.goOnline();
+        await bob.shows('Members: 2Yours, final');
+        await ann.shed.map('Loans').delete('drill');
+        for (const member of [ann, bob]) await member.shows('Members: 2Borrow');
 
-            await ann.shed.removeMember(bob.me);
-            await ann.shows('Members: 1Yours, final');
-            for (const member of [ann, bob]) member.root.unmount();
-            await until(() => listening === 0);
-            await Promise.all([ann.hhs.close(), bob.hhs.close()]);
-            """);
-    }
+        await bob.hhs.goOnline(false);
+        await bob.click();
+        await bob.shows('Members: 2Yours, not final');
+        await ann.click();
+        await until(() => ann.shed.map('Loans').get('drill'));
+        await ann.shed.seal();
+        await bob.hhs.goOnline();
+        await bob.shows('Members: 2Taken, not finalThat tool is on loan. Dismiss');
+        await bob.click();
+        await bob.shows('Members: 2Taken, final');
+
+        await ann.shed.removeMember(bob.me);
+        """);
 
     [Fact(Timeout = Hang.Test)]
     public Task UseMembers_follows_a_private_map_without_items() => AssertAsync("""
@@ -293,6 +275,52 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         }
         root.unmount();
         """);
+
+    private static string ShedSample => Checkout.Samples("docs/platforms/react.md", "tsx").Single();
+
+    // A space's review has everybody's transactions.
+    private static string ShedSampleWithSpace => ShedSample
+        .Replace("hhs.group<", "hhs.space<", StringComparison.Ordinal)
+        .Replace("shed.me,", "await shed.author(),", StringComparison.Ordinal)
+        .Replace("review?.map", "review?.filter(lost => lost.author === me).map", StringComparison.Ordinal);
+
+    // Shows the sample to Ann and Bob, and runs the steps. Those must end with Ann's loan and Bob's removal.
+    private async Task RunShedAsync(string source, string steps)
+    {
+        var page = await PageAsync();
+        await using var relay = await HhsNode.StartAsync(new()
+        {
+            Listen = [new("ws://127.0.0.1:0")], Transport = new() { Origins = [chromium.Origin] }, Relay = new() { Enabled = true },
+        });
+        // Two members share this page, so each gets a peer in memory.
+        string sample = source.Replace("store: 'shed'", "keep: false", StringComparison.Ordinal);
+        string module = await CompileAsync($"const relay = '{relay.Address()}';\n{sample}\nexport {{ hhs, shed, me }};");
+        await page.EvaluateFunctionAsync("module => { window.sample = module; }", module);
+        await AssertAsync($$"""
+            const visit = async invitation => {
+              location.hash = invitation;
+              const app = await import(URL.createObjectURL(new Blob([sample], { type: 'text/javascript' }))), { box, root, render } = mount();
+              render(e(app.Shed));
+              const shows = text => until(() => box.textContent === text);
+              const click = async () => {
+                await until(() => box.querySelector('button:enabled'));
+                box.querySelector('button').click();
+              };
+              return { ...app, root, shows, click };
+            };
+            const ann = await visit('');
+            await ann.shows('Members: 1Borrow');
+            await ann.shed.whenSynced();
+            const bob = await visit(await ann.shed.invite({ right: 'write' }));
+            for (const member of [ann, bob]) await member.shows('Members: 2Borrow');
+
+            {{steps}}
+            await ann.shows('Members: 1Yours, final');
+            for (const member of [ann, bob]) member.root.unmount();
+            await until(() => listening === 0);
+            await Promise.all([ann.hhs.close(), bob.hhs.close()]);
+            """);
+    }
 
     private static async Task<string> CompileAsync(string jsx)
     {

@@ -3,7 +3,7 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Tests.Groups;
 
-/// <summary>The sample of docs/peer-to-peer/groups.md.</summary>
+/// <summary>The samples of docs/peer-to-peer/groups.md and docs/peer-to-peer/members.md.</summary>
 public sealed class GroupsSample
 {
     record Loan(string By);

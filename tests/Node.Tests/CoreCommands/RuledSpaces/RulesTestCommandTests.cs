@@ -13,8 +13,7 @@ public sealed partial class RulesTestCommandTests : IDisposable
     [Fact]
     public async Task The_rules_and_the_cases_of_the_reference_pass_without_a_store()
     {
-        string[] blocks = [.. JsonBlock().Matches(await File.ReadAllTextAsync(ReferencePath, TestContext.Current.CancellationToken)).Select(block => block.Groups[1].Value)];
-        var outcome = await TestAsync(blocks[0], blocks[1]);
+        var outcome = await TestAsync(FirstJsonOf("docs/peer-to-peer/rules.md"), FirstJsonOf("docs/reference/rules.md"));
         Assert.Equal((ExitCode.Ok, ""), (outcome.Code, outcome.Errors));
         Assert.Contains("ok    Bob edits Ann's post: refused: Edit only your own text. (Posts 'p1')", outcome.Output, StringComparison.Ordinal);
         Assert.EndsWith("7 passed, 0 failed", outcome.Output.TrimEnd(), StringComparison.Ordinal);
@@ -151,7 +150,7 @@ public sealed partial class RulesTestCommandTests : IDisposable
         return path;
     }
 
-    private static string ReferencePath => Procedure.PathOf("docs/reference/rules.md");
+    private static string FirstJsonOf(string page) => JsonBlock().Match(Procedure.Read(page)).Groups[1].Value;
 
     private const string Rules = """
         { "amend": { "Owners.": "right == 'own' && links == ['x', 'y'] && after == 'new' && key in old.M" },
