@@ -10,7 +10,7 @@ public sealed partial class SampleTests(Packed packed)
     /// <summary>Documents whose first sample is a part of an app, or never ends: its package, its SDK, and the names that the app has declared before.</summary>
     private static readonly Dictionary<string, (string Package, string Sdk, string Declarations)> Parts = new(StringComparer.Ordinal)
     {
-        ["docs/peer-to-peer/first-app.md"] = ("Hhs.Actors", "Microsoft.NET.Sdk", ""),
+        ["docs/peer-to-peer/sharing.md"] = ("Hhs.Actors", "Microsoft.NET.Sdk", ""),
         ["docs/platforms/devices.md"] = ("Hhs.Peer", "Microsoft.NET.Sdk", "string folder = args[0], relay = args[1];"),
         ["docs/start/efcore-tutorial.md"] = ("Hhs.Peer", "Microsoft.NET.Sdk", ""),
     };

@@ -5,7 +5,7 @@ using PuppeteerSharp;
 
 namespace Hhs.Browser.Tests.Chromium;
 
-/// <summary>The program and the web page of docs/peer-to-peer/first-app.md, letter for letter.</summary>
+/// <summary>The program and the web page of docs/peer-to-peer/sharing.md, letter for letter.</summary>
 public sealed class FirstAppTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
@@ -17,7 +17,7 @@ public sealed class FirstAppTests(ChromiumFixture chromium) : IClassFixture<Chro
         {
             if (context.Request.Path != "/todos.html") return false;
             context.Response.ContentType = "text/html";
-            await context.Response.WriteAsync(Checkout.Samples("docs/peer-to-peer/first-app.md", "html").Single());
+            await context.Response.WriteAsync(Checkout.Samples("docs/peer-to-peer/sharing.md", "html").Single());
             return true;
         });
         if (Directory.Exists("data")) Directory.Delete("data", recursive: true);

@@ -6,7 +6,7 @@ using PuppeteerSharp;
 namespace Hhs.Browser.Tests.Chromium;
 
 /// <summary>
-/// Each sample of docs/platforms/browser.md, and the page of the first app, letter for letter: with a long list, twice, with a link, and beside an own list.
+/// Each sample of docs/platforms/browser.md, and the shared to-do page, letter for letter: with a long list, twice, with a link, and beside an own list.
 /// </summary>
 /// <remarks>All run under the manual's content security policy.</remarks>
 [Trait("Category", "Long")]
@@ -49,7 +49,7 @@ public sealed class SampleTests(ChromiumFixture chromium) : IClassFixture<Chromi
         string before = "";
         for (int visit = 1; visit <= 2; visit++)
         {
-            await VisitAsync(page, Checkout.Samples("docs/peer-to-peer/first-app.md", "html").Single());
+            await VisitAsync(page, Checkout.Samples("docs/peer-to-peer/sharing.md", "html").Single());
             await UntilAsync(page, $"document.body.innerText.trim().split(' ').length === {Items + visit}");
             string shown = await page.EvaluateExpressionAsync<string>("document.body.innerText.trim()");
             Assert.StartsWith($"{before}{(visit == 1 ? "0 1 2 3 " : " bread")}", shown, StringComparison.Ordinal);
