@@ -22,7 +22,7 @@ internal sealed class GroupMember(Visitor visitor) : IAsyncDisposable
     public Task PressAsync(string label, object? values = null) => visitor.UntilAsync($$"""
         (() => {
           const control = [...document.querySelectorAll('a, button, summary')].find(one => one.textContent === '{{label}}' && one.checkVisibility());
-          if (!control || control.closest('[aria-busy]')) return false;
+          if (!control || control.closest('[aria-busy], [inert]')) return false;
           for (const [name, value] of Object.entries({{JsonSerializer.Serialize(values)}} ?? {})) control.form.elements[name].value = value;
           control.click();
           return true;

@@ -178,14 +178,15 @@ internal sealed class Neighbour(IPage page)
         """;
 
     // A part is the last element with the text, which is the innermost one. A control ignores clicks while it is busy.
+    // A stored screen is inert until the app's script has run. A user cannot operate it then, but a script could.
     private const string Helpers = """
         window.confirm = () => true;
         if (navigator.storage) navigator.storage.persist = async () => true;
         window.textOf = element => (element?.innerText ?? '').replace(/\s+/g, ' ').trim();
-        window.fieldOf = label => document.querySelector(`[aria-label="${label}"]`);
+        window.fieldOf = label => document.querySelector(`[aria-label="${label}"]:not([inert] *)`);
         window.typeInto = (label, value) => Object.assign(fieldOf(label), { value }).dispatchEvent(new Event('input', { bubbles: true }));
         window.part = text => text ? [...document.querySelectorAll('article, .message, .bar')].findLast(one => textOf(one).includes(text)) : document.body;
         window.controls = within => [...part(within)?.querySelectorAll('button, summary') ?? []].filter(control => control.checkVisibility());
-        window.idleControl = (label, within) => controls(within).find(control => textOf(control) === label && !control.closest('[aria-busy]'));
+        window.idleControl = (label, within) => controls(within).find(control => textOf(control) === label && !control.closest('[aria-busy], [inert]'));
         """;
 }
