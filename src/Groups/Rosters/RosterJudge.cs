@@ -99,10 +99,11 @@ internal static class RosterJudge
 
     private static Ruling End(Roster roster, Request.End end, Decision empty)
     {
-        var power = roster.PowerOf(empty.Author);
-        if (power < Right.Manage) return No("only a manager ends a chapter");
+        if (roster.PowerOf(empty.Author) < Right.Manage) return No("only a manager ends a chapter");
         if (end.Format < roster.Present.Format) return No("a group's format only rises");
-        if (end.Format > roster.Present.Format && power < Right.Own) return No("only an owner raises the format");
+
+        // Not even a takeover lowers it again, so a stolen device could stop the group for good.
+        if (end.Format > roster.Present.Format && roster.RightOf(empty.Author) < Right.Own) return No("only an owner's recovery phrase raises the format");
         return empty with { EndsChapter = true, Detail = new DecisionDetail.Formatted(end.Format) };
     }
 }

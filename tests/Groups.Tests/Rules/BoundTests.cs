@@ -103,7 +103,8 @@ public sealed class BoundTests
     public void A_device_does_not_write_in_a_newer_format_and_says_what_to_update()
     {
         var network = TestNetwork.Started();
-        TestNetwork.RequireDone(network.Ann.Do(_ => network.Ann.Replica.Parts.Wishes.Add(new Request.End(network.Ann.Roster.Head.Id, 2), network.Ann.Secret.Signing)));
+        var end = new Request.End(network.Ann.Roster.Head.Id, 2);
+        TestNetwork.RequireDone(network.Ann.Do(_ => network.Ann.Replica.Parts.Wishes.Add(end, network.Ann.Person!.Phrase.Signing)));
         Assert.Contains("update this app", network.Ann.Replica.WhyNotWritable?.Detail, StringComparison.Ordinal);
         Assert.False(network.Ann.Replica.Condition.IsCurrent);
     }

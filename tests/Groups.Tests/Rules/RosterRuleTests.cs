@@ -93,7 +93,8 @@ public sealed class RosterRuleTests
         ["A contest knows its base"] = d => d.Seal("mia1", d.Base()).Refuse("eve1", new Request.Contest(Group, 6), "older"),
         ["A person contests once"] = d => d.Seal("mia1", d.Base()).Seal("eve1", new Request.Contest(d.Head, 6)).Refuse("eve", new Request.Contest(d.Head, 6), "already"),
         ["A writer ends no chapter"] = d => d.Refuse("bob1", d.End(), "only a manager"),
-        ["Only an owner raises the format"] = d => d.Refuse("mia1", d.End(2), "only an owner").Seal("ann1", d.End(2)).Refuse("ann1", d.End(1), "only rises"),
+        ["Only an owner's phrase raises the format"] = d =>
+            d.Refuse("mia", d.End(2), "only an owner").Refuse("ann1", d.End(2), "phrase").Seal("ann", d.End(2)).Refuse("ann1", d.End(1), "only rises"),
 
         ["Only an owner's phrase takes over"] = d => d.Refuse("mia", d.Takeover(1), "phrase").Refuse("ann1", d.Takeover(1), "phrase").Seal("ann", d.Takeover(1)).PutsOut(),
         ["A takeover raises the term"] = d => d.Refuse("ann", d.Takeover(0), "raises the term"),
