@@ -44,13 +44,13 @@ internal sealed class QuotaRequests(GroupContext context) : IGroupRequests
         }
     }
 
-    // Only an upgrade admits people ahead of the first base.
+    // Only an upgrade admits people ahead of the first base. The relay takes the first of them for the founder, and anybody can add an owner's card.
     private string[] Migrants()
     {
         if (Roster.Bases is not [var first, ..]) return [];
         var named = Roster.Line.Take(first.Number).SelectMany(decision => decision.Rights).Select(change => change.Person).Distinct();
         string[] people = [.. named.Where(person => Roster.FindMember(person)!.At(first.Number).Right > Right.None).Select(person => $"{person}")];
-        return people.Length > 1 ? people : [];
+        return people.Length > 1 && people[0] == $"{Roster.Line[0].Rights[0].Person}" ? people : [];
     }
 
     private string[] PayersInsteadOf(string payer)

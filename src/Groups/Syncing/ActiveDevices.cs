@@ -10,6 +10,9 @@ internal sealed class ActiveDevices(GroupLogs logs)
     {
         byte[] value = device == node ? [] : device.Hash.ToBytes();
         if (logs.Diary.Find(Note.ActiveDevice, node.Hash) is { } noted && noted.Span.SequenceEqual(value)) return;
+
+        // A member key belongs to one node. Its holder could otherwise vouch for any number of them, and each note lasts.
+        if (device != node && NodesByDevice().Contains(device)) return;
         logs.Diary.Put(Note.ActiveDevice, node.Hash, value);
         Version++;
     }
