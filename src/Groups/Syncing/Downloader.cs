@@ -12,6 +12,7 @@ namespace Hhs.Groups;
 internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings holdings, PeerAccess access, RelayRoom room, GroupEnvironment environment)
 {
     private readonly Dictionary<ContentHash, (PeerId Peer, TimeSpan At)> _refills = [];   // The peer that fills a chapter's new copy, and its last delivery.
+    private (ChapterPlace? Place, TimeSpan Until) _awaited;   // How far peers have delivered a dropped chapter, and the end of the wait for more.
 
     public void Advance(IReadOnlyList<GroupPeer> peers, IReadOnlyList<Request.Base> wanted)
     {
@@ -33,7 +34,8 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
     public void SkipIfUnserved(IReadOnlyList<GroupPeer> peers)
     {
         var next = holdings.Next;
-        if (holdings.CanSkip && peers.Any(HasDroppedNext) && !peers.Any(peer => access.IsTrusted(peer) && HasMoreOf(peer, next))) holdings.SkipToNewestBase();
+        if (!holdings.CanSkip || !peers.Any(HasDroppedNext)) _awaited = default;
+        else if (!peers.Any(peer => access.IsTrusted(peer) && HasMoreOf(peer, next)) || HasStalled(next)) holdings.SkipToNewestBase();
     }
 
     /// <summary>Returns true if a peer has something that this node lacks, and has not failed to deliver it.</summary>
@@ -43,12 +45,13 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
     {
         var asked = blocks.IsAnswer ? peer.Asked?.Request : null;
         if (asked is not null) peer.Asked = null;
-        if (!room.MayDownload) return;
-        room.OnDownloaded(blocks.Items.Sum(block => block.Bytes.Length));
+        if (!room.MayDownloadFrom(peer)) return;
+        var (version, bytes) = (logs.Version, (peer.Side?.Bytes ?? 0) + blocks.Items.Sum(block => block.Bytes.Length));
         if (asked is GetRoster) TakeRoster(peer, blocks.Items);
 
         // The blocks may depend on roster seals that the peer has got since the request. This node then fetches those, and asks again.
         else if (!TakeChapter(peer, blocks) && asked is GetChapter request && !HasOtherLine(peer)) Fail(peer, request.Chapter);
+        if (logs.Version != version) room.OnStored(bytes);
     }
 
     public void Take(GroupPeer peer, Piece piece)
@@ -68,9 +71,9 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
     private GroupMessage? RequestFor(GroupPeer peer, Chapter next, IEnumerable<Request.Base> wanted)
     {
         if (peer.Known is null) return null;
-        if (HasOtherLine(peer) && room.MayDownload) return new GetRoster(KnownSeals(peer.Side?.Roster ?? Roster, peer.SkippedTo));
+        if (HasOtherLine(peer) && room.MayDownloadFrom(peer)) return new GetRoster(KnownSeals(peer.Side?.Roster ?? Roster, peer.SkippedTo));
         if (peer.Known.Next is null || !access.IsTrusted(peer)) return null;
-        if (HasMoreOf(peer, next) && room.MayDownload && !IsFilledByOther(peer, next))
+        if (HasMoreOf(peer, next) && room.MayDownloadFrom(peer) && !IsFilledByOther(peer, next))
             return new GetChapter(next.Id, logs.Chapters.CountOf(next) - (IsOnWrongBranch(next) ? 1 : 0));
         var files = wanted.Select(request => request.File).Where(file => !peer.Failed.Contains(file));
         return files.Select(file => new GetPiece(file, logs.Files.CountOf(file))).FirstOrDefault();
@@ -106,6 +109,14 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
     {
         bool isReliable = access.IsSealer(peer) || access.IsChosenRelay(peer) || (!holdings.IsDevice && access.RightOf(peer) >= Right.Manage);
         return isReliable && peer.Known is { Next: not null } known && known.Head == Roster.Head.Id && peer.Status!.FirstChapter > holdings.Next.Start;
+    }
+
+    // A member could claim to have the chapter, and never send it.
+    private bool HasStalled(Chapter dropped)
+    {
+        var place = logs.Chapters.Of(dropped).Tip;
+        if (place.ChapterId != _awaited.Place?.ChapterId || place.Count > _awaited.Place.Count) _awaited = (place, environment.Elapsed() + StallTime);
+        return environment.HasCome(_awaited.Until);
     }
 
     // The copy has as many blocks as the ended chapter, but another last one.
@@ -152,6 +163,8 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
     // Returns true if the chapter's copy has changed, or had these blocks already.
     private bool TakeChapter(GroupPeer peer, Blocks blocks)
     {
+        // A removed member could make this node start a chapter's copy again and again, with the blocks that she has kept.
+        if (!access.IsTrusted(peer)) return false;
         if (blocks.Items is not [{ Seal.Body: ChapterSeal first }, ..] || blocks.Items[^1].Seal.Body is not ChapterSeal last) return false;
         var end = new ChapterPlace(first.After.ChapterId, last.Number, blocks.Items[^1].Id);
         if (peer.Known?.Next is { } known && known.ChapterId == end.ChapterId && known.Count < end.Count) peer.Known = peer.Known with { Next = end };
@@ -192,7 +205,7 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
         peer.Strikes++;
     }
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5), StallTime = TimeSpan.FromMinutes(2);
 
     private const int SideLineBytesMax = 64 << 20, StrangerStrikes = 32;
 }

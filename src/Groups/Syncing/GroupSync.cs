@@ -220,6 +220,8 @@ internal sealed class GroupSync
 
     private void OnOther(GroupPeer peer, GroupMessage message)
     {
+        // The peers are asked in their order. A member who stayed ahead could keep the others from delivering, by useless answers.
+        if (message is Piece or Blocks { IsAnswer: true } && !Access.IsSealer(peer) && _peers.Remove(peer)) _peers.Add(peer);
         switch (message)
         {
             case GetRoster request: _uploader.Answer(peer, request); break;

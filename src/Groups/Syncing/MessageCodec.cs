@@ -79,7 +79,7 @@ internal static class MessageCodec
             GetPieceKind => new GetPiece(reader.Hash(), reader.Int()),
             BlocksKind => new Blocks(reader.Flag(), reader.List(0, ItemsMax, "the number of blocks", () => ReadBlock(group, reader)!)),
             PieceKind => new Piece(reader.Bytes()),
-            UnsealedKind => new Unsealed(reader.List(1, ItemsMax, "the number of entries", () => GroupEntry.Read(group, reader)!)),
+            UnsealedKind => new Unsealed(reader.List(1, ItemsMax, "the number of entries", () => ReadEntry(group, reader)!)),
             AttachmentsKind => ReadAttachments(reader),
             PushRequestKind => new PushRequest(reader.Flag() ? ReadSubscription(reader) : null),
             PushReplyKind => ReadPushReply(reader),
@@ -93,7 +93,14 @@ internal static class MessageCodec
     private static byte[] WriteAll(FieldWriter writer, IReadOnlyCollection<ReadOnlyMemory<byte>> items) =>
         writer.List(items, item => writer.Bytes(item.Span)).ToArray();
 
-    // The copy keeps a small entry from holding on to its whole message.
+    // The copy keeps a small entry from holding on to its whole message. So does that of a block.
+    private static GroupEntry? ReadEntry(ContentHash group, FieldReader reader)
+    {
+        var entry = GroupEntry.TryRead(group, reader.Bytes().ToArray(), out var why);
+        if (entry is null) reader.Fail(why.Code, why.Detail);
+        return entry;
+    }
+
     private static Block? ReadBlock(ContentHash group, FieldReader reader)
     {
         var block = Block.TryRead(group, reader.Bytes().ToArray(), out var why);

@@ -34,10 +34,11 @@ internal sealed class RelayRoom(GroupLogs logs, GroupEnvironment environment)
         };
     }
 
-    /// <summary>True if the relay may download more blocks. A full one takes only a few, so that it still learns of a takeover.</summary>
-    public bool MayDownload => !environment.IsFull() || _downloaded < DownloadBytesMax;
+    /// <summary>Returns true if the relay may download more blocks. A full one takes only a few, so that it still learns of a takeover.</summary>
+    public bool MayDownloadFrom(GroupPeer peer) => !environment.IsFull() || _downloaded + (peer.Side?.Bytes ?? 0) < DownloadBytesMax;
 
-    public void OnDownloaded(int bytes) => _downloaded = environment.IsFull() ? _downloaded + bytes : 0;
+    /// <summary>Counts a download that the relay has kept. Other blocks do not count, because any stranger can send them.</summary>
+    public void OnStored(long bytes) => _downloaded = environment.IsFull() ? _downloaded + bytes : 0;
 
     private Roster Roster => logs.Roster;
 

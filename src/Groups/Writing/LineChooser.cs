@@ -38,7 +38,8 @@ internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Jo
     }
 
     /// <summary>Returns true if a line with this takeover is worth downloading from a stranger.</summary>
-    public bool MayFollow(GroupEntry? takeover) => !joining.Accepts(Roster) || (takeover is { Body: Takeover } && Trusts(takeover) && takeover.IsSigned);
+    public bool MayFollow(GroupEntry? takeover) =>
+        !joining.Accepts(Roster) || (takeover is { Body: Takeover } && !Roster.Has(takeover.Id) && Trusts(takeover) && takeover.IsSigned);
 
     /// <summary>Follows another line if one of its takeovers wins. Otherwise it keeps the proof of a fork, and asks for the line's removals.</summary>
     /// <param name="side">The other line.</param>
