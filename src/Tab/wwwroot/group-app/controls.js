@@ -8,6 +8,13 @@ import { withRulesHint } from './rules-match.js';
 
 /** @import { Child } from './dom.js' */
 
+/** The browser draws these inputs in a width of its own, and would cut off their ends. */
+const FittedTypes = ['date', 'datetime-local', 'file', 'month', 'time', 'week'];
+
+/** About as many characters fit into a row on a phone. */
+const RowLength = 32;
+const RowsMax = 14;
+
 let copied = '';
 
 /**
@@ -47,7 +54,7 @@ export function form(label, work, ...fields) {
 
 /**
  * A field. It is required, unless it is a checkbox or has `required: false`.
- * @param {'input' | 'textarea'} tag
+ * @param {'input' | 'textarea' | 'select'} tag
  * @param {string} name
  * @param {string} label
  * @param {Record<string, unknown>} [attributes]
@@ -58,8 +65,10 @@ export function field(tag, name, label, attributes = {}) {
     return h('label', {}, h(tag, { name, ...attributes, ...state }), ' ', label);
   }
   const all = { name, 'aria-label': label, required: '', autocomplete: 'off', ...attributes };
-  const element = h(tag, all, tag === 'textarea' && String(attributes.value ?? ''));
-  return h(tag === 'textarea' ? 'label.field.wide' : 'label.field', { 'data-key': name }, h('small', {}, label), element);
+  const labelled = (/** @type {string} */ outer, /** @type {Child} */ control) => h(outer, { 'data-key': name }, h('small', {}, label), control);
+  if (tag === 'textarea') return labelled('label.field.wide', h(tag, { rows: rowsFor(String(attributes.value ?? '')), ...all }));
+  if (tag === 'select') return labelled('label.field.fitted', select(all));
+  return labelled(FittedTypes.includes(String(attributes.type)) ? 'label.field.fitted' : 'label.field', h(tag, all));
 }
 
 /**
@@ -102,6 +111,26 @@ export function download(file) {
   const href = URL.createObjectURL(file);
   Object.assign(document.createElement('a'), { href, download: file.name }).click();
   setTimeout(() => URL.revokeObjectURL(href), 60_000);   // no event reports the end of a download
+}
+
+/**
+ * The user must make the first choice herself. A stored value stays a choice, or an edit would silently replace it.
+ * @param {Record<string, unknown>} attributes
+ */
+function select({ options = [], ...attributes }) {
+  const value = String(attributes.value ?? '');
+  const canBeEmpty = value === '' || attributes.required === false;
+  const choices = new Set([...canBeEmpty ? [''] : [], .../** @type {unknown[]} */ (options).map(String), value]);
+  return h('select', attributes, [...choices].map(choice => h('option', { value: choice, 'data-key': choice }, choice)));
+}
+
+/**
+ * Leaves a row for more text. Phones have no handle to enlarge a `textarea`, and most lack the style `field-sizing`.
+ * @param {string} text
+ */
+function rowsFor(text) {
+  const rows = text.split('\n').reduce((sum, line) => sum + Math.max(1, Math.ceil(line.length / RowLength)), 0);
+  return Math.min(rows + 1, RowsMax);
 }
 
 /**

@@ -29,6 +29,7 @@ export async function h(tag, attributes, ...children) {
   element.classList.add(...classes);
   setHandlers(element, handlers);
   element.append(...await resolve(children));
+  if (isPresent(attributes.value)) showValue(element, attributes.value);
   return element;
 }
 
@@ -58,6 +59,18 @@ export function patch(shown, wanted) {
     if (element !== document.activeElement) focusInPlace(element);
     if (element === document.activeElement) return;
   }
+}
+
+/**
+ * Browsers ignore the attribute `value` of these two elements. A form would then save the first option, or an empty text.
+ * @param {HTMLElement} element
+ * @param {unknown} value
+ */
+function showValue(element, value) {
+  if (element instanceof HTMLTextAreaElement) element.defaultValue = String(value);
+  if (!(element instanceof HTMLSelectElement)) return;
+  const chosen = [value].flat().map(String);
+  for (const option of element.options) option.defaultSelected = chosen.includes(option.value);
 }
 
 /**

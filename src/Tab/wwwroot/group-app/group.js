@@ -172,7 +172,7 @@ export class Group {
   chooseMember(name, label, { value, members = this.members } = {}) {
     const options = choicesOf(members, value ? [value] : []).map(person =>
       h('option', { value: person, 'data-key': person, selected: person === (value ?? this.me) }, this.nameOf(person)));
-    return h('label.field', { 'data-key': name }, h('small', {}, label), h('select', { name, required: '' }, options));
+    return h('label.field.fitted', { 'data-key': name }, h('small', {}, label), h('select', { name, required: '' }, options));
   }
 
   /**

@@ -1,5 +1,5 @@
 // Photos in items. The rules declare such a field as "map?", so another member can put any object there.
-import { button, download } from './controls.js';
+import { button, download, field } from './controls.js';
 import { h } from './dom.js';
 import { redraw } from './drawing.js';
 import { withoutMetadata } from './photo-copy.js';
@@ -17,7 +17,7 @@ const PollMs = 2000;
 const states = new Map();
 
 /** A form's optional field. Pass its value to `attach`. */
-export const photoField = (name = 'photo') => h('input', { type: 'file', name, accept: 'image/*', 'aria-label': 'Photo' });
+export const photoField = (name = 'photo') => field('input', name, 'Photo', { type: 'file', accept: 'image/*', required: false });
 
 /**
  * Stores a chosen photo without its position, and returns the value for the item.
