@@ -42,6 +42,8 @@ public sealed class WaitingListTests(ChromiumFixture chromium) : IClassFixture<C
         await ann.ClickAsync("Remove", within: "Bob member");
         await cy.SeesAsync("Going: Ann Waiting: Cy");
         await bob.SeesAsync("You were removed");
+        await bob.SeesAsync("Going: Ann");
+        await bob.NoLongerSeesAsync("Your change counts");
         await bob.GoToAsync(await ann.InviteAsync());
         await bob.JoinAsync("Bob");
         await bob.ClickAsync("Sign up");
