@@ -62,8 +62,11 @@ export function writeNavigation(pages, typeDocNavigation) {
     { name: 'Protocol', href: 'docs/protocol/' },
     { name: 'Internals', href: 'docs/internals/' },
   ]);
-  const manual = ['docs', 'docs/server', 'docs/rows'].flatMap(folder => tableMenu(folder, 'docs'));
-  writeMenu(`${pages}/docs`, [{ name: 'All pages', href: 'index.md' }, ...manual]);
+  writeMenu(`${pages}/docs`, [
+    { name: 'All pages', href: 'index.md' }, ...tableMenu('docs'),
+    { name: 'Your own server', href: 'server/index.md' }, ...tableMenu('docs/server', 'docs'),
+    { name: 'Your EF Core tables', href: 'rows/index.md' }, ...tableMenu('docs/rows', 'docs'),
+  ]);
   writeMenu(`${pages}/docs/protocol`, [{ name: 'Overview', href: 'index.md' }, ...protocolMenu()]);
   writeMenu(`${pages}/docs/internals`, [{ name: 'Overview', href: 'index.md' }, ...tableMenu('docs/internals')]);
   writeMenu(`${pages}/api/javascript`, JSON.parse(readFileSync(typeDocNavigation, 'utf8')).map(fromTypeDoc));
