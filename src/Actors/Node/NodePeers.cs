@@ -113,8 +113,12 @@ public sealed class NodePeers
 
     /// <summary>Lets a device bring its groups and private objects to this relay for an hour. They and their members then stay admitted.</summary>
     /// <remarks>Without <see cref="RelaySettings.MembersOnly"/>, the call does nothing. Dropping an object ends its admission.</remarks>
-    public Task AdmitGroupsOfAsync(KeyId device, CancellationToken cancel = default) =>
-        _isMembersOnly ? _client.AskAsync<Status.Success>(new AdmissionProtocol.AdmitGroupsOf(device), cancel: cancel) : Task.CompletedTask;
+    public async Task AdmitGroupsOfAsync(KeyId device, CancellationToken cancel = default)
+    {
+        cancel.ThrowIfCancellationRequested();
+        if (!_isMembersOnly) return;
+        await _client.AskAsync<Status.Success>(new AdmissionProtocol.AdmitGroupsOf(device), cancel: cancel).ConfigureAwait(false);
+    }
 
     /// <summary>Returns the objects that this members-only relay has admitted. The list is empty for any other node.</summary>
     internal async Task<AdmissionProtocol.Admitted[]> AdmittedAsync(CancellationToken cancel = default) =>
