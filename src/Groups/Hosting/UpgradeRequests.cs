@@ -58,7 +58,7 @@ internal sealed class UpgradeRequests(GroupContext context) : IGroupRequests
         bool isFounder = Replica.Own.Find(founding.Author) is not null;
         bool continues = Replica.Parts.Reader.Final is { } final && FirstBase.Continues(final.State, source);
         bool isReadable = isFounder && Roster.Readers.All(reader => Replica.IsReadableBy(reader.Key));
-        return new(founding.Rights[0].Person, isFounder, Replica.Own.IsIn, context.View.IsReady, continues, isReadable);
+        return new(founding.Rights[0].Person, founding.Author, isFounder, Replica.Own.IsIn, context.View.IsReady, continues, isReadable);
     }
 
     private string? Admit(UpgradeMessages.Admit admit)

@@ -59,7 +59,11 @@ internal sealed class SpaceFollower(Device device, ObjectHandle space)
     public async Task<bool> TryChooseAsync(ObjectHandle group, CancellationToken cancel)
     {
         var state = await UpgradeMessages.StateAsync(group, space.Id, cancel).ConfigureAwait(false);
-        if (!state.ContinuesSource || !(await NoticesAsync(cancel).ConfigureAwait(false)).Owners.Contains(state.Founder)) return false;
+        var notices = await NoticesAsync(cancel).ConfigureAwait(false);
+        if (!state.ContinuesSource || !notices.Owners.Contains(state.Founder)) return false;
+
+        // A stolen device still has its owner's card, and its group could have the space deleted at once.
+        if (!notices.All.Any(notice => notice.Group == group.Id) && IsRevoked(state.Founder, state.FoundingDevice)) return false;
         return (await UpdateAsync(record => record with { Group = record.Group ?? group.Id }).ConfigureAwait(false)).Group == group.Id;
     }
 
@@ -92,6 +96,9 @@ internal sealed class SpaceFollower(Device device, ObjectHandle space)
     private IDeviceHost Host => device.Host;
 
     private IJournal Journal => Host.Journal;
+
+    private bool IsRevoked(KeyId person, KeyId key) =>
+        new KnownRevocations(Journal).ReadFrom(space.Id).Any(revocation => revocation.Person.KeyId == person && revocation.Device == $"{key}");
 
     private ObjectHandle? Await(string awaited)
     {

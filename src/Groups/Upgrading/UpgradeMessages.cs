@@ -29,12 +29,13 @@ internal static class UpgradeMessages
     public sealed record GetState(ContentHash Source) : GroupMessages.Query;
 
     /// <param name="Founder">The person who has founded the group.</param>
+    /// <param name="FoundingDevice">Her device that has done so.</param>
     /// <param name="IsFounder">True on the device that has founded it.</param>
     /// <param name="IsIn">True if this device is a member's.</param>
     /// <param name="HasItems">True if this device can read the items.</param>
     /// <param name="ContinuesSource">True if those began as the items of the source.</param>
     /// <param name="IsReadableByAll">True if every member can read the group while this device is away.</param>
-    public sealed record State(KeyId Founder, bool IsFounder, bool IsIn, bool HasItems, bool ContinuesSource, bool IsReadableByAll);
+    public sealed record State(KeyId Founder, KeyId FoundingDevice, bool IsFounder, bool IsIn, bool HasItems, bool ContinuesSource, bool IsReadableByAll);
 
     public static Task<State> StateAsync(ObjectHandle group, ContentHash source, CancellationToken cancel) =>
         group.AskAsync<State>(new GetState(source), null, cancel);
