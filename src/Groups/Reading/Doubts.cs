@@ -20,8 +20,10 @@ internal sealed class Doubts
         (_logs, _own) = (logs, own);
         logs.Extending += OnExtending;
         logs.Switched += OnSwitched;
-        if (logs.Diary.Find(Note.Suspects) is not { } note) return;
-        var reader = new FieldReader(note);
+        if (!logs.Diary.Has(Note.Suspects)) return;
+        var stored = new FieldWriter();
+        foreach (var (_, part) in logs.Diary.All(Note.Suspects)) stored.Fixed(part.Span);
+        var reader = new FieldReader(stored.ToArray());
         foreach (var set in new[] { _doubted, _gone }) set.UnionWith(reader.List(() => new Suspect(reader.KeyId(), reader.Flag())));
         _struck.UnionWith(reader.List(() => new DecisionDetail.Struck(reader.KeyId(), reader.KeyId())));
     }
@@ -134,6 +136,12 @@ internal sealed class Doubts
         var writer = new FieldWriter();
         foreach (var set in new[] { _doubted, _gone }) writer.List(set, suspect => writer.KeyId(suspect.Key).Flag(suspect.AsOwner));
         writer.List(_struck, strike => writer.KeyId(strike.Person).KeyId(strike.Device));
-        _logs.Diary.Put(Note.Suspects, default, writer.ToArray());
+
+        // A note must fit into one record. The first part has the key of zeros.
+        foreach (var (key, _) in _logs.Diary.All(Note.Suspects)) _logs.Diary.Remove(Note.Suspects, key);
+        foreach (var (index, part) in writer.ToArray().Chunk(NoteBytesMax).Index())
+            _logs.Diary.Put(Note.Suspects, index == 0 ? default : new FieldWriter().Int(index).ToHash(), part);
     }
+
+    private const int NoteBytesMax = 512 << 10;
 }

@@ -1,3 +1,4 @@
+using Hhs.Model.Hashing;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups.Tests;
@@ -93,6 +94,25 @@ public sealed class UndoneRemovalTests
         TestNetwork.RequireDone(bob.Remove(eve));
 
         Assert.Equal([cat.Person!.Id], laptop.Replica.Condition.Doubted);
+    }
+
+    [Fact]
+    public void A_device_stores_more_doubts_than_fit_into_one_record()
+    {
+        var (eve, cat, logs) = (_network.Join("eve1", Right.Manage), new TestPerson("cat"), Ann.Replica.Parts.Logs);
+        _network.Disconnect(Ann);
+        Ann.Remove(eve);
+        eve.Do(actions => actions.Give(cat.Id, Right.Read, [cat.CardOf("cat1")]));
+
+        // Real admissions of so many readers would take long.
+        var readers = Enumerable.Range(0, 30_000).Select(i => new NewReader(new(ContentHash.Of(BitConverter.GetBytes(i))), ReaderKind.Device, cat.Id, default));
+        logs.Extend(Relay.Replica.RosterLog.BlockAt(Relay.Roster.Head.Number), Relay.Roster.Head with { Admitted = [.. readers] });
+        logs.Flush();
+        Suspect[] doubted = [.. Ann.Replica.Parts.Doubts.Doubted];
+
+        Ann.Restart();
+        Assert.Equal(30_001, doubted.Length);
+        Assert.Equal(doubted, Ann.Replica.Parts.Doubts.Doubted);
     }
 
     private TestNode Ann => _network.Ann;
