@@ -1,4 +1,5 @@
 using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Model.Types.Sealed;
@@ -97,6 +98,11 @@ internal sealed class UpgradeRequests(GroupContext context) : IGroupRequests
             Diary.Put(Note.Adopted, leftover.Entry, default);
             Adopt(leftover, number);
         }
+        foreach (var revocation in new KnownRevocations(context.Host.Journal).ReadFrom(adopt.Space))
+        {
+            if (Roster.FindReader(KeyId.Parse(revocation.Device)) is { IsIn: true } device && device.Person == revocation.Person.KeyId)
+                Replica.Actions.Strike(revocation);
+        }
         return new ObjectProtocol.Applied(Replica.Id);
     }
 
@@ -116,6 +122,11 @@ internal sealed class UpgradeRequests(GroupContext context) : IGroupRequests
             case Leftover.Removals(_, var takes):
                 foreach (var (person, lost) in takes.Where(take => Roster.RightOf(KeyId.Parse(take.Person)) >= take.Right))
                     Replica.Actions.Take(KeyId.Parse(person), lost - 1);
+                break;
+            case Leftover.Outsider(var outsider):
+                // An admission after the first base is a manager's new decision.
+                if (Roster.FindMember(outsider) is { Right: > Right.None } member && !(member.AdmittedAt > Roster.Bases.FirstOrDefault()?.Number))
+                    Replica.Parts.Doubts.Add(member);
                 break;
         }
     }

@@ -36,6 +36,14 @@ internal sealed class Doubts
     /// <summary>Returns true if the device follows no takeover by this key.</summary>
     public bool Suspects(KeyId author) => _doubted.Contains(new(author)) || _doubted.Contains(new(_logs.Roster.PersonOf(author), AsOwner: true));
 
+    /// <summary>Doubts a member whom this device has seen removed elsewhere, unless her removal from the group is under way.</summary>
+    public void Add(Member member)
+    {
+        if (_logs.Requests.Removals.SelectMany(DeparturesOf).Contains(new(member.Id))) return;
+        _doubted.UnionWith(member.Readers.Where(reader => reader.IsIn).Select(reader => new Suspect(reader.Key)).Append(new(member.Id)));
+        Save();
+    }
+
     /// <summary>Accepts all who are doubted now, on the user's word.</summary>
     public void End()
     {

@@ -3,7 +3,7 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups;
 
-/// <summary>Something that this device has written into a space, and that the space's group lacks.</summary>
+/// <summary>Something that this device has written or seen in a space, and that the space's group lacks.</summary>
 /// <param name="Entry">The entry in the space. The group's diary remembers it, so that it is copied once.</param>
 internal abstract record Leftover(ContentHash Entry)
 {
@@ -15,4 +15,7 @@ internal abstract record Leftover(ContentHash Entry)
 
     /// <summary>A manager's removals and demotions.</summary>
     public sealed record Removals(ContentHash Entry, AccessChange.Takes[] Takes) : Leftover(Entry);
+
+    /// <summary>A person who may no longer read the space. The upgrade may have missed that.</summary>
+    public sealed record Outsider(KeyId Person) : Leftover(Person.Hash);
 }

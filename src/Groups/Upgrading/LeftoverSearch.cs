@@ -1,3 +1,4 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
@@ -23,10 +24,10 @@ internal sealed class LeftoverSearch(RuledSpace ruled, DecryptedContents content
         int[] later = [.. ruled.ChangesBetween(start.Version, _now.Version).Where(IsOwn).Order()];
         var review = OpenIn(start, start.State.Open.Keys).Concat(OpenIn(_now, later));
         var live = later.Where(entry => _now.Find(entry)!.Verdict.IsLive).Select(entry => Repeat(entry, start)).OfType<Leftover.Unsent>();
-        if (cut is { } notice) return [.. review, .. live, .. RemovalsAfter(notice)];
+        if (cut is { } notice) return [.. review, .. live, .. RemovalsAfter(notice), .. Outsiders()];
 
         // Each of these may be in the group already, so only the user can tell whether to repeat it.
-        return [.. review, .. live.Select(write => new Leftover.RolledBack(write.Entry, write.Transaction, Outbox.OutcomeUnknown))];
+        return [.. review, .. live.Select(write => new Leftover.RolledBack(write.Entry, write.Transaction, Outbox.OutcomeUnknown)), .. Outsiders()];
     }
 
     private bool IsOwn(int entry) => devices.Contains(contents.Outer.AuthorOf(contents.OuterNumberOf(entry)));
@@ -59,6 +60,13 @@ internal sealed class LeftoverSearch(RuledSpace ruled, DecryptedContents content
                let takes = outer.EntryAt(entry).Changes.OfType<AccessChange.Takes>().ToArray()
                where takes.Length > 0 && judge.Counts(entry)
                select new Leftover.Removals(log.HashOf(entry), takes);
+    }
+
+    private IEnumerable<Leftover> Outsiders()
+    {
+        var people = MemberList.Of(contents.Outer, contents.Outer.Scope.Log.FrontierVersion);
+        MemberList.Listed[] outside = [.. people.Former, .. people.Late, .. people.Persons.Where(member => member.IsShutOut)];
+        return outside.Select(each => new Leftover.Outsider(KeyId.Parse(each.Person)));
     }
 
     // A group's review stores only these kinds.
