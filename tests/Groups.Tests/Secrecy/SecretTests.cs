@@ -1,3 +1,4 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Groups;
@@ -86,6 +87,23 @@ public sealed class SecretTests
         TestNetwork.RequireDone(Ann.Do(actions => actions.Forget()));
         bob.Restart();
         Assert.DoesNotContain("erased name", $"{Assert.Single(bob.Review).Value}", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_relay_with_push_turned_off_deletes_the_subscription_of_a_removed_device_and_keeps_the_others()
+    {
+        var (bob, key) = (_network.Join("bob1"), new byte[PushSubscription.KeyBytes]);
+        Relay.Environment.Push = new FakePushSender();
+        Relay.Restart();
+        foreach (var device in new[] { Ann, bob })
+            device.Replica.Parts.Push.Subscriber.Set(new(FakePushSender.Origin + device.Name, key, new byte[PushSubscription.SecretBytes], key));
+        _network.Sync(Relay, Ann, bob);
+        Relay.Environment.Push = null;
+        Relay.Restart();
+        _network.Sync(Relay, Ann);
+
+        TestNetwork.RequireDone(Ann.Remove(bob));
+        Assert.Equal([Ann.Key.Hash], Relay.Replica.Parts.Logs.Diary.All(Note.PushSubscription).Select(note => note.Key));
     }
 
     private TestNode Ann => _network.Ann;
