@@ -73,7 +73,7 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
             _hasStarted = true;
 
             if (!(_retention.Base is { } waiting && CanDropBehind(waiting))) _retention.Begin(CanDropBehind(newest) ? newest : null);
-            Decision?[] due = [IsRelay && environment.IsFull() ? newest : null, ForgottenAt, _retention.FindExpired(IsRelay)];
+            Decision?[] due = [IsRelay && environment.IsFull() ? newest : null, FindForgetting(), _retention.FindExpired(IsRelay)];
             if (due.OfType<Decision>().Where(CanDropBehind).MaxBy(each => each.Number) is { } chosen) DropBehind(chosen);
         }
         history.DropUnusedFiles([_retention.Base, ForgottenAt]);
@@ -107,6 +107,10 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
     private int IndexOf(Decision sealedBase) => Roster.ChapterAt(sealedBase.Number).Index;
 
     private bool CanDropBehind(Decision sealedBase) => Known.Oldest < IndexOf(sealedBase) && (IsRelay || history.CanBeginAt(sealedBase));
+
+    // A takeover can undo the key of the base with "now". A device then has no state at that base, so the next one serves.
+    private Decision? FindForgetting() =>
+        ForgottenAt is { } now && Known.Oldest < IndexOf(now) ? Roster.Bases.FirstOrDefault(each => each.Number >= now.Number && CanDropBehind(each)) : null;
 
     private void DropBehind(Decision sealedBase)
     {

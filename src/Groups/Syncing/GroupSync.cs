@@ -24,7 +24,7 @@ internal sealed class GroupSync
     private readonly List<GroupPeer> _peers = [];
     private readonly Dictionary<PeerId, GroupPeer> _byId = [];
     private readonly RecentCache<PeerId, GroupPeer> _departedStrangers = new(DepartedMax);
-    private (int Forks, bool IsFull, int Keys, int MissingBases, Erasure Erasure, bool WantsAttachments) _announced;
+    private (int Forks, bool IsFull, int Keys, int MissingBases, Erasure Erasure, bool WantsAttachments, int FirstChapter) _announced;
     private (int Keys, KeyProof[] All) _proofs = (1, []);
 
     public GroupSync(
@@ -133,7 +133,8 @@ internal sealed class GroupSync
         _downloader.SkipIfUnserved(_peers);
         var wanted = _holdings.WantedBases.ToList();
         _downloader.Advance(_peers, wanted);
-        var news = (_logs.Forks.Version, _environment.IsFull(), _own.All.Count, wanted.Count, Erasure, _attachments.WantsList);
+        int missingBases = wanted.Count + LostOwnBases;
+        var news = (_logs.Forks.Version, _environment.IsFull(), _own.All.Count, missingBases, Erasure, _attachments.WantsList, _holdings.First.Start);
         var full = _holdings.Progress;
         var (rosterOnly, hasSealer) = (full with { Next = null }, _peers.Exists(peer => Access.IsSealer(peer) && IsTaking(peer)));
         foreach (var peer in _peers.Where(peer => !peer.IsIgnored))
@@ -175,6 +176,10 @@ internal sealed class GroupSync
             Untaken = peers.Exists(HasDelivered) ? 0 : 1,
         };
     }
+
+    // A peer that has asked a restored device for such a base in vain asks again after the next status.
+    private int LostOwnBases => _logs.Requests.List.Entries
+        .Count(entry => entry.Body is Request.Base request && _own.Find(entry.Author) is not null && !_logs.Files.IsComplete(request));
 
     private static bool IsTaking(GroupPeer peer) => peer is { IsIgnored: false, Status: { IsFull: false, Forks: [] } };
 

@@ -21,12 +21,13 @@ internal sealed class BaseWriter(GroupLogs logs, OwnKeys own, BaseChecker bases)
     }
 
     /// <summary>True while a base of this device waits for its seal.</summary>
-    public bool IsPending => HasPending<Request.Base>();
+    /// <remarks>A restored device can get its own request back from a peer. It must then compute the file again, which nobody else may have.</remarks>
+    public bool IsPending => OwnPending<Request.Base>().Any(logs.Files.IsComplete);
 
     /// <summary>Asks for the end of the present chapter, so that a base can include its transactions.</summary>
     public void EndChapter()
     {
-        if (!HasPending<Request.End>()) Ask(new Request.End(Roster.Head.Id, Roster.Present.Format));
+        if (!OwnPending<Request.End>().Any()) Ask(new Request.End(Roster.Head.Id, Roster.Present.Format));
     }
 
     /// <summary>Asks for a base of the state at the present chapter's beginning, and stores its file for the sealer.</summary>
@@ -50,7 +51,8 @@ internal sealed class BaseWriter(GroupLogs logs, OwnKeys own, BaseChecker bases)
 
     private void Ask(Request request) => logs.TryAddPending(GroupEntry.Sign(logs.Group, request, own.Device!.Signing), null);
 
-    private bool HasPending<T>() => logs.Requests.List.Entries.Any(entry => entry.Body is T && entry.Author == own.Reader!.Key);
+    private IEnumerable<T> OwnPending<T>() =>
+        logs.Requests.List.Entries.Where(entry => entry.Author == own.Reader!.Key).Select(entry => entry.Body).OfType<T>();
 
     private KeyId PersonOf(KeyId author) => Roster.FindReader(author)?.Person ?? author;
 
