@@ -102,7 +102,8 @@ internal sealed class Witness
     private void OnSwitched()
     {
         var (left, line) = (Head, _switchingTo!);
-        if (_node.Person is null || _node.Final is not null) CheckTakeover(line);
+        if (line.Reign == left.Reign && _node.Final is not null) CheckChangeOfBranch(line);
+        else if (_node.Person is null || _node.Final is not null) CheckTakeover(line);
 
         // A newcomer has seen only the line that admits her.
         bool remembers = HasJoined(left) || HasJoined(line);
@@ -113,6 +114,17 @@ internal sealed class Witness
     }
 
     private bool HasJoined(Line line) => line.Roles.ContainsKey(_node.Key);
+
+    // An owner's device may repair from the other branch of a fork, if only that has writes which cannot be sent again.
+    private void CheckChangeOfBranch(Line line)
+    {
+        var bases = line.Bases.Where(each => !Head.Has(each.Chapter));
+        long old = _node.Environment.Seconds() - Retention.Period;
+        bool hasDropped = bases.Any(each => each.Request.Body is Request.Base { IsNow: true } || each.Seal!.Time <= old);
+        Law.Require(hasDropped && Head.PowerOf(_node.Key) == Right.Own, "finality", "a node has left its branch without a takeover");
+        _world.Count("owners' changes of branch");
+        _state.OnTakeover();
+    }
 
     private void CheckTakeover(Line line)
     {
