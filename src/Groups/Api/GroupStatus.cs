@@ -88,4 +88,7 @@ public enum GroupTroubleKind
 
     /// <summary>A takeover has undone this device's admission. The device asks again, but may need a new invitation.</summary>
     NotAdmitted,
+
+    /// <summary>This owner's device has final writes that a takeover would lose. Take the group over on it, or give them up by reloading.</summary>
+    Ahead,
 }

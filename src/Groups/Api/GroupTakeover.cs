@@ -34,7 +34,7 @@ internal static class GroupTakeover
     /// <summary>Accepts the members whom this device doubts, so that it shares its writes again.</summary>
     public static Task EndDoubtsAsync(ObjectHandle group, CancellationToken cancel) => group.ApplyAsync(new GroupMessages.EndDoubts(), cancel);
 
-    /// <summary>Replaces contested items by those that a manager has published last. Without a contest, it changes nothing.</summary>
+    /// <summary>Replaces contested items, or those that a takeover lacks, by a manager's newest. Otherwise it changes nothing.</summary>
     /// <exception cref="HhsException">No manager has published other items, or no peer has sent them within a minute.</exception>
     public static async Task LoadNewestBaseAsync(ObjectHandle group, CancellationToken cancel)
     {

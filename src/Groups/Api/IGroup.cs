@@ -133,14 +133,17 @@ public interface IGroup<T> where T : class
     /// <param name="sealer">The address or key id of the new sealer, or null for this device.</param>
     /// <param name="words">An owner's recovery phrase. Null takes the phrase that is still stored on this device.</param>
     /// <param name="cancel">Cancels the wait.</param>
-    /// <exception cref="HhsException">The phrase is no owner's, or the new sealer stays away for a minute.</exception>
+    /// <exception cref="HhsException">
+    /// The phrase is no owner's, or the new sealer stays away for a minute. Or this device may lack writes that nobody can send again.
+    /// A call a minute later then goes on without them.
+    /// </exception>
     Task TakeOverAsync(string? sealer, string? words = null, CancellationToken cancel = default);
 
     /// <summary>Trusts the people that <see cref="GroupTroubleKind.Doubts"/> names, so that this device shares its writes again.</summary>
     Task EndDoubtsAsync(CancellationToken cancel = default);
 
     /// <summary>Replaces this device's items by those that a manager has published last. Use it after <see cref="GroupTroubleKind.Contested"/>.</summary>
-    /// <remarks>Without that trouble, it changes nothing.</remarks>
+    /// <remarks>After <see cref="GroupTroubleKind.Ahead"/>, it gives up the writes that the takeover lacks. Otherwise it changes nothing.</remarks>
     /// <exception cref="HhsException">No manager has published other items yet.</exception>
     Task ReloadAsync(CancellationToken cancel = default);
 

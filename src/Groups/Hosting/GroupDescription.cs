@@ -58,7 +58,7 @@ internal static class GroupDescription
         }
         string? lag = condition.SealerLag switch
         {
-            _ when condition.HasFork => null,
+            _ when condition.HasFork || condition.IsAhead => null,
             SealerLag.Behind when isWaiting => "The sealer lacks changes that were final, and is getting them back.",
             SealerLag.LacksChapters => "The sealer lacks older changes that this device cannot supply. The group waits until a manager is online.",
             SealerLag.OtherLine => "The sealer follows another history of the group. If that lasts, an owner must take the group over with another sealer.",
@@ -69,6 +69,11 @@ internal static class GroupDescription
 
     private static IEnumerable<GroupTrouble> TakeoverTroublesOf(GroupReplica replica, GroupCondition condition)
     {
+        if (condition.IsAhead)
+        {
+            yield return new(GroupTroubleKind.Ahead, "An owner has gone on from a device that lacks final writes, which only an owner can bring back. "
+                + "Take the group over on this device to keep them, or reload to give them up.");
+        }
         if (condition.AwaitsPin)
             yield return new(GroupTroubleKind.Behind, "No peer has sent the group as your other devices know it. If that lasts, ask for a new invitation.");
         if (condition.IsAdmissionUndone)
@@ -79,7 +84,7 @@ internal static class GroupDescription
             yield return new(GroupTroubleKind.Undone, text) { Writes = replica.Parts.Undone.Reported.Repeated.TakeLast(WritesMax).ToArray() };
         }
         if (condition.Undone.HasLost)
-            yield return new(GroupTroubleKind.Undone, "A takeover has undone older final writes of yours, which this device can no longer repeat.");
+            yield return new(GroupTroubleKind.Undone, "A takeover has undone older final writes of yours. This device cannot repeat them: tell an owner.");
     }
 
     private static GroupTrouble About(IEnumerable<KeyId> people, GroupTroubleKind kind, string text) =>
@@ -92,7 +97,7 @@ internal static class GroupDescription
             yield return new(GroupTroubleKind.Paused, "The sealer has contradicted itself. This device was away for thirty days, so its repair could lose "
                 + "others' writes for good. Wait for another owner, or take the group over on a device that has stayed up to date.");
         }
-        if (condition.HasFork && !condition.WithholdsRepair)
+        if (condition is { HasFork: true, WithholdsRepair: false, IsAhead: false })
             yield return new(GroupTroubleKind.Paused, "The sealer has contradicted itself. The group pauses until an owner is online. Your writes are kept.");
         if (condition.Doubted.Count > 0)
         {

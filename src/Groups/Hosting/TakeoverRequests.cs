@@ -53,7 +53,7 @@ internal sealed class TakeoverRequests(GroupContext context) : IGroupRequests
     {
         var condition = Replica.Condition;
         bool isSame = Roster.Reigns[^1] is { Number: > 0 } reign && reign.Author == owner && Roster.Sealer == sealer;
-        bool isStuck = condition.HasFork || !condition.IsCurrent || Replica.Sync.HighestTerm > Roster.Term.Number;
+        bool isStuck = condition.HasFork || condition.IsAhead || !condition.IsCurrent || Replica.Sync.HighestTerm > Roster.Term.Number;
         return isSame && !isStuck && (!HasNewBase || !condition.IsSealerConnected);
     }
 
@@ -67,11 +67,14 @@ internal sealed class TakeoverRequests(GroupContext context) : IGroupRequests
     }
 
     // Loading gives up a state that this device may have verified itself.
-    private object LoadNewestBase() => Replica.Condition.ContestedAuthor is null
-        ? Respond(null, Done)
-        : Respond(Replica.Actions.LoadNewestBase().Error, OutcomeOfLoading);
+    private object LoadNewestBase() => Replica.Condition switch
+    {
+        { IsAhead: true } => Respond(Replica.Actions.FollowDeclinedTakeover().Error, OutcomeOfLoading),
+        { ContestedAuthor: not null } => Respond(Replica.Actions.LoadNewestBase().Error, OutcomeOfLoading),
+        _ => Respond(null, Done),
+    };
 
-    private object OutcomeOfLoading() => Replica.Parts.Loader.MustSkip || !Replica.Condition.IsCurrent
+    private object OutcomeOfLoading() => Replica.Parts.Loader.MustSkip || Replica.Condition is { IsCurrent: false } or { IsAhead: true }
         ? Awaiting("the group's newest rules and items, from the sealer or from a member's device")
         : Done();
 

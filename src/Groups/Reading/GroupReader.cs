@@ -37,6 +37,9 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
     /// <summary>Raised when the state is replaced. The argument is true if blocks that were read may be undone.</summary>
     public event Action<FinalState, bool>? Replaced;
 
+    /// <summary>Raised after <see cref="Replaced"/>, if the state is that of a base.</summary>
+    public event Action<FinalState>? BaseLoaded;
+
     /// <summary>The chapter that is being read, or null if the line lacks it.</summary>
     public Chapter? Chapter => Final is null ? null : Roster.FindChapter(Final.Place.ChapterId);
 
@@ -50,7 +53,11 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
     public void Advance()
     {
         (IsCurrent, PresentSeed) = (false, null);
-        if (loader.FirstChapter is null && loader.TryLoadNewest() is { } loaded) Restart(loaded, isRewind: Final is not null);
+        if (loader.FirstChapter is null && loader.TryLoadNewest() is { } loaded)
+        {
+            Restart(loaded, isRewind: Final is not null);
+            BaseLoaded?.Invoke(loaded);
+        }
         if (Final is null && loader.FirstChapter is not null && loader.TryLoadOrigin() is { } saved) Restart(saved, isRewind: false);
         if (Final is null) return;
         if (MustReadAgain() && loader.TryLoadOrigin() is { } origin) Restart(origin, isRewind: true);

@@ -42,6 +42,9 @@ internal sealed record GroupCondition
     /// <inheritdoc cref="TakeoverWriter.WithholdsRepair"/>
     public bool WithholdsRepair { get; init; }
 
+    /// <summary>True if this owner's device has declined a takeover that would lose final writes for good.</summary>
+    public bool IsAhead { get; init; }
+
     public SealerLag SealerLag { get; init; }
 
     /// <inheritdoc cref="Joining.AwaitsPin"/>
@@ -102,6 +105,7 @@ internal sealed record GroupCondition
             IsSealerConnected = parts.Own.IsSealer || sync.Peers.Any(peer => peer.Known is not null && sync.Access.IsSealer(peer)),
             HasFork = parts.Logs.Forks.Open.Count > 0,
             WithholdsRepair = parts.Takeovers.WithholdsRepair,
+            IsAhead = parts.DroppedWrites.DeclinedTerm is not null,
             SealerLag = sync.Peers.FirstOrDefault(sync.Access.IsSealer) is { Known: not null } sealer ? LagOf(sealer, parts) : SealerLag.None,
             AwaitsPin = parts.Joining.AwaitsPin,
             IsAdmissionUndone = parts.Loader.Origin is not null && parts.Own.Device is null,

@@ -24,9 +24,10 @@ internal sealed class GroupParts
         BaseWriter = new(logs, Own, Bases);
         Duties = new(logs, Own, Seeds, Reader, Welcomer, BaseWriter, environment);
         Sealer = new(logs, Own, environment);
-        var lines = new LineChooser(logs, Own, Doubts, Joining);
         Absence = new(logs, Own, environment);
-        Takeovers = new(logs, Own, Reader, lines, Absence, environment);
+        DroppedWrites = new(logs, Own, Reader, environment);
+        var lines = new LineChooser(logs, Own, Doubts, Joining, DroppedWrites, Absence);
+        Takeovers = new(logs, Own, Reader, lines, DroppedWrites, Absence, environment);
 
         Holdings = new(logs, Own, Loader);
         ActiveDevices = new(logs);
@@ -78,6 +79,8 @@ internal sealed class GroupParts
     public GroupSealer Sealer { get; }
 
     public Absence Absence { get; }
+
+    public DroppedWrites DroppedWrites { get; }
 
     public TakeoverWriter Takeovers { get; }
 

@@ -32,6 +32,7 @@ internal sealed class GroupReplica : IOutbox
         Parts.Reader.FindOpened = Parts.PendingWrites.Take;
         Parts.Reader.Judged += OnJudged;
         Parts.Reader.Replaced += OnReplaced;
+        Parts.Reader.BaseLoaded += Parts.Review.OnBaseLoaded;
         Parts.Undone.WatchTakeovers();
         logs.Switched += (_, seals) => Parts.Dropper.OnSwitched(seals[0]);
     }
@@ -186,6 +187,11 @@ internal sealed class GroupReplica : IOutbox
         if (!hasOrigin && (Own.Device is null || !Parts.Joining.Accepts(Roster))) return false;
         var reader = Parts.Reader;
         reader.Advance();
+        if (!Parts.Loader.MustSkip && Parts.Takeovers.NeedsBase)
+        {
+            Parts.Loader.MustSkip = true;
+            reader.Advance();
+        }
         Parts.PendingWrites.Advance(reader);
         Parts.Outbox.GiveUpHopeless(reader.IsCurrent ? reader.Final : null);
         if (reader.IsCurrent) Parts.Undone.Report(reader.Final!);
@@ -195,7 +201,7 @@ internal sealed class GroupReplica : IOutbox
 
     private void Write()
     {
-        Parts.Takeovers.Repair();
+        Parts.Takeovers.Repair(Sync.AwaitsOtherLine);
         if (!Own.IsIn || Roster.Present.Format > GroupLimits.Format || Parts.Doubts.HoldsBack || !Sync.HasSyncedRoster) return;
 
         // A repair has just begun a new chapter, which the next round reads first.

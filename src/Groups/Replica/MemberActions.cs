@@ -76,6 +76,14 @@ internal sealed class MemberActions(GroupParts parts, GroupEnvironment environme
 
     public Wish TakeOver(SecretKey phrase, KeyId sealer) => Wish.Done(parts.Takeovers.TakeOver(phrase, sealer, parts.Sync.HighestTerm));
 
+    /// <summary>Gives up the final writes for which this device has declined a takeover.</summary>
+    public Wish FollowDeclinedTakeover()
+    {
+        parts.DroppedWrites.GiveUp();
+        parts.Sync.AskAgain();
+        return Wish.Done();
+    }
+
     public Wish EndDoubts()
     {
         parts.Doubts.End();

@@ -104,11 +104,12 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
     private bool IsFilledByOther(GroupPeer peer, Chapter chapter) =>
         _refills.TryGetValue(chapter.Id, out var refill) && refill.Peer != peer.Id && !access.IsSealer(peer) && !environment.HasCome(refill.At + Patience);
 
-    // A member could claim to have dropped chapters only to make this node load a false base.
+    // A member could claim to have dropped chapters only to make this node load a false base. So her word counts only if all nodes may drop them.
     private bool HasDroppedNext(GroupPeer peer)
     {
         bool isReliable = access.IsSealer(peer) || access.IsChosenRelay(peer) || (!holdings.IsDevice && access.RightOf(peer) >= Right.Manage);
-        return isReliable && peer.Known is { Next: not null } known && known.Head == Roster.Head.Id && peer.Status!.FirstChapter > holdings.Next.Start;
+        if (peer.Known is not { Next: not null } known || known.Head != Roster.Head.Id || peer.Status!.FirstChapter <= holdings.Next.Start) return false;
+        return isReliable || (access.IsTrusted(peer) && Retention.FirstKeptIn(Roster, environment.Seconds()).Index > holdings.Next.Index);
     }
 
     // A member could claim to have the chapter, and never send it.

@@ -90,6 +90,10 @@ internal sealed class GroupSync
         if (!Access.IsTrusted(peer)) _departedStrangers.Set(id, peer);
     }
 
+    /// <summary>Returns true if a trusted peer has shown a line that this node has not downloaded yet.</summary>
+    public bool AwaitsOtherLine() =>
+        _peers.Exists(peer => peer is { Known: not null, IsIgnored: false } && Access.IsTrusted(peer) && _downloader.HasOtherLine(peer));
+
     /// <summary>Asks the peers again for the lines and chapters that this node did not want or get.</summary>
     public void AskAgain()
     {

@@ -24,15 +24,11 @@ internal sealed class Absence
         (_lastContact, _away) = (reader.Long(), (reader.Long(), reader.Long()));
     }
 
-    /// <summary>True if the device was away for thirty days, and its line has no seal from that time.</summary>
-    public bool MayLackWrites
-    {
-        get
-        {
-            long now = _environment.Seconds();
-            return HasGap(LastContact(now), now) || (now - _away.To < Period && HasGap(_away.From, _away.To));
-        }
-    }
+    /// <summary>True if the device has not been level with the sealer for thirty days, and its line has no seal from that time.</summary>
+    public bool IsAway => _environment.Seconds() is var now && HasGap(LastContact(now), now);
+
+    /// <summary>True during such an absence, and for thirty days after it.</summary>
+    public bool MayLackWrites => IsAway || (_environment.Seconds() - _away.To < Period && HasGap(_away.From, _away.To));
 
     /// <summary>Call it at the start of each step.</summary>
     /// <param name="isLevel">True if the device has the same seals as the connected sealer.</param>

@@ -1,3 +1,5 @@
+using Hhs.Model.Types.Sealed;
+
 namespace Hhs.Groups;
 
 /// <summary>Valid seals that leave the node's line. They are held in memory until the node has decided whether to follow them.</summary>
@@ -24,7 +26,7 @@ internal sealed class SideLine(Roster start)
 }
 
 /// <summary>Decides which line of the roster this node follows. It goes back only for an owner's takeover. Source: docs/protocol/groups.md#takeovers.</summary>
-internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Joining joining)
+internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Joining joining, DroppedWrites dropped, Absence absence)
 {
     /// <summary>Adds the line's next block. Returns the reason if it is invalid, or is a takeover that this node does not follow.</summary>
     public Reject? TryExtend(Block block)
@@ -51,7 +53,7 @@ internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Jo
         int common = path[0].Decision.Number - 1;
         bool isPinned = !joining.Accepts(Roster) && joining.Accepts(side.Roster);
         int winner = isPinned ? path.Count - 1 : path.FindLastIndex(step => Wins(step.Block, side.Roster, chapterSeal));
-        if (winner >= 0)
+        if (winner >= 0 && !dropped.Declines(side.Roster))
         {
             bool hasReadNothing = joining.AwaitsPin;
             Follow(path, winner, isExtension: common == Roster.Head.Number);
@@ -61,7 +63,8 @@ internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Jo
             return;
         }
         if (common < Roster.Head.Number) logs.Forks.Compare(path[0].Block.Seal, logs.RosterLog.BlockAt(common + 1).Seal);
-        foreach (var (block, _) in path) logs.Requests.AddLost(block.Request);
+        if (common < Roster.Head.Number && IsBetterBranch(side.Roster)) logs.Switch(path);
+        else path.ForEach(step => logs.Requests.AddLost(step.Block.Request));
     }
 
     private Roster Roster => logs.Roster;
@@ -89,6 +92,13 @@ internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Jo
         bool isRival = own.Detail is DecisionDetail.Reign { IsRepair: true } && Roster.Reigns[^2].Id == before.Id;
         bool isOwnSealed = own != Roster.Head || logs.Chapters.Of(Roster.Present).Count > 0;
         return isRival && !isOwnSealed && IsSealed(other, takeover.Number, chapterSeal);
+    }
+
+    // An owner's device may repair from either branch. The sealer's clock alone must not make it leave a state that is up to date.
+    private bool IsBetterBranch(Roster other)
+    {
+        bool hasForgotten = other.ForgottenAt is { } now && !Roster.Has(now.Id) && Roster.PowerOf(now.Author) == Right.Own && !doubts.Suspects(now.Author);
+        return (hasForgotten || absence.MayLackWrites) && dropped.AreOnlyIn(other);
     }
 
     private static bool IsSealed(Roster line, int takeover, GroupEntry? chapterSeal)

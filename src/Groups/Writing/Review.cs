@@ -46,6 +46,19 @@ internal sealed class Review(GroupLogs logs, IWriteObserver observer)
         logs.Diary.Remove(Note.Refused, write);
     }
 
+    /// <summary>Takes back the reasons from an undone line. The present line may have judged the same write otherwise, before its base.</summary>
+    public void OnBaseLoaded(FinalState start)
+    {
+        foreach (var (id, note) in logs.Diary.All(Note.ReviewItem))
+        {
+            var write = OpenedWrite.Read(logs.Group, new(note));
+            bool isUndone = logs.Diary.Find(Note.Refused, id) is { } chapter && !logs.Roster.Has(ContentHash.FromDigest(chapter.Span));
+            if (!isUndone || write.Number > start.NumberOf(write.Device)) continue;
+            Withdraw(id);
+            Add(write, Outbox.OutcomeUnknown, logs.Roster.Present, isShown: true);
+        }
+    }
+
     /// <summary>Forgets the dismissed refusals of all other chapters, and the values that their reasons quote, which may be erased.</summary>
     public void KeepOnly(Predicate<ContentHash> isKept)
     {

@@ -4,18 +4,28 @@ namespace Hhs.Groups;
 
 /// <summary>Writes an owner's takeovers: a repair by itself after a fork, and one by phrase on her call.</summary>
 /// <remarks>Each names the newest seals up to which this device has read everything, so the group can go on from what it has.</remarks>
-internal sealed class TakeoverWriter(GroupLogs logs, OwnKeys own, GroupReader reader, LineChooser lines, Absence absence, GroupEnvironment environment)
+internal sealed class TakeoverWriter(
+    GroupLogs logs, OwnKeys own, GroupReader reader, LineChooser lines, DroppedWrites dropped, Absence absence, GroupEnvironment environment)
 {
     private (int Forks, ChapterPlace? Place, ContentHash At) _triedAt;
+    private (int Forks, TimeSpan Until) _wait = (-1, default);
 
     /// <summary>True if this owner's device leaves an open fork to another owner, or to its user, because it was away for too long.</summary>
     public bool WithholdsRepair => logs.Forks.Open.Count > 0 && own.Right == Right.Own && absence.MayLackWrites;
 
+    /// <summary>True if this owner's device must load the newest base before it repairs, because its own branch lacks dropped writes.</summary>
+    public bool NeedsBase => logs.Forks.Open.Count > 0 && own.Right == Right.Own && dropped.AreMissing;
+
     /// <summary>Repairs an open fork, if this device is an owner's.</summary>
-    public void Repair()
+    /// <param name="awaitsRoster">Returns true while a trusted peer has a line that this device has not seen.</param>
+    public void Repair(Func<bool> awaitsRoster)
     {
         if (logs.Forks.Open.Count == 0 || own.Right < Right.Own || !(reader.Chapter?.Start >= logs.Roster.Reigns[^1].Number)) return;
-        if (WithholdsRepair) return;
+        if (WithholdsRepair || NeedsBase || dropped.DeclinedTerm is not null) return;
+
+        // The peer's line may have a base with "now". The wait ends, so that a silent peer cannot stop the repair.
+        if (_wait.Forks != logs.Forks.Version) _wait = (logs.Forks.Version, environment.Elapsed() + RosterTimeout);
+        if (awaitsRoster() && !environment.HasCome(_wait.Until)) return;
 
         // The other branch would not follow a device that has become an owner's only on this one.
         if (logs.Forks.Open.Any(fork => !fork.IsInChapter && logs.Roster.PowerAt(own.Reader!.Key, fork.Agreed) < Right.Own)) return;
@@ -33,9 +43,28 @@ internal sealed class TakeoverWriter(GroupLogs logs, OwnKeys own, GroupReader re
     /// <param name="highestTerm">The highest term that a peer's line has, so that those peers follow too.</param>
     public Reject? TakeOver(SecretKey phrase, KeyId sealer, long highestTerm)
     {
+        if (FindRisk() is { } risk && !HasWarned()) return Ruling.No($"{risk}. {Advice}");
+        logs.Diary.Remove(Note.TakeoverRefused);
+
         // A peer can claim any term, so its word counts only for one step.
         long term = logs.Roster.Term.Number;
-        return Write(phrase, sealer, Math.Clamp(highestTerm + 1, term + 1, term + GroupLimits.TermStepMax), null);
+        long claimed = Math.Clamp(highestTerm + 1, term + 1, term + GroupLimits.TermStepMax);
+        return Write(phrase, sealer, Math.Max(claimed, dropped.DeclinedTerm + 1 ?? 0), null);
+    }
+
+    private string? FindRisk()
+    {
+        if (dropped.AreMissing) return "this device lacks final writes, which a takeover would lose for good";
+        return absence.IsAway ? "this device has not reached the sealer for thirty days, so a takeover could lose others' writes for good" : null;
+    }
+
+    // No peer may be able to deliver, so the owner has the last word. The delay keeps a double click from counting as that.
+    private bool HasWarned()
+    {
+        long? age = logs.Diary.Find(Note.TakeoverRefused) is { } note ? environment.Seconds() - new FieldReader(note).Long() : null;
+        if (age is >= 0 and < WarningSecondsMax) return age >= WarningSecondsMin;
+        logs.Diary.Put(Note.TakeoverRefused, default, new FieldWriter().Long(environment.Seconds()).ToArray());
+        return false;
     }
 
     private Reject? Write(SecretKey author, KeyId sealer, long term, Fork? proof)
@@ -61,4 +90,10 @@ internal sealed class TakeoverWriter(GroupLogs logs, OwnKeys own, GroupReader re
         lines.Consider(side, null);
         return logs.Roster.Has(last.ChapterId) ? null : Ruling.No("the phrase is not that of an owner whom this device trusts");
     }
+
+    private const string Advice = "Use a device that is up to date, or first let a member connect to the new sealer. "
+        + "To go on from this device, try again in a minute";
+
+    private const long WarningSecondsMin = 60, WarningSecondsMax = 24 * 60 * 60;
+    private static readonly TimeSpan RosterTimeout = TimeSpan.FromSeconds(30);
 }

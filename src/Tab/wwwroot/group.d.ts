@@ -35,7 +35,7 @@ export interface GroupStatus {
 /** A problem of a group. */
 export interface GroupTrouble {
   kind: 'paused' | 'holdingBack' | 'doubts' | 'contested' | 'full' | 'oldPeer' | 'unknownFormat' | 'linksClosed'
-    | 'sealerAway' | 'behind' | 'sealerLeft' | 'undone' | 'notAdmitted';
+    | 'sealerAway' | 'behind' | 'sealerLeft' | 'undone' | 'notAdmitted' | 'ahead';
   /** A sentence for the user, in English. */
   text: string;
   /** The ids of the people whom the text names, in its order, so that the page can show its own names. */
@@ -118,11 +118,12 @@ export interface Group extends Pick<Space, 'explain' | 'hasRules' | 'map' | 'rul
   /**
    * Makes another relay the sealer, by its address or key id, or without `sealer` this device. It needs an owner's recovery phrase: `words`, or the stored one.
    * Final writes that this device cannot get are rolled back. Their devices send them again, and report that.
+   * If they may be lost for good, the call is refused for a minute.
    */
   takeOver(options?: { sealer?: string; words?: string }): Promise<void>;
   /** Trusts the people that the trouble 'doubts' names, so that this device shares its writes again. */
   endDoubts(): Promise<void>;
-  /** Replaces this device's items by those that a manager has published last. Use it after the trouble 'contested'. */
+  /** Replaces this device's items by those that a manager has published last. Use it after the trouble 'contested' or 'ahead'. */
   reload(): Promise<void>;
 
   /**

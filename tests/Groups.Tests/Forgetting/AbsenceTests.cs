@@ -21,6 +21,7 @@ public sealed class AbsenceTests
         _network.Disconnect(_bob);
 
         TakeOverAndSync();
+        Ann.Do(actions => actions.FollowDeclinedTakeover());
         Forget(_olga);
         _network.Sync(Relay, _bob);
         Assert.All([_bob, Ann, Relay], node => Assert.Equal([_olga.Roster.Present.Id], node.Replica.Parts.Logs.Chapters.Stored));

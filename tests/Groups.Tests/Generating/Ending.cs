@@ -114,6 +114,7 @@ internal sealed class Ending(World world, HostileMoves hostile)
             {
                 Network.Connect(device, Keeper);
                 world.ConnectToSealer(device);
+                if (device != Keeper && device.Replica.Condition.IsAhead) device.Actions.FollowDeclinedTakeover();
                 device.Advance();
             }
 

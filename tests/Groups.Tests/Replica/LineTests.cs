@@ -339,7 +339,11 @@ public sealed class LineTests
         }
     }
 
-    private static LineChooser ChooserOf(TestNode node) => new(node.Replica.Parts.Logs, node.Replica.Own, node.Replica.Parts.Doubts, node.Replica.Parts.Joining);
+    private static LineChooser ChooserOf(TestNode node)
+    {
+        var parts = node.Replica.Parts;
+        return new(parts.Logs, parts.Own, parts.Doubts, parts.Joining, parts.DroppedWrites, parts.Absence);
+    }
 
     // Only one of the two decides, so the outcome does not depend on who is first.
     private static void ShowLine(TestNode from, TestNode to)

@@ -34,7 +34,8 @@ internal static class GroupRepairCommands
         "end-doubts", "Trust the people whom this device doubts, as 'hhs group status' shows them", GroupTakeover.EndDoubtsAsync, "this device doubts nobody");
 
     public static Command Reload() => Simple(
-        "reload", "Replace contested items by those that a manager has published last", GroupTakeover.LoadNewestBaseAsync, "the items are up to date");
+        "reload", "Replace contested items, or those that a takeover lacks, by a manager's newest",
+        GroupTakeover.LoadNewestBaseAsync, "the items are up to date");
 
     private static Command Simple(string name, string description, Func<ObjectHandle, CancellationToken, Task> change, string done)
     {

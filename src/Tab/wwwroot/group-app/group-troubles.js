@@ -16,6 +16,7 @@ const TellOperator = 'Tell the person who runs the site.';
 
 /** @type {Record<GroupTrouble['kind'], (group: Group, trouble: GroupTrouble) => Child>} */
 const notices = {
+  ahead,
   behind: group => notice('The server is catching up',
     h('p', {}, 'It lacks a part of the group, and gets it back when a manager opens the app. Your changes wait, and are not lost.'),
     repair(group)),
@@ -68,6 +69,15 @@ function removalNotice(group) {
     isStillMember ? h('a', { href: '#welcome' }, 'Add it again with your phrase') : h('p', {}, 'To come back, ask a manager for a new link.'));
 }
 
+/** @param {Group} group */
+function ahead(group) {
+  const giveUp = () => confirm('Give up these changes for good?') && group.space.reload();
+  return notice('The group lacks changes that this device has',
+    h('p', {}, 'An owner has gone on from a device that was not up to date. Only an owner can bring the missing changes back.'),
+    phraseForm(group, 'Bring them back', words => move(group, words)),
+    button('Give them up', giveUp));
+}
+
 /**
  * @param {Group} group
  * @param {GroupTrouble} trouble
@@ -107,7 +117,7 @@ function full(group, { text }) {
 function undone(group, { writes }) {
   const [name, state] = writes.length > 0 ? ['repeated', writes.at(-1)] : ['lost', group.status.sealer];
   if (readNote(group, name) === state) return null;
-  const outlook = writes.length > 0 ? 'The app sends them again, and tells you if one is refused.' : 'The older ones are lost. Check your entries.';
+  const outlook = writes.length > 0 ? 'The app sends them again, and tells you if one is refused.' : 'It cannot send the older ones again. Tell an owner.';
   return notice('The server had lost some of your changes', h('p', {}, outlook), button('Understood', () => writeNote(group, name, state)));
 }
 

@@ -60,9 +60,6 @@ internal sealed class ClubPeer
     /// <summary>True once it has given up its state for a base. It may then not know the outcome of a write.</summary>
     public bool HasSkipped { get; set; }
 
-    /// <summary>True once it has warned that a takeover has undone writes which it had dropped.</summary>
-    public bool HasReportedLoss { get; set; }
-
     /// <summary>The group in its memory, or null if the peer is down or has not loaded it.</summary>
     public GroupContext? Group => (Host?.Machine as GroupMachine)?.Context;
 

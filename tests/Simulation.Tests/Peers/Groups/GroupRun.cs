@@ -66,7 +66,7 @@ internal sealed class GroupRun
     private void Watch(ClubPeer peer)
     {
         _peers.Add(peer.Peer, (peer, new(_club, peer)));
-        peer.Peer.Warned += warning => OnWarned(peer, warning);
+        peer.Peer.Warned += OnWarned;
     }
 
     private void OnStepped(HonestPeer stepped)
@@ -83,9 +83,8 @@ internal sealed class GroupRun
     private static bool IsNearDrop(GroupReplica replica) =>
         replica.Parts.Logs.Requests.List.Entries.Any(entry => entry.Body is Request.Base) || !replica.Parts.Dropper.HasForgotten;
 
-    private void OnWarned(ClubPeer peer, string warning)
+    private void OnWarned(string warning)
     {
-        peer.HasReportedLoss |= warning.Contains("cannot be repeated", StringComparison.Ordinal);
         if (warning.Contains("a call has failed", StringComparison.Ordinal)) World.Found(new("exception", warning));
         if (warning.Contains("was final", StringComparison.Ordinal) && !_warnings.Add((World.World.Now, warning))) World.Found(new("twice", warning));
     }

@@ -26,7 +26,6 @@ internal sealed class WriteCheck(Club club, HashSet<string> everFinal)
             bool isDenied = isIn && view.Show().Settlement.Explain(id) is { IsFinal: false } or { Verdict.IsLive: false };
             if (counts) return isDenied ? "counts, but its device denies that" : Count("count");
             if (write.IsAfterBackup) return Count("were lost with a restored disk");
-            if (club.MayGoBack && write.Device.HasReportedLoss) return Count("were undone after their drop, with a warning");
             return !isIn && club.MayGoBack ? Count("were undone after their device's removal") : "is lost";
         }
         if (reason == Outbox.Removed) return Count("are in the review of a removed device");

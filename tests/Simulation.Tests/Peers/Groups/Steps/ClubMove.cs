@@ -20,8 +20,17 @@ internal sealed class ClubMove(Club club, Random random)
         var relay = club.MoveToNewRelay();
         foreach (var device in club.Devices) club.After(random.NextDouble() * 3, () => device.Peer.Dial(relay.Peer));
         new ClubFaults(club, random).MayInterrupt(club.Founder);
-        var command = new GroupMessages.TakeOver($"{relay.Key}") { By = club.Founder.Person };
-        new MemberCall(club, club.Founder, "moves to another relay", command).Start();
+        Call(new($"{relay.Key}") { By = club.Founder.Person });
+    }
+
+    private void Call(GroupMessages.TakeOver command)
+    {
+        new MemberCall(club, club.Founder, "moves to another relay", command) { OnRefused = OnRefused }.Start();
+
+        void OnRefused(string why)
+        {
+            if (why.Contains("try again in a minute", StringComparison.Ordinal)) club.After(61, () => Call(command));
+        }
     }
 
     public const string Move = "move-to-relay";

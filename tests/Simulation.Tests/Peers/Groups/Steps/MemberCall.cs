@@ -11,6 +11,9 @@ internal sealed class MemberCall(Club club, ClubPeer device, string name, IObjec
 
     public ClubPeer Device => device;
 
+    /// <summary>Gets the reason if the call is refused.</summary>
+    public Action<string>? OnRefused { get; init; }
+
     public void Start()
     {
         club.Calls.Add(this);
@@ -41,6 +44,7 @@ internal sealed class MemberCall(Club club, ClubPeer device, string name, IObjec
         club.Trace($"{device.Name}: {name}: {error ?? "done"}");
         club.Counters.Add(error is null ? name : $"{name}, refused");
         if (error is null) then?.Invoke();
+        else OnRefused?.Invoke(error);
     }
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(0.5);

@@ -10,7 +10,8 @@ internal sealed class UserHelp(Club club)
     public void Give()
     {
         if (club.Founder.Group?.Replica is not { } founder) return;
-        if (club.WasSealerRestored && HasRivalRepairs(founder.Roster)) TakeOver("two repairs were sealed");
+        if (club.Members.FirstOrDefault(device => device.Group?.Replica.Condition.IsAhead == true) is { } ahead) TakeOver("a takeover lacks writes", ahead);
+        else if (club.WasSealerRestored && HasRivalRepairs(founder.Roster)) TakeOver("two repairs were sealed");
         else if (club.MayGoBack && HasLostBlocks(founder)) TakeOver("a chapter's last blocks were lost");
         else if (club.WasSealerRestored && HasLostBase(founder)) TakeOver("a base was lost with the blocks before it");
         else if (club.WasSealerRestored && HasUnknownRepairer(founder.Roster)) TakeOver("a branch lacks the author of the repair");
@@ -29,10 +30,11 @@ internal sealed class UserHelp(Club club)
 
     private bool HasLostBase(GroupReplica founder) => !founder.Condition.IsCurrent && !Replicas.Any(other => other.Parts.Holdings.HasNewestBase);
 
-    private void TakeOver(string cause)
+    private void TakeOver(string cause, ClubPeer? device = null)
     {
+        var owner = device ?? club.Founder;
         club.Counters.Add($"takeovers by phrase, because {cause}");
-        Act(club.Founder, $"takes over, because {cause}", actions => actions.TakeOver(club.Founder.Person.Signing, club.Sealer.Key));
+        Act(owner, $"takes over, because {cause}", actions => actions.TakeOver(owner.Person.Signing, club.Sealer.Key));
     }
 
     // The user thereby lets a removed person read again.

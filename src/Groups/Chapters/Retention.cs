@@ -19,6 +19,18 @@ internal sealed class Retention
     /// <summary>The base whose days are being counted, or null.</summary>
     public Decision? Base => _waiting is { } waiting ? _logs.Roster.Find(waiting.Seal) : null;
 
+    /// <summary>Returns the oldest chapter of a line that all nodes keep: that of its newest base which has <c>now</c> or is thirty days old.</summary>
+    /// <remarks>Earlier writes may exist only as items, so their authors cannot send them again after a takeover.</remarks>
+    /// <param name="line">The line.</param>
+    /// <param name="seconds">The present time.</param>
+    /// <param name="before">Only the bases before this seal number count.</param>
+    public static Chapter FirstKeptIn(Roster line, long seconds, int before = int.MaxValue)
+    {
+        return line.ChapterAt(line.Bases.LastOrDefault(each => each.Number < before && IsDue(each))?.Number ?? 0);
+
+        bool IsDue(Decision sealedBase) => sealedBase.Detail is DecisionDetail.Based { IsNow: true } || seconds - sealedBase.Time >= Period;
+    }
+
     /// <summary>Starts to count for a base, or with null for none.</summary>
     public void Begin(Decision? sealedBase)
     {
