@@ -241,9 +241,9 @@ internal sealed class GroupSync
             case Unsealed unsealed: OnUnsealed(peer, unsealed.Entries); break;
             case PushRequest or PushReply or Seen: PushMessageReceived?.Invoke(peer, message); break;
             case Blocks blocks:
-                long version = _logs.Version;
+                var (version, head) = (_logs.Version, _logs.Roster.Head.Id);
                 _downloader.Take(peer, blocks);
-                if (_logs.Version != version) _laterSeals.OnDelivered();
+                if (_logs.Version != version) _laterSeals.OnDelivered(hasRosterChanged: _logs.Roster.Head.Id != head);
 
                 // A relay needs no confirmation, but a device wants to know when it may go offline.
                 peer.NeedsStatus |= Access.IsDevice(peer);

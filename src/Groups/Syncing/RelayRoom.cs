@@ -27,7 +27,9 @@ internal sealed class RelayRoom(GroupLogs logs, GroupEnvironment environment)
             Removal or Request.Contest => true,
             Request.End => present.TransactionBytes > 0,
             Request.Base request => HasRoomForBase(request) && request.Pieces.Length <= PiecesMax(),
-            ChapterEntry.Key => present.KeyBlocks.Count + logs.Entries.List.Count < KeysMax,
+
+            // The relay cannot tell a false key, and a few aliases can fill all places. A person writes only one key into a chapter.
+            ChapterEntry.Key => Roster.PowerOf(entry.Author) >= Right.Manage || present.KeyBlocks.Count + logs.Entries.List.Count < KeysMax,
             ChapterEntry.Welcome welcome => present.WelcomesFor(welcome.ReaderId).Count + logs.Entries.List.Count == 0,
             ChapterEntry.Transaction => from.Status!.WantsToFreeRoom && from.Keys.Contains(entry.Author) && HasReserveFor(entry.Author),
             _ => false,

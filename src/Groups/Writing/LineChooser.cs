@@ -40,8 +40,8 @@ internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Jo
     }
 
     /// <summary>Returns true if a line with this takeover is worth downloading from a stranger.</summary>
-    public bool MayFollow(GroupEntry? takeover) =>
-        !joining.Accepts(Roster) || (takeover is { Body: Takeover } && !Roster.Has(takeover.Id) && Trusts(takeover) && takeover.IsSigned);
+    public bool MayFollow(GroupEntry? takeover) => !joining.Accepts(Roster)
+        || (takeover is { Body: Takeover } && !Roster.Has(takeover.Id) && !HasLost(takeover) && Trusts(takeover) && takeover.IsSigned);
 
     /// <summary>Follows another line if one of its takeovers wins. Otherwise it keeps the proof of a fork, and asks for the line's removals.</summary>
     /// <param name="side">The other line.</param>
@@ -93,6 +93,10 @@ internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Jo
         bool isOwnSealed = own != Roster.Head || logs.Chapters.Of(Roster.Present).Count > 0;
         return isRival && !isOwnSealed && IsSealed(other, takeover.Number, chapterSeal);
     }
+
+    // Terms only rise along a line, so no earlier takeover of that line can win either.
+    private bool HasLost(GroupEntry entry) => entry.Body is Takeover shown
+        && (shown.Term < Roster.Term.Number || (shown.Term == Roster.Term.Number && !shown.IsRepair && Roster.Term.Id < entry.Id));
 
     // An owner's device may repair from either branch. The sealer's clock alone must not make it leave a state that is up to date.
     private bool IsBetterBranch(Roster other)
