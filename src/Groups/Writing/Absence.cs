@@ -59,8 +59,10 @@ internal sealed class Absence
     private void OnContact(long time, (long From, long To) away)
     {
         if (_lastContact is { } saved && Math.Abs(time - saved) < SaveInterval) return;
-        (_lastContact, _away) = (time, away);
-        _logs.Diary.Put(Note.LastContact, default, new FieldWriter().Long(time).Long(away.From).Long(away.To).ToArray());
+
+        // A clock that was ahead has made up an absence, which would last until the true time gets there.
+        (_lastContact, _away) = (time, (away.From, Math.Min(away.To, time)));
+        _logs.Diary.Put(Note.LastContact, default, new FieldWriter().Long(time).Long(_away.From).Long(_away.To).ToArray());
     }
 
     private bool HasGap(long from, long to)

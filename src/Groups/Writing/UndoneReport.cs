@@ -48,7 +48,8 @@ internal sealed class UndoneReport
         return undone;
     }
 
-    private IEnumerable<ContentHash> Recent => _reported.Where(report => _environment.Seconds() - report.Value < Period).Select(report => report.Key);
+    // The clock may have been ahead at the report.
+    private IEnumerable<ContentHash> Recent => _reported.Where(report => Math.Abs(_environment.Seconds() - report.Value) < Period).Select(report => report.Key);
 
     private void Report(ContentHash write)
     {

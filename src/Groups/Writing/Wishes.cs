@@ -76,8 +76,8 @@ internal sealed class Wishes(GroupLogs logs, OwnKeys own)
     // Another device may have made the same change.
     private bool IsFulfilled(EntryBody body) => body switch
     {
-        Request.Give give => Roster.RightOf(give.Person) >= give.Right,
-        Request.Card card => Roster.FindReader(card.Admission.Card.ReaderId) is { IsIn: true } reader && reader.Person == card.Admission.Card.Person.KeyId,
+        Request.Give give => Roster.RightOf(give.Person) >= give.Right && (give.Cards is not [var first, ..] || IsIn(first.Card)),
+        Request.Card card => IsIn(card.Admission.Card),
         Request.End end => RosterJudge.IsStale(Roster, end) && Roster.Present.Format >= end.Format,
         Removal.Take take => take.Items.All(item => Roster.RightOf(item.Person) <= item.Right),
         Removal.Strike strike => Roster.IsStruck(strike.Person.KeyId, strike.Device),
@@ -85,13 +85,19 @@ internal sealed class Wishes(GroupLogs logs, OwnKeys own)
         _ => false,
     };
 
+    private bool IsIn(ReaderCard card) => Roster.FindReader(card.ReaderId) is { IsIn: true } reader && reader.Person == card.Person.KeyId;
+
+    // Another request may have admitted the person with another device.
+    private Request.Card? RestOf(Request request) =>
+        request is Request.Give { Cards: [var first, ..] } give && Roster.RightOf(give.Person) >= give.Right ? new(give.At, first) : null;
+
     private Reject? AskAgain(Asked asked)
     {
-        if (asked.Entry.Body is Request request && RosterJudge.IsStale(Roster, request))
+        if (asked.Entry.Body is Request request && (RosterJudge.IsStale(Roster, request) || RestOf(request) is not null))
         {
             if (WhyOutdated(request, Roster.Find(asked.FirstAt)?.Number) is { } outdated) return outdated;
             if ((asked.Author ?? own.Find(asked.Entry.Author)?.Signing) is not { } author) return Ruling.No("the change needs the recovery phrase again");
-            asked.Entry = GroupEntry.Sign(logs.Group, request with { At = Roster.Head.Id }, author);
+            asked.Entry = GroupEntry.Sign(logs.Group, (RestOf(request) ?? request) with { At = Roster.Head.Id }, author);
             Save(asked);
         }
         var why = logs.TryAddPending(asked.Entry, null);

@@ -1,0 +1,82 @@
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Groups.Tests;
+
+/// <summary>Everybody is honest, but two people act at once, or a clock is wrong.</summary>
+public sealed class AccidentTests
+{
+    [Theory]
+    [InlineData(true), InlineData(false)]
+    public void Two_admissions_of_one_person_at_once_bring_both_devices_in(bool byOneManager)
+    {
+        var network = TestNetwork.Started();
+        var second = byOneManager ? network.Ann : network.Join("meg1", Right.Manage);
+        var (phone, laptop) = (network.AddDevice("bob1"), network.AddDevice("bob2"));
+        Wish[] wishes = [Admit(network.Ann, phone), Admit(second, laptop)];
+        network.Sync(network.Relay, phone, laptop);
+
+        Assert.All(wishes, TestNetwork.RequireDone);
+        Assert.All([phone, laptop], device => Assert.True(device.Replica.Condition.IsCurrent));
+    }
+
+    [Fact]
+    public void A_queued_admission_brings_no_device_in_after_a_removal_of_its_person()
+    {
+        var network = TestNetwork.Started();
+        var (meg, phone, laptop) = (network.Join("meg1", Right.Manage), network.AddDevice("bob1"), network.AddDevice("bob2"));
+        network.Disconnect(meg);
+        var late = Admit(meg, laptop);
+        network.Ann.Do(_ => Admit(network.Ann, phone));
+        TestNetwork.RequireDone(network.Ann.Remove(phone));
+        network.Ann.Do(_ => Admit(network.Ann, phone));
+        network.Sync(network.Relay, meg);
+
+        Assert.Contains("removed the person", late.Error?.Detail);
+        Assert.Null(network.Relay.Roster.FindReader(laptop.Key));
+    }
+
+    [Fact]
+    public void An_owners_device_whose_clock_was_once_years_ahead_repairs_a_fork()
+    {
+        var network = TestNetwork.Started();
+        var (ann, bob) = (network.Ann, network.Join("bob1"));
+        WithClockAhead(ann, () => ann.Take("a"));
+        network.Settle();
+
+        var backup = network.Relay.Store.Copy();
+        network.Disconnect(bob);
+        ann.Take("b");
+        network.Settle();
+        network.Relay.Restart(backup);
+        bob.Take("c");
+        network.Sync(network.Relay, bob);
+        network.Sync(network.Relay, ann);
+
+        Assert.All([ann, bob], device => Assert.Equal(["a", "b", "c"], device.FinalSeats.Keys));
+    }
+
+    [Fact]
+    public void A_warning_of_undone_writes_ends_although_the_clock_was_years_ahead()
+    {
+        var network = TestNetwork.Started();
+        WithClockAhead(network.Ann, network.Ann.Replica.Parts.Undone.Reported.AddLostWrites);
+        network.Wait(TimeSpan.FromDays(8));
+
+        Assert.False(network.Ann.Replica.Condition.Undone.HasLost);
+    }
+
+    private static Wish Admit(TestNode manager, TestNode device)
+    {
+        var wish = manager.Actions.Give(device.Person!.Id, Right.Write, [device.Cards[0]]);
+        manager.Advance();
+        return wish;
+    }
+
+    private static void WithClockAhead(TestNode device, Action action)
+    {
+        device.ClockError = TimeSpan.FromDays(3_650);
+        action();
+        device.ClockError = TimeSpan.Zero;
+        device.Advance();
+    }
+}
