@@ -32,6 +32,8 @@ internal sealed class MemberCommands(GroupContext context) : IGroupRequests
 
     private Roster Roster => Replica.Roster;
 
+    private Wishes Wishes => Replica.Parts.Wishes;
+
     private DeviceUser User => new(context.Host.Journal, Replica.Own.Node);
 
     // Returns null for a command of another kind.
@@ -45,10 +47,10 @@ internal sealed class MemberCommands(GroupContext context) : IGroupRequests
         LinkMessages.ComeIn(var link, var card) => () => Join(SecretKey.FromSeed(link), card),
         LinkMessages.SendAway(var key) => () => WithPerson(key, member => SetRight(member, Right.None, by: null)),
         MemberMessages.Decide { All.Items: [var only] } decide when AccessChange.Read(only, isVerified: true) is AccessChange.Takes(var person, var lost) =>
-            () => WithPerson(person, member => member.Right < lost ? Change.Done : SetRight(member, lost - 1, decide.By)),
+            () => WithPerson(person, member => SetRight(member, member.Right < lost ? member.Right : lost - 1, decide.By)),
         MemberMessages.LetIn(var card, var right) => () => LetIn(card, right, excluded),
         MemberMessages.LetInKnown(var key, var right) =>
-            () => WithPerson(key, member => Give(member.Id, right == Right.None ? Right.Write : right, FormerCardsOf(member, excluded), phrase: null)),
+            () => WithPerson(key, member => LetInKnown(member, right == Right.None ? Right.Write : right, excluded)),
         _ => null,
     };
 
@@ -86,6 +88,7 @@ internal sealed class MemberCommands(GroupContext context) : IGroupRequests
 
     private Change SetRight(Member member, Right right, MemberSecret? by)
     {
+        if (RefuseIfOverridden(member.Id, right) is { } refusal) return refusal;
         if (member.Right == right) return Change.Done;
         if (member.Right == Right.None) return Change.Refused($"{member.Id} is no member any more: invite the person again");
         var phrase = right == Right.Own || member.Right == Right.Own ? by?.Signing ?? User.Secret : null;
@@ -96,10 +99,21 @@ internal sealed class MemberCommands(GroupContext context) : IGroupRequests
     {
         var (person, device) = (card.Person.KeyId, card.Device.KeyId);
         if (excluded.Contains($"{device}")) return Change.Refused($"the card is of the device {device}, which {person} has removed. Ask for a new card");
+        if (Wishes.WillLowerBelow(person, right)) return Overridden(person);
         if (Roster.RightOf(person) >= right) return new(Replica.Actions.AddCard(ReaderCard.Of(card))) { AwaitedAfterSeal = () => AwaitedFor([device]) };
         var former = Roster.FindMember(person) is { } member ? FormerCardsOf(member, [.. excluded, $"{device}"]) : [];
         return Give(person, right, [ReaderCard.Of(card), .. former], phrase: null);
     }
+
+    private Change LetInKnown(Member member, Right right, string[] excluded) =>
+        RefuseIfOverridden(member.Id, right) ?? Give(member.Id, right, FormerCardsOf(member, excluded), phrase: null);
+
+    // The call would succeed, and the earlier request would then undo it. That request may have left this device, so it cannot be withdrawn.
+    private Change? RefuseIfOverridden(KeyId person, Right right) =>
+        Wishes.WillRaiseAbove(person, right) || Wishes.WillLowerBelow(person, right) ? Overridden(person) : null;
+
+    private static Change Overridden(KeyId person) =>
+        Change.Refused($"an earlier change of the right of {person} waits for the sealer, and would undo this one: try again when it is final");
 
     private Change Give(KeyId person, Right right, ReaderCard[] cards, SecretKey? phrase) =>
         new(Roster.RightOf(person) >= right ? Wish.Done() : Replica.Actions.Give(person, right, cards, phrase))

@@ -1,3 +1,5 @@
+using Hhs.Model.Types.Sealed;
+
 namespace Hhs.Groups;
 
 /// <summary>A change of the roster that this device has asked for.</summary>
@@ -39,6 +41,15 @@ internal sealed class Wishes(GroupLogs logs, OwnKeys own)
     public bool Has(EntryKind kind) => _asked.Exists(asked => asked.Entry.Body.Kind == kind);
 
     public bool HasCardOf(KeyId reader) => _asked.Exists(asked => asked.Entry.Body is Request.Card card && card.Admission.Card.ReaderId == reader);
+
+    /// <summary>Returns true if a person has at most this right, and a waiting request gives her a higher one.</summary>
+    public bool WillRaiseAbove(KeyId person, Right right) =>
+        Roster.RightOf(person) <= right && _asked.Exists(asked => asked.Entry.Body is Request.Give give && give.Person == person && give.Right > right);
+
+    /// <summary>Returns true if a person has at least this right, and a waiting request takes it.</summary>
+    public bool WillLowerBelow(KeyId person, Right right) =>
+        Roster.RightOf(person) >= right
+        && _asked.Exists(asked => asked.Entry.Body is Removal.Take take && take.Items.Any(item => item.Person == person && item.Right < right));
 
     /// <summary>Asks for a change. A phrase stays in memory until the wish is done, and is never stored.</summary>
     public Wish Add(EntryBody body, SecretKey author)

@@ -36,6 +36,20 @@ public sealed class AccidentTests
     }
 
     [Fact]
+    public void A_waiting_request_overrides_only_the_rights_that_it_passes_and_never_the_removal_of_a_member()
+    {
+        var network = TestNetwork.Started();
+        var (bob, eve) = (network.Join("bob1").Person!.Id, network.Join("eve1").Person!.Id);
+        network.Disconnect(network.Ann);
+        network.Ann.Do(actions => actions.Give(bob, Right.Manage, []));
+        network.Ann.Do(actions => actions.Take(eve, Right.Read));
+
+        var (wishes, rights) = (network.Ann.Replica.Parts.Wishes, Enum.GetValues<Right>());
+        Assert.Equal([Right.Write], rights.Where(right => wishes.WillRaiseAbove(bob, right) || wishes.WillLowerBelow(bob, right)));
+        Assert.Equal([Right.Write], rights.Where(right => wishes.WillRaiseAbove(eve, right) || wishes.WillLowerBelow(eve, right)));
+    }
+
+    [Fact]
     public void An_owners_device_whose_clock_was_once_years_ahead_repairs_a_fork()
     {
         var network = TestNetwork.Started();

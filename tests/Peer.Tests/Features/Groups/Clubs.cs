@@ -86,4 +86,16 @@ public abstract partial class Clubs : Apps
 
     protected static async Task RefusedAsync(string words, Func<Task> call) =>
         Assert.Contains(words, (await Assert.ThrowsAnyAsync<HhsException>(call)).Message, StringComparison.Ordinal);
+
+    // The text depends on how far the call has got, so the wait grows until it is the expected one.
+    protected static Task CancelledAsync(string awaited, Func<CancellationToken, Task> call)
+    {
+        var wait = TimeSpan.FromMilliseconds(50);
+        return Eventually.Holds(async () =>
+        {
+            using var soon = new CancellationTokenSource(wait *= 1.5);
+            var cancelled = await Assert.ThrowsAnyAsync<OperationCanceledException>(() => call(soon.Token));
+            return cancelled.Message.Contains(awaited, StringComparison.Ordinal);
+        }, $"the call waits for {awaited}");
+    }
 }

@@ -149,16 +149,4 @@ public sealed class GroupMemberTests : Clubs
             ["create", "open", "join", "give", "take", "take", "give"], events.Seals.Select(seal => seal.Action).Where(action => action is not ("base" or "card")));
         Assert.Contains(events.Writes, write => write.Person == ofAnn.Me && write.IsLive && write.Text.Contains("first", StringComparison.Ordinal));
     }
-
-    // The text depends on how far the call has got, so the wait grows until it is the expected one.
-    private static Task CancelledAsync(string awaited, Func<CancellationToken, Task> call)
-    {
-        var wait = TimeSpan.FromMilliseconds(50);
-        return Eventually.Holds(async () =>
-        {
-            using var soon = new CancellationTokenSource(wait *= 1.5);
-            var cancelled = await Assert.ThrowsAnyAsync<OperationCanceledException>(() => call(soon.Token));
-            return cancelled.Message.Contains(awaited, StringComparison.Ordinal);
-        }, $"the call waits for {awaited}");
-    }
 }
