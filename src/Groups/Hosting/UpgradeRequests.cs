@@ -125,7 +125,7 @@ internal sealed class UpgradeRequests(GroupContext context) : IGroupRequests
                 break;
             case Leftover.Outsider(var outsider):
                 // An admission after the first base is a manager's new decision.
-                if (Roster.FindMember(outsider) is { Right: > Right.None } member && !(member.AdmittedAt > Roster.Bases.FirstOrDefault()?.Number))
+                if (Roster.FindMember(outsider) is { } member && !(member.AdmittedAt > Roster.Bases.FirstOrDefault()?.Number))
                     Replica.Parts.Doubts.Add(member);
                 break;
         }

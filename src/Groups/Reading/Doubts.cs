@@ -30,18 +30,27 @@ internal sealed class Doubts
 
     public IReadOnlyCollection<Suspect> Doubted => _doubted;
 
-    /// <summary>True while the device must encrypt nothing: it doubts somebody, or knows a removal that is not sealed yet.</summary>
-    public bool HoldsBack => _doubted.Count > 0 || _logs.Requests.Removals.Any();
+    /// <summary>True while the device must encrypt nothing: it doubts somebody, or knows a removal that its line has not sealed.</summary>
+    public bool HoldsBack => _doubted.Count > 0 || _logs.Requests.Removals.Any() || KnowsRemovalInFork;
 
     /// <summary>Returns true if the device follows no takeover by this key.</summary>
     public bool Suspects(KeyId author) => _doubted.Contains(new(author)) || _doubted.Contains(new(_logs.Roster.PersonOf(author), AsOwner: true));
 
-    /// <summary>Doubts a member whom this device has seen removed elsewhere, unless her removal from the group is under way.</summary>
-    public void Add(Member member)
+    /// <summary>Doubts a member whom this device has seen removed before the group began, and all whom she has brought in.</summary>
+    public void Add(Member member) => Doubt([new(member.Id), .. member.Readers.Select(reader => new Suspect(reader.Key))], from: 1);
+
+    /// <summary>Takes note of the removals on the other branch of a fork. Call it after asking again for those that count on this one.</summary>
+    /// <param name="other">The line of the other branch.</param>
+    /// <param name="from">The number of its first own seal.</param>
+    public void OnOtherBranch(Roster other, int from)
     {
-        if (_logs.Requests.Removals.SelectMany(DeparturesOf).Contains(new(member.Id))) return;
-        _doubted.UnionWith(member.Readers.Where(reader => reader.IsIn).Select(reader => new Suspect(reader.Key)).Append(new(member.Id)));
-        Save();
+        Decision[] removals = [.. other.Line.Skip(from).Where(decision => decision is { IsRemoval: true, EndsChapter: true })];
+        if (!IsWatching || removals.Length == 0) return;
+
+        // A person whom only the other branch has admitted may have the key of this branch's present chapter.
+        _logs.Diary.Put(Note.RemovalInFork, default, _logs.Roster.Reigns[^1].Id.ToBytes());
+        var lost = removals.ExceptBy(_logs.Roster.Line.Select(decision => decision.Request), removal => removal.Request).Where(IsAuthorizedTake);
+        Doubt([.. lost.SelectMany(removal => ExcludedBy(removal, other)).Where(suspect => !IsPresent(suspect, other))], from);
     }
 
     /// <summary>Accepts all who are doubted now, on the user's word.</summary>
@@ -55,6 +64,24 @@ internal sealed class Doubts
 
     // A takeover may have undone this device's own admission. It must not overlook the seals until its return.
     private bool IsWatching => _own.Device is not null || _logs.Diary.Has(Note.Suspects);
+
+    // Only a takeover ends a fork, and it begins a new chapter.
+    private bool KnowsRemovalInFork => _logs.Diary.Find(Note.RemovalInFork) is { } note && ContentHash.FromDigest(note.Span) == _logs.Roster.Reigns[^1].Id;
+
+    // With a hostile sealer, a former owner can write any removal on a branch from before her own.
+    private bool IsAuthorizedTake(Decision removal) =>
+        removal.Kind == EntryKind.Take
+        && removal.Rights.All(change => Authority.WhyNot(_logs.Roster, removal.Author, _logs.Roster.RightOf(change.Person)) is null);
+
+    // Adds those whom the suspects have brought in from a seal on. Those whose removal is under way need no doubt.
+    private void Doubt(HashSet<Suspect> suspects, int from)
+    {
+        var roster = _logs.Roster;
+        foreach (var seal in roster.Line.Skip(from).Where(seal => suspects.Overlaps(SponsorsOf(seal, roster)))) suspects.UnionWith(ArrivalsOf(seal));
+        suspects.ExceptWith(_logs.Requests.Removals.SelectMany(DeparturesOf));
+        _doubted.UnionWith(suspects.Where(suspect => IsPresent(suspect, roster)));
+        Save();
+    }
 
     private void OnExtending(Decision decision)
     {

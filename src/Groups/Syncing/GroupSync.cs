@@ -187,7 +187,8 @@ internal sealed class GroupSync
 
     private static bool IsTaking(GroupPeer peer) => peer is { IsIgnored: false, Status: { IsFull: false, Forks: [] } };
 
-    private bool NeedsReserveOf(GroupPeer peer) => WantsToFreeRoom && peer.Status is { IsFull: true };
+    // Anybody can claim to be full, and the flag shows that a write deletes.
+    private bool NeedsReserveOf(GroupPeer peer) => WantsToFreeRoom && peer.Status is { IsFull: true } && Access.IsTrusted(peer);
 
     // The peer has declined the earlier writes, and may take them now.
     private void AskForReserve(GroupPeer peer)

@@ -64,10 +64,17 @@ internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Jo
         }
         if (common < Roster.Head.Number) logs.Forks.Compare(path[0].Block.Seal, logs.RosterLog.BlockAt(common + 1).Seal);
         if (common < Roster.Head.Number && IsBetterBranch(side.Roster)) logs.Switch(path);
-        else path.ForEach(step => logs.Requests.AddLost(step.Block.Request));
+        else Decline(side.Roster, path);
     }
 
     private Roster Roster => logs.Roster;
+
+    private void Decline(Roster other, List<(Block Block, Decision Decision)> path)
+    {
+        path.ForEach(step => logs.Requests.AddLost(step.Block.Request));
+        if (path[0].Block.Seal.Body is RosterSeal first && first.Number > Roster.Reigns[^1].Number && first.Number <= Roster.Head.Number)
+            doubts.OnOtherBranch(other, first.Number);
+    }
 
     private void Follow(List<(Block Block, Decision Decision)> path, int winner, bool isExtension)
     {
