@@ -181,7 +181,7 @@ internal sealed class GroupSync
         };
     }
 
-    // A peer that has asked a restored device for such a base in vain asks again after the next status.
+    // A restored device cannot deliver such a base. The peer that has asked for it asks again after the next status.
     private int LostOwnBases => _logs.Requests.List.Entries
         .Count(entry => entry.Body is Request.Base request && _own.Find(entry.Author) is not null && !_logs.Files.IsComplete(request));
 
