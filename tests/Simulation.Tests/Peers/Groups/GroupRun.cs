@@ -1,4 +1,5 @@
 using Hhs.Groups;
+using Hhs.Model.Types.Sealed;
 using Hhs.Simulation.Tests.Peers.Ruled;
 
 namespace Hhs.Simulation.Tests.Peers.Groups;
@@ -104,8 +105,9 @@ internal sealed class GroupRun
 
     private Violation? WriteLast()
     {
-        var writes = new ClubWrites(_club, _random);
-        var last = writes.Send(writes.PickWriter(), ClubRules.Note);
+        // A removed device may not know of its removal yet, so the founder's roster says who can write.
+        var writer = _random.PickOrNull(_club.Members.Where(device => device.Right >= Right.Write)) ?? _club.Founder;
+        var last = new ClubWrites(_club, _random).Send(writer, ClubRules.Note);
         if (Settle() is { } unsettled) return unsettled;
         return ClubRules.ReceiptsIn(_club.Founder.Group!.View.Final).Contains(last.Receipt) ? null : new("progress", $"the last write, {last}, fails");
     }
