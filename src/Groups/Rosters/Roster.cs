@@ -18,6 +18,7 @@ internal sealed class Roster
     private readonly Dictionary<KeyId, Member> _members = [];
     private readonly Dictionary<KeyId, Reader> _readers = [];
     private readonly HashSet<(KeyId Person, KeyId Device)> _struck = [];
+    private readonly HashSet<DecisionDetail.Contested> _contested = [];
 
     /// <summary>One decision for each seal, starting with the group's first entry.</summary>
     public IReadOnlyList<Decision> Line => _line;
@@ -116,6 +117,8 @@ internal sealed class Roster
 
     public bool IsStruck(KeyId person, KeyId device) => _struck.Contains((person, device));
 
+    public bool HasContest(DecisionDetail.Contested contest) => _contested.Contains(contest);
+
     /// <summary>Returns a new roster with the seals of this line up to a number.</summary>
     public Roster UpTo(int seal)
     {
@@ -193,8 +196,9 @@ internal sealed class Roster
                 _bases.Add(decision);
                 Present.Bases.Add(decision);
                 break;
-            case DecisionDetail.Contested:
+            case DecisionDetail.Contested contest:
                 _contests.Add(decision);
+                _contested.Add(contest);
                 break;
         }
     }

@@ -93,7 +93,7 @@ internal static class RosterJudge
         if (roster.Line.ElementAtOrDefault(contest.BaseNumber)?.Kind != EntryKind.Base) return No("there is no such base");
         if (contest.BaseNumber > roster.Find(contest.At)!.Number) return No("the contest is older than its base");
         var detail = new DecisionDetail.Contested(contest.BaseNumber, roster.PersonOf(empty.Author));
-        if (roster.Contests.Any(earlier => earlier.Detail == detail)) return No("this person has contested the base already");
+        if (roster.HasContest(detail)) return No("this person has contested the base already");
         return empty with { Detail = detail };
     }
 
