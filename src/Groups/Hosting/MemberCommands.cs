@@ -102,7 +102,10 @@ internal sealed class MemberCommands(GroupContext context) : IGroupRequests
         if (Wishes.WillLowerBelow(person, right)) return Overridden(person);
         if (Roster.RightOf(person) >= right) return new(Replica.Actions.AddCard(ReaderCard.Of(card))) { AwaitedAfterSeal = () => AwaitedFor([device]) };
         var former = Roster.FindMember(person) is { } member ? FormerCardsOf(member, [.. excluded, $"{device}"]) : [];
-        return Give(person, right, [ReaderCard.Of(card), .. former], phrase: null);
+
+        // The new device takes the place of the oldest, if the person had as many as she may have.
+        var surplus = former.Where(each => each.Device is not null).SkipLast(GroupLimits.DevicesMax - 1);
+        return Give(person, right, [ReaderCard.Of(card), .. former.Except(surplus)], phrase: null);
     }
 
     private Change LetInKnown(Member member, Right right, string[] excluded) =>

@@ -11,13 +11,15 @@ internal sealed class OwnDeviceUpkeep(GroupContext context)
     private readonly HashSet<KeyId> _checkedDevices = [];
     private (ContentHash Head, bool HasKey) _checked;
     private (int? In, ContentHash Reign) _stay = (context.Replica.Own.Reader?.In, context.Replica.Roster.Reigns[^1].Id);
-    private bool _hasOfferedPhrase;
+    private bool _hasOfferedPhrase, _needsCards;
 
     /// <summary>Returns true if it has asked for a change.</summary>
     public bool Run()
     {
+        if (context.Host.WhyReadOnly is not null) return false;
+        if (_needsCards) AskHomeForCards();
         var situation = (Replica.Roster.Head.Id, HasKey: Replica.PresentKey is not null);
-        if (situation == _checked || context.Host.WhyReadOnly is not null) return false;
+        if (situation == _checked) return false;
         _checked = situation;
         if (Replica.Own.Reader is not { IsIn: true } own) return false;
         if ((own.In, Replica.Roster.Reigns[^1].Id) != _stay) BeginStay(own);
@@ -34,7 +36,21 @@ internal sealed class OwnDeviceUpkeep(GroupContext context)
     {
         (_stay, _hasOfferedPhrase) = ((own.In, Replica.Roster.Reigns[^1].Id), false);
         _checkedDevices.Clear();
-        if (Journal.TryGetSetting(StoreKeys.AppliedDevices + Replica.Id, out _)) Journal.PutSetting(StoreKeys.AppliedDevices + Replica.Id, null);
+        AskHomeForCards();
+    }
+
+    private void AskHomeForCards()
+    {
+        try
+        {
+            if (Journal.TryGetSetting(StoreKeys.AppliedDevices + Replica.Id, out _)) Journal.PutSetting(StoreKeys.AppliedDevices + Replica.Id, null);
+            _needsCards = false;
+        }
+        catch (JournalException)
+        {
+            // The group's own commit reports a full disk. The next step tries again.
+            _needsCards = true;
+        }
     }
 
     private bool StrikeRevoked(Reader own)
