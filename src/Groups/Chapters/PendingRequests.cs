@@ -27,7 +27,7 @@ internal sealed class PendingRequests(Diary diary, RosterLog roster, Func<long> 
     public Reject? WhyNot(GroupEntry request)
     {
         if (Judge(request) is { Decision: null } refused) return refused.Why;
-        if (List.ShareOf(request.Author).Count >= AuthorRequestsMax) return NoRoom;
+        if (!HasRoomFor(request.Author)) return NoRoom;
 
         // Anybody with a link can make up authors, so those must not take the room of members' requests.
         if (request.Body is Request.Join && List.Count >= JoinsMax) return NoRoom;
@@ -43,12 +43,20 @@ internal sealed class PendingRequests(Diary diary, RosterLog roster, Func<long> 
         if (!List.Has(request.Id)) List.Add(request, null);
     }
 
+    /// <summary>Works like <see cref="AddLost"/> for a line that this node does not store. A sealer can sign any number of those.</summary>
+    public void AddDeclined(GroupEntry request)
+    {
+        if (List.Has(request.Id) || HasRoomFor(request.Author)) AddLost(request);
+    }
+
     /// <summary>Drops the requests that are sealed, stale or overtaken.</summary>
     public void CheckAgain()
     {
         foreach (var entry in List.Entries.Where(entry => Judge(entry).Decision is null).ToList()) List.Remove(entry.Id);
         _lost.RemoveWhere(id => !List.Has(id));
     }
+
+    private bool HasRoomFor(KeyId author) => List.ShareOf(author).Count < AuthorRequestsMax;
 
     private const int AuthorRequestsMax = 256, JoinsMax = 1_024, BytesMax = 16 << 20;
 

@@ -208,8 +208,9 @@ internal sealed class GroupReplica : IOutbox
         if (Parts.Reader.IsCurrent && Parts.Reader.Chapter != Roster.Present) return;
         // A base with "now" comes first, because it makes any other needless.
         Parts.Forget.Run();
-        Parts.Duties.Run(hasWrites: Parts.Outbox.Count > 0 || Parts.Forget.IsUnderWay);
-        if (Sync.IsLevelWithSealer && (Parts.Outbox.Count == 0 || Sync.IsRelayFull)) Parts.Renewal.Run(Sync.IsRelayFull);
+        bool isLevel = Sync.IsLevelWithSealer;
+        Parts.Duties.Run(hasWrites: Parts.Outbox.Count > 0 || Parts.Forget.IsUnderWay, isLevel);
+        if (isLevel && (Parts.Outbox.Count == 0 || Sync.IsRelayFull)) Parts.Renewal.Run(Sync.IsRelayFull);
         if (Parts.Reader.PresentSeed?.Key is { } key && !Parts.Doubts.HoldsBack) Parts.PendingWrites.Send(Parts.Reader.Final!, key);
     }
 

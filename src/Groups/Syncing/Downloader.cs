@@ -19,6 +19,7 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
         var next = holdings.Next;
         foreach (var peer in peers.Where(peer => peer.Asked is null && peer.Known is not null && !peer.IsIgnored))
         {
+            if (peer.Side is { IsKept: true } && Roster.Has(peer.Known!.Head)) peer.Side = null;
             if (RequestFor(peer, next, wanted) is not { } request || !IsTurnOf(peer, request, peers)) continue;
             peer.Asked = (request, environment.Elapsed());
             peer.Send(request switch
@@ -88,7 +89,9 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
 
     public bool HasOtherLine(GroupPeer peer) => !Roster.Has(peer.Known!.Head) && peer.Considered != LineOf(peer);
 
-    private static (ContentHash, bool) LineOf(GroupPeer peer) => (peer.Known!.Head, peer.Status!.ChapterSeal is not null);
+    // A chapter seal can decide for a line only if that ends with a takeover.
+    private static (ContentHash, bool) LineOf(GroupPeer peer) =>
+        (peer.Known!.Head, peer.Status!.ChapterSeal is not null && peer.Status.HeadSeal?.Body is Takeover);
 
     private bool HasMoreOf(GroupPeer peer, Chapter chapter)
     {
@@ -136,10 +139,24 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
         var before = (Roster.Head, peer.Side?.Roster.Head, peer.SkippedTo);
         bool isValid = blocks.Length > 0 && Array.TrueForAll(blocks, block => TryTakeRosterBlock(peer, block));
         bool hasAdvanced = isValid && before != (Roster.Head, peer.Side?.Roster.Head, peer.SkippedTo);
-        if (hasAdvanced && peer.Side?.Roster.Has(peer.Known!.Head) != true) return;
-        if (peer.Side is { } side) lines.Consider(side, peer.Status!.ChapterSeal);
-        (peer.Side, peer.SkippedTo, peer.Considered) = (null, 0, LineOf(peer));
-        if (!Roster.Has(peer.Known!.Head)) peer.Strikes += access.IsTrusted(peer) ? 1 : StrangerStrikes;
+        bool hasMore = hasAdvanced && peer.Side?.Roster.Has(peer.Known!.Head) != true;
+
+        // A full relay may get no further answer, so it decides by the part that it has.
+        if (peer.Side is { } side && (!hasMore || !room.MayDownloadFrom(peer))) lines.Consider(side, peer.Status!.ChapterSeal);
+        if (!hasMore) EndRoster(peer, hasAdvanced);
+    }
+
+    // A device's user may accept a declined line much later. Downloading it again for each new seal would use up both sides' budgets.
+    private void EndRoster(GroupPeer peer, bool hasAdvanced)
+    {
+        bool isDeclined = !Roster.Has(peer.Known!.Head), isWhole = peer.Side?.Connects(Roster, peer.Known.Head) == true;
+        bool keeps = isDeclined && isWhole && holdings.IsDevice && access.IsTrusted(peer);
+
+        // One of the two nodes has changed its line since, so the download starts again.
+        bool isOutdated = peer.Side is { IsKept: true } && !isWhole;
+        (peer.Side, peer.SkippedTo, peer.Considered) = (keeps ? peer.Side : null, 0, isOutdated ? null : LineOf(peer));
+        peer.Side?.IsKept = true;
+        if (isDeclined && !(keeps && hasAdvanced)) peer.Strikes += access.IsTrusted(peer) ? 1 : StrangerStrikes;
     }
 
     private bool TryTakeRosterBlock(GroupPeer peer, Block block)
@@ -152,7 +169,7 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
                 return true;
             }
             if (block.Seal.Body is not LineSeal seal || Roster.Find(seal.After) is not { } common) return false;
-            if (common == Roster.Head) return lines.TryExtend(block) is null;
+            if (common == Roster.Head && lines.TryExtend(block) is null) return true;
 
             // Building another line costs a replay, and a former sealer or owner can sign any number of them.
             if (!access.IsTrusted(peer) && !lines.MayFollow(peer.Status!.Takeover)) return false;

@@ -58,7 +58,7 @@ internal sealed class GroupSync
     public bool IsLevelWithSealer => _own.IsSealer || _peers.Exists(peer => Access.IsSealer(peer) && peer.Known == _holdings.Progress);
 
     /// <summary>True if the sealer or a chosen relay has no room for further writes.</summary>
-    public bool IsRelayFull => _peers.Exists(peer => peer.Status is { IsFull: true } && (Access.IsSealer(peer) || Access.IsChosenRelay(peer)));
+    public bool IsRelayFull => _peers.Exists(peer => peer.Status is { IsFull: true } && IsSealerOrRelay(peer));
 
     /// <summary>True if this device's writes must reach a full relay, because they delete items, or an erasure waits for them.</summary>
     public bool WantsToFreeRoom { get; set; }
@@ -194,8 +194,13 @@ internal sealed class GroupSync
     private void AskForReserve(GroupPeer peer)
     {
         (peer.AskedForReserve, peer.NeedsStatus) = (NeedsReserveOf(peer), true);
-        if (peer.AskedForReserve) peer.RetryAt = _environment.Elapsed();
+        if (peer.AskedForReserve) OfferAgain(peer);
     }
+
+    // A member could change her status again and again, and get all unsealed entries each time.
+    private void OfferAgain(GroupPeer peer) => peer.RetryAt = _environment.Elapsed() + (IsSealerOrRelay(peer) ? TimeSpan.Zero : RetryDelay);
+
+    private bool IsSealerOrRelay(GroupPeer peer) => Access.IsSealer(peer) || Access.IsChosenRelay(peer);
 
     private void OnStatus(GroupPeer peer, Status status)
     {
@@ -211,7 +216,7 @@ internal sealed class GroupSync
         var (known, next) = (peer.Known?.Next, status.Progress.Next);
         bool isOvertaken = !peer.HasConfirmed && known?.ChapterId == next?.ChapterId && known?.Count > next?.Count;
         if (status.HasDeclined) peer.RetryAt = _environment.Elapsed() + RetryDelay;
-        if (peer.Status is { IsFull: true } && !status.IsFull) peer.RetryAt = _environment.Elapsed();
+        if (peer.Status is { IsFull: true } && !status.IsFull) OfferAgain(peer);
         (peer.Status, peer.Known) = (status, isOvertaken ? status.Progress with { Next = known } : status.Progress);
         peer.Failed.Clear();
         FindForks(status);

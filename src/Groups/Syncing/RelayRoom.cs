@@ -25,6 +25,7 @@ internal sealed class RelayRoom(GroupLogs logs, GroupEnvironment environment)
         return entry.Body switch
         {
             Removal or Request.Contest => true,
+            Request.Card card => IsOwnersCard(card.Admission.Card),
             Request.End => present.TransactionBytes > 0,
             Request.Base request => HasRoomForBase(request) && request.Pieces.Length <= PiecesMax(),
 
@@ -57,6 +58,9 @@ internal sealed class RelayRoom(GroupLogs logs, GroupEnvironment environment)
         long reserve = ReserveBytes * (long)(Roster.PowerAt(device, Roster.Head.Number) - Right.Read);
         return logs.Diary.Find(Note.FullAt) is { } note && Bytes + logs.Entries.List.Bytes < new FieldReader(note).Long() + reserve;
     }
+
+    // An owner needs a device to free room. The roster lasts, so she must not grow it without end.
+    private bool IsOwnersCard(ReaderCard card) => Roster.FindMember(card.Person.KeyId) is { Right: Right.Own, Readers.Count: < GroupLimits.OwnCardsMax };
 
     // Other bases must not stop an owner's erasure.
     private bool HasRoomForBase(Request.Base request) => Roster.Present.Bases.Count < BasesMax

@@ -12,13 +12,15 @@ internal sealed class Duties(
 {
     private (ContentHash Head, ContentHash? Seed, bool IsCurrent, bool IsLate) _doneFor;
     private (ContentHash Head, TimeSpan At) _late;
+    private ContentHash _linksCheckedAt;
 
     /// <summary>True if work is scheduled for a later moment.</summary>
     public bool IsWaiting => own.IsIn && !_doneFor.IsLate;
 
     /// <summary>Does the work that is due. The caller has checked that the device may encrypt.</summary>
     /// <param name="hasWrites">True if the outbox needs a key.</param>
-    public void Run(bool hasWrites)
+    /// <param name="isLevel">True if the device has all that the sealer has.</param>
+    public void Run(bool hasWrites, bool isLevel)
     {
         if (_late.Head != Roster.Head.Id) _late = (Roster.Head.Id, _late.At > environment.Elapsed() ? _late.At : environment.Soon());
         bool isLate = environment.HasCome(_late.At);
@@ -26,8 +28,20 @@ internal sealed class Duties(
         if (seed is { Key: null } && (isLate || hasWrites || HasCausedNeed())) WriteKey();
 
         var situation = (Roster.Head.Id, seed?.Entry, reader.IsCurrent, isLate);
-        if (situation == _doneFor) return;
-        _doneFor = situation;
+        if (situation != _doneFor)
+        {
+            _doneFor = situation;
+            Search(isLate);
+        }
+
+        // On an older roster, the device would later doubt the guests who have joined in time.
+        if (isLate && isLevel && own.Right >= Right.Manage) CloseExpiredLinks();
+    }
+
+    private Roster Roster => logs.Roster;
+
+    private void Search(bool isLate)
+    {
         foreach (var due in welcomer.Due(includesOthers: isLate))
         {
             // The next seal makes room.
@@ -35,10 +49,7 @@ internal sealed class Duties(
         }
         if (reader.PresentSeed?.Key is { } key && (isLate || HasCausedNeed()) && baseWriter.IsDue) baseWriter.Write(reader.Final!.Start, key);
         if (reader.IsCurrent) baseWriter.Contest();
-        if (isLate && own.Right >= Right.Manage) CloseExpiredLinks();
     }
-
-    private Roster Roster => logs.Roster;
 
     private bool HasCausedNeed() => IsOwn(Roster.Line[Roster.Present.Start]) || IsOwn(Roster.Head);
 
@@ -53,6 +64,8 @@ internal sealed class Duties(
     // The sealer checks a link's end only by its own clock, which it may misstate.
     private void CloseExpiredLinks()
     {
+        if (_linksCheckedAt == Roster.Head.Id) return;
+        _linksCheckedAt = Roster.Head.Id;
         foreach (var link in Roster.OpenLinks.Where(link => link.UsesLeft > 0 && link.Terms!.Ends <= environment.Seconds()).Take(1).ToList())
             logs.TryAddPending(GroupEntry.Sign(logs.Group, new Removal.Close(link.Key), own.Device!.Signing), null);
     }

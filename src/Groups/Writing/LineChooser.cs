@@ -12,6 +12,12 @@ internal sealed class SideLine(Roster start)
 
     public long Bytes { get; private set; }
 
+    /// <summary>True once the node has decided against the line, and keeps it only to download no seal twice.</summary>
+    public bool IsKept { get; set; }
+
+    /// <summary>Returns true if this line reaches a seal, and still branches off the given one.</summary>
+    public bool Connects(Roster own, ContentHash seal) => start.Has(seal) && own.Has(start.Line[^(Path.Count + 1)].Id);
+
     /// <summary>Returns the reason if the block is not this line's next.</summary>
     public Reject? TryAdd(Block block)
     {
@@ -48,6 +54,8 @@ internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Jo
     /// <param name="chapterSeal">A seal of that line's present chapter, or null.</param>
     public void Consider(SideLine side, GroupEntry? chapterSeal)
     {
+        // The node may have changed to that line during its download.
+        foreach (var (block, _) in side.Path.Where(step => step.Block.Seal.Body is RosterSeal seal && seal.After == Roster.Head.Id)) TryExtend(block);
         var path = side.Path.SkipWhile(step => Roster.Has(step.Block.Id)).ToList();
         if (path.Count == 0 || !Roster.Has(((LineSeal)path[0].Block.Seal.Body).After)) return;
         int common = path[0].Decision.Number - 1;
@@ -71,7 +79,7 @@ internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Jo
 
     private void Decline(Roster other, List<(Block Block, Decision Decision)> path)
     {
-        path.ForEach(step => logs.Requests.AddLost(step.Block.Request));
+        path.ForEach(step => logs.Requests.AddDeclined(step.Block.Request));
         if (path[0].Block.Seal.Body is RosterSeal first && first.Number > Roster.Reigns[^1].Number && first.Number <= Roster.Head.Number)
             doubts.OnOtherBranch(other, first.Number);
     }
@@ -114,7 +122,8 @@ internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Jo
 
     private static bool IsSealed(Roster line, int takeover, GroupEntry? chapterSeal)
     {
-        if (line.Line.ElementAtOrDefault(takeover + 1) is { } next) return next.Kind != EntryKind.Takeover;
+        // A further repair counts, because its fork consists of seals that the sealer has made after this takeover.
+        if (line.Line.ElementAtOrDefault(takeover + 1) is { } next) return next.Detail is not DecisionDetail.Reign { IsRepair: false };
         return chapterSeal is { Body: ChapterSeal seal } && seal.After.ChapterId == line.Head.Id && chapterSeal.Author == line.Sealer && chapterSeal.IsSigned;
     }
 
