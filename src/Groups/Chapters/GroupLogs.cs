@@ -78,13 +78,14 @@ internal sealed class GroupLogs
     /// <summary>Changes to another line. The first block follows a seal of the present line, and the removals after that seal are asked for again.</summary>
     public void Switch(IReadOnlyList<(Block Block, Decision Decision)> path)
     {
-        var old = Roster;
+        var (old, left) = (Roster, RosterLog.SealOf(Roster.Line[path[0].Decision.Number]));
         var lost = old.Line.Skip(path[0].Decision.Number).Where(decision => decision.IsRemoval).Select(each => RosterLog.RequestAt(each.Number)).ToList();
         foreach (var (block, decision) in path) RosterLog.Append(block, decision);
         _blocks++;
         Chapters.Reload();
         Entries.CheckAgain();
         Forks.CheckAgain();
+        Forks.Compare(path[0].Block.Seal, left);
         lost.ForEach(Requests.AddLost);
         Switched?.Invoke(old, [.. path.Select(step => step.Decision)]);
     }

@@ -46,9 +46,7 @@ internal sealed class Doubts
     {
         Decision[] removals = [.. other.Line.Skip(from).Where(decision => decision is { IsRemoval: true, EndsChapter: true })];
         if (!IsWatching || removals.Length == 0) return;
-
-        // A person whom only the other branch has admitted may have the key of this branch's present chapter.
-        _logs.Diary.Put(Note.RemovalInFork, default, _logs.Roster.Reigns[^1].Id.ToBytes());
+        NoteRemovalInFork();
         var lost = removals.ExceptBy(_logs.Roster.Line.Select(decision => decision.Request), removal => removal.Request).Where(IsAuthorizedTake);
         Doubt([.. lost.SelectMany(removal => ExcludedBy(removal, other)).Where(suspect => !IsPresent(suspect, other))], from);
     }
@@ -67,6 +65,9 @@ internal sealed class Doubts
 
     // Only a takeover ends a fork, and it begins a new chapter.
     private bool KnowsRemovalInFork => _logs.Diary.Find(Note.RemovalInFork) is { } note && ContentHash.FromDigest(note.Span) == _logs.Roster.Reigns[^1].Id;
+
+    // A person whom only the other branch has admitted may have the key of this branch's present chapter.
+    private void NoteRemovalInFork() => _logs.Diary.Put(Note.RemovalInFork, default, _logs.Roster.Reigns[^1].Id.ToBytes());
 
     // With a hostile sealer, a former owner can write any removal on a branch from before her own.
     private bool IsAuthorizedTake(Decision removal) =>
@@ -87,15 +88,25 @@ internal sealed class Doubts
     {
         if (!IsWatching) return;
         var (roster, before) = (_logs.Roster, (_doubted.Count, _gone.Count, _struck.Count));
-
-        // A stolen device can void its strike by making its person leave.
-        if (decision.Kind == EntryKind.Take) _struck.UnionWith(StrikesIn(_logs.Requests.Removals));
+        if (decision.IsRemoval) KeepStrikesVoidedBy(decision);
         _doubted.UnionWith(decision.Admitted.Where(IsStruck).Select(reader => new Suspect(reader.Key)));
         Suspect[] arrivals = [.. ArrivalsOf(decision)];
         if (arrivals.Length > 0 && IsSuspicious(SponsorsOf(decision, roster))) _doubted.UnionWith(arrivals);
         else _gone.ExceptWith(arrivals);
         _gone.UnionWith(DeparturesOf(decision).Concat(decision.Spent.Select(link => new Suspect(link))).Where(_doubted.Remove).ToList());
         if (before != (_doubted.Count, _gone.Count, _struck.Count)) Save();
+    }
+
+    // A strike has its person's signature, so it must outlast its author. A stolen device can also void it by making that person leave.
+    private void KeepStrikesVoidedBy(Decision removal)
+    {
+        var leaving = DeparturesOf(removal).ToHashSet();
+        foreach (var asked in UnsealedRemovalsAt(_logs.Roster).Where(asked => asked.Request != removal.Request))
+        {
+            if (asked.Detail is not DecisionDetail.Struck strike || !leaving.Overlaps([new(asked.Author), new(strike.Person)])) continue;
+            _struck.Add(strike);
+            _doubted.UnionWith(DeparturesOf(asked).Except(leaving));
+        }
     }
 
     // A person who learns of her coming removal could quickly bring in another key of her own.
@@ -108,6 +119,9 @@ internal sealed class Doubts
         var now = _logs.Roster;
         if (!IsWatching && !_own.All.Any(key => old.FindReader(key.Signing.KeyId) is not null)) return;
         Decision[] asked = [.. UnsealedRemovalsAt(old).ExceptBy(path.Select(decision => decision.Request), removal => removal.Request)];
+        var left = old.Line.Skip(path[0].Number).ToList();
+        bool isInFork = path[0].Number > now.Reigns[^1].Number && left[0].Kind != EntryKind.Takeover;
+        if (isInFork && left.Concat(asked).Any(decision => decision is { IsRemoval: true, EndsChapter: true })) NoteRemovalInFork();
         _gone.UnionWith(old.Line.SelectMany(decision => ExcludedBy(decision, old)).Where(suspect => !IsPresent(suspect, old)));
         _gone.UnionWith(asked.SelectMany(removal => ExcludedBy(removal, old)).Except(_logs.Requests.Removals.SelectMany(DeparturesOf)));
         _struck.UnionWith(StrikesIn(old.Line.Concat(asked)));

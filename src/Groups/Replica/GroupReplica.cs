@@ -35,6 +35,7 @@ internal sealed class GroupReplica : IOutbox
         Parts.Reader.BaseLoaded += Parts.Review.OnBaseLoaded;
         Parts.Undone.WatchTakeovers();
         logs.Switched += (_, seals) => Parts.Dropper.OnSwitched(seals[0]);
+        logs.Switched += (old, seals) => Actions.RepeatDemotions(old, seals[0].Number);
     }
 
     public GroupParts Parts { get; }

@@ -51,6 +51,21 @@ internal sealed class MemberActions(GroupParts parts, GroupEnvironment environme
     public Wish Take(IReadOnlyList<KeyId> people, Right right, SecretKey? phrase = null) =>
         Ask(phrase, _ => new Removal.Take([.. people.Select(person => new Removal.Item(person, SinceOf(person, right), right))]));
 
+    /// <summary>Asks anew for this person's demotions on a line that the device has left, if they name a promotion that is undone too.</summary>
+    /// <param name="old">That line.</param>
+    /// <param name="from">The number of its first own seal.</param>
+    public void RepeatDemotions(Roster old, int from)
+    {
+        var own = old.Line.Skip(from).Where(seal => seal.Kind == EntryKind.Take && (old.FindReader(seal.Author)?.Person ?? seal.Author) == Own.Person);
+        foreach (var then in own.SelectMany(take => take.Rights).Select(change => old.FindMember(change.Person)!).Distinct())
+        {
+            if (Roster.FindMember(then.Id) is not { } now || then.Right == Right.None || then.Right >= now.Right || then.Raised == now.Raised) continue;
+
+            // A promotion that only this line has is a later decision.
+            if (old.Line.Any(seal => seal.Request == now.Raised)) Take(then.Id, then.Right);
+        }
+    }
+
     /// <summary>Puts a device out for ever. With the phrase, a device that is not in can do that too.</summary>
     public Wish Strike(DeviceRevocation revocation, SecretKey? phrase = null)
     {

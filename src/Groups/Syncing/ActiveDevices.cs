@@ -3,7 +3,7 @@ namespace Hhs.Groups;
 /// <summary>The keys that have taken part in the group by themselves. A manager can add and remove anybody's card without asking.</summary>
 internal sealed class ActiveDevices(GroupLogs logs)
 {
-    /// <summary>Notes a member's node that has opened the group on this relay. The note outlives the chapters that she has written to.</summary>
+    /// <summary>Notes a member's node that has opened the group on this relay, or could pass for a chosen relay. The note outlives her chapters.</summary>
     /// <param name="node">The key that the connection has proved.</param>
     /// <param name="device">The node's key in the roster. It is another one after the device has changed its person, or has returned after a strike.</param>
     public void Add(KeyId node, KeyId device)
@@ -16,6 +16,8 @@ internal sealed class ActiveDevices(GroupLogs logs)
         logs.Diary.Put(Note.ActiveDevice, node.Hash, value);
         Version++;
     }
+
+    public bool Has(KeyId node) => logs.Diary.Has(Note.ActiveDevice, node.Hash);
 
     /// <summary>The number of changes since the group was loaded.</summary>
     public int Version { get; private set; }

@@ -32,7 +32,7 @@ internal sealed class GroupSync
     {
         (_attachments, _active) = (attachments, active);
         (_logs, _own, _holdings, _environment) = (logs, own, holdings, environment);
-        (Access, _room) = (new(logs, environment), new(logs, environment));
+        (Access, _room) = (new(logs, active, environment), new(logs, environment));
         _downloader = new(logs, lines, holdings, Access, _room, environment);
         _uploader = new(logs, Access, environment);
         _laterSeals = new(logs, Access, _downloader, environment);
@@ -210,7 +210,8 @@ internal sealed class GroupSync
             else peer.Strikes++;
         }
         peer.Confirm(status.Received);
-        if (_own.Device is null && Access.DeviceOf(peer) is { } device) _active.Add(peer.Node, device);
+        if (Access.DeviceOf(peer) is { } device && (_own.Device is null || (device != peer.Node && _environment.IsChosenPeer(peer.Node))))
+            _active.Add(peer.Node, device);
 
         // A status that has crossed this node's blocks does not have them yet.
         var (known, next) = (peer.Known?.Next, status.Progress.Next);

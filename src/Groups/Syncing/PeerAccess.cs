@@ -3,15 +3,15 @@ using Hhs.Model.Types.Sealed;
 namespace Hhs.Groups;
 
 /// <summary>Decides which peers get chapters, bases and unsealed entries. Anybody who knows a group's id gets its roster.</summary>
-internal sealed class PeerAccess(GroupLogs logs, GroupEnvironment environment)
+internal sealed class PeerAccess(GroupLogs logs, ActiveDevices active, GroupEnvironment environment)
 {
     /// <summary>Returns true for the sealer, a device that is in, and a relay that this node has chosen.</summary>
     public bool IsTrusted(GroupPeer peer) => IsSealer(peer) || RightOf(peer) > Right.None || IsChosenRelay(peer);
 
     public bool IsSealer(GroupPeer peer) => peer.Node == Roster.Sealer;
 
-    /// <summary>A removed member's node is no relay, even if an old invitation names it.</summary>
-    public bool IsChosenRelay(GroupPeer peer) => !IsDevice(peer) && environment.IsChosenPeer(peer.Node);
+    /// <summary>A removed member's node is no relay, even if an old invitation names it, and it no longer proves its member key.</summary>
+    public bool IsChosenRelay(GroupPeer peer) => !IsDevice(peer) && environment.IsChosenPeer(peer.Node) && !active.Has(peer.Node);
 
     public bool IsDevice(GroupPeer peer) => peer.Keys.Exists(key => Roster.FindReader(key) is not null);
 
