@@ -47,6 +47,8 @@ internal sealed class DeviceHistory(
         review.KeepOnly(isKept);
     }
 
+    public void OnOldSpaceDeleted() => review.OnOldSpaceDeleted();
+
     /// <summary>Drops all files but the origin, the newest base, the pending bases, and the own states at the given bases.</summary>
     public void DropUnusedFiles(Decision?[] wanted)
     {

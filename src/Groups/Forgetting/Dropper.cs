@@ -61,6 +61,7 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
     public void OnOldSpaceDeleted()
     {
         logs.Diary.Remove(Note.OldSpace);
+        history.OnOldSpaceDeleted();
         ScrubAgain();
     }
 

@@ -13,6 +13,7 @@ internal sealed class ForgetRequest
     private readonly BaseWriter _writer;
     private Progress? _progress;
     private Wish _wish = new();
+    private ContentHash _lastBase;
 
     public ForgetRequest(GroupLogs logs, OwnKeys own, GroupReader reader, Outbox outbox, BaseWriter writer)
     {
@@ -23,6 +24,9 @@ internal sealed class ForgetRequest
     }
 
     public bool IsUnderWay => _progress is not null;
+
+    /// <summary>After a request is done, true if a takeover has undone its base. The base of an earlier one does not cover the later writes.</summary>
+    public bool IsUndone => !Roster.Has(_lastBase);
 
     /// <summary>Starts the request. A running one starts again, because it must now cover later writes too.</summary>
     public Wish Begin()
@@ -39,8 +43,15 @@ internal sealed class ForgetRequest
     public void Check()
     {
         if (_progress is not { } progress) return;
-        if (IsValid(progress) && Roster.Bases.Any(each => Fulfils(each, progress))) Finish(null);
-        else if (_own.Right < Right.Own) Finish(NoOwner);
+        if (IsValid(progress) && Roster.Bases.FirstOrDefault(each => Fulfils(each, progress)) is { } sealedBase)
+        {
+            _lastBase = sealedBase.Id;
+            Finish(null);
+        }
+        else if (_own.Right < Right.Own)
+        {
+            Finish(NoOwner);
+        }
     }
 
     /// <summary>Asks for the next step. The caller has checked that the device may encrypt.</summary>

@@ -54,7 +54,7 @@ internal sealed class ForgetRequests(GroupContext context, StoreEraser eraser) :
         if (wish.Error is { } why) return why;
 
         // A takeover has undone the base. The caller then sends the command again.
-        if (wish.IsDone && Dropper.ForgottenAt is null) return new GroupMessages.Outcome(null, null);
+        if (wish.IsDone && Replica.Parts.Forget.IsUndone) return new GroupMessages.Outcome(null, null);
         if (FindAwaited(wish) is { } awaited) return new GroupMessages.Outcome(null, awaited);
         _isSealerClean = Replica.Own.IsSealer || ErasureOfSealer() == Erasure.Done;
         return new GroupMessages.Outcome(Roster.Head.Id, null);

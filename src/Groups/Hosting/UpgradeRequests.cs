@@ -117,7 +117,7 @@ internal sealed class UpgradeRequests(GroupContext context) : IGroupRequests
                 // The write is never sent. Its number only sets it apart from others with the same text.
                 var plain = new PlainWrite(Replica.Own.Device!.Signing.KeyId, BitConverter.ToUInt32(entry.ToBytes()), JsonText.Write(transaction));
                 bool isShown = !GroupTransactions.IsCounterStart(transaction);
-                Replica.Parts.Review.Add(new(plain.IdIn(Replica.Id), plain, transaction), reason, Roster.Present, isShown);
+                Replica.Parts.Review.Adopt(new(plain.IdIn(Replica.Id), plain, transaction), reason, isShown);
                 break;
             case Leftover.Removals(_, var takes):
                 foreach (var (person, lost) in takes.Where(take => Roster.RightOf(KeyId.Parse(take.Person)) >= take.Right))

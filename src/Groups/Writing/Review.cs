@@ -32,6 +32,9 @@ internal sealed class Review(GroupLogs logs, IWriteObserver observer)
         Show(write, reason);
     }
 
+    /// <summary>Records a refusal from the space before an upgrade. It counts as one of the first chapter.</summary>
+    public void Adopt(OpenedWrite write, SettledReason reason, bool isShown) => Add(write, reason, logs.Roster.Chapters[0], isShown);
+
     public void Dismiss(ContentHash write)
     {
         if (!logs.Diary.Has(Note.ReviewItem, write)) return;
@@ -63,19 +66,34 @@ internal sealed class Review(GroupLogs logs, IWriteObserver observer)
     public void KeepOnly(Predicate<ContentHash> isKept)
     {
         var items = logs.Diary.All(Note.ReviewItem);
-        var chapters = logs.Diary.All(Note.Refused).Select(note => (Write: note.Key, Chapter: ContentHash.FromDigest(note.Value.Span)));
-        var old = chapters.Where(each => !isKept(each.Chapter)).ToDictionary();
+        var old = RefusalsIn(chapter => !isKept(chapter));
 
         // A write that was refused on another line may have been sealed again on this one.
         var settled = old.Keys.Where(write => logs.Roster.FindChapter(old[write]) is not null);
         foreach (var write in settled.Except(items.Select(item => item.Key))) logs.Diary.Remove(Note.Refused, write);
+        RemoveQuotes(old.ContainsKey);
+    }
 
-        // All items are put again, so that they keep their order.
-        foreach (var (id, note) in items)
+    /// <summary>Forgets the values that the adopted reasons quote. They may have come after the last drop, or the first chapter may be kept.</summary>
+    public void OnOldSpaceDeleted()
+    {
+        RemoveQuotes(RefusalsIn(chapter => chapter == logs.Roster.Chapters[0].Id).ContainsKey);
+        logs.Diary.Compact();
+    }
+
+    private Dictionary<ContentHash, ContentHash> RefusalsIn(Predicate<ContentHash> isWanted) => logs.Diary.All(Note.Refused)
+        .Select(note => (Write: note.Key, Chapter: ContentHash.FromDigest(note.Value.Span)))
+        .Where(each => isWanted(each.Chapter))
+        .ToDictionary();
+
+    // All items are put again, so that they keep their order.
+    private void RemoveQuotes(Predicate<ContentHash> isOld)
+    {
+        foreach (var (id, note) in logs.Diary.All(Note.ReviewItem))
         {
             var reader = new FieldReader(note);
             var (write, reason) = (OpenedWrite.Read(logs.Group, reader), ReasonCodec.Read(reader.Bytes().Span));
-            Save(write, old.ContainsKey(id) ? WithoutQuotes(reason) : reason);
+            Save(write, isOld(id) ? WithoutQuotes(reason) : reason);
         }
     }
 
