@@ -55,7 +55,10 @@ public sealed class TutorialTests(Packed packed, SharedChromium chromium)
             await app.StopAsync();
         }
 
-        await using var deployed = Start(commands[2], port: 0);
+        // Compiling ahead can take longer than one wait of a test on a busy machine.
+        string[] deployment = commands[2].Split('\n', count: 2);
+        await packed.Outside.RunAsync("bash", packed.Outside.At("tutorial/Board"), "-ec", Surroundings + deployment[0]);
+        await using var deployed = Start(deployment[1], port: 0);
         await CheckBehindProxyAsync(new(await deployed.ReadBehindAsync("Now listening on: ")));
         Assert.True(ReadyToRun.IsIn(packed.Outside.At("tutorial/board-app/Hhs.Hosting.dll")));
         Assert.True(File.Exists(packed.Outside.At("tutorial/board-data/identity.json")));
