@@ -38,9 +38,13 @@ public sealed record GroupTrouble(GroupTroubleKind Kind, string Text)
     /// <summary>For <see cref="GroupTroubleKind.Undone"/>, the entries of the writes, at most the last 1,000.</summary>
     public IReadOnlyList<ContentHash> Writes { get; init; } = Array.Empty<ContentHash>();
 
+    /// <summary>For <see cref="GroupTroubleKind.Doubts"/>, an id for each doubted person, device, invitation and ownership.</summary>
+    public IReadOnlyList<string> Doubts { get; init; } = Array.Empty<string>();
+
     /// <summary>Returns true if all values are equal, including the items of the lists.</summary>
     public bool Equals(GroupTrouble? other) =>
-        other is not null && (Kind, Text) == (other.Kind, other.Text) && People.SequenceEqual(other.People) && Writes.SequenceEqual(other.Writes);
+        other is not null && (Kind, Text) == (other.Kind, other.Text)
+        && People.SequenceEqual(other.People) && Writes.SequenceEqual(other.Writes) && Doubts.SequenceEqual(other.Doubts);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Kind, Text);

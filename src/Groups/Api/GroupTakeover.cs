@@ -31,8 +31,9 @@ internal static class GroupTakeover
         await new GroupWait(group, command).RunAsync(ticket: null, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Accepts the members whom this device doubts, so that it shares its writes again.</summary>
-    public static Task EndDoubtsAsync(ObjectHandle group, CancellationToken cancel) => group.ApplyAsync(new GroupMessages.EndDoubts(), cancel);
+    /// <summary>Ends the doubts that the user has seen as <see cref="GroupTrouble.Doubts"/>. Other ids are ignored.</summary>
+    public static Task EndDoubtsAsync(ObjectHandle group, IEnumerable<string> seen, CancellationToken cancel) =>
+        group.ApplyAsync(new GroupMessages.EndDoubts([.. seen]), cancel);
 
     /// <summary>Replaces contested items, or those that a takeover lacks, by a manager's newest. Otherwise it changes nothing.</summary>
     /// <exception cref="HhsException">No manager has published other items, or no peer has sent them within a minute.</exception>

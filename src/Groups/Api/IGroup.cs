@@ -139,8 +139,10 @@ public interface IGroup<T> where T : class
     /// </exception>
     Task TakeOverAsync(string? sealer, string? words = null, CancellationToken cancel = default);
 
-    /// <summary>Trusts the people that <see cref="GroupTroubleKind.Doubts"/> names, so that this device shares its writes again.</summary>
-    Task EndDoubtsAsync(CancellationToken cancel = default);
+    /// <summary>Trusts the people that a trouble of the kind <see cref="GroupTroubleKind.Doubts"/> names, so that this device shares its writes again.</summary>
+    /// <param name="seen">The trouble as the user has seen it. A doubt that has arisen since then stays.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    Task EndDoubtsAsync(GroupTrouble seen, CancellationToken cancel = default);
 
     /// <summary>Replaces this device's items by those that a manager has published last. Use it after <see cref="GroupTroubleKind.Contested"/>.</summary>
     /// <remarks>After <see cref="GroupTroubleKind.Ahead"/>, it gives up the writes that the takeover lacks. Otherwise it changes nothing.</remarks>

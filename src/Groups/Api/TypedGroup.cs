@@ -95,7 +95,8 @@ internal sealed class TypedGroup<T> : IGroup<T> where T : class
     public Task TakeOverAsync(string? sealer, string? words = null, CancellationToken cancel = default) =>
         GroupTakeover.TakeOverAsync(_group.Object, sealer, words, cancel);
 
-    public Task EndDoubtsAsync(CancellationToken cancel = default) => GroupTakeover.EndDoubtsAsync(_group.Object, cancel);
+    public Task EndDoubtsAsync(GroupTrouble seen, CancellationToken cancel = default) =>
+        GroupTakeover.EndDoubtsAsync(_group.Object, ArgumentChecks.NotNull(seen).Doubts, cancel);
 
     public Task ReloadAsync(CancellationToken cancel = default) => GroupTakeover.LoadNewestBaseAsync(_group.Object, cancel);
 

@@ -101,8 +101,8 @@ internal static class GroupDescription
             yield return new(GroupTroubleKind.Paused, "The sealer has contradicted itself. The group pauses until an owner is online. Your writes are kept.");
         if (condition.Doubted.Count > 0)
         {
-            yield return About(condition.Doubted, GroupTroubleKind.Doubts,
-                $"A removal was undone or overtaken, so this device distrusts {Join(condition.Doubted)}.");
+            string text = $"A removal was undone or overtaken, so this device distrusts {Join(condition.Doubted)}.";
+            yield return About(condition.Doubted, GroupTroubleKind.Doubts, text) with { Doubts = condition.Doubts };
         }
         if (condition.IsHoldingBack)
             yield return new(GroupTroubleKind.HoldingBack, "This device shares no writes until a removal is sealed. Your writes are kept.");

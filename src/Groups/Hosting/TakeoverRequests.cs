@@ -17,7 +17,7 @@ internal sealed class TakeoverRequests(GroupContext context) : IGroupRequests
             ObjectProtocol.Ask { Query: GroupMessages.GetOutcome(var ticket) } when _outcomes.Find(ticket) is { } outcome =>
                 new ObjectProtocol.Answered(outcome()),
             ObjectProtocol.Apply { Command: GroupMessages.TakeOver command } => IfWritable(() => TakeOver(command)),
-            ObjectProtocol.Apply { Command: GroupMessages.EndDoubts } => IfWritable(() => Respond(Replica.Actions.EndDoubts().Error, Done)),
+            ObjectProtocol.Apply { Command: GroupMessages.EndDoubts(var seen) } => IfWritable(() => Respond(Replica.Actions.EndDoubts(seen).Error, Done)),
             ObjectProtocol.Apply { Command: GroupMessages.LoadNewestBase } => IfWritable(LoadNewestBase),
             _ => null,
         };

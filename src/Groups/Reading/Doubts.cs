@@ -3,7 +3,11 @@ using Hhs.Model.Types.Sealed;
 namespace Hhs.Groups;
 
 /// <summary>A key that a device can doubt: as a reader or person, or only as an owner.</summary>
-internal readonly record struct Suspect(KeyId Key, bool AsOwner = false);
+internal readonly record struct Suspect(KeyId Key, bool AsOwner = false)
+{
+    /// <summary>The text by which a user's call names this doubt.</summary>
+    public string Id => AsOwner ? $"{Key}:own" : $"{Key}";
+}
 
 /// <summary>The members that this device does not encrypt for, although the line has them. A takeover must not bring a removed person back unseen.</summary>
 /// <remarks>A doubt lasts until its subject is removed, or the user ends it. Source: docs/protocol/groups.md#doubts.</remarks>
@@ -30,6 +34,9 @@ internal sealed class Doubts
 
     public IReadOnlyCollection<Suspect> Doubted => _doubted;
 
+    /// <summary>The ids of <see cref="Doubted"/>, in order.</summary>
+    public string[] Ids => [.. _doubted.Select(suspect => suspect.Id).Order(StringComparer.Ordinal)];
+
     /// <summary>True while the device must encrypt nothing: it doubts somebody, or knows a removal that its line has not sealed.</summary>
     public bool HoldsBack => _doubted.Count > 0 || _logs.Requests.Removals.Any() || KnowsRemovalInFork;
 
@@ -51,12 +58,13 @@ internal sealed class Doubts
         Doubt([.. lost.SelectMany(removal => ExcludedBy(removal, other)).Where(suspect => !IsPresent(suspect, other))], from);
     }
 
-    /// <summary>Accepts all who are doubted now, on the user's word.</summary>
-    public void End()
+    /// <summary>Ends the doubts with these ids, on the user's word. A doubt that has arisen since she looked stays.</summary>
+    public void End(IEnumerable<string> seen)
     {
-        _gone.ExceptWith(_doubted);
-        _struck.RemoveWhere(strike => _doubted.Contains(new(strike.Device)));
-        _doubted.Clear();
+        var accepted = _doubted.IntersectBy(seen, suspect => suspect.Id).ToHashSet();
+        _gone.ExceptWith(accepted);
+        _struck.RemoveWhere(strike => accepted.Contains(new(strike.Device)));
+        _doubted.ExceptWith(accepted);
         Save();
     }
 

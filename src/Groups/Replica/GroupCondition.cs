@@ -71,6 +71,9 @@ internal sealed record GroupCondition
     /// <summary>The doubted people. A link stands for itself.</summary>
     public IReadOnlyList<KeyId> Doubted { get; init; } = [];
 
+    /// <summary>The ids of the doubts. One person can have several: for each device, and for her ownership.</summary>
+    public IReadOnlyList<string> Doubts { get; init; } = [];
+
     /// <summary>The person whose base this device has loaded, if members contest it.</summary>
     public KeyId? ContestedAuthor { get; init; }
 
@@ -81,8 +84,9 @@ internal sealed record GroupCondition
 
     /// <summary>Compares the lists by their items, which a record does not.</summary>
     public bool IsSameAs(GroupCondition other) =>
-        this with { Doubted = other.Doubted, ContestedBy = other.ContestedBy, TooOldPeers = other.TooOldPeers } == other
+        this with { Doubted = other.Doubted, Doubts = other.Doubts, ContestedBy = other.ContestedBy, TooOldPeers = other.TooOldPeers } == other
         && Doubted.SequenceEqual(other.Doubted)
+        && Doubts.SequenceEqual(other.Doubts)
         && ContestedBy.SequenceEqual(other.ContestedBy)
         && TooOldPeers.SequenceEqual(other.TooOldPeers);
 
@@ -115,6 +119,7 @@ internal sealed record GroupCondition
             IsPeerFull = sync.IsRelayFull,
             HasUnknownFormat = roster.Present.Format > GroupLimits.Format,
             Doubted = [.. parts.Doubts.Doubted.Select(suspect => PersonOf(roster, suspect.Key)).Distinct().Order()],
+            Doubts = parts.Doubts.Ids,
             ContestedAuthor = contestedBy.Length > 0 ? PersonOf(roster, loaded!.Author) : null,
             ContestedBy = contestedBy,
             TooOldPeers = [.. tooOldPeers],

@@ -99,9 +99,10 @@ internal sealed class MemberActions(GroupParts parts, GroupEnvironment environme
         return Wish.Done();
     }
 
-    public Wish EndDoubts()
+    /// <inheritdoc cref="Doubts.End"/>
+    public Wish EndDoubts(IEnumerable<string> seen)
     {
-        parts.Doubts.End();
+        parts.Doubts.End(seen);
         parts.Sync.AskAgain();
         return Wish.Done();
     }

@@ -67,7 +67,7 @@ internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Jo
             Follow(path, winner, isExtension: common == Roster.Head.Number);
 
             // The removals of a former owner's line are no reason for doubts.
-            if (isPinned && hasReadNothing) doubts.End();
+            if (isPinned && hasReadNothing) doubts.End(doubts.Ids);
             return;
         }
         if (common < Roster.Head.Number) logs.Forks.Compare(path[0].Block.Seal, logs.RosterLog.BlockAt(common + 1).Seal);

@@ -21,7 +21,7 @@ internal static class GroupCalls
         Once("group.remove", RemoveAsync),
         Idempotent("group.forget", ForgetAsync),
         Once("group.takeOver", TakeOverAsync),
-        Once("group.endDoubts", call => ChangeAsync(call, GroupTakeover.EndDoubtsAsync)),
+        Once("group.endDoubts", call => ChangeAsync(call, (group, cancel) => GroupTakeover.EndDoubtsAsync(group, call.Texts("doubts"), cancel))),
         Once("group.reload", call => ChangeAsync(call, GroupTakeover.LoadNewestBaseAsync)),
         Idempotent("group.upgrade", UpgradeAsync),
         Once("group.copy", CopyAsync),
@@ -148,7 +148,7 @@ internal static class GroupCalls
 
     private static Literal TroubleToJson(GroupTrouble trouble) => Literal.Map.Of(
         ("kind", NameOf(trouble.Kind)), ("text", trouble.Text), ("people", CallResults.List(trouble.People.Select(person => (Literal)person))),
-        ("writes", CallResults.List(trouble.Writes.Select(write => (Literal)write.ToString()))));
+        ("writes", CallResults.List(trouble.Writes.Select(write => (Literal)write.ToString()))), ("doubts", CallResults.Texts(trouble.Doubts)));
 
     private static string NameOf(Enum value)
     {

@@ -42,6 +42,8 @@ export interface GroupTrouble {
   people: string[];
   /** For 'undone', the entries of the writes, at most the last 1,000. */
   writes: string[];
+  /** For 'doubts', an id for each doubted person, device, invitation and ownership. */
+  doubts: string[];
 }
 
 /** The people who have ever been members of a group, and its invitations. Times are milliseconds since 1970. */
@@ -121,8 +123,8 @@ export interface Group extends Pick<Space, 'explain' | 'hasRules' | 'map' | 'rul
    * If they may be lost for good, the call is refused for a minute.
    */
   takeOver(options?: { sealer?: string; words?: string }): Promise<void>;
-  /** Trusts the people that the trouble 'doubts' names, so that this device shares its writes again. */
-  endDoubts(): Promise<void>;
+  /** Trusts the people that the trouble 'doubts' names, so that this device shares its writes again. A doubt that has arisen since stays. */
+  endDoubts(seen: GroupTrouble): Promise<void>;
   /** Replaces this device's items by those that a manager has published last. Use it after the trouble 'contested' or 'ahead'. */
   reload(): Promise<void>;
 

@@ -109,7 +109,8 @@ export class Group {
   /** @param {{ sealer?: string, words?: string }} [options] */
   async takeOver(options) { await this.#space.ask('group.takeOver', knownOptions(options, ['sealer', 'words'])); }
 
-  async endDoubts() { await this.#space.ask('group.endDoubts'); }
+  /** @param {{ doubts: string[] }} seen */
+  async endDoubts(seen) { await this.#space.ask('group.endDoubts', { doubts: seen?.doubts }); }
 
   async reload() { await this.#space.ask('group.reload'); }
 

@@ -208,7 +208,7 @@ public sealed class GroupPageTests(ChromiumFixture chromium) : IClassFixture<Chr
 
             await club.map('Seats').remove('1');
             same((await club.forget()).map(sentence => typeof sentence)[0], 'string');
-            await club.endDoubts();
+            await club.endDoubts({ doubts: [me] });
             await club.takeOver({ words: await h.words() });
             same((await club.status()).isSealer, true);
 

@@ -101,7 +101,7 @@ public sealed class StallTests
         for (int seals = 0; seals < GroupPeer.StrikesMax; seals++) eve.Do(actions => actions.EndChapter());
         Assert.Single(bob.Roster.Reigns);
 
-        bob.Do(actions => actions.EndDoubts());
+        bob.Do(actions => actions.EndDoubts(bob.Replica.Condition.Doubts));
 
         Assert.Equal(Relay.Roster.Head.Id, bob.Roster.Head.Id);
     }

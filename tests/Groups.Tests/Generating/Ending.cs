@@ -22,7 +22,7 @@ internal sealed class Ending(World world, HostileMoves hostile)
         foreach (var device in world.Devices.Where(device => world[device].Head == Head))
         {
             world[device].Outsiders = world[device].Outsiders.Accept(Head);
-            device.Actions.EndDoubts();
+            device.Actions.EndDoubts(device.Replica.Condition.Doubts);
         }
 
         // A takeover may have undone the seal for which a new device waits. Its other devices then pin a newer one.

@@ -201,7 +201,7 @@ internal sealed class HonestMoves(World world)
     private void EndDoubts(TestNode device)
     {
         world[device].Outsiders = world[device].Outsiders.Accept(world[device].Head);
-        device.Actions.EndDoubts();
+        device.Actions.EndDoubts(device.Replica.Condition.Doubts);
     }
 
     private void TroubleRelay(TestNode device)

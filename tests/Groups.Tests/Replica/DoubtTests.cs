@@ -16,8 +16,25 @@ public sealed class DoubtTests
         Assert.Equal([eve.Person!.Id], mia.Replica.Condition.Doubted);
         Assert.Empty(eve.Seats);
 
-        mia.Do(actions => actions.EndDoubts());
+        mia.Do(actions => actions.EndDoubts(mia.Replica.Condition.Doubts));
         Assert.Equal(["m"], eve.Seats.Keys);
+    }
+
+    [Fact]
+    public void Ending_the_doubts_that_the_user_has_seen_keeps_a_later_doubt_about_the_same_person()
+    {
+        var (mia, eve) = UndoRemoval();
+        var seen = mia.Replica.Condition;
+        eve.Do(actions => actions.AddCard(eve.Person!.CardOf("eve2")));
+        Assert.Equal(seen.Doubted, mia.Replica.Condition.Doubted);
+        Assert.False(seen.IsSameAs(mia.Replica.Condition));
+
+        mia.Do(actions => actions.EndDoubts(seen.Doubts));
+        mia.Take("m");
+        _network.Settle();
+
+        Assert.Equal([new(TestPerson.KeyOf("eve2"))], mia.Replica.Parts.Doubts.Doubted);
+        Assert.Empty(eve.Seats);
     }
 
     [Fact]
@@ -41,7 +58,7 @@ public sealed class DoubtTests
 
         // Bob's own removal of Eve must not be the reason for his last doubt, so he accepts her in between.
         TakeOverAlone(before, times: 1, bob);
-        bob.Do(actions => actions.EndDoubts());
+        bob.Do(actions => actions.EndDoubts(bob.Replica.Condition.Doubts));
         TakeOverAlone(withAlias, times: 2, bob);
         Assert.Contains(TestPerson.KeyOf("cat"), bob.Replica.Condition.Doubted);
     }

@@ -28,6 +28,8 @@ public sealed class LongLivedGroupTests
             Assert.NotEmpty((await bob.JsonAsync("group", "forget", "club"))[0].GetProperty("unreached").EnumerateArray());
             Assert.DoesNotContain("Ann's secret", await bob.SaysAsync(0, "log", "club"), StringComparison.Ordinal);
             await ann.SaysAsync(ExitCode.Refused, "group", "take-over", "club");
+            await bob.SaysAsync(ExitCode.BadInput, "group", "end-doubts", "club");
+            Assert.Contains("doubts nobody", await bob.SaysAsync(0, "group", "end-doubts", "club", founder), StringComparison.Ordinal);
         }
 
         string entry = await bob.BookAsync("a2", "Bob");

@@ -30,25 +30,22 @@ internal static class GroupRepairCommands
         return command;
     }
 
-    public static Command EndDoubts() => Simple(
-        "end-doubts", "Trust the people whom this device doubts, as 'hhs group status' shows them", GroupTakeover.EndDoubtsAsync, "this device doubts nobody");
-
-    public static Command Reload() => Simple(
-        "reload", "Replace contested items, or those that a takeover lacks, by a manager's newest",
-        GroupTakeover.LoadNewestBaseAsync, "the items are up to date");
-
-    private static Command Simple(string name, string description, Func<ObjectHandle, CancellationToken, Task> change, string done)
+    public static Command EndDoubts()
     {
         var (target, peer) = (GroupOptions.Target(), KnownPeers.Option());
-        var command = new Command(name, description) { target, peer };
-        command.SetAction((parsed, cancel) => RunAsync(new(parsed), parsed.GetValue(target)!, parsed.GetValue(peer)!, ChangeAsync, cancel));
+        var doubts = new Argument<string[]>("DOUBT") { Description = "The ids that 'hhs group status' lists as doubts", Arity = ArgumentArity.OneOrMore };
+        var command = new Command("end-doubts", "Trust people whom this device doubts") { target, doubts, peer };
+        command.SetAction((parsed, cancel) => RunAsync(new(parsed), parsed.GetValue(target)!, parsed.GetValue(peer)!,
+            (report, contact, stop) => EndDoubtsAsync(report, contact, parsed.GetValue(doubts)!, stop), cancel));
         return command;
+    }
 
-        async Task ChangeAsync(Report report, SealerContact contact, CancellationToken cancel)
-        {
-            await change(contact.Group, cancel);
-            report.Write(() => new JsonObject { ["done"] = done }, () => done);
-        }
+    public static Command Reload()
+    {
+        var (target, peer) = (GroupOptions.Target(), KnownPeers.Option());
+        var command = new Command("reload", "Replace contested items, or those that a takeover lacks, by a manager's newest") { target, peer };
+        command.SetAction((parsed, cancel) => RunAsync(new(parsed), parsed.GetValue(target)!, parsed.GetValue(peer)!, ReloadAsync, cancel));
+        return command;
     }
 
     private static async Task<int> RunAsync(
@@ -72,6 +69,23 @@ internal static class GroupRepairCommands
             () => new JsonObject { ["done"] = Done, ["unreached"] = JsonLine.Array(unreached, sentence => sentence) },
             () => string.Join('\n', [Done, .. unreached.Select(Report.Visible)]));
     }
+
+    private static async Task EndDoubtsAsync(Report report, SealerContact contact, string[] seen, CancellationToken cancel)
+    {
+        await GroupTakeover.EndDoubtsAsync(contact.Group, seen, cancel);
+        var status = await new GroupHandle(contact.Group).StatusAsync(cancel);
+        if (status.Troubles.Any(trouble => trouble.Kind == GroupTroubleKind.Doubts))
+            throw new CommandException(ExitCode.Refused, "this device has other doubts too, so it still shares no writes: see 'hhs group status'");
+        WriteDone(report, "this device doubts nobody");
+    }
+
+    private static async Task ReloadAsync(Report report, SealerContact contact, CancellationToken cancel)
+    {
+        await GroupTakeover.LoadNewestBaseAsync(contact.Group, cancel);
+        WriteDone(report, "the items are up to date");
+    }
+
+    private static void WriteDone(Report report, string done) => report.Write(() => new JsonObject { ["done"] = done }, () => done);
 
     private static async Task TakeOverAsync(Report report, SealerContact contact, string? sealer, CancellationToken cancel)
     {

@@ -37,6 +37,7 @@ internal static class GroupStatusCommand
         {
             ["kind"] = JsonNamingPolicy.CamelCase.ConvertName(trouble.Kind.ToString()), ["says"] = trouble.Text,
             ["people"] = JsonLine.Array(trouble.People, person => person), ["writes"] = JsonLine.Array(trouble.Writes, write => write.ToString()),
+            ["doubts"] = JsonLine.Array(trouble.Doubts, doubt => doubt),
         }),
     };
 
@@ -55,6 +56,7 @@ internal static class GroupStatusCommand
         if (status.Requests > 0) yield return Line("queued", $"{GroupText.RequestsAre(status.Requests)} waiting for the sealer");
         if (status.Troubles.Count == 0) yield return Line("trouble", "none");
         foreach (var trouble in status.Troubles) yield return Line("trouble", Report.Visible(trouble.Text));
+        foreach (var trouble in status.Troubles.Where(trouble => trouble.Doubts.Count > 0)) yield return Line("doubts", string.Join(' ', trouble.Doubts));
     }
 
     private static string RightOf(GroupStatus status) => status.Access < MemberAccess.Read ? "none" : status.Access.ToString().ToLowerInvariant();

@@ -39,8 +39,8 @@ internal static class GroupMessages
         public bool OnlyChecks { get; init; }
     }
 
-    /// <summary>Accepts the members whom this device doubts. It has no outcome to wait for.</summary>
-    public sealed record EndDoubts : Command;
+    /// <summary>Ends the doubts with these ids. It has no outcome to wait for.</summary>
+    public sealed record EndDoubts(string[] Seen) : Command;
 
     /// <summary>Replaces this device's items by those of the newest base. The outcome comes when the device has loaded it.</summary>
     public sealed record LoadNewestBase : Command;

@@ -92,9 +92,9 @@ function contested(group, { people: [author, ...critics] }) {
  * @param {Group} group
  * @param {GroupTrouble} trouble
  */
-function doubts(group, { people }) {
-  const names = namesOf(group, people);
-  const trust = () => confirm(`Share your changes with ${names}?`) && group.space.endDoubts();
+function doubts(group, trouble) {
+  const names = namesOf(group, trouble.people);
+  const trust = () => confirm(`Share your changes with ${names}?`) && group.space.endDoubts(trouble);
   return notice('A removal was undone',
     h('p', {}, `The group lets ${names} in again. Your changes wait until a manager has repeated the removal, or you agree to share them.`),
     h('div.actions', {}, group.canManage && h('a', { href: '#members' }, 'Go to Members'), button('Share my changes', trust)));

@@ -123,10 +123,13 @@ public sealed class GroupOwnerTests : TroubledClubs
         var mia = Start("mia", next);
         var ofMia = await OpenAsync(mia.Groups);
         await WhenAsync(ofMia, status => status.Access == MemberAccess.Write);
-        Assert.Contains(guests[1], (await TroubleAsync(ofMia, GroupTroubleKind.Doubts)).People);
+        var seen = await TroubleAsync(ofMia, GroupTroubleKind.Doubts);
+        Assert.Contains(guests[1], seen.People);
         var held = await PostAsync(ofMia, "held back");
 
-        await GroupTakeover.EndDoubtsAsync(await mia.FollowAsync(ofMia.Id, Cancel), Cancel);
+        await ofMia.EndDoubtsAsync(seen with { Doubts = [.. seen.Doubts.Skip(1)] }, Cancel);
+        Assert.Equal([seen.Doubts[0]], (await TroubleAsync(ofMia, GroupTroubleKind.Doubts)).Doubts);
+        await ofMia.EndDoubtsAsync(seen, Cancel);
         Assert.True(await held.WhenFinalAsync(Cancel));
     }
 

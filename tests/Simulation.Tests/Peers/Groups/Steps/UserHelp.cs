@@ -42,7 +42,7 @@ internal sealed class UserHelp(Club club)
     {
         club.Counters.Add("doubts that a user has ended");
         club.Writes.ForEach(write => write.HiddenFrom.RemoveAll(club.Members.Contains));
-        Act(device, "ends its doubts", actions => actions.EndDoubts());
+        Act(device, "ends its doubts", actions => actions.EndDoubts(device.Group!.Replica.Condition.Doubts));
     }
 
     // These actions have no messages yet. Any request makes the group advance.
