@@ -52,6 +52,9 @@ internal sealed class ChapterLogs
     /// <summary>Returns the number of a chapter's blocks that count in the line and are here.</summary>
     public int CountOf(Chapter chapter) => Math.Min(Of(chapter).Count, chapter.Last?.Count ?? int.MaxValue);
 
+    /// <summary>Returns true if this node has a chapter's blocks up to a place, and the line has not cut those off.</summary>
+    public bool Reaches(Chapter chapter, ChapterPlace place) => place.Count <= CountOf(chapter) && Of(chapter).Reaches(place);
+
     public IEnumerable<ChapterLog> CopiesOf(ContentHash chapter) =>
         (_laterCopies.GetValueOrDefault(chapter) ?? Enumerable.Empty<int>()).Prepend(0).Select(copy => CopyOf(chapter, copy));
 

@@ -108,15 +108,17 @@ internal abstract record Request(EntryKind Kind, ContentHash At) : EntryBody(Kin
     }
 
     /// <summary>Names the state at the present chapter's beginning. With <c>IsNow</c>, nodes drop the earlier chapters at once.</summary>
-    public sealed record Base(ContentHash At, bool IsNow, ContentHash Digest, ContentHash[] Pieces) : Request(EntryKind.Base, At)
+    /// <remarks><c>KeyPlace</c> follows the block with the author's key. A restored sealer can lose that block, and seal another key.</remarks>
+    public sealed record Base(ContentHash At, ChapterPlace KeyPlace, bool IsNow, ContentHash Digest, ContentHash[] Pieces) : Request(EntryKind.Base, At)
     {
         /// <summary>Identifies the encrypted text. Requests for the same state in the same chapter have the same file.</summary>
         public ContentHash File { get; } = BaseCipher.FileOf(Digest, Pieces);
 
-        public static Base Read(FieldReader reader) =>
-            new(reader.Hash(), reader.Flag(), reader.Hash(), reader.List(1, GroupLimits.PiecesMax, "the number of pieces of a base", reader.Hash));
+        public static Base Read(FieldReader reader) => new(
+            reader.Hash(), ChapterPlace.Read(reader), reader.Flag(), reader.Hash(),
+            reader.List(1, GroupLimits.PiecesMax, "the number of pieces of a base", reader.Hash));
 
-        protected override void WriteFields(FieldWriter writer) => writer.Flag(IsNow).Hash(Digest).List(Pieces, piece => writer.Hash(piece));
+        protected override void WriteFields(FieldWriter writer) => KeyPlace.Write(writer).Flag(IsNow).Hash(Digest).List(Pieces, piece => writer.Hash(piece));
     }
 
     /// <summary>Says that the author has computed another state than the base with the given seal number. It changes nothing.</summary>

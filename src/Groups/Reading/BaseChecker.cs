@@ -6,7 +6,7 @@ internal sealed class BaseChecker(GroupLogs logs, BaseLoader loader)
     private (GroupState? State, byte[]? Key, EncryptedBase? Base) _computed;
 
     /// <summary>The bases of the line that differ from this device's state.</summary>
-    /// <remarks>A base whose chapter has ended without a key is not among them. Nobody can load it, and a repair can cause that for an honest one.</remarks>
+    /// <remarks>A base whose key the chapter lacks is not among them. Nobody can load it, and a restored sealer can cause that for an honest one.</remarks>
     public IEnumerable<Decision> Disputed =>
         logs.Diary.All(Note.CheckedBase).Select(note => logs.Roster.Find(note.Key)).OfType<Decision>()
             .Where(each => Find(each.Id)!.Verdict == Verdict.False);
@@ -14,18 +14,21 @@ internal sealed class BaseChecker(GroupLogs logs, BaseLoader loader)
     /// <summary>Returns true if a base is false or has no key, so that newcomers need another.</summary>
     public bool IsDisputed(Decision sealedBase) => Find(sealedBase.Id) is { Verdict: not Verdict.True };
 
+    /// <summary>Returns true if the chapter lacks the key of a base.</summary>
+    public bool HasNoKey(Decision sealedBase) => Find(sealedBase.Id) is { Verdict: Verdict.NoKey };
+
     /// <summary>Rises with each check.</summary>
     public int Version { get; private set; }
 
     /// <summary>Checks the new bases of the chapter that the device is reading.</summary>
     public void Check(Chapter chapter, GroupState start, byte[]? key)
     {
-        foreach (var sealedBase in chapter.Bases.Where(each => each.Id != loader.Origin?.Seal && NeedsCheck(each, key)))
+        foreach (var sealedBase in chapter.Bases.Where(each => each.Id != loader.Origin?.Seal && NeedsCheck(each, chapter, key)))
         {
             if (key is null && chapter.End is null) return;
             var own = key is null ? null : Compute(start, key);
             bool isTrue = own?.File == ((DecisionDetail.Based)sealedBase.Detail!).File;
-            var verdict = own is null ? Verdict.NoKey : isTrue ? Verdict.True : Verdict.False;
+            var verdict = own is null || !HasKeyPlace(sealedBase, chapter) ? Verdict.NoKey : isTrue ? Verdict.True : Verdict.False;
             Save(sealedBase.Id, new(verdict, key ?? [], own?.File ?? default, own?.Digest ?? default));
             Version++;
 
@@ -64,8 +67,13 @@ internal sealed class BaseChecker(GroupLogs logs, BaseLoader loader)
         return _computed.Base!;
     }
 
-    // After a fork, the device may have compared with the key of a branch that a takeover has undone.
-    private bool NeedsCheck(Decision sealedBase, byte[]? key) => Find(sealedBase.Id) is not { } result || !result.Key.AsSpan().SequenceEqual(key);
+    // After a fork, the device may have compared with the key of a branch that a takeover has undone. A liar can name a place that arrives later.
+    private bool NeedsCheck(Decision sealedBase, Chapter chapter, byte[]? key) =>
+        Find(sealedBase.Id) is not { } result || !result.Key.AsSpan().SequenceEqual(key)
+        || (result.Verdict == Verdict.NoKey && key is not null && HasKeyPlace(sealedBase, chapter));
+
+    // With the same blocks, an honest author has found the same key.
+    private bool HasKeyPlace(Decision sealedBase, Chapter chapter) => logs.Chapters.Reaches(chapter, ((DecisionDetail.Based)sealedBase.Detail!).KeyPlace);
 
     private Result? Find(ContentHash seal)
     {

@@ -45,7 +45,9 @@ internal sealed class BaseLoader(GroupLogs logs, ChapterSeeds seeds)
         if (Newest is not { } request || !logs.Files.IsComplete(request)) return null;
         var chapter = logs.Roster.ChapterAt(logs.Roster.Bases[^1].Number);
         if (chapter.Format > GroupLimits.Format || seeds.Of(chapter) is not { Key: { } key } seed) return null;
-        if (_unreadable.Contains((request.File, seed.Entry))) return null;
+
+        // Only the devices that have this place would contest a false base.
+        if (!logs.Chapters.Reaches(chapter, request.KeyPlace) || _unreadable.Contains((request.File, seed.Entry))) return null;
         var origin = new Origin(chapter.Id, request.File, request.Digest, key, _newest.Seal);
         if (origin.TryLoad(logs.Files) is not { } state)
         {

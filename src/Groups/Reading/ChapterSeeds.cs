@@ -5,7 +5,11 @@ namespace Hhs.Groups;
 /// <param name="Bytes">The seed, or null if the chapter has none. An ended chapter without a seed is empty.</param>
 /// <param name="Key">The chapter's key, or null likewise.</param>
 /// <param name="IsCertain">False if the device has no box in the chapter, so that a further welcome can show an earlier true key.</param>
-internal sealed record Seed(ContentHash Entry, byte[]? Bytes, byte[]? Key, bool IsCertain);
+internal sealed record Seed(ContentHash Entry, byte[]? Bytes, byte[]? Key, bool IsCertain)
+{
+    /// <summary>The place after the block that has the true key, or null if the chapter has none.</summary>
+    public ChapterPlace? Place { get; init; }
+}
 
 /// <summary>Finds each chapter's seed: that of its first true key in the sealed order. Source: docs/protocol/groups.md#keys.</summary>
 /// <remarks>The diary has the verdict on each checked key, because a check costs one X25519 for each reader.</remarks>
@@ -69,13 +73,16 @@ internal sealed class ChapterSeeds(GroupLogs logs, ReceivedSecrets secrets, Grou
         var blocks = log.KeyBlocks.TakeWhile(number => !(number > chapter.Last?.Count));
         var boxes = new Lazy<KeyBoxes>(() => BoxesOf(chapter), isThreadSafe: false);
         bool isCertain = true;
-        foreach (var entry in blocks.SelectMany(number => log.BlockAt(number).Entries).Where(entry => entry.Body is ChapterEntry.Key))
+        foreach (var (entry, place) in blocks.SelectMany(KeysIn))
         {
             if (!logs.Diary.Has(Note.KeyCheck, entry.Id)) Check(entry, chapter, boxes.Value);
             if (_isComputing) return null;
             var verdict = logs.Diary.Find(Note.KeyCheck, entry.Id);
             if (verdict is { Length: > HashBytes } note)
-                return new(entry.Id, note[HashBytes..].ToArray(), GroupCrypto.ChapterKey(chapter.Id, note.Span[HashBytes..], secret), isCertain);
+            {
+                byte[] seed = note[HashBytes..].ToArray();
+                return new(entry.Id, seed, GroupCrypto.ChapterKey(chapter.Id, seed, secret), isCertain) { Place = place };
+            }
             isCertain &= verdict is not null;
         }
 
@@ -83,6 +90,12 @@ internal sealed class ChapterSeeds(GroupLogs logs, ReceivedSecrets secrets, Grou
         if (chapter.End is null) return isCertain && FindBox(chapter) is not null ? new(default, null, null, IsCertain: true) : null;
         bool isEmpty = isCertain || secrets.ToldSeedsOf(chapter).Any(told => !told.AsSpan().ContainsAnyExcept((byte)0));
         return isEmpty ? new(default, null, null, isCertain) : null;
+
+        IEnumerable<(GroupEntry, ChapterPlace)> KeysIn(int number)
+        {
+            var block = log.BlockAt(number);
+            return block.Entries.Where(entry => entry.Body is ChapterEntry.Key).Select(entry => (entry, new ChapterPlace(chapter.Id, number, block.Id)));
+        }
     }
 
     // A reader with a box gets a verdict on every key. Without one, a key has a verdict only if a welcome names its seed.

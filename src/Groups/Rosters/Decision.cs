@@ -54,7 +54,7 @@ internal abstract record DecisionDetail
 
     public sealed record Struck(KeyId Person, KeyId Device) : DecisionDetail;
 
-    public sealed record Based(ContentHash File, bool IsNow) : DecisionDetail;
+    public sealed record Based(ContentHash File, bool IsNow, ChapterPlace KeyPlace) : DecisionDetail;
 
     public sealed record Contested(int BaseNumber, KeyId Person) : DecisionDetail;
 

@@ -191,7 +191,7 @@ internal sealed class Roster
                 _struck.Add((person, device));
                 if (FindReader(device)?.Person != person || FindReader(device)!.Kind != ReaderKind.Device) _members[person].UnknownStrikes++;
                 break;
-            case DecisionDetail.Based(_, var isNow):
+            case DecisionDetail.Based { IsNow: var isNow }:
                 if (isNow) ForgottenAt = decision;
                 _bases.Add(decision);
                 Present.Bases.Add(decision);

@@ -84,7 +84,7 @@ internal static class RosterJudge
         if (power < Right.Manage) return No("only a manager writes a base");
         if (request.IsNow && power < Right.Own) return No("only an owner lets the group forget at once");
         if (roster.Bases is [.., var newest] && newest.Number > roster.Find(request.At)!.Number) return No("another base was sealed meanwhile");
-        return empty with { Detail = new DecisionDetail.Based(request.File, request.IsNow) };
+        return empty with { Detail = new DecisionDetail.Based(request.File, request.IsNow, request.KeyPlace) };
     }
 
     private static Ruling Contest(Roster roster, Request.Contest contest, Decision empty)

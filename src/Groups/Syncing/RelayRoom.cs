@@ -51,7 +51,7 @@ internal sealed class RelayRoom(GroupLogs logs, GroupEnvironment environment)
         Roster.Chapters.Skip(Roster.ChapterAt(NewestBase?.Number ?? 0).Index).Sum(chapter => logs.Chapters.Of(chapter).TransactionBytes);
 
     // The size that the next base can have at most.
-    private long Bytes => BytesSinceBase + (NewestBase?.Detail is DecisionDetail.Based(var file, _) ? logs.Files.BytesOf(file) : 0);
+    private long Bytes => BytesSinceBase + (NewestBase?.Detail is DecisionDetail.Based { File: var file } ? logs.Files.BytesOf(file) : 0);
 
     private bool HasReserveFor(KeyId device)
     {
@@ -69,7 +69,7 @@ internal sealed class RelayRoom(GroupLogs logs, GroupEnvironment environment)
     // A true base is not larger than the previous one and the transactions since.
     private long PiecesMax()
     {
-        int pieces = NewestBase?.Detail is DecisionDetail.Based(var file, _) ? logs.Files.CountOf(file) : 1;
+        int pieces = NewestBase?.Detail is DecisionDetail.Based { File: var file } ? logs.Files.CountOf(file) : 1;
         return pieces + ((BytesSinceBase + GroupLimits.PieceBytes - 1) / GroupLimits.PieceBytes);
     }
 

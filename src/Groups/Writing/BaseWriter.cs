@@ -4,7 +4,7 @@ namespace Hhs.Groups;
 
 /// <summary>Asks for a base when the group needs one, and contests the bases that differ from this device's state.</summary>
 /// <remarks>Source: docs/protocol/groups.md#bases.</remarks>
-internal sealed class BaseWriter(GroupLogs logs, OwnKeys own, BaseChecker bases)
+internal sealed class BaseWriter(GroupLogs logs, OwnKeys own, ChapterSeeds seeds, BaseChecker bases)
 {
     /// <summary>True if a newcomer should not have to trust the newest base, or there is none.</summary>
     public bool IsDue
@@ -15,7 +15,7 @@ internal sealed class BaseWriter(GroupLogs logs, OwnKeys own, BaseChecker bases)
             if (Roster.Bases is not [.., var newest]) return true;
 
             // One answer for each chapter is enough. Two managers who disagree would otherwise take turns for ever.
-            if (bases.IsDisputed(newest) && !Roster.Present.Bases.Exists(each => PersonOf(each.Author) == own.Person)) return true;
+            if (bases.IsDisputed(newest) && !Roster.Present.Bases.Exists(each => PersonOf(each.Author) == own.Person && !bases.HasNoKey(each))) return true;
             return Roster.Chapters.Skip(Roster.ChapterAt(newest.Number).Index + 1).Any(chapter => EndsTrust(Roster.Line[chapter.Start]));
         }
     }
@@ -36,7 +36,7 @@ internal sealed class BaseWriter(GroupLogs logs, OwnKeys own, BaseChecker bases)
         var computed = bases.Compute(start, key);
         if (computed.Pieces.Length > GroupLimits.PiecesMax) return;
         logs.Files.Add(computed);
-        Ask(new Request.Base(Roster.Head.Id, isNow, computed.Digest, computed.Hashes));
+        Ask(new Request.Base(Roster.Head.Id, seeds.Of(Roster.Present)!.Place!, isNow, computed.Digest, computed.Hashes));
     }
 
     public void Contest()

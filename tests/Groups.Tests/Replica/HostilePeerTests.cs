@@ -145,7 +145,7 @@ public sealed class HostilePeerTests
         Seal(phrase, new Removal.Take([new(ann.Person.Id, logs.Roster.Line[0].Request, Right.None)]));
         var file = BaseCipher.Encrypt([0], network.GroupSecret);
         logs.Files.Add(file);
-        Seal(eve.Secret.Signing, new Request.Base(logs.Roster.Head.Id, IsNow: false, file.Digest, file.Hashes));
+        Seal(eve.Secret.Signing, new Request.Base(logs.Roster.Head.Id, ChapterPlace.StartOf(default), IsNow: false, file.Digest, file.Hashes));
 
         Assert.Single(logs.Roster.Bases);
         Assert.Empty(MembersOn(network.Relay).Migrants);

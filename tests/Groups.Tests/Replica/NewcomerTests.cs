@@ -37,7 +37,7 @@ public sealed class NewcomerTests
     [Fact]
     public void A_base_is_sealed_only_with_its_file()
     {
-        Offer(Ann, new Request.Base(Relay.Roster.Head.Id, IsNow: false, default, [default]));
+        Offer(Ann, new Request.Base(Relay.Roster.Head.Id, ChapterPlace.StartOf(default), IsNow: false, default, [default]));
         Assert.Single(Relay.Roster.Bases);
     }
 

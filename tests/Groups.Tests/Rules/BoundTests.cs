@@ -62,7 +62,8 @@ public sealed class BoundTests
         Check(GroupLimits.ListMax, "1,024", count => new Removal.Take([.. Enumerable.Range(0, count).Select(i => new Removal.Item(KeyOf(i), default, Right.None))]));
 
     [Fact]
-    public void A_base_has_at_most_1024_pieces() => Check(GroupLimits.PiecesMax, "1,024", count => new Request.Base(Group, false, default, new ContentHash[count]));
+    public void A_base_has_at_most_1024_pieces() =>
+        Check(GroupLimits.PiecesMax, "1,024", count => new Request.Base(Group, ChapterPlace.StartOf(Group), false, default, new ContentHash[count]));
 
     [Fact]
     public void A_key_has_at_most_4096_boxes() => Check(GroupLimits.ReadersMax, "4,096", count =>
@@ -96,7 +97,8 @@ public sealed class BoundTests
     {
         var files = new BaseFiles(new MemoryGroupStore());
         byte[][] pieces = [new byte[GroupLimits.PieceBytes + 16], new byte[GroupLimits.PieceBytes + 17]];
-        Assert.Equal([true, false], pieces.Select(piece => files.TryAdd(new(Group, false, default, [ContentHash.Of(piece)]), piece)));
+        var place = ChapterPlace.StartOf(Group);
+        Assert.Equal([true, false], pieces.Select(piece => files.TryAdd(new(Group, place, false, default, [ContentHash.Of(piece)]), piece)));
     }
 
     [Fact]

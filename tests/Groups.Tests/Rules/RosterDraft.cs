@@ -51,7 +51,7 @@ internal sealed class RosterDraft
 
     public Removal.Take Take(string person, Right right = Right.None) => new([Item(person, right)]);
 
-    public Request.Base Base(bool isNow = false) => new(Head, isNow, default, [default]);
+    public Request.Base Base(bool isNow = false) => new(Head, ChapterPlace.StartOf(Head), isNow, default, [default]);
 
     public Request.End End(int format = 1) => new(Head, format);
 

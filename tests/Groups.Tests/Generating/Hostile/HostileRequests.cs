@@ -58,7 +58,8 @@ internal sealed class HostileRequests(World world)
         byte[] text = Dice.Chance(80) ? BaseCodec.Write(new(items, numbers)) : Dice.Bytes(40);
         var encrypted = BaseCipher.Encrypt(text, world.Archive.ChapterKey(at.Chapter, Coalition.PickSeed(at.Chapter)));
         if (Dice.Chance(90)) world.Archive.Pieces[encrypted.Hashes[0]] = encrypted.Pieces[0];
-        return new(at.Id, Dice.Chance(at.PowerOf(author) == Right.Own ? 50 : 20), encrypted.Digest, encrypted.Hashes);
+        ChapterPlace[] places = [.. world.Archive.PlacesIn(at.Chapter), new(at.Chapter.Id, 1, encrypted.Digest)];
+        return new(at.Id, places[encrypted.Digest.ToBytes()[0] % places.Length], Dice.Chance(at.PowerOf(author) == Right.Own ? 50 : 20), encrypted.Digest, encrypted.Hashes);
     }
 
     private Request.Contest Contest(Line at, KeyId author) => new(at.Id, Dice.Pick(at.Seals.Where(line => line.Request.Body is Request.Base), at).Number);
