@@ -2,11 +2,25 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups;
 
-/// <summary>A device's write as it is encrypted: its number, and the JSON of its transaction.</summary>
-internal sealed record PlainWrite(KeyId Device, long Number, ReadOnlyMemory<byte> Json)
+/// <summary>A device's write as it is encrypted: its number, a nonce, and the JSON of its transaction.</summary>
+/// <remarks>Ids appear in warnings and logs. The nonce keeps their readers from confirming a guess at the text, even former members.</remarks>
+internal sealed record PlainWrite(KeyId Device, long Number, ReadOnlyMemory<byte> Nonce, ReadOnlyMemory<byte> Json)
 {
+    /// <summary>Makes a device's own write. The nonce is derived, so that a restored device comes to the same id when it repeats an upgrade.</summary>
+    public static PlainWrite Create(MemberSecret device, ContentHash group, long number, ReadOnlyMemory<byte> json)
+    {
+        byte[] nonce = GroupCrypto.Labelled("nonce").Hash(group).Long(number).Fixed(json.Span).ToKey(GroupCrypto.RootOf(device));
+        return new(device.Signing.KeyId, number, nonce.AsMemory(0, NonceBytes), json);
+    }
+
+    public static PlainWrite Read(KeyId device, FieldReader reader) => new(device, reader.Long(), reader.Fixed(NonceBytes), reader.Bytes());
+
+    public FieldWriter Write(FieldWriter writer) => writer.Long(Number).Fixed(Nonce.Span).Bytes(Json.Span);
+
     /// <summary>Returns the id that apps know. It stays the same when the write is encrypted again for a later chapter.</summary>
-    public ContentHash IdIn(ContentHash group) => GroupCrypto.Labelled("write").Hash(group).KeyId(Device).Long(Number).Fixed(Json.Span).ToHash();
+    public ContentHash IdIn(ContentHash group) => Write(GroupCrypto.Labelled("write").Hash(group).KeyId(Device)).ToHash();
+
+    public const int NonceBytes = 16;
 }
 
 /// <summary>Pads, encrypts and decrypts transactions. Source: docs/protocol/groups.md#transactions.</summary>
@@ -15,7 +29,7 @@ internal static class TransactionCipher
     /// <summary>Encrypts a write. The salt follows from the text, so even a restored device never uses one key for two texts.</summary>
     public static ChapterEntry.Transaction Encrypt(PlainWrite write, ContentHash chapter, ContentHash after, byte[] chapterKey)
     {
-        var plain = new FieldWriter().Long(write.Number).Bytes(write.Json.Span);
+        var plain = write.Write(new());
         plain.Fixed(new byte[ContentCipher.PaddedLength(plain.Length) - plain.Length]);
         var salt = ContentHash.FromDigest(GroupCrypto.Labelled("salt").KeyId(write.Device).Hash(after).Fixed(plain.Written).ToKey(chapterKey));
         return new(chapter, after, salt, GroupCrypto.Encrypt(KeyFor(chapterKey, write.Device, salt), plain.Written));
@@ -27,7 +41,7 @@ internal static class TransactionCipher
         var transaction = (ChapterEntry.Transaction)entry.Body;
         if (GroupCrypto.TryDecrypt(KeyFor(chapterKey, entry.Author, transaction.Salt), transaction.Box.Span) is not { } plain) return null;
         var reader = new FieldReader(plain);
-        var write = new PlainWrite(entry.Author, reader.Long(), reader.Bytes());
+        var write = PlainWrite.Read(entry.Author, reader);
         int length = HeaderBytes + write.Json.Length;
         bool isZero = !reader.Fixed(ContentCipher.PaddedLength(length) - length).Span.ContainsAnyExcept((byte)0);
         return isZero && reader.Error is null ? write : null;
@@ -36,5 +50,5 @@ internal static class TransactionCipher
     private static byte[] KeyFor(byte[] chapterKey, KeyId author, ContentHash salt) =>
         GroupCrypto.Labelled("transaction").KeyId(author).Hash(salt).ToKey(chapterKey);
 
-    private const int HeaderBytes = sizeof(long) + sizeof(int);
+    private const int HeaderBytes = sizeof(long) + PlainWrite.NonceBytes + sizeof(int);
 }

@@ -115,7 +115,7 @@ internal sealed class UpgradeRequests(GroupContext context) : IGroupRequests
                 break;
             case Leftover.RolledBack(var entry, var transaction, var reason):
                 // The write is never sent. Its number only sets it apart from others with the same text.
-                var plain = new PlainWrite(Replica.Own.Device!.Signing.KeyId, BitConverter.ToUInt32(entry.ToBytes()), JsonText.Write(transaction));
+                var plain = PlainWrite.Create(Replica.Own.Device!, Replica.Id, BitConverter.ToUInt32(entry.ToBytes()), JsonText.Write(transaction));
                 bool isShown = !GroupTransactions.IsCounterStart(transaction);
                 Replica.Parts.Review.Adopt(new(plain.IdIn(Replica.Id), plain, transaction), reason, isShown);
                 break;

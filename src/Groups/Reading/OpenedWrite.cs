@@ -19,9 +19,9 @@ internal sealed record OpenedWrite(ContentHash Id, PlainWrite Plain, Literal.Map
 
     /// <summary>Reads a write from the diary.</summary>
     public static OpenedWrite Read(ContentHash group, FieldReader reader) =>
-        TryParse(group, new(reader.KeyId(), reader.Long(), reader.Bytes())) ?? throw new InvalidDataException("a stored write of a group is damaged");
+        TryParse(group, PlainWrite.Read(reader.KeyId(), reader)) ?? throw new InvalidDataException("a stored write of a group is damaged");
 
-    public FieldWriter Write(FieldWriter writer) => writer.KeyId(Device).Long(Number).Bytes(Plain.Json.Span);
+    public FieldWriter Write(FieldWriter writer) => Plain.Write(writer.KeyId(Device));
 
     /// <summary>Returns the write with its author's rights at a roster seal.</summary>
     public GroupWrite At(Roster roster, int seal, bool isOwn)

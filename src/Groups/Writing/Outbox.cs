@@ -44,7 +44,7 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
     /// <summary>Adds a write with a given number. If the device has used a higher one already, the write goes to the review.</summary>
     public ContentHash AddWithNumber(Literal.Map transaction, long number)
     {
-        var plain = new PlainWrite(own.Device!.Signing.KeyId, number, JsonText.Write(transaction));
+        var plain = PlainWrite.Create(own.Device!, logs.Group, number, JsonText.Write(transaction));
         var write = new OpenedWrite(plain.IdIn(logs.Group), plain, transaction);
         Restore(write);
         return write.Id;
@@ -127,7 +127,7 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
         if (_byDevice[write.Device].Count == 0) _byDevice.Remove(write.Device);
     }
 
-    private static OpenedWrite Bound(long number) => new(default, new(default, number, default), Literal.Map.Empty);
+    private static OpenedWrite Bound(long number) => new(default, new(default, number, default, default), Literal.Map.Empty);
 
     // The id is compared too, because a restored backup can give two writes the same number. A bound, which has no id, comes first.
     private static readonly Comparer<OpenedWrite> Order =

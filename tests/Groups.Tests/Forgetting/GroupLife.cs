@@ -90,7 +90,8 @@ internal sealed class GroupLife
             return;
         }
         var (device, relay) = (author.Device.Signing.KeyId, Network.Relay.Replica);
-        var write = new PlainWrite(device, Transactions, JsonText.Write(SpacePayloads.Transact([], [(Map, operation)], isReviewed: true)));
+        byte[] json = JsonText.Write(SpacePayloads.Transact([], [(Map, operation)], isReviewed: true));
+        var write = new PlainWrite(device, Transactions, new byte[PlainWrite.NonceBytes], json);
         var after = relay.Parts.Logs.Entries.Claims.TipOf(device) ?? relay.PresentChapter;
         Seal(TransactionCipher.Encrypt(write, relay.PresentChapter, after, Network.Ann.Replica.PresentKey!), author);
     }

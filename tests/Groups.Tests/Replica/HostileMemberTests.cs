@@ -111,7 +111,7 @@ public sealed class HostileMemberTests
         const string Rules = """{ "maps": { "M": { "fields": { "v": "map" }, "add": { "Anybody.": "true" } } } }""";
         string put = $$"""{"action":"put","key":"{{key}}","value":{"v":{{value}} } }""";
         string json = $$"""{"action":"transact","onConflict":"void","require":[],"ops":[{"member":"M","payload":{{put}} }]}""";
-        var write = OpenedWrite.TryParse(default, new(Ann.Key, 1, Encoding.UTF8.GetBytes(json)))!;
+        var write = OpenedWrite.TryParse(default, PlainWrite.Create(Ann.Secret, default, 1, Encoding.UTF8.GetBytes(json)))!;
         var (verdict, items) = GroupItems.Empty(RuleBook.TryRead(Rules, out _)!).Judge(write.Transaction, Ann.Roster.AuthorAt(Ann.Key, 0));
         Assert.True(verdict.IsLive);
 

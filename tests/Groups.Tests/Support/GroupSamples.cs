@@ -51,7 +51,7 @@ internal sealed class GroupSamples
     /// <summary>The padded plaintext of each write.</summary>
     public IEnumerable<byte[]> PlainWrites => Ann.Replica.Parts.Reader.History().Select(each =>
     {
-        var plain = new FieldWriter().Long(each.Write.Number).Bytes(each.Write.Plain.Json.Span);
+        var plain = each.Write.Plain.Write(new());
         return plain.Fixed(new byte[ContentCipher.PaddedLength(plain.Length) - plain.Length]).ToArray();
     });
 

@@ -50,7 +50,7 @@ internal sealed class HostileEntries(World world)
         var own = world.Archive.BlocksUpTo(place).SelectMany(block => block.Entries).Where(entry => entry.Author == author && entry.Body is ChapterEntry.Transaction);
         var after = Dice.Chance(85) ? own.LastOrDefault()?.Id : null;
         byte[] key = world.Archive.ChapterKey(at.Chapter, Coalition.PickSeed(at.Chapter));
-        return TransactionCipher.Encrypt(new(author, number, json), at.Chapter.Id, after ?? at.Chapter.Id, key);
+        return TransactionCipher.Encrypt(new(author, number, new byte[PlainWrite.NonceBytes], json), at.Chapter.Id, after ?? at.Chapter.Id, key);
     }
 
     private Dice Dice => world.Dice;
