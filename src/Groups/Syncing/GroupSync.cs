@@ -25,7 +25,7 @@ internal sealed class GroupSync
     private readonly Dictionary<PeerId, GroupPeer> _byId = [];
     private readonly RecentCache<PeerId, GroupPeer> _departedStrangers = new(DepartedMax);
     private (int Forks, bool IsFull, int Keys, int MissingBases, Erasure Erasure, bool WantsAttachments, int FirstChapter) _announced;
-    private (int Keys, KeyProof[] All) _proofs = (1, []);
+    private readonly Dictionary<KeyId, KeyProof> _proofs = [];
 
     public GroupSync(
         GroupLogs logs, OwnKeys own, Holdings holdings, LineChooser lines, AttachmentSync attachments, ActiveDevices active, GroupEnvironment environment)
@@ -210,8 +210,7 @@ internal sealed class GroupSync
             else peer.Strikes++;
         }
         peer.Confirm(status.Received);
-        if (Access.DeviceOf(peer) is { } device && (_own.Device is null || (device != peer.Node && _environment.IsChosenPeer(peer.Node))))
-            _active.Add(peer.Node, device);
+        NoteDevice(peer);
 
         // A status that has crossed this node's blocks does not have them yet.
         var (known, next) = (peer.Known?.Next, status.Progress.Next);
@@ -221,6 +220,14 @@ internal sealed class GroupSync
         (peer.Status, peer.Known) = (status, isOvertaken ? status.Progress with { Next = known } : status.Progress);
         peer.Failed.Clear();
         FindForks(status);
+    }
+
+    // A chosen peer's key counts even if it is out, or this node lacks its card so far. The next status could omit the proof.
+    private void NoteDevice(GroupPeer peer)
+    {
+        var device = Access.DeviceOf(peer);
+        if (peer.Keys.Count > 1 && _environment.IsChosenPeer(peer.Node)) _active.Add(peer.Node, device ?? peer.Keys[^1]);
+        else if (_own.Device is null && device is not null) _active.Add(peer.Node, device.Value);
     }
 
     private void FindForks(Status status)
@@ -298,12 +305,15 @@ internal sealed class GroupSync
         (peer.Told, peer.ReceivedAsTold, peer.NeedsStatus, peer.HasDeclined) = (own, peer.Received, false, false);
     }
 
+    // Strangers get a status too. A key that this roster lacks would tie the node to its user's other groups and persons.
     private KeyProof[] Proofs()
     {
-        var members = _own.All.Skip(1).TakeLast(MessageCodec.ProofsMax);
-        if (_proofs.Keys != _own.All.Count) _proofs = (_own.All.Count, [.. members.Select(key => KeyProof.Create(key.Signing, _logs.Group, _own.Node.KeyId))]);
-        return _proofs.All;
+        var members = _own.All.Skip(1).Select(key => key.Signing).Where(key => _logs.Roster.FindReader(key.KeyId) is not null);
+        return [.. members.TakeLast(MessageCodec.ProofsMax).Select(ProofOf)];
     }
+
+    private KeyProof ProofOf(SecretKey member) =>
+        _proofs.TryGetValue(member.KeyId, out var known) ? known : _proofs[member.KeyId] = KeyProof.Create(member, _logs.Group, _own.Node.KeyId);
 
     private const int StrangerMessagesMin = 1_024, DepartedMax = 64;
 

@@ -17,7 +17,8 @@ internal sealed class TestNode : IWriteObserver
     public TestNode(TestNetwork network, string name, TestPerson? person)
     {
         (_network, Name, Person, Secret) = (network, name, person, TestPerson.SecretOf(name));
-        Environment = new(() => [Secret], () => network.UtcNow + ClockError, () => network.Elapsed, network, (peer, bytes) => network.Send(this, peer, bytes))
+        Environment = new(
+            () => [Secret, .. FurtherKeys], () => network.UtcNow + ClockError, () => network.Elapsed, network, (peer, bytes) => network.Send(this, peer, bytes))
         {
             IsChosenPeer = network.IsRelay,
             IsFull = () => IsFull,
@@ -31,6 +32,9 @@ internal sealed class TestNode : IWriteObserver
     public TestPerson? Person { get; }
 
     public MemberSecret Secret { get; }
+
+    /// <summary>The member keys besides the node's own. The replica reads them at its start.</summary>
+    public List<MemberSecret> FurtherKeys { get; } = [];
 
     public KeyId Key => Secret.Signing.KeyId;
 
