@@ -91,6 +91,9 @@ internal sealed class Line
     /// <summary>Returns the line that ended one of this line's chapters, or null for the present one.</summary>
     public Line? EndOf(Line chapter) => Chapters.FirstOrDefault(later => later.Number > chapter.Number);
 
+    /// <summary>Returns the links that a person has opened or joined by, also those that have run out or were closed.</summary>
+    public IEnumerable<KeyId> LinksKnownTo(KeyId person) => Seals.SelectMany(line => line.LinksOf(person)).Distinct();
+
     /// <summary>Returns the readers that a removal puts out, if it takes from these people.</summary>
     public KeyId[] ReadersHitBy(Removal removal, IEnumerable<KeyId> people) => removal switch
     {
