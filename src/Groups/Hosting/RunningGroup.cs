@@ -70,6 +70,9 @@ internal sealed class RunningGroup
         };
         var view = new GroupView(host.Create.Hash, host.Setup.Random, shown);
         if (GroupReplica.TryOpen(host.Create, host.Store, view, environment, snapshots.Load(), out why) is not { } replica) return null;
+
+        // A refused commit loads the group again. Its own work would repeat that commit at once and for ever, and all reads would fail with it.
+        if (host.Setup.IsDiskFull()) replica.PausedUntil = host.Setup.Now() + FullDiskPause;
         group = new(new(replica, view, host, gate.Emit), environment, gate, snapshots, multiplier);
         group.Step();
         return group;
@@ -77,6 +80,7 @@ internal sealed class RunningGroup
 
     public bool TrySubmit(object request, object caller)
     {
+        if (request is ObjectProtocol.Apply or ObjectProtocol.ApplyAll) Replica.PausedUntil = null;
         bool isAboutItems = !_handlers.Any(handler => handler.TryHandle(request, caller));
         if (isAboutItems && !_contents.TryHandle(request, caller)) return false;
 
@@ -105,6 +109,7 @@ internal sealed class RunningGroup
 
     public void Receive(PeerId peer, ReadOnlyMemory<byte> message)
     {
+        Replica.PausedUntil = null;
         _inbox.Add(peer, message);
         Step();
     }
@@ -138,7 +143,7 @@ internal sealed class RunningGroup
             _inbox.Deliver();
             if (_shown.Head != Replica.Roster.Head.Id && !Replica.Own.IsIn) Replica.ReloadKeys();
             Replica.Advance();
-            _eraser.Check();
+            if (!Replica.IsPaused) _eraser.Check();
         }
         if (advances) ReportGeneration();
         if (advances) ShowChanges();
@@ -190,7 +195,7 @@ internal sealed class RunningGroup
         Replica.History().Where(each => each.Write.Id == id).Select(each => ((GroupWrite, SettledVerdict)?)each).FirstOrDefault();
 
     private const int NotReported = -1;
-    private static readonly TimeSpan TimerMin = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan TimerMin = TimeSpan.FromMilliseconds(5), FullDiskPause = TimeSpan.FromSeconds(5);
 
     // Refuses writes while the store takes none.
     private sealed class GuardedOutbox(GroupReplica replica, IGroupHost host) : IOutbox

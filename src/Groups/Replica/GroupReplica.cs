@@ -54,6 +54,11 @@ internal sealed class GroupReplica : IOutbox
 
     public GroupCondition Condition => GroupCondition.Of(Parts, _tooOld.Values, _environment.IsDiskFull());
 
+    /// <summary>Until this time, <see cref="Advance"/> stores nothing, and only sends statuses. The owner clears it before a write or a message.</summary>
+    public TimeSpan? PausedUntil { get; set; }
+
+    public bool IsPaused => PausedUntil is { } end && !_environment.HasCome(end);
+
     public ContentHash PresentChapter => Roster.Present.Id;
 
     /// <summary>The present chapter's key, or null while the device lacks it or must not encrypt.</summary>
@@ -105,6 +110,11 @@ internal sealed class GroupReplica : IOutbox
     public void Advance()
     {
         _environment.WakeUpAt = null;
+        if (IsPaused)
+        {
+            AdvanceSync();
+            return;
+        }
         Parts.Absence.Advance(Sync.IsLevelWithSealer);
         for (long version = -1; version != Parts.Logs.Version;)
         {
@@ -118,9 +128,7 @@ internal sealed class GroupReplica : IOutbox
         }
         Parts.Dropper.Advance();
         Parts.AttachmentEraser.Advance();
-        Sync.WantsToFreeRoom = Parts.Outbox.HasDeletion || Parts.Forget.IsUnderWay;
-        Sync.Erasure = Parts.Dropper.Erasure;
-        Sync.Advance();
+        AdvanceSync();
         Parts.Push.Advance();
         Parts.Logs.Flush();
     }
@@ -172,6 +180,13 @@ internal sealed class GroupReplica : IOutbox
 
     private long HighestOwnNumber =>
         Own.Reader?.Key is { } device ? Math.Max(Parts.Reader.Final?.NumberOf(device) ?? 0, Parts.PendingWrites.HighestOf(device)) : 0;
+
+    private void AdvanceSync()
+    {
+        Sync.WantsToFreeRoom = Parts.Outbox.HasDeletion || Parts.Forget.IsUnderWay;
+        Sync.Erasure = Parts.Dropper.Erasure;
+        Sync.Advance();
+    }
 
     private void Load()
     {

@@ -2,6 +2,7 @@ using System.Reflection;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
+using Hhs.Actors.Tests.Relay;
 using Hhs.Groups;
 using Hhs.Model;
 
@@ -93,18 +94,38 @@ public sealed class GroupFullDiskTests : Clubs
         }
     }
 
-    // The device tries to commit again and again. A read that comes during an attempt waits for it, and is refused with it.
-    private static async Task<string[]> TextsOnFullDiskAsync(IGroup<Club> club)
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false), InlineData(true)]
+    public async Task A_group_can_be_read_on_a_full_disk_although_the_clock_has_given_it_something_to_store(bool isNode)
     {
-        string[]? texts = null;
-        await Eventually.Holds(async () => (texts = await TryReadAsync()) is not null, "a read comes between two attempts to commit");
-        return texts!;
+        var clock = new RelayClock();
+        var club = await OpenAsync(isNode ? (await StartOnDiskAsync(new() { Clock = clock })).Groups : StartLoopOnDisk(clock));
+        await FinalAsync(PostAsync(club, "before"));
 
-        async Task<string[]?> TryReadAsync()
+        // An owner's device notes each day on which it is level with the sealer.
+        _disk.IsFull = true;
+        clock.Jump(days: 2);
+        Assert.True(NamesTheDisk(await OnFullDiskAsync(() => club.StatusAsync(Cancel))));
+        Assert.Equal(["before"], await TextsOnFullDiskAsync(club));
+
+        _disk.IsFull = false;
+        await WhenAsync(club, status => status.Troubles is []);
+    }
+
+    private static Task<string[]> TextsOnFullDiskAsync(IGroup<Club> club) => OnFullDiskAsync(() => TextsAsync(club));
+
+    // The device tries to commit again and again. A read that comes during an attempt waits for it, and is refused with it.
+    private static async Task<T> OnFullDiskAsync<T>(Func<Task<T>> readAsync) where T : class
+    {
+        T? result = null;
+        await Eventually.Holds(async () => (result = await TryReadAsync()) is not null, "a read comes between two attempts to commit");
+        return result!;
+
+        async Task<T?> TryReadAsync()
         {
             try
             {
-                return await TextsAsync(club);
+                return await readAsync();
             }
             catch (HhsException refused) when (refused.Why.Code == RejectCode.NotStored)
             {
@@ -121,9 +142,10 @@ public sealed class GroupFullDiskTests : Clubs
     private async Task<HhsNode> StartOnDiskAsync(Actors.Settings.HhsSettings settings) =>
         Ended(await HhsNode.StartAsync(settings with { Store = (IJournal)_disk, Listen = [new("ws://127.0.0.1:0")] }));
 
-    private UserGroups StartLoopOnDisk()
+    private UserGroups StartLoopOnDisk(TimeProvider? clock = null)
     {
-        var loop = Ended(new LoopPeer((IJournal)_disk, WebSocketFrames.ConnectAsync));
+        var environment = PeerEnvironment.Default with { Time = clock ?? TimeProvider.System };
+        var loop = Ended(new LoopPeer((IJournal)_disk, WebSocketFrames.ConnectAsync, environment: environment));
         return new(_ => Task.FromResult(new DeviceGroups(loop.Device)), CallScope.Direct);
     }
 }
