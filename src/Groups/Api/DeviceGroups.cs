@@ -36,25 +36,18 @@ internal sealed class DeviceGroups(Device device)
     {
         string text = RuledCalls.ReadRules(rules).Text;
         var choice = sealer is null ? null : SealerChoice.Parse(sealer);
-        if (await FindAsync(name, text, cancel).ConfigureAwait(false) is { } found) return await OpenFoundAsync(name, found, cancel).ConfigureAwait(false);
+        if (await FindAsync(name, FinishAsync, cancel).ConfigureAwait(false) is { } found)
+            return await OpenFoundAsync(name, found, cancel).ConfigureAwait(false);
 
         // This can wait for a relay, so it must not hold up the opening of other names.
         choice ??= await FindSealerAsync(cancel).ConfigureAwait(false);
-        bool isNew = false;
-        var group = await device.OpenGroupAsync(name, replacesRefused: true, Create, FinishAsync, cancel).ConfigureAwait(false);
+        var group = await device.OpenGroupAsync(name, replacesRefused: true, () => NewPayload(choice.Key), FinishAsync, cancel).ConfigureAwait(false);
         device.PrivateIndex.RequestUpdate();
         return await RequireGroupAsync(name, group, cancel).ConfigureAwait(false);
 
-        Literal.Map Create()
-        {
-            isNew = true;
-            return NewPayload(choice.Key);
-        }
-
         async Task FinishAsync(ObjectHandle named)
         {
-            if (isNew && choice.Address is { } address) await RememberAsync(named.Id, address).ConfigureAwait(false);
-            await WriteFirstRulesAsync(named, text).ConfigureAwait(false);
+            if (await IsUnfinishedAsync(named).ConfigureAwait(false)) await FillAsync(named, choice, new GroupMessages.Found(text)).ConfigureAwait(false);
         }
     }
 
@@ -62,7 +55,7 @@ internal sealed class DeviceGroups(Device device)
     /// <exception cref="HhsException">There is no such name, with <see cref="NoGroup"/> as the reason, or it belongs to another type.</exception>
     public async Task<ObjectHandle> OpenAsync(string name, CancellationToken cancel = default)
     {
-        var found = await FindAsync(name, rules: null, cancel).ConfigureAwait(false)
+        var found = await FindAsync(name, foundAsync: null, cancel).ConfigureAwait(false)
             ?? throw new HhsException(NoGroup, $"this device has no group '{name}': join it by an invitation, or pass its rules to found it");
         return await OpenFoundAsync(name, found, cancel).ConfigureAwait(false);
     }
@@ -73,7 +66,7 @@ internal sealed class DeviceGroups(Device device)
     {
         var parsed = ObjectInvitations.Read(invitation);
         if (parsed.TypeName is { Length: > 0 } type and not GroupType.Id) throw NotAGroup("the invitation is to", type, "join it with JoinSpaceAsync");
-        var former = await FindAsync(name, rules: null, cancel).ConfigureAwait(false);
+        var former = await FindAsync(name, foundAsync: null, cancel).ConfigureAwait(false);
         var group = former is null || former.Id == parsed.Object
             ? await JoinUnderNameAsync(name, parsed, cancel).ConfigureAwait(false)
             : await ReplaceAsync(name, former, parsed, cancel).ConfigureAwait(false);
@@ -89,7 +82,7 @@ internal sealed class DeviceGroups(Device device)
     public async Task<ObjectHandle> UpgradeAsync(string name, string? sealer = null, CancellationToken cancel = default)
     {
         var choice = sealer is null ? null : SealerChoice.Parse(sealer);
-        var found = await FindAsync(name, rules: null, cancel).ConfigureAwait(false) ?? throw RuledCalls.NoSpaceError(name);
+        var found = await FindAsync(name, foundAsync: null, cancel).ConfigureAwait(false) ?? throw RuledCalls.NoSpaceError(name);
         RequireNoCluster(found);
         if (!await IsSpaceAsync(found, cancel).ConfigureAwait(false))
         {
@@ -103,7 +96,7 @@ internal sealed class DeviceGroups(Device device)
         if (isNew)
         {
             choice ??= upgrade.DraftSealer is { } earlier ? new(earlier, null) : await FindSealerAsync(cancel).ConfigureAwait(false);
-            var draft = await upgrade.DraftAsync(choice.Key, () => NewPayload(choice.Key)).ConfigureAwait(false);
+            var draft = await upgrade.DraftAsync(choice.Key, () => NewPayload(Host.Journal, Host.Identity, choice.Key)).ConfigureAwait(false);
             if (choice.Address is { } address) await RememberAsync(draft.Id, address).ConfigureAwait(false);
             await upgrade.AnnounceAsync(draft, cancel).ConfigureAwait(false);
         }
@@ -135,9 +128,8 @@ internal sealed class DeviceGroups(Device device)
             bool isGroup = await GroupWait.IsKnownGroupAsync(named, default).ConfigureAwait(false);
             var state = isGroup ? await UpgradeMessages.StateAsync(named, source.Id, default).ConfigureAwait(false) : null;
             if (state is { ContinuesSource: true }) return;
-            if (state is not { IsFounder: true, HasItems: false }) throw HhsException.Invalid($"'{newName}' is the name of another object: choose another");
-            if (choice.Address is { } address) await RememberAsync(named.Id, address).ConfigureAwait(false);
-            await named.ApplyAsync(new UpgradeMessages.Found(items)).ConfigureAwait(false);
+            if (!await IsUnfinishedAsync(named).ConfigureAwait(false)) throw HhsException.Invalid($"'{newName}' is the name of another object: choose another");
+            await FillAsync(named, choice, new UpgradeMessages.Found(items)).ConfigureAwait(false);
         }
     }
 
@@ -178,18 +170,18 @@ internal sealed class DeviceGroups(Device device)
         return await follower.FollowAsync(GroupWait.DefaultTimeout, cancel).ConfigureAwait(false);
     }
 
-    private async Task<ObjectHandle?> FindAsync(string name, string? rules, CancellationToken cancel)
+    private async Task<ObjectHandle?> FindAsync(string name, Func<ObjectHandle, Task>? foundAsync, CancellationToken cancel)
     {
         try
         {
-            return await device.OpenGroupAsync(name, rules is not null, () => throw new HhsException(NoGroup), FinishAsync, cancel).ConfigureAwait(false);
+            return await device.OpenGroupAsync(name, foundAsync is not null, () => throw new HhsException(NoGroup), FinishAsync, cancel).ConfigureAwait(false);
         }
         catch (HhsException refused) when (refused.Why == NoGroup)
         {
             return null;
         }
 
-        Task FinishAsync(ObjectHandle named) => rules is null ? Task.CompletedTask : WriteFirstRulesAsync(named, rules);
+        Task FinishAsync(ObjectHandle named) => foundAsync?.Invoke(named) ?? Task.CompletedTask;
     }
 
     // The group of another device arrives in several round trips, and a read in between would be refused.
@@ -234,7 +226,20 @@ internal sealed class DeviceGroups(Device device)
         return group;
     }
 
-    public Literal.Map NewPayload(KeyId sealer) => NewPayload(Host.Journal, Host.Identity, sealer);
+    /// <summary>Returns the first entry's payload for a new group, and notes that this store founds that group.</summary>
+    public Literal.Map NewPayload(KeyId sealer)
+    {
+        var payload = NewPayload(Host.Journal, Host.Identity, sealer);
+        try
+        {
+            Host.Journal.PutSetting(StoreKeys.GroupFounded + Entry.Make(payload, Position.Empty).Hash, new byte[] { 1 });
+            return payload;
+        }
+        catch (JournalException failure)
+        {
+            throw new HhsException(new(RejectCode.NotStored, $"the store refused: {failure.Message}"));
+        }
+    }
 
     public static Literal.Map NewPayload(IJournal journal, SecretKey identity, KeyId sealer)
     {
@@ -254,11 +259,16 @@ internal sealed class DeviceGroups(Device device)
         if (inviters.Of(group) is { } stored) Host.DialInviters(stored, isNew: true);
     });
 
-    private static async Task WriteFirstRulesAsync(ObjectHandle group, string rules)
+    // An older backup has the founder's key too. Its first state could differ from the one that all others have begun with.
+    private async Task<bool> IsUnfinishedAsync(ObjectHandle group) =>
+        Host.Journal.TryGetSetting(StoreKeys.GroupFounded + group.Id, out _) && !await GroupWait.HasItemsAsync(group, default).ConfigureAwait(false);
+
+    // The address comes first, because no later call repeats the work once the group has items.
+    private async Task FillAsync(ObjectHandle group, SealerChoice? choice, IObjectCommand found)
     {
-        if (!await GroupWait.IsKnownGroupAsync(group, default).ConfigureAwait(false)) return;
-        if (await GroupWait.HasItemsAsync(group, default).ConfigureAwait(false)) return;
-        await group.ApplyAsync(new GroupMessages.Found(rules)).ConfigureAwait(false);
+        var status = await new GroupHandle(group).StatusAsync().ConfigureAwait(false);
+        if (choice?.Address is { } address && status.Sealer == $"{choice.Key}") await RememberAsync(group.Id, address).ConfigureAwait(false);
+        await group.ApplyAsync(found).ConfigureAwait(false);
     }
 
     private static async Task<ObjectHandle> RequireGroupAsync(string name, ObjectHandle found, CancellationToken cancel)

@@ -85,6 +85,9 @@ internal static class StoreKeys
     /// <summary>Key prefix, followed by a space's id. The setting lists the transactions that the user gave up before their rollback was final.</summary>
     public const string GivenUp = "given-up/";
 
+    /// <summary>Key prefix, followed by a group's id. The setting marks that this store has made the group's first entry.</summary>
+    public const string GroupFounded = "group-founded/";
+
     /// <summary>Key prefix, followed by a group's id, a number and a name. The setting lists one log of the group. See <see cref="GroupLogs"/>.</summary>
     public const string GroupLog = "group-log/";
 
