@@ -66,6 +66,9 @@ internal sealed class GroupPeer(PeerId id, KeyId node, Action<PeerId, byte[]> se
 
     public bool HasDeclined { get; set; }
 
+    /// <summary>The number of times that the peer has declined an entry while it did not trust this node.</summary>
+    public int DeclinedAsStranger { get; set; }
+
     public long Received { get; set; }
 
     /// <summary>The value of <see cref="Received"/> in this node's last status.</summary>

@@ -215,10 +215,15 @@ internal sealed class GroupSync
         // A status that has crossed this node's blocks does not have them yet.
         var (known, next) = (peer.Known?.Next, status.Progress.Next);
         bool isOvertaken = !peer.HasConfirmed && known?.ChapterId == next?.ChapterId && known?.Count > next?.Count;
-        if (status.HasDeclined) peer.RetryAt = _environment.Elapsed() + RetryDelay;
+
+        // A stranger's messages are limited, so a guest waits longer each time.
+        if (status.HasDeclined) peer.RetryAt = _environment.Elapsed() + (RetryDelay * (next is null ? ++peer.DeclinedAsStranger : 1));
         if (peer.Status is { IsFull: true } && !status.IsFull) OfferAgain(peer);
+
+        // The blocks of a fork's other branch would fail again, and use up the peer's budget, which this node needs after the repair.
+        bool isPaused = _logs.Forks.Open.Count > 0 && peer.Status?.Progress == status.Progress;
+        peer.Failed.RemoveWhere(failed => !isPaused || _logs.Roster.FindChapter(failed) is null);
         (peer.Status, peer.Known) = (status, isOvertaken ? status.Progress with { Next = known } : status.Progress);
-        peer.Failed.Clear();
         FindForks(status);
     }
 
