@@ -54,9 +54,12 @@ internal sealed class AttachmentEraser(
 
     private void Delete(IAttachmentKeeper keeper, ContentHash[] files, bool areHosted)
     {
-        if (!keeper.TryDelete(files, areHosted)) _waiting = null;
-        else if (IsRelay) named.Remove(files);
-        else seen.OnDeleted(files);
+        bool isTaken = keeper.TryDelete(files, areHosted);
+        if (isTaken && IsRelay) named.Remove(files);
+        else if (isTaken) seen.OnDeleted(files);
+
+        // A relay searches again for each batch, because a member may name an attachment meanwhile, and only that name protects it.
+        if (!isTaken || IsRelay) _waiting = null;
         PollLater();
     }
 

@@ -120,7 +120,7 @@ internal sealed class UpgradeRequests(GroupContext context) : IGroupRequests
                 Replica.Parts.Review.Adopt(new(plain.IdIn(Replica.Id), plain, transaction), reason, isShown);
                 break;
             case Leftover.Removals(_, var takes):
-                foreach (var (person, lost) in takes.Where(take => Roster.RightOf(KeyId.Parse(take.Person)) >= take.Right))
+                foreach (var (person, lost) in takes.Where(take => HasFromUpgrade(KeyId.Parse(take.Person), take.Right)))
                     Replica.Actions.Take(KeyId.Parse(person), lost - 1);
                 break;
             case Leftover.Outsider(var outsider):
@@ -129,6 +129,13 @@ internal sealed class UpgradeRequests(GroupContext context) : IGroupRequests
                     Replica.Parts.Doubts.Add(member);
                 break;
         }
+    }
+
+    // A device may come a year late, or from a backup. A right that was given after the first base is a manager's new decision.
+    private bool HasFromUpgrade(KeyId person, Right right)
+    {
+        var later = Roster.Line.Skip(Roster.Bases is [var first, ..] ? first.Number : Roster.Line.Count).SelectMany(decision => decision.Rights);
+        return Roster.RightOf(person) >= right && !later.Any(change => change.Person == person && change.Before < right);
     }
 
     private void DeleteNow(UpgradeRecord record)

@@ -18,7 +18,7 @@ internal sealed class GroupParts
         Outbox = new(logs, Own, Review, observer, environment);
         PendingWrites = new(logs, Own, Outbox, observer);
         Undone = new(logs, Own, Seeds, Outbox, environment);
-        Wishes = new(logs, Own);
+        Wishes = new(logs, Own, environment);
         Joining = new(logs, Own, Wishes);
         Welcomer = new(logs, Own, Secrets, Seeds, Loader);
         BaseWriter = new(logs, Own, Seeds, Bases);

@@ -21,7 +21,7 @@ internal sealed class Wish
 }
 
 /// <summary>Keeps this device's requests until they are sealed. A request gets stale when its chapter ends, and is then signed again.</summary>
-internal sealed class Wishes(GroupLogs logs, OwnKeys own)
+internal sealed class Wishes(GroupLogs logs, OwnKeys own, GroupEnvironment environment)
 {
     private readonly List<Asked> _asked = [];
     private ContentHash _checkedAt;
@@ -132,6 +132,9 @@ internal sealed class Wishes(GroupLogs logs, OwnKeys own)
         _asked.Remove(asked);
         logs.Diary.Remove(Note.OwnRequest, asked.Key);
         asked.Wish.Finish(error);
+
+        // The call may have ended long ago with the word that its request stays queued, and the device now encrypts for the subject again.
+        if (error is { } why && asked.Entry.Body is Removal) environment.Warn($"a removal that has waited for the sealer does not count: {why.Detail}");
     }
 
     private sealed class Asked(ContentHash key, ContentHash firstAt, GroupEntry entry, SecretKey? author)
