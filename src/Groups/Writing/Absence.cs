@@ -44,6 +44,9 @@ internal sealed class Absence
 
         // An idle connection causes no steps. The elapsed time counts, because on most systems it stops while the device sleeps.
         if (_levelAt is var (seconds, elapsed)) OnContact(Math.Min(now, seconds + (long)(_environment.Elapsed() - elapsed).TotalSeconds), _away);
+
+        // A wrong clock has put the last contact into the future. The line's newest seal is then the last one that is certain.
+        if (_lastContact > now + SaveInterval) OnContact(Math.Min(_lastContact.Value, _logs.Roster.Head.Time), _away);
         _levelAt = isLevel && _logs.Forks.Open.Count == 0 ? (now, _environment.Elapsed()) : null;
         if (_levelAt is not null) OnContact(now, now - LastContact(now) >= Period ? (LastContact(now), now) : _away);
     }
