@@ -140,9 +140,16 @@ internal sealed class Doubts
         _doubted.Clear();
         _doubted.UnionWith(suspects.Where(suspect => IsPresent(suspect, now)));
         _gone.UnionWith(suspects.Except(_doubted));
+
+        // An invitation can lead to a line on which an old chapter goes on. A reader who was never on that line can have the chapter's key.
+        var removed = left.Concat(asked).Where(decision => decision.IsRemoval).SelectMany(removal => removal.Removed).Select(key => old.FindReader(key)!);
+        var informed = removed.Where(reader => reader.In >= path[0].Number && FirstWelcomedChapter(reader, old) <= now.Present.Index);
+        if (!isInFork && now.Present.Start < path[0].Number) _doubted.UnionWith(informed.Select(reader => new Suspect(reader.Key)));
         _struck.RemoveWhere(strike => now.IsStruck(strike.Person, strike.Device));
         Save();
     }
+
+    private static int FirstWelcomedChapter(Reader reader, Roster line) => line.ChapterAt(reader.In).Index - ChapterClaims.SeedsOwedTo(line, reader) + 1;
 
     private bool IsStruck(NewReader reader) => reader.Kind == ReaderKind.Device && _struck.Contains(new(reader.Person, reader.Key));
 
