@@ -139,7 +139,7 @@ public interface IGroup<T> where T : class
     /// </exception>
     Task TakeOverAsync(string? sealer, string? words = null, CancellationToken cancel = default);
 
-    /// <summary>Trusts the people that a trouble of the kind <see cref="GroupTroubleKind.Doubts"/> names, so that this device shares its writes again.</summary>
+    /// <summary>Trusts the people that <see cref="GroupTroubleKind.Doubts"/> names, so that this device shares its writes again.</summary>
     /// <param name="seen">The trouble as the user has seen it. A doubt that has arisen since then stays.</param>
     /// <param name="cancel">Cancels the wait.</param>
     Task EndDoubtsAsync(GroupTrouble seen, CancellationToken cancel = default);
