@@ -49,6 +49,9 @@ internal sealed class GroupPeer(PeerId id, KeyId node, Action<PeerId, byte[]> se
     /// <summary>The numbers of the last pending request and the last pending entry that were passed on.</summary>
     public (long Request, long Entry) Forwarded { get; set; }
 
+    /// <summary>The number of the last pending removal that was passed on while this node lacked the peer's newest seal.</summary>
+    public long ForwardedEarly { get; set; }
+
     /// <summary>The time at which to pass on the entries again that the peer had no room for.</summary>
     public TimeSpan? RetryAt { get; set; }
 

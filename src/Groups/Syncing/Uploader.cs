@@ -50,11 +50,15 @@ internal sealed class Uploader(GroupLogs logs, PeerAccess access, GroupEnvironme
         if (_lastPush.Message is { } message) SendBlocks(peer, message, to);
     }
 
-    /// <summary>Passes the pending requests on to a peer with the same roster.</summary>
+    /// <summary>Passes the pending requests on to a peer with the same roster. A peer that is ahead gets the removals.</summary>
     public void ForwardRequests(GroupPeer peer, Progress own)
     {
-        if (peer.RetryAt is { } retry && environment.HasCome(retry)) (peer.Forwarded, peer.RetryAt) = (default, null);
+        if (peer.RetryAt is { } retry && environment.HasCome(retry)) (peer.Forwarded, peer.ForwardedEarly, peer.RetryAt) = (default, 0, null);
         if (peer.Known!.Head == own.Head) peer.Forwarded = (Forward(peer, logs.Requests.List, peer.Forwarded.Request), peer.Forwarded.Entry);
+
+        // A removal's subject can cause seals faster than this node downloads them.
+        if (Roster.Has(peer.Known.Head)) return;
+        peer.ForwardedEarly = Forward(peer, logs.Requests.List, Math.Max(peer.ForwardedEarly, peer.Forwarded.Request), onlyRemovals: true);
     }
 
     /// <summary>Passes the pending entries on to a peer with the same seals.</summary>
@@ -81,12 +85,13 @@ internal sealed class Uploader(GroupLogs logs, PeerAccess access, GroupEnvironme
         if (peer.Told?.Next is { } told && told.ChapterId == end.ChapterId && told.Count < end.Count) peer.Told = peer.Told with { Next = end };
     }
 
-    private static long Forward(GroupPeer peer, PendingList pending, long after)
+    private static long Forward(GroupPeer peer, PendingList pending, long after, bool onlyRemovals = false)
     {
         // A full relay declines transactions, but it needs the requests and keys behind them to free room.
         while (after < pending.LastNumber && peer.HasRoom && (peer.RetryAt is null || peer.Status!.IsFull))
         {
-            var next = MessageCodec.Fitting(pending.After(after).Where(each => each.From != peer.Id), each => each.Entry.Bytes.Length);
+            var due = pending.After(after).Where(each => each.From != peer.Id && (!onlyRemovals || each.Entry.Body is Removal));
+            var next = MessageCodec.Fitting(due, each => each.Entry.Bytes.Length);
             if (next.Count == 0) return pending.LastNumber;
             peer.SendData(MessageCodec.WriteUnsealed(next.ConvertAll(each => each.Entry.Bytes)));
             after = next[^1].Number;
