@@ -110,7 +110,7 @@ internal sealed class GroupLogs
     {
         if (Entries.List.Has(entry.Id) || Requests.List.Has(entry.Id)) return null;
         bool isOfChapter = entry.Body is ChapterEntry;
-        if ((isOfChapter ? Entries.WhyNot(entry) : Requests.WhyNot(entry)) is { } why) return why;
+        if ((isOfChapter ? Entries.WhyNot(entry, from) : Requests.WhyNot(entry)) is { } why) return why;
         if (!entry.IsSigned) return BadSignature;
         if (isOfChapter) Entries.Add(entry, from);
         else Requests.List.Add(entry, from);

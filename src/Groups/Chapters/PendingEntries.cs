@@ -23,7 +23,7 @@ internal sealed class PendingEntries(Diary diary, RosterLog roster, ChapterLogs 
     }
 
     /// <summary>Returns the reason why an entry is not taken now, or null. The caller verifies its signature.</summary>
-    public Reject? WhyNot(GroupEntry entry) => WhyUnfit(entry) ?? (HasRoomFor(entry.Author) ? null : NoRoom);
+    public Reject? WhyNot(GroupEntry entry, PeerId? from) => WhyUnfit(entry) ?? (HasRoomFor(entry.Author) && !IsTooLarge(entry, from) ? null : NoRoom);
 
     /// <summary>Returns true if a device may add another entry. Each has a share of its own, so no member can push out the others.</summary>
     public bool HasRoomFor(KeyId device)
@@ -76,6 +76,10 @@ internal sealed class PendingEntries(Diary diary, RosterLog roster, ChapterLogs 
     private Roster Roster => roster.Roster;
 
     private Reject? WhyUnfit(GroupEntry entry) => Claims.WhyNot(entry, Roster, Roster.Head.Number);
+
+    // Thousands of devices could each add one large entry to the total. They must not keep this device's own entries out either.
+    private bool IsTooLarge(GroupEntry entry, PeerId? from) =>
+        from is not null && List.Bytes >= TotalBytes && List.ShareOf(entry.Author).Bytes + entry.Bytes.Length > DeviceBytesMin;
 
     // A device's latest transaction is now a sealed one. Its older pending one must not hide that.
     private void ForgetClaimsOfIdleDevices(Block block)
