@@ -22,6 +22,9 @@ internal sealed class BaseFiles(IGroupStore store)
     {
         int next = CountOf(request.File);
         if (next >= request.Pieces.Length || piece.Length > PieceBytesMax || ContentHash.Of(piece.Span) != request.Pieces[next]) return false;
+
+        // A full relay judges a base's size by the number of its pieces.
+        if (next < request.Pieces.Length - 1 && piece.Length < PieceBytesMax) return false;
         store.Append(NameOf(request.File), piece);
         return true;
     }

@@ -76,7 +76,7 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
         if (peer.Known.Next is null || !access.IsTrusted(peer)) return null;
         if (HasMoreOf(peer, next) && room.MayDownloadFrom(peer) && !IsFilledByOther(peer, next))
             return new GetChapter(next.Id, logs.Chapters.CountOf(next) - (IsOnWrongBranch(next) ? 1 : 0));
-        var files = wanted.Select(request => request.File).Where(file => !peer.Failed.Contains(file));
+        var files = wanted.Where(room.MayDownload).Select(request => request.File).Where(file => !peer.Failed.Contains(file));
         return files.Select(file => new GetPiece(file, logs.Files.CountOf(file))).FirstOrDefault();
     }
 

@@ -40,6 +40,9 @@ internal sealed class RelayRoom(GroupLogs logs, GroupEnvironment environment)
     /// <summary>Returns true if the relay may download more blocks. A full one takes only a few, so that it still learns of a takeover.</summary>
     public bool MayDownloadFrom(GroupPeer peer) => !environment.IsFull() || _downloaded + (peer.Side?.Bytes ?? 0) < DownloadBytesMax;
 
+    /// <summary>Returns true if the relay may download another piece of a base. It may have learned of the base before it became full.</summary>
+    public bool MayDownload(Request.Base request) => !environment.IsFull() || HasRoomForPieceOf(request);
+
     /// <summary>Counts a download that the relay has kept. Other blocks do not count, because any stranger can send them.</summary>
     public void OnStored(long bytes) => _downloaded = environment.IsFull() ? _downloaded + bytes : 0;
 
@@ -53,11 +56,16 @@ internal sealed class RelayRoom(GroupLogs logs, GroupEnvironment environment)
     // The size that the next base can have at most.
     private long Bytes => BytesSinceBase + (NewestBase?.Detail is DecisionDetail.Based { File: var file } ? logs.Files.BytesOf(file) : 0);
 
-    private bool HasReserveFor(KeyId device)
-    {
-        long reserve = ReserveBytes * (long)(Roster.PowerAt(device, Roster.Head.Number) - Right.Read);
-        return logs.Diary.Find(Note.FullAt) is { } note && Bytes + logs.Entries.List.Bytes < new FieldReader(note).Long() + reserve;
-    }
+    // The transactions of all chapters that the relay still has.
+    private long StoredBytes =>
+        logs.Chapters.Stored.Distinct().Select(Roster.FindChapter).OfType<Chapter>().Sum(chapter => logs.Chapters.Of(chapter).TransactionBytes);
+
+    // Null while the disk is full, so that no reserve has room.
+    private long? FullAt => logs.Diary.Find(Note.FullAt) is { } note ? new FieldReader(note).Long() : null;
+
+    private bool HasReserveFor(KeyId device) => Bytes + logs.Entries.List.Bytes < FullAt + ReserveOf(Roster.PowerAt(device, Roster.Head.Number));
+
+    private static long ReserveOf(Right right) => ReserveBytes * (long)(right - Right.Read);
 
     // An owner needs a device to free room. The roster lasts, so she must not grow it without end.
     private bool IsOwnersCard(ReaderCard card) => Roster.FindMember(card.Person.KeyId) is { Right: Right.Own, Readers.Count: < GroupLimits.OwnCardsMax };
@@ -65,6 +73,18 @@ internal sealed class RelayRoom(GroupLogs logs, GroupEnvironment environment)
     // Other bases must not stop an owner's erasure.
     private bool HasRoomForBase(Request.Base request) => Roster.Present.Bases.Count < BasesMax
         || (request.IsNow && !Roster.Present.Bases.Exists(each => each.Detail is DecisionDetail.Based { IsNow: true }));
+
+    private bool HasRoomForPieceOf(Request.Base request)
+    {
+        // A true base is not larger than the group. The relay has deleted the previous one, so it cannot compare with that.
+        if (NewestBase?.Detail is DecisionDetail.Based { File: var newest } && newest == request.File)
+            return logs.Files.BytesOf(newest) < FullAt + StoredBytes + ReserveOf(Right.Own);
+
+        // Honest managers ask for the same file. The owners have a place of their own, so that no manager stops an erasure.
+        long piecesMax = PiecesMax();
+        var fitting = logs.Requests.List.Entries.Where(entry => entry.Body is Request.Base waiting && waiting.Pieces.Length <= piecesMax);
+        return fitting.DistinctBy(entry => Roster.PowerOf(entry.Author)).Any(first => ((Request.Base)first.Body).File == request.File);
+    }
 
     // A true base is not larger than the previous one and the transactions since.
     private long PiecesMax()
