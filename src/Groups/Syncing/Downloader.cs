@@ -42,13 +42,13 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
     /// <summary>Returns true if a peer has something that this node lacks, and has not failed to deliver it.</summary>
     public bool IsBehind(GroupPeer peer) => !peer.IsIgnored && (peer.Asked is not null || RequestFor(peer, holdings.Next, holdings.WantedBases) is not null);
 
-    public void Take(GroupPeer peer, Blocks blocks)
+    public void Take(GroupPeer peer, Blocks blocks, IReadOnlyList<GroupPeer> peers)
     {
         var asked = blocks.IsAnswer ? peer.Asked?.Request : null;
         if (asked is not null) peer.Asked = null;
         if (!room.MayDownloadFrom(peer)) return;
         var (version, bytes) = (logs.Version, (peer.Side?.Bytes ?? 0) + blocks.Items.Sum(block => block.Bytes.Length));
-        if (asked is GetRoster) TakeRoster(peer, blocks.Items);
+        if (asked is GetRoster) TakeRoster(peer, blocks.Items, RoomForLineOf(peer, peers));
 
         // The blocks may depend on roster seals that the peer has got since the request. This node then fetches those, and asks again.
         else if (!TakeChapter(peer, blocks) && asked is GetChapter request && !HasOtherLine(peer)) Fail(peer, request.Chapter);
@@ -134,10 +134,19 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
         return [.. known, line.Line[Math.Min(common, line.Head.Number)].Id, line.Line[0].Id];
     }
 
-    private void TakeRoster(GroupPeer peer, Block[] blocks)
+    // Peers of one standing share their room, because a member can open any number of connections. She cannot use up that of a higher right.
+    private long RoomForLineOf(GroupPeer peer, IReadOnlyList<GroupPeer> peers)
+    {
+        long used = peers.Where(other => other != peer && other.Side is not null && StandingOf(other) == StandingOf(peer)).Sum(other => other.Side!.Bytes);
+        return Math.Max(SideLineBytesMax - used, GroupLimits.BlockBytesMax);
+
+        (bool, Right) StandingOf(GroupPeer each) => (access.IsTrusted(each), access.RightOf(each));
+    }
+
+    private void TakeRoster(GroupPeer peer, Block[] blocks, long sideBytesMax)
     {
         var before = (Roster.Head, peer.Side?.Roster.Head, peer.SkippedTo);
-        bool isValid = blocks.Length > 0 && Array.TrueForAll(blocks, block => TryTakeRosterBlock(peer, block));
+        bool isValid = blocks.Length > 0 && Array.TrueForAll(blocks, block => TryTakeRosterBlock(peer, block, sideBytesMax));
         bool hasAdvanced = isValid && before != (Roster.Head, peer.Side?.Roster.Head, peer.SkippedTo);
         bool hasMore = hasAdvanced && peer.Side?.Roster.Has(peer.Known!.Head) != true;
 
@@ -159,7 +168,7 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
         if (isDeclined && !(keeps && hasAdvanced)) peer.Strikes += access.IsTrusted(peer) ? 1 : StrangerStrikes;
     }
 
-    private bool TryTakeRosterBlock(GroupPeer peer, Block block)
+    private bool TryTakeRosterBlock(GroupPeer peer, Block block, long sideBytesMax)
     {
         if (peer.Side is null)
         {
@@ -175,7 +184,7 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
             if (!access.IsTrusted(peer) && !lines.MayFollow(peer.Status!.Takeover)) return false;
             peer.Side = new(Roster.UpTo(common.Number));
         }
-        return peer.Side.Bytes < SideLineBytesMax && peer.Side.TryAdd(block) is null;
+        return peer.Side.Bytes < sideBytesMax && peer.Side.TryAdd(block) is null;
     }
 
     // Returns true if the chapter's copy has changed, or had these blocks already.

@@ -261,7 +261,7 @@ internal sealed class GroupSync
             case PushRequest or PushReply or Seen: PushMessageReceived?.Invoke(peer, message); break;
             case Blocks blocks:
                 var (version, head) = (_logs.Version, _logs.Roster.Head.Id);
-                _downloader.Take(peer, blocks);
+                _downloader.Take(peer, blocks, _peers);
                 if (_logs.Version != version) _laterSeals.OnDelivered(hasRosterChanged: _logs.Roster.Head.Id != head);
 
                 // A relay needs no confirmation, but a device wants to know when it may go offline.
