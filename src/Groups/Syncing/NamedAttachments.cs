@@ -62,14 +62,15 @@ internal sealed class NamedAttachments(GroupLogs logs, Holdings holdings, Active
     private void Keep(ContentHash file, Chapter chapter, KeyId node, Right right)
     {
         var known = Find(file);
-        if (known?.Chapter.Index >= chapter.Index || (known is null && !HasRoomFor(right))) return;
+        if (known?.Chapter.Index >= chapter.Index || (known is null && !HasRoomFor(file, right))) return;
         bool isOwn = known?.IsOwn == true || (environment.Attachments?.PayerOf(file) is { } payer ? payer == node : known is null);
         Put(file, new(chapter, isOwn));
     }
 
     private void TakeList(Attachments message, Chapter chapter, Right right)
     {
-        foreach (var file in message.Unused.Where(file => HasRoomFor(right) && Find(file) is null)) Put(file, new(Roster.Chapters[0], IsOwn: false));
+        foreach (var file in message.Unused.Where(file => Find(file) is null && HasRoomFor(file, right)))
+            Put(file, new(Roster.Chapters[0], IsOwn: false));
         if (message.End == ListEnd.None) return;
 
         // A list that waited for a later drop would miss the items written meanwhile. Only an owner's base with "now" follows at once.
@@ -77,7 +78,9 @@ internal sealed class NamedAttachments(GroupLogs logs, Holdings holdings, Active
         if (before.Index > ListedBefore) logs.Diary.Put(Note.AttachmentsListed, default, before.Id.ToBytes());
     }
 
-    private bool HasRoomFor(Right right) => Count < (right >= Right.Manage ? 2 * CountMax : CountMax);
+    // A writer can make up any number of attachments, and a manager's list repeats those. The quotas bound the ones that the relay has.
+    private bool HasRoomFor(ContentHash file, Right right) =>
+        Count < (right >= Right.Manage ? 2 * CountMax : CountMax) || environment.Attachments?.PayerOf(file) is not null;
 
     private Name? Find(ContentHash file) => logs.Diary.Find(Note.NamedAttachment, file) is { } note ? Read(note) : null;
 

@@ -39,6 +39,23 @@ public sealed class NamedAttachmentTests
         Assert.Equal(isDeleted, _keeper.Deleted.Contains(file));
     }
 
+    [Fact]
+    public void Made_up_attachments_do_not_crowd_a_real_one_out_of_an_owners_erasure()
+    {
+        var (ann, relay, file) = (_network.Ann, _network.Relay, ContentHash.Of("photo"u8));
+        var eve = _network.Join("eve1");
+        (relay.Environment.Attachments, _keeper.Payer, _keeper.Hosted) = (_keeper, ann.Key, [file]);
+        var madeUp = Enumerable.Range(0, 1 << 18).Select(number => ContentHash.Of(BitConverter.GetBytes(number))).Chunk(MessageCodec.AttachmentsMax).ToList();
+
+        // Eve names one half herself. Ann's list has the other half, because Eve's writes have referred to them.
+        foreach (var files in madeUp[..16]) Send(eve, new(relay.Roster.Present.Id, files, []));
+        foreach (var files in madeUp[16..].Append([file])) Send(ann, new(relay.Roster.Present.Id, [], files));
+        ann.Take("a");
+        TestNetwork.RequireDone(ann.Do(actions => actions.Forget()));
+
+        Assert.Equal([file], _keeper.Deleted);
+    }
+
     private void Send(TestNode from, Attachments message)
     {
         _network.Inject(from, _network.Relay, MessageCodec.Write(message));
@@ -51,11 +68,14 @@ public sealed class NamedAttachmentTests
 
         public KeyId Payer { get; set; }
 
+        /// <summary>The files that the relay has, or null for all.</summary>
+        public ContentHash[]? Hosted { get; set; }
+
         public bool HasAny { get; private set; }
 
         public void Mark() => HasAny = true;
 
-        public KeyId? PayerOf(ContentHash file) => Payer;
+        public KeyId? PayerOf(ContentHash file) => Hosted?.Contains(file) == false ? null : Payer;
 
         public IReadOnlyList<ContentHash> FindShared() => [];
 
