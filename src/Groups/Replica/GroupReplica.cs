@@ -217,7 +217,7 @@ internal sealed class GroupReplica : IOutbox
 
     private void Write()
     {
-        Parts.Takeovers.Repair(Sync.AwaitsOtherLine);
+        Parts.Takeovers.Repair(Sync.AwaitsOtherLine, Sync.Branches());
         if (!Own.IsIn || Roster.Present.Format > GroupLimits.Format || Parts.Doubts.HoldsBack || !Sync.HasSyncedRoster) return;
 
         // A repair has just begun a new chapter, which the next round reads first.

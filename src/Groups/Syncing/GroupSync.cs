@@ -94,6 +94,18 @@ internal sealed class GroupSync
     public bool AwaitsOtherLine() =>
         _peers.Exists(peer => peer is { Known: not null, IsIgnored: false } && Access.IsTrusted(peer) && _downloader.HasOtherLine(peer));
 
+    /// <summary>Returns the branches that trusted peers have whole, if this node has their lines, and the sealer has signed their last seals.</summary>
+    public IEnumerable<Branch> Branches()
+    {
+        foreach (var peer in _peers.FindAll(peer => !peer.IsIgnored && Access.IsTrusted(peer)))
+        {
+            if (peer.Status is not { Progress: (var head, { } last), ChapterSeal: var seal }) continue;
+            var line = _logs.Roster.Find(head) is { } known ? new(_logs.Roster.UpTo(known.Number)) : peer.Side;
+            if (line?.Roster.Head.Id != head || line.Roster.Present.Id != last.ChapterId) continue;
+            if (seal is null || (seal.Author == line.Roster.Sealer && seal.IsSigned)) yield return new(line, last);
+        }
+    }
+
     /// <summary>Asks the peers again for the lines and chapters that this node did not want or get.</summary>
     public void AskAgain()
     {

@@ -31,6 +31,9 @@ internal sealed class SideLine(Roster start)
     }
 }
 
+/// <summary>The end of a branch: its line, and the last seal of that line's present chapter.</summary>
+internal sealed record Branch(SideLine Line, ChapterPlace Last);
+
 /// <summary>Decides which line of the roster this node follows. It goes back only for an owner's takeover. Source: docs/protocol/groups.md#takeovers.</summary>
 internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Joining joining, DroppedWrites dropped, Absence absence)
 {

@@ -3,7 +3,10 @@ using Hhs.Model.Types.Sealed;
 namespace Hhs.Groups;
 
 /// <summary>Writes an owner's takeovers: a repair by itself after a fork, and one by phrase on her call.</summary>
-/// <remarks>Each names the newest seals up to which this device has read everything, so the group can go on from what it has.</remarks>
+/// <remarks>
+/// Each names the newest seals up to which this device has read everything, so the group can go on from what it has.
+/// A sealer that has forked was restored, and cannot repeat its writes on the branch that it has lost. So it goes on from there, and repeats the newer ones.
+/// </remarks>
 internal sealed class TakeoverWriter(
     GroupLogs logs, OwnKeys own, GroupReader reader, LineChooser lines, DroppedWrites dropped, Absence absence, GroupEnvironment environment)
 {
@@ -18,7 +21,8 @@ internal sealed class TakeoverWriter(
 
     /// <summary>Repairs an open fork, if this device is an owner's.</summary>
     /// <param name="awaitsRoster">Returns true while a trusted peer has a line that this device has not seen.</param>
-    public void Repair(Func<bool> awaitsRoster)
+    /// <param name="branches">The ends of the trusted peers' branches.</param>
+    public void Repair(Func<bool> awaitsRoster, IEnumerable<Branch> branches)
     {
         if (logs.Forks.Open.Count == 0 || own.Right < Right.Own || !(reader.Chapter?.Start >= logs.Roster.Reigns[^1].Number)) return;
         if (WithholdsRepair || NeedsBase || dropped.DeclinedTerm is not null) return;
@@ -31,9 +35,12 @@ internal sealed class TakeoverWriter(
         if (logs.Forks.Open.Any(fork => !fork.IsInChapter && logs.Roster.PowerAt(own.Reader!.Key, fork.Agreed) < Right.Own)) return;
         if (_triedAt == (logs.Forks.Version, reader.Final!.Place, reader.At)) return;
         _triedAt = (logs.Forks.Version, reader.Final.Place, reader.At);
+        var lost = own.IsSealer ? branches.Where(IsLost).MaxBy(branch => (branch.Line.Roster.Head.Number, branch.Last.Count)) : null;
+        var (device, sealer, term) = (own.Device!.Signing, logs.Roster.Sealer, logs.Roster.Term.Number);
+        if (lost is not null && logs.Forks.Open.ToList().Exists(fork => WriteAfter(lost, device, sealer, term, fork) is null)) return;
         foreach (var fork in logs.Forks.Open.ToList())
         {
-            if (Write(own.Device!.Signing, logs.Roster.Sealer, logs.Roster.Term.Number, fork) is null) return;
+            if (Write(device, sealer, term, fork) is null) return;
         }
     }
 
@@ -50,6 +57,15 @@ internal sealed class TakeoverWriter(
         long term = logs.Roster.Term.Number;
         long claimed = Math.Clamp(highestTerm + 1, term + 1, term + GroupLimits.TermStepMax);
         return Write(phrase, sealer, Math.Max(claimed, dropped.DeclinedTerm + 1 ?? 0), null);
+    }
+
+    // The own branch stays if only it has writes that their authors may have dropped.
+    private bool IsLost(Branch branch)
+    {
+        var line = branch.Line.Roster;
+        if (line.Reigns[^1].Id != logs.Roster.Reigns[^1].Id || !line.Has(Retention.FirstKeptIn(logs.Roster, environment.Seconds()).Id)) return false;
+        if (branch.Line.Path.Count > 0 || line.Present.Index > reader.Chapter!.Index) return true;
+        return !logs.Chapters.CopiesOf(line.Present.Id).Any(copy => copy.Reaches(branch.Last));
     }
 
     private string? FindRisk()
@@ -75,9 +91,13 @@ internal sealed class TakeoverWriter(
         {
             if (side.TryAdd(step) is { } why) return why;
         }
+        return WriteAfter(new(side, reader.Final.Place), author, sealer, term, proof);
+    }
 
+    private Reject? WriteAfter(Branch branch, SecretKey author, KeyId sealer, long term, Fork? proof)
+    {
         // The takeovers that this one undoes may have raised the term by more than one step. It then takes several.
-        var last = reader.Final.Place;
+        var (side, last) = branch;
         do
         {
             var (head, allowed) = (side.Roster.Head, Math.Min(term, side.Roster.Term.Number + GroupLimits.TermStepMax));
