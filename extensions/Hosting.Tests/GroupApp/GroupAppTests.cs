@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Microsoft.AspNetCore.Builder;
@@ -37,6 +38,34 @@ public sealed class GroupAppTests : IAsyncLifetime
         Assert.Contains($">{WebUtility.HtmlEncode(Title)}</h1>", page, StringComparison.Ordinal);
         var manifest = await JsonAsync("/manifest.webmanifest");
         Assert.Equal((Title, "standalone"), ((string?)manifest["name"], (string?)manifest["display"]));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_page_contains_its_first_script_and_the_policy_allows_it_by_the_hash_that_a_browser_computes()
+    {
+        Write("hhs-web/group-app-loader.js", "first();\r\nsecond('{{title}}');");
+        await StartAsync();
+
+        const string Code = "first();\nsecond('{{title}}');";
+        string page = await _http.GetStringAsync("/"), hash = Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(Code)));
+        Assert.Contains($"<script type=\"module\">{Code}</script>", page, StringComparison.Ordinal);
+        Assert.Contains(WebUtility.HtmlEncode($"script-src 'self' 'wasm-unsafe-eval' 'sha256-{hash}';"), page, StringComparison.Ordinal);
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("first();", "script-src 'self'")]
+    [InlineData("first();", "")]
+    [InlineData("first('</SCRIPT>');", null)]
+    [InlineData("first('<!--');", null)]
+    public async Task The_first_script_stays_a_file_if_the_app_has_its_own_policy_or_HTML_would_change_the_script(string code, string? policy)
+    {
+        Write("hhs-web/group-app-loader.js", code);
+        (await StartAsync()).Configuration["GroupApp:ContentSecurityPolicy"] = policy;
+
+        string page = await _http.GetStringAsync("/");
+        Assert.Contains("""<script type="module" src="group-app-loader.js"></script>""", page, StringComparison.Ordinal);
+        string expected = policy ?? "script-src 'self' 'wasm-unsafe-eval'; object-src 'none'; base-uri 'none'";
+        Assert.Contains($"content=\"{WebUtility.HtmlEncode(expected)}\">", page, StringComparison.Ordinal);
     }
 
     [Theory(Timeout = Hang.Test)]

@@ -14,7 +14,7 @@ internal sealed partial class GroupAppPage(IServiceProvider services, HostedSett
     /// <summary>Returns the file of that path, or null if this class makes none.</summary>
     public GroupAppFile? Find(string path) => path switch
     {
-        Html => GroupAppFile.Of(MakeHtml()),
+        Html => GroupAppFile.Of(MakeHtml(GroupAppLoader.Of(files, settings.ContentSecurityPolicy))),
         Icon => DefaultIcon,
         Manifest => GroupAppFile.Of(MakeManifest()),
         Relay => GroupAppFile.Of($"export default '{RelayAddress}';"),
@@ -32,10 +32,11 @@ internal sealed partial class GroupAppPage(IServiceProvider services, HostedSett
         }
     }
 
-    private string MakeHtml() => Placeholder().Replace(Template, found => found.Groups[1].Value switch
+    private string MakeHtml(GroupAppLoader loader) => Placeholder().Replace(Template, found => found.Groups[1].Value switch
     {
+        "loader" => loader.Element,
         "own-style" => files.FindOwn(OwnStyle) is null ? "" : $"<link rel=\"stylesheet\" href=\"{OwnStyle}\">",
-        "policy" => WebUtility.HtmlEncode(settings.ContentSecurityPolicy),
+        "policy" => WebUtility.HtmlEncode(loader.Policy),
         "relay" => WebUtility.HtmlEncode(RelayAddress),
         "style" => files.FindInLibrary("group-app/style.css")?.ReadText() ?? "",   // the first screen waits for no further request
         "title" => WebUtility.HtmlEncode(settings.Title),
