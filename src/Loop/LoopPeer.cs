@@ -54,6 +54,8 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
     private readonly LoopAttachments? _attachments;   // Null if the peer only works on its store.
     private readonly CallRunner _calls;
     private readonly CancellationTokenSource _closing = new();
+    private readonly WakeUp? _wakeUp;
+    private TaskCompletionSource? _syncDelay;   // Null once the sync has started.
 
     /// <summary>Starts a peer. Its key is read from the journal, or generated and stored there, unless the environment supplies a key.</summary>
     /// <param name="journal">The store. The peer uses it exclusively, and disposes of it.</param>
@@ -74,14 +76,20 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
         bool hasLogin = !environment.IsOffline && journal.Settings(StoreKeys.Login).Count > 0;
         if (hasLogin && createLogin is null)
             throw new ArgumentException("the store has a login, so the peer needs a login client to choose the key of its writes", nameof(createLogin));
-        (Journal, Types) = (journal, types ?? TypeRegistry.BuiltIn);
+        (Journal, Types, _wakeUp) = (journal, types ?? TypeRegistry.BuiltIn, environment.WakeUp);
         Identity = environment.Identity ?? LoadOrCreateIdentity(journal, environment.Random);
         Loop = new(() => _objects!.Commit(), failure => Logged?.Invoke($"a step failed: {failure}"), environment);
         _objects = new(
             journal, Identity, Types, Loop, environment, verify,
             opened => _connections!.OnObjectChanged(opened.Id), error => Logged?.Invoke(error));
         _calls = new(Loop, _objects, environment.ResultDelay);
-        Task<IFrameTransport> DialAsync(Uri address) => LoginClient?.ConnectAsync(connect, address) ?? connect(address);
+        Task<IFrameTransport> DialNowAsync(Uri address) => LoginClient?.ConnectAsync(connect, address) ?? connect(address);
+        Task<IFrameTransport> DialAsync(Uri address) => _syncDelay is null ? DialNowAsync(address) : DialLaterAsync(_syncDelay.Task, address);
+        async Task<IFrameTransport> DialLaterAsync(Task delay, Uri address)
+        {
+            await delay.ConfigureAwait(false);
+            return await DialNowAsync(address).ConfigureAwait(false);
+        }
         PeersChanged += () => LoginClient?.RefreshStates();
         if (environment.WakeUp is { } wakeUp) PeersChanged += wakeUp.Signal;
         _connections = new(_objects, DialAsync, environment.Dialling, () => PeersChanged?.Invoke());
@@ -101,9 +109,10 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
         // If the user has logged in to an app's server before, create the login client now. That client chooses the key that signs writes.
         // It must exist before the app's first write, which may come before the next login.
         if (hasLogin) LoginClient = createLogin!(this);
+        if (environment.SyncDelay is { } delay) DelaySync(delay);
         Names.DialStoredPeers();
         Loop.Post(_objects.OpenUnfinished);
-        if (!environment.IsStepped) Device.Start(isOnline: true, _closing.Token, end => new UpgradeUpkeep(Device).RunAsync(environment.WakeUp, end));
+        if (environment is { IsStepped: false, SyncDelay: null }) StartBackgroundWork();
     }
 
     /// <summary>Manages local names, joins objects, and runs the background work.</summary>
@@ -278,6 +287,15 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
     /// <param name="create">Creates the session's driver; null for a plain <see cref="SessionDriver"/>.</param>
     public void Accept(IFrameTransport frames, KeyId? expectedKey, CreateSession? create = null) =>
         Loop.Post(() => _connections.Accept(frames, new(expectedKey), create));
+
+    /// <summary>Ends the wait of <see cref="PeerEnvironment.SyncDelay"/>. It does nothing if the sync has started already.</summary>
+    public void StartSync() => RunOnLoop(() =>
+    {
+        if (_syncDelay is not { } delay || _closing.IsCancellationRequested) return;
+        _syncDelay = null;
+        delay.SetResult();
+        StartBackgroundWork();
+    });
 
     /// <summary>Goes offline, which closes all connections, or goes online, which dials the peers again.</summary>
     public void SetOnline(bool isOnline) => RunOnLoop(() =>
@@ -636,6 +654,14 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
         journal.PutSetting(StoreKeys.Identity, bytes);
         return created;
     }
+
+    private void DelaySync(TimeSpan timeout)
+    {
+        _syncDelay = new();
+        Loop.Schedule(timeout, StartSync);
+    }
+
+    private void StartBackgroundWork() => Device.Start(isOnline: true, _closing.Token, end => new UpgradeUpkeep(Device).RunAsync(_wakeUp, end));
 
     private static string DescribeNoPeer(IReadOnlyList<BlindRelayState> blindRelays)
     {

@@ -28,22 +28,27 @@ internal static partial class Page
 
     /// <summary>Starts the peer.</summary>
     /// <param name="hasKeyFile">Whether the worker's JavaScript could read or create the key file for the recovery phrase.</param>
+    /// <param name="delaysSync">Whether the connections and the background work wait for <see cref="StartSync"/>.</param>
     /// <returns>The names of the idempotent calls, separated by spaces.</returns>
     [JSExport]
-    internal static string Open(bool hasKeyFile)
+    internal static string Open(bool hasKeyFile, bool delaysSync)
     {
         HostCrypto.Installed = new ScriptCrypto();
         BatchCrypto.Installed = new WebBatchCrypto();
         if (hasKeyFile) _store!.RecoveryKey = new WorkerKey();
         var journal = _store ?? (IJournal)new MemoryJournal();
         new UserSetting(journal).Recover(Note);
-        var environment = PeerEnvironment.Default with { OnGroupGeneration = OnGroupGeneration };
+        var environment = PeerEnvironment.Default with { OnGroupGeneration = OnGroupGeneration, SyncDelay = delaysSync ? SyncDelayMax : null };
         _peer = new(journal, PortFrames.ConnectAsync, WebCrypto.VerifyAsync, environment: environment, createLogin: PeerLogin.Create);
         _peer.PeersChanged += () => Tell(PeersChanged, "{}");
         _peer.Logged += Note;
         _peer.Erasing = OnErasing;
         return string.Join(' ', CallTable.All.Where(call => call.IsIdempotent).Select(call => call.Name));
     }
+
+    /// <inheritdoc cref="LoopPeer.StartSync"/>
+    [JSExport]
+    internal static void StartSync() => _peer?.StartSync();
 
     /// <inheritdoc cref="FileJournal.TryMigrate"/>
     [JSExport]
@@ -180,6 +185,10 @@ internal static partial class Page
     }
 
     private const int PeersChanged = 0;
+
+    // An app may wait by mistake for a call that needs a peer. The delay must also end before a dial's timeout.
+    private static readonly TimeSpan SyncDelayMax = TimeSpan.FromSeconds(5);
+
     private sealed class BlobStream(int number) : Stream
     {
         private byte[] _buffer = [];

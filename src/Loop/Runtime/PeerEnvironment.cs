@@ -38,6 +38,9 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
     /// </summary>
     public TimeSpan? ResultDelay { get; init; }
 
+    /// <summary>The longest time for which dialling and the background work wait for <see cref="LoopPeer.StartSync"/>; null to start them at once.</summary>
+    public TimeSpan? SyncDelay { get; init; }
+
     /// <summary>The time without activity after which an object that the app has not used is unloaded; null to unload nothing.</summary>
     public TimeSpan? UnloadAfter { get; init; } = TimeSpan.FromSeconds(2);
 

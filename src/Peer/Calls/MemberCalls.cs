@@ -9,8 +9,7 @@ internal static class MemberCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
     [
-        Idempotent("members.all", async call => CallResults.List(
-            (await (await call.GetObjectAsync().ConfigureAwait(false)).MembersAsync().ConfigureAwait(false)).Select(MemberToJson))),
+        Idempotent("members.all", ListAsync),
         Idempotent("members.late", async call => CallResults.List(
             (await (await call.GetObjectAsync().ConfigureAwait(false)).LateGuestsAsync().ConfigureAwait(false)).Select(MemberToJson))),
         // This call is idempotent, because adding an existing member changes nothing.
@@ -66,6 +65,16 @@ internal static class MemberCalls
             return OutcomeToJson(await undo.RestoreTextsAsync([call.Id("entry")], commit: !call.Flag("preview")).ConfigureAwait(false));
         }),
     ];
+
+    // The names are in the user's home object, which a page's first screen would otherwise have to load.
+    private static async Task<Literal> ListAsync(CallArguments call)
+    {
+        var obj = await call.GetObjectAsync().ConfigureAwait(false);
+        var members = call.Flag("withoutNames")
+            ? (await obj.AllPeopleAsync(default).ConfigureAwait(false)).Persons.Select(ObjectMember.Of)
+            : await obj.MembersAsync().ConfigureAwait(false);
+        return CallResults.List(members.Select(MemberToJson));
+    }
 
     private static Literal MemberToJson(ObjectMember member) => Literal.Map.Of(
         ("person", member.Person.ToString()), ("right", NameOf(member.Right)),

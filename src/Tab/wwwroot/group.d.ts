@@ -96,8 +96,8 @@ export interface Group extends Pick<Space, 'explain' | 'hasRules' | 'map' | 'rul
   /** Gives a transaction of the review up, once its rollback is final. */
   dismiss(entry: string): Promise<void>;
 
-  /** The members, with their rights and devices. */
-  members(): Promise<Pick<Member, 'devices' | 'name' | 'person' | 'right'>[]>;
+  /** The members, with their rights and devices. `names: false` leaves out those from `namePerson`, which makes a visit's first call quicker. */
+  members(options?: { names?: boolean }): Promise<Pick<Member, 'devices' | 'name' | 'person' | 'right'>[]>;
   /** The order of admissions, which tells namesakes apart, and the state of the invitations. */
   roster(): Promise<GroupRoster>;
   /**

@@ -79,7 +79,8 @@ export class Group {
    */
   setRules(rules, options) { return this.#space.setRules(rules, options); }
 
-  members() { return this.#space.members(); }
+  /** @param {{ names?: boolean }} [options] */
+  async members(options) { return this.#space.ask('members.all', { withoutNames: knownOptions(options, ['names']).names === false }); }
 
   roster() { return this.#space.ask('group.roster'); }
 

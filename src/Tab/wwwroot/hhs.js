@@ -39,7 +39,7 @@ kinds.group = Group;
 
 /** Opens the store of this site, and starts a peer, or joins the one that another tab has started. */
 export async function open({
-  store, peers = [], via = [], keep = true, runtime, onLoading, name, times = true, fetchMax,
+  store, peers = [], via = [], keep = true, runtime, onLoading, name, times = true, fetchMax, syncAfter,
   server, token, requireLogin, verifyAllSignatures, storedResults = false,
 } = {}) {
   if (typeof (name ?? '') !== 'string' || typeof times !== 'boolean') throw new HhsError('InvalidOperation', "'name' is to be a text, and 'times' true or false");
@@ -54,6 +54,7 @@ export async function open({
   const storeName = why ? undefined : store ?? ofUser ?? await defaultStore(from);
   if (!login && !why) await LocalUser.finishSignOut(storeName);
   const link = why ? new OwnLink(from, why, onLoading) : new SharedLink(from, storeName, onLoading, refreshed);
+  if (!why && syncAfter) link.delaySync(syncAfter);
   if (!why) link.site = { runtime: from, store: storeName };
   const localUser = login ? null : new LocalUser(link, storeName);
   if (name || !times) link.stamps = { name, times };

@@ -48,6 +48,7 @@ export class SharedLink extends Link {
   #isHidden = true;  // that one: browsers suspend such tabs
   #takeOver;
   #hasCommitFailed = false;   // in IndexedDB: the next worker then measures the free space
+  #delaysSync = false;
   #frame = null;     // whose locks this tab uses, once the data of the site were deleted
 
   constructor(runtime, store, onLoading, refreshed) {
@@ -71,6 +72,17 @@ export class SharedLink extends Link {
   wish(about, call, args) {
     this.#channel.postMessage({ wish: [about, { call, args }] });
     return super.wish(about, call, args);
+  }
+
+  /**
+   * Makes this tab's worker wait with its connections and background work. Call it right after the constructor.
+   * @param {PromiseLike<unknown>} until
+   */
+  async delaySync(until) {
+    this.#delaysSync = true;
+    await Promise.allSettled([until]);
+    this.#delaysSync = false;
+    this.#turn?.startSync();
   }
 
   async leave() {
@@ -161,7 +173,7 @@ export class SharedLink extends Link {
     this.#announce();
     let identity;
     try {
-      [this.#notKept, this.idempotent, identity] = await turn.open(this.#store, this.#notKept === '', this.#hasCommitFailed);
+      [this.#notKept, this.idempotent, identity] = await turn.open(this.#store, this.#notKept === '', this.#hasCommitFailed, this.#delaysSync);
     } catch (failure) {
       if (this.#turn !== turn) return;
       throw failure;
@@ -284,8 +296,10 @@ class Turn {
 
   constructor(peer, manager, locks, tell) { [this.#peer, this.#manager, this.#locks, this.#tell] = [peer, manager, locks, tell]; }
 
-  async open(store, isKept, hasCommitFailed) {
-    const { notKept, idempotent, identity } = await this.#peer.open({ store, isKept, hasCommitFailed, locks: this.#locks });
+  startSync() { this.#peer.send({ startSync: true }); }
+
+  async open(store, isKept, hasCommitFailed, delaysSync) {
+    const { notKept, idempotent, identity } = await this.#peer.open({ store, isKept, hasCommitFailed, delaysSync, locks: this.#locks });
     this.isOpen = this.hasOpened = true;
     return [notKept, idempotent, identity];
   }

@@ -65,6 +65,7 @@ onmessage = async ({ data }) => {
     }
     else if (data.ignore) ignore(its => its.tab === tab && its.n === n);
     else if (data.gone) ignore(its => its.tab === data.gone);
+    else if (data.startSync) page.StartSync();
     else if (data.connect) connect(data.connect);
     else if (data.close) {
       await page.Close();
@@ -278,6 +279,16 @@ async function whole(url, integrity) {
   return new Response(await answer.arrayBuffer(), { headers: { 'content-type': 'application/wasm' } });
 }
 
+/**
+ * An assembly's name has its version, so it can skip the service worker. The runtime cannot, or the browser would not keep its compiled code.
+ * @param {string} type
+ * @param {string} url
+ */
+async function fetchCached(type, url) {
+  const cached = type === 'assembly' && await caches.match(url, { ignoreVary: true }).catch(() => undefined);
+  return cached || fetch(url);
+}
+
 // Tells a page how much has come, so that people see it go on.
 let bytes = 0;
 async function watched(url, integrity) {
@@ -286,9 +297,9 @@ async function watched(url, integrity) {
   return answer;
 }
 
-async function start({ store, notKept, isWatched, isCached, ...how }) {
+async function start({ store, notKept, isWatched, isCached, delaysSync = false, ...how }) {
   // The service worker has checked the files of a cached release, and they come too quickly for a progress bar.
-  if (isCached) dotnet.withResourceLoader((type, name, url) => type === 'dotnetjs' ? null : fetch(url));
+  if (isCached) dotnet.withResourceLoader((type, name, url) => type === 'dotnetjs' ? null : fetchCached(type, url));
   else if (isWatched) dotnet.withResourceLoader((type, name, url, integrity) => type === 'dotnetjs' ? null : watched(url, integrity));
   // What runs often is compiled. That costs more than it gains as early as the runtime begins with it: a first sync took a third more of the processor.
   const made = dotnet.withRuntimeOptions(['--jiterpreter-minimum-trace-hit-count=20000']).create();
@@ -300,7 +311,7 @@ async function start({ store, notKept, isWatched, isCached, ...how }) {
   runtime.setModuleImports('ports', portCalls);
   page = (await runtime.getAssemblyExports('Hhs.Tab.dll')).Hhs.Tab.Page;
   const hasKeyFile = why === '' && await storage.openKey(store, page.Load());
-  const names = page.Open(hasKeyFile);
+  const names = page.Open(hasKeyFile, delaysSync);
   identity = JSON.parse((await page.Call('peer.id', '{}')).slice(1));
   if (why === '') await storage.markAsMade(store);
   idempotent = names.split(' ');

@@ -102,6 +102,29 @@ public sealed class StoredScreenTests(ChromiumFixture chromium) : IClassFixture<
             """);
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_page_that_delays_its_sync_reads_and_writes_meanwhile_and_syncs_even_if_its_promise_fails_or_never_settles()
+    {
+        await using var owner = await StartOwnerAsync(chromium.Origin);
+        var group = await new DeviceGroups(owner.Device).FoundOrOpenAsync("club", Rules, cancel: Cancel);
+        var page = await chromium.OpenAsync(await chromium.StartAsync());
+        await JoinAsync(page, await group.InviteAsync(MemberRight.Write, cancel: Cancel));
+        await InPageAsync(page, """
+            await device.namePerson((await club.members()).find(member => member.right === 'own').person, 'Ann');
+            for (const [key, end] of [['resolved', 'resolve'], ['rejected', 'reject'], ['pending', null]]) {
+              await device.close();
+              const delay = Promise.withResolvers();
+              window.device = await hhs.open({ store: 'club', syncAfter: delay.promise });
+              window.club = await device.group('club');
+              const { entry } = await club.transact({ do: [['Posts', 'put', key, { text: key, at: 1 }]] });
+              same((await club.members({ names: false })).map(member => member.name), [null, null]);
+              if (end) delay[end]();
+              await club.whenFinal(entry);
+            }
+            same((await club.members()).some(member => member.name === 'Ann'), true);
+            """);
+    }
+
     public void Dispose() => _profile.Dispose();
 
     private static Task<HhsNode> StartOwnerAsync(string origin) =>

@@ -30,6 +30,8 @@ export class Group {
   /** The text of the group's own rules, which can be older than this page. */
   rules = '';
   isOnline = false;
+  /** Whether this visit's first attempt to connect has no result yet. */
+  isConnecting = true;
   /** Whether the relay takes changes now. A full relay does not. */
   canSend = false;
   /** The number of changes that are only on this device. */
@@ -60,11 +62,12 @@ export class Group {
   async refresh() {
     const { hhs, space } = this;
     const [status, people, members, rules, peers, roster] = await Promise.all([
-      space.status(), this.map('People').all(), space.members(), space.rules(), hhs.peers(),
+      space.status(), this.map('People').all(), space.members({ names: false }), space.rules(), hhs.peers(),
       this.isOldFormat ? null : space.roster().catch(() => null),   // the screens also work without it
     ]);
     Object.assign(this, { me: space.me, status, people, members, rules, roster, access: status.access, unsent: status.unsent });
     this.isOnline = peers.some(peer => peer.isConnected);
+    if (peers.some(peer => peer.isConnected || peer.trouble)) this.isConnecting = false;
     const isRefused = this.isOldFormat ? this.unsent > 0 && peers.every(peer => !peer.isConnected || peer.trouble) : status.troubles.some(isFull);
     this.canSend = this.isOnline && !isRefused;
     this.#cache = {};

@@ -39,13 +39,14 @@ export async function drawAndStore(group, app, draw) {
  * Shows the stored screen of the address, and follows the address until the first drawing.
  * @param {App} app
  * @param {string | null} groupId
+ * @returns {Promise<{ whenReplaced: Promise<void> } | undefined>} The promise resolves when the live page shows, with the results of the waiting forms.
  */
 export async function showLastScreen(app, groupId) {
   const read = async () => groupId === null ? null : readPage(storedScreen, placeOf(app, groupId));
   const first = await read();
   if (!first && root.hasAttribute('inert')) root.querySelector('main')?.replaceChildren();   // the loader's screen has just been erased
   root.removeAttribute('inert');
-  if (!first) return;
+  if (!first) return undefined;
   const live = new AbortController(), waiting = new WaitingForms(root, live.signal);
   let shownAddress = location.href, nextAddress = '';
 
@@ -65,12 +66,16 @@ export async function showLastScreen(app, groupId) {
 
   display(first);
   addEventListener('hashchange', followAddress, { signal: live.signal });
-  afterDrawing(() => {
+  /** @type {Promise<void>} */
+  const whenReplaced = new Promise(resolve => afterDrawing(() => {
     live.abort();
     const isSent = waiting.send();
     if (isSent && nextAddress) location.replace(nextAddress);   // another screen would hide the error
-    return isSent && waiting.hasAny ? waiting.whenDone() : undefined;
-  });
+    if (!isSent || !waiting.hasAny) return resolve();
+    afterDrawing(resolve);
+    return waiting.whenDone();
+  }));
+  return { whenReplaced };
 }
 
 /**

@@ -80,7 +80,8 @@ function header(group, app) {
  * Nothing shows while all is well. A screen reader still announces that the connection is back.
  * @param {Group} group
  */
-function state({ isOnline, access, status: { unsent, unsealed } }) {
+function state({ isOnline, isConnecting, access, status: { unsent, unsealed } }) {
+  if (isConnecting) return 'Connecting…';
   const backlog = unsent > 0 ? `${unsent} not sent` : unsealed > 0 && `${unsealed} waiting`;
   return [
     isOnline ? h('span.spoken', {}, 'Online') : h('span.offline', {}, 'Offline'),

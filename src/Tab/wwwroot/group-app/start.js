@@ -48,12 +48,14 @@ export function start(app) {
 /** @param {App} app */
 async function run(app) {
   followNotifications(app.name);
-  await showLastScreen(app, expectedGroupId(app.name));   // first, because the runtime's start would delay it
+  const stored = await showLastScreen(app, expectedGroupId(app.name));   // first, because the runtime's start would delay it
   addEventListener('hashchange', redraw);
   addEventListener('focus', redraw);   // another tab may have joined, or deleted the phrase
   setInterval(() => document.hidden || redraw(), RefreshMs);
 
-  const opening = openStore(app.name);
+  // The runtime has one thread, so the sync would delay the first live screen, and the write that waits for it.
+  const whenLive = stored?.whenReplaced;
+  const opening = openStore(app.name, whenLive);
   const space = await enter(opening, app);
   const hhs = await opening;
   const group = new Group(hhs, space);
@@ -65,15 +67,19 @@ async function run(app) {
     show(view);
   });
   askForPersistence();
-  nameThisDevice(hhs).catch(console.warn);   // the list of devices also works without names
+  Promise.resolve(whenLive).then(() => nameThisDevice(hhs)).catch(console.warn);   // the list of devices also works without names
   await group.follow(redraw);
 }
 
-/** @param {string} store */
-async function openStore(store) {
+/**
+ * @param {string} store
+ * @param {Promise<void>} [syncAfter]
+ */
+async function openStore(store, syncAfter) {
   const hhs = await open({
     store,
     peers: [relay],
+    syncAfter,
     fetchMax: 0,   // a file is downloaded only when a screen shows it
     onLoading: part => showStartStatus(`Starting… ${Math.round(100 * part)}%`),
   });
