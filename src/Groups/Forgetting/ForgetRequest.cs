@@ -55,13 +55,14 @@ internal sealed class ForgetRequest
     }
 
     /// <summary>Asks for the next step. The caller has checked that the device may encrypt.</summary>
-    public void Run()
+    /// <param name="isLevel">True if the device has all that the sealer has.</param>
+    public void Run(bool isLevel)
     {
         if (_progress is null || !_reader.IsCurrent || _outbox.HasAnyUpTo(_progress.LastWrite)) return;
-        if (!IsValid(_progress))
+        if (!IsValid(_progress)) Save(_progress with { Head = Roster.Head.Id, FirstSeal = Undecided });
+        if (_progress!.FirstSeal == Undecided && AreEarlierWritesBehind(_progress, isLevel))
         {
-            bool mustEnd = _logs.Chapters.Of(Roster.Present).Transactions > 0;
-            Save(_progress with { Head = Roster.Head.Id, FirstSeal = mustEnd ? Roster.Head.Number + 1 : Roster.Present.Start });
+            Save(_progress with { FirstSeal = Roster.Present.Start });
             Check();
             if (_progress is null) return;
         }
@@ -74,6 +75,11 @@ internal sealed class ForgetRequest
 
     // A takeover may have undone the deletions, which are then sent again.
     private bool IsValid(Progress progress) => Roster.Find(progress.Head)?.Number >= Roster.Reigns[^1].Number;
+
+    // The sealer may have deletions, and chapters, that this device has not seen. Only an own request is known to be sealed after those.
+    private bool AreEarlierWritesBehind(Progress progress, bool isLevel) =>
+        (isLevel && _logs.Chapters.Of(Roster.Present).Transactions == 0)
+        || Roster.Line.Skip(Roster.Find(progress.Head)!.Number + 1).Any(seal => seal.Kind == EntryKind.End && _own.Find(seal.Author) is not null);
 
     private bool Fulfils(Decision sealedBase, Progress progress) =>
         sealedBase.Detail is DecisionDetail.Based { IsNow: true } && Roster.ChapterAt(sealedBase.Number).Start >= progress.FirstSeal;
@@ -91,10 +97,11 @@ internal sealed class ForgetRequest
         _logs.Diary.Remove(Note.Forget);
     }
 
+    private const int Undecided = int.MaxValue - 1;
     private static readonly Reject NoOwner = Ruling.No("only an owner lets the group forget");
 
     /// <param name="LastWrite">The number of the last own write before the call.</param>
     /// <param name="Head">The roster's newest seal when those writes were final, or all zeros until then.</param>
-    /// <param name="FirstSeal">The base's chapter must begin at this seal or later.</param>
+    /// <param name="FirstSeal">The base's chapter must begin at this seal or later. It is <see cref="Undecided"/> until there is such a chapter.</param>
     private sealed record Progress(long LastWrite, ContentHash Head, int FirstSeal);
 }

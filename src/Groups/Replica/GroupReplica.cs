@@ -223,8 +223,8 @@ internal sealed class GroupReplica : IOutbox
         // A repair has just begun a new chapter, which the next round reads first.
         if (Parts.Reader.IsCurrent && Parts.Reader.Chapter != Roster.Present) return;
         // A base with "now" comes first, because it makes any other needless.
-        Parts.Forget.Run();
         bool isLevel = Sync.IsLevelWithSealer;
+        Parts.Forget.Run(isLevel);
         Parts.Duties.Run(hasWrites: Parts.Outbox.Count > 0 || Parts.Forget.IsUnderWay, isLevel);
         if (isLevel && (Parts.Outbox.Count == 0 || Sync.IsRelayFull)) Parts.Renewal.Run(Sync.IsRelayFull);
         if (Parts.Reader.PresentSeed?.Key is { } key && !Parts.Doubts.HoldsBack) Parts.PendingWrites.Send(Parts.Reader.Final!, key);
