@@ -11,7 +11,7 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
 {
     private readonly Retention _retention = new(logs, environment);
     private (ContentHash Head, Chapter? First, int Oldest, Decision? Now) _known;
-    private bool _hasStarted;
+    private ContentHash? _checkedFor;   // The last value of ForgottenAt since the start.
 
     /// <summary>The number of drops since the start.</summary>
     public int Count { get; private set; }
@@ -69,9 +69,9 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
     {
         if (Roster.Bases is [.., var newest] && MayDrop)
         {
-            // Logs are deleted after their commit, so a crash may have left some.
-            if (!_hasStarted && NeedsScrub) DropBehind(ForgottenAt!);
-            _hasStarted = true;
+            // The chapters may be gone already. But an ordinary drop spares some attachments, and a crash may have left some logs.
+            if (_checkedFor != ForgottenAt?.Id && NeedsScrub) DropBehind(ForgottenAt!);
+            _checkedFor = ForgottenAt?.Id;
 
             if (!(_retention.Base is { } waiting && CanDropBehind(waiting))) _retention.Begin(CanDropBehind(newest) ? newest : null);
             Decision?[] due = [IsRelay && environment.IsFull() ? newest : null, FindForgetting(), _retention.FindExpired(IsRelay)];
