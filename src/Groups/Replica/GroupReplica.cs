@@ -33,6 +33,7 @@ internal sealed class GroupReplica : IOutbox
         Parts.Reader.Judged += OnJudged;
         Parts.Reader.Replaced += OnReplaced;
         Parts.Reader.BaseLoaded += Parts.Review.OnBaseLoaded;
+        Parts.Reader.BaseLoaded += loaded => Parts.SeenAttachments.OnBegun(loaded.State);
         Parts.Undone.WatchTakeovers();
         logs.Switched += (_, seals) => Parts.Dropper.OnSwitched(seals[0]);
         logs.Switched += (old, seals) => Actions.RepeatDemotions(old, seals[0].Number);

@@ -15,6 +15,7 @@ internal sealed class MemberActions(GroupParts parts, GroupEnvironment environme
         if (parts.Loader.Origin is not null || Roster.Bases.Count > 0) return Wish.Done();
         if (Own.Find(Roster.Line[0].Author) is null) return Wish.Done(Ruling.No("the group's founder has not sent its rules yet"));
         parts.Loader.SetOrigin(Origin.Of(state, Roster.Chapters[0].Id, parts.Logs.Files, environment.Random));
+        parts.SeenAttachments.OnBegun(state);
         return Wish.Done();
     }
 
