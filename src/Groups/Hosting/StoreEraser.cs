@@ -26,9 +26,7 @@ internal sealed class StoreEraser(GroupContext context, SnapshotKeeper snapshots
         if (RetryAt <= Host.Setup.Now()) RetryAt = null;
         if (IsRunning || RetryAt is not null || !Dropper.NeedsScrub) return;
         IsRunning = true;
-
-        // The view still explains the writes that it has shown.
-        if (context.View.IsReady) context.View.Reset(context.View.Final);
+        if (context.View.IsReady) context.View.Forget();
 
         // The effect waits for the commit, after which the store deletes the dropped logs.
         int drops = Dropper.Count;

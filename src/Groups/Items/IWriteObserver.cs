@@ -18,6 +18,7 @@ internal interface IWriteObserver
     void AddFinal(GroupWrite write, SettledVerdict verdict, GroupItems after);
 
     /// <summary>An own write is finally not in effect, and is no longer pending. The call follows its <see cref="AddFinal"/>, if it has one.</summary>
+    /// <remarks>For a write that is in the review, it replaces the reason.</remarks>
     void AddToReview(GroupWrite write, SettledReason reason);
 
     void RemoveFromReview(ContentHash id);

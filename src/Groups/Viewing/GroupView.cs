@@ -93,6 +93,13 @@ internal sealed class GroupView(ContentHash groupId, IRandomSource random, Shown
         OnReset?.Invoke(final);
     }
 
+    /// <summary>Stops showing the writes and items from before an erasure. The view must be ready.</summary>
+    public void Forget()
+    {
+        Writes.Forget();
+        Reset(Final);
+    }
+
     public void AddPending(GroupWrite write)
     {
         BeginChange(write.Id);
@@ -123,8 +130,12 @@ internal sealed class GroupView(ContentHash groupId, IRandomSource random, Shown
 
     public void AddToReview(GroupWrite write, SettledReason reason)
     {
-        if (Writes.FindInReview(write.Id) is not null) return;
         var verdict = new SettledVerdict(write.Transaction.Text("onConflict") == "review" ? Fate.Pending : Fate.Void, reason);
+        if (Writes.FindInReview(write.Id) is { } listed)
+        {
+            ReplaceVerdict(listed, verdict);
+            return;
+        }
         var judged = Writes.FindWithVerdict(write.Id, verdict);
         BeginChange(judged is null ? write.Id : null);
         var known = judged ?? Writes.AddFinal(write, verdict);
@@ -137,6 +148,13 @@ internal sealed class GroupView(ContentHash groupId, IRandomSource random, Shown
     {
         BeginChange();
         if (Writes.RemoveFromReview(id) is { } known) _log?.UpdateReview(known);
+    }
+
+    private void ReplaceVerdict(KnownWrite known, SettledVerdict verdict)
+    {
+        ChangeCount++;
+        known.Verdict = verdict;
+        DropLog();
     }
 
     // A log that has just been read is renewed at once, so that its readers also learn the verdicts of the next changes.

@@ -13,7 +13,7 @@ internal sealed class KnownWrites
 
     // For each item that the review names, the latest own write that has changed it since. Without it, the item would never be called final.
     private readonly Dictionary<(string Map, string Key), (int Lost, KnownWrite? Later)> _reviewedItems = [];
-    private long _lastReset;
+    private long _lastReset, _lastErasure;
 
     /// <summary>The pending writes, in the tentative order.</summary>
     public IEnumerable<KnownWrite> Pending => _pending;
@@ -45,13 +45,20 @@ internal sealed class KnownWrites
         var known = FindInReview(id) ?? _recalled.Find(id) ?? _recent.Find(id);
         if (known is not null && !MayBeUndone(known)) return known;
         // A base drops the chapter that had the verdict. Had a takeover undone the write, it would be pending again.
-        if (askGroup?.Invoke(id) is not var (write, verdict)) return known is { Write.IsOwn: true } ? known : null;
+        if (askGroup?.Invoke(id) is not var (write, verdict)) return known is { Write.IsOwn: true } ? WithoutErased(known) : null;
         known = new(write) { Verdict = verdict, FinalPlace = VerdictCount };
         _recalled.Set(id, known);
         return known;
     }
 
     public void Reset() => _lastReset = ++VerdictCount;
+
+    /// <summary>Forgets the items that writes have seen, and hides the text of the final writes that the group no longer has.</summary>
+    public void Forget()
+    {
+        foreach (var known in Pending.Concat(InReview)) known.Seen = null;
+        _lastErasure = VerdictCount;
+    }
 
     /// <summary>Returns the new pending write, or null if the write is pending already or in the review.</summary>
     public KnownWrite? AddPending(GroupWrite write)
@@ -108,6 +115,14 @@ internal sealed class KnownWrites
     }
 
     private bool MayBeUndone(KnownWrite known) => known.FinalPlace < _lastReset && !known.IsInReview;
+
+    private KnownWrite WithoutErased(KnownWrite known)
+    {
+        if (known.FinalPlace > _lastErasure) return known;
+        var (write, verdict) = (known.Write, known.Verdict!);
+        var transaction = write.Transaction.With("require", new Literal.Array()).With("ops", new Literal.Array());
+        return new(write with { Transaction = transaction }) { Verdict = new(verdict.Fate, verdict.Reason?.WithoutQuotes()), FinalPlace = known.FinalPlace };
+    }
 
     // Forgets all about a write that gets a new fate.
     private KnownWrite? Take(ContentHash id)

@@ -1,5 +1,4 @@
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Groups;
 
@@ -27,7 +26,7 @@ internal sealed class Review(GroupLogs logs, IWriteObserver observer)
         if (!isShown) return;
 
         // A failed condition quotes the values that it has seen, and the note must fit into one record.
-        if (ReasonCodec.Write(reason).Length > ReasonBytesMax) reason = ConditionFails;
+        if (ReasonCodec.Write(reason).Length > ReasonBytesMax) reason = ReasonQuotes.ConditionFails;
         Save(write, reason);
         Show(write, reason);
     }
@@ -40,6 +39,9 @@ internal sealed class Review(GroupLogs logs, IWriteObserver observer)
         if (!logs.Diary.Has(Note.ReviewItem, write)) return;
         logs.Diary.Remove(Note.ReviewItem, write);
         observer.RemoveFromReview(write);
+
+        // The write may have the last copy of an erased text.
+        if (logs.Roster.ForgottenAt is not null) logs.Diary.Compact();
     }
 
     /// <summary>Forgets a refusal, because a takeover has chosen a branch on which the write counts.</summary>
@@ -93,22 +95,16 @@ internal sealed class Review(GroupLogs logs, IWriteObserver observer)
         {
             var reader = new FieldReader(note);
             var (write, reason) = (OpenedWrite.Read(logs.Group, reader), ReasonCodec.Read(reader.Bytes().Span));
-            Save(write, isOld(id) ? WithoutQuotes(reason) : reason);
+            var kept = isOld(id) ? reason.WithoutQuotes() : reason;
+            Save(write, kept);
+            if (kept != reason) Show(write, kept);
         }
     }
-
-    private static SettledReason WithoutQuotes(SettledReason reason) => reason switch
-    {
-        SettledReason.ConditionFails => ConditionFails,
-        SettledReason.RuleFails rule => rule with { Error = null },
-        _ => reason,
-    };
 
     private void Save(OpenedWrite write, SettledReason reason) =>
         logs.Diary.Put(Note.ReviewItem, write.Id, write.Write(new()).Bytes(ReasonCodec.Write(reason)).ToArray());
 
     private void Show(OpenedWrite write, SettledReason reason) => observer.AddToReview(write.At(logs.Roster, logs.Roster.Head.Number, isOwn: true), reason);
 
-    private static readonly SettledReason ConditionFails = EntryJudge.Refusal("A condition does not hold.");
     private const int ReasonBytesMax = 16 << 10;
 }

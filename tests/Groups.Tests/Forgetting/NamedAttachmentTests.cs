@@ -1,5 +1,4 @@
 using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
 using static Hhs.Groups.GroupMessage;
 
@@ -9,7 +8,7 @@ namespace Hhs.Groups.Tests.Forgetting;
 public sealed class NamedAttachmentTests
 {
     private readonly TestNetwork _network = TestNetwork.Started();
-    private readonly Keeper _keeper = new();
+    private readonly FakeAttachmentKeeper _keeper = new();
 
     [Theory]
     [InlineData("member", false), InlineData("removed", false), InlineData("manager", true)]
@@ -60,35 +59,5 @@ public sealed class NamedAttachmentTests
     {
         _network.Inject(from, _network.Relay, MessageCodec.Write(message));
         _network.Settle();
-    }
-
-    private sealed class Keeper : IAttachmentKeeper
-    {
-        public List<ContentHash> Deleted { get; } = [];
-
-        public KeyId Payer { get; set; }
-
-        /// <summary>The files that the relay has, or null for all.</summary>
-        public ContentHash[]? Hosted { get; set; }
-
-        public bool HasAny { get; private set; }
-
-        public void Mark() => HasAny = true;
-
-        public KeyId? PayerOf(ContentHash file) => Hosted?.Contains(file) == false ? null : Payer;
-
-        public IReadOnlyList<ContentHash> FindShared() => [];
-
-        public bool TryDelete(IReadOnlyCollection<ContentHash> files, bool areHosted)
-        {
-            Deleted.AddRange(files);
-            return true;
-        }
-
-        public bool IsDeleting() => false;
-
-        public bool Allow(ContentHash file) => false;
-
-        public void OfferAgain(IReadOnlyCollection<ContentHash> files) { }
     }
 }

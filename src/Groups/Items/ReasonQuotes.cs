@@ -1,0 +1,17 @@
+using Hhs.Model.Settling;
+using Hhs.Model.Types.Ruled;
+
+namespace Hhs.Groups;
+
+/// <summary>Takes the values of items out of a refusal's reason, because those items may be erased.</summary>
+internal static class ReasonQuotes
+{
+    public static SettledReason WithoutQuotes(this SettledReason reason) => reason switch
+    {
+        SettledReason.ConditionFails => ConditionFails,
+        SettledReason.RuleFails rule => rule with { Error = null },
+        _ => reason,
+    };
+
+    public static readonly SettledReason ConditionFails = EntryJudge.Refusal("A condition does not hold.");
+}
