@@ -7,16 +7,15 @@ namespace Hhs.Groups;
 internal sealed class DeviceRequests : IGroupRequests
 {
     private readonly GroupContext _context;
-    private readonly OwnDeviceUpkeep _upkeep;
     private readonly PinKeeper _pins;
     private bool _isReplaced;
 
     public DeviceRequests(GroupContext context)
     {
-        (_context, _upkeep, _pins) = (context, new(context), new(context));
+        (_context, _pins) = (context, new(context));
         _pins.Receive();
-        // The first step must know of a revoked device, or it would encrypt the outbox for it.
-        _upkeep.Run();
+        // A step that brings a revoked device in would otherwise welcome it, and encrypt the outbox for it.
+        context.Replica.Writing += new OwnDeviceUpkeep(context).Run;
     }
 
     public bool TryHandle(object request, object caller)
@@ -39,11 +38,7 @@ internal sealed class DeviceRequests : IGroupRequests
         return response is not null;
     }
 
-    public void OnChanged()
-    {
-        if (_upkeep.Run()) Replica.Advance();
-        _pins.Publish();
-    }
+    public void OnChanged() => _pins.Publish();
 
     public void RemoveCaller(object caller) { }
 

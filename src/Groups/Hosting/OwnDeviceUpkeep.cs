@@ -13,18 +13,16 @@ internal sealed class OwnDeviceUpkeep(GroupContext context)
     private (int? In, ContentHash Reign) _stay = (context.Replica.Own.Reader?.In, context.Replica.Roster.Reigns[^1].Id);
     private bool _hasOfferedPhrase, _needsCards;
 
-    /// <summary>Returns true if it has asked for a change.</summary>
-    public bool Run()
+    public void Run()
     {
-        if (context.Host.WhyReadOnly is not null) return false;
         if (_needsCards) AskHomeForCards();
         var situation = (Replica.Roster.Head.Id, HasKey: Replica.PresentKey is not null);
-        if (situation == _checked) return false;
+        if (situation == _checked) return;
         _checked = situation;
-        if (Replica.Own.Reader is not { IsIn: true } own) return false;
+        if (Replica.Own.Reader is not { IsIn: true } own) return;
         if ((own.In, Replica.Roster.Reigns[^1].Id) != _stay) BeginStay(own);
-        bool hasStruck = StrikeRevoked(own);
-        return (situation.HasKey && OfferPhrase(own.Person)) || hasStruck;
+        StrikeRevoked(own);
+        if (situation.HasKey) OfferPhrase(own.Person);
     }
 
     private GroupReplica Replica => context.Replica;
@@ -53,24 +51,22 @@ internal sealed class OwnDeviceUpkeep(GroupContext context)
         }
     }
 
-    private bool StrikeRevoked(Reader own)
+    private void StrikeRevoked(Reader own)
     {
         var others = Replica.Roster.FindMember(own.Person)!.Readers.Where(reader => reader is { IsIn: true, Kind: ReaderKind.Device } && reader != own);
         string[] unseen = [.. others.Select(reader => reader.Key).Where(_checkedDevices.Add).Select(device => $"{device}")];
-        if (unseen.Length == 0 || PrivateObjects.HomeIn(Journal) is not { } home || !Journal.Contains(home, home)) return false;
+        if (unseen.Length == 0 || PrivateObjects.HomeIn(Journal) is not { } home || !Journal.Contains(home, home)) return;
         var inHome = new KnownRevocations(Journal).ReadFrom(home);
-        var revocations = inHome.Where(strike => strike.Person.KeyId == own.Person && unseen.Contains(strike.Device)).ToList();
+        var revocations = inHome.Where(strike => strike.Person.KeyId == own.Person && unseen.Contains(strike.Device));
         foreach (var revocation in revocations) Replica.Actions.Strike(revocation);
-        return revocations.Count > 0;
     }
 
     // A manager admits a person by the card of one device. Without the card of her phrase, the phrase alone could not recover the group.
-    private bool OfferPhrase(KeyId person)
+    private void OfferPhrase(KeyId person)
     {
-        if (_hasOfferedPhrase || Replica.Roster.FindReader(person) is { IsIn: true } || Replica.Parts.Wishes.HasCardOf(person)) return false;
+        if (_hasOfferedPhrase || Replica.Roster.FindReader(person) is { IsIn: true } || Replica.Parts.Wishes.HasCardOf(person)) return;
         _hasOfferedPhrase = true;
-        if (new DeviceUser(Journal, context.Host.Setup.Identity).Known is not var (card, owner) || card.Person.KeyId != person) return false;
+        if (new DeviceUser(Journal, context.Host.Setup.Identity).Known is not var (card, owner) || card.Person.KeyId != person) return;
         Replica.Actions.AddCard(ReaderCard.OfPhrase(owner));
-        return true;
     }
 }

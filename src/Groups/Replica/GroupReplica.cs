@@ -39,6 +39,9 @@ internal sealed class GroupReplica : IOutbox
         logs.Switched += (old, seals) => Actions.RepeatDemotions(old, seals[0].Number);
     }
 
+    /// <summary>Raised before the device may encrypt for the roster's readers. A removal that a handler asks for makes it hold back.</summary>
+    public event Action? Writing;
+
     public GroupParts Parts { get; }
 
     public ContentHash Id => Parts.Logs.Group;
@@ -219,6 +222,7 @@ internal sealed class GroupReplica : IOutbox
     private void Write()
     {
         Parts.Takeovers.Repair(Sync.AwaitsOtherLine, Sync.Branches());
+        Writing?.Invoke();
         if (!Own.IsIn || Roster.Present.Format > GroupLimits.Format || Parts.Doubts.HoldsBack || !Sync.HasSyncedRoster) return;
 
         // A repair has just begun a new chapter, which the next round reads first.
