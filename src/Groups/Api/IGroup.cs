@@ -122,7 +122,7 @@ public interface IGroup<T> where T : class
     // Erasing and repairing.
 
     /// <summary>Erases all deleted and overwritten items, with their attachments, from this device and the sealer. Only an owner may.</summary>
-    /// <remarks>Delete the items first. Each other member's device erases them when it next syncs.</remarks>
+    /// <remarks>Delete the items first. Another device's deletion must be final. Each other member's device erases them when it next syncs.</remarks>
     /// <param name="cancel">Cancels the wait. The request stays queued.</param>
     /// <returns>Sentences for the user that name the copies which the call cannot reach.</returns>
     /// <exception cref="HhsException">You are no owner, or the sealer stays away for a minute.</exception>
