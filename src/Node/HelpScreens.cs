@@ -48,7 +48,7 @@ internal static class HelpScreens
         output.WriteLine(Examples.ReplaceLineEndings());
         output.WriteLine();
         output.WriteLine("More commands. 'hhs help GROUP' describes them, 'hhs help COMMAND' shows the options of any command:");
-        foreach (var group in Groups) output.WriteLine($"  {NameOf(group),-NameColumns}{string.Join(", ", CommandsOf(group))}");
+        foreach (var group in Groups) WriteList(output, $"  {NameOf(group)}", [.. CommandsOf(group)]);
         output.WriteLine();
         WriteList(output, "Options:", [.. GlobalOptions.All.Select(UsageOf), "--version"]);
         WriteList(output, "Exit codes:", [.. ExitCode.All.Select(exit => $"{exit.Code} {exit.Name}")]);
@@ -133,12 +133,12 @@ internal static class HelpScreens
         Local-first data: edit offline, sync peer to peer.
         Your data is in the folder ~/.hhs. For another folder, add --data DIR or set $HHS_DATA.
 
-        Create an end-to-end encrypted space, whose rules each member's device enforces. Save as rules.json:
+        Create an end-to-end encrypted group, whose rules each member's device enforces. Save as rules.json:
           { "amend": { "Only an owner changes the rules.": "right == 'own'" },
             "maps": { "Tasks": { "fields": { "text": "string" }, "add": {},
                                  "remove": { "Ask a manager.": "right != 'write'" } } } }
 
-          hhs create space town --rules rules.json          Members add tasks, and managers remove them
+          hhs create group town --rules rules.json          Members add tasks, and managers remove them
           hhs tx town --do 'Tasks put roof {"text":"Fix"}'  Write, online or offline
           hhs show town                                     Show the items
           hhs serve --listen ws://127.0.0.1:4000            Let others sync, and go on in a second terminal.
@@ -152,8 +152,7 @@ internal static class HelpScreens
           hhs list --data bob           List what is there. Use show and tx with --data bob, too
 
         Look at your data:
-          hhs history town              Show who changed it
-          hhs log town                  Show each entry
+          hhs log town                  Show each write
           hhs peers                     Show who is connected to 'hhs serve'
           hhs export town --map Tasks   Print the items as CSV
         """;

@@ -24,7 +24,7 @@ public sealed partial class HelpTests
         Assert.Equal(CommandTable.All.Where(each => each.Value.Group == HelpGroup.Basics).Select(each => each.Key), named);
         foreach (var line in GroupLine().Matches(help).ToList())
         {
-            string[] commands = line.Groups["commands"].Value.Split(", ");
+            string[] commands = line.Groups["commands"].Value.Split(',', StringSplitOptions.TrimEntries);
             string group = await HelpAsync("help", line.Groups["group"].Value);
             Assert.Equal(commands, Described().Matches(group).Select(match => match.Groups["command"].Value));
             Assert.All(Lines(group), each => Assert.True(each.Length <= 100, each));
@@ -59,7 +59,7 @@ public sealed partial class HelpTests
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
-    public async Task The_examples_in_the_help_create_share_and_join_a_space_with_rules_in_the_order_shown()
+    public async Task The_examples_in_the_help_create_share_and_join_a_group_in_the_order_shown()
     {
         using DataFolder ann = new(), bob = new();
         string help = await HelpAsync("--help");
@@ -121,7 +121,7 @@ public sealed partial class HelpTests
     [GeneratedRegex("""^  hhs(?: (?:'(?<word>[^']+)'|(?<word>\S+)))+""", RegexOptions.Multiline)]
     private static partial Regex Example();
 
-    [GeneratedRegex("^  (?<group>[a-z]+)  +(?<commands>[a-z, ]+)$", RegexOptions.Multiline)]
+    [GeneratedRegex("^  (?<group>[a-z]+)  +(?<commands>[a-z]+(?:,\\s+[a-z]+)*)$", RegexOptions.Multiline)]
     private static partial Regex GroupLine();
 
     [GeneratedRegex("^  (?<command>[a-z]+)  +[A-Z]", RegexOptions.Multiline)]
