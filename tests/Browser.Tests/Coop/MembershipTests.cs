@@ -29,6 +29,24 @@ public sealed class MembershipTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_member_who_has_lost_her_right_to_write_can_dismiss_the_post_that_was_not_saved()
+    {
+        await using var app = new CoopApp();
+        var (ann, bob) = await StartClubAsync(app);
+        await app.WorkOfflineAsync(bob, async () =>
+        {
+            await bob.SubmitAsync("Post", new { text = "Too late" });
+            await bob.SeesAsync("Offline 1 not sent");
+        }, ann);
+        await ann.RunAsync<object>("await space.setRight((await space.members()).find(member => member.right === 'write').person, 'read');");
+
+        await bob.Page.GoToAsync(app.Address);
+        await bob.SeesAsync("You can only read in this group");
+        await bob.ClickAsync("Dismiss");
+        await bob.NoLongerSeesAsync("Too late");
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task An_owner_moves_the_group_to_a_new_server_hands_it_over_and_leaves()
     {
         await using var lost = new CoopApp();

@@ -41,13 +41,14 @@ async function card(group, app, work) {
   const { title = summary.title, reason = await reasonOf(group, work, first), canRetry = !isOvertaken } = description ?? {};
   const isAllowed = canRetry && await group.allows(operations).catch(() => false);   // new rules may lack its map
   const sent = isOvertaken && await exists(group, first) && loadSentDraft(group.space.id, work.entry);
+  const canDismiss = group.canWrite || !group.isOldFormat;   // in a space of the old format, a dismissal is a write
   return h('article.notice', { 'data-key': work.entry },
     h('div.row', { role: 'status' }, h('b.grow', {}, title), h('span.badge.void', {}, UnknownOutcome.test(work.reason) ? 'unconfirmed' : 'not saved')),
     h('p', {}, reason),
     summary.texts.filter(text => !title.includes(text)).map(text => h('p.text.quote', { dir: 'auto' }, text)),
     !work.isFinal && h('p.hint', {}, 'It can still go through, so do not enter it again yet.'),
-    work.isFinal && group.canWrite && h('div.actions', {},
-      sent && button('Edit again', () => reopenDraft(work.entry, sent), 'button'),
+    work.isFinal && canDismiss && h('div.actions', {},
+      sent && group.canWrite && button('Edit again', () => reopenDraft(work.entry, sent), 'button'),
       isAllowed && button('Retry', () => group.space.retry(work.entry), 'button'),
       button('Dismiss', () => group.space.dismiss(work.entry))));
 }
