@@ -25,9 +25,7 @@ internal sealed class ReturnVisitScenario(TextWriter output, string folder, Visi
             await using var timer = new VisitTimer(folder.FullName);
             await timer.StartAsync();
             var scenario = new ReturnVisitScenario(output, folder.FullName, timer, MakePosts(posts), rounds);
-            await scenario.MeasureOursAsync();
-            if (!isAlone) await scenario.MeasureReleasedAsync();
-            if (!isAlone) await scenario.MeasureJazzAsync();
+            await scenario.MeasureAsync(isAlone);
             scenario.Print();
             return 0;
         }
@@ -51,34 +49,44 @@ internal sealed class ReturnVisitScenario(TextWriter output, string folder, Visi
         return new(Enumerable.Range(0, count).Select(number => KeyValuePair.Create($"{number}", (JsonNode?)Post(number))));
     }
 
-    private async Task MeasureOursAsync()
+    // The sides take turns, because a machine's speed can drift by more than their difference.
+    private async Task MeasureAsync(bool isAlone)
     {
-        await using var site = new TemplateSite("ours", folder, timer);
-        await site.StartAsync(posts.ToJsonString());
-        await JoinAsync(site);
-        string plain = await WritePlainPageAsync();
-        await timer.VisitAsync("plain", plain, "content");
+        if (!isAlone && await Library.InstallAsync(output) is { } why) throw new InvalidOperationException($"Jazz could not be installed: {why}");
+        await using var online = await JoinOursAsync(new("ours", folder, timer));
+        await using var offline = await JoinOursAsync(new("ours-stopped", folder, timer));
+        await offline.DisposeAsync();
+        await using var released = isAlone ? null : await JoinReleasedAsync(new("released", folder, timer));
+        using var jazz = isAlone ? null : new Library("jazz");
+        string? jazzPage = jazz is null ? null : await JoinJazzAsync(jazz);
+        string plainPage = await WritePlainPageAsync();
+        await timer.VisitAsync("plain", plainPage, "content");
+
         for (int round = 0; round < rounds; round++)
         {
-            _plain.Add((await timer.VisitAsync("plain", plain, "content"))["content"].Milliseconds);
-            await ReturnAsync(site, _online);
+            _plain.Add((await timer.VisitAsync("plain", plainPage, "content"))["content"].Milliseconds);
+            await ReturnAsync(online, _online);
+            if (released is not null) await ReturnAsync(released, _released);
+            await ReturnAsync(offline, _offline, isOnline: false);
+            if (jazzPage is not null) _jazz.Add((await timer.VisitAsync("Jazz", jazzPage, "done"))["content"].Milliseconds);
         }
-        await site.DisposeAsync();
-        for (int round = 0; round < rounds; round++) await ReturnAsync(site, _offline, isOnline: false);
     }
 
-    private async Task MeasureReleasedAsync()
+    private async Task<TemplateSite> JoinOursAsync(TemplateSite site)
     {
-        await using var site = new TemplateSite("released", folder, timer);
+        await site.StartAsync(posts.ToJsonString());
+        return await JoinAsync(site);
+    }
+
+    private async Task<TemplateSite> JoinReleasedAsync(TemplateSite site)
+    {
         await site.StartReleasedAsync(posts.ToJsonString());
-        await JoinAsync(site);
-        for (int round = 0; round < rounds; round++) await ReturnAsync(site, _released);
+        return await JoinAsync(site);
     }
 
-    private async Task MeasureJazzAsync()
+    /// <summary>Returns the address of the page.</summary>
+    private async Task<string> JoinJazzAsync(Library jazz)
     {
-        if (await Library.InstallAsync(output) is { } why) throw new InvalidOperationException($"Jazz could not be installed: {why}");
-        using var jazz = new Library("jazz");
         var invitation = await jazz.AskAsync("found", ("posts", posts), ("page", $$"""
             <!DOCTYPE html><link rel="icon" href="data:,"><script type="module">{{timer.Script("visit-probe.mjs")}}
             import { visitMap } from './group-page.mjs'
@@ -91,14 +99,15 @@ internal sealed class ReturnVisitScenario(TextWriter output, string folder, Visi
         string address = $"http://127.0.0.1:{invitation["port"]}/";
         await timer.VisitAsync("Jazz", $"{address}#{Uri.EscapeDataString(invitation.ToJsonString())}", "done");
         await timer.VisitAsync("Jazz", address, "done");
-        for (int round = 0; round < rounds; round++) _jazz.Add((await timer.VisitAsync("Jazz", address, "done"))["content"].Milliseconds);
+        return address;
     }
 
-    private async Task JoinAsync(TemplateSite site)
+    private async Task<TemplateSite> JoinAsync(TemplateSite site)
     {
         var founded = await timer.VisitAsync($"{site.Name}, founder", $"{site.Address}found.html", "invitation");
         await timer.VisitAsync(site.Name, $"{site.Address}#join={founded["invitation"].Text}", "write", LateWork);
         await timer.VisitAsync(site.Name, site.Address, "write");
+        return site;
     }
 
     private async Task ReturnAsync(TemplateSite site, Side side, bool isOnline = true)
