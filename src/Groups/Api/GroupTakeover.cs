@@ -35,12 +35,12 @@ internal static class GroupTakeover
     public static Task EndDoubtsAsync(ObjectHandle group, IEnumerable<string> seen, CancellationToken cancel) =>
         group.ApplyAsync(new GroupMessages.EndDoubts([.. seen]), cancel);
 
-    /// <summary>Replaces contested items, or those that a takeover lacks, by a manager's newest. Otherwise it changes nothing.</summary>
+    /// <summary>Replaces contested items by a manager's newest. With <paramref name="lose"/>, it also gives up writes that a takeover lacks.</summary>
     /// <exception cref="HhsException">No manager has published other items, or no peer has sent them within a minute.</exception>
-    public static async Task LoadNewestBaseAsync(ObjectHandle group, CancellationToken cancel)
+    public static async Task LoadNewestBaseAsync(ObjectHandle group, bool lose, CancellationToken cancel)
     {
         await CatchUpAsync(group, cancel).ConfigureAwait(false);
-        await new GroupWait(group, new GroupMessages.LoadNewestBase()).RunAsync(ticket: null, cancel).ConfigureAwait(false);
+        await new GroupWait(group, new GroupMessages.LoadNewestBase(lose)).RunAsync(ticket: null, cancel).ConfigureAwait(false);
     }
 
     private static Task CatchUpAsync(ObjectHandle group, CancellationToken cancel) =>

@@ -145,9 +145,11 @@ public interface IGroup<T> where T : class
     Task EndDoubtsAsync(GroupTrouble seen, CancellationToken cancel = default);
 
     /// <summary>Replaces this device's items by those that a manager has published last. Use it after <see cref="GroupTroubleKind.Contested"/>.</summary>
-    /// <remarks>After <see cref="GroupTroubleKind.Ahead"/>, it gives up the writes that the takeover lacks. Otherwise it changes nothing.</remarks>
-    /// <exception cref="HhsException">No manager has published other items yet.</exception>
-    Task ReloadAsync(CancellationToken cancel = default);
+    /// <remarks>Without that trouble or <see cref="GroupTroubleKind.Ahead"/>, it changes nothing.</remarks>
+    /// <param name="lose">True to give up the final writes that <see cref="GroupTroubleKind.Ahead"/> reports.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">No manager has published other items yet, or the device is ahead and <paramref name="lose"/> is false.</exception>
+    Task ReloadAsync(bool lose = false, CancellationToken cancel = default);
 
     // The state of the sync.
 

@@ -98,7 +98,7 @@ internal sealed class TypedGroup<T> : IGroup<T> where T : class
     public Task EndDoubtsAsync(GroupTrouble seen, CancellationToken cancel = default) =>
         GroupTakeover.EndDoubtsAsync(_group.Object, ArgumentChecks.NotNull(seen).Doubts, cancel);
 
-    public Task ReloadAsync(CancellationToken cancel = default) => GroupTakeover.LoadNewestBaseAsync(_group.Object, cancel);
+    public Task ReloadAsync(bool lose = false, CancellationToken cancel = default) => GroupTakeover.LoadNewestBaseAsync(_group.Object, lose, cancel);
 
     public Task<GroupStatus> StatusAsync(CancellationToken cancel = default) => _group.StatusAsync(cancel);
 

@@ -72,7 +72,7 @@ internal static class GroupDescription
         if (condition.IsAhead)
         {
             yield return new(GroupTroubleKind.Ahead, "An owner has gone on from a device that lacks final writes, which only an owner can bring back. "
-                + "Take the group over on this device to keep them, or reload to give them up.");
+                + "Take the group over on this device to keep them, or reload with 'lose' to give them up.");
         }
         if (condition.AwaitsPin)
             yield return new(GroupTroubleKind.Behind, "No peer has sent the group as your other devices know it. If that lasts, ask for a new invitation.");

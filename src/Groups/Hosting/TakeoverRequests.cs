@@ -18,7 +18,7 @@ internal sealed class TakeoverRequests(GroupContext context) : IGroupRequests
                 new ObjectProtocol.Answered(outcome()),
             ObjectProtocol.Apply { Command: GroupMessages.TakeOver command } => IfWritable(() => TakeOver(command)),
             ObjectProtocol.Apply { Command: GroupMessages.EndDoubts(var seen) } => IfWritable(() => Respond(Replica.Actions.EndDoubts(seen).Error, Done)),
-            ObjectProtocol.Apply { Command: GroupMessages.LoadNewestBase } => IfWritable(LoadNewestBase),
+            ObjectProtocol.Apply { Command: GroupMessages.LoadNewestBase(var lose) } => IfWritable(() => LoadNewestBase(lose)),
             _ => null,
         };
         if (response is not null) context.Answer(caller, response);
@@ -67,8 +67,9 @@ internal sealed class TakeoverRequests(GroupContext context) : IGroupRequests
     }
 
     // Loading gives up a state that this device may have verified itself.
-    private object LoadNewestBase() => Replica.Condition switch
+    private object LoadNewestBase(bool lose) => Replica.Condition switch
     {
+        { IsAhead: true } when !lose => Respond(WouldLoseWrites, Done),
         { IsAhead: true } => Respond(Replica.Actions.FollowDeclinedTakeover().Error, OutcomeOfLoading),
         { ContestedAuthor: not null } => Respond(Replica.Actions.LoadNewestBase().Error, OutcomeOfLoading),
         _ => Respond(null, Done),
@@ -95,6 +96,9 @@ internal sealed class TakeoverRequests(GroupContext context) : IGroupRequests
     private static readonly Reject NoPhrase = Ruling.No("a takeover needs an owner's recovery phrase, and this device stores none: pass it");
 
     private static readonly Reject NoOwner = Ruling.No("a takeover needs an owner's recovery phrase, and this one is not an owner's");
+
+    private static readonly Reject WouldLoseWrites =
+        Ruling.No("this device has final writes that a takeover lacks: take the group over here to keep them, or reload with 'lose' to give them up");
 
     private const int TicketsMax = 16;
 }

@@ -22,7 +22,7 @@ internal static class GroupCalls
         Idempotent("group.forget", ForgetAsync),
         Once("group.takeOver", TakeOverAsync),
         Once("group.endDoubts", call => ChangeAsync(call, (group, cancel) => GroupTakeover.EndDoubtsAsync(group, call.Texts("doubts"), cancel))),
-        Once("group.reload", call => ChangeAsync(call, GroupTakeover.LoadNewestBaseAsync)),
+        Once("group.reload", call => ChangeAsync(call, (group, cancel) => GroupTakeover.LoadNewestBaseAsync(group, call.Flag("lose"), cancel))),
         Idempotent("group.upgrade", UpgradeAsync),
         Once("group.copy", CopyAsync),
         Idempotent("group.push", SetPushAsync),

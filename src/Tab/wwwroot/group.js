@@ -113,7 +113,8 @@ export class Group {
   /** @param {{ doubts: string[] }} seen */
   async endDoubts(seen) { await this.#space.ask('group.endDoubts', { doubts: seen?.doubts }); }
 
-  async reload() { await this.#space.ask('group.reload'); }
+  /** @param {{ lose?: boolean }} [options] */
+  async reload(options) { await this.#space.ask('group.reload', knownOptions(options, ['lose'])); }
 
   /** @param {{ title?: string, text?: string, url?: string }} [options] */
   async notify(options) {

@@ -43,8 +43,10 @@ internal static class GroupRepairCommands
     public static Command Reload()
     {
         var (target, peer) = (GroupOptions.Target(), KnownPeers.Option());
-        var command = new Command("reload", "Replace contested items, or those that a takeover lacks, by a manager's newest") { target, peer };
-        command.SetAction((parsed, cancel) => RunAsync(new(parsed), parsed.GetValue(target)!, parsed.GetValue(peer)!, ReloadAsync, cancel));
+        var lose = new Option<bool>("--lose") { Description = "Give up this device's final writes that a takeover lacks" };
+        var command = new Command("reload", "Replace contested items, or those that a takeover lacks, by a manager's newest") { target, lose, peer };
+        command.SetAction((parsed, cancel) => RunAsync(new(parsed), parsed.GetValue(target)!, parsed.GetValue(peer)!,
+            (report, contact, stop) => ReloadAsync(report, contact, parsed.GetValue(lose), stop), cancel));
         return command;
     }
 
@@ -79,9 +81,9 @@ internal static class GroupRepairCommands
         WriteDone(report, "this device doubts nobody");
     }
 
-    private static async Task ReloadAsync(Report report, SealerContact contact, CancellationToken cancel)
+    private static async Task ReloadAsync(Report report, SealerContact contact, bool lose, CancellationToken cancel)
     {
-        await GroupTakeover.LoadNewestBaseAsync(contact.Group, cancel);
+        await GroupTakeover.LoadNewestBaseAsync(contact.Group, lose, cancel);
         WriteDone(report, "the items are up to date");
     }
 

@@ -43,7 +43,8 @@ internal static class GroupMessages
     public sealed record EndDoubts(string[] Seen) : Command;
 
     /// <summary>Replaces this device's items by those of the newest base. The outcome comes when the device has loaded it.</summary>
-    public sealed record LoadNewestBase : Command;
+    /// <param name="Lose">Whether the user gives up the final writes that a takeover lacks.</param>
+    public sealed record LoadNewestBase(bool Lose) : Command;
 
     /// <summary>Runs a command that admits a person, but keeps her revoked devices out.</summary>
     public sealed record Excluding(IObjectCommand Admission, string[] Devices) : Command;

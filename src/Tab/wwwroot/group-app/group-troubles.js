@@ -71,7 +71,7 @@ function removalNotice(group) {
 
 /** @param {Group} group */
 function ahead(group) {
-  const giveUp = () => confirm('Give up these changes for good?') && group.space.reload();
+  const giveUp = () => confirm('Give up these changes for good?') && group.space.reload({ lose: true });
   return notice('The group lacks changes that this device has',
     h('p', {}, 'An owner has gone on from a device that was not up to date. Only an owner can bring the missing changes back.'),
     phraseForm(group, 'Bring them back', words => move(group, words)),

@@ -30,7 +30,11 @@ public sealed class GroupAheadTests : TroubledClubs
         var ofAnn = await OpenAsync(ann.Groups);
         await TroubleAsync(ofAnn, GroupTroubleKind.Ahead);
 
-        await (keeps ? TakeOverAsync(ann, ofAnn, next) : ofAnn.ReloadAsync(Cancel));
+        // A reload that was meant for contested items must not give the writes up.
+        var refusal = await Assert.ThrowsAsync<HhsException>(() => ofAnn.ReloadAsync(cancel: Cancel));
+        Assert.Contains("has final writes that a takeover lacks", refusal.Message, StringComparison.Ordinal);
+
+        await (keeps ? TakeOverAsync(ann, ofAnn, next) : ofAnn.ReloadAsync(lose: true, Cancel));
         Assert.DoesNotContain((await ofAnn.StatusAsync(Cancel)).Troubles, trouble => trouble.Kind == GroupTroubleKind.Ahead);
         foreach (var club in new[] { ofAnn, ofBob }) await ShowsFinalAsync(club, keeps ? ["first", "dropped", "later"] : ["first", "later"]);
     }

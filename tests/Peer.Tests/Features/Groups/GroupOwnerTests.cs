@@ -161,7 +161,7 @@ public sealed class GroupOwnerTests : TroubledClubs
         Assert.Contains("the items that Mia (", warning.Text, StringComparison.Ordinal);
         Assert.Equal(liar, warning.People[0]);
         await Eventually.Holds(() => OnReplicaAsync(cat, ofCat, replica => replica.Roster.Bases.Count == 3), "Ann has answered");
-        await GroupTakeover.LoadNewestBaseAsync(group, Cancel);
+        await GroupTakeover.LoadNewestBaseAsync(group, lose: false, Cancel);
         Assert.Equal(["first", "of Cat"], await TextsAsync(ofCat));
         Assert.Equal(await TextsAsync(ofAnn), await TextsAsync(ofCat));
     }
