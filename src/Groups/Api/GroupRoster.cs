@@ -14,14 +14,14 @@ internal sealed record GroupRoster(GroupRoster.Person[] People, GroupRoster.Invi
             [.. admissions.DistinctBy(admission => admission.Person).Select(first => new Person($"{first.Person}", first.Time, OpenLinksOf(first.Person)))],
             [.. links.Where(link => IsOpen(link) || link == links[^1]).Select(Describe)]);
 
-        bool IsOpen(Reader link) => StateOf(link, now) == Open;
+        bool IsOpen(Reader link) => StateOf(roster, link, now) == Open;
 
         string[] OpenLinksOf(KeyId person) => [.. roster.FindMember(person)!.KnownLinks.Where(IsOpen).Select(link => $"{link.Key}")];
 
         Invitation Describe(Reader link)
         {
             var (_, uses, ends) = link.Terms!;
-            return new($"{link.Key}", $"{link.Person}", uses - link.UsesLeft, ends == LinkTerms.Never ? 0 : ends, StateOf(link, now));
+            return new($"{link.Key}", $"{link.Person}", uses - link.UsesLeft, ends == LinkTerms.Never ? 0 : ends, StateOf(roster, link, now));
         }
     }
 
@@ -39,12 +39,16 @@ internal sealed record GroupRoster(GroupRoster.Person[] People, GroupRoster.Invi
     /// <param name="State">One of <c>open</c>, <c>usedUp</c>, <c>closed</c> and <c>expired</c>.</param>
     public sealed record Invitation(string Link, string OpenedBy, int Used, long ExpiresAt, string State);
 
-    private static string StateOf(Reader link, long now) => link switch
+    // A manager's device closes an expired link by itself, and the managers must still learn that it has expired.
+    private static string StateOf(Roster roster, Reader link, long now)
     {
-        { UsesLeft: 0 } => "usedUp",
-        { IsIn: false } => "closed",
-        _ => now < link.Terms!.Ends ? Open : "expired",
-    };
+        if (link.UsesLeft == 0) return "usedUp";
+        long ends = link.Terms!.Ends;
+        if (now < ends) return link.IsIn ? Open : "closed";
+        bool wasClosedEarly = !link.IsIn && roster.Line[link.Out].Time < ends - SealerClockErrorSeconds;
+        return wasClosedEarly ? "closed" : "expired";
+    }
 
     private const string Open = "open";
+    private const long SealerClockErrorSeconds = 24 * 3600;
 }

@@ -307,6 +307,23 @@ public sealed class LineTests
         Assert.Empty(Relay.Roster.OpenLinks);
     }
 
+    [Theory]
+    [InlineData(0, 30, "expired")]
+    [InlineData(-3_600, 30, "expired")]
+    [InlineData(0, 3 * 86_400, "closed")]
+    public void A_closed_link_is_reported_as_expired_unless_it_was_closed_long_before_its_end(int sealerClockError, int lifetime, string state)
+    {
+        Relay.ClockError = TimeSpan.FromSeconds(sealerClockError);
+        long ends = Ann.Environment.Seconds() + lifetime;
+        _network.Invite(Ann, ends: ends);
+        _network.Wait(TimeSpan.FromMinutes(1));
+        if (Ann.Roster.OpenLinks.FirstOrDefault(link => link.Terms!.Ends == ends) is { } open) Ann.Do(actions => actions.CloseLink(open.Key));
+        _network.Sync(Relay, Ann);
+
+        Assert.Empty(Ann.Roster.OpenLinks);
+        Assert.Equal(state, GroupRoster.Of(Ann.Roster, ends + 60).Invitations[^1].State);
+    }
+
     [Fact]
     public void A_guest_whom_the_sealers_wrong_clock_has_kept_out_joins_after_its_correction()
     {
