@@ -126,8 +126,8 @@ internal sealed class GroupReplica : IOutbox
             Parts.Logs.CheckRequests();
             Parts.Wishes.Advance();
             Parts.Joining.Advance();
-            Parts.Forget.Check();
             if (Own.IsSealer && !Sync.AwaitsOwnSeals) Parts.Sealer.Run();
+            Parts.Forget.Check();
             if (Read()) Write();
         }
         Parts.Dropper.Advance();

@@ -34,6 +34,17 @@ public sealed class ForgetRequestTests
         Assert.False(Ann.Replica.Parts.Forget.IsUndone);
     }
 
+    [Fact]
+    public void A_call_on_the_sealing_device_writes_one_base()
+    {
+        var owner = TestNetwork.Started(sealer: "ann1").Ann;
+        owner.Take("a");
+
+        TestNetwork.RequireDone(owner.Do(actions => actions.Forget()));
+
+        Assert.Single(owner.Roster.Present.Bases);
+    }
+
     [Theory]
     [InlineData(false, false), InlineData(false, true), InlineData(true, false), InlineData(true, true)]
     public void A_reason_from_an_upgraded_space_loses_its_quotes_with_that_space(bool hasWrites, bool isAdoptedFirst)
