@@ -36,6 +36,7 @@ internal sealed class GroupReplica : IOutbox
         Parts.Reader.BaseLoaded += loaded => Parts.SeenAttachments.OnBegun(loaded.State);
         Parts.Undone.WatchTakeovers();
         logs.Switched += (_, seals) => Parts.Dropper.OnSwitched(seals[0]);
+        logs.Switched += (_, _) => Parts.Loader.MustSkip = false;   // The new line may lack that base, and have the missing chapters.
         logs.Switched += (old, seals) => Actions.RepeatDemotions(old, seals[0].Number);
     }
 

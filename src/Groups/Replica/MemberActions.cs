@@ -84,7 +84,7 @@ internal sealed class MemberActions(GroupParts parts, GroupEnvironment environme
     /// <summary>Gives up this device's state for the newest base. <see cref="BaseLoader.MustSkip"/> is true until that is loaded.</summary>
     public Wish LoadNewestBase()
     {
-        if (Roster.Bases is not [.., var newest] || newest.Id == parts.Loader.Origin?.Seal)
+        if (Roster.Bases is not [.., var newest] || newest.Id == parts.Loader.Origin?.Seal || newest.Number < parts.Loader.FirstChapter?.Start)
             return Wish.Done(Ruling.No("no manager has published other items yet: try again when one has been online"));
         parts.Loader.MustSkip = true;
         return Wish.Done();

@@ -36,7 +36,7 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
     {
         var next = holdings.Next;
         if (!holdings.CanSkip || !peers.Any(HasDroppedNext)) _awaited = default;
-        else if (!peers.Any(peer => access.IsTrusted(peer) && HasMoreOf(peer, next)) || HasStalled(next)) holdings.SkipToNewestBase();
+        else if (!peers.Any(peer => access.IsTrusted(peer) && HasMoreOf(peer, next)) || HasStalled(next)) holdings.Skip();
     }
 
     /// <summary>Returns true if a peer has something that this node lacks, and has not failed to deliver it.</summary>

@@ -44,19 +44,22 @@ internal sealed class Holdings(GroupLogs logs, OwnKeys own, BaseLoader loader)
         if (chapter.Index > RelayFirst.Index) _relayFirst = chapter;
     }
 
-    /// <summary>True if there is a base after the first chapter that this node lacks.</summary>
-    public bool CanSkip => Next.Index < NewestBaseChapter.Index;
+    /// <summary>True if this node can begin after the first chapter that it lacks.</summary>
+    public bool CanSkip => Next.Index < LaterStart.Index;
 
-    /// <summary>Gives up the chapters before the newest base, because the peers have dropped them.</summary>
-    public void SkipToNewestBase()
+    /// <summary>Gives up the chapters before a later start, because the peers have dropped them.</summary>
+    public void Skip()
     {
-        if (own.Device is null) _relayFirst = NewestBaseChapter;
+        if (own.Device is null) _relayFirst = LaterStart;
         else loader.MustSkip = true;
     }
 
     private Roster Roster => logs.Roster;
 
     private Chapter NewestBaseChapter => Roster.ChapterAt(Roster.Bases is [.., var newest] ? newest.Number : 0);
+
+    // A takeover can undo the base behind which all have dropped. The relay must then seal a key before a manager can write the next base.
+    private Chapter LaterStart => IsDevice || Next.Index < NewestBaseChapter.Index ? NewestBaseChapter : Roster.ChapterAt(Roster.Reigns[^1].Number);
 
     private Chapter RelayFirst
     {

@@ -5,11 +5,12 @@ namespace Hhs.Groups;
 /// <summary>Writes an owner's takeovers: a repair by itself after a fork, and one by phrase on her call.</summary>
 /// <remarks>
 /// Each names the newest seals up to which this device has read everything, so the group can go on from what it has.
-/// A sealer that has forked was restored, and cannot repeat its writes on the branch that it has lost. So it goes on from there, and repeats the newer ones.
+/// <see cref="PeerBranches"/> has the cases in which a repair goes on from a peer's branch instead.
 /// </remarks>
 internal sealed class TakeoverWriter(
     GroupLogs logs, OwnKeys own, GroupReader reader, LineChooser lines, DroppedWrites dropped, Absence absence, GroupEnvironment environment)
 {
+    private readonly PeerBranches _peerBranches = new(logs, reader, environment);
     private (int Forks, ChapterPlace? Place, ContentHash At) _triedAt;
     private (int Forks, TimeSpan Until) _wait = (-1, default);
 
@@ -24,8 +25,10 @@ internal sealed class TakeoverWriter(
     /// <param name="branches">The ends of the trusted peers' branches.</param>
     public void Repair(Func<bool> awaitsRoster, IEnumerable<Branch> branches)
     {
-        if (logs.Forks.Open.Count == 0 || own.Right < Right.Own || !(reader.Chapter?.Start >= logs.Roster.Reigns[^1].Number)) return;
-        if (WithholdsRepair || NeedsBase || dropped.DeclinedTerm is not null) return;
+        if (logs.Forks.Open.Count == 0 || own.Right < Right.Own || WithholdsRepair || dropped.DeclinedTerm is not null) return;
+        bool lacksBase = NeedsBase || reader.Final is null;
+        bool isReady = lacksBase ? _peerBranches.IsKeyOfBaseElsewhere : reader.Chapter?.Start >= logs.Roster.Reigns[^1].Number;
+        if (!isReady) return;
 
         // The peer's line may have a base with "now". The wait ends, so that a silent peer cannot stop the repair.
         if (_wait.Forks != logs.Forks.Version) _wait = (logs.Forks.Version, environment.Elapsed() + RosterTimeout);
@@ -33,15 +36,8 @@ internal sealed class TakeoverWriter(
 
         // The other branch would not follow a device that has become an owner's only on this one.
         if (logs.Forks.Open.Any(fork => !fork.IsInChapter && logs.Roster.PowerAt(own.Reader!.Key, fork.Agreed) < Right.Own)) return;
-        if (_triedAt == (logs.Forks.Version, reader.Final!.Place, reader.At)) return;
-        _triedAt = (logs.Forks.Version, reader.Final.Place, reader.At);
-        var lost = own.IsSealer ? branches.Where(IsLost).MaxBy(branch => (branch.Line.Roster.Head.Number, branch.Last.Count)) : null;
-        var (device, sealer, term) = (own.Device!.Signing, logs.Roster.Sealer, logs.Roster.Term.Number);
-        if (lost is not null && logs.Forks.Open.ToList().Exists(fork => WriteAfter(lost, device, sealer, term, fork) is null)) return;
-        foreach (var fork in logs.Forks.Open.ToList())
-        {
-            if (Write(device, sealer, term, fork) is null) return;
-        }
+        if (lacksBase) TryRepairAfter(_peerBranches.FindWithKeyOfBase(branches));
+        else RepairWithState(branches);
     }
 
     /// <summary>Makes a node the sealer, with an owner's phrase. Returns the reason for a refusal, or null.</summary>
@@ -59,14 +55,19 @@ internal sealed class TakeoverWriter(
         return Write(phrase, sealer, Math.Max(claimed, dropped.DeclinedTerm + 1 ?? 0), null);
     }
 
-    // The own branch stays if only it has writes that their authors may have dropped.
-    private bool IsLost(Branch branch)
+    private void RepairWithState(IEnumerable<Branch> branches)
     {
-        var line = branch.Line.Roster;
-        if (line.Reigns[^1].Id != logs.Roster.Reigns[^1].Id || !line.Has(Retention.FirstKeptIn(logs.Roster, environment.Seconds()).Id)) return false;
-        if (branch.Line.Path.Count > 0 || line.Present.Index > reader.Chapter!.Index) return true;
-        return !logs.Chapters.CopiesOf(line.Present.Id).Any(copy => copy.Reaches(branch.Last));
+        if (_triedAt == (logs.Forks.Version, reader.Final!.Place, reader.At)) return;
+        _triedAt = (logs.Forks.Version, reader.Final.Place, reader.At);
+        if (own.IsSealer && TryRepairAfter(_peerBranches.FindLost(branches))) return;
+        foreach (var fork in logs.Forks.Open.ToList())
+        {
+            if (Write(own.Device!.Signing, logs.Roster.Sealer, logs.Roster.Term.Number, fork) is null) return;
+        }
     }
+
+    private bool TryRepairAfter(Branch? branch) => branch is not null
+        && logs.Forks.Open.ToList().Exists(fork => WriteAfter(branch, own.Device!.Signing, logs.Roster.Sealer, logs.Roster.Term.Number, fork) is null);
 
     private string? FindRisk()
     {
