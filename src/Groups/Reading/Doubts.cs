@@ -54,8 +54,18 @@ internal sealed class Doubts
         Decision[] removals = [.. other.Line.Skip(from).Where(decision => decision is { IsRemoval: true, EndsChapter: true })];
         if (!IsWatching || removals.Length == 0) return;
         NoteRemovalInFork();
-        var lost = removals.ExceptBy(_logs.Roster.Line.Select(decision => decision.Request), removal => removal.Request).Where(IsAuthorizedTake);
-        Doubt([.. lost.SelectMany(removal => ExcludedBy(removal, other)).Where(suspect => !IsPresent(suspect, other))], from);
+        DoubtSubjectsOf(removals.Where(IsAuthorizedTake), other, from);
+    }
+
+    /// <summary>Ends the doubts that a former owner's line may have caused, once a new device has reached the line that it waits for.</summary>
+    /// <param name="left">The line that the device has left. Its strikes and authorized takes still count.</param>
+    /// <param name="own">The seals that only that line has.</param>
+    public void OnPinReached(Roster left, Decision[] own)
+    {
+        End(Ids);
+        if (!IsWatching || own.Length == 0) return;
+        _struck.UnionWith(StrikesIn(own).Where(strike => !_logs.Roster.IsStruck(strike.Person, strike.Device)));
+        DoubtSubjectsOf(own.Where(decision => decision.Kind == EntryKind.Strike || IsAuthorizedTake(decision)), left, own[0].Number);
     }
 
     /// <summary>Ends the doubts with these ids, on the user's word. A doubt that has arisen since she looked stays.</summary>
@@ -81,6 +91,12 @@ internal sealed class Doubts
     private bool IsAuthorizedTake(Decision removal) =>
         removal.Kind == EntryKind.Take
         && removal.Rights.All(change => Authority.WhyNot(_logs.Roster, removal.Author, _logs.Roster.RightOf(change.Person)) is null);
+
+    private void DoubtSubjectsOf(IEnumerable<Decision> removals, Roster other, int from)
+    {
+        var lost = removals.ExceptBy(_logs.Roster.Line.Select(decision => decision.Request), removal => removal.Request);
+        Doubt([.. lost.SelectMany(removal => ExcludedBy(removal, other)).Where(suspect => !IsPresent(suspect, other))], from);
+    }
 
     // Adds those whom the suspects have brought in from a seal on. Those whose removal is under way need no doubt.
     private void Doubt(HashSet<Suspect> suspects, int from)

@@ -66,11 +66,9 @@ internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Jo
         int winner = isPinned ? path.Count - 1 : path.FindLastIndex(step => Wins(step.Block, side.Roster, chapterSeal));
         if (winner >= 0 && !dropped.Declines(side.Roster))
         {
-            bool hasReadNothing = joining.AwaitsPin;
+            var (hasReadNothing, left, own) = (joining.AwaitsPin, Roster, Roster.Line.Skip(common + 1).ToArray());
             Follow(path, winner, isExtension: common == Roster.Head.Number);
-
-            // The removals of a former owner's line are no reason for doubts.
-            if (isPinned && hasReadNothing) doubts.End(doubts.Ids);
+            if (isPinned && hasReadNothing) doubts.OnPinReached(left, own);
             return;
         }
         if (common < Roster.Head.Number) logs.Forks.Compare(path[0].Block.Seal, logs.RosterLog.BlockAt(common + 1).Seal);

@@ -137,6 +137,37 @@ public sealed class RecoveryTests
         Assert.Empty(laptop.Replica.Condition.Doubted);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_pinned_device_doubts_a_device_whose_removal_on_the_other_line_had_the_right_to_count(bool isStrike)
+    {
+        var (eve, bob, laptop) = (_network.Join("eve1", Right.Own), _network.Join("bob1"), _network.AddDevice("ann2"));
+        var max = _network.Join("max1", Right.Manage);
+        Ann.Do(actions => actions.AddCard(laptop.Cards[0]));
+        Array.ForEach([eve, max], device => _network.Disconnect(device));
+        eve.TakeOver(eve);
+        _network.Sync(eve, max);
+
+        // Neither request counts on Ann's line: the strike's author is out there, and the take names an admission that only Eve's line has.
+        if (isStrike) TestNetwork.RequireDone(eve.Do(actions => actions.Strike(bob.Person!.RevocationOf(bob.Key))));
+        else RemoveAfterReadmission(max, bob, by: eve);
+        Ann.Remove(eve);
+        laptop.Do(actions => actions.Pin(Ann.Roster.Head.Id));
+        _network.Sync(eve, laptop);
+        _network.Disconnect(eve);
+
+        _network.Sync(Relay, laptop);
+        Assert.Equal([bob.Person!.Id], laptop.Replica.Condition.Doubted);
+    }
+
+    private static void RemoveAfterReadmission(TestNode manager, TestNode member, TestNode by)
+    {
+        TestNetwork.RequireDone(by.Remove(member));
+        TestNetwork.RequireDone(by.Do(actions => actions.Give(member.Person!.Id, Right.Write, member.Cards)));
+        TestNetwork.RequireDone(manager.Remove(member));
+    }
+
     private TestNode Ann => _network.Ann;
 
     private TestNode Relay => _network.Relay;
