@@ -37,8 +37,8 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
     /// <summary>Raised when the state is replaced. The argument is true if blocks that were read may be undone.</summary>
     public event Action<FinalState, bool>? Replaced;
 
-    /// <summary>Raised after <see cref="Replaced"/>, if the state is that of a base.</summary>
-    public event Action<FinalState>? BaseLoaded;
+    /// <summary>Raised after <see cref="Replaced"/>, if the state is that of a base. The second argument is the origin that the base replaces.</summary>
+    public event Action<FinalState, Origin?>? BaseLoaded;
 
     /// <summary>The chapter that is being read, or null if the line lacks it.</summary>
     public Chapter? Chapter => Final is null ? null : Roster.FindChapter(Final.Place.ChapterId);
@@ -53,10 +53,11 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
     public void Advance()
     {
         (IsCurrent, PresentSeed) = (false, null);
+        var former = loader.Origin;
         if (loader.FirstChapter is null && loader.TryLoadNewest() is { } loaded)
         {
             Restart(loaded, isRewind: Final is not null);
-            BaseLoaded?.Invoke(loaded);
+            BaseLoaded?.Invoke(loaded, former);
         }
         if (Final is null && loader.FirstChapter is not null && loader.TryLoadOrigin() is { } saved) Restart(saved, isRewind: false);
         if (Final is null) return;

@@ -25,6 +25,10 @@ internal sealed record Origin(ContentHash Chapter, ContentHash File, ContentHash
         return new(chapter, encrypted.File, encrypted.Digest, key, default);
     }
 
+    /// <summary>Returns true if the state rests on a loaded base that a member contests.</summary>
+    public bool IsContestedIn(Roster line) =>
+        line.Find(Seal) is { } loaded && line.Contests.Any(contest => ((DecisionDetail.Contested)contest.Detail!).BaseNumber == loaded.Number);
+
     public void Save(Diary diary) =>
         diary.Put(Note.OriginFile, default, new FieldWriter().Hash(Chapter).Hash(File).Hash(Digest).Bytes(Key).Hash(Seal).ToArray());
 

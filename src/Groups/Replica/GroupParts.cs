@@ -21,7 +21,7 @@ internal sealed class GroupParts
         Wishes = new(logs, Own, environment);
         Joining = new(logs, Own, Wishes);
         Welcomer = new(logs, Own, Secrets, Seeds, Loader);
-        BaseWriter = new(logs, Own, Seeds, Bases);
+        BaseWriter = new(logs, Own, Seeds, Loader, Bases);
         Duties = new(logs, Own, Seeds, Reader, Welcomer, BaseWriter, environment);
         Sealer = new(logs, Own, environment);
         Absence = new(logs, Own, environment);

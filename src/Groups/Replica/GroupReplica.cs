@@ -32,8 +32,7 @@ internal sealed class GroupReplica : IOutbox
         Parts.Reader.FindOpened = Parts.PendingWrites.Take;
         Parts.Reader.Judged += OnJudged;
         Parts.Reader.Replaced += OnReplaced;
-        Parts.Reader.BaseLoaded += Parts.Review.OnBaseLoaded;
-        Parts.Reader.BaseLoaded += loaded => Parts.SeenAttachments.OnBegun(loaded.State);
+        Parts.Reader.BaseLoaded += OnBaseLoaded;
         Parts.Undone.WatchTakeovers();
         logs.Switched += (_, seals) => Parts.Dropper.OnSwitched(seals[0]);
         logs.Switched += (_, _) => Parts.Loader.MustSkip = false;   // The new line may lack that base, and have the missing chapters.
@@ -242,6 +241,14 @@ internal sealed class GroupReplica : IOutbox
         _observer.AddFinal(write.At(Roster, at, isOwn), verdict, after);
         Parts.SeenAttachments.OnJudged(write);
         if (isOwn) Parts.Outbox.OnJudged(write, verdict, Roster.ChapterAt(at));
+    }
+
+    private void OnBaseLoaded(FinalState loaded, Origin? former)
+    {
+        bool wasContested = former?.IsContestedIn(Roster) == true;
+        Parts.Review.OnBaseLoaded(loaded, areVerdictsUncertain: wasContested || Parts.Undone.IsUnchecked);
+        if (wasContested) Parts.Undone.OnContestedStateReplaced(loaded);
+        Parts.SeenAttachments.OnBegun(loaded.State);
     }
 
     private void OnReplaced(FinalState state, bool isRewind)

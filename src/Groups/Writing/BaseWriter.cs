@@ -4,7 +4,7 @@ namespace Hhs.Groups;
 
 /// <summary>Asks for a base when the group needs one, and contests the bases that differ from this device's state.</summary>
 /// <remarks>Source: docs/protocol/groups.md#bases.</remarks>
-internal sealed class BaseWriter(GroupLogs logs, OwnKeys own, ChapterSeeds seeds, BaseChecker bases)
+internal sealed class BaseWriter(GroupLogs logs, OwnKeys own, ChapterSeeds seeds, BaseLoader loader, BaseChecker bases)
 {
     /// <summary>True if a newcomer should not have to trust the newest base, or there is none.</summary>
     public bool IsDue
@@ -13,9 +13,7 @@ internal sealed class BaseWriter(GroupLogs logs, OwnKeys own, ChapterSeeds seeds
         {
             if (own.Right < Right.Manage || IsPending) return false;
             if (Roster.Bases is not [.., var newest]) return true;
-
-            // One answer for each chapter is enough. Two managers who disagree would otherwise take turns for ever.
-            if (bases.IsDisputed(newest) && !Roster.Present.Bases.Exists(each => PersonOf(each.Author) == own.Person && !bases.HasNoKey(each))) return true;
+            if (bases.IsDisputed(newest) && MayAnswer(newest)) return true;
             return Roster.Chapters.Skip(Roster.ChapterAt(newest.Number).Index + 1).Any(chapter => EndsTrust(Roster.Line[chapter.Start]));
         }
     }
@@ -53,6 +51,16 @@ internal sealed class BaseWriter(GroupLogs logs, OwnKeys own, ChapterSeeds seeds
 
     private IEnumerable<T> OwnPending<T>() =>
         logs.Requests.List.Entries.Where(entry => entry.Author == own.Reader!.Key).Select(entry => entry.Body).OfType<T>();
+
+    private bool MayAnswer(Decision disputed)
+    {
+        // If this device was misled, its answer would bring erased items back, and keep all others from loading the owner's state.
+        bool isNow = disputed.Detail is DecisionDetail.Based { IsNow: true };
+        if (isNow && !bases.HasNoKey(disputed) && loader.Origin!.IsContestedIn(Roster)) return false;
+
+        // One answer for each chapter is enough. Two managers who disagree would otherwise take turns for ever.
+        return !Roster.Present.Bases.Exists(each => PersonOf(each.Author) == own.Person && !bases.HasNoKey(each));
+    }
 
     private KeyId PersonOf(KeyId author) => Roster.FindReader(author)?.Person ?? author;
 

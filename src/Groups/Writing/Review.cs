@@ -51,14 +51,17 @@ internal sealed class Review(GroupLogs logs, IWriteObserver observer)
         logs.Diary.Remove(Note.Refused, write);
     }
 
-    /// <summary>Takes back the reasons from an undone line. The present line may have judged the same write otherwise, before its base.</summary>
-    public void OnBaseLoaded(FinalState start)
+    /// <summary>Takes back the reasons that may be wrong. The group may have judged the same write otherwise, before its base.</summary>
+    /// <param name="start">The state of the base.</param>
+    /// <param name="areVerdictsUncertain">True if the state that the device gives up may be false, or from an undone branch.</param>
+    public void OnBaseLoaded(FinalState start, bool areVerdictsUncertain)
     {
         foreach (var (id, note) in logs.Diary.All(Note.ReviewItem))
         {
             var write = OpenedWrite.Read(logs.Group, new(note));
             bool isUndone = logs.Diary.Find(Note.Refused, id) is { } chapter && !logs.Roster.Has(ContentHash.FromDigest(chapter.Span));
-            if (!isUndone || write.Number > start.NumberOf(write.Device)) continue;
+            if (!isUndone && !areVerdictsUncertain) continue;
+            if (write.Number > start.NumberOf(write.Device)) continue;
             Withdraw(id);
             Add(write, Outbox.OutcomeUnknown, logs.Roster.Present, isShown: true);
         }

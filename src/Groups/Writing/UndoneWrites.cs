@@ -49,6 +49,13 @@ internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds see
             logs.Diary.Put(Note.DroppedWrite, device.Hash, new FieldWriter().Long(Math.Clamp(origin.Numbers[device], 0, FieldReader.LongMax)).ToArray());
     }
 
+    /// <summary>Warns of the own writes before a loaded base. A false state may have shown them as live, although the group refused them.</summary>
+    public void OnContestedStateReplaced(FinalState loaded)
+    {
+        if (own.All.Any(key => loaded.NumberOf(key.Signing.KeyId) > 0))
+            environment.Warn("this device has replaced contested items by a newer base. Its earlier writes may not count there, and cannot be repeated");
+    }
+
     private void ReportDropped(FinalState current)
     {
         foreach (var (device, note) in logs.Diary.All(Note.DroppedWrite))

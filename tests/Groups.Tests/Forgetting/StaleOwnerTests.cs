@@ -132,6 +132,32 @@ public sealed class StaleOwnerTests
         Assert.All([ann, bob], device => Assert.Equal(forkedLogs > 0 ? ["a", "b"] : ["b"], device.FinalSeats.Keys));
     }
 
+    [Fact]
+    public void A_refusal_on_an_undone_branch_of_a_kept_chapter_becomes_an_unknown_outcome()
+    {
+        var network = TestNetwork.Started();
+        var (ann, bob, eve) = (network.Ann, network.Join("bob1"), network.Join("eve1"));
+        network.Disconnect(bob);
+        var write = bob.Take("c");
+        network.Disconnect(ann);
+        var backup = network.Relay.Store.Copy();
+        network.Sync(ann, bob);
+        network.Disconnect(bob);
+        eve.Take("c");
+        network.Sync(network.Relay, bob);
+        Assert.IsType<SettledReason.ConditionFails>(bob.Review[write]);
+
+        // The restored relay gets Bob's write from Ann, and seals it first.
+        network.Relay.Restart(backup);
+        network.Sync(network.Relay, ann);
+        TestNetwork.RequireDone(ann.TakeOver(network.Relay));
+        TestNetwork.RequireDone(ann.Do(actions => actions.Forget()));
+        network.Sync(network.Relay, bob);
+
+        Assert.Equal($"{bob.Person!.Id}", bob.FinalSeats["c"]);
+        Assert.Equal(Outbox.OutcomeUnknown, bob.Review[write]);
+    }
+
     // Olga's device is away while Bob takes a seat, and the others drop that write.
     private static (TestNetwork Network, TestNode Ann, TestNode Bob, TestNode Olga) WithStaleOlga(bool forgets)
     {

@@ -1,0 +1,78 @@
+using Hhs.Model.Settling;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Groups.Tests;
+
+/// <summary>Cat has loaded a manager's false base, which lacks Ann's two seats. Ann contests it.</summary>
+public sealed class MisledDeviceTests
+{
+    private readonly TestNetwork _network = TestNetwork.Started();
+    private readonly TestNode _cat;
+
+    public MisledDeviceTests()
+    {
+        var (mia, link) = (_network.Join("mia1", Right.Manage), _network.Invite(Ann));
+        Array.ForEach(["a", "b"], seat => Ann.Take(seat));
+        _network.Settle();
+        Ann.Do(actions => actions.EndChapter());
+        _network.Sync(Relay);
+        _network.Disconnect(Ann);
+        mia.Replica.Parts.BaseWriter.Write(new(GroupItems.Empty(mia.Final!.Rules), []), mia.Replica.PresentKey!);
+        mia.Advance();
+        _network.Settle();
+        _network.Remove(mia);
+        _cat = _network.AddDevice("cat1");
+        _cat.Actions.Join(link, _cat.Cards);
+        _network.Sync(Relay, _cat);
+        _network.Sync(Relay, Ann);
+    }
+
+    [Fact]
+    public void Her_refusal_becomes_an_unknown_outcome_when_she_loads_the_true_base()
+    {
+        // Only in Cat's false state does her first write count, so that it keeps her from taking the seat later.
+        _cat.Take("a");
+        _network.Settle();
+        Ann.Free("a");
+        _network.Settle();
+        var write = _cat.Take("a");
+        _network.Settle();
+        Assert.True(Ann.Verdicts[write].IsLive);
+        Assert.IsType<SettledReason.ConditionFails>(_cat.Review[write]);
+
+        TestNetwork.RequireDone(Ann.Do(actions => actions.Forget()));
+        TestNetwork.RequireDone(_cat.Do(actions => actions.LoadNewestBase()));
+
+        Assert.Equal(Outbox.OutcomeUnknown, _cat.Review[write]);
+    }
+
+    [Fact]
+    public void She_is_warned_if_the_true_base_may_lack_a_write_that_she_has_seen_as_final()
+    {
+        var write = _cat.Take("a");
+        _network.Settle();
+        Assert.True(_cat.Verdicts[write].IsLive);
+
+        TestNetwork.RequireDone(Ann.Do(actions => actions.Forget()));
+        TestNetwork.RequireDone(_cat.Do(actions => actions.LoadNewestBase()));
+
+        Assert.Equal($"{Ann.Person!.Id}", _cat.FinalSeats["a"]);
+        Assert.Contains("may not count", Assert.Single(_cat.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void As_a_manager_she_does_not_replace_the_base_with_which_an_owner_lets_the_group_forget()
+    {
+        TestNetwork.RequireDone(Ann.Do(actions => actions.Give(_cat.Person!.Id, Right.Manage, [])));
+        TestNetwork.RequireDone(Ann.Do(actions => actions.Forget()));
+        _network.Sync(Relay);
+
+        TestNetwork.RequireDone(_cat.Do(actions => actions.LoadNewestBase()));
+
+        Assert.Equal(["a", "b"], _cat.FinalSeats.Keys);
+    }
+
+    private TestNode Ann => _network.Ann;
+
+    private TestNode Relay => _network.Relay;
+}
