@@ -31,8 +31,11 @@ internal sealed class Ending(World world, HostileMoves hostile)
         SyncAll();
 
         // A removal is the end: the removed parties go on, and keep their connections.
+        var reign = Head.Reign;
         for (int moves = 0; moves < 8; moves++) hostile.Move(closes: false);
-        new Outcome(world, SyncAll).Check();
+        SyncAll();
+        if (Head.Reign != reign && IsHonestTakeover(Head.Reign)) Run();
+        else new Outcome(world, SyncAll).Check();
     }
 
     private TestNetwork Network => world.Network;
@@ -40,6 +43,9 @@ internal sealed class Ending(World world, HostileMoves hostile)
     private TestNode Keeper => world.Keeper;
 
     private Line Head => world[Keeper].Head;
+
+    // A restore can erase an owner's own takeover, which only its sealer has. That sealer can show it later, which is a stated limit.
+    private bool IsHonestTakeover(Line takeover) => takeover.Seal is Takeover { IsRepair: false } && !world.Coalition.Keys.Contains(takeover.Request.Author);
 
     private bool TryRemoveHostileParties()
     {
@@ -77,15 +83,23 @@ internal sealed class Ending(World world, HostileMoves hostile)
 
     // One fork of an honest sealer must heal without the phrase. So must everything else, unless somebody has taken over.
     // An owner who was away for thirty days leaves the repair to her user.
+    // So does a keeper who needs a liar's base that does not load, if no honest manager has a state from which to write another.
     private void TakeOverIfEntitled(int attempt, string why)
     {
         world.Trace.Add($"  {why}");
         var takeovers = world.Archive.Lines.Where(line => line.Seal is Takeover).ToList();
         bool wasAway = Keeper.Replica.Parts.Takeovers.WithholdsRepair && Network.Elapsed > TimeSpan.FromDays(30);
-        Law.Require(takeovers.Count > 0 || wasAway, "progress", $"without any takeover, {why}");
+        Law.Require(takeovers.Count > 0 || wasAway || DependsOnLiarsBase(), "progress", $"without any takeover, {why}");
         if (attempt % 2 == 0) return;
         world.Count($"endings that need the phrase because {(why.Contains("is on", StringComparison.Ordinal) ? "a node is on another line" : why)}");
         world.MoveToNewRelay(Keeper);
+    }
+
+    private bool DependsOnLiarsBase()
+    {
+        bool needsBase = Keeper.Replica.Parts.Loader.FirstChapter is null;
+        bool canAnyWriteBase = world.Devices.Exists(device => device.Replica.Own.Right >= Right.Manage && device.Replica.Condition.IsCurrent);
+        return needsBase && !canAnyWriteBase && world.Archive.Untrusted.Contains(Head.Bases.Last().Request.Id);
     }
 
     private void AskForRemovals()

@@ -1,3 +1,5 @@
+using Hhs.Model.Types.Sealed;
+
 namespace Hhs.Groups.Tests;
 
 /// <summary>The last act of a history: the members free seats, and the group forgets them, on the keeper's call or with time.</summary>
@@ -12,7 +14,9 @@ internal sealed class LastForgetting(World world, Action sync)
         foreach (var device in writers) world.Write(device, device.Name, frees: true);
         world.Network.Settle();
 
-        bool isAtOnce = world.Dice.Chance(75);
+        // A misled manager's own bases keep her false items, so only an owner's call erases those.
+        bool hasMisledManager = members.Exists(device => world[device].IsMisled && device.Replica.Own.Right >= Right.Manage);
+        bool isAtOnce = world.Dice.Chance(75) || hasMisledManager;
         world.Trace.Add($"the group forgets {(isAtOnce ? "at once" : "with time")}, without {string.Join(' ', away.Select(device => device.Name))}");
         if (isAtOnce) Forget();
         else world.PassDays(DaysMax);

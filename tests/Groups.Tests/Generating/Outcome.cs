@@ -50,11 +50,18 @@ internal sealed class Outcome(World world, Action sync)
         Law.Require(!world[device].HasFalseSeed || hasMisledManager, "agreement", $"no honest welcome has corrected {device.Name}");
 
         var loaded = device.Roster.Find(parts.Loader.Origin!.Seal);
-        bool isWitnessed = loaded is not null && members.Exists(other => other.Replica.Parts.Bases.IsDisputed(loaded));
+        bool isWitnessed = loaded is not null && members.Exists(other => FindsFalse(other, loaded));
         Law.Require(!isWitnessed || condition.ContestedAuthor is not null, "agreement", $"{device.Name} is not warned of its contested base");
         if (world[device].HasGaps) return;
         foreach (var disputed in parts.Bases.Disputed.Where(_ => device.Roster.Reigns.Count == 1))
             Law.Require(world.Archive.Untrusted.Contains(disputed.Request), "agreement", $"{device.Name} contests an honest base");
+    }
+
+    // A takeover can undo the key of an honest base. Its state is still true, so it needs no warning.
+    private bool FindsFalse(TestNode witness, Decision sealedBase)
+    {
+        var bases = witness.Replica.Parts.Bases;
+        return bases.IsDisputed(sealedBase) && (!bases.HasNoKey(sealedBase) || world.Archive.Untrusted.Contains(sealedBase.Request));
     }
 
     private void CheckWrites(TestNode device, TrueState truth)
