@@ -20,8 +20,11 @@ internal sealed class MemberActions(GroupParts parts, GroupEnvironment environme
     }
 
     /// <summary>Raises a person's right. Admitting her needs her cards, and giving <c>own</c> needs an owner's phrase.</summary>
-    public Wish Give(KeyId person, Right right, IReadOnlyList<ReaderCard> cards, SecretKey? phrase = null, KeyId[]? links = null) =>
-        Ask(phrase, author => AdmissionsOf(author, cards) is { } admissions ? new Request.Give(Roster.Head.Id, person, right, links ?? [], admissions) : null);
+    public Wish Give(KeyId person, Right right, IReadOnlyList<ReaderCard> cards, SecretKey? phrase = null, KeyId[]? links = null)
+    {
+        if (cards.Count > 0 && AwaitsSecret) return Wish.Done(NoSecret);
+        return Ask(phrase, author => AdmissionsOf(author, cards) is { } all ? new Request.Give(Roster.Head.Id, person, right, links ?? [], all) : null);
+    }
 
     /// <summary>Brings a member's device or phrase in. With her phrase, a new device brings itself in, and catches up by the phrase.</summary>
     public Wish AddCard(ReaderCard card, SecretKey? phrase = null)
@@ -32,10 +35,11 @@ internal sealed class MemberActions(GroupParts parts, GroupEnvironment environme
             parts.Seeds.CheckAgain();
         }
         if (Roster.FindReader(card.ReaderId) is { IsIn: true } known && known.Person == card.Person.KeyId) return Wish.Done();
+        if (phrase?.KeyId != card.Person.KeyId && AwaitsSecret) return Wish.Done(NoSecret);
         return Ask(phrase, author => AdmissionsOf(author, [card]) is [var admission] ? new Request.Card(Roster.Head.Id, admission) : null);
     }
 
-    public Wish OpenLink(SecretKey link, LinkTerms terms) => Ask(null, author =>
+    public Wish OpenLink(SecretKey link, LinkTerms terms) => AwaitsSecret ? Wish.Done(NoSecret) : Ask(null, author =>
     {
         byte[] boxes = new MemberSecret(link).Boxes.Bytes;
         var open = new Request.Open(Roster.Head.Id, link.PublicKey, boxes, terms, Envelope.Create(author, link.KeyId, boxes, SecretOrFiller()));
@@ -120,6 +124,9 @@ internal sealed class MemberActions(GroupParts parts, GroupEnvironment environme
 
     private OwnKeys Own => parts.Own;
 
+    // An envelope stays in the roster. Without the secret, its reader would depend on a welcome, which the group drops.
+    private bool AwaitsSecret => Own.IsIn && parts.Secrets.GroupSecret is null;
+
     private Wish Ask(SecretKey? phrase, Func<MemberSecret, EntryBody?> build)
     {
         var author = phrase is null ? Own.Device : new MemberSecret(phrase);
@@ -138,4 +145,6 @@ internal sealed class MemberActions(GroupParts parts, GroupEnvironment environme
         var member = Roster.FindMember(person);
         return (right == Right.None ? member?.Admitted : member?.Raised) ?? default;
     }
+
+    private static readonly Reject NoSecret = Ruling.No("this device cannot read the group yet: try again when a manager's device has been online");
 }

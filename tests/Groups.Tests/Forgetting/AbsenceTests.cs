@@ -96,6 +96,27 @@ public sealed class AbsenceTests
         Assert.Equal(["a"], cat.FinalSeats.Keys);
     }
 
+    // Its envelope could not have the secret, and a welcome is gone after the next drop.
+    [Fact]
+    public void A_device_admits_no_reader_before_it_has_the_secret()
+    {
+        var (cat, dan) = (_network.AddDevice("cat2"), new TestPerson("dan"));
+        Ann.Do(actions => actions.Give(cat.Person!.Id, Right.Manage, [cat.Person.CardOf("cat1")], Ann.Person!.Phrase.Signing));
+        Array.ForEach([Ann, _olga], device => _network.Disconnect(device));
+        _network.Sync(Relay, cat);
+        TestNetwork.RequireDone(cat.Do(actions => actions.AddCard(cat.Cards[0], cat.Person!.Phrase.Signing)));
+        Func<MemberActions, Wish>[] admissions =
+        [
+            actions => actions.AddCard(cat.Person!.CardOf("cat3")),
+            actions => actions.Give(dan.Id, Right.Write, [dan.CardOf("dan1")]),
+            actions => actions.OpenLink(TestPerson.SecretOf("link").Signing, new(Right.Write, 1, LinkTerms.Never)),
+        ];
+
+        Assert.All(admissions, admit => Assert.Contains("try again", cat.Do(admit).Error?.Detail, StringComparison.Ordinal));
+        _network.Sync(Relay, Ann);
+        Assert.All(admissions, admit => TestNetwork.RequireDone(cat.Do(admit)));
+    }
+
     [Fact]
     public void A_call_to_forget_waits_again_for_a_deletion_that_a_takeover_has_undone()
     {
