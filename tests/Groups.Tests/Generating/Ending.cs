@@ -44,6 +44,10 @@ internal sealed class Ending(World world, HostileMoves hostile)
 
     private Line Head => world[Keeper].Head;
 
+    private bool NeedsLiarsBase => Keeper.Replica.Parts.Loader.FirstChapter is null && world.Archive.Untrusted.Contains(Head.Bases.Last().Request.Id);
+
+    private bool CanAnyManagerWriteBase => world.Devices.Exists(device => device.Replica.Own.Right >= Right.Manage && device.Replica.Condition.IsCurrent);
+
     // A restore can erase an owner's own takeover, which only its sealer has. That sealer can show it later, which is a stated limit.
     private bool IsHonestTakeover(Line takeover) => takeover.Seal is Takeover { IsRepair: false } && !world.Coalition.Keys.Contains(takeover.Request.Author);
 
@@ -75,7 +79,10 @@ internal sealed class Ending(World world, HostileMoves hostile)
         var sealer = Network.Nodes.FirstOrDefault(node => node.Key == Head.Sealer);
         if (sealer is null || world[sealer].Head != Head) return "the sealer is on another line";
         if (sealer.Replica.Condition.HasFork) return "the sealer has forked";
-        if (!Keeper.Replica.Condition.IsCurrent) return "the keeper cannot read the present chapter";
+
+        // A hostile manager's base that does not load stops a device that needs it, until her removal makes another base due.
+        bool awaitsRemoval = NeedsLiarsBase && Head.PowerOf(Head.Bases.Last().Request.Author) >= Right.Manage && CanAnyManagerWriteBase;
+        if (!Keeper.Replica.Condition.IsCurrent && !awaitsRemoval) return "the keeper cannot read the present chapter";
         return world.Devices.Find(device => Head.IsDevice(device.Key) && world[device].Head != Head && TrustsKeeper(device) && device.Final is not null) is { } split
             ? $"{split.Name} is on another line"
             : null;
@@ -89,17 +96,10 @@ internal sealed class Ending(World world, HostileMoves hostile)
         world.Trace.Add($"  {why}");
         var takeovers = world.Archive.Lines.Where(line => line.Seal is Takeover).ToList();
         bool wasAway = Keeper.Replica.Parts.Takeovers.WithholdsRepair && Network.Elapsed > TimeSpan.FromDays(30);
-        Law.Require(takeovers.Count > 0 || wasAway || DependsOnLiarsBase(), "progress", $"without any takeover, {why}");
+        Law.Require(takeovers.Count > 0 || wasAway || (NeedsLiarsBase && !CanAnyManagerWriteBase), "progress", $"without any takeover, {why}");
         if (attempt % 2 == 0) return;
         world.Count($"endings that need the phrase because {(why.Contains("is on", StringComparison.Ordinal) ? "a node is on another line" : why)}");
         world.MoveToNewRelay(Keeper);
-    }
-
-    private bool DependsOnLiarsBase()
-    {
-        bool needsBase = Keeper.Replica.Parts.Loader.FirstChapter is null;
-        bool canAnyWriteBase = world.Devices.Exists(device => device.Replica.Own.Right >= Right.Manage && device.Replica.Condition.IsCurrent);
-        return needsBase && !canAnyWriteBase && world.Archive.Untrusted.Contains(Head.Bases.Last().Request.Id);
     }
 
     private void AskForRemovals()
