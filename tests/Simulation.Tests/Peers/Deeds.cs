@@ -35,6 +35,7 @@ internal static class Deeds
                 break;
             case "flipped-bit":
                 if (!world.IsElsewhere(peer, team)) break;
+                peer.MaybeDamagedPhotos.UnionWith(team.Album?.Photos.Select(photo => photo.Id).Where(id => peer.Tab.Journal.Contains(id, id)) ?? []);
                 peer.Die();
                 if (peer.PieceDisk != peer.Disk && random.Next(2) == 0) peer.PieceDisk.Flip(0);
                 else peer.Disk.Flip(peer.KeyBytes);

@@ -66,6 +66,9 @@ internal sealed class HonestPeer : IListener
     /// <summary>Whether <see cref="CopyDeeds"/> have filled its disk. It may then fetch nothing until its next daily look.</summary>
     public bool WasFull { get; set; }
 
+    /// <summary>The photos that it had when a bit of its disk was flipped. It notices a damaged piece only when it reads that.</summary>
+    public HashSet<ContentHash> MaybeDamagedPhotos { get; } = [];
+
     /// <summary>Size of what its disk begins with, its key.</summary>
     public long KeyBytes => FirstDisk.Length;
 

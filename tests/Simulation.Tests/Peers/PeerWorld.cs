@@ -147,7 +147,10 @@ internal sealed class PeerWorld
     /// <summary>The same for some objects.</summary>
     public bool IsElsewhere(HonestPeer loser, IEnumerable<ContentHash> objects) => objects
         .All(id => loser.Tab.Journal.ReadIndex(id)
-            .All(entry => _honest.Exists(other => other != loser && other.IsUp && other.Tab.Journal.Contains(id, entry.Header.Hash))));
+            .All(entry => _honest.Exists(other => other != loser && HasIntact(other, id, entry.Header.Hash))));
+
+    private static bool HasIntact(HonestPeer peer, ContentHash id, ContentHash entry) =>
+        peer.IsUp && !peer.MaybeDamagedPhotos.Contains(id) && peer.Tab.Journal.Contains(id, entry);
 
     public void Found(Violation wrong) => Unfair ??= wrong;
 
