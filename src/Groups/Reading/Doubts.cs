@@ -54,7 +54,7 @@ internal sealed class Doubts
         Decision[] removals = [.. other.Line.Skip(from).Where(decision => decision is { IsRemoval: true, EndsChapter: true })];
         if (!IsWatching || removals.Length == 0) return;
         NoteRemovalInFork();
-        DoubtSubjectsOf(removals.Where(IsAuthorizedTake), other, from);
+        Doubt(SubjectsOf(removals.Where(IsAuthorizedTake), other), from);
     }
 
     /// <summary>Ends the doubts that a former owner's line may have caused, once a new device has reached the line that it waits for.</summary>
@@ -62,10 +62,9 @@ internal sealed class Doubts
     /// <param name="own">The seals that only that line has.</param>
     public void OnPinReached(Roster left, Decision[] own)
     {
-        End(Ids);
-        if (!IsWatching || own.Length == 0) return;
-        _struck.UnionWith(StrikesIn(own).Where(strike => !_logs.Roster.IsStruck(strike.Person, strike.Device)));
-        DoubtSubjectsOf(own.Where(decision => decision.Kind == EntryKind.Strike || IsAuthorizedTake(decision)), left, own[0].Number);
+        var kept = SubjectsOf(own.Where(decision => decision.Kind == EntryKind.Strike || IsAuthorizedTake(decision)), left);
+        if (own.Length > 0) AddArrivalsBy(kept, own[0].Number);
+        End([.. _doubted.Except(kept).Select(suspect => suspect.Id)]);
     }
 
     /// <summary>Ends the doubts with these ids, on the user's word. A doubt that has arisen since she looked stays.</summary>
@@ -92,19 +91,25 @@ internal sealed class Doubts
         removal.Kind == EntryKind.Take
         && removal.Rights.All(change => Authority.WhyNot(_logs.Roster, removal.Author, _logs.Roster.RightOf(change.Person)) is null);
 
-    private void DoubtSubjectsOf(IEnumerable<Decision> removals, Roster other, int from)
+    private HashSet<Suspect> SubjectsOf(IEnumerable<Decision> removals, Roster other)
     {
         var lost = removals.ExceptBy(_logs.Roster.Line.Select(decision => decision.Request), removal => removal.Request);
-        Doubt([.. lost.SelectMany(removal => ExcludedBy(removal, other)).Where(suspect => !IsPresent(suspect, other))], from);
+        return [.. lost.SelectMany(removal => ExcludedBy(removal, other)).Where(suspect => !IsPresent(suspect, other))];
     }
 
-    // Adds those whom the suspects have brought in from a seal on. Those whose removal is under way need no doubt.
-    private void Doubt(HashSet<Suspect> suspects, int from)
+    // Adds those whom the suspects have brought in from a seal on.
+    private void AddArrivalsBy(HashSet<Suspect> suspects, int from)
     {
         var roster = _logs.Roster;
         foreach (var seal in roster.Line.Skip(from).Where(seal => suspects.Overlaps(SponsorsOf(seal, roster)))) suspects.UnionWith(ArrivalsOf(seal));
+    }
+
+    // Those whose removal is under way need no doubt.
+    private void Doubt(HashSet<Suspect> suspects, int from)
+    {
+        AddArrivalsBy(suspects, from);
         suspects.ExceptWith(_logs.Requests.Removals.SelectMany(DeparturesOf));
-        _doubted.UnionWith(suspects.Where(suspect => IsPresent(suspect, roster)));
+        _doubted.UnionWith(suspects.Where(suspect => IsPresent(suspect, _logs.Roster)));
         Save();
     }
 

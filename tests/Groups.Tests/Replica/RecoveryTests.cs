@@ -161,6 +161,27 @@ public sealed class RecoveryTests
         Assert.Equal([bob.Person!.Id], laptop.Replica.Condition.Doubted);
     }
 
+    [Fact]
+    public void A_pinned_device_doubts_an_owner_whose_removal_it_asks_for_again()
+    {
+        var (eve, ola, laptop) = (_network.Join("eve1", Right.Own), _network.Join("ola1", Right.Own), _network.AddDevice("ann2"));
+        Ann.Do(actions => actions.AddCard(laptop.Cards[0]));
+        _network.Disconnect(ola);
+        ola.TakeOver(ola);
+        TestNetwork.RequireDone(ola.Remove(eve));
+
+        // Ann's line needs the higher term, or her device would follow Ola's.
+        for (int term = 1; term <= 2; term++) TestNetwork.RequireDone(Ann.TakeOver(Relay));
+        laptop.Do(actions => actions.Pin(Ann.Roster.Head.Id));
+        _network.Sync(ola, laptop);
+        Array.ForEach([ola, Ann], device => _network.Disconnect(device));
+
+        _network.Sync(Ann, laptop);
+
+        Assert.Equal(Ann.Roster.Head.Id, laptop.Roster.Head.Id);
+        Assert.Equal([eve.Person!.Id], laptop.Replica.Condition.Doubted);
+    }
+
     private static void RemoveAfterReadmission(TestNode manager, TestNode member, TestNode by)
     {
         TestNetwork.RequireDone(by.Remove(member));
