@@ -37,6 +37,12 @@ internal sealed class ReceivedSecrets
         }
     }
 
+    /// <summary>Looks for the group's secret in the envelopes of a phrase that the user has typed.</summary>
+    public void OpenWith(MemberSecret phrase)
+    {
+        if (GroupSecret is null) OpenEnvelopes(phrase);
+    }
+
     /// <summary>Returns the keys that read for this device: its own, its phrase, and the links by which those have joined.</summary>
     /// <remarks>The links come last, because finding them costs a decryption.</remarks>
     public IEnumerable<MemberSecret> Keys()

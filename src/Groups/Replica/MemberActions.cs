@@ -22,7 +22,7 @@ internal sealed class MemberActions(GroupParts parts, GroupEnvironment environme
     /// <summary>Raises a person's right. Admitting her needs her cards, and giving <c>own</c> needs an owner's phrase.</summary>
     public Wish Give(KeyId person, Right right, IReadOnlyList<ReaderCard> cards, SecretKey? phrase = null, KeyId[]? links = null)
     {
-        if (cards.Count > 0 && AwaitsSecret) return Wish.Done(NoSecret);
+        if (cards.Count > 0 && !FindsSecret(phrase)) return Wish.Done(WhyNoSecret);
         return Ask(phrase, author => AdmissionsOf(author, cards) is { } all ? new Request.Give(Roster.Head.Id, person, right, links ?? [], all) : null);
     }
 
@@ -35,11 +35,11 @@ internal sealed class MemberActions(GroupParts parts, GroupEnvironment environme
             parts.Seeds.CheckAgain();
         }
         if (Roster.FindReader(card.ReaderId) is { IsIn: true } known && known.Person == card.Person.KeyId) return Wish.Done();
-        if (phrase?.KeyId != card.Person.KeyId && AwaitsSecret) return Wish.Done(NoSecret);
+        if (!FindsSecret(phrase) && phrase?.KeyId != card.Person.KeyId) return Wish.Done(WhyNoSecret);
         return Ask(phrase, author => AdmissionsOf(author, [card]) is [var admission] ? new Request.Card(Roster.Head.Id, admission) : null);
     }
 
-    public Wish OpenLink(SecretKey link, LinkTerms terms) => AwaitsSecret ? Wish.Done(NoSecret) : Ask(null, author =>
+    public Wish OpenLink(SecretKey link, LinkTerms terms) => !FindsSecret(phrase: null) ? Wish.Done(WhyNoSecret) : Ask(null, author =>
     {
         byte[] boxes = new MemberSecret(link).Boxes.Bytes;
         var open = new Request.Open(Roster.Head.Id, link.PublicKey, boxes, terms, Envelope.Create(author, link.KeyId, boxes, SecretOrFiller()));
@@ -124,13 +124,19 @@ internal sealed class MemberActions(GroupParts parts, GroupEnvironment environme
 
     private OwnKeys Own => parts.Own;
 
+    private Reject WhyNoSecret => Own.IsIn ? Ruling.No("this device cannot read the group yet: try again when a manager has been online") : NoMember;
+
     // An envelope stays in the roster. Without the secret, its reader would depend on a welcome, which the group drops.
-    private bool AwaitsSecret => Own.IsIn && parts.Secrets.GroupSecret is null;
+    private bool FindsSecret(SecretKey? phrase)
+    {
+        if (phrase is not null) parts.Secrets.OpenWith(new(phrase));
+        return parts.Secrets.GroupSecret is not null;
+    }
 
     private Wish Ask(SecretKey? phrase, Func<MemberSecret, EntryBody?> build)
     {
         var author = phrase is null ? Own.Device : new MemberSecret(phrase);
-        if (author is null || (phrase is null && !Own.IsIn)) return Wish.Done(Ruling.No("this device is no member of the group"));
+        if (author is null || (phrase is null && !Own.IsIn)) return Wish.Done(NoMember);
         return build(author) is { } body ? parts.Wishes.Add(body, author.Signing) : Wish.Done(Ruling.No("the card's keys for encryption are unusable"));
     }
 
@@ -146,5 +152,5 @@ internal sealed class MemberActions(GroupParts parts, GroupEnvironment environme
         return (right == Right.None ? member?.Admitted : member?.Raised) ?? default;
     }
 
-    private static readonly Reject NoSecret = Ruling.No("this device cannot read the group yet: try again when a manager's device has been online");
+    private static readonly Reject NoMember = Ruling.No("this device is no member of the group");
 }

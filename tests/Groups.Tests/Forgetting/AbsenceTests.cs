@@ -118,6 +118,20 @@ public sealed class AbsenceTests
     }
 
     [Fact]
+    public void A_phrase_gives_the_secret_to_another_device_although_this_one_is_no_member()
+    {
+        var (visitor, laptop) = (_network.AddDevice("ann2"), _network.AddDevice("ann3"));
+        _network.Sync(Relay, visitor);
+        TestNetwork.RequireDone(visitor.Do(actions => actions.AddCard(laptop.Cards[0], Ann.Person!.Phrase.Signing)));
+
+        Ann.Take("a");
+        Forget(Ann);
+        _network.Sync(Relay, laptop);
+
+        Assert.Equal(["a"], laptop.FinalSeats.Keys);
+    }
+
+    [Fact]
     public void A_call_to_forget_waits_again_for_a_deletion_that_a_takeover_has_undone()
     {
         Ann.Take("a");

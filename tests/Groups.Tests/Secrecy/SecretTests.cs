@@ -25,8 +25,8 @@ public sealed class SecretTests
         ofAnn.Parts.Logs.Extend(block, RosterJudge.JudgeBlock(ofAnn.Roster, block).Decision!);
         ofAnn.Actions.OpenLink(link.Signing, new(Right.Read, Uses: 1, LinkTerms.Never));
 
-        var open = (Request.Open)Assert.Single(ofAnn.Parts.Logs.Requests.List.Entries).Body;
-        Assert.NotEqual(_network.GroupSecret, Envelope.TryOpen(link, open.Envelope.Span));
+        Assert.Null(ofAnn.Parts.Secrets.GroupSecret);
+        Assert.Empty(ofAnn.Parts.Logs.Requests.List.Entries);
     }
 
     [Fact]
