@@ -157,9 +157,6 @@ internal sealed class GroupReplica : IOutbox
     /// <summary>Returns true if a reader can read the group without any member being online.</summary>
     public bool IsReadableBy(KeyId reader) => Roster.FindReader(reader) is { IsIn: true } found && Parts.Welcomer.IsReadableBy(found);
 
-    /// <summary>Returns true if a node may get the group's ciphertext.</summary>
-    public bool MayServe(KeyId node) => Sync.Access.IsTrusted(Sync.Peers.FirstOrDefault(peer => peer.Node == node) ?? new(default, node, _environment.Send));
-
     /// <summary>Returns true if a write is final, or a peer has stored it.</summary>
     public bool IsDelivered(ContentHash write)
     {

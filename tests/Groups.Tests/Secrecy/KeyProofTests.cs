@@ -32,7 +32,7 @@ public sealed class KeyProofTests
 
         Prove(node, eve, Ann);
 
-        Assert.False(Ann.Replica.MayServe(node));
+        Assert.False(Ann.MayServe(node));
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class KeyProofTests
 
         TestNetwork.RequireDone(Ann.Remove(eve));
 
-        Assert.False(guest.Replica.MayServe(node));
+        Assert.False(guest.MayServe(node));
     }
 
     private TestNode Ann => _network.Ann;

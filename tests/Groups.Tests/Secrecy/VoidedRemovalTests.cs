@@ -116,12 +116,12 @@ public sealed class VoidedRemovalTests
         var before = _network.ConnectRaw(Ann, node);
         before.Send(MessageCodec.Write(status with { Proofs = [KeyProof.Create(eve.Secret.Signing, Ann.Replica.Id, node)] }));
         before.Close();
-        Assert.True(Ann.Replica.MayServe(Relay.Key));
+        Assert.True(Ann.MayServe(Relay.Key));
         TestNetwork.RequireDone(Ann.Remove(eve));
 
         Ann.Restart();
         _network.ConnectRaw(Ann, node).Send(MessageCodec.Write(status));
-        Assert.False(Ann.Replica.MayServe(node));
+        Assert.False(Ann.MayServe(node));
     }
 
     private TestNode Ann => _network.Ann;

@@ -124,6 +124,10 @@ internal sealed class TestNode : IWriteObserver
         return wish;
     }
 
+    /// <summary>Returns true if this node would give another the group's ciphertext.</summary>
+    public bool MayServe(KeyId node) =>
+        Replica.Sync.Access.IsTrusted(Replica.Sync.Peers.FirstOrDefault(peer => peer.Node == node) ?? new(default, node, Environment.Send));
+
     /// <summary>Removes another node's person, with the phrase if she is an owner.</summary>
     public Wish Remove(TestNode other, Right right = Right.None) =>
         Do(actions => actions.Take(other.Person!.Id, right, Roster.RightOf(other.Person.Id) == Right.Own ? Person!.Phrase.Signing : null));
