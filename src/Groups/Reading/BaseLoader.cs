@@ -31,6 +31,11 @@ internal sealed class BaseLoader(GroupLogs logs, ChapterSeeds seeds)
         (Origin, MustSkip) = (origin, false);
     }
 
+    /// <summary>True if this device's own contest of the loaded base came from a state that it has since given up as contested.</summary>
+    public bool IsOwnContestWithdrawn => logs.Diary.Find(Note.WithdrawnContest) is { } note && ContentHash.FromDigest(note.Span) == Origin?.Seal;
+
+    public void WithdrawOwnContest() => logs.Diary.Put(Note.WithdrawnContest, default, Origin!.Seal.ToBytes());
+
     /// <summary>Returns the state of the origin, or null if its file is damaged. The device then needs a base.</summary>
     public FinalState? TryLoadOrigin()
     {

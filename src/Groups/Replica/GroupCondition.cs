@@ -95,10 +95,10 @@ internal sealed record GroupCondition
         var (roster, sync, outbox) = (parts.Logs.Roster, parts.Sync, parts.Outbox);
         var loaded = parts.Loader.Origin is { } origin ? roster.Find(origin.Seal) : null;
 
-        // A device that was misled has contested the true base, which it may have loaded since.
-        var byOthers = roster.Contests.Where(contest => parts.Own.Find(contest.Author) is null);
-        var contests = byOthers.Select(contest => (DecisionDetail.Contested)contest.Detail!).Where(contest => contest.BaseNumber == loaded?.Number);
-        KeyId[] contestedBy = [.. contests.Select(contest => contest.Person)];
+        // A misled device contests the true base, and may load that later. A restored one may load a false base that it has contested.
+        var standing = roster.Contests.Where(contest => parts.Own.Find(contest.Author) is null || !parts.Loader.IsOwnContestWithdrawn);
+        var contests = standing.Select(contest => (DecisionDetail.Contested)contest.Detail!).Where(contest => contest.BaseNumber == loaded?.Number);
+        KeyId[] contestedBy = [.. contests.Select(contest => contest.Person).Distinct()];
         return new()
         {
             IsReady = parts.Reader.Final is not null,

@@ -244,8 +244,10 @@ internal sealed class GroupReplica : IOutbox
     {
         bool wasContested = former?.IsContestedIn(Roster) == true;
         Parts.Review.OnBaseLoaded(loaded, areVerdictsUncertain: wasContested || Parts.Undone.IsUnchecked);
-        if (wasContested) Parts.Undone.OnContestedStateReplaced(loaded);
         Parts.SeenAttachments.OnBegun(loaded.State);
+        if (!wasContested) return;
+        Parts.Undone.OnContestedStateReplaced(loaded);
+        Parts.Loader.WithdrawOwnContest();
     }
 
     private void OnReplaced(FinalState state, bool isRewind)

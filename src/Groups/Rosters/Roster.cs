@@ -18,7 +18,7 @@ internal sealed class Roster
     private readonly Dictionary<KeyId, Member> _members = [];
     private readonly Dictionary<KeyId, Reader> _readers = [];
     private readonly HashSet<(KeyId Person, KeyId Device)> _struck = [];
-    private readonly HashSet<DecisionDetail.Contested> _contested = [];
+    private readonly HashSet<(int Base, KeyId Author)> _contested = [];
 
     /// <summary>One decision for each seal, starting with the group's first entry.</summary>
     public IReadOnlyList<Decision> Line => _line;
@@ -117,7 +117,7 @@ internal sealed class Roster
 
     public bool IsStruck(KeyId person, KeyId device) => _struck.Contains((person, device));
 
-    public bool HasContest(DecisionDetail.Contested contest) => _contested.Contains(contest);
+    public bool HasContest(int baseNumber, KeyId author) => _contested.Contains((baseNumber, author));
 
     /// <summary>Returns a new roster with the seals of this line up to a number.</summary>
     public Roster UpTo(int seal)
@@ -198,7 +198,7 @@ internal sealed class Roster
                 break;
             case DecisionDetail.Contested contest:
                 _contests.Add(decision);
-                _contested.Add(contest);
+                _contested.Add((contest.BaseNumber, decision.Author));
                 break;
         }
     }

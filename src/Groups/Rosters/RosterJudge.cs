@@ -92,9 +92,8 @@ internal static class RosterJudge
         if (roster.PowerOf(empty.Author) < Right.Read) return No("only a member contests a base");
         if (roster.Line.ElementAtOrDefault(contest.BaseNumber)?.Kind != EntryKind.Base) return No("there is no such base");
         if (contest.BaseNumber > roster.Find(contest.At)!.Number) return No("the contest is older than its base");
-        var detail = new DecisionDetail.Contested(contest.BaseNumber, roster.PersonOf(empty.Author));
-        if (roster.HasContest(detail)) return No("this person has contested the base already");
-        return empty with { Detail = detail };
+        if (roster.HasContest(contest.BaseNumber, empty.Author)) return No("this key has contested the base already");
+        return empty with { Detail = new DecisionDetail.Contested(contest.BaseNumber, roster.PersonOf(empty.Author)) };
     }
 
     private static Ruling End(Roster roster, Request.End end, Decision empty)

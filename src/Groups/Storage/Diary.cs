@@ -9,7 +9,7 @@ internal enum Note
     OutboxWrite = 1, ReviewItem, Refused, KeyCheck, Secret, OriginFile, PendingRequest, PendingEntry, OwnRequest, Invitation, Pin, Suspects, Fork,
     CheckedBase, TakenOver, ReadUpTo, ReadCopy, WaitingBase, Unscrubbed, BaseSeen, Forget, DroppedWrite, LeftLine, Remains, OldSpace, Adopted,
     OwnCard, LastContact, UndoneWrite, SeenAttachment, NamedAttachment, AttachmentsListed, AttachmentsDue, ActiveDevice, FullAt,
-    PushSubscription, PushState, TakeoverRefused, RemovalInFork,
+    PushSubscription, PushState, TakeoverRefused, RemovalInFork, WithdrawnContest,
 }
 
 /// <summary>This node's own notes about a group: all that does not follow from the sealed logs. It is a small, encrypted, durable dictionary.</summary>

@@ -40,9 +40,8 @@ internal sealed class BaseWriter(GroupLogs logs, OwnKeys own, ChapterSeeds seeds
     public void Contest()
     {
         var pending = logs.Requests.List.Entries.Where(entry => entry.Author == own.Reader!.Key).Select(entry => (entry.Body as Request.Contest)?.BaseNumber);
-        var done = Roster.Contests.Select(contest => (DecisionDetail.Contested)contest.Detail!).Where(contest => contest.Person == own.Person);
-        foreach (int number in bases.Disputed.Select(each => each.Number).Except(done.Select(each => each.BaseNumber)).Except(pending.OfType<int>()).ToList())
-            Ask(new Request.Contest(Roster.Head.Id, number));
+        var due = bases.Disputed.Select(each => each.Number).Where(number => !Roster.HasContest(number, own.Reader!.Key));
+        foreach (int number in due.Except(pending.OfType<int>()).ToList()) Ask(new Request.Contest(Roster.Head.Id, number));
     }
 
     private Roster Roster => logs.Roster;

@@ -17,10 +17,7 @@ public sealed class MisledDeviceTests
         Ann.Do(actions => actions.EndChapter());
         _network.Sync(Relay);
         _network.Disconnect(Ann);
-        mia.Replica.Parts.BaseWriter.Write(new(GroupItems.Empty(mia.Final!.Rules), []), mia.Replica.PresentKey!);
-        mia.Advance();
-        _network.Settle();
-        _network.Remove(mia);
+        WriteFalseBase(_network, mia);
         _cat = _network.AddDevice("cat1");
         _cat.Actions.Join(link, _cat.Cards);
         _network.Sync(Relay, _cat);
@@ -61,6 +58,26 @@ public sealed class MisledDeviceTests
     }
 
     [Fact]
+    public void A_witness_that_loses_its_state_is_warned_by_its_own_contest()
+    {
+        var network = TestNetwork.Started();
+        var (mia, bob) = (network.Join("mia1", Right.Manage), network.Join("bob1"));
+        network.Ann.Take("a");
+        network.Settle();
+        network.Ann.Do(actions => actions.EndChapter());
+        network.Sync(network.Relay);
+        network.Remove(network.Ann);
+        WriteFalseBase(network, mia);
+        Assert.Equal(bob.Key, Assert.Single(bob.Roster.Contests).Author);
+
+        bob.Restart(new MemoryGroupStore());
+        network.Sync(network.Relay, bob);
+
+        Assert.Empty(bob.FinalSeats);
+        Assert.Equal(mia.Person!.Id, bob.Replica.Condition.ContestedAuthor);
+    }
+
+    [Fact]
     public void As_a_manager_she_does_not_replace_the_base_with_which_an_owner_lets_the_group_forget()
     {
         TestNetwork.RequireDone(Ann.Do(actions => actions.Give(_cat.Person!.Id, Right.Manage, [])));
@@ -75,4 +92,15 @@ public sealed class MisledDeviceTests
     private TestNode Ann => _network.Ann;
 
     private TestNode Relay => _network.Relay;
+
+    private static void WriteFalseBase(TestNetwork network, TestNode manager)
+    {
+        manager.Replica.Parts.BaseWriter.Write(new(GroupItems.Empty(manager.Final!.Rules), []), manager.Replica.PresentKey!);
+        manager.Advance();
+
+        // Her unmodified device would contest its own base.
+        while (network.Relay.Roster.Present.Bases.Count == 0) Assert.True(network.DeliverOne());
+        network.Remove(manager);
+        network.Settle();
+    }
 }

@@ -76,7 +76,7 @@ internal static class RosterAudit
                 break;
             case Request.Contest contest:
                 Require(power > Right.None && old.Seals.ElementAtOrDefault(contest.BaseNumber)?.Request.Body is Request.Base, "a contest is invented");
-                Require(!old.Seals.Any(line => IsSameContest(line, now)), "a person contests a base twice");
+                Require(!old.Seals.Any(line => IsSameContest(line, now)), "a key contests a base twice");
                 break;
             case Request.End or Removal.Close: Require(power >= Right.Manage, "a member ends chapters at will"); break;
             case Removal.Strike strike: Require(power > Right.None && old.RightOf(strike.Person.KeyId) > 0 && now.Struck != old.Struck, "a strike is idle"); break;
@@ -87,7 +87,7 @@ internal static class RosterAudit
 
     private static bool IsSameContest(Line one, Line other) =>
         (one.Request.Body as Request.Contest)?.BaseNumber == ((Request.Contest)other.Request.Body).BaseNumber
-        && one.PersonOf(one.Request.Author) == other.PersonOf(other.Request.Author);
+        && one.Request.Author == other.Request.Author;
 
     private static void CheckTakeover(Line old, KeyId author, Takeover takeover)
     {
