@@ -148,7 +148,6 @@ internal sealed class GroupSync
         if (_peers.Count == 0) return;
         _downloader.SkipIfUnserved(_peers);
         var wanted = _holdings.WantedBases.ToList();
-        _downloader.Advance(_peers, wanted);
         int missingBases = wanted.Count + LostOwnBases;
         var news = (_logs.Forks.Version, _environment.IsFull(), _own.All.Count, missingBases, Erasure, _attachments.WantsList, _holdings.First.Start);
         var full = _holdings.Progress;
@@ -169,6 +168,9 @@ internal sealed class GroupSync
             if (!hasSealer || Access.IsSealer(peer)) _uploader.ForwardEntries(peer, own);
         }
         _announced = news;
+
+        // A request must follow the status. Otherwise the peer would not count its answer, and take this node to be behind.
+        _downloader.Advance(_peers, wanted);
     }
 
     /// <summary>Returns true if a trusted peer has stored all blocks and pending entries of this node.</summary>

@@ -29,6 +29,24 @@ public sealed class RestoredSealerTests
     }
 
     [Fact]
+    public void It_gets_new_writes_through_the_relay_from_which_it_has_downloaded_its_last_chapter()
+    {
+        _network.Connect(Ann, _network.Relay);
+        var (bob, eve) = (_network.Join("bob1"), _network.Join("eve1"));
+        _network.Sync(_network.Relay);
+        var backup = Ann.Store.Copy();
+        Ann.Remove(eve);
+        _network.Sync(_network.Relay);
+        Restore(backup);
+        _network.Sync(_network.Relay, Ann);
+
+        bob.Take("b");
+        _network.Settle();
+
+        Assert.Equal(["b"], bob.FinalSeats.Keys);
+    }
+
+    [Fact]
     public void It_follows_no_branch_that_it_has_not_signed()
     {
         var (bob, eve) = (_network.Join("bob1", through: Ann), _network.Join("eve1", through: Ann));
