@@ -120,7 +120,10 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
         else if (!history.TryBeginAt(sealedBase)) return;
 
         SetOldestUnscrubbed(oldest);
-        DropBefore(holdings.First);
+
+        // A relay can begin at a takeover after the newest base.
+        var newest = Roster.ChapterAt(Roster.Bases[^1].Number);
+        DropBefore(IsRelay && holdings.First.Index > newest.Index ? newest : holdings.First);
     }
 
     private void DropBefore(Chapter first)
