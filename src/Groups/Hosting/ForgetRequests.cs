@@ -37,6 +37,8 @@ internal sealed class ForgetRequests(GroupContext context, StoreEraser eraser) :
 
     private string Sealer => Replica.Condition.IsSealerConnected ? $"the sealer {Roster.Sealer}" : $"the sealer {Roster.Sealer}, which is not connected,";
 
+    private string OtherOwnersHint => Roster.Reigns.Count > 1 ? ". It waits while an owner's other device has writes that a takeover lacks" : "";
+
     private object Begin()
     {
         if (context.Host.WhyReadOnly is { } readOnly) return new ObjectProtocol.Refused(readOnly);
@@ -63,7 +65,7 @@ internal sealed class ForgetRequests(GroupContext context, StoreEraser eraser) :
     private string? FindAwaited(Wish wish)
     {
         if (Replica.Condition.HasFork) return "the repair of the group, whose sealer has contradicted itself";
-        if (!wish.IsDone) return $"{Sealer} to seal this device's writes and the new base";
+        if (!wish.IsDone) return $"{Sealer} to seal this device's writes and the new base{OtherOwnersHint}";
         if (eraser.Failure is { } failure) return $"this device's store, which could not be scrubbed: {failure.TrimEnd('.')}";
         if (!Dropper.HasForgotten) return "this device to erase the old data from its store";
         return Replica.Own.IsSealer || ErasureOfSealer() != Erasure.Pending ? null : $"{Sealer} to erase the old data from its store";

@@ -1,3 +1,4 @@
+using Hhs.Model.Types.Sealed;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
 using static Hhs.Groups.GroupMessage;
@@ -53,6 +54,10 @@ internal sealed class GroupSync
 
     /// <summary>True if a peer has seals of this node that it lacks, as after a restore. Sealing before they have arrived would fork.</summary>
     public bool AwaitsOwnSeals => _peers.Exists(peer => _laterSeals.AwaitsRoster(peer) || _laterSeals.AwaitsChapter(peer));
+
+    /// <summary>True if an owner's device is connected, and has not followed this node's line.</summary>
+    public bool HasOwnerOnOtherLine =>
+        _peers.Exists(peer => peer.Known is { } known && !_logs.Roster.Has(known.Head) && Access.RightOf(peer) == Right.Own);
 
     /// <summary>True if this node is the sealer, or is connected to it and has the same seals.</summary>
     public bool IsLevelWithSealer => _own.IsSealer || _peers.Exists(peer => Access.IsSealer(peer) && peer.Known == _holdings.Progress);

@@ -28,6 +28,23 @@ public sealed class StaleOwnerTests
     }
 
     [Fact]
+    public void The_sealer_delays_an_erasure_while_an_owners_device_has_writes_that_its_line_lacks()
+    {
+        var (network, ann, bob, olga) = WithStaleOlga(forgets: true);
+        olga.Take("o");
+        olga.TakeOver(network.Relay);
+        network.Sync(network.Relay, olga);
+        var erasure = olga.Do(actions => actions.Forget());
+        Assert.False(erasure.IsDone);
+
+        TestNetwork.RequireDone(ann.TakeOver(network.Relay));
+        network.Sync(network.Relay);
+
+        TestNetwork.RequireDone(erasure);
+        Assert.All([ann, bob, olga], device => Assert.Equal(["b", "o"], device.FinalSeats.Keys));
+    }
+
+    [Fact]
     public void A_refusal_on_an_undone_line_becomes_an_unknown_outcome_if_the_next_base_has_passed_the_write()
     {
         var (network, ann, bob, olga) = WithStaleOlga(forgets: true);
