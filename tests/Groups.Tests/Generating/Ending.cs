@@ -34,7 +34,7 @@ internal sealed class Ending(World world, HostileMoves hostile)
         var reign = Head.Reign;
         for (int moves = 0; moves < 8; moves++) hostile.Move(closes: false);
         SyncAll();
-        if (Head.Reign != reign && IsHonestTakeover(Head.Reign)) Run();
+        if (Keeper.Replica.Condition.IsAhead || (Head.Reign != reign && IsHonestTakeover(Head.Reign))) Run();
         else new Outcome(world, SyncAll).Check();
     }
 

@@ -25,6 +25,9 @@ internal sealed class Outcome(World world, Action sync)
         foreach (var (device, id) in last) Law.Require(truth.Judged.Contains((id, true)), "progress", $"the last write of {device.Name} does not count");
         foreach (var device in writers) CheckWrites(device, truth);
         CheckNewcomer(members);
+
+        // The newcomer meets the first relay, which may have the only copy of an honest removal from a lost line.
+        members.RemoveAll(device => !world[world.Keeper].Head.IsDevice(device.Key));
         new LastForgetting(world, sync).Check(members);
         world.Count("complete endings");
     }

@@ -60,6 +60,9 @@ internal sealed class StateAudit(World world, TestNode node)
         if (Parts.Loader.Origin is not { } origin || origin.File == _origin?.File) return;
         HasLoadedAgain |= _origin is not null;
         if (_origin is not null) world.Count("states given up for a base");
+
+        // A restored or hostile sealer's fork leaves no proof in a dropped chapter. A device then leaves its branch for the base.
+        _mayGoBack |= world.Kind != SealerKind.Honest && _origin is not null && Parts.Logs.Forks.Open.Count == 0;
         Note(origin);
     }
 

@@ -23,7 +23,9 @@ internal sealed class UserHelp(Club club)
 
     private bool HasRivalRepairs(Roster line) => Replicas.Any(other => !line.Has(other.Roster.Reigns[^1].Id) && !other.Roster.Has(line.Reigns[^1].Id));
 
-    private bool HasUnknownRepairer(Roster line) => Replicas.Any(other => other.Roster.PowerOf(line.Reigns[^1].Author) < Right.Own);
+    private bool HasUnknownRepairer(Roster line) => Replicas.Any(other => LacksRepairer(other.Roster, line) || LacksRepairer(line, other.Roster));
+
+    private static bool LacksRepairer(Roster branch, Roster repaired) => branch.PowerOf(repaired.Reigns[^1].Author) < Right.Own;
 
     private bool HasLostBlocks(GroupReplica founder) => founder.Parts.Holdings.Next is { Last: { } last } chapter
         && !Replicas.Any(other => other.Parts.Logs.Chapters.CopiesOf(chapter.Id).Any(copy => copy.Reaches(last)));
