@@ -62,6 +62,8 @@ internal sealed class Doubts
     /// <param name="own">The seals that only that line has.</param>
     public void OnPinReached(Roster left, Decision[] own)
     {
+        bool isOfFormerOwner = own.Any(decision => decision.Kind == EntryKind.Takeover && _logs.Roster.PowerOf(decision.Author) < Right.Own);
+        if (own.Length > 0 && !isOfFormerOwner) return;
         var kept = SubjectsOf(own.Where(decision => decision.Kind == EntryKind.Strike || IsAuthorizedTake(decision)), left);
         if (own.Length > 0) AddArrivalsBy(kept, own[0].Number);
         End([.. _doubted.Except(kept).Select(suspect => suspect.Id)]);

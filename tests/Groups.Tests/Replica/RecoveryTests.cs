@@ -161,14 +161,18 @@ public sealed class RecoveryTests
         Assert.Equal([bob.Person!.Id], laptop.Replica.Condition.Doubted);
     }
 
-    [Fact]
-    public void A_pinned_device_doubts_an_owner_whose_removal_it_asks_for_again()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_pinned_device_doubts_an_owner_whom_a_present_owners_line_has_removed(bool isByNewOwner)
     {
         var (eve, ola, laptop) = (_network.Join("eve1", Right.Own), _network.Join("ola1", Right.Own), _network.AddDevice("ann2"));
         Ann.Do(actions => actions.AddCard(laptop.Cards[0]));
         _network.Disconnect(ola);
         ola.TakeOver(ola);
-        TestNetwork.RequireDone(ola.Remove(eve));
+        var remover = new TestPerson(isByNewOwner ? "dan" : "ola");
+        if (isByNewOwner) ola.Do(actions => actions.Give(remover.Id, Right.Own, [remover.CardOf("dan1")], ola.Person!.Phrase.Signing));
+        TestNetwork.RequireDone(ola.Do(actions => actions.Take(eve.Person!.Id, Right.None, remover.Phrase.Signing)));
 
         // Ann's line needs the higher term, or her device would follow Ola's.
         for (int term = 1; term <= 2; term++) TestNetwork.RequireDone(Ann.TakeOver(Relay));
