@@ -1,7 +1,9 @@
+using Hhs.Model.Types.Sealed;
+
 namespace Hhs.Groups;
 
 /// <summary>Gives a device the state from which it reads: its <see cref="Origin"/>, or else the newest base. Source: docs/protocol/groups.md#bases.</summary>
-internal sealed class BaseLoader(GroupLogs logs, ChapterSeeds seeds)
+internal sealed class BaseLoader(GroupLogs logs, OwnKeys own, ChapterSeeds seeds)
 {
     private readonly HashSet<(ContentHash File, ContentHash Key)> _unreadable = [];
     private (ContentHash Seal, Request.Base? Request) _newest;
@@ -47,7 +49,7 @@ internal sealed class BaseLoader(GroupLogs logs, ChapterSeeds seeds)
     /// <summary>Makes the newest base the origin. Returns null while its file or its chapter's key is missing, or if it is malformed.</summary>
     public FinalState? TryLoadNewest()
     {
-        if (Newest is not { } request || !logs.Files.IsComplete(request)) return null;
+        if (AwaitsRepair || Newest is not { } request || !logs.Files.IsComplete(request)) return null;
         var chapter = logs.Roster.ChapterAt(logs.Roster.Bases[^1].Number);
         if (chapter.Format > GroupLimits.Format || seeds.Of(chapter) is not { Key: { } key } seed) return null;
 
@@ -62,4 +64,7 @@ internal sealed class BaseLoader(GroupLogs logs, ChapterSeeds seeds)
         SetOrigin(origin);
         return new(chapter.Id, state);
     }
+
+    // The device's state may be on the other branch, which only a takeover may undo. An owner's device needs the base to write that.
+    private bool AwaitsRepair => Origin is not null && logs.Forks.Open.Count > 0 && own.Right < Right.Own;
 }

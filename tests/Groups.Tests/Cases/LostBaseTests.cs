@@ -66,6 +66,29 @@ public sealed class LostBaseTests
         Assert.All([ann, bob], device => Assert.Equal(["a", "b"], device.FinalSeats.Keys));
     }
 
+    [Fact]
+    public void A_member_who_knows_of_a_fork_keeps_her_final_items_until_the_repair()
+    {
+        var network = TestNetwork.Started();
+        var (ann, relay, bob) = (network.Ann, network.Relay, network.Join("bob1"));
+        network.Disconnect(ann);
+        var backup = relay.Store.Copy();
+        bob.Take("b");
+        network.Settle();
+        relay.Restart(backup);
+        network.Sync(relay, ann);
+        ann.Take("a");
+        TestNetwork.RequireDone(ann.Do(actions => actions.Forget()));
+        network.Disconnect(ann);
+
+        network.Sync(relay, bob);
+        Assert.True(bob.Replica.Condition.HasFork);
+        Assert.Equal(["b"], bob.FinalSeats.Keys);
+
+        network.Sync(relay, ann);
+        Assert.All([ann, bob], device => Assert.Equal(["a", "b"], device.FinalSeats.Keys));
+    }
+
     private static (TestNetwork Network, TestNode Ann, TestNode Ola) WithBaseThatOlaLacks()
     {
         var network = TestNetwork.Started();
