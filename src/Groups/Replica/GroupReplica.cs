@@ -245,6 +245,7 @@ internal sealed class GroupReplica : IOutbox
         bool wasContested = former?.IsContestedIn(Roster) == true;
         Parts.Review.OnBaseLoaded(loaded, areVerdictsUncertain: wasContested || Parts.Undone.IsUnchecked);
         Parts.SeenAttachments.OnBegun(loaded.State);
+        if (Parts.Undone.IsUnchecked) Parts.Undone.TakeBackPassed(loaded);
         if (!wasContested) return;
         Parts.Undone.OnContestedStateReplaced(loaded);
         Parts.Loader.WithdrawOwnContest();

@@ -32,6 +32,15 @@ internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds see
         }
     }
 
+    /// <summary>Takes back the own writes of undone blocks whose numbers a loaded base has passed. The outbox then calls their outcome unknown.</summary>
+    /// <remarks>The base's number can be that of another write, from before a restore.</remarks>
+    public void TakeBackPassed(FinalState loaded)
+    {
+        var inLine = seeds.OpenedChapters.Select(logs.Roster.FindChapter).OfType<Chapter>().SelectMany(OwnWritesInLine).Select(write => write.Id);
+        var undone = seeds.OpenedChapters.SelectMany(OwnWritesIn).ExceptBy(inLine, write => write.Id);
+        foreach (var write in undone.Where(write => write.Number <= loaded.NumberOf(write.Device)).ToList()) outbox.Restore(write);
+    }
+
     /// <summary>Warns of the writes that reading again has not found. Call it once the device has read up to the present.</summary>
     public void Report(FinalState current)
     {
@@ -69,10 +78,18 @@ internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds see
 
     private void OnTakeover() => logs.Diary.Put(Note.TakenOver, default, default);
 
-    private IEnumerable<OpenedWrite> OwnWritesIn(ContentHash chapter)
+    private IEnumerable<OpenedWrite> OwnWritesIn(ContentHash chapter) =>
+        OpenOwn(logs.Chapters.CopiesOf(chapter).SelectMany(copy => copy.AllEntries()), chapter);
+
+    private IEnumerable<OpenedWrite> OwnWritesInLine(Chapter chapter)
+    {
+        var blocks = Enumerable.Range(1, logs.Chapters.CountOf(chapter)).Select(logs.Chapters.Of(chapter).BlockAt);
+        return OpenOwn(blocks.SelectMany(block => block.Entries), chapter.Id);
+    }
+
+    private IEnumerable<OpenedWrite> OpenOwn(IEnumerable<GroupEntry> entries, ContentHash chapter)
     {
         List<byte[]> keys = [.. seeds.AllKeysOf(chapter)];
-        var entries = logs.Chapters.CopiesOf(chapter).SelectMany(copy => copy.AllEntries());
         var written = entries.Where(entry => entry.Body is ChapterEntry.Transaction && own.Find(entry.Author) is not null);
         return written.SelectMany(entry => keys.Select(key => OpenedWrite.TryOpen(logs.Group, entry, key))).OfType<OpenedWrite>();
     }

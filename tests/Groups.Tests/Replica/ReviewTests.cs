@@ -40,6 +40,31 @@ public sealed class ReviewTests
     }
 
     [Fact]
+    public void An_undone_write_has_an_unknown_outcome_if_the_next_base_has_a_higher_number_from_before_a_restore()
+    {
+        var (ann, ola, bob) = (_network.Ann, _network.Join("ola1", Right.Own), _network.Join("bob1"));
+        var backup = bob.Store.Copy();
+        _network.Disconnect(ola);
+        bob.Take("a");
+        _network.Settle();
+        bob.ClockError = TimeSpan.FromHours(-1);
+        bob.Restart(backup);
+        ola.TakeOver(ola);
+        _network.Sync(ola, bob);
+        var write = bob.Take("b");
+        _network.Settle();
+        Assert.True(bob.Verdicts[write].IsLive);
+
+        _network.Remove(ola);
+        for (int term = 1; term <= 2; term++) TestNetwork.RequireDone(ann.TakeOver(_network.Relay));
+        TestNetwork.RequireDone(ann.Do(actions => actions.Forget()));
+        _network.Sync(_network.Relay, bob);
+
+        Assert.Equal(["a"], bob.FinalSeats.Keys);
+        Assert.Equal(Outbox.OutcomeUnknown, bob.Review.GetValueOrDefault(write));
+    }
+
+    [Fact]
     public void The_offline_write_of_a_member_who_may_only_read_now_goes_to_the_review()
     {
         var bob = _network.Join("bob1");
