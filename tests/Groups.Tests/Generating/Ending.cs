@@ -31,10 +31,10 @@ internal sealed class Ending(World world, HostileMoves hostile)
         SyncAll();
 
         // A removal is the end: the removed parties go on, and keep their connections.
-        var reign = Head.Reign;
+        var (reign, declined) = (Head.Reign, DeclinedTerm);
         for (int moves = 0; moves < 8; moves++) hostile.Move(closes: false);
         SyncAll();
-        if (Keeper.Replica.Condition.IsAhead || (Head.Reign != reign && IsHonestTakeover(Head.Reign))) Run();
+        if (DeclinedTerm != declined || (Head.Reign != reign && IsHonestTakeover(Head.Reign))) Run();
         else new Outcome(world, SyncAll).Check();
     }
 
@@ -43,6 +43,8 @@ internal sealed class Ending(World world, HostileMoves hostile)
     private TestNode Keeper => world.Keeper;
 
     private Line Head => world[Keeper].Head;
+
+    private long? DeclinedTerm => Keeper.Replica.Parts.DroppedWrites.DeclinedTerm;
 
     private bool NeedsLiarsBase => Keeper.Replica.Parts.Loader.FirstChapter is null && world.Archive.Untrusted.Contains(Head.Bases.Last().Request.Id);
 
