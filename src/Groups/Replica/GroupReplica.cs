@@ -210,8 +210,8 @@ internal sealed class GroupReplica : IOutbox
             reader.Advance();
         }
         Parts.PendingWrites.Advance(reader);
-        Parts.Outbox.GiveUpHopeless(reader.IsCurrent ? reader.Final : null);
         if (reader.IsCurrent) Parts.Undone.Report(reader.Final!);
+        Parts.Outbox.GiveUpHopeless(reader.IsCurrent ? reader.Final : null);
         if (reader.PresentSeed?.Key is not null) Own.Phrase = null;
         return true;
     }

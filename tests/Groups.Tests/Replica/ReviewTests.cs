@@ -65,6 +65,24 @@ public sealed class ReviewTests
     }
 
     [Fact]
+    public void A_member_is_warned_of_an_undone_write_that_she_may_not_send_again()
+    {
+        var (ann, bob) = (_network.Ann, _network.Join("bob1"));
+        _network.Disconnect(ann);
+        var write = bob.Take("a");
+        _network.Settle();
+        _network.Disconnect(bob);
+        ann.TakeOver(_network.Relay);
+        _network.Sync(_network.Relay, ann);
+        ann.Remove(bob, Right.Read);
+
+        _network.Sync(_network.Relay, bob);
+
+        Assert.Equal(EntryJudge.MayNotWrite, bob.Review[write]);
+        Assert.Contains($"{write} was final", Assert.Single(bob.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_offline_write_of_a_member_who_may_only_read_now_goes_to_the_review()
     {
         var bob = _network.Join("bob1");
