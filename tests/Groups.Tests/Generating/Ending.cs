@@ -34,7 +34,8 @@ internal sealed class Ending(World world, HostileMoves hostile)
         var (reign, declined) = (Head.Reign, DeclinedTerm);
         for (int moves = 0; moves < 8; moves++) hostile.Move(closes: false);
         SyncAll();
-        if (DeclinedTerm != declined || (Head.Reign != reign && IsHonestTakeover(Head.Reign))) Run();
+        bool needsUser = DeclinedTerm != declined || Keeper.Replica.Condition.WithholdsRepair;
+        if (needsUser || (Head.Reign != reign && IsHonestTakeover(Head.Reign))) Run();
         else new Outcome(world, SyncAll).Check();
     }
 
