@@ -126,7 +126,7 @@ internal sealed class GroupReplica : IOutbox
             Parts.Logs.CheckRequests();
             Parts.Wishes.Advance();
             Parts.Joining.Advance();
-            if (Own.IsSealer && !Sync.AwaitsOwnSeals) Parts.Sealer.Run(delaysErasure: Sync.HasOwnerOnOtherLine);
+            if (Own.IsSealer && !Sync.AwaitsOwnSeals) Parts.Sealer.Run(() => Sync.HasOwnerOnOtherLine || Sync.SealsAlone);
             Parts.Forget.Check();
             if (Read()) Write();
         }

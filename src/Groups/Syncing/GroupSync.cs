@@ -48,9 +48,11 @@ internal sealed class GroupSync
     public IReadOnlyList<GroupPeer> Peers => _peers;
 
     /// <summary>True if a device may encrypt: a trusted peer has shown its roster, and none is delivering a later one.</summary>
-    public bool HasSyncedRoster =>
-        (_own.IsSealer || _peers.Exists(peer => peer.Known is not null && Access.IsTrusted(peer) && _logs.Roster.Has(peer.Known.Head)))
-        && !_peers.Exists(_laterSeals.AwaitsRoster);
+    public bool HasSyncedRoster => (_own.IsSealer || _peers.Exists(IsOnThisLine)) && !_peers.Exists(_laterSeals.AwaitsRoster);
+
+    /// <summary>True if this device seals for others, and has no peer that could show it a branch which a restore has erased.</summary>
+    public bool SealsAlone => _own is { IsSealer: true, IsIn: true } && !_peers.Exists(IsOnThisLine)
+        && _logs.Roster.Readers.Any(reader => reader.Kind == ReaderKind.Device && _own.Find(reader.Key) is null);
 
     /// <summary>True if a peer has seals of this node that it lacks, as after a restore. Sealing before they have arrived would fork.</summary>
     public bool AwaitsOwnSeals => _peers.Exists(peer => _laterSeals.AwaitsRoster(peer) || _laterSeals.AwaitsChapter(peer));
@@ -203,6 +205,8 @@ internal sealed class GroupSync
     // A restored device cannot deliver such a base. The peer that has asked for it asks again after the next status.
     private int LostOwnBases => _logs.Requests.List.Entries
         .Count(entry => entry.Body is Request.Base request && _own.Find(entry.Author) is not null && !_logs.Files.IsComplete(request));
+
+    private bool IsOnThisLine(GroupPeer peer) => peer.Known is not null && Access.IsTrusted(peer) && _logs.Roster.Has(peer.Known.Head);
 
     private static bool IsTaking(GroupPeer peer) => peer is { IsIgnored: false, Status: { IsFull: false, Forks: [] } };
 

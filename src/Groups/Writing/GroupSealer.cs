@@ -8,17 +8,17 @@ internal sealed class GroupSealer(GroupLogs logs, OwnKeys own, GroupEnvironment 
     public event Action<GroupEntry[]>? Sealed;
 
     /// <summary>Seals all that counts. After its own fork it waits for an owner, because each further seal would deepen the split.</summary>
-    /// <param name="delaysErasure">
-    /// True to leave a base with <c>now</c> unsealed, because an owner may have to bring back another line. The writes of this one could then not be repeated.
+    /// <param name="mayHaveOtherLine">
+    /// Returns true if an owner may have to bring back another line. A base with <c>now</c> then waits, so that this line's writes can be repeated.
     /// </param>
-    public void Run(bool delaysErasure)
+    public void Run(Func<bool> mayHaveOtherLine)
     {
         if (!own.IsSealer || logs.Forks.Open.Count > 0 || logs.Chapters.Of(Roster.Present).HasOtherRecords) return;
         while (logs.Entries.List.Count > 0) SealEntries();
         if (logs.Requests.List.Count == 0) return;
         foreach (var request in logs.Requests.InOrder())
         {
-            if (delaysErasure && request.Body is Request.Base { IsNow: true }) continue;
+            if (request.Body is Request.Base { IsNow: true } && mayHaveOtherLine()) continue;
             if (request.Body is not Request.Base wanted || logs.Files.IsComplete(wanted)) Seal(request);
         }
     }

@@ -47,6 +47,24 @@ public sealed class RestoredSealerTests
     }
 
     [Fact]
+    public void It_forgets_only_after_it_has_met_a_peer_so_that_no_branch_loses_its_dropped_writes()
+    {
+        var bob = _network.Join("bob1", through: Ann);
+        var backup = Ann.Store.Copy();
+        bob.Take("b");
+        _network.Settle();
+        TestNetwork.RequireDone(Ann.Do(actions => actions.Forget()));
+        Restore(backup);
+        Ann.Take("a");
+        var erasure = Ann.Do(actions => actions.Forget());
+
+        _network.Sync(Ann, bob);
+
+        TestNetwork.RequireDone(erasure);
+        Assert.All([Ann, bob], device => Assert.Equal(["a", "b"], device.FinalSeats.Keys));
+    }
+
+    [Fact]
     public void It_follows_no_branch_that_it_has_not_signed()
     {
         var (bob, eve) = (_network.Join("bob1", through: Ann), _network.Join("eve1", through: Ann));
