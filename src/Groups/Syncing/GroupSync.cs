@@ -27,6 +27,7 @@ internal sealed class GroupSync
     private readonly RecentCache<PeerId, GroupPeer> _departedStrangers = new(DepartedMax);
     private (int Forks, bool IsFull, int Keys, int MissingBases, Erasure Erasure, bool WantsAttachments, int FirstChapter) _announced;
     private readonly Dictionary<KeyId, KeyProof> _proofs = [];
+    private KeyId? _awaitedNode;   // The last peer that has left before it had delivered its line.
 
     public GroupSync(
         GroupLogs logs, OwnKeys own, Holdings holdings, LineChooser lines, AttachmentSync attachments, ActiveDevices active, GroupEnvironment environment)
@@ -93,13 +94,13 @@ internal sealed class GroupSync
     {
         if (!_byId.Remove(id, out var peer)) return;
         _peers.Remove(peer);
+        if (OwesLine(peer)) _awaitedNode = peer.Node;
         peer.Side = null;
         if (!Access.IsTrusted(peer)) _departedStrangers.Set(id, peer);
     }
 
-    /// <summary>Returns true if a trusted peer has shown a line that this node has not downloaded yet.</summary>
-    public bool AwaitsOtherLine() =>
-        _peers.Exists(peer => peer is { Known: not null, IsIgnored: false } && Access.IsTrusted(peer) && _downloader.HasOtherLine(peer));
+    /// <summary>Returns true if a trusted peer has shown a line that this node has not downloaded yet. Its connection may have broken since.</summary>
+    public bool AwaitsOtherLine() => _awaitedNode is not null || _peers.Exists(OwesLine);
 
     /// <summary>Returns the branches that trusted peers have whole, if this node has their lines, and the sealer has signed their last seals.</summary>
     public IEnumerable<Branch> Branches()
@@ -206,6 +207,8 @@ internal sealed class GroupSync
     private int LostOwnBases => _logs.Requests.List.Entries
         .Count(entry => entry.Body is Request.Base request && _own.Find(entry.Author) is not null && !_logs.Files.IsComplete(request));
 
+    private bool OwesLine(GroupPeer peer) => peer is { Known: not null, IsIgnored: false } && Access.IsTrusted(peer) && _downloader.HasOtherLine(peer);
+
     private bool IsOnThisLine(GroupPeer peer) => peer.Known is not null && Access.IsTrusted(peer) && _logs.Roster.Has(peer.Known.Head);
 
     private static bool IsTaking(GroupPeer peer) => peer is { IsIgnored: false, Status: { IsFull: false, Forks: [] } };
@@ -232,6 +235,7 @@ internal sealed class GroupSync
             if (peer.Keys.Count <= 2 * MessageCodec.ProofsMax && proof.IsValid(_logs.Group, peer.Node)) peer.Keys.Add(proof.Member.KeyId);
             else peer.Strikes++;
         }
+        if (peer.Node == _awaitedNode) _awaitedNode = null;
         peer.Confirm(status.Received);
         NoteDevice(peer);
 

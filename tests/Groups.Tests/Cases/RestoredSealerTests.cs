@@ -65,6 +65,26 @@ public sealed class RestoredSealerTests
     }
 
     [Fact]
+    public void It_waits_for_the_branch_of_a_member_whose_connection_breaks_after_she_has_shown_the_fork()
+    {
+        var bob = _network.Join("bob1", through: Ann);
+        var backup = Ann.Store.Copy();
+        bob.Take("b");
+        _network.Settle();
+        TestNetwork.RequireDone(Ann.Do(actions => actions.Forget()));
+        Restore(backup);
+        for (int chapter = 1; chapter <= 2; chapter++) Ann.Do(actions => actions.EndChapter());
+        _network.Connect(Ann, bob);
+        while (!Ann.Replica.Condition.HasFork) Assert.True(_network.DeliverOne());
+
+        _network.Disconnect(bob);
+        _network.Wait(TimeSpan.FromSeconds(10));
+        _network.Sync(Ann, bob);
+
+        Assert.All([Ann, bob], device => Assert.Equal(["b"], device.FinalSeats.Keys));
+    }
+
+    [Fact]
     public void It_follows_no_branch_that_it_has_not_signed()
     {
         var (bob, eve) = (_network.Join("bob1", through: Ann), _network.Join("eve1", through: Ann));
