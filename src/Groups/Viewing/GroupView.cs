@@ -115,11 +115,11 @@ internal sealed class GroupView(ContentHash groupId, IRandomSource random, Shown
 
     public void AddFinal(GroupWrite write, SettledVerdict verdict, GroupItems after)
     {
-        // The group reads a chapter again after a start, but a write in the review keeps its reason.
+        // The group reads a chapter again after a start, but a write in the review keeps its reason, unless it counts after all.
         if (Writes.FindInReview(write.Id) is not null)
         {
-            if (verdict.IsLive) Reset(after);
-            return;
+            if (!verdict.IsLive) return;
+            RemoveFromReview(write.Id);
         }
         BeginChange(write.Id);
         OnWrite?.Invoke(write);

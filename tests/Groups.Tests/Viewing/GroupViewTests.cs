@@ -72,6 +72,20 @@ public sealed class GroupViewTests
     }
 
     [Fact]
+    public void A_write_from_the_review_that_counts_after_all_stays_live_when_its_chapter_is_dropped()
+    {
+        var write = _group.NewWrite(Claim("pen", 1), isOwn: true);
+        _group.Refuse(write, Outbox.Removed);
+        _group.Seal(write);
+        _group.Dismiss(write.Id);
+
+        _group.Verdicts.Clear();
+        _group.View.Reset(_group.Final);
+
+        Assert.True(Explain(write.Id).Verdict.IsLive);
+    }
+
+    [Fact]
     public void A_final_rollback_stays_in_the_review_across_a_restart_until_a_retry_that_holds()
     {
         var lost = _group.Write(Claim("pen", 1));
