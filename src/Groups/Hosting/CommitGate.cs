@@ -36,7 +36,8 @@ internal sealed class CommitGate(IGroupHost host)
     /// <summary>Refuses the requests whose answers are still held back.</summary>
     public void End(Reject why)
     {
-        var unknown = new ObjectProtocol.Refused(why with { Detail = $"not known to be stored: {why.Detail}" });
+        // With another code, a caller would take it that the write has no effect.
+        var unknown = new ObjectProtocol.Refused(why with { Code = RejectCode.NotStored, Detail = $"not known to be stored: {why.Detail}" });
         foreach (var answer in _committing.Concat(_held).Select(output => output.Effect).OfType<ObjectEffect.Answer>())
             host.Do(answer.Message is ObjectProtocol.Refused ? answer : answer with { Message = unknown });
         _committing.Clear();

@@ -30,7 +30,6 @@ internal sealed class ClubMove(Club club, Random random)
         void OnRefused(string why)
         {
             if (why.Contains("try again in a minute", StringComparison.Ordinal)) club.After(61, () => Call(command));
-            else if (why.StartsWith("not known to be stored", StringComparison.Ordinal)) club.After(1, () => Call(command));
         }
     }
 
