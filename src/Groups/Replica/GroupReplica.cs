@@ -228,7 +228,8 @@ internal sealed class GroupReplica : IOutbox
         bool isLevel = Sync.IsLevelWithSealer;
         Parts.Forget.Run(isLevel);
         Parts.Duties.Run(hasWrites: Parts.Outbox.Count > 0 || Parts.Forget.IsUnderWay, isLevel);
-        if (isLevel && (Parts.Outbox.Count == 0 || Sync.IsRelayFull)) Parts.Renewal.Run(Sync.IsRelayFull);
+        bool mayRenew = isLevel && !Sync.SealsAlone;
+        if (mayRenew && (Parts.Outbox.Count == 0 || Sync.IsRelayFull)) Parts.Renewal.Run(Sync.IsRelayFull);
         if (Parts.Reader.PresentSeed?.Key is { } key && !Parts.Doubts.HoldsBack) Parts.PendingWrites.Send(Parts.Reader.Final!, key);
     }
 

@@ -85,6 +85,27 @@ public sealed class RestoredSealerTests
     }
 
     [Fact]
+    public void It_renews_no_base_without_a_peer_so_that_it_drops_no_write_of_its_own_branch()
+    {
+        var bob = _network.Join("bob1", through: Ann);
+        var backup = Ann.Store.Copy();
+        bob.Take("b");
+        _network.Settle();
+        TestNetwork.RequireDone(Ann.Do(actions => actions.Forget()));
+        Restore(backup);
+        Ann.Take("a");
+        for (int day = 0; day < 75; day++)
+        {
+            _network.Skip(TimeSpan.FromDays(1));
+            Ann.Advance();
+        }
+
+        _network.Sync(Ann, bob);
+
+        Assert.All([Ann, bob], device => Assert.Equal(["a", "b"], device.FinalSeats.Keys));
+    }
+
+    [Fact]
     public void It_follows_no_branch_that_it_has_not_signed()
     {
         var (bob, eve) = (_network.Join("bob1", through: Ann), _network.Join("eve1", through: Ann));
