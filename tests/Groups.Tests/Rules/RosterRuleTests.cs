@@ -91,8 +91,10 @@ public sealed class RosterRuleTests
         ["A stranger contests nothing"] = d => d.Seal("mia1", d.Base()).Refuse("cat1", new Request.Contest(d.Head, 6), "only a member"),
         ["A contest names a base"] = d => d.Refuse("eve1", new Request.Contest(d.Head, 5), "no such base"),
         ["A contest knows its base"] = d => d.Seal("mia1", d.Base()).Refuse("eve1", new Request.Contest(Group, 6), "older"),
-        ["Each key of a person may contest"] = d => d.Seal("mia1", d.Base()).Seal("eve1", new Request.Contest(d.Head, 6)).Seal("eve", new Request.Contest(d.Head, 6)),
-        ["A key contests once"] = d => d.Seal("mia1", d.Base()).Seal("eve1", new Request.Contest(d.Head, 6)).Refuse("eve1", new Request.Contest(d.Head, 6), "already"),
+        ["Each key of a person may contest"] = d =>
+            d.Seal("mia1", d.Base()).Seal("eve1", new Request.Contest(d.Head, 6)).Seal("eve", new Request.Contest(d.Head, 6)),
+        ["A key contests once"] = d =>
+            d.Seal("mia1", d.Base()).Seal("eve1", new Request.Contest(d.Head, 6)).Refuse("eve1", new Request.Contest(d.Head, 6), "already"),
         ["A writer ends no chapter"] = d => d.Refuse("bob1", d.End(), "only a manager"),
         ["Only an owner's phrase raises the format"] = d =>
             d.Refuse("mia", d.End(2), "only an owner").Refuse("ann1", d.End(2), "phrase").Seal("ann", d.End(2)).Refuse("ann1", d.End(1), "only rises"),
