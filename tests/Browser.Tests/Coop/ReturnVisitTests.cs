@@ -16,6 +16,7 @@ public sealed class ReturnVisitTests(ChromiumFixture chromium) : IClassFixture<C
         let held = sessionStorage.hold ? [] : null;
         delete sessionStorage.hold;
         Worker.prototype.postMessage = function (...args) { held ? held.push(() => postMessage.apply(this, args)) : postMessage.apply(this, args); };
+        window.holdRuntime = () => { held = []; };
         window.startRuntime = () => { held.splice(0).forEach(post => post()); held = null; };
         """;
 
@@ -47,6 +48,25 @@ public sealed class ReturnVisitTests(ChromiumFixture chromium) : IClassFixture<C
         await WriteWhileWaitingAsync(ann);
         await LoseTheFormAsync(ann, app);
         await LeaveWhileWaitingAsync(ann, app);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_change_of_the_tab_during_a_drawing_keeps_the_stored_screen_of_the_first_tab()
+    {
+        await using var app = new CoopApp();
+        app.Start();
+        var ann = await Neighbour.VisitAsync(await chromium.StartAsync(), app.Address);
+        await ann.Page.EvaluateExpressionOnNewDocumentAsync(HoldRuntime);
+        await ann.GoToAsync(app.Address);
+        await ann.FoundAsync("Ann");
+        await ann.SubmitAsync("Post", new { text = "Ladders" });
+        await RuntimeGate.WhenStoredAsync(ann.Page, "Ladders");
+
+        await ann.Page.EvaluateExpressionAsync("holdRuntime(); dispatchEvent(new Event('focus'))");   // the focus begins a drawing
+        await ann.Page.EvaluateExpressionAsync("location.hash = '#polls'; startRuntime()");
+
+        await RuntimeGate.WhenStoredAsync(ann.Page, "screen #polls");
+        Assert.Contains("Ladders", await ann.Page.EvaluateFunctionAsync<string>(RuntimeGate.ReadResults), StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test)]

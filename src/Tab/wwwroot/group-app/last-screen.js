@@ -14,6 +14,9 @@ import { WaitingForms } from './waiting-forms.js';
 
 const root = /** @type {HTMLElement} */ (document.getElementById('page'));
 
+/** The user can change the tab during a drawing. Any result would then replace the first tab's stored screen, but an error leaves it. */
+const otherTab = new Error('the drawing shows another tab');
+
 /**
  * Draws the page, and stores it if it has a screen of the app.
  * @param {Group} group
@@ -26,12 +29,17 @@ export async function drawAndStore(group, app, draw) {
   const { id } = group.space, place = placeOf(app, id), key = keyOf(place);
   rememberPlace(place);
   let page = root;
-  await group.space.storeScreen(key, async generation => {
-    page = await draw();
-    if (group.access === 'ended') eraseOldDrafts(id, 'ended');
-    else if (generation !== null) eraseOldDrafts(id, generation);
-    return screenOf(page, id, key);
-  });
+  try {
+    await group.space.storeScreen(key, async generation => {
+      page = await draw();
+      if (group.access === 'ended') eraseOldDrafts(id, 'ended');
+      else if (generation !== null) eraseOldDrafts(id, generation);
+      if (page.querySelector('main')?.dataset.key !== key) throw otherTab;
+      return screenOf(page, id, key);
+    });
+  } catch (failure) {
+    if (failure !== otherTab) throw failure;
+  }
   return page;
 }
 
@@ -99,7 +107,7 @@ function display(page) {
  */
 function screenOf(page, group, key) {
   const screen = page.querySelector('main > [data-drafts]');
-  if (screen?.parentElement?.dataset.key !== key) return undefined;
+  if (!screen) return undefined;
   const frame = [...page.children].filter(part => part.matches('header, nav')).map(part => /** @type {Element} */ (part.cloneNode(true)));
   for (const state of frame.flatMap(part => [...part.querySelectorAll('[role=status] > *, small')])) state.remove();
   const main = { tag: 'main', attributes: { 'data-key': key }, children: outlineOf(screen) };
