@@ -18,7 +18,8 @@ internal sealed class PeerBranches(GroupLogs logs, GroupReader reader, GroupEnvi
     }
 
     /// <summary>Returns the longest branch that has the newest base, and may have its key, or null.</summary>
-    public Branch? FindWithKeyOfBase(IEnumerable<Branch> branches) => Longest(branches.Where(MayHaveKeyOfBase));
+    public Branch? FindWithKeyOfBase(IEnumerable<Branch> branches) =>
+        Longest(branches.Where(MayHaveKeyOfBase)) ?? Longest(CutOffBranches().Where(MayHaveKeyOfBase));
 
     /// <summary>Returns the longest branch that this sealing device has lost by a restore, or null.</summary>
     /// <remarks>The device cannot repeat its writes on that branch. So it goes on from there, and repeats the newer ones.</remarks>
@@ -27,6 +28,17 @@ internal sealed class PeerBranches(GroupLogs logs, GroupReader reader, GroupEnvi
     private Roster Roster => logs.Roster;
 
     private static ChapterPlace KeyPlaceOf(Decision sealedBase) => ((DecisionDetail.Based)sealedBase.Detail!).KeyPlace;
+
+    // A peer that has followed the chapter's end no longer shows the blocks that this end has cut off. The fork's proof still names them.
+    private IEnumerable<Branch> CutOffBranches()
+    {
+        if (Roster.ChapterAt(Roster.Bases[^1].Number) is not { End: { } end } chapter) yield break;
+        foreach (var entry in logs.Forks.Open.SelectMany(fork => (GroupEntry[])[fork.One, fork.Other]))
+        {
+            if (entry.Body is not ChapterSeal seal || seal.After.ChapterId != chapter.Id || Roster.Find(seal.At) is not { } at) continue;
+            if (at.Number < end.Number) yield return new(new(Roster.UpTo(end.Number - 1)), new(chapter.Id, seal.Number, entry.Id));
+        }
+    }
 
     private Branch? Longest(IEnumerable<Branch> branches) =>
         branches.Where(KeepsDroppedWrites).MaxBy(branch => (branch.Line.Roster.Head.Number, branch.Last.Count));

@@ -26,9 +26,8 @@ internal sealed class TakeoverWriter(
     public void Repair(Func<bool> awaitsRoster, IEnumerable<Branch> branches)
     {
         if (logs.Forks.Open.Count == 0 || own.Right < Right.Own || WithholdsRepair || dropped.DeclinedTerm is not null) return;
-        bool lacksBase = NeedsBase || reader.Final is null;
-        bool isReady = lacksBase ? _peerBranches.IsKeyOfBaseElsewhere : reader.Chapter?.Start >= logs.Roster.Reigns[^1].Number;
-        if (!isReady) return;
+        bool hasState = !NeedsBase && reader.Chapter?.Start >= logs.Roster.Reigns[^1].Number;
+        if (!hasState && !_peerBranches.IsKeyOfBaseElsewhere) return;
 
         // The peer's line may have a base with "now". The wait ends, so that a silent peer cannot stop the repair.
         if (_wait.Forks != logs.Forks.Version) _wait = (logs.Forks.Version, environment.Elapsed() + RosterTimeout);
@@ -36,8 +35,8 @@ internal sealed class TakeoverWriter(
 
         // The other branch would not follow a device that has become an owner's only on this one.
         if (logs.Forks.Open.Any(fork => !fork.IsInChapter && logs.Roster.PowerAt(own.Reader!.Key, fork.Agreed) < Right.Own)) return;
-        if (lacksBase) TryRepairAfter(_peerBranches.FindWithKeyOfBase(branches));
-        else RepairWithState(branches);
+        if (hasState) RepairWithState(branches);
+        else TryRepairAfter(_peerBranches.FindWithKeyOfBase(branches));
     }
 
     /// <summary>Makes a node the sealer, with an owner's phrase. Returns the reason for a refusal, or null.</summary>
