@@ -11,6 +11,7 @@ internal sealed class GroupRun
     private readonly Random _random;
     private readonly Club _club;
     private readonly SettledCheck _settled;
+    private readonly UserHelp _help;
     private readonly Dictionary<HonestPeer, (ClubPeer Peer, StepCheck Check)> _peers = [];
     private readonly Dictionary<ClubPeer, long> _diskChanges = [];
     private readonly HashSet<(TimeSpan, string)> _warnings = [];
@@ -19,6 +20,7 @@ internal sealed class GroupRun
     {
         (_plan, _random, _club) = (plan, new(~plan.Seed), new(plan, world));
         _settled = new(_club);
+        _help = new(_club);
         foreach (var peer in _club.Peers) Watch(peer);
         _club.Added += Watch;
         world.Stepped = OnStepped;
@@ -99,7 +101,7 @@ internal sealed class GroupRun
             if (_club.PendingSteps > 0) calm = 0;
             else if (_settled.FindUnfinished() is not { } unfinished) return null;
             else if (calm == SettleSecondsMax) return unfinished;
-            else if (calm % PatienceSeconds == PatienceSeconds - 1) new UserHelp(_club).Give();
+            else if (calm % PatienceSeconds == PatienceSeconds - 1) _help.Give();
         }
     }
 

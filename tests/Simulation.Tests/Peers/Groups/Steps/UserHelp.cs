@@ -1,5 +1,6 @@
 using Hhs.Actors.Objects;
 using Hhs.Groups;
+using Hhs.Model.Hashing;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Simulation.Tests.Peers.Groups;
@@ -7,10 +8,12 @@ namespace Hhs.Simulation.Tests.Peers.Groups;
 /// <summary>Acts as the users of a group that stands still, but only where the protocol needs them. Source: docs/protocol/groups.md#limits.</summary>
 internal sealed class UserHelp(Club club)
 {
+    private ContentHash? _chosenLine;   // The last takeover by which an owner has kept her device's writes.
+
     public void Give()
     {
         if (club.Founder.Group?.Replica is not { } founder) return;
-        if (club.Members.FirstOrDefault(device => device.Group?.Replica.Condition.IsAhead == true) is { } ahead) TakeOver("a takeover lacks writes", ahead);
+        if (club.Members.FirstOrDefault(device => device.Group?.Replica.Condition.IsAhead == true) is { } ahead) ChooseLine(ahead);
         else if (club.WasSealerRestored && HasRivalRepairs(founder.Roster)) TakeOver("two repairs were sealed");
         else if (club.MayGoBack && HasLostBlocks(founder)) TakeOver("a chapter's last blocks were lost");
         else if (club.WasSealerRestored && HasLostBase(founder)) TakeOver("a base was lost with the blocks before it");
@@ -31,6 +34,23 @@ internal sealed class UserHelp(Club club)
         && !Replicas.Any(other => other.Parts.Logs.Chapters.CopiesOf(chapter.Id).Any(copy => copy.Reaches(last)));
 
     private bool HasLostBase(GroupReplica founder) => !founder.Condition.IsCurrent && !Replicas.Any(other => other.Parts.Holdings.HasNewestBase);
+
+    // If both lines have a due base, each takeover makes the other line's device decline. The owner stays with her first choice,
+    // unless she has erased only on the other line. A base that is only old may be due by a wrong clock, so that nobody has dropped anything.
+    private void ChooseLine(ClubPeer ahead)
+    {
+        var replica = ahead.Group!.Replica;
+        var chosen = Replicas.Select(other => other.Roster).FirstOrDefault(line => line.Reigns[^1].Id == _chosenLine);
+        if (chosen is not null && !replica.Roster.Has(chosen.Reigns[^1].Id) && (!LacksErasure(chosen, replica.Roster) || LacksErasure(replica.Roster, chosen)))
+        {
+            Act(ahead, "follows the line that its user has chosen", actions => actions.FollowDeclinedTakeover());
+            return;
+        }
+        TakeOver("a takeover lacks writes", ahead);
+        _chosenLine = replica.Roster.Reigns[^1].Id;
+    }
+
+    private static bool LacksErasure(Roster line, Roster other) => other.ForgottenAt is { } erasure && !line.Has(erasure.Id);
 
     private void TakeOver(string cause, ClubPeer? device = null)
     {
