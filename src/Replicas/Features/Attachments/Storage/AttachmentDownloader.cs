@@ -96,7 +96,8 @@ internal sealed class AttachmentDownloader
         {
             if (download.Unanswered is not var (since, mayMoveOn)) continue;
             download.IsStalled |= isConnectionIdle && _queue.Now - since >= StalledAfter;
-            if (mayMoveOn && _queue.Now - since >= NextPeerAfter) download.Running!.Cancel();
+            bool hasOtherPeer = mayMoveOn || (download.IsInFirstRound && download.HasNewPeer);
+            if (hasOtherPeer && _queue.Now - since >= NextPeerAfter) download.Running!.Cancel();
             _progressTimer.Set(RetryDelays[0]);
         }
     }
@@ -158,7 +159,7 @@ internal sealed class AttachmentDownloader
         download.AskedPeers.Add(peer);
         _downloads.CheckProgress(download);
         // A peer that is slow to respond is abandoned for the next peer only in the first round through the peers. Later rounds wait for it.
-        bool mayMoveOn = download.FailedRounds == 0 && sources.Count > 1;
+        bool mayMoveOn = download.IsInFirstRound && sources.Count > 1;
         download.Unanswered = (_queue.Now, mayMoveOn);
         _progressTimer.Set(RetryDelays[0]);
         try
@@ -245,6 +246,7 @@ internal sealed class AttachmentDownloader
     private void BackOff(PendingDownload download, bool isAsked = false)
     {
         if (isAsked) download.HasNewPeer = false;
+        download.HasFailedWithPeers |= download.AskedPeers.Count > 0;
         if (download.BackOffUntil is not null) return;
         var pause = RetryDelays[Math.Min(download.FailedRounds++, download.IsOpen ? 1 : RetryDelays.Length - 1)];
         if (download.Priority == 0)

@@ -44,6 +44,11 @@ internal sealed class PendingDownload(ContentHash id, DownloadBatch batch)
     /// <summary>The number of times that all peers were asked in turn, and none delivered a piece.</summary>
     public int FailedRounds { get; set; }
 
+    /// <summary>Whether a failed round had any peer to ask. The first rounds after a start often have none.</summary>
+    public bool HasFailedWithPeers { get; set; }
+
+    public bool IsInFirstRound => FailedRounds == 0 || !HasFailedWithPeers;
+
     /// <summary>The time at which all peers will be asked again after a failed attempt, or null if no back-off is running.</summary>
     public TimeSpan? BackOffUntil { get; set; }
 

@@ -17,6 +17,9 @@ internal sealed class FormerGenerations(IJournal journal)
         return kept.Length >= GenerationsMax && generation < kept.Min() ? Position.Empty : null;
     }
 
+    /// <summary>Returns true if a restore has lost an earlier generation, so that the present one does not descend from it.</summary>
+    public bool IsLostBranch(string name, long generation) => LandmarksOf(name, generation) is null && generation >= (GapOf(name)?.Generation ?? 0);
+
     /// <summary>Stores a generation's landmarks, and deletes those beyond the newest <see cref="GenerationsMax"/> generations.</summary>
     public void PutLandmarks(string name, long generation, Position entries)
     {

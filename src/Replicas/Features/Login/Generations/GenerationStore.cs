@@ -56,6 +56,13 @@ internal sealed class GenerationStore(IJournal journal)
         return Position.Of([.. entries[generation].Concat(later.Take(1)).Select(hash => ContentHash.Parse(hash))]);
     }
 
+    /// <summary>Returns the newest generation before the given one that has entries of a device's keys, with the last of them. Null if none has.</summary>
+    public (long Generation, Position Entries)? LastEntriesBefore(string name, long generation, IEnumerable<KeyId> keys)
+    {
+        var newest = ReadValues(LastEntriesPrefix(name), 0, keys).Where(each => each.Key < generation).MaxBy(each => each.Key);
+        return newest is null ? null : (newest.Key, Position.Of([.. newest.Select(hash => ContentHash.Parse(hash))]));
+    }
+
     /// <summary>Returns true if the last entries say that a restore has lost the real ones. Their time is then from the server's clock.</summary>
     public static bool IsGap(string name, Position lastEntries) => lastEntries.Contains(HashOf(name));
 
