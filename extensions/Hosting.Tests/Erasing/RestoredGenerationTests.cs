@@ -195,6 +195,46 @@ public sealed class RestoredGenerationTests
         Assert.Equal(["old", "saved"], await server.App.TitlesAsync());
     }
 
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
+    [InlineData(false), InlineData(true)]
+    public async Task A_write_that_was_replayed_after_one_restore_counts_once_if_a_second_restore_brings_it_back(bool isSavedAsReplay)
+    {
+        await using var server = await new RestorableServer { Collections = hhs => hhs.AddMaps<Card>("boards").AddLogs<string>("logs") }.StartAsync();
+        await LogsOf(server.App)["a"].AppendAsync("old");
+        var withoutWrite = await server.BackUpAsync();
+        server.App.Rights[("eve", Board)] = server.App.Rights[("eve", Log)] = Access.Write;
+        var eve = await server.LogInAsync("eve");
+        var log = await eve.LogAsync<string>(Log);
+        await eve.SavedAsync(Log);
+        await eve.LeaveAsync();
+        await log.AppendAsync("replayed");
+        if (isSavedAsReplay) await ForgetAndReturnAsync();
+        else await eve.ComeBackAsync(server.App);
+        await eve.SavedAsync(Log);
+        await eve.LeaveAsync();
+        var withWrite = await server.BackUpAsync();
+
+        await server.RestoreAsync(withoutWrite);
+        await ForgetAndReturnAsync();
+        await eve.LeaveAsync();
+        await log.AppendAsync("new");
+        await server.RestoreAsync(withWrite);
+        await ForgetAndReturnAsync();
+
+        Assert.Equal(["old", "replayed", "new"], (await LogsOf(server.App)["a"].ReadAsync()).Select(line => line.Item));
+        Assert.Equal(isSavedAsReplay ? 1 : 0, (await eve.SavedAsync(Log)).Refused.Count);
+
+        async Task ForgetAndReturnAsync()
+        {
+            var before = eve.IdOf(Log);
+            server.App.Rights[("eve", Board)] = server.App.Rights[("eve", Log)] = Access.Write;
+            await LogsOf(server.App).ForgetHistoryAsync("a");
+            await eve.ComeBackAsync(server.App);
+            await Eventually.Holds(() => eve.IdOf(Log) != before, "Eve's device has moved");
+            await eve.SavedAsync(Log);
+        }
+    }
+
     private static IReplicatedLogs<string> LogsOf(TeamServer server) => server.Services.GetRequiredService<IReplicatedLogs<string>>();
 
     private static IReplicatedMaps<Stock> StocksOf(TeamServer server) => server.Services.GetRequiredService<IReplicatedMaps<Stock>>();

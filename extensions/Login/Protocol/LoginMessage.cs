@@ -194,6 +194,9 @@ internal abstract record LoginMessage
         /// <summary>The time of the <see cref="LastWrite"/> that has followed this message, or null. The device sets it.</summary>
         public long? LastWriteTime { get; init; }
 
+        /// <summary>The <see cref="LastWrite.OtherBranch"/> of that message. The device sets it.</summary>
+        public Position OtherBranch { get; init; } = Position.Empty;
+
         /// <summary>The record of the <see cref="GenerationRecord"/> message that has followed this one, or null. The device sets it.</summary>
         public string? Record { get; init; }
     }
@@ -201,7 +204,11 @@ internal abstract record LoginMessage
     /// <summary>Follows <see cref="Moved"/>. It is a message of its own, because earlier releases take all further parts of that one for heads.</summary>
     /// <param name="Name">The collection.</param>
     /// <param name="Time">The latest time that the device's entries in the forgotten generations claim, in Unix milliseconds.</param>
-    public sealed record LastWrite(string Name, long Time) : LoginMessage;
+    public sealed record LastWrite(string Name, long Time) : LoginMessage
+    {
+        /// <summary>If the server never had the device's generation, the device's last entries in an earlier one that the server has copied.</summary>
+        public Position OtherBranch { get; init; } = Position.Empty;
+    }
 
     /// <summary>The server's encrypted record of a generation. It follows <see cref="Moved"/>. A device that has none shows an empty text.</summary>
     public sealed record GenerationRecord(string Name, string Record) : LoginMessage;

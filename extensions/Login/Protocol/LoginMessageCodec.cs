@@ -120,7 +120,8 @@ internal static class LoginMessageCodec
             ["moved", var name, var number, var origin, .. var ids]
                 when ReadNumber(number) is { } generation && ReadHashes(ids) is [var id, .. var heads] =>
                 new Moved(name, generation, id, Position.Of(heads)) { From = ReadNumber(origin) },
-            ["last-write", var name, var text, ..] when ReadNumber(text) is { } time => new LastWrite(name, time),
+            ["last-write", var name, var text, .. var entries] when ReadNumber(text) is { } time =>
+                new LastWrite(name, time) { OtherBranch = Position.Of(ReadHashes(entries) ?? []) },
             ["generation", var name, var record, ..] => new GenerationRecord(name, record),
             ["show-generation", var name, ..] => new ShowGeneration(name),
             ["restored", ..] => new Restored(),
@@ -242,7 +243,7 @@ internal static class LoginMessageCodec
             ["refused", name, $"{entry}", key.Length <= KeyUnitsMax ? key : "", Shorten(reason), more ? "1" : "0"],
         Moved(var name, var generation, var id, var heads) moved =>
             ["moved", name, $"{generation}", $"{moved.From}", $"{id}", .. heads.Select(head => $"{head}")],
-        LastWrite(var name, var time) => ["last-write", name, $"{time}"],
+        LastWrite(var name, var time) last => ["last-write", name, $"{time}", .. last.OtherBranch.Select(entry => $"{entry}")],
         GenerationRecord(var name, var record) => ["generation", name, record],
         ShowGeneration(var name) => ["show-generation", name],
         Restored => ["restored"],

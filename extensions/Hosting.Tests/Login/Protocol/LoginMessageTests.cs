@@ -52,6 +52,7 @@ public sealed class LoginMessageTests
             (new LoginMessage.LostWrites("a", [new(default, "k", "1")], LostWritesKind.More), $"""["lost-writes","a","0","{default(ContentHash)}","k","1"]"""),
             (new LoginMessage.Size("boards/a", 900), """["size","boards/a","900"]"""),
             (new LoginMessage.LastWrite("boards/a", 8), """["last-write","boards/a","8"]"""),
+            (new LoginMessage.LastWrite("boards/a", 8) { OtherBranch = Position.Of(id) }, $"""["last-write","boards/a","8","{id}"]"""),
             (new LoginMessage.Moved("boards/a", 7, id, Position.Empty), $"""["moved","boards/a","7","","{id}"]"""),
             (new LoginMessage.Held("boards/a", id), $"""["held","boards/a","{id}"]"""),
             (new LoginMessage.Recheck("boards/a", Position.Of(id)), $"""["recheck","boards/a","{id}"]"""),

@@ -103,12 +103,20 @@ internal sealed class OpenResponder(LoginSocket socket, ILoginHost host)
         KeyId[] writers = [.. copy?.FormerWriters ?? [], (request.Writer ?? socket.Link.PublicKey!).KeyId];
         var heads = copy is null ? Position.Empty : _generations.LastEntriesOf(name, copy.Generation, writers);
         await socket.Link.SendAsync(new LoginMessage.Moved(name, generation.Number, id, heads) { From = copy?.Generation }).On(socket.Loop);
-        if (copy is not null && _generations.LastTimeOf(name, copy.Generation, writers) is { } time)
-            await socket.Link.SendAsync(new LoginMessage.LastWrite(name, time)).On(socket.Loop);
+        if (copy is not null && FindLastWrite(name, copy.Generation, writers) is { } last) await socket.Link.SendAsync(last).On(socket.Loop);
         if (socket.Link.Version < LoginMessage.RecoveryVersion) return;
         var now = host.Time.GetUtcNow();
         var record = ReturningGenerations.RecordOf(host.Journal, name, generation, now, host.Recovery.Policy.MayLackSavedWrites(now));
         await socket.Link.SendAsync(new LoginMessage.GenerationRecord(name, new TokenCipher(host.TokenKey).Encrypt(name, record))).On(socket.Loop);
+    }
+
+    // A lost generation can have replays of the writes that this store has copied from an earlier one.
+    private LoginMessage.LastWrite? FindLastWrite(string name, long generation, KeyId[] writers)
+    {
+        var earlier = new FormerGenerations(host.Journal).IsLostBranch(name, generation) ? _generations.LastEntriesBefore(name, generation, writers) : null;
+        if (earlier is var (number, entries) && _generations.LastTimeOf(name, number, writers) is { } latest)
+            return new(name, latest) { OtherBranch = entries };
+        return _generations.LastTimeOf(name, generation, writers) is { } time ? new(name, time) : null;
     }
 
     // The object must know of the device's receipts before an entry arrives.

@@ -63,8 +63,7 @@ internal sealed partial class LostWriteCollector(DeviceLink link, SocketRecovery
     private string? UserId => link.UserId;
 
     // The generation that has come back descends from another one, so it never had this generation's writes.
-    private bool IsLostBranch(string name, long generation, CopyFate fate) =>
-        fate == CopyFate.Moved && _former.LandmarksOf(name, generation) is null && generation >= (_former.GapOf(name)?.Generation ?? 0);
+    private bool IsLostBranch(string name, long generation, CopyFate fate) => fate == CopyFate.Moved && _former.IsLostBranch(name, generation);
 
     // After a deletion, the device must be sure that the server lacked a write. Otherwise the report could keep data that the operator has erased.
     private async Task<LoginMessage.ListWrites?> QuestionForAsync(string name, long generation, CopyFate fate)

@@ -34,7 +34,7 @@ internal sealed class ServerAnswer
 
     public void OnLastWrite(LoginMessage.LastWrite last)
     {
-        if (_announcedMove is { } move) _announcedMove = move with { LastWriteTime = last.Time };
+        if (_announcedMove is { } move) _announcedMove = move with { LastWriteTime = last.Time, OtherBranch = last.OtherBranch };
     }
 
     public void OnRecord(LoginMessage.GenerationRecord generation)

@@ -157,7 +157,11 @@ internal sealed class GenerationMover(
         if (copied is null && !GenerationStore.IsGap(collection.Name, move.Heads)) missing = [.. missing.Union(old.OwnEntries.Where(IsNewer)).Order()];
         missing.RemoveAll(entry => old.IsCopied(entry, move.Heads));
         missing = [.. missing.Except(old.FindRepeated(missing, move.Heads))];
-        int uncertainCount = copied is not null ? 0 : missing.FindLastIndex(entry => !IsNewer(entry)) + 1;
+        // After two restores, the new generation can have the originals of this copy's replays. Without a match, only their times tell.
+        int savedCount = old.CountReplaysUpTo(missing, move.OtherBranch);
+        bool mayHaveOriginals = move.OtherBranch.Count > 0 && savedCount == 0;
+        missing = missing[savedCount..];
+        int uncertainCount = missing.FindLastIndex(entry => MayBeSaved(entry) && !IsNewer(entry)) + 1;
         var uncertain = missing[..uncertainCount];
         var byRight = missing[uncertainCount..].ToLookup(entry => collection.Access == Access.Write && old.RoleOf(entry) != KeyRole.Former);
         if (byRight[true].Any() && collection.Keys.Ids.Count == 1) collection.Grants.Append(target);
@@ -168,6 +172,8 @@ internal sealed class GenerationMover(
         replay.Skip(uncertain);
         if (byRight[true].Any()) replay.Run([.. byRight[true]], replayedIds.ToHashSet());
         return [.. old.Reject(uncertain, Uncertain), .. old.Reject(byRight[false], DeviceRejections.RightLost), .. writer.Rejected];
+
+        bool MayBeSaved(int entry) => copied is null || (mayHaveOriginals && old.IsReplay(entry));
 
         bool IsNewer(int entry) => source.Scope.StampOf(entry)?.Time > move.LastWriteTime;
     }

@@ -50,6 +50,16 @@ internal sealed class OldCopy(ServerCollection collection, ReplicatedObject sour
         });
     }
 
+    /// <summary>Returns the number of entries up to the last replay of one of the originals, or 0. A device replays its writes in their order.</summary>
+    public int CountReplaysUpTo(List<int> entries, Position originals)
+    {
+        if (originals.Count == 0) return 0;
+        var ids = originals.Select(original => WriteIds.Of(Literal.Map.Empty, original)).ToHashSet();
+        return entries.FindLastIndex(entry => ids.Contains(WriteIdOf(entry))) + 1;
+    }
+
+    public bool IsReplay(int entry) => WriteIds.InReplay(source.Scope.PayloadOf(entry)) is not null;
+
     /// <summary>Returns the device's entries that do not count, including those that were replayed or dismissed.</summary>
     public List<ContentHash> Uncounted() =>
         [.. Enumerable.Range(0, Log.Count).Where(entry => RoleOf(entry) != KeyRole.Foreign && (IsIgnored(entry) || !Log.Includes(Confirmed, entry)))
@@ -100,8 +110,6 @@ internal sealed class OldCopy(ServerCollection collection, ReplicatedObject sour
         collection.Keys.Ids.TakeLast(LoginMessage.HeldCopy.FormerWritersMax + 1).Contains(collection.Rules.AuthorOf(source, entry));
 
     private string WriteIdOf(int entry) => collection.Rules.WriteIdOf(source, entry);
-
-    private bool IsReplay(int entry) => WriteIds.InReplay(source.Scope.PayloadOf(entry)) is not null;
 
     private IEnumerable<string> KeysOf(int entry) => collection.Rules.Read(source, entry).Select(intent => intent.Key);
 
