@@ -1,4 +1,6 @@
 using Hhs.Actors.Objects;
+using Hhs.Actors.Replay;
+using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
@@ -80,8 +82,14 @@ internal sealed class SavedWriteCheck(ServerWorld world)
     // A write that is stored together with its correction never shows in the items.
     private bool IsBelowCorrection(LocalObject copy, OrderedDictionary<string, Literal> items, TrackedWrite write) =>
         write is { Entry: { } entry, OverwrittenBy: { IsRemoval: false } next }
-        && copy.Replica.Log.Contains(entry)
-        && (IsIn(items, next) || IsBelowCorrection(copy, items, next));
+        && (IsIn(items, next) || IsBelowCorrection(copy, items, next))
+        && (copy.Replica.Log.Contains(entry) || HasReplayOf(copy, entry));
+
+    private static bool HasReplayOf(LocalObject copy, ContentHash original)
+    {
+        string id = WriteIds.Of(Literal.Map.Empty, original);
+        return Enumerable.Range(0, copy.Count).Any(entry => WriteIds.InReplay(copy.Replica.Object!.Scope.PayloadOf(entry)) == id);
+    }
 
     private bool IsIn(OrderedDictionary<string, Literal> items, TrackedWrite write)
     {
