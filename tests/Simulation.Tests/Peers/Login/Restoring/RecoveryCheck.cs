@@ -164,6 +164,9 @@ internal sealed class RecoveryCheck(ServerWorld world)
     {
         _lastUnrest = world.Clock.Now;
         if (!world.Server.IsUp || Recovery.Current.Status != RecoveryStatus.TimedOut || world.Options.RecoveryTimeout < LongTimeout) return;
+
+        // A store that knows no device waits for the first one that has a copy. Source: docs/protocol/recovery.md#the-end.
+        if (Recovery.Devices.ReadAll().Count == 0 && !world.ReturningDevices.Any(device => device.IsUp && device.IsOpen)) return;
         var missing = Recovery.BuildReport(Recovery.Current).MissingDevices;
         var present = world.ReturningDevices.FirstOrDefault(device => missing.Any(one => $"{device.Key}".StartsWith(one.Id, StringComparison.Ordinal)));
         if (missing.Count == 0 || present is not null) world.Fail("recovery", $"the recovery has timed out, waiting for {present?.Name ?? "no device"}");
