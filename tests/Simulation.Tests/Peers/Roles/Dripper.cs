@@ -9,6 +9,8 @@ internal sealed class Dripper(PeerWorld world, string name, int seed, Team team)
 {
     protected override double TurnMs => 200;
 
+    protected override bool ClaimsCopies => true;
+
     // One that is asked for headers first keeps back the payloads.
     protected override bool TakesEntries { get; } = seed % 2 == 0;
 
