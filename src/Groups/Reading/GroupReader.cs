@@ -17,6 +17,9 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
     /// <summary>True if the device has read all that it has of the present chapter.</summary>
     public bool IsCurrent { get; private set; }
 
+    /// <summary>True if the device can go on only from the newest base.</summary>
+    public bool AwaitsBase => Final is null || loader.MustSkip;
+
     /// <summary>The present chapter's seed, if <see cref="IsCurrent"/>.</summary>
     public Seed? PresentSeed { get; private set; }
 

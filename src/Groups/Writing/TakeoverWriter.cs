@@ -27,7 +27,8 @@ internal sealed class TakeoverWriter(
     {
         if (logs.Forks.Open.Count == 0 || own.Right < Right.Own || WithholdsRepair || dropped.DeclinedTerm is not null) return;
         bool hasState = !NeedsBase && reader.Chapter?.Start >= logs.Roster.Reigns[^1].Number;
-        if (!hasState && !_peerBranches.IsKeyOfBaseElsewhere) return;
+        bool lacksBase = NeedsBase || reader.AwaitsBase;
+        if (!hasState && !(lacksBase && _peerBranches.IsKeyOfBaseElsewhere)) return;
 
         // The peer's line may have a base with "now". The wait ends, so that a silent peer cannot stop the repair.
         if (_wait.Forks != logs.Forks.Version) _wait = (logs.Forks.Version, environment.Elapsed() + RosterTimeout);
