@@ -112,7 +112,8 @@ public sealed class StallTests
         _network.Remove(DeclineTakeover());
         var third = _network.AddDevice("ann1");
         third.Restart(Ann.Store.Copy());
-        for (int terms = 0; terms < 2; terms++) TestNetwork.RequireDone(third.TakeOver(third));
+        var sealer = _network.AddRelay("relay2");
+        for (int terms = 0; terms < 2; terms++) TestNetwork.RequireDone(third.TakeOver(sealer));
 
         _network.Connect(third, Relay);
         _network.Settle();
