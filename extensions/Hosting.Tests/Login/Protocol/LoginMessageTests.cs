@@ -173,6 +173,19 @@ public sealed class LoginMessageTests
     [InlineData("""{"open":"a"}""")]
     public void Parsing_refuses_a_malformed_login_message(string json) => Assert.False(LoginMessage.TryRead(Marked(json), out _));
 
+    // A later release may add parts of another kind. Without the time, the device could not tell which of its writes the server lacks.
+    [Theory]
+    [InlineData("no hash")]
+    [InlineData("")]
+    public void A_last_write_with_a_malformed_entry_keeps_its_time_and_names_no_entries(string malformed)
+    {
+        var entry = ContentHash.Of("a write"u8);
+        Assert.True(LoginMessage.TryRead(Marked($"""["last-write","a","8","{entry}","{malformed}"]"""), out var read));
+        var last = Assert.IsType<LoginMessage.LastWrite>(read);
+        Assert.Equal(8, last.Time);
+        Assert.Empty(last.OtherBranch);
+    }
+
     [Fact]
     public void Parsing_refuses_an_oversized_request_to_open_a_server_collection() =>
         Assert.False(LoginMessage.TryRead(new LoginMessage.Open(new('a', 4096)).ToBytes(), out _));
