@@ -1,5 +1,5 @@
 # A node in a container: docker build -t hhs-actors . && docker run -v hhs-data:/data -p 127.0.0.1:4000:4000 hhs-actors
-FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
+FROM mcr.microsoft.com/dotnet/sdk:11.0 AS build
 WORKDIR /source
 COPY global.json Directory.Build.props Directory.Build.targets Directory.Packages.props ./
 COPY build build
@@ -12,7 +12,7 @@ ARG COMMITS
 # Compiled for this platform, a command starts in two thirds of the time.
 RUN dotnet publish src/Node -c Release --use-current-runtime --no-self-contained -p:PublishReadyToRun=true -p:SourceRevisionId=$COMMIT -p:CommitCount=$COMMITS -o /app
 
-FROM mcr.microsoft.com/dotnet/aspnet:10.0
+FROM mcr.microsoft.com/dotnet/aspnet:11.0
 # Volumes take their owner from these folders when they are first used.
 RUN mkdir /data /identity && chown $APP_UID /data /identity
 COPY --from=build /app /app

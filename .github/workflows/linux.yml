@@ -42,7 +42,7 @@ jobs:
           global-json-file: global.json
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2   # .ci/install gets MySQL with it
         with:
           init-shell: none

@@ -72,7 +72,7 @@ jobs:
           global-json-file: global.json
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
       - name: Pack
         run: |
           dotnet pack
@@ -109,7 +109,7 @@ jobs:
           name: packages
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - name: Exchange the job's identity token for a short-lived API key
         id: login
         uses: NuGet/login@v1
@@ -140,7 +140,7 @@ jobs:
           name: packages
       - uses: actions/setup-node@v6
         with:
-          node-version: 24   # Node.js 22 comes with npm 10
+          node-version: 26
       - name: Publish to npm's default registry
         run: |
           # An older npm ignores the identity token, and reports only a missing login.

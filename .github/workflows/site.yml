@@ -28,7 +28,7 @@ jobs:
           global-json-file: global.json
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
       - run: node build/site/build.mjs
       - uses: actions/upload-pages-artifact@v5
         with:

@@ -64,7 +64,7 @@ function build(options) {
 
   for (const project of topProjects) {
     if (!options.includes('--no-build')) run('.', 'dotnet', 'build', project);
-    copyFiles(`${project}/bin/Debug/net10.0`, /\.(dll|xml)$/, `${input}/assemblies`);
+    copyFiles(`${project}/bin/Debug/net11.0`, /\.(dll|xml)$/, `${input}/assemblies`);
   }
   linkCommentsToManual(`${input}/assemblies`);
   writeDotnetIndex(`${input}/pages`);

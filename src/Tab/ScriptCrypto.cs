@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Runtime.InteropServices.JavaScript;
+using System.Runtime.Versioning;
 
 namespace Hhs.Tab;
 
@@ -7,6 +8,7 @@ namespace Hhs.Tab;
 /// Computes SHA-256 hashes, and encrypts and decrypts long inputs, by calling the JavaScript library noble.
 /// WebCrypto is not used, because it lacks ChaCha20 and hashes only asynchronously.
 /// </summary>
+[SupportedOSPlatform("browser")]
 internal sealed partial class ScriptCrypto : HostCrypto
 {
     private bool _lacksOpenAt;

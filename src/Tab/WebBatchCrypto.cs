@@ -1,9 +1,11 @@
 using System.Runtime.InteropServices.JavaScript;
+using System.Runtime.Versioning;
 using Hhs.Groups;
 
 namespace Hhs.Tab;
 
 /// <summary>Verifies the signatures of groups, and computes X25519 for their keys, with the browser's WebCrypto.</summary>
+[SupportedOSPlatform("browser")]
 internal sealed partial class WebBatchCrypto : BatchCrypto
 {
     public override async Task VerifyAsync(IReadOnlyList<SignatureCheck> checks)

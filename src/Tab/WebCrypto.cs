@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices.JavaScript;
+using System.Runtime.Versioning;
 using Hhs.Model.Types.Authority;
 
 namespace Hhs.Tab;
@@ -8,6 +9,7 @@ namespace Hhs.Tab;
 /// The C# implementation defines which signatures are valid, and this class never accepts more than those.
 /// If this class does not accept a signature, the C# implementation checks it again.
 /// </remarks>
+[SupportedOSPlatform("browser")]
 internal static partial class WebCrypto
 {
     public static Task<IReadOnlyList<SignatureClaim>> VerifyAsync(IReadOnlyList<SignatureClaim> claims) =>

@@ -1,10 +1,12 @@
 using System.Runtime.InteropServices.JavaScript;
+using System.Runtime.Versioning;
 using Hhs.Peer.Store;
 
 namespace Hhs.Tab;
 
 /// <summary>A store file that a script has opened, in the browser's origin private file system (OPFS) or in IndexedDB.</summary>
 /// <param name="number">The number of the file in the script.</param>
+[SupportedOSPlatform("browser")]
 internal sealed partial class WorkerFile(int number) : IStoreFile
 {
     /// <summary>The number of bytes of the browser's storage quota that attachments must leave free, so that other objects can still be saved.</summary>

@@ -109,7 +109,7 @@ public sealed class DesktopSampleTests(Packed packed, SharedChromium chromium)
     {
         string configuration = typeof(Packed).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()!.Configuration;
         packed.Outside.Write("desktop/page.conf", $"hhs.transport.origins = [\"{origin}\"]");
-        return new(packed.Outside.Start(At($"src/Node/bin/{configuration}/net10.0/hhs"), packed.Outside.At("desktop"),
+        return new(packed.Outside.Start(At($"src/Node/bin/{configuration}/net11.0/hhs"), packed.Outside.At("desktop"),
             "relay", "--data", "relay", "--config", "page.conf", "--listen", "ws://127.0.0.1:0"));
     }
 

@@ -48,7 +48,7 @@ internal static class HostSolution
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
               </PropertyGroup>
               <ItemGroup>
                 <ProjectReference Include="../libs/hhs/src/Actors/Hhs.Actors.csproj" />

@@ -59,10 +59,10 @@ internal sealed class Package(string file)
     }
 
     /// <summary>What the editor shows for a type of the library.</summary>
-    public string SummaryOf(string type) => ((string?)XElement.Parse(Read($"lib/net10.0/{Id}.xml"))
+    public string SummaryOf(string type) => ((string?)XElement.Parse(Read($"lib/net11.0/{Id}.xml"))
         .Descendants("member").SingleOrDefault(m => (string?)m.Attribute("name") == $"T:{type}")?.Element("summary") ?? "").Trim();
 
-    private string LibraryPath => $"lib/net10.0/{Id}.dll";
+    private string LibraryPath => $"lib/net11.0/{Id}.dll";
 
     private static XElement Xml(string file, Predicate<string> which)
     {

@@ -100,8 +100,8 @@ public sealed partial class PackageTests(Packed packed)
     [InlineData("Hhs.Loop", "Hhs.Groups", "Hhs.Model", "Hhs.Protocols", "Hhs.Replicas")]
     [InlineData("Hhs.Login", "Hhs.Loop")]
     [InlineData("Hhs.Peer", "Hhs.Login", "Hhs.Loop", "Hhs.Model", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Sqlite")]
-    [InlineData("Hhs.Blazor", "Hhs.Peer", "Microsoft.Extensions.DependencyInjection.Abstractions")]
-    [InlineData("Hhs.Sqlite", "Hhs.Model", "Hhs.Replicas", "SQLitePCLRaw.bundle_e_sqlite3", "SQLitePCLRaw.core")]
+    [InlineData("Hhs.Blazor", "Hhs.Peer")]
+    [InlineData("Hhs.Sqlite", "Hhs.Model", "Hhs.Replicas", "SQLite", "SQLitePCLRaw.bundle_e_sqlite3", "SQLitePCLRaw.core")]
     [InlineData("Hhs.Actors", "Akka", "Hhs.Groups", "Hhs.Model", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Sqlite",
         "Microsoft.Data.Sqlite", "NSec.Cryptography", "Npgsql", "SQLitePCLRaw.bundle_e_sqlite3", "SQLitePCLRaw.core")]
     [InlineData("Hhs.Cluster", "Akka.Cluster.Sharding", "Akka.Persistence.Sql", "Hhs.Actors", "Hyperion", "LightningDB", "System.Linq.Async")]
@@ -154,10 +154,10 @@ public sealed partial class PackageTests(Packed packed)
 
     [Fact]
     public void The_tool_package_includes_third_party_notices() =>
-        Assert.Contains("\nAkka.Remote ", packed.Packages["hhs"].Read($"tools/net10.0/any/{Notices}"), StringComparison.Ordinal);
+        Assert.Contains("\nAkka.Remote ", packed.Packages["hhs"].Read($"tools/net11.0/any/{Notices}"), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("hhs", "tools/net10.0/any/playground")]
+    [InlineData("hhs", "tools/net11.0/any/playground")]
     [InlineData("Hhs.Hosting", "hhs-web")]
     public void The_packaged_browser_runtime_includes_third_party_notices(string id, string folder)
     {
@@ -170,7 +170,7 @@ public sealed partial class PackageTests(Packed packed)
     public void The_tool_package_includes_the_playground()
     {
         Assert.SkipUnless(Directory.Exists(Packed.WebFolder), "the tab's files are not built: dotnet publish src/Tab -c Release -o artifacts/tab");
-        Assert.All(["index.html", "_framework/dotnet.js"], file => Assert.Contains($"tools/net10.0/any/playground/{file}", packed.Packages["hhs"].Files));
+        Assert.All(["index.html", "_framework/dotnet.js"], file => Assert.Contains($"tools/net11.0/any/playground/{file}", packed.Packages["hhs"].Files));
     }
 
     [Fact]
@@ -199,7 +199,7 @@ public sealed partial class PackageTests(Packed packed)
         outside.Write("package/hhs-web/_framework/dotnet.js", "");
         outside.Write("app/app.csproj", $"""
             <Project Sdk="{sdk}">
-              <PropertyGroup><TargetFramework>net10.0</TargetFramework><NuGetAudit>false</NuGetAudit></PropertyGroup>
+              <PropertyGroup><TargetFramework>net11.0</TargetFramework><NuGetAudit>false</NuGetAudit></PropertyGroup>
               <Import Project="../package/buildTransitive/Hhs.Hosting.targets" />
             </Project>
             """);

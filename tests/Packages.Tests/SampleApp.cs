@@ -32,7 +32,7 @@ internal sealed class SampleApp : IAsyncDisposable
         packed.Outside.Write("samples/Directory.Build.props", """
             <Project>
               <PropertyGroup>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <Nullable>enable</Nullable>
                 <TreatWarningsAsErrors>true</TreatWarningsAsErrors>

@@ -41,7 +41,7 @@ public sealed partial class SampleTests(Packed packed)
         string name = $"{Path.GetFileNameWithoutExtension(document)}App";
         packed.WriteProject(name, package, sample.Insert(afterUsings, declarations), sdk);
         await packed.Outside.DotnetAsync(name, "build");
-        Assert.True(File.Exists(packed.Outside.At($"{name}/bin/Debug/net10.0/{name}.dll")));
+        Assert.True(File.Exists(packed.Outside.At($"{name}/bin/Debug/net11.0/{name}.dll")));
     }
 
     [Fact]

@@ -30,7 +30,7 @@ internal sealed partial class RestoredPackage(string folder, string[] files)
     {
         using var assets = JsonDocument.Parse(Repository.Read($"{project}/obj/project.assets.json"));
         string[] stores = [.. assets.RootElement.GetProperty("packageFolders").EnumerateObject().Select(store => store.Name)];
-        foreach (var package in assets.RootElement.GetProperty("targets").GetProperty("net10.0").EnumerateObject())
+        foreach (var package in assets.RootElement.GetProperty("targets").GetProperty("net11.0").EnumerateObject())
         {
             if (package.Value.GetProperty("type").GetString() != "package" || !HasCode(package.Value)) continue;
             var library = assets.RootElement.GetProperty("libraries").GetProperty(package.Name);

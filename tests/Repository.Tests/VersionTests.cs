@@ -42,8 +42,8 @@ public sealed partial class VersionTests
     }
 
     [Fact]
-    [Refuses("global.json", "\"11.", Instead = "\"10.")]
-    public void The_sdk_is_pinned() => Assert.Matches("\"version\": \"10\\.0\\.\\d+\"", Repository.Read("global.json"));
+    [Refuses("global.json", "\"12.", Instead = "\"11.")]
+    public void The_sdk_is_pinned() => Assert.Matches("\"version\": \"11\\.0\\.\\d+\"", Repository.Read("global.json"));
 
     private static IEnumerable<string> Projects() =>
         Repository.Files.Where(f => f.EndsWith(".csproj", StringComparison.Ordinal) || f.EndsWith(".targets", StringComparison.Ordinal)).Some();

@@ -49,7 +49,7 @@ internal sealed class SourceCopy
         foreach (string built in Projects.Union([project]))
         {
             string library = $"Hhs.{Path.GetFileName(built)}.dll";
-            Write(Path.Combine(_world, library), File.ReadAllBytes(Path.Combine(_copy, built, "bin", "Release", "net10.0", library)));
+            Write(Path.Combine(_world, library), File.ReadAllBytes(Path.Combine(_copy, built, "bin", "Release", "net11.0", library)));
         }
     }
 
@@ -57,7 +57,7 @@ internal sealed class SourceCopy
     public string BuildTests(string project)
     {
         Compile(project);
-        return Path.Combine(_copy, project, "bin", "Release", "net10.0", $"Hhs.{Path.GetFileName(project)}.dll");
+        return Path.Combine(_copy, project, "bin", "Release", "net11.0", $"Hhs.{Path.GetFileName(project)}.dll");
     }
 
     /// <summary>Runs a scenario of this bench on the projects of the copy; its exit code.</summary>

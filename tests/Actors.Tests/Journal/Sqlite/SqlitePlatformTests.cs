@@ -11,7 +11,7 @@ namespace Hhs.Actors.Tests.Journal;
 /// <summary>The SQLite store's demands on the system and on the app's process.</summary>
 public sealed class SqlitePlatformTests
 {
-    // RHEL 8 has this version, and is the oldest Linux that .NET 10 supports.
+    // RHEL 8 has this version.
     [Fact]
     public void The_shipped_SQLite_needs_no_newer_glibc_than_2_28()
     {
