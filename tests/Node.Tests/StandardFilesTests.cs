@@ -16,14 +16,17 @@ public sealed class StandardFilesTests
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
         using var hhs = Start(data, command);
-        Assert.Contains("standard input is closed", await hhs.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken), StringComparison.Ordinal);
+        string error = await hhs.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);
         await hhs.WaitForExitAsync(TestContext.Current.CancellationToken);
+        bool isRuntimeError = error.StartsWith("Failed to create CoreCLR", StringComparison.Ordinal);
+        Assert.SkipWhen(isRuntimeError, "this .NET, like 11.0.0 on Linux, starts no program whose standard input is closed");
+        Assert.Contains("standard input is closed", error, StringComparison.Ordinal);
         Assert.Equal(ExitCode.BadInput, hhs.ExitCode);
     }
 
     [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("add s bread >&-", ExitCode.Ok)]
-    [InlineData("add s bread <&- >&- 2>&-", ExitCode.Ok)]
+    [InlineData("add s bread </dev/null >&- 2>&-", ExitCode.Ok)]
     [InlineData("remove s butter 2>&-", ExitCode.Refused)]
     [InlineData("remove s butter 2>/dev/full", ExitCode.Refused)]
     public async Task Closed_or_full_output_streams_change_neither_the_effect_nor_the_exit_code_of_a_command(string command, int code)
@@ -40,7 +43,7 @@ public sealed class StandardFilesTests
     [Theory(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
     [InlineData("serve --listen ws://127.0.0.1:0 >/dev/full 2>/dev/full")]
-    [InlineData("serve --listen ws://127.0.0.1:0 <&- >&- 2>&-")]
+    [InlineData("serve --listen ws://127.0.0.1:0 </dev/null >&- 2>&-")]
     public async Task A_node_keeps_running_when_its_output_streams_are_full_or_closed(string command)
     {
         Platform.NeedsLinux("/dev/full");
