@@ -15,6 +15,7 @@ public sealed class AppSerializers : IAsyncDisposable
         """
         akka.actor.serializers.hyperion = "Akka.Serialization.HyperionSerializer, Akka.Serialization.Hyperion"
         akka.actor.serialization-bindings { "System.Object" = hyperion }
+        akka.actor.serialization-settings.hyperion.surrogates = ["Hhs.Hosting.Tests.AppMessages.BigIntegerSurrogate, Hhs.Hosting.Tests"]
         """).WithFallback(HyperionSerializer.DefaultConfiguration());
 
     public static Config Quiet => "akka { loglevel = OFF, stdout-loglevel = OFF }";
