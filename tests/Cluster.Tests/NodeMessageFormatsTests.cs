@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Numerics;
 using Akka.Actor;
 using Akka.Configuration;
 using FsCheck;
@@ -52,6 +54,19 @@ public sealed class NodeMessageFormatsTests : IDisposable
             var read = Assert.IsType<ObjectProtocol.Take>(_facade.FromBinary(_facade.ToBinary(new ObjectProtocol.Take([entry])), FacadeSerializer.Version));
             Assert.Equal((entry.Hash, payload), (read.Entries[0].Hash, read.Entries[0].Payload));
         }
+    }
+
+    // The bytes after the type's name, as Hyperion 0.12.2 writes them on .NET 10.
+    [Theory]
+    [InlineData("5", "0005000000")]
+    [InlineData("-2147483648", "FC120100000000000080FFFFFFFF")]
+    [InlineData("-27670116110564327421", "FC1203000000FDFFFFFFFFFFFF7F01000000FFFFFFFF")]
+    public void A_BigInteger_has_the_same_bytes_as_on_nodes_of_earlier_releases(string text, string fields)
+    {
+        var number = BigInteger.Parse(text, CultureInfo.InvariantCulture);
+        byte[] released = [0xFF, 0x33, 0, 0, 0, .. "System.Numerics.BigInteger, System.Runtime.Numerics"u8, .. Convert.FromHexString(fields)];
+        Assert.Equal(released, _facade.ToBinary(number));
+        Assert.Equal(number, _facade.FromBinary(released, FacadeSerializer.Version));
     }
 
     [Fact]

@@ -30,7 +30,7 @@ namespace Hhs.Cluster.Wire;
             versionTolerance: false,
             preserveObjectReferences: false,
             surrogates: Surrogates,
-            serializerFactories: null,
+            serializerFactories: [new BigIntegerFormat()],
             knownTypes: null,
             ignoreISerializable: true,
             packageNameOverrides: null,
