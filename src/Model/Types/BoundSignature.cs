@@ -61,7 +61,7 @@ namespace Hhs.Model.Types.Authority;
         payload.Text(SignedPayload.Signature) is { } text && IsCanonicalBase64(text, signature);
 
     // Decodes the text into `bytes`, and returns true only if encoding those bytes gives the same text again.
-    // The check is needed because Convert ignores white space and unused bits, so several texts decode to the same bytes.
+    // The check is needed because Convert ignores white space, so several texts decode to the same bytes.
     internal static bool IsCanonicalBase64(string text, Span<byte> bytes) =>
         text.Length == (bytes.Length + 2) / 3 * 4
         && Convert.TryFromBase64String(text, bytes, out int written) && written == bytes.Length

@@ -73,6 +73,7 @@ public class ForgivingBase64Tests
         string data = new([.. text.Where(c => !"\t\n\f\r ".Contains(c, StringComparison.Ordinal))]);
         if (data.Length % 4 == 0) data = data.EndsWith("==", StringComparison.Ordinal) ? data[..^2] : data.EndsWith('=') ? data[..^1] : data;
         if (data.Length % 4 == 1 || data.Any(c => !char.IsAsciiLetterOrDigit(c) && c is not '+' and not '/')) return null;
-        return Convert.FromBase64String(data.PadRight((data.Length + 3) / 4 * 4, '='));
+        // Convert refuses spare bits that are not zero. Further digits make them a part of bytes, which are then cut off.
+        return Convert.FromBase64String(data.PadRight((data.Length + 3) / 4 * 4, 'A'))[..(data.Length * 6 / 8)];
     }
 }

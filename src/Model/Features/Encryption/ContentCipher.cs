@@ -76,9 +76,22 @@ internal static class ContentCipher
     private static byte[]? Open(string ciphertext, byte[] seed, ContentHash objectId, string author, ContentHash salt)
     {
         var box = new byte[(ciphertext.Length / 4 * 3) + 3];
-        if (!Convert.TryFromBase64String(ciphertext, box, out int length) || length < CipherBox.Overhead + HeaderBytes) return null;
+        if (!Convert.TryFromBase64String(ciphertext, box, out int length) && !TryDecodeWithSpareBits(ciphertext, box, out length)) return null;
+        if (length < CipherBox.Overhead + HeaderBytes) return null;
         var plain = new byte[length - CipherBox.Overhead];
         return OpenBox(KeyFor(seed, objectId, author, salt), box.AsSpan(0, length), plain) ? plain : null;
+    }
+
+    // Convert ignored the last digit's spare bits until .NET 11. An entry that earlier releases have read must stay readable, or members would disagree.
+    private static bool TryDecodeWithSpareBits(string ciphertext, byte[] box, out int length)
+    {
+        length = 0;
+        int symbols = ciphertext.Count(symbol => symbol is not (' ' or '\t' or '\r' or '\n'));
+        if (symbols % 4 != 0 || ciphertext.Contains('\f', StringComparison.Ordinal)) return false;
+        if (!ForgivingBase64.TryDecode(ciphertext, box.Length, out byte[]? bytes)) return false;
+        bytes.CopyTo(box, 0);
+        length = bytes.Length;
+        return true;
     }
 
     private static byte[] KeyFor(byte[] seed, ContentHash objectId, string author, ContentHash salt) =>
