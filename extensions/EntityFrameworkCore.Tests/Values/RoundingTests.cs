@@ -17,6 +17,7 @@ public sealed class RoundingTests
         var rounding = new Rounding("NUMERIC", scale);
         Assert.Equal(expected, rounding.Explains(decimal.Parse(written, CultureInfo.InvariantCulture), decimal.Parse(stored, CultureInfo.InvariantCulture)));
         Assert.Equal(expected, rounding.Explains(double.Parse(written, CultureInfo.InvariantCulture), double.Parse(stored, CultureInfo.InvariantCulture)));
+        Assert.Equal(expected, rounding.Explains(float.Parse(written, CultureInfo.InvariantCulture), float.Parse(stored, CultureInfo.InvariantCulture)));
     }
 
     [Theory]

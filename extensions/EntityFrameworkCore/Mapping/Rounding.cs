@@ -28,7 +28,7 @@ internal sealed record Rounding(string StoreType, int? Scale)
         (string or null, string or null) => TrimmedText(written).Equals(TrimmedText(stored), StringComparison.OrdinalIgnoreCase),
         (decimal number, decimal other) => RoundsTo(number, other),
         (double number, double other) => LosesDigits((float)number, (float)other) || RoundsTo(number, other),
-        (float number, float other) => LosesDigits(number, other) || (FitsDecimal(number, other) && RoundsTo((decimal)number, (decimal)other)),
+        (float number, float other) => LosesDigits(number, other) || (FitsDecimal(number, other) && RoundsTo(ToDecimal(number), ToDecimal(other))),
         (DateTime time, DateTime other) when StoreType == "DATE" => time.Date == other.Date,
         (DateTime time, DateTime other) => IsBelowResolution(ValueOptions.Between(other, time)),
         (DateTimeOffset time, DateTimeOffset other) => IsBelowResolution(time - other),
@@ -44,7 +44,7 @@ internal sealed record Rounding(string StoreType, int? Scale)
         HasSixDigits && written.ToString("G6", CultureInfo.InvariantCulture) == stored.ToString("G6", CultureInfo.InvariantCulture);
 
     private bool RoundsTo(double written, double stored) =>
-        (float)written == (float)stored || (FitsDecimal(written, stored) && RoundsTo((decimal)written, (decimal)stored));
+        (float)written == (float)stored || (FitsDecimal(written, stored) && RoundsTo(ToDecimal(written), ToDecimal(stored)));
 
     // If the model has no scale, 10.40 does not count as rounded to 10, because it is more likely a dropped change.
     private bool RoundsTo(decimal written, decimal stored)
@@ -54,6 +54,13 @@ internal sealed record Rounding(string StoreType, int? Scale)
     }
 
     private bool IsBelowResolution(TimeSpan difference) => difference.Duration() < TimeSpan.FromSeconds(StoreType == "SMALLDATETIME" ? 60 : 1);
+
+    // A cast would keep the binary error, and make 1.2299999999999999822 of 1.23. These are the digits that each type holds reliably.
+    private static decimal ToDecimal(double number) => ParseDecimal(number.ToString("G15", CultureInfo.InvariantCulture));
+
+    private static decimal ToDecimal(float number) => ParseDecimal(number.ToString("G7", CultureInfo.InvariantCulture));
+
+    private static decimal ParseDecimal(string text) => decimal.Parse(text, NumberStyles.Float, CultureInfo.InvariantCulture);
 
     private static bool FitsDecimal(double first, double second) => Math.Max(Math.Abs(first), Math.Abs(second)) < 1e28;
 

@@ -34,14 +34,17 @@ internal static class SqliteCells
     {
         DBNull => CellValue.Of(column, ItemJson.Absent),
         long whole => CellValue.Of(column, NumberCells.Of(whole)),
-        // Remove floating-point noise: SQLite computes 0.1 + 0.2 as 0.30000000000000004. The cast to decimal rounds to 15 digits, which gives 0.3.
+        // Remove floating-point noise: SQLite computes 0.1 + 0.2 as 0.30000000000000004. Rounding to 15 digits gives 0.3.
         double number when column is { IsStrict: true, Type.Kind: CellKind.Decimal } && Math.Abs(number) < (double)decimal.MaxValue =>
-            CellValue.Of(column, ((decimal)number).ToString(CultureInfo.InvariantCulture)),
+            CellValue.Of(column, RoundedDecimal(number).ToString(CultureInfo.InvariantCulture)),
         double number when double.IsFinite(number) => CellValue.Of(column, number),
         string text => CellValue.Of(column, text, FromJson),
         byte[] bytes when column.Type?.Kind == CellKind.Bytes => CellValue.Of(column, Convert.ToBase64String(bytes)),
         _ => CellValue.Refused(column, "is bytes, or a number without end: there is no such value"),
     };
+
+    private static decimal RoundedDecimal(double number) =>
+        decimal.Parse(number.ToString("G15", CultureInfo.InvariantCulture), NumberStyles.Float, CultureInfo.InvariantCulture);
 
     /// <summary>Converts a name to an identifier that needs no quotes. A reserved word gets the suffix '_'.</summary>
     public static string NameOf(SqliteConnection database, string name)
