@@ -10,6 +10,7 @@ public sealed class ModelErrorTests
     {
         ["Total: it has no primary key"] = rows => All<Total>(rows, t => t.Sum),
         ["Reading: its key Level is a Double"] = rows => All<Reading>(rows, r => r.Level),
+        ["Crate: its key Serial is a member of a complex type"] = rows => All<Crate>(rows, c => c.Tag.Serial),
         ["Carer: it is not an entity of ShopDb"] = rows => All<Carer>(rows, c => c.Name),
         ["Product: Title is not a mapped scalar property"] = rows => All<Product>(rows, p => p.Title),
         ["Product: Name.Length is not a mapped scalar property"] = rows => All<Product>(rows, p => p.Name.Length),

@@ -61,6 +61,8 @@ internal sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(optio
         modelBuilder.Entity<Line>().HasKey(l => new { l.A, l.B });
         modelBuilder.Entity<Total>().HasNoKey();
         modelBuilder.Entity<Reading>().HasKey(r => r.Level);
+        modelBuilder.Entity<Crate>().ComplexProperty(c => c.Tag);
+        modelBuilder.Entity<Crate>().HasKey(c => c.Tag.Serial);
         modelBuilder.AddRowTables();
     }
 
@@ -135,3 +137,10 @@ internal sealed record Line(int A, int B);
 internal sealed record Total(int Sum);
 
 internal sealed record Reading(double Level);
+
+internal sealed class Crate
+{
+    public CrateTag Tag { get; set; } = new("");
+}
+
+internal sealed record CrateTag(string Serial);

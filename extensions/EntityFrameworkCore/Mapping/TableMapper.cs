@@ -47,6 +47,8 @@ internal static class TableMapper
         if (table.Name.Length is 0 or > NameLengthMax || !table.Name.All(letter => char.IsLetterOrDigit(letter) || letter == '_'))
             throw Refuse($"'{table.Name}' cannot be a table's name. Pass a name of 1 to {NameLengthMax} letters, digits or underscores to Table.");
         if (entity.FindPrimaryKey() is not { } primaryKey) throw Refuse("it has no primary key.");
+        if (primaryKey.Properties.FirstOrDefault(key => key.DeclaringType is IComplexType) is { } nested)
+            throw Refuse($"its key {nested.Name} is a member of a complex type. Make it a property of the entity.");
         var ids = new KeyFormat([.. primaryKey.Properties.Select(key => IdFormat.Of(key)
             ?? throw Refuse($"its key {key.Name} is a {key.ClrType.Name}, which has no exact spelling. Give it a value converter to a type such as string."))]);
         bool isWritable = table.Create is not null || table.CanDelete || table.Editable.Count > 0;

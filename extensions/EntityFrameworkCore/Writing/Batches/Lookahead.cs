@@ -111,6 +111,8 @@ internal sealed class Lookahead(IReadOnlyList<DeviceWrite> writes, BatchContext 
         if (!row.IsDeletion) await context.Effects.WatchAsync(row.Table, entry).ConfigureAwait(false);
         row.Identity = RowIdentity.Of(row.Table, entry);
         foreach (var property in entry.Properties) row.Stored[property.Metadata.Name] = property.CurrentValue;
+        // The properties above lack the members of complex types.
+        foreach (var column in UniqueKeys.Of(row.Table.EntityType).SelectMany(key => key)) row.Stored[column.Name] = column.ValueIn(entry);
         if (row.IsDeletion)
         {
             if (!row.Table.CanDelete) throw Refuse.Deleting(row.Table);

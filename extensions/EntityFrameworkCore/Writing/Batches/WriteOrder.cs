@@ -1,5 +1,4 @@
 using System.Collections;
-using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace Hhs.EntityFrameworkCore;
 
@@ -16,7 +15,7 @@ internal sealed class WriteOrder
     private readonly Dictionary<PlannedRow, HashSet<PlannedRow>> _allNeeds = [];
     private readonly HashSet<PlannedRow> _visited = [], _path = [];
     private readonly List<PlannedRow> _ordered = [];
-    private readonly List<(PlannedRow Row, IReadOnlyList<IProperty> Unique)> _freed;
+    private readonly List<(PlannedRow Row, IReadOnlyList<ColumnPath> Unique)> _freed;
 
     private WriteOrder(List<PlannedRow> rows)
     {
@@ -85,43 +84,41 @@ internal sealed class WriteOrder
     }
 
     private static bool IsMove(PlannedRow row) =>
-        !row.IsAddition && row.Table.EntityType.GetForeignKeys().SelectMany(key => key.Properties).Any(property => Changes(row, property));
+        !row.IsAddition && row.Table.EntityType.GetForeignKeys().SelectMany(key => key.Properties).Any(property => Changes(row, property.Name));
 
     private static IEnumerable<PlannedRow> ChildrenOf(PlannedRow parent, IGrouping<RowTable, PlannedRow> rows) =>
         from key in rows.Key.EntityType.GetForeignKeys()
         where key.PrincipalEntityType.GetRootType() == parent.Table.EntityType.GetRootType()
         from child in rows
         where child != parent && !child.IsAddition
-        where key.Properties.Zip(key.PrincipalKey.Properties).All(pair => AreEqual(StoredIn(child, pair.First), StoredIn(parent, pair.Second)))
+        where key.Properties.Zip(key.PrincipalKey.Properties).All(pair => AreEqual(StoredIn(child, pair.First.Name), StoredIn(parent, pair.Second.Name)))
         select child;
 
     // Returns the keys and unique indexes in which a row gives up its value.
-    private static IEnumerable<IReadOnlyList<IProperty>> FreedBy(PlannedRow row)
+    private static IEnumerable<IReadOnlyList<ColumnPath>> FreedBy(PlannedRow row)
     {
         if (row.IsAddition) return [];
-        var type = row.Table.EntityType;
-        var unique = type.GetKeys().Select(key => key.Properties).Concat(type.GetIndexes().Where(index => index.IsUnique).Select(index => index.Properties));
-        return unique.Where(properties => row.IsDeletion || properties.Any(property => Changes(row, property)));
+        return UniqueKeys.Of(row.Table.EntityType).Where(columns => row.IsDeletion || columns.Any(column => Changes(row, column.Name)));
     }
 
     // The values that the server chooses for a new row are unknown, so they may be equal.
-    private static bool MayTake(PlannedRow taker, PlannedRow giver, IReadOnlyList<IProperty> unique)
+    private static bool MayTake(PlannedRow taker, PlannedRow giver, IReadOnlyList<ColumnPath> unique)
     {
         if (taker.IsDeletion || giver.Table.EntityType.GetRootType() != taker.Table.EntityType.GetRootType()) return false;
         bool isAnyKnown = false;
-        foreach (var property in unique)
+        foreach (string name in unique.Select(column => column.Name))
         {
-            if (taker.IsAddition && !taker.Written.ContainsKey(property.Name)) continue;
-            if (!AreEqual(taker.Written.GetValueOrDefault(property.Name, StoredIn(taker, property)), StoredIn(giver, property))) return false;
+            if (taker.IsAddition && !taker.Written.ContainsKey(name)) continue;
+            if (!AreEqual(taker.Written.GetValueOrDefault(name, StoredIn(taker, name)), StoredIn(giver, name))) return false;
             isAnyKnown = true;
         }
         return isAnyKnown;
     }
 
-    private static bool Changes(PlannedRow row, IProperty property) =>
-        row.Written.TryGetValue(property.Name, out object? value) && !Equals(value, StoredIn(row, property));
+    private static bool Changes(PlannedRow row, string name) =>
+        row.Written.TryGetValue(name, out object? value) && !Equals(value, StoredIn(row, name));
 
-    private static object? StoredIn(PlannedRow row, IProperty property) => row.Stored.GetValueOrDefault(property.Name);
+    private static object? StoredIn(PlannedRow row, string name) => row.Stored.GetValueOrDefault(name);
 
     // A collation can ignore case, and a null equals nothing.
     private static bool AreEqual(object? left, object? right) => (left, right) switch

@@ -20,8 +20,9 @@ internal sealed class SameLinks(DeviceWrite write, RowTable table, DbContext db)
         if (sides.Count == 0) sides.AddRange(table.SettableReferences.Select(reference => reference.ForeignKey));
         if (sides.Count == 0) return null;
 
-        var indexes = type.GetIndexes().Where(index => index.IsUnique).Select(index => index.Properties);
-        var unique = type.GetKeys().Select(key => key.Properties).Concat(indexes).Where(key => key.Count > 1);
+        var unique = UniqueKeys.Of(type)
+            .Where(key => key.Count > 1 && key.All(column => column.Objects.Count == 0))
+            .Select(key => key.Select(column => column.Property).ToList());
         return unique.FirstOrDefault(key => sides.SelectMany(side => side.Properties).All(key.Contains));
     }
 
