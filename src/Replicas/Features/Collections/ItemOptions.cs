@@ -123,31 +123,6 @@ internal static class ItemOptions
         foreach (var property in type.Properties) property.NumberHandling = null;
     }
 
-    /// <summary>Reads only the spelling of an enum's value that it would write. System.Text.Json also reads "admin", " Admin" and "1" as Admin.</summary>
-    private sealed class ExactEnumConverter(JsonSerializerOptions lenient) : JsonConverter<object>
-    {
-        public override bool CanConvert(Type typeToConvert) => QueryExpressions.NonNullable(typeToConvert).IsEnum;
-
-        public override object Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-            Parse(JsonElement.ParseValue(ref reader), typeToConvert);
-
-        public override void Write(Utf8JsonWriter writer, object value, JsonSerializerOptions options) => JsonOf(value).WriteTo(writer);
-
-        public override object ReadAsPropertyName(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-            Parse(JsonElement.Parse(JsonText.Write(reader.GetString()!)), typeToConvert);
-
-        public override void WriteAsPropertyName(Utf8JsonWriter writer, object value, JsonSerializerOptions options) =>
-            writer.WritePropertyName(JsonOf(value).ToString());
-
-        private object Parse(JsonElement stored, Type type)
-        {
-            object value = stored.Deserialize(lenient.GetTypeInfo(QueryExpressions.NonNullable(type)))!;
-            return JsonElement.DeepEquals(stored, JsonOf(value)) ? value : throw new JsonException($"it is not the exact name of a {value.GetType().Name}");
-        }
-
-        private JsonElement JsonOf(object value) => JsonSerializer.SerializeToElement(value, lenient.GetTypeInfo(value.GetType()));
-    }
-
     /// <summary>Refuses a string with a lone surrogate, which System.Text.Json would silently replace.</summary>
     private sealed class StrictStringConverter : JsonConverter<string>
     {
