@@ -12,8 +12,15 @@ internal sealed partial class PendingStepsService(HostedNode host, ServedObjects
     {
         if (!served.HasFamilies && served.Callback is null) return;
         using var timer = new PeriodicTimer(TimeSpan.FromMinutes(1));
-        do await LogFailureAsync(FinishAllAsync(stoppingToken), stoppingToken).ConfigureAwait(false);
-        while (await timer.WaitForNextTickAsync(stoppingToken).ConfigureAwait(false));
+        try
+        {
+            do await LogFailureAsync(FinishAllAsync(stoppingToken), stoppingToken).ConfigureAwait(false);
+            while (await timer.WaitForNextTickAsync(stoppingToken).ConfigureAwait(false));
+        }
+        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+        {
+            // The host counts a cancellation as a failure, unless the whole app is stopping.
+        }
     }
 
     private async Task FinishAllAsync(CancellationToken stop)
