@@ -36,7 +36,10 @@ public sealed class TlsTests : IDisposable
 
         var log = new LogProbe(cluster[0].System);
         // A node whose certificate is of another authority, and one that speaks plain akka.tcp, ask to join.
-        await AskToJoinAsync(Certificates.Hocon(_others.For("theirs")), address, log,
+        // The first trusts our authority too, or it would end the handshake before it shows its certificate.
+        var theirs = _others.For("theirs");
+        File.AppendAllText(theirs.Ca, "\n" + File.ReadAllText(_ours.For("any").Ca));
+        await AskToJoinAsync(Certificates.Hocon(theirs), address, log,
             "its certificate (CN=theirs, serial 07) was not issued for this use by a trusted authority");
         await AskToJoinAsync("", address.WithProtocol("akka.tcp"), log, "the TLS handshake failed");
         // Strangers of the network.
