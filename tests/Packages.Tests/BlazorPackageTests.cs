@@ -93,6 +93,9 @@ public sealed class BlazorPackageTests(Packed packed, SharedChromium chromium)
         string properties = Packed.Strict.Replace("<NuGetAudit>", "<NoWarn>NU1603</NoWarn><NuGetAudit>", StringComparison.Ordinal);
         packed.Outside.Write($"{app}/Directory.Build.props", properties);
         await packed.Outside.DotnetAsync(app, ["new", "blazorwasm", .. options, "--no-restore", "--debug:custom-hive", packed.Outside.At("blazor-hive")]);
+        // Not every feed has the template's development server, so its predecessor serves "dotnet run".
+        string project = await File.ReadAllTextAsync(packed.Outside.At($"{app}/{app}.csproj"));
+        packed.Outside.Write($"{app}/{app}.csproj", project.Replace("Components.Gateway", "Components.WebAssembly.DevServer", StringComparison.Ordinal));
     }
 
     private async Task AddPackageAsync(string app, string code = "")
