@@ -11,7 +11,8 @@ internal sealed class Breakpoint(ICDPSession session)
 
     public static async Task<Breakpoint> SetAsync(IPage page)
     {
-        var session = await page.CreateCDPSessionAsync();
+        // A second session is not used, because it can be detached again before its first command.
+        var session = page.Client;
         var breakpoint = new Breakpoint(session);
         session.MessageReceived += (_, message) =>
         {
