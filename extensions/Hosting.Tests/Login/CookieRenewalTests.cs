@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Security.Claims;
+using Hhs.Peer;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Authorization;
@@ -12,7 +13,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting.Tests.Login;
 
-/// <summary>A renewed cookie is the same login, for a revocation and for a page that has signed out.</summary>
+/// <summary>A renewed cookie is the same login, for a revocation, for a logout, and for a page that has signed out.</summary>
 public sealed class CookieRenewalTests
 {
     private readonly StoppedClock _clock = new();
@@ -47,6 +48,44 @@ public sealed class CookieRenewalTests
         await using var eve = await UserDevice.LogInAsync(server, "eve", token: await server.LogInAsync("eve"));
         await eve.SaveAsync("logged in again");
         Assert.NotEqual(since, await server.SinceAsync(eve.Token));
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("sliding expiration", false), InlineData("sliding expiration", true)]
+    [InlineData("session store", false), InlineData("session store", true)]
+    [InlineData("policy with schemes", false)]
+    public async Task A_logout_with_a_renewed_cookie_ends_the_connection_of_that_login_and_of_no_other(string renewal, bool isFromBeforeUpgrade)
+    {
+        var authentication = AuthenticationOf(renewal);
+        await using var server = await new TeamServer { Authentication = authentication }.StartAsync((builder, _) => AddSharedServices(builder.Services));
+        string cookie = isFromBeforeUpgrade ? await LogInWithoutLibraryAsync(authentication) : await server.LogInAsync("eve");
+        await using var browser = await UserDevice.LogInAsync(server, "eve", token: cookie);
+        await using var phone = await UserDevice.LogInAsync(server, "eve", token: await server.LogInAsync("eve"));   // in the same second
+        await browser.SaveAsync("before");
+        await phone.SeesAsync("before");
+        _clock.Move(TimeSpan.FromDays(8));
+        using var renewed = await CookieRequests.GetAsync(server.Address, cookie);
+
+        using var logout = await CookieRequests.GetAsync(new(server.Address, "/logout"), CookieRequests.CookiesOf(renewed));
+
+        Assert.Equal("hhs-logout=1", CookieRequests.CookiesOf(logout));
+        await browser.WhenAsync(state => state.Status != SyncStatus.Online);
+        using var again = await CookieRequests.GetAsync(server.Address, cookie);
+        Assert.False(again.IsSuccessStatusCode);
+        await phone.SaveAsync("after");
+        Assert.Equal(["before"], await browser.TitlesAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Signing_out_and_in_again_within_one_request_is_no_logout()
+    {
+        await using var server = await new TeamServer { Authentication = AuthenticationOf("sliding expiration") }.StartAsync();
+        using var refreshed = await CookieRequests.GetAsync(new(server.Address, "/refresh-login"), await server.LogInAsync("eve"));
+        string cookies = CookieRequests.CookiesOf(refreshed);
+
+        Assert.DoesNotContain("hhs-logout", cookies, StringComparison.Ordinal);
+        await using var eve = await UserDevice.LogInAsync(server, "eve", token: cookies);
+        await eve.SaveAsync("still logged in");
     }
 
     private AppAuthentication AuthenticationOf(string renewal) => renewal == "security stamp"
@@ -107,7 +146,8 @@ public sealed class CookieRenewalTests
 
         public Task RenewAsync(string key, AuthenticationTicket ticket) => Task.FromResult(_tickets[key] = TicketSerializer.Default.Serialize(ticket));
 
-        public Task<AuthenticationTicket?> RetrieveAsync(string key) => Task.FromResult(TicketSerializer.Default.Deserialize(_tickets[key]));
+        public Task<AuthenticationTicket?> RetrieveAsync(string key) =>
+            Task.FromResult(_tickets.TryGetValue(key, out byte[]? stored) ? TicketSerializer.Default.Deserialize(stored) : null);
 
         public Task RemoveAsync(string key) => Task.FromResult(_tickets.TryRemove(key, out _));
     }

@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using System.Security.Claims;
+using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.BearerToken;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -12,9 +13,18 @@ internal abstract class AppAuthentication
 {
     public abstract void AddTo(IServiceCollection services);
 
-    /// <summary>Adds the endpoints that log a user in.</summary>
-    public virtual void Map(WebApplication app) =>
+    /// <summary>Adds the endpoints that log a user in and out.</summary>
+    public virtual void Map(WebApplication app)
+    {
         app.MapGet("/login", (string user) => Results.SignIn(new(new ClaimsIdentity([new(ClaimTypes.Name, user)], "Password"))));
+        app.MapGet("/logout", () => Results.SignOut());
+        app.MapGet("/refresh-login", async http =>
+        {
+            var login = await http.AuthenticateAsync();
+            await http.SignOutAsync();
+            await http.SignInAsync(login.Principal!, login.Properties);
+        });
+    }
 
     /// <summary>Logs in over HTTP. Returns a bearer token, or a cookie with its name.</summary>
     public virtual async Task<string> LogInAsync(Uri app, string user)

@@ -24,7 +24,7 @@ public sealed class IdentitySample : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
-    public async Task A_role_gives_access_a_write_survives_an_expired_cookie_and_logging_out_deletes_the_cookie()
+    public async Task A_role_gives_access_a_write_survives_an_expired_cookie_and_logging_out_ends_the_connection()
     {
         await using var server = await StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann", token: await CookieAsync(server));
@@ -43,7 +43,7 @@ public sealed class IdentitySample : IDisposable
 
         using var logout = await CookieRequests.SendAsync(HttpMethod.Post, new(server.Address, "/logout"), ann.Token);
         Assert.Contains(logout.Headers.GetValues("Set-Cookie"), cookie => cookie.StartsWith(".AspNetCore.Identity.Application=;", StringComparison.Ordinal));
-        await ann.SaveAsync("the logout alone leaves the connection open");
+        await ann.WhenAsync(state => state.Trouble?.Contains("'401'") == true);
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Security.Cryptography;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Http;
@@ -6,7 +7,7 @@ using Microsoft.Extensions.Options;
 
 namespace Hhs.Hosting;
 
-/// <summary>Records the time of the original sign-in in each of the app's authentication cookies. Source: docs/protocol/security.md#renewed-cookies.</summary>
+/// <summary>Records the time and an id of the sign-in in each of the app's authentication cookies. Source: docs/protocol/security.md#renewed-cookies.</summary>
 /// <remarks>
 /// <para>Renewing a cookie overwrites <c>IssuedUtc</c> and can replace the claims.
 /// The custom items of the authentication ticket survive, so the time is stored as such an item.</para>
@@ -19,14 +20,29 @@ internal sealed class CookieStamps : IValidateOptions<CookieAuthenticationOption
     public static DateTimeOffset? TimeOf(AuthenticationTicket ticket) =>
         DateTimeOffset.TryParseExact(ticket.Properties.GetString(Key), "r", CultureInfo.InvariantCulture, DateTimeStyles.None, out var time) ? time : null;
 
-    // Wraps the cookie's ticket format and session store, so that they record the sign-in time.
-    // The framework and apps set these two options in PostConfigure.
+    /// <summary>Returns an id that all renewals of a cookie share, or null if the ticket is not from a cookie.</summary>
+    /// <remarks>A cookie from an earlier release has no id. Its time and its first claim, which usually names the user, stand in.</remarks>
+    public static string? IdOf(AuthenticationTicket ticket) => ticket.Properties.GetString(Key) is { } time
+        ? ticket.Properties.GetString(IdKey) ?? $"{time} {ticket.Principal.Claims.FirstOrDefault()?.Value}"
+        : null;
+
+    // Wraps the cookie's ticket format and session store, so that they record the sign-in, and its manager, so that it reports a sign-out.
+    // The framework and apps set these options in PostConfigure.
     // Options validation is used as the hook, because it is the only step that runs after every PostConfigure.
     public ValidateOptionsResult Validate(string? name, CookieAuthenticationOptions options)
     {
         if (options.TicketDataFormat is { } format and not StampingFormat) options.TicketDataFormat = new StampingFormat(format);
         if (options.SessionStore is { } store and not StampingTicketStore) options.SessionStore = new StampingTicketStore(store);
+        if (options.CookieManager is { } manager and not LogoutCookieManager) options.CookieManager = new LogoutCookieManager(manager, name!);
         return ValidateOptionsResult.Skip;
+    }
+
+    // For a ticket that is written. If it has no stamp yet, it is from a sign-in, and not from a renewal.
+    private static AuthenticationTicket StampNew(AuthenticationTicket ticket)
+    {
+        var stamped = Stamp(ticket);
+        if (stamped != ticket) stamped.Properties.SetString(IdKey, RandomNumberGenerator.GetHexString(IdLength));
+        return stamped;
     }
 
     // Returns the ticket with its sign-in time added as an item.
@@ -41,9 +57,9 @@ internal sealed class CookieStamps : IValidateOptions<CookieAuthenticationOption
 
     private sealed class StampingFormat(ISecureDataFormat<AuthenticationTicket> inner) : ISecureDataFormat<AuthenticationTicket>
     {
-        public string Protect(AuthenticationTicket data) => inner.Protect(Stamp(data));
+        public string Protect(AuthenticationTicket data) => inner.Protect(StampNew(data));
 
-        public string Protect(AuthenticationTicket data, string? purpose) => inner.Protect(Stamp(data), purpose);
+        public string Protect(AuthenticationTicket data, string? purpose) => inner.Protect(StampNew(data), purpose);
 
         public AuthenticationTicket? Unprotect(string? text) => inner.Unprotect(text) is { } ticket ? Stamp(ticket) : null;
 
@@ -52,19 +68,19 @@ internal sealed class CookieStamps : IValidateOptions<CookieAuthenticationOption
 
     private sealed class StampingTicketStore(ITicketStore inner) : ITicketStore
     {
-        public Task<string> StoreAsync(AuthenticationTicket ticket) => inner.StoreAsync(Stamp(ticket));
+        public Task<string> StoreAsync(AuthenticationTicket ticket) => inner.StoreAsync(StampNew(ticket));
 
-        public Task<string> StoreAsync(AuthenticationTicket ticket, CancellationToken cancel) => inner.StoreAsync(Stamp(ticket), cancel);
+        public Task<string> StoreAsync(AuthenticationTicket ticket, CancellationToken cancel) => inner.StoreAsync(StampNew(ticket), cancel);
 
         public Task<string> StoreAsync(AuthenticationTicket ticket, HttpContext http, CancellationToken cancel) =>
-            inner.StoreAsync(Stamp(ticket), http, cancel);
+            inner.StoreAsync(StampNew(ticket), http, cancel);
 
-        public Task RenewAsync(string key, AuthenticationTicket ticket) => inner.RenewAsync(key, Stamp(ticket));
+        public Task RenewAsync(string key, AuthenticationTicket ticket) => inner.RenewAsync(key, StampNew(ticket));
 
-        public Task RenewAsync(string key, AuthenticationTicket ticket, CancellationToken cancel) => inner.RenewAsync(key, Stamp(ticket), cancel);
+        public Task RenewAsync(string key, AuthenticationTicket ticket, CancellationToken cancel) => inner.RenewAsync(key, StampNew(ticket), cancel);
 
         public Task RenewAsync(string key, AuthenticationTicket ticket, HttpContext http, CancellationToken cancel) =>
-            inner.RenewAsync(key, Stamp(ticket), http, cancel);
+            inner.RenewAsync(key, StampNew(ticket), http, cancel);
 
         public Task<AuthenticationTicket?> RetrieveAsync(string key) => StampAsync(inner.RetrieveAsync(key));
 
@@ -83,5 +99,6 @@ internal sealed class CookieStamps : IValidateOptions<CookieAuthenticationOption
             await retrieved.ConfigureAwait(false) is { } ticket ? Stamp(ticket) : null;
     }
 
-    private const string Key = "hhs.signed-in";
+    private const string Key = "hhs.signed-in", IdKey = "hhs.login";
+    private const int IdLength = 24;
 }

@@ -41,7 +41,8 @@ internal sealed partial class LoginEndpoint(HostedNode host, HhsUsers users, Con
         // Behind a proxy, the app's own pages can seem to have another origin. So a POST can show the pass too.
         bool hasPass = isSocket ? http.WebSockets.WebSocketRequestedProtocols.Contains($"hhs.pass.{pass}") : http.Request.Headers["Hhs-Pass"] == pass;
         bool isOriginAllowed = isOwnOrigin || hasPass || (hasToken && !isSocket);
-        bool isLoggedIn = !string.IsNullOrEmpty(id) && !(login?.ExpiresUtc <= now);
+        bool hasLoggedOut = users.Logouts.HasEnded(await LoginTimes.FindCookieIdAsync(http).ConfigureAwait(false));
+        bool isLoggedIn = !string.IsNullOrEmpty(id) && !(login?.ExpiresUtc <= now) && !hasLoggedOut;
         if (!isLoggedIn) await RefuseAsync(http, 401, "nobody is logged in, or the login has no user id").ConfigureAwait(false);
         else if (!isOriginAllowed) await RefuseAsync(http, 403, "a page of another origin needs a token").ConfigureAwait(false);
         else if (asksForUser) await WriteLoginInfoAsync(http, user, node, pass, login?.ExpiresUtc - now).ConfigureAwait(false);
@@ -57,6 +58,7 @@ internal sealed partial class LoginEndpoint(HostedNode host, HhsUsers users, Con
     private async Task WriteLoginInfoAsync(HttpContext http, ContentHash user, HhsNode node, string pass, TimeSpan? remaining)
     {
         var since = await LoginTimes.FindIssuedAsync(http).ConfigureAwait(false);
+        CookieLogouts.DeleteMarker(http);
         // Unlike a dictionary, a JsonObject needs no serializer, whose first use would delay every device after a restart.
         var response = new JsonObject
         {
@@ -129,6 +131,7 @@ internal sealed partial class LoginEndpoint(HostedNode host, HhsUsers users, Con
         var life = TimeSpan.FromTicks(Math.Clamp((remaining ?? SocketLifeMax).Ticks, 0, SocketLifeMax.Ticks));
         using var expiry = new CancellationTokenSource(life, users.Time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(expiry.Token, lifetime.ApplicationStopping);
+        string? cookieId = await LoginTimes.FindCookieIdAsync(http).ConfigureAwait(false);
         using var socket = await AcceptAsync(http, node).ConfigureAwait(false);
         // Let the server download attached files of any size, unless the app has set its own limit.
         // The device that has a file is often offline, so other devices must be able to get the file from the server.
@@ -136,7 +139,7 @@ internal sealed partial class LoginEndpoint(HostedNode host, HhsUsers users, Con
         var target = new RequestTarget(DeviceVisit.Clean($"{http.Request.Host}{http.Request.PathBase}{http.Request.Path}"), http.Connection.LocalPort);
         var connection = new LoginWebSocket(socket, $"{http.Connection.RemoteIpAddress}", login, node, users.ListenOn(node)) { Target = target };
         _ = place.ReleaseAfterAsync(connection.Session.FirstOpening, () => connection.Session.IsBusy);
-        await connection.RunAsync(end.Token).ConfigureAwait(false);
+        await users.Logouts.RunUntilLogoutAsync(cookieId, end, connection.RunAsync).ConfigureAwait(false);
     }
 
     private static Task<WebSocket> AcceptAsync(HttpContext http, HhsNode node) => http.WebSockets.AcceptWebSocketAsync(new WebSocketAcceptContext

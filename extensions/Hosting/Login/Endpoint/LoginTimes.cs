@@ -37,6 +37,10 @@ internal static class LoginTimes
         return times.Min();
     }
 
+    /// <summary>Returns the <see cref="CookieStamps.IdOf">id</see> of the request's cookie login, or null if it has none.</summary>
+    public static async Task<string?> FindCookieIdAsync(HttpContext http) =>
+        (await TicketsAsync(http).ConfigureAwait(false)).Select(CookieStamps.IdOf).FirstOrDefault(id => id is not null);
+
     // Returns a separate authentication ticket for each scheme that authenticated the request.
     // If an authorization policy lists schemes, ASP.NET Core merges their tickets into one, which loses properties such as the time of
     // issue. So each scheme is asked again.

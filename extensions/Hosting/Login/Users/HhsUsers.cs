@@ -35,6 +35,8 @@ public sealed class HhsUsers
 
     internal TimeProvider Time { get; }
 
+    internal CookieLogouts Logouts { get; } = new();
+
     /// <inheritdoc cref="DecisionPublisher.LastErasure"/>
     internal Task LastErasurePublished => _server?.Decisions.LastErasure ?? Task.CompletedTask;
 
