@@ -65,7 +65,6 @@ function Board({ me, hhs, board }) {
 async function showBoard(me) {
   const hhs = await open({
     server: '/sync',
-    requireLogin: true,    // a visitor must not get the last user's cards
     storedResults: true,   // the last visit's cards show while the runtime starts
   });
   hhs.onSignedOut(() => showLogin());   // in each tab

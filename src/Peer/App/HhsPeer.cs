@@ -103,10 +103,10 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// <summary>Whether reads and writes fail after the <see cref="Server"/> answers without a user, until the store's user logs in again.</summary>
     /// <remarks>
     /// Redirects and error pages count too. An outage (408, 429, 5xx) counts only while it lasts, and until the server has named the user to this peer.
-    /// By default, reads and writes continue, and sync after that user's next login.
+    /// The default is true in a browser, which people may share. With false, reads and writes continue, and sync after that user's next login.
     /// They always fail while the server reports that another user is logged in.
     /// </remarks>
-    public bool RequireLogin { get; init; }
+    public bool RequireLogin { get; init; } = OperatingSystem.IsBrowser();
 
     /// <summary>Whether to verify the signatures of the changes that the <see cref="Server"/> sends. That makes a first sync slower.</summary>
     /// <remarks>By default, the device relies on the server, which has verified them. Changes from any other peer are always verified.</remarks>

@@ -21,7 +21,7 @@ export class Login {
   #askedAt = 0;   // by the wall clock, which goes on while the device sleeps
   #onSignedOut = new Set();
 
-  constructor(server, token, isRequired = false, verifiesAll = false) {
+  constructor(server, token, isRequired = true, verifiesAll = false) {
     if (typeof verifiesAll !== 'boolean') throw new HhsError('InvalidOperation', "'verifyAllSignatures' must be true or false");
     this.#verifiesAll = verifiesAll;
     if (typeof isRequired !== 'boolean') throw new HhsError('InvalidOperation', "'requireLogin' must be true or false");
@@ -98,7 +98,7 @@ export class Login {
     const isStillOurs = () => remembered.isKept && remembered.get(this.#key) !== this.user && this.#end();
     for (const event of ['storage', 'pageshow']) addEventListener(event, isStillOurs, { signal });
     for (const event of ['online', 'focus']) addEventListener(event, () => this.check(), { signal });
-    const poll = peers => this.#isConnected(peers) || this.#poll();
+    const poll = peers => (this.#isConnected(peers) && !this.#hasLoggedOut) || this.#poll();
     const timer = setInterval(() => link.call('peer.peers').then(poll, () => {}), CheckMs);
     signal.addEventListener('abort', () => clearInterval(timer));
     link.onDial = event => (event === 'opened' ? this.check() : this.#renewToken()).catch(() => {});
@@ -130,10 +130,14 @@ export class Login {
     if (!this.#asked.isExpired && elapsed >= renewalMs(this.#asked.expiresIn)) this.check();
   }
 
-  /** With `requireLogin`, only silence counts as offline. A store outlasts an outage, such as a deployment, if this page has had the user's login. */
+  /** The server sets this cookie at the app's logout, and deletes it when it next names a user. So a page also knows of a logout offline. */
+  get #hasLoggedOut() { return !this.#token && this.#isOwnOrigin && !!guarded(() => document.cookie.split('; ').includes(LogoutCookie)); }
+
+  /** Only silence counts as offline. A store outlasts an outage, such as a deployment, if this page has had the user's login. */
   get #isRefused() {
     const { isExpired, isOtherAnswer, isOutage } = this.#asked;
     if (!this.#isRequired) return false;
+    if (!this.#asked.user && this.#hasLoggedOut) return true;
     return isOutage ? !this.#isConfirmed : !!(isExpired || isOtherAnswer);
   }
 
@@ -262,4 +266,5 @@ function renewalMs(expiresIn) {
 }
 
 const Last = 'hhs last ', Ended = 'hhs ended ', CheckMs = 5000, FirstMs = 60_000;
+const LogoutCookie = 'hhs-logout=1';   // as in CookieLogouts.cs
 const RenewMinMs = 1000, RenewDefaultMs = 10_000, RenewMaxMs = 300_000;

@@ -3,7 +3,7 @@ using PuppeteerSharp;
 
 namespace Hhs.Browser.Tests.Chromium;
 
-/// <summary>A page whose cookie has expired, and whose user logs in again without a reload.</summary>
+/// <summary>A page with <c>requireLogin: false</c> whose cookie has expired, and whose user logs in again without a reload.</summary>
 [Trait("Category", "Long")]
 public sealed class ExpiredCookieTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>, IAsyncDisposable
 {
@@ -82,6 +82,7 @@ public sealed class ExpiredCookieTests(ChromiumFixture chromium) : IClassFixture
             };
             window.setInterval = (tick, ms) => ms === 5000 ? (window.poll = tick) && 0 : start(tick, ms);
             await fetch('/login/ann');
+            window.h = await hhs.open({ server: '/sync', requireLogin: false });
             await use('map', 'boards');
             await h.goOnline(false);
             await boards.add({ title: 'waiting' });

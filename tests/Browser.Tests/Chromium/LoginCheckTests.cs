@@ -48,21 +48,21 @@ public sealed class LoginCheckTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task RequireLogin_closes_and_refuses_the_store_while_nobody_is_logged_in()
+    public async Task The_store_closes_and_is_refused_while_nobody_is_logged_in()
     {
         await StartAsync();
-        await RunAsync("await begin({ requireLogin: true }); await h.goOnline(false); await board.add({ title: 'unsaved' });");
+        await RunAsync("await begin(); await h.goOnline(false); await board.add({ title: 'unsaved' });");
         App.ExpireCookies();
         await RunAsync("""
             dispatchEvent(new Event('focus'));
-            same(await begin({ requireLogin: true }).catch(({ code }) => code), 'SignedOut');
+            same(await begin().catch(({ code }) => code), 'SignedOut');
             await until(() => state.status === 'signedOut');
             same(await board.all().catch(({ code }) => code), 'Closed');
             """);
         App.CutOff();
-        await RunAsync("same(await begin({ requireLogin: true }).catch(({ code }) => code), 'SignedOut');");
+        await RunAsync("same(await begin().catch(({ code }) => code), 'SignedOut');");
         App.Reconnect();
-        await RunAsync("await fetch('/login/ann'); await begin({ requireLogin: true });");
+        await RunAsync("await fetch('/login/ann'); await begin();");
         Assert.Equal("unsaved", await App.TitlesAsync("a"));
     }
 
@@ -71,7 +71,7 @@ public sealed class LoginCheckTests(ChromiumFixture chromium) : IClassFixture<Ch
     {
         await StartAsync();
         await RunAsync("""
-            await begin({ requireLogin: true });
+            await begin();
             h.onSync(now => window.storeState = now);
             const keys = board.unsavedKeys(), stop = keys.subscribe(() => {});
             await until(() => keys.value?.size === 0);
@@ -90,11 +90,11 @@ public sealed class LoginCheckTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task With_requireLogin_no_answer_counts_as_offline_and_an_outage_closes_no_confirmed_store()
+    public async Task No_answer_counts_as_offline_and_an_outage_closes_no_confirmed_store()
     {
-        const string Open = "const outcome = options => hhs.open({ server: '/sync', requireLogin: true, ...options }).then(() => 'open', ({ code }) => code);";
+        const string Open = "const outcome = options => hhs.open({ server: '/sync', ...options }).then(() => 'open', ({ code }) => code);";
         await StartAsync();
-        await RunAsync("await begin({ requireLogin: true }); window.stored = { ...localStorage };");
+        await RunAsync("await begin(); window.stored = { ...localStorage };");
         await RunAsync(Open + "same(await outcome({ token: () => Promise.reject(new Error('log in again')) }), 'SignedOut');");
         foreach (int status in (int[])[500, 502, 429])
         {
@@ -154,7 +154,8 @@ public sealed class LoginCheckTests(ChromiumFixture chromium) : IClassFixture<Ch
             """;
         await StartAsync();
         App.DropsUpgrade = true;
-        await RunAsync(Trouble + "window.h = await hhs.open({ server: '/sync' }); await trouble('a proxy probably does not forward WebSockets');");
+        await RunAsync("window.h = await hhs.open({ server: '/sync', requireLogin: false });");
+        await RunAsync(Trouble + "await trouble('a proxy probably does not forward WebSockets');");
         App.CutOff();
         await RunAsync(Trouble + "await trouble('you are offline');");
 

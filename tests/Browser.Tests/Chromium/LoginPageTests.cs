@@ -136,7 +136,7 @@ public sealed class LoginPageTests(ChromiumFixture chromium) : IClassFixture<Chr
         await RunAsync(ann, "await board.add({ title: 'evening', file: await h.attach(new File(['plans'], 'plans.txt')) });");
         await ann.ReloadAsync();
         await RunAsync(ann, """
-            await begin('a');
+            await begin('a', { requireLogin: false });
             same([await titles(), state.status, state.access, state.unsaved], ['evening', 'offline', 'write', 2]);
             same(await h.text('notes/a').catch(({ code }) => code), 'Declined');
             """);
@@ -327,8 +327,10 @@ public sealed class LoginPageTests(ChromiumFixture chromium) : IClassFixture<Chr
             window.token = accessToken;
             window.setInterval = (tick, ms) => ms === 5000 ? ticks.push(tick) && 0 : start(tick, ms);
             window.fetch = (url, how) => send(url, requests === 1 ? { ...how, headers: { authorization: `Bearer ${accessToken}` } } : how);
-            const { open } = window.hhs, loginButton = {}, getAccessToken = () => requests++ ? window.token : 'stale';
+            const open = options => window.hhs.open({ ...options, requireLogin: false });
+            const loginButton = {}, getAccessToken = () => requests++ ? window.token : 'stale';
             {{Assert.Single(Checkout.Samples("docs/server/authentication.md", "jsx"))}}
+            hhs.onSync(({ status }) => loginButton.hidden = status !== 'expired');
             const board = await hhs.map('boards/a');
             await board.add({ title: 'by token' });
             await until(() => loginButton.hidden);

@@ -13,14 +13,14 @@ public sealed class LoginRequestTests(ChromiumFixture chromium) : IClassFixture<
     [InlineData(302, "own-origin", "Error")]
     [InlineData(401, "own-origin", "TimeoutError")]
     [InlineData(502, "", "Error")]
-    public async Task With_requireLogin_and_a_failing_token_function_the_store_opens_only_without_an_answer(int status, string setup, string error)
+    public async Task With_a_failing_token_function_the_store_opens_only_without_an_answer(int status, string setup, string error)
     {
         string[] features = setup.Split(' ');
         await RunAsync(features.Contains("own-origin"), AnswerAsync, $$"""
             const outcome = url => {
               localStorage[`hhs login ${url}`] = 'ann';
               const token = () => Promise.reject(new DOMException('no token', '{{error}}'));
-              return new Login(url, token, true).findStore().then(() => 'open', ({ code }) => code);
+              return new Login(url, token).findStore().then(() => 'open', ({ code }) => code);
             };
             same([await outcome(server), await outcome(`${server}/silent`)], ['SignedOut', 'open']);
             """);

@@ -19,7 +19,7 @@ namespace Hhs.Browser.Tests.Chromium;
 internal sealed record Card(string Title, Attachment? File = null);
 
 /// <summary>An app with MapHhs, cookies and bearer tokens. A test can cut it off, let its cookies expire, and make its callback throw.</summary>
-internal sealed class LoginSite(string allowedOrigin, bool keepsData) : IAsyncDisposable
+internal sealed class LoginSite(string allowedOrigin, bool keepsData, DirectoryInfo? sharedKeys) : IAsyncDisposable
 {
     private readonly DirectoryInfo _keys = Directory.CreateTempSubdirectory("hhs-login");
     private readonly CookieClock _clock = new();
@@ -45,14 +45,18 @@ internal sealed class LoginSite(string allowedOrigin, bool keepsData) : IAsyncDi
 
     public string Address { get; private set; } = $"http://127.0.0.1:{(keepsData ? Deployment.FreePort(above: Random.Shared.Next(7_000, 9_000)) : 0)}";
 
+    /// <summary>The keys that protect the cookies. Another instance of the app needs the same.</summary>
+    public DirectoryInfo Keys => sharedKeys ?? _keys;
+
     public HhsUsers Users => Get<HhsUsers>();
 
     public IReplicatedMaps<Card> Boards => Get<IReplicatedMaps<Card>>();
 
     /// <summary>Starts the app. Its CORS policy allows <paramref name="otherOrigin"/>, even with cookies.</summary>
-    public static async Task<LoginSite> StartAsync(string otherOrigin, Action<HhsBuilder>? addCollections = null, bool isDurable = false)
+    public static async Task<LoginSite> StartAsync(
+        string otherOrigin, Action<HhsBuilder>? addCollections = null, bool isDurable = false, DirectoryInfo? keys = null)
     {
-        var site = new LoginSite(otherOrigin, isDurable);
+        var site = new LoginSite(otherOrigin, isDurable, keys);
         await site.StartAppAsync(addCollections);
         return site;
     }
@@ -115,7 +119,7 @@ internal sealed class LoginSite(string allowedOrigin, bool keepsData) : IAsyncDi
             .AddMaps<Card>("boards").AddLists<Card>("steps").AddLogs<Card>("logs").AddTexts("notes");
         addCollections?.Invoke(hhs);
         builder.Services.Configure<HhsLoginOptions>(login => login.WebFolder = Site.Folder);
-        builder.Services.AddCors().AddAuthorization().AddDataProtection().PersistKeysToFileSystem(_keys);
+        builder.Services.AddCors().AddAuthorization().AddDataProtection().PersistKeysToFileSystem(Keys);
         builder.Services.AddAuthentication("Cookies").AddBearerToken().AddCookie(cookie =>
         {
             (cookie.TimeProvider, cookie.ExpireTimeSpan, cookie.SlidingExpiration) = (_clock, CookieLife, true);
@@ -131,6 +135,7 @@ internal sealed class LoginSite(string allowedOrigin, bool keepsData) : IAsyncDi
             ? throw new IOException("the app's database is down")
             : Rights.GetValueOrDefault((user.Identity!.Name!, name.Split('/')[1]))).RequireAuthorization();
         app.MapGet("/login/{name}", (string name) => Results.SignIn(UserOf(name), authenticationScheme: "Cookies"));
+        app.MapGet("/logout", () => Results.SignOut(authenticationSchemes: ["Cookies"]));
         app.MapGet("/token/{name}", (string name) => Results.SignIn(UserOf(name), authenticationScheme: BearerTokenDefaults.AuthenticationScheme));
         string imports = Site.Libraries is null ? "{}" : File.ReadAllText(Path.Combine(Site.Libraries, "imports.json"));
         app.MapGet("/", () => Results.Content($"""

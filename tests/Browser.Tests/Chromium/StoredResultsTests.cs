@@ -194,7 +194,7 @@ public sealed class StoredResultsTests(ChromiumFixture chromium) : IClassFixture
         await RunAsync(page, "same(hhs.isCurrent((await first).value), true); await h.close();");
 
         _site.App.ExpireCookies();
-        await RunAsync(page, "same((await failureOf(start({ requireLogin: true }))).split(':')[0], 'SignedOut');");
+        await RunAsync(page, "same((await failureOf(start())).split(':')[0], 'SignedOut');");
     }
 
     [Fact(Timeout = Hang.Test)]

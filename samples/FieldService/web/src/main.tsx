@@ -10,7 +10,7 @@ const showLogin = (problem?: string) => root.render(<Login problem={problem} />)
 
 async function showApp(me: Me) {
   // With stored results, the last visit's lists show while the runtime starts.
-  const hhs = await open({ server: '/sync', requireLogin: true, storedResults: true });
+  const hhs = await open({ server: '/sync', storedResults: true });
   hhs.onSignedOut(() => showLogin());
   root.render(<main><p className="empty">Loading…</p><FirstSync hhs={hhs} /></main>);
   const session = await openSession(hhs, me);
