@@ -7,6 +7,9 @@
  * @typedef {(key: Uint8Array, nonce: Uint8Array) => Record<'encrypt' | 'decrypt', (input: Uint8Array) => Uint8Array>} Cipher
  */
 
+// A page that comes by plain HTTP has no crypto.subtle. The loader of .NET demands an object there, but accepts null, and does not use it.
+if (!crypto.subtle) Object.assign(crypto, { subtle: null });
+
 /**
  * @param {{ localHeapViewU8(): Uint8Array }} runtime
  * @param {(bytes: Uint8Array) => Uint8Array} sha256

@@ -165,19 +165,19 @@ s=o?Ye:new Int32Array(8);o&&(Mt=!0);try{return Je(t,e,n,r,f,s)}finally{for(let i
 let n=t.outputLen;return Ee(t,119,(r,o)=>Ze(r,o,e,n))}var Ct=class extends mt{S;constructor(e,n){super(64,e,8,!1);let r=new Int32Array(8);r.
 set(n),this.S=r}get(){return this.S}_cloneInto(e){return(e||=new this.constructor).S.set(this.S),this._cloneIntoMeta(e)}process(e,n){for(let r=0;r<
 16;r++,n+=4)Lt[r]=e.getInt32(n,!1);Te(this.S,Lt)}roundClean(){for(let e=0;e<16;e++)Lt[e]=0}destroy(){this.destroyed=!0,this.buffer.fill(0);for(let e=0;e<
-8;e++)this.S[e]=0}},Pt=class extends Ct{constructor(){super(32,Rt)}};var Nt=Qe(me(()=>new Pt,Le(1)),Rt);var He=(t,e,n,r)=>({verify:fn,multiplyAll:an,hashAt:(o,f,s)=>t.localHeapViewU8().set(e(t.localHeapViewU8().subarray(o,o+f)),s),seal:(o,f,s,i)=>i.
-set(n(o.slice(),f.slice()).encrypt(s.slice())),open:(o,f,s,i)=>{try{i.set(n(o.slice(),f.slice()).decrypt(s.slice()))}catch{return!1}return!0},
-openAt:(o,f,s,i,c,u,a,l,h)=>{let y=t.localHeapViewU8(),_=new Uint8Array(h+We),w=new Uint8Array(s+2*Ot+1).fill(1);if(w.set(y.subarray(f,f+s)),
-!(Vt(y.subarray(i,i+Be),w.subarray(s,s+Ot))&&Vt(y.subarray(c,c+Be),w.subarray(s+Ot,-1))&&Vt(y.subarray(u,u+a),_)))return!1;let p=n(r(y.subarray(
-o,o+Ot),w),tn);try{y.set(p.decrypt(_),l)}catch{return!1}return!0}}),Ot=32,Be=44,We=16,tn=new Uint8Array(12),en="ABCDEFGHIJKLMNOPQRSTUVWXYZab\
-cdefghijklmnopqrstuvwxyz0123456789+/",nn=Int8Array.from({length:256},(t,e)=>en.indexOf(String.fromCharCode(e))),rn=61;function Vt(t,e){if(t.
-length!==4*Math.ceil(e.length/3))return!1;let n=0,r=0,o=0;for(let f=0;f<e.length;n++){let s=nn[t[n]];if(s<0)return!1;r=r<<6|s,o+=6,!(o<8)&&(o-=
-8,e[f++]=r>>o,r&=(1<<o)-1)}for(;n<t.length&&t[n]===rn;)n++;return r===0&&n===t.length}var pt=new Map,on=1024;function sn(t){let e=t.join();if(pt.
-has(e))return pt.get(e);pt.size===on&&pt.clear();let n=crypto.subtle.importKey("raw",t,"Ed25519",!1,["verify"]);return pt.set(e,n),n}async function fn(t,e,n,r){
-try{let o=0;return(await Promise.all(Array.from(r,async(f,s)=>{let i=n.subarray(o,o+=f),c=await sn(t.subarray(32*s,32*s+32));return await crypto.
-subtle.verify("Ed25519",c,e.subarray(64*s,64*s+64),i)?"1":"0"}))).join("")}catch{return""}}var cn=[48,46,2,1,0,48,5,6,3,43,101,110,4,34,4,32],
-ct=32;async function an(t,e,n){try{let r=await crypto.subtle.importKey("pkcs8",Uint8Array.from([...cn,...un(t)]),"X25519",!1,["deriveBits"]),
-o=new Uint8Array(e.length);return await Promise.all(Array.from({length:e.length/ct},async(f,s)=>{o.set(await ln(r,e.subarray(ct*s,ct*(s+1))),
-ct*s)})),n.set(o),!0}catch{return!1}finally{n.dispose?.()}}async function ln(t,e){let n=await crypto.subtle.importKey("raw",e,"X25519",!1,[]),
-r=new Uint8Array(await crypto.subtle.deriveBits({name:"X25519",public:n},t,8*ct));if(r.length!==ct||r.every(o=>o===0))throw new RangeError("\
-X25519 has no valid result");return r}var un=t=>[t[0]|1,...t.subarray(1)];var vn=t=>He(t,Nt,de,(e,n)=>Oe(Nt,e,n));export{de as chacha20poly1305,vn as cryptoCalls,Nt as sha256};
+8;e++)this.S[e]=0}},Pt=class extends Ct{constructor(){super(32,Rt)}};var Nt=Qe(me(()=>new Pt,Le(1)),Rt);crypto.subtle||Object.assign(crypto,{subtle:null});var He=(t,e,n,r)=>({verify:fn,multiplyAll:an,hashAt:(o,f,s)=>t.localHeapViewU8().set(e(t.
+localHeapViewU8().subarray(o,o+f)),s),seal:(o,f,s,i)=>i.set(n(o.slice(),f.slice()).encrypt(s.slice())),open:(o,f,s,i)=>{try{i.set(n(o.slice(),
+f.slice()).decrypt(s.slice()))}catch{return!1}return!0},openAt:(o,f,s,i,c,u,a,l,h)=>{let y=t.localHeapViewU8(),_=new Uint8Array(h+We),w=new Uint8Array(
+s+2*Ot+1).fill(1);if(w.set(y.subarray(f,f+s)),!(Vt(y.subarray(i,i+Be),w.subarray(s,s+Ot))&&Vt(y.subarray(c,c+Be),w.subarray(s+Ot,-1))&&Vt(y.
+subarray(u,u+a),_)))return!1;let p=n(r(y.subarray(o,o+Ot),w),tn);try{y.set(p.decrypt(_),l)}catch{return!1}return!0}}),Ot=32,Be=44,We=16,tn=new Uint8Array(
+12),en="ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/",nn=Int8Array.from({length:256},(t,e)=>en.indexOf(String.fromCharCode(
+e))),rn=61;function Vt(t,e){if(t.length!==4*Math.ceil(e.length/3))return!1;let n=0,r=0,o=0;for(let f=0;f<e.length;n++){let s=nn[t[n]];if(s<0)
+return!1;r=r<<6|s,o+=6,!(o<8)&&(o-=8,e[f++]=r>>o,r&=(1<<o)-1)}for(;n<t.length&&t[n]===rn;)n++;return r===0&&n===t.length}var pt=new Map,on=1024;
+function sn(t){let e=t.join();if(pt.has(e))return pt.get(e);pt.size===on&&pt.clear();let n=crypto.subtle.importKey("raw",t,"Ed25519",!1,["ve\
+rify"]);return pt.set(e,n),n}async function fn(t,e,n,r){try{let o=0;return(await Promise.all(Array.from(r,async(f,s)=>{let i=n.subarray(o,o+=
+f),c=await sn(t.subarray(32*s,32*s+32));return await crypto.subtle.verify("Ed25519",c,e.subarray(64*s,64*s+64),i)?"1":"0"}))).join("")}catch{
+return""}}var cn=[48,46,2,1,0,48,5,6,3,43,101,110,4,34,4,32],ct=32;async function an(t,e,n){try{let r=await crypto.subtle.importKey("pkcs8",
+Uint8Array.from([...cn,...un(t)]),"X25519",!1,["deriveBits"]),o=new Uint8Array(e.length);return await Promise.all(Array.from({length:e.length/
+ct},async(f,s)=>{o.set(await ln(r,e.subarray(ct*s,ct*(s+1))),ct*s)})),n.set(o),!0}catch{return!1}finally{n.dispose?.()}}async function ln(t,e){
+let n=await crypto.subtle.importKey("raw",e,"X25519",!1,[]),r=new Uint8Array(await crypto.subtle.deriveBits({name:"X25519",public:n},t,8*ct));
+if(r.length!==ct||r.every(o=>o===0))throw new RangeError("X25519 has no valid result");return r}var un=t=>[t[0]|1,...t.subarray(1)];var vn=t=>He(t,Nt,de,(e,n)=>Oe(Nt,e,n));export{de as chacha20poly1305,vn as cryptoCalls,Nt as sha256};

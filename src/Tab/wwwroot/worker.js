@@ -1,6 +1,6 @@
 // The peer itself: judges, stores and syncs. A worker, so that the page stays quick, and so that the browser's file system answers at once.
+import { cryptoCalls } from './noble.js';   // first, because it prepares `crypto` for the runtime's loader
 import { dotnet } from './_framework/dotnet.js';
-import { cryptoCalls } from './noble.js';
 import * as opfs from './store.js';
 
 const ports = new Map(), listeners = new Map();
@@ -175,10 +175,16 @@ const blobCalls = {
 
 // Ahead of its turn, while there is a network. Nothing runs yet.
 async function load() {
-  const modules = [];
-  dotnet.withResourceLoader((type, name, url, integrity) => type === 'dotnetwasm' ? whole(url, integrity) : null);
-  dotnet.withOnConfigLoaded(({ resources }) => { for (const { name } of [...resources.jsModuleNative, ...resources.jsModuleRuntime]) modules.push(import(`./_framework/${name}`)); });
-  await Promise.race([dotnet.download().then(() => Promise.all(modules)), broken]);
+  const parts = [];   // those that dotnet.download() leaves out
+  dotnet.withModuleConfig({
+    onConfigLoaded: ({ resources }) => {
+      for (const { name } of [...resources.jsModuleNative, ...resources.jsModuleRuntime]) parts.push(import(`./_framework/${name}`));
+      const [wasm] = resources.wasmNative, url = new URL(`_framework/${wasm.name}`, location.href).href;
+      wasm.pendingDownload = { name: wasm.name, url, response: whole(url, wasm.hash) };
+      parts.push(wasm.pendingDownload.response);
+    },
+  });
+  await Promise.race([dotnet.download().then(() => Promise.all(parts)), broken]);
   if (await opfs.usesIndexedDb().catch(() => false)) await importIndexedDb();
   if ((await listFiles().catch(() => [])).some(name => name.includes(ResultsInfix))) await import('./results-file.js').catch(() => {});
 }

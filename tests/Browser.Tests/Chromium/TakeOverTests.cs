@@ -1,4 +1,5 @@
 using Hhs.Actors.Node;
+using Microsoft.AspNetCore.Http;
 using PuppeteerSharp;
 
 namespace Hhs.Browser.Tests.Chromium;
@@ -55,12 +56,22 @@ public sealed class TakeOverTests(ChromiumFixture chromium) : IClassFixture<Chro
     {
         var browser = await chromium.StartAsync();
         IPage first, second;
-        await using (var site = await Site.StartAsync())
+        await using (var site = await Site.StartAsync(before: ForbidCaching))
         {
-            (first, second) = (await OpenAsync(browser, site.Address), await OpenAsync(browser, site.Address));
+            (first, second) = (await OpenAsync(browser, site.Address), await ChromiumFixture.NewPageAsync(browser));
+            await second.GoToAsync($"{site.Address}blank.html");
+            // On a busy machine, open() would stop waiting for the runtime's download.
+            await second.EvaluateExpressionAsync("{ const later = setTimeout; window.setTimeout = (work, ms) => ms >= 5000 ? 0 : later(work, ms); }");
+            await second.EvaluateFunctionAsync(Open);
         }
         await first.CloseAsync();
         Assert.Equal("written", await second.EvaluateFunctionAsync<string>("async () => { await set.add('written'); return (await set.all()).join(); }"));
+
+        static Task<bool> ForbidCaching(HttpContext http)
+        {
+            http.Response.Headers.CacheControl = "no-store";
+            return Task.FromResult(false);
+        }
     }
 
     [Fact(Timeout = Hang.Test)]
