@@ -1,4 +1,5 @@
 // Attachments: files as properties of items. Their bytes pass between page and worker as Blobs, so no tab copies them on the way.
+import { isCanvasFaithful } from './canvas.js';
 import { HhsError } from './link.js';
 
 /** The attachments of one open store. */
@@ -125,11 +126,12 @@ function unlessAborted(promise, signal) {
   });
 }
 
-// A small, upright JPEG without the original's metadata. Nothing for a small file, or one that the browser cannot decode.
+// A small, upright JPEG without the original's metadata. Nothing for a small file, or one that the browser cannot decode or draw.
 async function previewOf(file, type) {
   if (file.size <= PreviewFrom || file.size > DecodedBytesMax || !/^image\//i.test(type)) return null;
   let picture;
   try {
+    if (!await isCanvasFaithful()) return null;
     picture = await createImageBitmap(file);
     const scale = Math.min(1, PreviewSide / Math.max(picture.width, picture.height));
     const [width, height] = [picture.width, picture.height].map(side => Math.max(1, Math.round(side * scale)));

@@ -1,21 +1,32 @@
 // A photo can tell where it was taken: in EXIF, XMP, a maker's notes, an embedded picture or video, and its file's name.
 // Formats keep gaining such places, so nothing is cut out of the file. The browser draws the pixels, and those become a new file.
+import { isCanvasFaithful } from '../canvas.js';
 
 /** Safari's limit for a canvas. */
 const PixelsMax = 4096 * 4096;
 const Quality = 0.9;
+/** The types that all browsers show, and whose metadata `hhs.attach` removes. */
+const Names = new Map([['image/jpeg', 'photo.jpg'], ['image/png', 'photo.png'], ['image/webp', 'photo.webp'], ['image/avif', 'photo.avif']]);
 
 /**
  * An upright copy that has only the pixels. A PNG stays a PNG, so that a screenshot stays sharp. All else becomes a JPEG.
+ * If the canvas would spoil the pixels, only the name changes, and `hhs.attach` removes the metadata.
  * @param {File} file
  */
 export async function withoutMetadata(file) {
   const type = file.type === 'image/png' ? file.type : 'image/jpeg';
   try {
-    return new File([await redrawn(file, type)], type === 'image/png' ? 'photo.png' : 'photo.jpg', { type });
+    return named(await isCanvasFaithful() ? await redrawn(file, type) : file);
   } catch (cause) {
     throw new Error(`“${file.name}” was not sent. This browser cannot read it, and so cannot remove its location. Choose a JPEG or a PNG.`, { cause });
   }
+}
+
+/** @param {Blob} photo */
+function named(photo) {
+  const name = Names.get(photo.type);
+  if (!name) throw new TypeError(`the metadata of the type '${photo.type}' cannot be removed`);
+  return new File([photo], name, { type: photo.type });
 }
 
 /**
