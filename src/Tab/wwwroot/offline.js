@@ -35,7 +35,7 @@ async function once(event) {
 
 async function newest(event) {
   const { request } = event, cache = await caches.open(store), isPage = request.mode === 'navigate';
-  const kept = await (isPage ? pageFor(cache, request.url) : cache.match(request.url));
+  const kept = await (isPage ? pageFor(cache, request.url) : cache.match(request.url).then(whole => whole && rangeOf(whole, request)));
   if (!kept) return take(event, cache);
   // Only the page waits for a silent network. Otherwise each level of imports would wait again.
   if (isPage) silentUntil = 0;
@@ -45,6 +45,23 @@ async function newest(event) {
   if (!isPage) return answer.status >= 400 || (isHtml(answer) && !isHtml(kept)) ? kept : answer;
   // A page, a redirection or a 401 may be the way to log in, so the user sees it.
   return answer.status > 401 && await probe() !== 'site' ? kept : answer;
+}
+
+/**
+ * Safari plays sound and video only if a request for a range gets that range (RFC 9110, section 14). offline-first.js has a copy of this function,
+ * because a service worker that imports a script costs one more request at each visit.
+ * @param {Response} whole
+ * @param {Request} request
+ */
+async function rangeOf(whole, request) {
+  const [, first, last] = /^bytes=(\d*)-(\d*)$/.exec(request.headers.get('range') ?? '') ?? [];
+  if (!first && !last) return whole;
+  const body = await whole.blob(), { size, type } = body;
+  const start = first ? Number(first) : Math.max(0, size - Number(last));
+  const end = first && last ? Math.min(Number(last) + 1, size) : size;
+  if (start >= end) return new Response(null, { status: 416, headers: { 'content-range': `bytes */${size}` } });
+  const headers = { 'accept-ranges': 'bytes', 'content-range': `bytes ${start}-${end - 1}/${size}`, 'content-length': `${end - start}` };
+  return new Response(body.slice(start, end, type), { status: 206, headers });
 }
 
 // A slow answer is worth waiting for as long as the server answers other requests.

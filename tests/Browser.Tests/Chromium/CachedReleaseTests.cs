@@ -54,6 +54,42 @@ public sealed class CachedReleaseTests(ChromiumFixture chromium) : IClassFixture
         Assert.Empty(await page.EvaluateExpressionAsync<string[]>("caches.keys()"));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_open_page_keeps_its_release_through_two_updates_although_the_service_worker_was_stopped()
+    {
+        await using var site = await Site.StartAsync(before: ServeAsync);
+        var browser = await chromium.StartAsync();
+        var (first, second) = (await ChromiumFixture.NewPageAsync(browser), await ChromiumFixture.NewPageAsync(browser));
+        foreach (var page in (IPage[])[first, second])
+        {
+            await VisitAsync(page, site);
+            Assert.Equal("kept", await page.EvaluateExpressionAsync<string>(Keep));
+            _release++;
+            Assert.Equal("kept", await page.EvaluateExpressionAsync<string>(Keep));
+        }
+        _release++;
+        Assert.Equal("kept", await second.EvaluateExpressionAsync<string>(Keep));
+
+        await second.Client.SendAsync("ServiceWorker.enable");
+        await second.Client.SendAsync("ServiceWorker.stopAllWorkers");
+
+        const string Data = "fetch('data.json').then(answer => answer.json())";
+        Assert.Equal(("(1)", "(2)"), (await first.EvaluateExpressionAsync<string>(Data), await second.EvaluateExpressionAsync<string>(Data)));
+        Assert.Equal("4 4 4", await VisitAsync(second, site));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_request_for_a_range_of_a_cached_file_gets_that_range()
+    {
+        await using var site = await Site.StartAsync(before: ServeAsync);
+        var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
+        await VisitAsync(page, site);
+        Assert.Equal("kept", await page.EvaluateExpressionAsync<string>(Keep));
+        _isDown = true;
+        await VisitAsync(page, site);
+        await RangeRequests.AssertAnsweredAsync(page, "headers => fetch('sound.mp3', { headers })");
+    }
+
     private static async Task<string> VisitAsync(IPage page, Site site, string rest = "")
     {
         await page.GoToAsync("about:blank");
@@ -69,6 +105,7 @@ public sealed class CachedReleaseTests(ChromiumFixture chromium) : IClassFixture
         ["/1.js"] = $"var first = {release};",
         ["/2.js"] = $"var second = {release};",
         ["/data.json"] = $"\"({release})\"",
+        ["/sound.mp3"] = RangeRequests.Content,
         ["/blank.js"] = File.ReadAllText(Path.Combine(Site.Folder!, "blank.js")),
         ["/hhs.js"] = File.ReadAllText(Path.Combine(Site.Folder!, "hhs.js")),
     };

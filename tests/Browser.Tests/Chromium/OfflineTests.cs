@@ -100,6 +100,26 @@ public sealed class OfflineTests(ChromiumFixture chromium) : IClassFixture<Chrom
         Assert.Empty(await page.EvaluateFunctionAsync<string[]>(Kept));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task Offline_a_request_for_a_range_of_a_cached_sound_gets_that_range()
+    {
+        var page = await chromium.OpenAsync(await chromium.StartAsync());
+        // A page cannot read the response that its audio element gets. So it runs the service worker's script itself, without a network.
+        await page.EvaluateFunctionAsync("""
+            async content => {
+              await (await caches.open('hhs offline')).put('/sound.mp3', new Response(content));
+              const script = await (await fetch('/offline.js')).text(), offline = () => Promise.reject(new TypeError('offline'));
+              window.handle = new Function('fetch', `let oninstall, onactivate, onmessage, onfetch; ${script}; return onfetch;`)(offline);
+            }
+            """, RangeRequests.Content);
+        await RangeRequests.AssertAnsweredAsync(page, """
+            headers => new Promise(respondWith => {
+              const request = Object.defineProperty(new Request('/sound.mp3', { headers }), 'destination', { value: 'audio' });
+              handle({ request, respondWith });
+            })
+            """);
+    }
+
     private static async Task LogInAsync(IPage page, string origin, string path)
     {
         await page.SetCookieAsync(new CookieParam { Name = "user", Value = "Ann", Url = origin });
