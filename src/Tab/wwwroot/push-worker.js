@@ -20,7 +20,13 @@ worker.onnotificationclick = (/** @type {any} */ event) => {
 
 /** @param {string | null} body */
 async function show(body) {
+  await closeEarlier().catch(() => {});
   return worker.registration.showNotification(query.get('title'), { body, tag: worker.registration.scope, renotify: true });
+}
+
+// Safari ignores `tag`, so a new notification replaces none there.
+async function closeEarlier() {
+  for (const notification of await worker.registration.getNotifications()) notification.close();
 }
 
 // An open page is not reloaded, because it may have typed text.

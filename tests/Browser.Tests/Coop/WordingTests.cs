@@ -41,6 +41,9 @@ public sealed class WordingTests(ChromiumFixture chromium) : IClassFixture<Chrom
         await ann.SeesAsync("counts as another device");
         Assert.Equal(1, await ann.Page.EvaluateExpressionAsync<int>("new Set([...document.querySelectorAll('nav a')].map(tab => tab.offsetTop)).size"));
         Assert.Equal(390, await ann.Page.EvaluateExpressionAsync<int>("document.documentElement.scrollWidth"));
+
+        await ann.Page.EvaluateExpressionAsync("navigator.standalone = true; dispatchEvent(new Event('focus'))");
+        await ann.NoLongerSeesAsync("Add to Home Screen");
     }
 
     // These troubles need a lying member or a broken server, so the page gets them from a replaced status.

@@ -25,5 +25,7 @@ export function storageHint() {
 function isIosBrowser() {
   const { userAgent, maxTouchPoints } = navigator;
   const isIos = /iPhone|iPad/.test(userAgent) || (userAgent.includes('Macintosh') && maxTouchPoints > 1);
-  return isIos && !matchMedia('(display-mode: standalone)').matches;
+  // In an installed app, the media query can be false.
+  const isInstalled = matchMedia('(display-mode: standalone)').matches || ('standalone' in navigator && navigator.standalone === true);
+  return isIos && !isInstalled;
 }
