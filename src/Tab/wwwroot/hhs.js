@@ -13,10 +13,11 @@ import { ItemList, ReplicatedMap, versionProperty } from './map.js';
 import { kinds, ReplicatedObject } from './objects.js';
 import { RuledSpace, withRulesText } from './ruled.js';
 import { guardWaitingWrites, readResults, StoredResults } from './stored-results.js';
-import { defaultStore, SharedLink } from './tabs.js';
+import { defaultStore, noStorage, SharedLink } from './tabs.js';
 import { stepsOf } from './undo.js';
 // Other modules import these. Naming them here saves a round trip if this file is published unbundled.
 import './add-batch.js';
+import './canvas.js';
 import './erasing.js';
 import './last-edits.js';
 import './login-probe.js';
@@ -39,21 +40,23 @@ kinds.group = Group;
 
 /** Opens the store of this site, and starts a peer, or joins the one that another tab has started. */
 export async function open({
-  store, peers = [], via = [], keep = true, runtime, onLoading, name, times = true, fetchMax, syncAfter,
+  store, peers = [], via = [], keep = true, allowMemory = false, runtime, onLoading, name, times = true, fetchMax, syncAfter,
   server, token, requireLogin, verifyAllSignatures, storedResults = false,
 } = {}) {
   if (typeof (name ?? '') !== 'string' || typeof times !== 'boolean') throw new HhsError('InvalidOperation', "'name' is to be a text, and 'times' true or false");
   if (server && store) throw new HhsError('InvalidOperation', "with a 'server', each user has a store: leave 'store' out");
   if (typeof storedResults !== 'boolean') throw new HhsError('InvalidOperation', "'storedResults' must be true or false");
+  if (typeof allowMemory !== 'boolean') throw new HhsError('InvalidOperation', "'allowMemory' must be true or false");
   if (storedResults && !server) throw new HhsError('InvalidOperation', "'storedResults' needs a 'server'");
   const login = server ? new Login(server, token, requireLogin, verifyAllSignatures) : null, from = folder(runtime ?? login?.runtime);
   const refreshed = isReleaseCached() ? Promise.resolve() : refresh(from, storedResults ? ['results-file.js'] : []);
   const [why, ofUser] = await Promise.all([whyNothingIsKept(keep), login?.findStore()]);
+  if (why && keep && !allowMemory) throw noStorage(why);
   const usesResults = storedResults && !why, lastVisit = usesResults ? await readResults(ofUser) : undefined;
   if (!lastVisit) await refreshed;
   const storeName = why ? undefined : store ?? ofUser ?? await defaultStore(from);
   if (!login && !why) await LocalUser.finishSignOut(storeName);
-  const link = why ? new OwnLink(from, why, onLoading) : new SharedLink(from, storeName, onLoading, refreshed);
+  const link = why ? new OwnLink(from, why, onLoading) : new SharedLink(from, storeName, onLoading, refreshed, allowMemory);
   if (!why && syncAfter) link.delaySync(syncAfter);
   if (!why) link.site = { runtime: from, store: storeName };
   const localUser = login ? null : new LocalUser(link, storeName);
@@ -66,7 +69,7 @@ export async function open({
   addEventListener('online', dial, { signal: link.ending });
   document.addEventListener('visibilitychange', () => document.hidden || dial(), { signal: link.ending });
   const started = start(link, login, { fetchMax, peers, via });
-  const openStored = keep ? null : () => open({ server, token, runtime, peers });
+  const openStored = keep ? null : () => open({ server, token, requireLogin, runtime, peers, allowMemory: true });
   const hhs = new Hhs(link, lastVisit?.store.identity ?? await started, login, openStored, localUser);
   hhs.ready = started.then(known => { Object.assign(hhs, known); });
   hhs.ready.catch(failure => failure.code === 'Closed' || reportError(failure));

@@ -29,11 +29,15 @@ const topFolder = ({ pathname }) => /^\/[^/]+\//.exec(pathname)?.[0];
 const hasMoved = runtime => fetch(new URL('worker.js', runtime), { method: 'HEAD', cache: 'no-store', signal: AbortSignal.timeout(LoadMs) })
   .then(answer => answer.status === 404, () => false);
 
+/** @param {string} reason Why the browser offers no storage. */
+export const noStorage = reason => new HhsError('NotStored', `nothing can be stored: ${reason}. To work in memory, pass 'allowMemory: true' to open`);
+
 /** Asks the tab that has the store, or is it. When that one is closed, killed or suspended, the next takes over. */
 export class SharedLink extends Link {
   #runtime;
   #store;
   #onLoading;
+  #allowsMemory;
   #refreshed;        // when the browser's cache has the runtime's current files
   #settle;           // what open() waits for
   #stay;             // ends when the store is closed, or the page is left
@@ -51,8 +55,9 @@ export class SharedLink extends Link {
   #delaysSync = false;
   #frame = null;     // whose locks this tab uses, once the data of the site were deleted
 
-  constructor(runtime, store, onLoading, refreshed) {
+  constructor(runtime, store, onLoading, refreshed, allowsMemory) {
     super();
+    this.#allowsMemory = allowsMemory;
     [this.#runtime, this.#store, this.#onLoading, this.#refreshed] = [runtime, store, onLoading, refreshed];
     this.ready = new Promise((done, failed) => { this.#settle = { done, failed }; });
     this.#enter();
@@ -171,13 +176,15 @@ export class SharedLink extends Link {
     if (peer === this.#spare) this.#replaceIfStuck(peer, turn);
     [this.#spare, this.#leader, this.#unanswered] = [null, null, 0];
     this.#announce();
-    let identity;
+    let notKept, identity;
     try {
-      [this.#notKept, this.idempotent, identity] = await turn.open(this.#store, this.#notKept === '', this.#hasCommitFailed, this.#delaysSync);
+      [notKept, this.idempotent, identity] = await turn.open(this.#store, this.#notKept === '', this.#hasCommitFailed, this.#delaysSync);
     } catch (failure) {
       if (this.#turn !== turn) return;
       throw failure;
     }
+    if (notKept && !this.#allowsMemory) throw noStorage(notKept);
+    this.#notKept = notKept;
     this.beginAnew(identity);
     this.#writeKeptEdits();
     this.#announce();
@@ -251,6 +258,7 @@ export class SharedLink extends Link {
   }
 
   async #follow(leader, { notKept, idempotent, identity, wishes }) {
+    if (notKept && !this.#allowsMemory) return this.#fail(noStorage(notKept));
     if (this.isOtherStore(identity) && (await this.#renewLocks() || this.#turn || leader === this.#leader)) return;
     [this.#leader, this.#notKept, this.idempotent] = [leader, notKept, idempotent];
     for (const one of wishes) this.hearWish(...one);

@@ -125,7 +125,8 @@ public sealed class IndexedDbTests(ChromiumFixture chromium) : IClassFixture<Chr
         Assert.False(_isFallbackDownloaded);
         _workerPrefix = FailingOpfs;
         await RunAsync(page, """
-            await begin();
+            same(await begin().catch(({ code }) => code), 'NotStored');
+            const h = await hhs.open({ allowMemory: true });
             same([h.notKept, await databases()], ['this browser keeps no files for this page (UnknownError)', []]);
             await h.close();
             """);
@@ -253,7 +254,7 @@ public sealed class IndexedDbTests(ChromiumFixture chromium) : IClassFixture<Chr
     public async Task An_outdated_page_script_gets_no_IndexedDB_store_because_it_could_not_delete_one()
     {
         _workerPrefix += "addEventListener('message', ({ data }) => delete data.start?.hasCommitFailed);";
-        await RunAsync(await StartAsync(), "await begin(); same([h.notKept?.includes('too old'), await databases()], [true, []]);");
+        await RunAsync(await StartAsync(), "same([await begin().catch(({ message }) => message.includes('too old')), await databases()], [true, []]);");
     }
 
     private async Task<IPage> StartAsync()

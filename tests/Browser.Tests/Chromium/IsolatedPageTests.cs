@@ -9,7 +9,15 @@ namespace Hhs.Browser.Tests.Chromium;
 [Trait("Category", "Long")]
 public sealed class IsolatedPageTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
-    private const string Write = "async () => { const h = await hhs.open(), set = await h.set('x'); await set.add('written'); return [h.notKept, ...await set.all()]; }";
+    // The second open() finds the first one's peer, as another tab would.
+    private const string Write = """
+        async () => {
+          const outcome = () => hhs.open().then(() => 'open', ({ code }) => code), alone = await outcome();
+          const h = await hhs.open({ allowMemory: true }), set = await h.set('x'), beside = await outcome();
+          await set.add('written');
+          return [alone, beside, h.notKept, ...await set.all()];
+        }
+        """;
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
@@ -34,17 +42,42 @@ public sealed class IsolatedPageTests(ChromiumFixture chromium) : IClassFixture<
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Without_browser_storage_a_page_works_in_memory_and_reports_why_its_data_is_not_kept()
+    public async Task Without_browser_storage_open_fails_unless_the_page_allows_memory()
     {
         await using var site = await Site.StartAsync("delete StorageManager.prototype.getDirectory; delete WorkerGlobalScope.prototype.indexedDB;\n");
         var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
         await page.GoToAsync($"{site.Address}blank.html");
-        Assert.Equal(["this browser has no files for pages (OPFS)", "written"],
-            await page.EvaluateFunctionAsync<string[]>(Write));
+        Assert.Equal(["NotStored", "NotStored", "this browser has no files for pages (OPFS)", "written"], await page.EvaluateFunctionAsync<string[]>(Write));
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task If_the_browser_blocks_site_data_a_page_works_in_memory_and_reports_why_its_data_is_not_kept()
+    public async Task A_page_by_plain_HTTP_under_a_host_name_syncs_in_memory_if_it_allows_that()
+    {
+        await chromium.StartAsync();   // skips the test without a browser
+        string origin = $"http://office.test:{chromium.Address.Port}";
+        await using var node = await HhsNode.StartAsync(new()
+        {
+            Listen = [new("ws://127.0.0.1:0")], Transport = new() { Origins = [origin] }, Relay = new() { Enabled = true },
+        });
+        const string Hosts = "--host-resolver-rules=\"MAP office.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1\"";
+        await using var browser = await SharedChromium.LaunchAsync(null, Hosts);
+        var page = await ChromiumFixture.NewPageAsync(browser.DefaultContext);
+        await page.GoToAsync($"{origin}/blank.html");
+
+        Assert.Equal(["NotStored", "NotStored", "browsers keep files for pages that come by https or from localhost", "written"],
+            await page.EvaluateFunctionAsync<string[]>(Write));
+        await CheckedSite.RunAsync(page, $$"""
+            const [ann, bob] = await Promise.all([0, 1].map(() => hhs.open({ keep: false, peers: ['{{node.Address()}}'] })));
+            await until(async () => (await ann.peers())[0].isConnected);
+            const diary = await ann.map('diary', { private: true });
+            await diary.put('monday', { title: 'signed and encrypted' });
+            const joined = await bob.map('diary', { private: true, invitation: await diary.invite({ right: 'read' }) });
+            await until(() => joined.get('monday'));
+            """);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task If_the_browser_blocks_site_data_open_fails_unless_the_page_allows_memory()
     {
         string profile = Directory.CreateTempSubdirectory("hhs-profile-").FullName;
         try
@@ -52,7 +85,8 @@ public sealed class IsolatedPageTests(ChromiumFixture chromium) : IClassFixture<
             Directory.CreateDirectory(Path.Combine(profile, "Default"));
             await File.WriteAllTextAsync(Path.Combine(profile, "Default", "Preferences"), """{"profile":{"default_content_setting_values":{"cookies":2}}}""");
             await using var browser = await chromium.StartAsync(profile);
-            Assert.Equal(["this browser keeps no files for this page (SecurityError)", "written"], await (await chromium.OpenAsync(browser.DefaultContext)).EvaluateFunctionAsync<string[]>(Write));
+            Assert.Equal(["NotStored", "NotStored", "this browser keeps no files for this page (SecurityError)", "written"],
+                await (await chromium.OpenAsync(browser.DefaultContext)).EvaluateFunctionAsync<string[]>(Write));
         }
         finally
         {

@@ -62,7 +62,7 @@ public sealed class SignOutStorageTests(ChromiumFixture chromium) : IClassFixtur
             """);
         _failsInWorker = true;
         await RunAsync("""
-            const h = await open();
+            const h = await hhs.open({ server: '/sync', allowMemory: true });
             same([!!h.notKept, await outcome(h.signOut()), await hasFiles()], [true, 'Declined', true]);
             breakOpfs();
             same([await outcome(h.signOut()), await outcome(h.signOut({ lose: true }))], ['Declined', 'NotStored']);

@@ -68,7 +68,7 @@ export class Checks {
     }
   }
 
-  #open() { return this.#opening ??= open({ store: this.#store }); }
+  #open() { return this.#opening ??= open({ store: this.#store, allowMemory: true }); }
 
   /** @returns {Promise<import('../hhs.js').ReplicatedMap<{ file: import('../hhs.js').Attachment }>>} */
   async #files() { return (await this.#open()).map('files'); }
