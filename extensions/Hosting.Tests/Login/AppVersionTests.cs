@@ -77,7 +77,7 @@ public sealed class AppVersionTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_old_app_keeps_a_new_nested_property_until_it_changes_the_nested_value()
+    public async Task An_old_app_keeps_a_new_nested_property_also_when_it_changes_the_nested_value()
     {
         await using var server = await StartAsync<Visit<Address>>();
         var saved = JobsOf<Visit<Address>>(server)["a"];
@@ -91,7 +91,7 @@ public sealed class AppVersionTests
 
         await visits.UpdateAsync("1", visit => visit with { Place = new("Bonn") });
         await device.SavedAsync();
-        Assert.Equal(new("pump", new("Bonn", Floor: 0)), await saved.GetAsync("1"));
+        Assert.Equal(new("pump", new("Bonn", Floor: 2)), await saved.GetAsync("1"));
     }
 
     private static async Task BackfillAsync(IReplicatedMaps<Job> jobs)

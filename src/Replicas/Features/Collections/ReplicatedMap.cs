@@ -119,8 +119,8 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
         changed = change(item);
         if (Differences(before, format.WriteWithoutCounterLimits(seen.Key, changed)) is not { } written) return null;
         written = format.Counters.WithAdditions(seen, before, format.Counters.RequireWithinLimits(written));
-        if (format.IsExact) return format.Untouched.Restore(seen, written);
-        return format.IsCaseSensitive ? written.InOwnSpelling(seen) : written;
+        written = format.Untouched.Restore(seen, written);
+        return format is { IsExact: false, IsCaseSensitive: true } ? written.InOwnSpelling(seen) : written;
     }
 
     public async Task<T> SaveAsync(string key, T item, CancellationToken cancel = default)
@@ -441,7 +441,7 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
     {
         var original = format.WriteWithoutCounterLimits(form.Key, format.Read(opened));
         var edits = format.Counters.RequireWithinLimits(ItemForms.Edits(original, form, pattern));
-        edits = format.Counters.UnderStoredNames(now ?? opened, edits);
+        edits = format.Counters.UnderStoredNames(now ?? opened, format.Untouched.Restore(opened, edits));
         return format.IsCaseSensitive ? edits.InOwnSpelling(opened) : edits;
     }
 

@@ -6,14 +6,19 @@ namespace Hhs.Actors.Collections;
 /// <remarks>
 /// Reading an item into a class loses detail: the spelling of a time, an unknown nested property, the absence of a property that has a default.
 /// So a value counts as changed only if it differs from the <i>view</i>, which is the stored item as the class reads and writes it.
-/// Outside a space with rules, defaults are written, and a changed nested value is written whole, because a server's check may require both.
+/// Outside a space with rules, a changed value is written with all its defaults, because a server's check may require them.
+/// It keeps only the stored properties that the class does not know.
 /// </remarks>
 internal sealed class UntouchedValues<T>(ItemSerializer<T> format) where T : notnull
 {
     private readonly HashSet<string> _detailed = [.. format.Names.Where(name => Type.GetTypeCode(format.TypeOf(name)) is TypeCode.Object or TypeCode.DateTime)];
 
+    // True if any property can have details. The names of a derived class or a dictionary are not known in advance.
+    private readonly bool _checksAll = format.IsExact || format.TypeInfo.PolymorphismOptions is not null
+        || (format.TypeInfo.Kind == JsonTypeInfoKind.Dictionary && PartOf(format.TypeInfo, "") is { Kind: not JsonTypeInfoKind.None });
+
     /// <summary>False if <see cref="Restore"/> never changes an item of this type.</summary>
-    public bool CanDiffer => format.IsExact || _detailed.Count > 0;
+    public bool CanDiffer => _checksAll || _detailed.Count > 0;
 
     /// <summary>Returns an item that the class reads like <paramref name="written"/>, and that differs from the stored one as little as possible.</summary>
     /// <param name="stored">The stored item, or null if there is none.</param>
@@ -22,7 +27,7 @@ internal sealed class UntouchedValues<T>(ItemSerializer<T> format) where T : not
     {
         if (stored is null || !CanDiffer) return written;
         var (old, wanted) = (stored.Properties, written.Properties);
-        var differing = wanted.Entries.ToArray().Where(each => (format.IsExact || _detailed.Contains(each.Key)) && !each.Value.Equals(old[each.Key])).ToList();
+        var differing = wanted.Entries.ToArray().Where(each => (_checksAll || _detailed.Contains(each.Key)) && !each.Value.Equals(old[each.Key])).ToList();
         if (differing.Count == 0 || format.ViewOf(old) is not { } view) return written;
 
         var restored = wanted;
@@ -30,8 +35,8 @@ internal sealed class UntouchedValues<T>(ItemSerializer<T> format) where T : not
         if (restored.Equals(wanted)) return written;
 
         // A stored detail can change the meaning, as a removed dictionary key in another spelling does. The app's own value counts then.
-        var before = format.IsExact ? old : Literal.Map.Empty;
-        var result = format.ViewOf(WithoutAbsent([.. before.Entries, .. restored.Entries]));
+        var others = old.Entries.ToArray().Where(each => format.IsCaseSensitive || InOtherCase(restored, each.Key) is null);
+        var result = format.ViewOf(WithoutAbsent([.. format.IsExact ? old.Entries.ToArray() : others, .. restored.Entries]));
         foreach (var (name, value) in differing)
         {
             if (!value.Equals(result?[name] ?? ItemJson.Absent)) restored = restored.With(name, value);
@@ -78,19 +83,22 @@ internal sealed class UntouchedValues<T>(ItemSerializer<T> format) where T : not
     private Literal RestoreProperty(string name, Literal.Map stored, Literal.Map view, Literal value)
     {
         bool isUntouched = value.Equals(view[name] ?? ItemJson.Absent);
-        if (!format.IsExact) return isUntouched ? stored[name] ?? InOtherCase(stored, name) ?? value : value;
+        if (isUntouched && !format.IsExact) return stored[name] ?? InOtherCase(stored, name) ?? value;
         if (isUntouched && !format.ReplacesAllProperties) return stored[name] ?? ItemJson.Absent;
-        return Merge(stored[name], view[name], value, PartOf(ActualType(format.TypeInfo, view), name));
+        if (value.Equals(ItemJson.Absent)) return value;
+        var spellings = format.NamesOf(name).Select(each => stored[each] ?? InOtherCase(stored, each));
+        var old = format.IsExact ? stored[name] : spellings.OfType<Literal>().FirstOrDefault();
+        return Merge(old, view[name], value, PartOf(ActualType(format.TypeInfo, view), name));
     }
 
     private static Literal? InOtherCase(Literal.Map stored, string name) =>
         stored.Entries.ToArray().FirstOrDefault(each => each.Key.Equals(name, StringComparison.OrdinalIgnoreCase)).Value;
 
     // A value with a converter, such as an attachment, has no parts, and is replaced whole.
-    private static Literal Merge(Literal? stored, Literal? view, Literal written, JsonTypeInfo? type)
+    private Literal Merge(Literal? stored, Literal? view, Literal written, JsonTypeInfo? type)
     {
         if (stored is null) return written;
-        if (written.Equals(view)) return stored;
+        if (format.IsExact && written.Equals(view)) return stored;
         if (type is null or { Kind: JsonTypeInfoKind.None } || stored.Equals(ItemJson.Null) || written.Equals(ItemJson.Null)) return written;
         return (stored, view, written) switch
         {
@@ -101,10 +109,11 @@ internal sealed class UntouchedValues<T>(ItemSerializer<T> format) where T : not
         };
     }
 
-    private static Literal.Map MergeObject(Literal.Map stored, Literal.Map view, Literal.Map written, JsonTypeInfo declared)
+    private Literal.Map MergeObject(Literal.Map stored, Literal.Map view, Literal.Map written, JsonTypeInfo declared)
     {
         var type = ActualType(declared, written);
         if (type != ActualType(declared, view)) return written;
+        if (!format.IsExact) return WithUnknown(stored, view, written, type);
         List<KeyValuePair<string, Literal>> merged = [.. stored.Entries.ToArray().Where(each => written.Has(each.Key) || !view.Has(each.Key))];
         foreach (var (name, value) in written.Entries)
         {
@@ -113,8 +122,24 @@ internal sealed class UntouchedValues<T>(ItemSerializer<T> format) where T : not
         return Literal.Map.FromPairs([.. merged]);
     }
 
+    // Returns all written properties, and the stored ones that the class does not declare. A dictionary knows all its keys.
+    private Literal.Map WithUnknown(Literal.Map stored, Literal.Map view, Literal.Map written, JsonTypeInfo type)
+    {
+        var comparer = type.Options.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
+        var declared = type.Properties.Where(property => property.Get is not null).Select(property => property.Name);
+        var known = declared.Concat(view.Entries.ToArray().Select(each => each.Key)).ToHashSet(comparer);
+        bool isClass = type.Kind == JsonTypeInfoKind.Object;
+        List<KeyValuePair<string, Literal>> merged = [.. stored.Entries.ToArray().Where(each => isClass && !known.Contains(each.Key))];
+        foreach (var (name, value) in written.Entries)
+        {
+            var old = stored[name] ?? (isClass ? InOtherCase(stored, name) : null);
+            merged.Add(new(name, Merge(old, view[name], value, PartOf(type, name))));
+        }
+        return Literal.Map.FromPairs([.. merged]);
+    }
+
     // Elements have no identity. An unchanged one is found by its value, and an edited one by its place and its other properties.
-    private static Literal.Array MergeList(Literal.Array stored, Literal[] view, Literal[] written, JsonTypeInfo? element)
+    private Literal.Array MergeList(Literal.Array stored, Literal[] view, Literal[] written, JsonTypeInfo? element)
     {
         var places = Enumerable.Range(0, view.Length).GroupBy(i => view[i]).ToDictionary(same => same.Key, same => new Queue<int>(same));
         int[] sources = [.. written.Select(value => places.TryGetValue(value, out var left) && left.TryDequeue(out int place) ? place : -1)];
