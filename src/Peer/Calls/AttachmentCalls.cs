@@ -17,7 +17,7 @@ internal static class AttachmentCalls
     public static readonly IReadOnlyList<PageCall> All =
         [Idempotent("attachment.status", StatusAsync), Idempotent("attachment.fetchMax", SetFetchMax), Idempotent("attachment.free", FreeAsync)];
 
-    /// <summary>Adds a file with the call's <c>name</c> and <c>type</c>, and returns the reference to the attachment.</summary>
+    /// <summary>Adds a file with the call's <c>name</c>, <c>type</c> and <c>keepMetadata</c>, and returns the reference to the attachment.</summary>
     /// <param name="call">The arguments.</param>
     /// <param name="file">The contents of the file.</param>
     /// <param name="report">Receives the progress, from 0 to 1.</param>
@@ -27,7 +27,7 @@ internal static class AttachmentCalls
         var (name, type) = (call.Text("name"), call.TextOrNull("type"));
         if (SafeNames.LastPart(name).Length == 0) throw CallArguments.InvalidArgument("name", "is to be a file name, such as photo.jpg");
         if (type?.Length > Attachment.TypeLengthMax) throw CallArguments.InvalidArgument("type", $"has more than {Attachment.TypeLengthMax} characters");
-        var writer = new AttachmentWriter(call.Peer, call.Peer.Replicas.Random) { PiecesPerCommit = PiecesPerBatch };
+        var writer = new AttachmentWriter(call.Peer, call.Peer.Replicas.Random) { PiecesPerCommit = PiecesPerBatch, KeepsMetadata = call.Flag("keepMetadata") };
         var added = await writer.AddAsync(file, name, type, preview: null, new PercentProgress(file.Length, report), cancel).ConfigureAwait(false);
         return Literal.Map.Of(("attachment", added.ToLiteral()));
     }

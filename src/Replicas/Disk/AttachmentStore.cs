@@ -19,24 +19,23 @@ public sealed class AttachmentStore
     internal AttachmentStore(Func<CancellationToken, Task<IAttachmentHost>> openHost, CallScope scope) => (_openHost, _scope) = (openHost, scope);
 
     /// <summary>Adds a file, and returns its reference once the file is stored.</summary>
-    /// <remarks>Put the reference into an item, because a file that no object refers to is eventually deleted.</remarks>
+    /// <remarks>
+    /// Put the reference into an item, because a file that no object refers to is eventually deleted.
+    /// A JPEG, PNG, WebP, HEIC or AVIF file loses its metadata, such as its location. Its pixels, colours and orientation stay.
+    /// </remarks>
     /// <param name="path">The file's path. <c>~</c> means the home folder.</param>
     /// <param name="type">The media type, or null to derive it from the file's name.</param>
     /// <param name="preview">A smaller picture that was added before. Other devices fetch it first.</param>
     /// <param name="progress">Receives increasing numbers, up to the file's size in bytes.</param>
     /// <param name="cancel">Cancels the call. No part of the file then remains in the store.</param>
-    /// <exception cref="HhsException">The file is larger than 1 GiB, it changed while being read, or the store is full.</exception>
+    /// <exception cref="HhsException">The file is larger than 1 GiB, it is a damaged photo, it changed while being read, or the store is full.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    public async Task<Attachment> AddAsync(
-        string path, string? type = null, Attachment? preview = null, IProgress<long>? progress = null, CancellationToken cancel = default)
-    {
-        path = ResolvePath(ArgumentChecks.NotNull(path));
-        if (Directory.Exists(path)) throw new IOException($"{path} is a folder: name a file in it");
-        var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
-        await using (file.ConfigureAwait(false)) return await AddAsync(file, Path.GetFileName(path), type, preview, progress, cancel).ConfigureAwait(false);
-    }
+    public Task<Attachment> AddAsync(
+        string path, string? type = null, Attachment? preview = null, IProgress<long>? progress = null, CancellationToken cancel = default) =>
+        AddFileAsync(path, new(type, preview, progress, KeepsMetadata: false), cancel);
 
     /// <summary>Adds the rest of a stream as a file, and returns its reference once the file is stored. The stream stays open.</summary>
+    /// <remarks>A JPEG, PNG, WebP, HEIC or AVIF file loses its metadata, such as its location. Its pixels, colours and orientation stay.</remarks>
     /// <param name="content">
     /// The bytes. A stream that cannot seek, such as an upload, is copied first: to an encrypted temporary file, or in a browser to memory.
     /// </param>
@@ -45,17 +44,22 @@ public sealed class AttachmentStore
     /// <param name="preview">A smaller picture that was added before. Other devices fetch it first.</param>
     /// <param name="progress">Receives increasing numbers, up to the file's size in bytes.</param>
     /// <param name="cancel">Cancels the call. No part of the file then remains in the store.</param>
-    /// <exception cref="HhsException">The stream is longer than 1 GiB, it changed while being read, or the store is full.</exception>
-    public async Task<Attachment> AddAsync(
-        Stream content, string name, string? type = null, Attachment? preview = null, IProgress<long>? progress = null, CancellationToken cancel = default)
-    {
-        ArgumentNullException.ThrowIfNull(content);
-        (name, type) = AttachmentWriter.NormalizeNameAndType(ArgumentChecks.NotNull(name), type);
-        if (content.CanSeek) return await WriteAsync(content, name, type, preview, progress, cancel).ConfigureAwait(false);
-        await _openHost(cancel).ConfigureAwait(false);   // A store that cannot be opened fails the call before the stream is used up.
-        var copy = await UploadSpool.Create().CopyAsync(content, name, cancel).ConfigureAwait(false);
-        await using (copy.ConfigureAwait(false)) return await AddAsync(copy, name, type, preview, progress, cancel).ConfigureAwait(false);
-    }
+    /// <exception cref="HhsException">The stream is longer than 1 GiB, it is a damaged photo, it changed while being read, or the store is full.</exception>
+    public Task<Attachment> AddAsync(
+        Stream content, string name, string? type = null, Attachment? preview = null, IProgress<long>? progress = null, CancellationToken cancel = default) =>
+        AddStreamAsync(content, name, new(type, preview, progress, KeepsMetadata: false), cancel);
+
+    /// <summary>Adds a file with every byte. A photo then tells its readers where it was taken.</summary>
+    /// <inheritdoc cref="AddAsync(string, string, Attachment, IProgress{long}, CancellationToken)" path="/param"/>
+    public Task<Attachment> AddWithMetadataAsync(
+        string path, string? type = null, Attachment? preview = null, IProgress<long>? progress = null, CancellationToken cancel = default) =>
+        AddFileAsync(path, new(type, preview, progress, KeepsMetadata: true), cancel);
+
+    /// <summary>Adds the rest of a stream with every byte. A photo then tells its readers where it was taken.</summary>
+    /// <inheritdoc cref="AddAsync(Stream, string, string, Attachment, IProgress{long}, CancellationToken)" path="/param"/>
+    public Task<Attachment> AddWithMetadataAsync(
+        Stream content, string name, string? type = null, Attachment? preview = null, IProgress<long>? progress = null, CancellationToken cancel = default) =>
+        AddStreamAsync(content, name, new(type, preview, progress, KeepsMetadata: true), cancel);
 
     /// <summary>Opens a file as a seekable stream. A missing file is fetched from peers, and reads wait for pieces that have not arrived.</summary>
     /// <exception cref="HhsException">
@@ -126,16 +130,34 @@ public sealed class AttachmentStore
     private Task<T> WithHostAsync<T>(Func<IAttachmentHost, CancellationToken, Task<T>> work, CancellationToken cancel) =>
         _scope.RunAsync(async stop => await work(await _openHost(stop).ConfigureAwait(false), stop).ConfigureAwait(false), cancel);
 
-    private Task<Attachment> WriteAsync(Stream content, string name, string? type, Attachment? preview, IProgress<long>? progress, CancellationToken cancel)
+    private async Task<Attachment> AddFileAsync(string path, AddOptions options, CancellationToken cancel)
+    {
+        path = ResolvePath(ArgumentChecks.NotNull(path));
+        if (Directory.Exists(path)) throw new IOException($"{path} is a folder: name a file in it");
+        var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+        await using (file.ConfigureAwait(false)) return await AddStreamAsync(file, Path.GetFileName(path), options, cancel).ConfigureAwait(false);
+    }
+
+    private async Task<Attachment> AddStreamAsync(Stream content, string name, AddOptions options, CancellationToken cancel)
+    {
+        ArgumentNullException.ThrowIfNull(content);
+        (name, _) = AttachmentWriter.NormalizeNameAndType(ArgumentChecks.NotNull(name), options.Type);
+        if (content.CanSeek) return await WriteAsync(content, name, options, cancel).ConfigureAwait(false);
+        await _openHost(cancel).ConfigureAwait(false);   // A store that cannot be opened fails the call before the stream is used up.
+        var copy = await UploadSpool.Create().CopyAsync(content, name, cancel).ConfigureAwait(false);
+        await using (copy.ConfigureAwait(false)) return await WriteAsync(copy, name, options, cancel).ConfigureAwait(false);
+    }
+
+    private Task<Attachment> WriteAsync(Stream content, string name, AddOptions options, CancellationToken cancel)
     {
         long start = content.Position;
         return _scope.RunToEndAsync(async stop =>
         {
-            var writer = new AttachmentWriter(await _openHost(stop).ConfigureAwait(false), SystemRandom.Instance);
+            var writer = new AttachmentWriter(await _openHost(stop).ConfigureAwait(false), SystemRandom.Instance) { KeepsMetadata = options.KeepsMetadata };
             content.Position = start;
             // Run on the thread pool. Reads from a memory stream complete synchronously, so encrypting the file would otherwise block the
             // caller, which may be a UI thread.
-            return await Task.Run(() => writer.AddAsync(content, name, type, preview, progress, stop), stop).ConfigureAwait(false);
+            return await Task.Run(() => writer.AddAsync(content, name, options.Type, options.Preview, options.Progress, stop), stop).ConfigureAwait(false);
         }, cancel);
     }
 
@@ -192,4 +214,6 @@ public sealed class AttachmentStore
             return false;
         }
     }
+
+    private sealed record AddOptions(string? Type, Attachment? Preview, IProgress<long>? Progress, bool KeepsMetadata);
 }

@@ -18,11 +18,17 @@ internal sealed class FileOption
         HelpName = "FILE", AllowMultipleArgumentsPerToken = true, Arity = ArgumentArity.OneOrMore, CustomParser = Parse,
     };
 
+    private readonly Option<bool> _keepsMetadata = new("--keep-metadata")
+    {
+        Description = "With --file: store a photo unchanged. By default it loses its metadata, such as its location",
+    };
+
     public FileOption(string description) => _files.Description = $"{description}. Write this option after the arguments";
 
     public void AddTo(Command command)
     {
         command.Options.Add(_files);
+        command.Options.Add(_keepsMetadata);
         CallerContext.AddTo(command);
     }
 
@@ -73,10 +79,12 @@ internal sealed class FileOption
         }
     }
 
-    private static async Task<Attachment> AddAsync(ParseResult parsed, StoredObjects store, string path, CancellationToken cancel)
+    private async Task<Attachment> AddAsync(ParseResult parsed, StoredObjects store, string path, CancellationToken cancel)
     {
         using var bar = new TransferBar(parsed);
-        return await store.Attachments.AddAsync(path, progress: bar.Of(Path.GetFileName(path), new FileInfo(path).Length), cancel: cancel);
+        var progress = bar.Of(Path.GetFileName(path), new FileInfo(path).Length);
+        if (parsed.GetValue(_keepsMetadata)) return await store.Attachments.AddWithMetadataAsync(path, progress: progress, cancel: cancel);
+        return await store.Attachments.AddAsync(path, progress: progress, cancel: cancel);
     }
 
     private static string[] Parse(ArgumentResult result)

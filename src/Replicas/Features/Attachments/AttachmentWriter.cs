@@ -15,6 +15,9 @@ internal sealed class AttachmentWriter(IAttachmentHost host, IRandomSource rando
     /// </summary>
     public int PiecesPerCommit { get; init; } = 16;
 
+    /// <summary>True to store a photo unchanged. By default, its metadata is removed: see <see cref="PhotoMetadata"/>.</summary>
+    public bool KeepsMetadata { get; init; }
+
     /// <summary>Stores a stream, from its current position, as a new attachment. After a failure, the stored pieces are deleted.</summary>
     /// <param name="content">A seekable stream.</param>
     /// <param name="name">A file name or path. Only the last segment is used.</param>
@@ -25,7 +28,8 @@ internal sealed class AttachmentWriter(IAttachmentHost host, IRandomSource rando
     public async Task<Attachment> AddAsync(Stream content, string name, string? type, Attachment? preview, IProgress<long>? progress, CancellationToken cancel)
     {
         (name, type) = NormalizeNameAndType(name, type);
-        var source = new Source(content, name, random);
+        CheckSize(name, content.Length - content.Position, isFinalSize: true);
+        var source = new Source(KeepsMetadata ? content : await PhotoMetadata.RemoveAsync(content, name, cancel).ConfigureAwait(false), name, random);
         CheckSize(name, source.Size, isFinalSize: true);
         var hashes = new byte[source.Count * ContentHash.SizeBytes];
         for (int piece = 0; piece < source.Count; piece++)
