@@ -60,6 +60,9 @@ internal sealed record ExportRows(string? ValueName, Func<IAsyncEnumerable<Liter
         if (await source.AskAsync<bool>(new ListMessages.HasOrder(), null, cancel).ConfigureAwait(false))
             return await source.AskAsync<IReadOnlyList<StoredItem>>(new ListMessages.Get(), null, cancel).ConfigureAwait(false);
         var items = await source.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get(), null, cancel).ConfigureAwait(false);
+        var fields = items.Count > 0 ? [] : await new RecordHandle(source).FieldsAsync(cancel: cancel).ConfigureAwait(false);
+        if (fields.Any(field => StoredItem.Of(field.Name).Key is null))
+            throw new HhsException(new(RejectCode.InvalidOperation, "a record with its own fields has no rows: only a map can be exported, not such a record"));
         return [.. items.OrderBy(item => item.Key.All(char.IsAsciiDigit) ? item.Key.Length : int.MaxValue).ThenBy(item => item.Key, StringComparer.Ordinal)];
     }
 

@@ -35,11 +35,10 @@ internal static class ArchiveCommands
         });
         foreach (var o in report.Objects) Print(context.Report, o, $"{o.Entries} entries in {Path.GetFileName(path)}");
         Print(context.Report, report.Attachments, $" in {Path.GetFileName(path)}");
-        if (report.IncompleteAttachments is > 0 and var incomplete)
-        {
-            context.Report.Warn(
-                $"the archive lacks {AttachmentNames.CountText(incomplete)}, wholly or in part: run 'hhs fetch OBJECT --all' first");
-        }
+        if (report.IncompleteAttachments == 0) return ExitCode.Ok;
+        string lack = $"the archive lacks {AttachmentNames.CountText(report.IncompleteAttachments)}, wholly or in part: run 'hhs fetch OBJECT --all' first";
+        if (!acceptsLoss) throw new CommandException(ExitCode.Failed, $"{lack}, or add --accept-loss");
+        context.Report.Warn(lack);
         return ExitCode.Ok;
 
         // Checks the written archive's objects for damaged entries.

@@ -68,7 +68,10 @@ internal static class ExportCommand
             RefuseKnownLoss();
             return node.OpenAsync(id);
         });
-        await MissingData.WarnAsync(context.Report, node.PrivateIndex.Home, await source.StatusAsync(cancel), name, "exported");
+        var status = await source.StatusAsync(cancel);
+        if (!acceptsLoss && MissingData.MissingKeysText(status) is { } missing)
+            throw new CommandException(ExitCode.Failed, $"{name}: {missing}. To make an incomplete copy, add --accept-loss");
+        await MissingData.WarnAsync(context.Report, node.PrivateIndex.Home, status, name, "exported");
         source = await RuledMapChoice.SelectAsync(source, map);
         if (path is null)
         {

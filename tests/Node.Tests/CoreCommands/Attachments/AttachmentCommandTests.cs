@@ -108,7 +108,8 @@ public sealed class AttachmentCommandTests : IDisposable
         Assert.Equal(["bait 0", "fern.jpg 0"], await ListedAsync(_bob));
         await Fails(_bob, ExitCode.Network, "Not fetched: fern.jpg (0 B of 137 KiB here)", "fetch", "album", "fern.jpg");
 
-        await Fails(_ann, ExitCode.Ok, "the archive lacks 1 attachment", "export", "album", "--archive", archive);
+        await Fails(_ann, ExitCode.Ok, "the archive lacks 1 attachment", "export", "album", "--archive", archive, "--accept-loss");
+        await Fails(_ann, ExitCode.Failed, "the archive lacks 1 attachment", "export", "album", "--archive", archive);
         var imported = await _bob.HhsAsync("import", archive, "--json");
         Assert.Equal((2, 1), (imported.Json.Count, imported.Json[1].GetProperty("attachments").GetInt32()));
         Assert.Single((await _bob.HhsAsync("list", "--json")).Json);
