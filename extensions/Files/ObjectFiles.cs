@@ -16,7 +16,7 @@ namespace Hhs.Files;
 public static class ObjectFiles
 {
     /// <summary>Imports the rows of a file as the items of a map, the elements of a set or the records of a log.</summary>
-    /// <remarks>Importing the same file again changes nothing.</remarks>
+    /// <remarks>Importing the same file again changes nothing. A file that would undo a change needs <see cref="ImportOptions.OldValues"/>.</remarks>
     /// <param name="target">The object to write to. A map is stored in an object of the record type, so for a map pass that object.</param>
     /// <param name="path">The path of a CSV, TSV, JSON or JSON Lines file, or of a workbook.</param>
     /// <param name="options">Options that decide how an ambiguous file is read.</param>
@@ -185,7 +185,7 @@ public static class ObjectFiles
         int count = 0;
         try
         {
-            foreach (var rows in source.Rows().Chunk(RowsPerBatch))
+            foreach (var rows in source.Rows().Chunk(RowWriter.RowsPerBatch))
             {
                 cancel.ThrowIfCancellationRequested();
                 await writer.ImportAsync(rows, cancel).ConfigureAwait(false);
@@ -201,6 +201,5 @@ public static class ObjectFiles
         return writer.Report(source);
     }, cancel);
 
-    private const int RowsPerBatch = 1024;
     private static readonly TimeSpan PendingWritesTimeout = TimeSpan.FromSeconds(4);
 }

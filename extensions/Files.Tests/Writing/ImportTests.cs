@@ -31,7 +31,7 @@ public sealed class ImportTests : Scratch
         var people = await Node.MapAsync<Person>("people");
         await people.PutAsync("ann", new("Ann", 35, new(1989, 2, 1), 2.50m));
         await people.RemoveAsync("ann");
-        Assert.Equal(1, (await people.ImportAsync(Write("a.csv", "id,name\nann,Anna\n"))).Added);
+        Assert.Equal(1, (await people.ImportAsync(Write("a.csv", "id,name\nann,Anna\n"), new() { OldValues = OldValues.Restore })).Added);
         Assert.Equal(new Person("Anna", Age: 0, Born: default, Fee: null), await people.GetAsync("ann"));
     }
 
@@ -114,7 +114,7 @@ public sealed class ImportTests : Scratch
         await people.PutAsync("ann", new("Ann", 35, new(1989, 2, 1), 2.50m));
         await people.UpdateAsync("ann", ann => ann with { Fee = 3 });
         await people.RemoveAsync("ann");
-        Assert.Equal(1, (await people.ImportAsync(Write("a.csv", "key,name\nann,Ann\n"))).Added);
+        Assert.Equal(1, (await people.ImportAsync(Write("a.csv", "key,name\nann,Ann\n"), new() { OldValues = OldValues.Restore })).Added);
         Assert.Equal(new Person("Ann", Age: 0, Born: default, Fee: null), await people.GetAsync("ann"));
     }
 

@@ -40,8 +40,24 @@ public sealed record ImportOptions
     /// </summary>
     public string? Name { get; init; }
 
+    /// <summary>
+    /// The treatment of cells with a value that has since been overwritten, and of rows that have since been removed.
+    /// By default, a file that has any is refused, because it would undo those changes.
+    /// </summary>
+    public OldValues? OldValues { get; init; }
+
     /// <summary>True to write nothing. The report then shows the changes that the import would make.</summary>
     public bool DryRun { get; init; }
+}
+
+/// <summary>Treatment of the values in a file that its target once had, and has no more.</summary>
+public enum OldValues
+{
+    /// <summary>The stored values stay, and removed rows stay removed. The file's other cells are imported.</summary>
+    Skip,
+
+    /// <summary>The file's values replace the stored ones, and removed rows return.</summary>
+    Restore,
 }
 
 /// <summary>Format of a file with rows.</summary>

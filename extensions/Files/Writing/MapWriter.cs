@@ -55,6 +55,8 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
             throw new ImportException(
                 $"'{string.Join("' and '", duplicates.Take(2).Select(Reject.Excerpt))}' would be one property: rename one of these columns");
         Notes.AddRange(_names.Assign([.. properties.Select(WithoutSlash)], IsMeant));
+        if (!_isEmpty) await FindOutdatedAsync(source, rows => FindOutdatedInAsync(rows, cancel), cancel).ConfigureAwait(false);
+        _keys.Clear();
 
         bool IsMeant(string column, string property) => type?.Properties.Contains(property) == true || HasValuesOf(source, column, property, cancel);
     }
@@ -134,6 +136,25 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
         _isEmpty = fields.Count == 0 && !await record.AskAsync<bool>(new MapMessages.HadItems(), null, cancel).ConfigureAwait(false);
     }
 
+    private async Task FindOutdatedInAsync(ImportRow[] rows, CancellationToken cancel)
+    {
+        var changes = new Dictionary<string, (int Line, StoredItem Item)>(StringComparer.Ordinal);
+        foreach (var row in rows)
+        {
+            if (TryReadRow(row, out string key, out var properties, out _) && ChangeOf(key, properties) is { } change) changes.Add(key, (row.Line, change));
+        }
+        if (changes.Count == 0) return;
+        var query = new PastMessages.ItemValues([.. changes.Values.Select(change => change.Item)]);
+        foreach (var past in await Map!.AskAsync<IReadOnlyList<StoredItem>>(query, null, cancel).ConfigureAwait(false))
+        {
+            var (line, change) = changes[past.Key];
+            if (past.Itself is null) Outdated.AddRow(line, past.Key);
+            if (past.Itself is null || !_items.TryGetValue(past.Key, out var present)) continue;
+            if (!IsSame(present.Itself, change.Itself)) Outdated.AddIfPast(line, past.Key, new(ItselfColumn, change.Itself!), present.Itself, past.Itself);
+            foreach (var cell in change.Properties.Entries) Outdated.AddIfPast(line, past.Key, cell, present.Properties[cell.Key], past.Properties[cell.Key]);
+        }
+    }
+
     /// <inheritdoc/>
     public override async Task ImportAsync(IReadOnlyList<ImportRow> rows, CancellationToken cancel)
     {
@@ -167,27 +188,37 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
             return null;
         }
         AddToPreview(() => _keyIsProperty ? MapOf(properties) : MapOf(properties).With(_key!, key));
+        properties.RemoveAll(p => Outdated.Has(row.Line, p.Key));
+        if (Outdated.Has(row.Line) || ChangeOf(key, properties) is not { } change)
+        {
+            CountUnchanged();
+            return null;
+        }
+        if (type?.Validate(ValueAfter(change)) is not { } invalidReason) return change;
+        RejectRow(row.Line, invalidReason);
+        return null;
+    }
+
+    // Returns the cells that differ from the stored item, or null if there are none.
+    private StoredItem? ChangeOf(string key, List<KeyValuePair<string, Literal?>> properties)
+    {
         var old = _items.GetValueOrDefault(key);
         var known = old?.Properties ?? Literal.Map.Empty;
         var itself = properties.Find(p => p.Key == ItselfColumn).Value ?? old?.Itself ?? Literal.Boolean.True;
         properties.RemoveAll(p => p.Key == ItselfColumn);
         // Keep a stored barcode with all its digits if a spreadsheet has rounded the cell to 4.00638E+12.
         properties.RemoveAll(p => p.Value is Literal.String text && RoundedCode.IsRoundingOf(text.Value, known[p.Key]));
-        Literal Written() => itself.Equals(Literal.Boolean.True)
-            ? MapOf([.. known.Entries.ToArray().Select(p => KeyValuePair.Create(p.Key, (Literal?)p.Value)), .. properties])
-            : itself;
-        if (type?.Validate(Written()) is { } invalidReason)
-        {
-            RejectRow(row.Line, invalidReason);
-            return null;
-        }
         properties.RemoveAll(p => IsSame(known[p.Key], p.Value));
-        if (old is not null && properties.Count == 0 && IsSame(old.Itself, itself))
-        {
-            CountUnchanged();
-            return null;
-        }
+        if (old is not null && properties.Count == 0 && IsSame(old.Itself, itself)) return null;
         return new(key, itself, Literal.Map.FromPairs([.. properties.Select(p => KeyValuePair.Create(p.Key, p.Value ?? ItemJson.Absent))]));
+    }
+
+    private Literal ValueAfter(StoredItem change)
+    {
+        if (!change.Itself!.Equals(Literal.Boolean.True)) return change.Itself;
+        var known = _items.GetValueOrDefault(change.Key)?.Properties ?? Literal.Map.Empty;
+        var merged = Literal.Map.FromPairs([.. known.Entries, .. change.Properties.Entries]);
+        return Literal.Map.FromPairs([.. merged.Entries.ToArray().Where(StoredItem.IsPresent)]);
     }
 
     // If a name occurs several times, the last occurrence wins, even if its cell is empty.
@@ -258,7 +289,8 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
     /// <summary>Returns true for the <c>id</c> column, which holds the keys if no column is named <c>key</c>.</summary>
     public static bool IsId(string column) => PropertyNames.AreSame(column, "id");
 
-    private static bool IsSame(Literal? stored, Literal? value)
+    /// <summary>Returns true if a cell has a stored value. A null value is an empty cell.</summary>
+    public static bool IsSame(Literal? stored, Literal? value)
     {
         if (value is null) return stored is null || stored.Equals(ItemJson.Null);
         return value.Equals(stored) || IsSameNumber(value, stored) || IsSameNumber(stored, value);

@@ -4,6 +4,7 @@ namespace Hhs.Files.Writing;
 internal sealed class PendingWrites
 {
     private readonly Queue<(Task Done, int Line, Action Stored)> _pending = [];
+    private bool _hasGap;
 
     /// <summary>The line number in the imported file up to which all writes have been stored.</summary>
     public int Line { get; private set; }
@@ -28,15 +29,23 @@ internal sealed class PendingWrites
     public async Task DrainAsync(TimeSpan timeout)
     {
         await Task.WhenAll(_pending.Select(w => w.Done)).WaitAsync(timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        while (_pending.TryPeek(out var next) && next.Done.IsCompletedSuccessfully) await WaitForOldestAsync().ConfigureAwait(false);
+        while (_pending.Count > 0) CountOldest();
     }
 
     private async Task WaitForOldestAsync()
     {
+        await _pending.Peek().Done.ConfigureAwait(false);
+        CountOldest();
+    }
+
+    // A write can succeed after an earlier one has failed. Its rows count, but the file is then complete only up to the failed write.
+    private void CountOldest()
+    {
         var (done, line, onStored) = _pending.Dequeue();
-        await done.ConfigureAwait(false);
-        Line = line;
-        onStored();
+        bool isStored = done.IsCompletedSuccessfully;
+        _hasGap |= !isStored;
+        if (!_hasGap) Line = line;
+        if (isStored) onStored();
     }
 
     private const int PendingMax = 64;

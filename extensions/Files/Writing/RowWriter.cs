@@ -42,6 +42,22 @@ internal abstract class RowWriter(ImportOptions options)
     /// <summary>Messages for the user about how columns were matched to properties, one sentence each.</summary>
     protected List<string> Notes { get; } = [];
 
+    /// <summary>The cells that would undo a change. <see cref="BeginAsync"/> finds them.</summary>
+    protected OutdatedCells Outdated { get; } = new();
+
+    /// <summary>Reads the whole file to fill <see cref="Outdated"/>, unless the user wants the old values back.</summary>
+    /// <exception cref="ImportException">There are outdated cells, and the user has not decided about them.</exception>
+    protected async Task FindOutdatedAsync(IImportSource source, Func<ImportRow[], Task> findIn, CancellationToken cancel)
+    {
+        if (Options.OldValues == OldValues.Restore) return;
+        foreach (var rows in source.Rows().Chunk(RowsPerBatch))
+        {
+            cancel.ThrowIfCancellationRequested();
+            await findIn(rows).ConfigureAwait(false);
+        }
+        Notes.AddRange(Outdated.RequireDecision(Options.OldValues));
+    }
+
     /// <summary>Returns a file's column names. For JSON, returns the property names of the first object.</summary>
     protected static string[] ColumnsOf(IImportSource source) => source.Columns.Count > 0 ? [.. source.Columns.Select(column => column.Name)]
         : [.. source.Rows().FirstOrDefault(row => row.Fields is not null)?.Fields!.Select(field => field.Key) ?? []];
@@ -93,6 +109,9 @@ internal abstract class RowWriter(ImportOptions options)
     /// They are batched because the overhead of a request exceeds the cost of one operation.
     /// </summary>
     protected const int OperationsPerRequest = 128;
+
+    /// <summary>The number of rows that are read and compared together.</summary>
+    public const int RowsPerBatch = 1024;
 
     private const int ProblemsMax = 100;
     private const int PreviewRowsMax = 5;

@@ -1,3 +1,4 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Files.Reading;
@@ -15,7 +16,8 @@ internal sealed class SetWriter(ObjectHandle set, ImportOptions options) : RowWr
     public override string? ValueName => "element";
 
     /// <inheritdoc/>
-    public override Task BeginAsync(IImportSource source, CancellationToken cancel) => Task.CompletedTask;
+    public override Task BeginAsync(IImportSource source, CancellationToken cancel) =>
+        set.TypeId == GrowSetType.Id ? Task.CompletedTask : FindOutdatedAsync(source, rows => FindRemovedAsync(rows, cancel), cancel);
 
     /// <inheritdoc/>
     public override async Task ImportAsync(IReadOnlyList<ImportRow> rows, CancellationToken cancel)
@@ -24,7 +26,7 @@ internal sealed class SetWriter(ObjectHandle set, ImportOptions options) : RowWr
         foreach (var row in rows)
         {
             if ((row.AsValue is null ? row.Problem ?? "it is empty" : SizeError(row.AsValue)) is { } why) RejectRow(row.Line, why);
-            else if (_seen.Add(CanonicalJson.Hash(row.AsValue!))) elements.Add((row, row.AsValue!));
+            else if (!Outdated.Has(row.Line) && _seen.Add(CanonicalJson.Hash(row.AsValue!))) elements.Add((row, row.AsValue!));
             else CountUnchanged();
         }
         Literal[] candidates = [.. elements.Select(e => e.Element)];
@@ -57,6 +59,16 @@ internal sealed class SetWriter(ObjectHandle set, ImportOptions options) : RowWr
             if (part.Length == 0) continue;
             written += part.Length;
             await WriteAsync(() => set.ApplyAsync(new GrowSetMessages.Add(part)), missing[written - 1].Line, part.Length).ConfigureAwait(false);
+        }
+    }
+
+    private async Task FindRemovedAsync(ImportRow[] rows, CancellationToken cancel)
+    {
+        var filled = Array.FindAll(rows, row => row.AsValue is not null);
+        var query = new PastMessages.WereRemoved([.. filled.Select(row => row.AsValue!)]);
+        foreach (var (row, isRemoved) in filled.Zip(await set.AskAsync<IReadOnlyList<bool>>(query, null, cancel).ConfigureAwait(false)))
+        {
+            if (isRemoved) Outdated.AddRow(row.Line, MapWriter.KeyOf(row.AsValue));
         }
     }
 
