@@ -17,7 +17,7 @@ internal static class ImportCommand
     };
     private static readonly Option<string?> Into = new("--into")
     {
-        Description = "The map, set or log that gets the rows. Default: the map named like the file, which is created if needed",
+        Description = "The map, set or log that gets the rows. Default: the map named like the file. A missing map is created, unencrypted",
         HelpName = "OBJECT",
     };
     private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Show what would be imported, and write nothing" };
@@ -27,6 +27,8 @@ internal static class ImportCommand
         Description = "Column with the key of each item of a map. Default: 'key' or 'id'",
         HelpName = "COLUMN",
     };
+    private static readonly Option<OldValues?> Old = Choice<OldValues>("--old-values",
+        "Skip or restore the values that were overwritten, and the rows that were removed. Default: refuse a file that has any");
     private static readonly Option<FileFormat?> Format = Choice<FileFormat>("--format", "The file's format. Default: detected from its name and content");
     private static readonly Option<string?> Encoding = new("--encoding")
     {
@@ -51,7 +53,7 @@ internal static class ImportCommand
     {
         var command = new PreparedCommand("import", "Import CSV, JSON or Excel into a map, set or log, or an archive into the store", PrepareAsync)
         {
-            FileName, Into, Key, DryRun, Format, Encoding, Separator, Decimal, Dates, Text, Number, Header, Sheet, Name,
+            FileName, Into, Key, DryRun, Old, Format, Encoding, Separator, Decimal, Dates, Text, Number, Header, Sheet, Name,
         };
         CallerContext.AddTo(command);
         command.SetAction(RunAsync);
@@ -98,7 +100,7 @@ internal static class ImportCommand
         if (input is null) RequireImportable(path);
         if (ArchiveFiles.IsArchive(path))
         {
-            Option[] forRows = [Into, DryRun, Key];
+            Option[] forRows = [Into, DryRun, Key, Old];
             Option[] unsupported = [.. forRows.Where(option => parsed.GetResult(option) is { Implicit: false })];
             return await ArchiveCommands.ImportAsync(parsed, context, path, unsupported, cancel);
         }
@@ -108,13 +110,15 @@ internal static class ImportCommand
         string name = into ?? Path.GetFileNameWithoutExtension(path);
         await using var node = await context.StartOfflineAsync();
         var target = await FindAsync(node, name);
+        if (target is null) await EncryptedNamesakes.RequireNoneAsync(node, name, isOfFile: into is null, cancel);
+        if (target is not null) EncryptedNamesakes.Import.Check(node.Journal, target.Id);
         if (target is not null) DamageCheck.Warn(context.Report, node.Journal, target.Id);
         var file = SourceFile.At(path) with { Name = input is null ? Path.GetFileName(path) : "standard input" };
         try
         {
             var progress = CallerContext.Progress<int>(parsed, "rows");
             var report = await ObjectFiles.ImportAsync(target, () => CreateMapAsync(node, name), null, file, OptionsOf(parsed), progress, cancel);
-            ImportSummary.Write(context.Report, report, name, UnitOf(target), parsed.GetValue(DryRun));
+            ImportSummary.Write(context.Report, report, name, UnitOf(target), parsed.GetValue(DryRun), isNew: target is null);
             return report.NotTaken > 0 ? ExitCode.Failed : ExitCode.Ok;
         }
         catch (ImportException error)
@@ -127,7 +131,9 @@ internal static class ImportCommand
             var done = stopped.Report;
             string stored = ImportSummary.Count(done.Added + done.Changed, UnitOf(target));
             string upTo = done.Line == 0 ? "" : $", up to line {done.Line}";
-            throw new CommandException(code, $"{message.TrimEnd('.')}. Stored before that: {stored}{upTo}. To resume without duplicates, repeat the command");
+            string where = target is null ? $" in the new, unencrypted map '{name}'" : "";
+            throw new CommandException(code,
+                $"{message.TrimEnd('.')}. Stored before that: {stored}{upTo}{where}. To resume without duplicates, repeat the command");
         }
     }
 
@@ -158,6 +164,7 @@ internal static class ImportCommand
         Header = parsed.GetValue(Header),
         Sheet = parsed.GetValue(Sheet),
         Name = parsed.GetValue(Name),
+        OldValues = parsed.GetValue(Old),
         DryRun = parsed.GetValue(DryRun),
     };
 

@@ -7,13 +7,14 @@ namespace Hhs.Node.Commands.Files;
 /// <summary>Prints the summary of an import as text or as JSON.</summary>
 internal static class ImportSummary
 {
-    public static void Write(Report output, ImportReport report, string name, string unit, bool dryRun)
+    public static void Write(Report output, ImportReport report, string name, string unit, bool dryRun, bool isNew)
     {
         if (output.Json)
         {
             output.Write(() => new JsonObject
             {
                 ["into"] = name,
+                ["createsUnencryptedMap"] = isNew,
                 ["added"] = report.Added,
                 ["changed"] = report.Changed,
                 ["unchanged"] = report.Unchanged,
@@ -34,6 +35,7 @@ internal static class ImportSummary
             if (report.Columns.Count > 0) output.Table(["column", "imported as"], [.. report.Columns.Select(c => (string[])[Report.Visible(c.Name), c.Kind])]);
             foreach (var row in report.First) Console.Out.WriteLine(Values.Text(row));
         }
+        if (isNew) Console.Out.WriteLine($"{(dryRun ? "would create" : "created")} the map '{name}', which is not encrypted");
         string notTaken = report.NotTaken == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $", {report.NotTaken} not imported");
         string added = $"{Count(report.Added, unit)} {(dryRun ? "would be added" : "added")}";
         Console.Out.WriteLine($"{name}: {added}, {report.Changed} changed, {report.Unchanged} unchanged{notTaken}");
