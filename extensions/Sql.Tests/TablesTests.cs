@@ -84,11 +84,14 @@ public sealed class TablesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_SQL_table_of_an_encrypted_map_follows_its_changes()
+    public async Task The_SQL_table_of_an_encrypted_map_needs_consent_and_follows_its_changes()
     {
         var notes = await _node.MapAsync<Person>("notes", isPrivate: true);
         await notes.PutAsync("a", new("Ann", "Genk"));
-        await using var tables = await _node.TablesAsync(Path, ["notes"]);
+        Assert.Contains("AllowPrivate", (await Assert.ThrowsAsync<HhsException>(() => _node.TablesAsync(Path, ["notes"]))).Message, StringComparison.Ordinal);
+        Assert.False(File.Exists(Path));
+
+        await using var tables = await _node.TablesAsync(Path, [TableChoice.Of("notes").AllowPrivate()]);
         await notes.PutAsync("b", new("Bob", "Genk"));
         await notes.RemoveAsync("a");
         await tables.WhenCurrentAsync();

@@ -13,6 +13,9 @@ internal sealed class EditOutcomes
     // The first refusal of each running transaction, by its id. The value is null until an edit is refused.
     private readonly ConcurrentDictionary<string, string?> _refusals = new(StringComparer.Ordinal);
 
+    /// <summary>The number of published edits that were refused or rolled back.</summary>
+    public int Refused { get; private set; }
+
     /// <summary>Returns the outcomes that are published from this call on, until <paramref name="stopping"/> is cancelled.</summary>
     public IAsyncEnumerable<TableEdit> Subscribe(CancellationToken stopping, CancellationToken cancel) => _listeners.Subscribe(stopping, cancel);
 
@@ -24,6 +27,7 @@ internal sealed class EditOutcomes
     {
         foreach (var (edit, transaction) in outcomes.Where(outcome => outcome.TransactionId is not null))
             _refusals.TryUpdate(transaction!, edit.Reason, null);
+        Refused += outcomes.Count(outcome => outcome.Edit.Fate != EditFate.Taken);
         _listeners.Publish([.. outcomes.Select(outcome => outcome.Edit)]);
     }
 

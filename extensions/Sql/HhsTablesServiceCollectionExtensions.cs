@@ -12,7 +12,7 @@ public static class HhsTablesServiceCollectionExtensions
     /// <remarks>
     /// Inject the tables as <see cref="ObjectTables"/>.
     /// With several databases, use the target as the service key: <c>[FromKeyedServices("shop.db")] ObjectTables shop</c>.
-    /// The host fails to start if <see cref="NodeTables.TablesAsync"/> throws. The table of a private object is not encrypted. Source: docs/data/sql-copies.md.
+    /// The host fails to start if <see cref="NodeTables.TablesAsync"/> throws. Source: docs/data/sql-copies.md.
     /// </remarks>
     /// <param name="services">The host's services.</param>
     /// <param name="target">A SQLite file, which is created if necessary, or a PostgreSQL address: <c>postgresql://user@host/database</c>.</param>

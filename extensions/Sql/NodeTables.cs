@@ -14,9 +14,7 @@ public static class NodeTables
     /// <summary>Creates live tables for objects in a database, and keeps them current until the result is disposed of.</summary>
     /// <remarks>
     /// Existing tables continue from their last version. Any program can read the database, even while it is updated.
-    /// The table of a private object is not encrypted, and this call does not ask for confirmation.
-    /// Anyone who can read the database or its backups can read that table.
-    /// To write nothing to disk, use <see cref="NodeQueries.QueryRawAsync"/> instead.
+    /// A table is not encrypted, so a private object needs <see cref="TableChoice.AllowPrivate"/>.
     /// </remarks>
     /// <param name="node">The node.</param>
     /// <param name="target">A SQLite file, which is created if necessary, or a PostgreSQL address: <c>postgresql://user@host/database</c>.</param>
@@ -35,7 +33,7 @@ public static class NodeTables
         ArgumentNullException.ThrowIfNull(node);
         var chosen = ArgumentChecks.CopyNotNull(objects);
         cancel.ThrowIfCancellationRequested();
-        var tables = Open(node, target);
+        var tables = Open(node, target, isSecret: chosen.Any(choice => choice.AllowsPrivate));
         try
         {
             foreach (var choice in chosen)
@@ -58,18 +56,19 @@ public static class NodeTables
     /// <summary>Opens a database for live tables. Creates the SQLite file and the bookkeeping tables if they are missing.</summary>
     /// <param name="node">The node.</param>
     /// <param name="target">A SQLite file, or a PostgreSQL address.</param>
+    /// <param name="isSecret">True if only the owner may read a new SQLite file.</param>
     /// <exception cref="HhsException">The database cannot be opened or written.</exception>
-    internal static ObjectTables Open(HhsNode node, string target)
+    internal static ObjectTables Open(HhsNode node, string target, bool isSecret = false)
     {
         try
         {
             if (!PostgresAddress.IsAddress(target)) GuardedFiles.RequireNoNodeFile(target);
             TablesDatabase database = PostgresAddress.IsAddress(target)
                 ? PostgresTables.Open(PostgresAddress.ToConnectionString(target))
-                : SqliteTables.Open(target);
+                : SqliteTables.Open(target, isSecret);
             return new(node, database, PostgresAddress.Argument(target));
         }
-        catch (Exception failure) when (failure is DbException or ArgumentException or IOException)
+        catch (Exception failure) when (failure is DbException or ArgumentException or IOException or UnauthorizedAccessException)
         {
             throw new HhsException(new(Model.RejectCode.InvalidOperation, $"{PostgresAddress.Redact(target)}{OpenErrorInfix}{DescribeError(target, failure)}"));
         }

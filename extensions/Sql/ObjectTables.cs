@@ -112,6 +112,9 @@ public sealed class ObjectTables : IAsyncDisposable
         }
     }
 
+    /// <inheritdoc cref="EditOutcomes.Refused"/>
+    internal int RefusedEdits => _outcomes.Refused;
+
     // The next methods run an app's SQL transactions on the tables.
 
     /// <summary>Writes to several tables in one SQL transaction, and waits until the objects have accepted or refused the edits.</summary>

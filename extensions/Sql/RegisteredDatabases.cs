@@ -20,11 +20,17 @@ internal sealed class RegisteredDatabases : IAsyncDisposable
 
     private readonly HhsNode _node;
     private readonly bool _isRunning;
+    private readonly StoredPasswords _passwords;
     private readonly ConcurrentDictionary<string, Lazy<ObjectTables>> _open = new(StringComparer.Ordinal);
     private readonly CancellationTokenSource _stopping = new();
     private Task _opening = Task.CompletedTask;
+    private int _refusedInClosed;
 
-    private RegisteredDatabases(HhsNode node, bool isRunning) => (_node, _isRunning) = (node, isRunning);
+    private RegisteredDatabases(HhsNode node, bool isRunning)
+    {
+        (_node, _isRunning, _passwords) = (node, isRunning, new(node.Runtime.Settings.DataDirectory));
+        MovePasswords();
+    }
 
     /// <summary>
     /// Returns an instance for running one <c>hhs tables</c> command. The caller must dispose of it.
@@ -74,15 +80,20 @@ internal sealed class RegisteredDatabases : IAsyncDisposable
     public IReadOnlyList<(string Path, string Table)> TablesOf(ContentHash id) =>
         [.. Paths.SelectMany(path => RegisteredIn(path).Where(table => table.Value.Object == id.ToString()).Select(table => (path, table.Key)))];
 
-    /// <summary>The paths or addresses of the registered databases.</summary>
-    public IReadOnlyList<string> Paths => [.. _node.Journal.Settings(StoreKeys.Tables).Select(file => file.Key[StoreKeys.Tables.Length..])];
+    /// <summary>The paths or addresses of the registered databases, with their passwords.</summary>
+    public IReadOnlyList<string> Paths => [.. _node.Journal.Settings(StoreKeys.Tables).Select(file => _passwords.With(file.Key[StoreKeys.Tables.Length..]))];
+
+    /// <summary>The number of edits that were refused or rolled back in the databases that this instance has opened.</summary>
+    public int RefusedEdits => _refusedInClosed + _open.Values.Where(each => each.IsValueCreated).Sum(each => each.Value.RefusedEdits);
 
     /// <summary>Returns the live tables of a database, and opens it if necessary. Registered tables that the database has lost are recreated.</summary>
+    /// <param name="path">The path or address of the database.</param>
+    /// <param name="isSecret">True if only the owner may read a new SQLite file.</param>
     /// <exception cref="HhsException">The database cannot be opened.</exception>
-    public ObjectTables Open(string path)
+    public ObjectTables Open(string path, bool isSecret = false)
     {
-        if (!_isRunning && Running.TryGetValue(_node.Journal, out var running)) return running.Open(path);
-        var tables = _open.GetOrAdd(path, file => new(() => OpenTables(file)));
+        if (!_isRunning && Running.TryGetValue(_node.Journal, out var running)) return running.Open(path, isSecret);
+        var tables = _open.GetOrAdd(path, file => new(() => OpenTables(file, isSecret)));
         try
         {
             return tables.Value;
@@ -101,7 +112,7 @@ internal sealed class RegisteredDatabases : IAsyncDisposable
     {
         try
         {
-            var tables = Open(path);
+            var tables = Open(_passwords.With(path));
             await tables.SyncAsync(cancel).ConfigureAwait(false);
             return await tables.StatusAsync(cancel).ConfigureAwait(false);
         }
@@ -126,7 +137,9 @@ internal sealed class RegisteredDatabases : IAsyncDisposable
     public async Task<IReadOnlyList<string>> AddAsync(string path, IReadOnlyList<(TableChoice Choice, ContentHash? Id)> chosen, bool isWritable,
         IReadOnlyList<(string Table, string Column, string Target)> references, bool force, CancellationToken cancel)
     {
-        var tables = Open(path);
+        string earlier = _passwords.With(StoredPasswords.Without(path));
+        path = _passwords.With(path);
+        var tables = Open(path, isSecret: chosen.Any(each => each.Choice.AllowsPrivate));
         var (added, before) = (new Dictionary<string, RegisteredTable>(), (IReadOnlyList<TableStatus>?)null);
         try
         {
@@ -162,6 +175,7 @@ internal sealed class RegisteredDatabases : IAsyncDisposable
         {
             if (added.Count > 0) Register(path, [.. RegisteredIn(path).Where(each => !added.ContainsKey(each.Key)), .. added]);
             await CloseIfUnusedAsync(path).ConfigureAwait(false);
+            await CloseIfUnusedAsync(earlier).ConfigureAwait(false);   // The password may have changed.
         }
     }
 
@@ -202,7 +216,9 @@ internal sealed class RegisteredDatabases : IAsyncDisposable
     private async Task CloseIfUnusedAsync(string path)
     {
         if (!_isRunning && Running.TryGetValue(_node.Journal, out var running)) await running.CloseIfUnusedAsync(path).ConfigureAwait(false);
-        else if (!Paths.Contains(path) && _open.TryRemove(path, out var tables)) await tables.Value.CloseAndCleanUpAsync().ConfigureAwait(false);
+        if (Paths.Contains(path) || !_open.TryRemove(path, out var tables)) return;
+        _refusedInClosed += tables.Value.RefusedEdits;
+        await tables.Value.CloseAndCleanUpAsync().ConfigureAwait(false);
     }
 
     /// <summary>Unregisters a table without dropping it from the database. Returns false if the table was not registered.</summary>
@@ -222,9 +238,21 @@ internal sealed class RegisteredDatabases : IAsyncDisposable
         foreach (var tables in _open.Values.Where(each => each.IsValueCreated)) await tables.Value.DisposeAsync().ConfigureAwait(false);
     }
 
-    private ObjectTables OpenTables(string path)
+    // An earlier release has put whole addresses into the store.
+    private void MovePasswords()
     {
-        var tables = NodeTables.Open(_node, path);
+        foreach (var (key, tables) in _node.Journal.Settings(StoreKeys.Tables))
+        {
+            string address = key[StoreKeys.Tables.Length..];
+            if (KeyOf(address) == key) continue;
+            Register(address, [.. Parse(tables.Span).UnionBy(RegisteredIn(address), table => table.Key)]);
+            _node.Journal.PutSetting(key, null);
+        }
+    }
+
+    private ObjectTables OpenTables(string path, bool isSecret)
+    {
+        var tables = NodeTables.Open(_node, path, isSecret);
         foreach (var (table, registered) in RegisteredIn(path)) tables.Restore(registered.ToDefinition(table));
         return _isRunning ? tables.Start() : tables;
     }
@@ -235,15 +263,19 @@ internal sealed class RegisteredDatabases : IAsyncDisposable
             ?? table;
 
     private Dictionary<string, RegisteredTable> RegisteredIn(string path) =>
-        _node.Journal.TryGetSetting(StoreKeys.Tables + path, out var registered)
-            ? JsonSerializer.Deserialize<Dictionary<string, RegisteredTable>>(registered.Span)!
-            : [];
+        _node.Journal.TryGetSetting(KeyOf(path), out var registered) ? Parse(registered.Span) : [];
+
+    private static Dictionary<string, RegisteredTable> Parse(ReadOnlySpan<byte> json) => JsonSerializer.Deserialize<Dictionary<string, RegisteredTable>>(json)!;
+
+    private static string KeyOf(string path) => StoreKeys.Tables + StoredPasswords.Without(path);
 
     private void Register(string path, IReadOnlyList<KeyValuePair<string, RegisteredTable>> tables)
     {
         ReadOnlyMemory<byte>? registered = null;
         if (tables.Count > 0) registered = JsonSerializer.SerializeToUtf8Bytes(new Dictionary<string, RegisteredTable>(tables));
-        _node.Journal.PutSetting(StoreKeys.Tables + path, registered);
+        if (tables.Count > 0) _passwords.Save(path);
+        _node.Journal.PutSetting(KeyOf(path), registered);
+        if (tables.Count == 0) _passwords.Delete(path);
     }
 
     private sealed record RegisteredTable(string Object, bool IsWritten, string? Part = null, IReadOnlyDictionary<string, string>? Refers = null)

@@ -34,9 +34,11 @@ internal sealed class TableBuilder(
         {
             var (_, space, member) = await MemberRows.FindAsync(node, SqlText.NameOf(choice.Name), cancel).ConfigureAwait(false)
                 ?? throw new HhsException(new(RejectCode.InvalidOperation, $"no object here has the name '{choice.Name}'. {SqlNames.NamingAdvice}"));
+            await RequireConsentAsync(choice, await node.OpenAsync(space, cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
             return [await AddMemberAsync(choice, space, member, isWritable, cancel).ConfigureAwait(false)];
         }
         var source = await node.OpenAsync(id, cancel).ConfigureAwait(false);
+        await RequireConsentAsync(choice, source, cancel).ConfigureAwait(false);
         if (source.TypeId == SpaceType.Id)
         {
             if (choice.TypedColumns is not null) throw EditPlanner.Refusal($"'{choice.Name}' is a space: name one of its objects, as '{choice.Name}_MEMBER'");
@@ -73,6 +75,13 @@ internal sealed class TableBuilder(
             if (definition.ColumnOf(column) is null)
                 throw EditPlanner.Refusal($"'{table}' has no column '{column}' yet: 'hhs tables rebuild {databaseArgument}' adds columns for new properties");
         }
+    }
+
+    private static async Task RequireConsentAsync(TableChoice choice, ObjectHandle source, CancellationToken cancel)
+    {
+        if (choice.AllowsPrivate || !(await source.StatusAsync(cancel).ConfigureAwait(false)).IsPrivate) return;
+        throw EditPlanner.Refusal($"'{choice.Name}' is private, and its table would not be encrypted. "
+            + "If you want that, call AllowPrivate() on its TableChoice, or add --yes to 'hhs tables add'");
     }
 
     private Task<TableDefinition> AddMemberAsync(TableChoice choice, ContentHash space, SpaceMember member, bool? isWritable, CancellationToken cancel)

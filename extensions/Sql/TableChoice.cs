@@ -13,6 +13,8 @@ public sealed class TableChoice
 {
     private TableChoice(string name) => Name = name;
 
+    private TableChoice(string name, TableChoice other) => (Name, AllowsPrivate) = (name, other.AllowsPrivate);
+
     /// <summary>The object's name.</summary>
     public string Name { get; }
 
@@ -31,6 +33,9 @@ public sealed class TableChoice
 
     /// <summary>Whether the name belongs to a family of an app's server, which can delete the collection or replace it with a copy.</summary>
     internal bool IsInFamily { get; private init; }
+
+    /// <summary>Whether the object may be private. See <see cref="AllowPrivate"/>.</summary>
+    internal bool AllowsPrivate { get; private init; }
 
     // Creates the same choice with camelCase properties. Null if the table is not typed.
     private Func<TableChoice>? WithWebNames { get; init; }
@@ -84,24 +89,34 @@ public sealed class TableChoice
     /// <inheritdoc cref="Refers{T, TValue}"/>
     public TableChoice Refers(string property, string table) => Refers(null, property, table);
 
-    internal TableChoice Refers(string? sourceTable, string column, string target) =>
-        new(Name) { Columns = Columns, TypedColumns = TypedColumns, WithWebNames = WithWebNames, References = [.. References, (sourceTable, column, target)] };
+    /// <summary>Returns a copy of this choice that may show a private object. Without it, a private object is refused.</summary>
+    /// <remarks>
+    /// The table is not encrypted, so anyone who can read the database or its backups can read it. A SQLite file is restricted to its owner.
+    /// To write nothing to disk, use <see cref="NodeQueries.QueryRawAsync"/> instead.
+    /// </remarks>
+    public TableChoice AllowPrivate() =>
+        new(Name) { Columns = Columns, TypedColumns = TypedColumns, WithWebNames = WithWebNames, References = References, AllowsPrivate = true };
+
+    internal TableChoice Refers(string? sourceTable, string column, string target) => new(Name, this)
+    {
+        Columns = Columns, TypedColumns = TypedColumns, WithWebNames = WithWebNames, References = [.. References, (sourceTable, column, target)],
+    };
 
     /// <summary>Returns this choice for a collection of a family, whose items have camelCase properties.</summary>
     internal TableChoice ForFamily()
     {
         if (WithWebNames?.Invoke().TypedColumns is not { } webColumns)
-            return new(Name) { Columns = Columns, TypedColumns = TypedColumns, References = References, IsInFamily = true };
+            return new(Name, this) { Columns = Columns, TypedColumns = TypedColumns, References = References, IsInFamily = true };
         // The names inside a JSON column stay those of the class, because the app's EF Core model reads them.
         var columns = TypedColumns!.Zip(webColumns, (column, web) => column with { Property = web.Property });
-        return new(Name) { TypedColumns = [.. columns], References = References, IsInFamily = true };
+        return new(Name, this) { TypedColumns = [.. columns], References = References, IsInFamily = true };
     }
 
     /// <summary>Returns a copy of this choice with another name.</summary>
-    internal TableChoice WithName(string name) => new(name) { Columns = Columns, TypedColumns = TypedColumns, References = References };
+    internal TableChoice WithName(string name) => new(name, this) { Columns = Columns, TypedColumns = TypedColumns, References = References };
 
     /// <summary>Returns a choice for one member of the space (group of objects) that this choice selects. The references are copied.</summary>
-    internal TableChoice ForMember(string member) => new(member) { References = References, IsInFamily = IsInFamily };
+    internal TableChoice ForMember(string member) => new(member, this) { References = References, IsInFamily = IsInFamily };
 
     /// <inheritdoc cref="Of(string)"/>
     public static implicit operator TableChoice(string name) => Of(name);

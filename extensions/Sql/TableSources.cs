@@ -13,6 +13,7 @@ namespace Hhs.Sql;
 internal sealed class TableSources(HhsNode node, TablesDatabase database, TableSignals signals)
 {
     private readonly Dictionary<ContentHash, Task> _watchers = [];
+    private readonly HashSet<ContentHash> _checkedForPrivacy = [];
     private bool _isWatching;
 
     /// <summary>Subscribes to the changes of each object that is opened from now on.</summary>
@@ -60,6 +61,8 @@ internal sealed class TableSources(HhsNode node, TablesDatabase database, TableS
         // Fail at once if the object is not stored locally. Opening it would wait for peers, while the database stays locked for other writers.
         if (!IsStored(id)) throw EditPlanner.Refusal(ObjectMissing);
         var source = await node.OpenAsync(id, cancel).ConfigureAwait(false);
+        if (!_checkedForPrivacy.Contains(id) && (await source.StatusAsync(cancel).ConfigureAwait(false)).IsPrivate) database.RestrictToOwner();
+        _checkedForPrivacy.Add(id);
         if (_isWatching && _watchers.GetValueOrDefault(id) is not { IsCompleted: false }) _watchers[id] = WatchAsync(source);
         return source;
     }

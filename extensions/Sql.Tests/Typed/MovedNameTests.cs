@@ -113,6 +113,18 @@ public sealed class MovedNameTests(Databases databases) : IClassFixture<Database
         Assert.Equal(["ink 3"], database.Ask("select key, price from shop_articles"));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_typed_SQL_table_does_not_follow_its_name_to_a_private_object_without_consent()
+    {
+        var database = databases.New("sqlite");
+        await _node.MapAsync<Article>("articles");
+        await (await _node.MapAsync<Article>("secrets", isPrivate: true)).PutAsync("pen", new(1));
+        await using var tables = await _node.TablesAsync(database.Target, [TableChoice.Typed<Article>("articles")]);
+        await MoveAsync("articles", "secrets");
+        Assert.Contains("is private", (await Assert.ThrowsAsync<HhsException>(() => tables.WhenCurrentAsync())).Message, StringComparison.Ordinal);
+        Assert.Empty(database.Ask("select key from articles"));
+    }
+
     private static Task<ObjectTables> OpenAsync(HhsNode node, Database database) =>
         node.TablesAsync(database.Target, [TableChoice.Typed<Product>("products")], takeEdits: true);
 

@@ -133,6 +133,12 @@ internal abstract class TablesDatabase : IDisposable
     /// </summary>
     public abstract string? DescribeError(DbException failure);
 
+    /// <summary>Keeps the machine's other users from reading the database. A database server has its own permissions, so this does nothing there.</summary>
+    /// <exception cref="HhsException">The permissions cannot be changed.</exception>
+    public virtual void RestrictToOwner()
+    {
+    }
+
     /// <summary>Runs the work inside a savepoint. Returns null on success. On failure, rolls the work back and returns the reason.</summary>
     public async Task<string?> TryAsync(Func<Task> work)
     {

@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Sql.Kept;
 using Microsoft.Data.Sqlite;
@@ -17,7 +18,7 @@ internal sealed class SqliteTables : TablesDatabase
     private readonly string _path;
     private readonly SqliteConnection _database;
     private string? _modeToRestore;   // The journal mode to restore when the file is closed; null to stay in WAL mode.
-    private bool _isNew;
+    private bool _isNew, _isSecret;
     private (string Table, long Rows) _writtenRows = ("", 0);
 
     private SqliteTables(string path)
@@ -27,8 +28,10 @@ internal sealed class SqliteTables : TablesDatabase
     }
 
     /// <summary>Opens a file, and creates it if it does not exist.</summary>
+    /// <param name="path">The file.</param>
+    /// <param name="isSecret">True if only the owner may read a new file.</param>
     /// <exception cref="SqliteException">The file is not a database, or is not writable.</exception>
-    public static SqliteTables Open(string path) => Connected(new SqliteTables(path));
+    public static SqliteTables Open(string path, bool isSecret = false) => Connected(new SqliteTables(path) { _isSecret = isSecret });
 
     /// <inheritdoc/>
     public override DbConnection Connection => _database;
@@ -43,6 +46,8 @@ internal sealed class SqliteTables : TablesDatabase
         if (_database.State != ConnectionState.Open)
         {
             (_isNew, _modeToRestore) = (!File.Exists(_path), null);
+            // SQLite gives its side files the same permissions. It also has the better message for a path that cannot be a file.
+            if (_isSecret && !Path.Exists(_path) && Directory.Exists(Path.GetDirectoryName(_path))) TempFiles.CreateForOwner(_path);
             _database.Open();
             // Use secure_delete, because deleted rows can be private, and would otherwise remain in free pages.
             _database.Execute("pragma busy_timeout = 250; pragma synchronous = normal; pragma secure_delete = on");
@@ -77,6 +82,22 @@ internal sealed class SqliteTables : TablesDatabase
         var other = new SqliteConnection(new SqliteConnectionStringBuilder(_database.ConnectionString) { Mode = SqliteOpenMode.ReadWrite }.ToString());
         other.Open();
         return other;
+    }
+
+    /// <inheritdoc/>
+    public override void RestrictToOwner()
+    {
+        _isSecret = true;
+        if (OperatingSystem.IsWindows()) return;
+        string real = RealPath.Resolve(_path);
+        try
+        {
+            foreach (string file in ((string[])[real, $"{real}-wal", $"{real}-shm"]).Where(File.Exists)) File.SetUnixFileMode(file, TempFiles.OwnerOnly);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw EditPlanner.Refusal($"its object is private, and {_path} cannot be restricted to its owner: name a file of your own");
+        }
     }
 
     /// <inheritdoc/>

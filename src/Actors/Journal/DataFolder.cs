@@ -37,6 +37,9 @@ internal static class DataFolder
         }
     }
 
+    /// <summary>The name of the file with the passwords of the databases that have SQL copies.</summary>
+    public const string SqlPasswordsName = "sql-passwords.json";
+
     private const string NodeFilePatterns =
-        "identity.json*\nstore.db*\nrecovery.key\noperator-secret*\ntracker.announcements*\ncontrol.sock\nnode.snapshot-*\n";
+        SqlPasswordsName + "*\nidentity.json*\nstore.db*\nrecovery.key\noperator-secret*\ntracker.announcements*\ncontrol.sock\nnode.snapshot-*\n";
 }

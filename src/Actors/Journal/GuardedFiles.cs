@@ -95,7 +95,7 @@ internal static class GuardedFiles
     private static readonly string[] LogSuffixes = ["-wal", "-shm", "-journal"];
     private static readonly string[] StoreSuffixes = [StoreLock.Suffix, StoreLock.HolderSuffix, ".key",
         EmptyStoreGuard.NewSuffix, SqliteBackup.RestoringSuffix, SqliteVacuum.CopySuffix];
-    private static readonly string[] DataFolderFileNames = [IdentityName, KeyFile.FileName, "control.sock"];
+    private static readonly string[] DataFolderFileNames = [IdentityName, KeyFile.FileName, "control.sock", DataFolder.SqlPasswordsName];
     private static readonly string[] DeviceFileNames = [DeviceFiles.DatabaseName, DeviceFiles.MarkerName, DeviceFiles.OldPiecesName, KeyFile.FileName];
 
     private const string IdentityName = "identity.json";

@@ -83,7 +83,7 @@ internal static class TablesCommand
                 }
                 catch (HhsException unreachable) when (files.Unregister(path, name))
                 {
-                    return $"{name} is no longer updated. Its table could not be removed: {unreachable.Message}";
+                    throw new CommandException(ExitCode.Failed, $"{name} is no longer updated. Its table could not be removed: {unreachable.Message}");
                 }
             }, cancel);
         });
@@ -125,7 +125,8 @@ internal static class TablesCommand
         await using var files = RegisteredDatabases.Of(node);
         var names = new ObjectNames(node.Journal);
         var rows = new List<IReadOnlyList<string>>();
-        foreach (var (path, tables) in await FollowAllAsync(files, cancel))
+        var databases = await FollowAllAsync(files, cancel);
+        foreach (var (path, tables) in databases)
         {
             await WarnOfMissingAsync(context, node, tables, cancel);
             foreach (var table in tables)
@@ -136,7 +137,15 @@ internal static class TablesCommand
             }
         }
         if (!context.Report.Json) context.Report.Table(["file", "table", "object", "state"], rows);
-        return ExitCode.Ok;
+        return RequireAllDone(files, databases.SelectMany(database => database.Tables));
+    }
+
+    private static int RequireAllDone(RegisteredDatabases files, IEnumerable<TableStatus> tables)
+    {
+        if (tables.FirstOrDefault(table => table.Trouble is not null) is { } failed)
+            throw new CommandException(ExitCode.Failed, $"the table {failed.Name} is not up to date: {failed.Trouble}");
+        if (files.RefusedEdits == 0) return ExitCode.Ok;
+        throw new CommandException(ExitCode.Failed, $"refused edits: {files.RefusedEdits}. Their rows are restored, and hhs_refused has the reasons");
     }
 
     private static async Task<IReadOnlyList<(string Path, IReadOnlyList<TableStatus> Tables)>> FollowAllAsync(RegisteredDatabases files,
@@ -170,10 +179,14 @@ internal static class TablesCommand
         // Returns null for an unknown name that contains '_'. Such a name can mean SPACE_OBJECT, an object inside a space, such as theatre_seats.
         ContentHash? IdOf(string name) => names.Find(name) ?? SqlNames.Find(node.Journal, name) ?? (name.Contains('_') ? null : names.Resolve(name));
         var chosen = objects.Select(name => (Name: name, Id: IdOf(name))).ToList();
+        var choices = new List<(TableChoice, ContentHash?)>();
         foreach (var (name, id) in chosen)
         {
             if (id is { } stored) NotForGroups.Tables.Check(node.Journal, stored);
-            if (!isConfirmed && id is { } found && (await (await node.OpenAsync(found, cancel)).StatusAsync(cancel)).IsPrivate)
+            bool isPrivate = id is { } found && (await (await node.OpenAsync(found, cancel)).StatusAsync(cancel)).IsPrivate;
+            var choice = TableChoice.Of(names.All.FirstOrDefault(named => named.Id == id).Name ?? name);
+            choices.Add((isConfirmed && (isPrivate || id is null) ? choice.AllowPrivate() : choice, id));
+            if (isPrivate && !isConfirmed)
             {
                 throw CommandException.BadInput($"'{name}' is private, and anybody who can read {PostgresAddress.Redact(path)} would read its table: "
                     + "add --yes if you want that, or use 'hhs query', which writes nothing to the disk");
@@ -183,8 +196,7 @@ internal static class TablesCommand
         await using var files = RegisteredDatabases.Of(node);
         try
         {
-            var choices = chosen.Select(each => (TableChoice.Of(names.All.FirstOrDefault(named => named.Id == each.Id).Name ?? each.Name), each.Id));
-            var added = await files.AddAsync(path, [.. choices], writesBack, refers, isConfirmed, cancel);
+            var added = await files.AddAsync(path, choices, writesBack, refers, isConfirmed, cancel);
             var tables = (await files.SyncAsync(path, cancel)).Where(table => added.Contains(table.Name)).ToList();
             await WarnOfMissingAsync(context, node, tables, cancel);
             foreach (var table in tables)
@@ -192,12 +204,12 @@ internal static class TablesCommand
                 string message = table.Trouble is null ? $"{table.Name} is a table of {PostgresAddress.Redact(path)}" : $"{table.Name}: {table.Trouble}";
                 context.Report.Write(() => ToJson(path, table), () => message);
             }
+            return RequireAllDone(files, tables);
         }
         catch (Exception failure) when (failure is HhsException or DbException)
         {
             throw Refusal(path, failure);
         }
-        return ExitCode.Ok;
     }
 
     // Warns for each table whose object is incomplete on this device, or has damaged entries.
@@ -245,7 +257,7 @@ internal static class TablesCommand
             context.Report.Write(() => new JsonObject { ["done"] = done }, () => done);
             var damaged = node.Journal.Quarantine.Select(record => record.ObjectId).Distinct();
             DamageCheck.Warn(context.Report, node.Journal, damaged.Where(id => files.TablesOf(id).Count > 0));
-            return ExitCode.Ok;
+            return RequireAllDone(files, []);
         }
         catch (Exception failure) when (failure is HhsException or DbException)
         {

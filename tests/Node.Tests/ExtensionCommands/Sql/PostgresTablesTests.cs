@@ -45,7 +45,7 @@ public sealed class PostgresTablesTests
 
             server.Kill();
             var away = await folder.HhsAsync("tables");
-            Assert.True(away.Code == 0 && away.Output.Contains("cannot connect to", StringComparison.Ordinal), away.Output + away.Errors);
+            Assert.True(away.Code == 6 && away.Output.Contains("cannot connect to", StringComparison.Ordinal), away.Output + away.Errors);
             await folder.HhsAsync("do", "order", "append", "fourth");
             server.Resume();
             NpgsqlConnection.ClearAllPools();

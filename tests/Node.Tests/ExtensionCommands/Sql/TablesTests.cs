@@ -136,7 +136,7 @@ public sealed class TablesTests
         Assert.Equal(0, (await folder.HhsAsync("tables", "add", "people", "--to", free)).Code);
         File.Delete(free);
         Directory.CreateDirectory(free);   // whatever is there now is no database
-        Assert.Contains("is no longer updated", (await folder.HhsAsync("tables", "drop", "people", "--from", free)).Output, StringComparison.Ordinal);
+        await TypeCommandsTests.Fails(folder, 6, "is no longer updated", "tables", "drop", "people", "--from", free);
         Assert.Empty((await folder.HhsAsync("tables", "--json")).Json);
 
         async Task Says(string words, params string[] arguments)
