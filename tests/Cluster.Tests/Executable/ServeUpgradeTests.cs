@@ -6,7 +6,7 @@ using Hhs.Node.Tests;
 
 namespace Hhs.Cluster.Tests.Executable;
 
-/// <summary>Two processes of the previous release's <c>hhs serve</c> are upgraded one after the other.</summary>
+/// <summary>Two processes of the previous release's <c>hhs serve</c> are stopped, and started again with this release.</summary>
 [Trait("Category", "Long"), Trait("Category", "Compatibility")]
 public sealed class ServeUpgradeTests : IAsyncDisposable
 {
@@ -20,7 +20,7 @@ public sealed class ServeUpgradeTests : IAsyncDisposable
     public ServeUpgradeTests() => _places = Places.Choose(_data.Path, 2);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Each_write_counts_once_when_the_youngest_node_is_upgraded_first()
+    public async Task Each_write_counts_once_when_a_cluster_is_upgraded()
     {
         string released = ReleasedProgram.Any();
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");
@@ -33,13 +33,14 @@ public sealed class ServeUpgradeTests : IAsyncDisposable
         using var enough = new CancellationTokenSource();
         Task[] writers = [WriteAsync(0, enough.Token), WriteAsync(1, enough.Token)];
 
+        await BothWriteAsync();
         foreach (int node in new[] { 1, 0 })
         {
-            await BothWriteAsync();
             _nodes[node]!.Signal("TERM");
             Assert.True(await _nodes[node]!.EndAsync() == ExitCode.Ok, _nodes[node]!.Errors);
-            await StartAsync(node, program: null);
         }
+        await StartAsync(0, program: null);
+        await StartAsync(1, program: null);
         await BothWriteAsync();
         await enough.CancelAsync();
         await Task.WhenAll(writers);

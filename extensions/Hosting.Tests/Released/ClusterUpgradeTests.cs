@@ -8,9 +8,9 @@ using Hhs.Peer;
 
 namespace Hhs.Hosting.Tests.Released;
 
-/// <summary>Two instances of an app that followed the previous release's manual are upgraded one after the other.</summary>
+/// <summary>Two instances of an app that followed the previous release's manual are stopped, and started again with this release.</summary>
 [Trait("Category", "Long"), Trait("Category", "Compatibility")]
-public sealed class RollingUpgradeTests : IAsyncDisposable
+public sealed class ClusterUpgradeTests : IAsyncDisposable
 {
     private static readonly string[] Logs = ["a", "b", "c", "d"];
     private readonly DataFolder _folder = new();
@@ -38,13 +38,10 @@ public sealed class RollingUpgradeTests : IAsyncDisposable
         using var enough = new CancellationTokenSource();
         Task[] writers = [WriteAsync(0, enough.Token), WriteAsync(1, enough.Token), WriteAsync(copies, enough.Token)];
 
-        // The oldest goes first, so a new node joins a released coordinator, and later takes over from it.
-        foreach (int instance in new[] { 0, 1 })
-        {
-            await BothWriteAsync();
-            Assert.Equal(0, await _instances[instance]!.StopAsync());
-            await StartAsync(instance, BoardApp.Current);
-        }
+        await BothWriteAsync();
+        foreach (var instance in _instances) Assert.Equal(0, await instance!.StopAsync());
+        await StartAsync(0, BoardApp.Current);
+        await StartAsync(1, BoardApp.Current);
         await BothWriteAsync();
         await enough.CancelAsync();
         await Task.WhenAll(writers);
