@@ -30,7 +30,8 @@ public static class ClusterNode
     /// With <c>hhs.cluster.listen</c>, Hhs forms the cluster, and adds own-cluster.conf. Otherwise the cluster is yours, and keeps Akka's defaults.
     /// Your timeouts and limits in <c>akka.cluster.sharding</c> and <c>akka.cluster.singleton</c> apply to Hhs too, unless you set them in <c>hhs.cluster</c>.
     /// A value that equals Akka's default counts as not set. A limit on rebalancing that Akka would ignore causes a warning.
-    /// If <c>hhs.cluster.tls</c> is set, the nodes use TLS, and accept only nodes with a certificate from the authority in that section.
+    /// A cluster that Hhs forms uses TLS, and admits only nodes with the shared identity. So start the node right after its actor system.
+    /// If <c>hhs.cluster.tls</c> is set, the nodes of any cluster use TLS, and accept only nodes with a certificate from the authority in that section.
     /// This method reads and checks the certificates.
     /// With <c>hhs.cluster.seeds</c> and the provider <c>postgresql</c>, a lease in the store decides which node forms the cluster, and which of two
     /// equal halves goes on. Your own split-brain strategy, downing provider or discovery method turns the lease off.
@@ -84,6 +85,7 @@ public static class ClusterNode
     /// The store cannot be shared, no identity is set, or <see cref="Configure"/> refuses the configuration.
     /// </exception>
     /// <remarks>
+    /// The nodes use TLS. Without <c>hhs.cluster.tls</c>, they admit only nodes with the same identity.
     /// Disposing of the node hands its objects over and leaves the cluster.
     /// If the other nodes remove this node, its actor system terminates by itself (<see cref="ActorSystem.WhenTerminated"/>).
     /// </remarks>

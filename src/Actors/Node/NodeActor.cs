@@ -117,8 +117,11 @@ namespace Hhs.Actors.Node;
             NodeFeatures.InitializeMetrics();
         }
         NodeDispatchers.AddTo(Context.System);
+        var identity = new Lazy<SecretKey>(() => _settings.Identity ?? LoadOrMakeIdentity());
+        // A slow store must not keep a node from joining its cluster, because the first seed would then form a second one.
+        if (_settings.Singletons.IsShared) _settings.Singletons.UseIdentity(Context.System, identity.Value);
         var journal = _node.Journal = OpenStore();
-        _node.Identity = _settings.Identity ?? LoadOrMakeIdentity();
+        _node.Identity = identity.Value;
         _features.OnStoreOpened();
         _node.JournalActor = StartEssential(JournalActor.Props(journal, _settings.Journal), "journal");
         StartMesh(journal);

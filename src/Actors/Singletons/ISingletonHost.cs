@@ -10,6 +10,11 @@ internal interface ISingletonHost
     /// <summary>Whether the node belongs to a cluster.</summary>
     bool IsShared { get; }
 
+    /// <summary>Lets the actor system connect to the other nodes, which admit only a node with this identity.</summary>
+    void UseIdentity(ActorSystem system, SecretKey identity)
+    {
+    }
+
     /// <summary>Starts a singleton under a name that is the same on all nodes. Returns a reference that reaches it on any node.</summary>
     IActorRef Start(IActorContext context, string name, Props props);
 

@@ -5,6 +5,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Telemetry;
 using Hhs.Cluster.Journal;
 using Hhs.Cluster.Placement;
+using Hhs.Cluster.Remoting;
 
 namespace Hhs.Cluster.Members;
 
@@ -41,6 +42,7 @@ internal sealed class NodeDirectoryActor : ReceiveActor, IWithTimers, IWithUnbou
         {
             _own = createProperties(store.Name);
             _cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
+            Context.System.EventStream.Subscribe(Self, typeof(OtherIdentity));
             Timers.StartPeriodicTimer(nameof(Retry), Retry.Instance, RetryInterval);
             Become(Running);
             Stash.UnstashAll();
@@ -95,6 +97,12 @@ internal sealed class NodeDirectoryActor : ReceiveActor, IWithTimers, IWithUnbou
         Receive<Retry>(_ => AskAgain());
         Receive<ActorIdentity>(OnIdentity);
         Receive<string>(OnReceived);
+        Receive<OtherIdentity>(other =>
+        {
+            // Such a node can never join. If it went on, it could form a second cluster on the same store.
+            if (_cluster.SelfMember.Status == MemberStatus.Removed)
+                Stop($"this node cannot run with {other.Node.WithProtocol(_cluster.SelfAddress.Protocol)}: {OtherIdentity.Reason}");
+        });
         Receive<Terminated>(stopped =>
         {
             var member = stopped.ActorRef.Path.Address;

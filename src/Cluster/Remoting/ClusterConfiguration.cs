@@ -18,7 +18,7 @@ internal static class ClusterConfiguration
     /// <exception cref="ConfigurationException">See <see cref="ClusterNode.Configure"/>.</exception>
     public static Config ForOwnSystem(Config own) =>
         // No other region runs there, so Akka's own sections are meant for Hhs too.
-        Build(own.SafeWithFallback(ClusterDefaults.ForHhs(own)), Reference, "hhs");
+        Build(own.SafeWithFallback(ClusterDefaults.ForHhs(own)), Reference, "hhs", isOwnCluster: true);
 
     /// <summary>See <see cref="ClusterNode.Configure"/>.</summary>
     public static Config ForApp(Config own, string system)
@@ -26,7 +26,8 @@ internal static class ClusterConfiguration
         var guest = ClusterProvider.WithFallback(ClusterDefaults.Required).WithFallback(ClusterDefaults.Modules);
         // The section's keys were lost in a conversion. The host adds them later, so no default may hide them.
         if (HoconSections.HasPlainHhs(own)) return HoconSections.WithoutPlainHhs(own).WithFallback(guest);
-        return Build(own, ClusterSettings.IsConfigured(own) ? Reference : guest.WithFallback(ClusterDefaults.Hhs), system);
+        bool isOwnCluster = ClusterSettings.IsConfigured(own);
+        return Build(own, isOwnCluster ? Reference : guest.WithFallback(ClusterDefaults.Hhs), system, isOwnCluster);
     }
 
     /// <summary>Returns the keys of <c>hhs.cluster</c> that a section of a host's configuration sets.</summary>
@@ -38,14 +39,14 @@ internal static class ClusterConfiguration
     {
         var own = Convert(section).WithFallback(HoconSections.WithoutPlainHhs(app));
         _ = ClusterSettings.FromConfig(own);   // The call throws if a setting is invalid.
-        if (ClusterSettings.IsConfigured(own)) return HoconSections.Only(Build(own, Reference, system), "akka");
+        if (ClusterSettings.IsConfigured(own)) return HoconSections.Only(Build(own, Reference, system, isOwnCluster: true), "akka");
         if (ClusterTlsSettings.FromConfig(own) is null) return ClusterDefaults.Required;
-        return HoconSections.Only(Build(own, ClusterDefaults.Required, system), "akka");
+        return HoconSections.Only(Build(own, ClusterDefaults.Required, system, isOwnCluster: false), "akka");
     }
 
     private static Config Convert(IConfiguration section) => SectionConverter.ToConfig(section, ClusterDefaults.Hhs.WithFallback(HhsSettings.Reference));
 
-    private static Config Build(Config own, Config defaults, string system)
+    private static Config Build(Config own, Config defaults, string system, bool isOwnCluster)
     {
         var all = own.WithFallback(defaults).WithFallback(HhsSettings.Reference);
         _ = ClusterSettings.FromConfig(all);   // The call throws if a setting is invalid.
@@ -55,7 +56,8 @@ internal static class ClusterConfiguration
         RefuseOtherTls(all);
         RefuseSeedsOfAnotherScheme(all, scheme);
         all = LeaseConfiguration.AddTo(all, own);
-        return tls ? ConfigurationFactory.ParseString(Transport).WithFallback(all) : all;
+        // The cluster of an app can have members without the identity, so it keeps the app's transport.
+        return tls || isOwnCluster ? ConfigurationFactory.ParseString(Transport).WithFallback(all) : all;
     }
 
     private static bool CheckCertificates(ClusterTlsSettings settings)

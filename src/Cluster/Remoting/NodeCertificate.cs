@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Security;
-using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
@@ -14,7 +13,7 @@ namespace Hhs.Cluster.Remoting;
 /// are configured), and is not revoked.
 /// A node's certificate must allow both client and server authentication. The system's trust store is ignored, and URLs in certificates are never fetched.
 /// </remarks>
-internal sealed class NodeCertificate
+internal sealed class NodeCertificate : TlsCredentials
 {
     private readonly ClusterTlsSettings _tls;
     private readonly TimeProvider _clock;
@@ -33,55 +32,14 @@ internal sealed class NodeCertificate
     /// <summary>The expiry time of the current certificate.</summary>
     public DateTimeOffset NotAfter => _files.Current().Own.TargetCertificate.NotAfter;
 
-    /// <summary>Returns the TLS options for a new inbound connection.</summary>
-    /// <param name="onRefused">Receives the reason if the other node's certificate is refused.</param>
-    public SslServerAuthenticationOptions AsServer(Action<string> onRefused)
+    protected override (SslStreamCertificateContext Own, X509ChainPolicy Policy) Current(string use)
     {
         var files = _files.Current();
-        return new()
-        {
-            ServerCertificateContext = files.Own,
-            ClientCertificateRequired = true,
-            EnabledSslProtocols = Protocols,
-            CertificateChainPolicy = PolicyFor(files, ClientAuthentication),
-            RemoteCertificateValidationCallback = (_, certificate, chain, errors) => IsAccepted(certificate as X509Certificate2, chain, errors, onRefused),
-            AllowRenegotiation = false,
-            // Disable TLS session resumption. A resumed session skips the certificate check, so a node with a revoked certificate could reconnect.
-            AllowTlsResume = false,
-        };
+        return (files.Own, PolicyFor(files, use));
     }
 
-    /// <summary>Returns the TLS options for a new outbound connection.</summary>
-    /// <param name="host">The host to connect to.</param>
-    /// <param name="onRefused">Receives the reason if the other node's certificate is refused.</param>
-    public SslClientAuthenticationOptions AsClient(string host, Action<string> onRefused)
+    protected override string? RefusalReason(X509Certificate2 certificate, X509ChainStatus[] status, SslPolicyErrors errors)
     {
-        var files = _files.Current();
-        return new()
-        {
-            TargetHost = host,
-            ClientCertificateContext = files.Own,
-            EnabledSslProtocols = Protocols,
-            CertificateChainPolicy = PolicyFor(files, ServerAuthentication),
-            // Accept a certificate whose host name differs from the dialled address.
-            // All cluster nodes have equal rights, so it only matters that the cluster's certificate authority signed the certificate.
-            RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
-                IsAccepted(certificate as X509Certificate2, chain, errors & ~SslPolicyErrors.RemoteCertificateNameMismatch, onRefused),
-            AllowRenegotiation = false,
-            AllowTlsResume = false,
-        };
-    }
-
-    private bool IsAccepted(X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors, Action<string> onRefused)
-    {
-        if (RefusalReason(certificate, chain?.ChainStatus ?? [], errors) is not { } why) return true;
-        onRefused(why);
-        return false;
-    }
-
-    private string? RefusalReason(X509Certificate2? certificate, X509ChainStatus[] status, SslPolicyErrors errors)
-    {
-        if (certificate is null) return "it shows no certificate";
         string description = $"its certificate ({WithoutControlCharacters(Reject.Excerpt(certificate.Subject))}, serial {certificate.SerialNumber})";
         if (status.Any(s => s.Status == X509ChainStatusFlags.NotTimeValid))
             return $"{description} has expired or is not valid yet ({certificate.NotBefore:u} to {certificate.NotAfter:u}), or a clock is wrong";
@@ -137,8 +95,7 @@ internal sealed class NodeCertificate
         try
         {
             using var inMemory = X509Certificate2.CreateFromPemFile(_tls.Certificate, _tls.Key);
-            // Reload the certificate as PKCS#12, because Windows cannot use an ephemeral key for TLS.
-            return X509CertificateLoader.LoadPkcs12(inMemory.Export(X509ContentType.Pkcs12), null);
+            return WithUsableKey(inMemory);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
@@ -169,13 +126,7 @@ internal sealed class NodeCertificate
 
     private static X509ChainPolicy PolicyFor(CertificateFiles files, string use)
     {
-        var policy = new X509ChainPolicy
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            // Certificates can contain download URLs, and an untrusted certificate must not make this node send requests.
-            DisableCertificateDownloads = true,
-            RevocationMode = X509RevocationMode.NoCheck,
-        };
+        var policy = EmptyPolicy();
         policy.CustomTrustStore.AddRange(files.Roots);
         policy.ExtraStore.AddRange(files.Intermediates);
         policy.ApplicationPolicy.Add(new Oid(use));
@@ -191,7 +142,4 @@ internal sealed class NodeCertificate
             : string.Join("; ", status.Select(s => $"{s.Status}: {s.StatusInformation.Trim()}").Distinct(StringComparer.Ordinal));
 
     private sealed record CertificateFiles(SslStreamCertificateContext Own, X509Certificate2[] Roots, X509Certificate2[] Intermediates);
-
-    private const SslProtocols Protocols = SslProtocols.Tls12 | SslProtocols.Tls13;
-    private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1", ClientAuthentication = "1.3.6.1.5.5.7.3.2";
 }

@@ -32,11 +32,11 @@ internal static class SystemCheck
         foreach (string warning in InheritedSettings.Warnings(config, settings.Role)) Warn(system, warning);
     }
 
-    /// <summary>Returns a warning if anybody beyond the loopback interface can connect to the cluster's port. Otherwise returns null.</summary>
+    /// <summary>Returns a warning if anybody beyond the loopback interface can connect to the port of an app's own cluster. Otherwise returns null.</summary>
     public static string? ExposureWarning(ActorSystem system)
     {
         var config = system.Settings.Config;
-        if (ClusterTlsSettings.FromConfig(config) is not null || HasAkkasMutualTls(config)) return null;
+        if (HasTlsTransport(config) || HasAkkasMutualTls(config)) return null;
         string host = config.GetString($"{Tcp}.hostname", "");
         if (IsLoopback(host)) return null;
         return $"THE PORT BETWEEN NODES IS OPEN: it listens on {(host.Length == 0 ? "every address" : host)} without TLS. "
@@ -49,7 +49,7 @@ internal static class SystemCheck
         var config = system.Settings.Config;
         if (ClusterTlsSettings.FromConfig(config) is null) return;
         // Our transport does not read Akka's switch, so the port is protected all the same.
-        if (config.GetBoolean($"{Tcp}.enable-ssl", false) && Type.GetType(config.GetString($"{Tcp}.transport-class")) == typeof(TlsTransport))
+        if (config.GetBoolean($"{Tcp}.enable-ssl", false) && HasTlsTransport(config))
         {
             RefuseOrWarn(system, $"{Tcp}.enable-ssl has no effect, because {ClusterTlsSettings.Section} configures TLS between nodes");
             config = ConfigurationFactory.ParseString($"{Tcp}.enable-ssl = off").WithFallback(config);
@@ -93,6 +93,8 @@ internal static class SystemCheck
     private static void Warn(ActorSystem system, string problem) => Logging.GetLogger(system, typeof(SystemCheck)).Warning("{0}", problem);
 
     private static bool IsStrict(ActorSystem system) => system.Settings.Setup.Get<HostsClusterNodeSetup>().HasValue;
+
+    private static bool HasTlsTransport(Config config) => Type.GetType(config.GetString($"{Tcp}.transport-class", "")) == typeof(TlsTransport);
 
     private static bool HasAkkasMutualTls(Config config) => config.GetBoolean($"{Tcp}.enable-ssl", false)
         && config.GetBoolean($"{Tcp}.ssl.require-mutual-authentication", false)

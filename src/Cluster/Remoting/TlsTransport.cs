@@ -12,13 +12,15 @@ namespace Hhs.Cluster.Remoting;
 
 /// <summary>TLS transport between nodes, which replaces Akka's DotNetty transport.</summary>
 /// <remarks>
-/// It uses the same settings (<c>akka.remote.dot-netty.tcp</c>) and the same frames, with the scheme <c>akka.ssl.tcp</c>.
+/// It uses the same settings (<c>akka.remote.dot-netty.tcp</c>) and the same frames.
+/// With the certificates of <c>hhs.cluster.tls</c>, the scheme is <c>akka.ssl.tcp</c>.
+/// Otherwise it stays <c>akka.tcp</c>, and connections wait until the node starts, because the certificate comes from its identity.
 /// Akka's own TLS is unsuitable for three reasons. It fetches URLs from untrusted certificates before any validation callback runs.
 /// It shuts the node down if a node that it connects to presents a bad certificate. It also offers TLS 1.0. Source: docs/internals/decisions.md.
 /// </remarks>
 internal sealed class TlsTransport : Transport
 {
-    private readonly NodeCertificate _certificate;
+    private readonly Task<TlsCredentials> _credentials;
     private readonly ILoggingAdapter _log;
     private readonly RefusalLog _refusals;
     private readonly CancellationTokenSource _stopping = new();
@@ -32,19 +34,15 @@ internal sealed class TlsTransport : Transport
     public TlsTransport(ActorSystem system, Config config)
     {
         (System, Config) = (system, config);
-        SchemeIdentifier = Scheme;
         MaximumPayloadBytes = config.GetByteSize("maximum-frame-size", null)
             ?? throw new ConfigurationException("akka.remote.dot-netty.tcp.maximum-frame-size is missing");
         _connectTimeout = config.GetTimeSpan("connection-timeout");
         _flushTimeout = system.Settings.Config.GetTimeSpan("akka.remote.flush-wait-on-shutdown");
         _log = Logging.GetLogger(system, typeof(TlsTransport));
         _refusals = new(message => _log.Warning("{0}", message), TimeProvider.System);
-        var tls = ClusterTlsSettings.FromConfig(system.Settings.Config)
-            ?? throw new ConfigurationException($"{ClusterTlsSettings.Section} names no certificate");
-        _certificate = new(tls, warn: message => _log.Warning("{0}", message));
-        var remaining = _certificate.NotAfter - DateTimeOffset.UtcNow;
-        if (remaining < RenewBefore)
-            _log.Warning("The certificate of {0} expires in {1} hours: other nodes will then refuse it", ClusterTlsSettings.Section, (int)remaining.TotalHours);
+        var tls = ClusterTlsSettings.FromConfig(system.Settings.Config);
+        SchemeIdentifier = tls is null ? DefaultScheme : Scheme;
+        _credentials = tls is null ? DeriveCertificateAsync(SharedIdentity.Of(system)) : Task.FromResult<TlsCredentials>(LoadCertificate(tls));
     }
 
     public override bool IsResponsibleFor(Address remote) => true;
@@ -66,7 +64,7 @@ internal sealed class TlsTransport : Transport
         }
         string publicHost = Config.GetString("public-hostname", "") is { Length: > 0 } name ? name : host;
         int port = Config.GetInt("public-port") is > 0 and var other ? other : ((IPEndPoint)_listenSocket.LocalEndPoint!).Port;
-        _local = new(Scheme, System.Name, Bracketed(publicHost), port);
+        _local = new(SchemeIdentifier, System.Name, Bracketed(publicHost), port);
         // No connection is accepted until Akka has registered its listener.
         var listener = new TaskCompletionSource<IAssociationEventListener>(TaskCreationOptions.RunContinuationsAsynchronously);
         _ = AcceptAsync(_listenSocket, listener.Task);
@@ -82,11 +80,12 @@ internal sealed class TlsTransport : Transport
         try
         {
             int port = remoteAddress.Port ?? throw new InvalidAssociationException($"{remoteAddress} has no port");
+            var credentials = await _credentials.WaitAsync(deadline.Token).ConfigureAwait(false);
             var endPoint = await EndPointOfAsync(remoteAddress.Host, port, deadline.Token).ConfigureAwait(false);
             socket = ConfigureSocket(new(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp));
             await socket.ConnectAsync(endPoint, deadline.Token).ConfigureAwait(false);
             var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
-            await stream.AuthenticateAsClientAsync(_certificate.AsClient(remoteAddress.Host, why => refusal = why), deadline.Token).ConfigureAwait(false);
+            await stream.AuthenticateAsClientAsync(credentials.AsClient(remoteAddress.Host, why => refusal = why), deadline.Token).ConfigureAwait(false);
             return StartAssociation(remoteAddress, socket, stream);
         }
         catch (Exception failure) when (failure is not InvalidAssociationException)
@@ -94,6 +93,7 @@ internal sealed class TlsTransport : Transport
             socket?.Dispose();
             string why = refusal ?? (failure is OperationCanceledException ? "no answer in time" : failure.Message);
             if (refusal is not null) _refusals.Log($"{remoteAddress}", refusal);
+            if (refusal == OtherIdentity.Reason) System.EventStream.Publish(new OtherIdentity(remoteAddress));
             throw new InvalidAssociationException($"cannot talk to {remoteAddress}: {why}", failure);
         }
     }
@@ -107,6 +107,18 @@ internal sealed class TlsTransport : Transport
         await Task.WhenAll(all.Select(a => a.Ended)).ConfigureAwait(false);
         await _stopping.CancelAsync().ConfigureAwait(false);
         return true;
+    }
+
+    private static async Task<TlsCredentials> DeriveCertificateAsync(SharedIdentity identity) =>
+        new IdentityCertificate(await identity.Key.ConfigureAwait(false));
+
+    private NodeCertificate LoadCertificate(ClusterTlsSettings tls)
+    {
+        var certificate = new NodeCertificate(tls, warn: message => _log.Warning("{0}", message));
+        var remaining = certificate.NotAfter - DateTimeOffset.UtcNow;
+        if (remaining < RenewBefore)
+            _log.Warning("The certificate of {0} expires in {1} hours: other nodes will then refuse it", ClusterTlsSettings.Section, (int)remaining.TotalHours);
+        return certificate;
     }
 
     private async Task AcceptAsync(Socket listening, Task<IAssociationEventListener> listenerReady)
@@ -155,9 +167,10 @@ internal sealed class TlsTransport : Transport
         {
             var remote = (IPEndPoint)ConfigureSocket(socket).RemoteEndPoint!;
             from = $"{remote.Address}";
+            var credentials = await _credentials.WaitAsync(deadline.Token).ConfigureAwait(false);
             var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
-            await stream.AuthenticateAsServerAsync(_certificate.AsServer(why => refusal = why), deadline.Token).ConfigureAwait(false);
-            listener.Notify(new InboundAssociation(StartAssociation(new(Scheme, System.Name, Bracketed(from), remote.Port), socket, stream)));
+            await stream.AuthenticateAsServerAsync(credentials.AsServer(why => refusal = why), deadline.Token).ConfigureAwait(false);
+            listener.Notify(new InboundAssociation(StartAssociation(new(SchemeIdentifier, System.Name, Bracketed(from), remote.Port), socket, stream)));
         }
         catch (Exception failure)   // Untrusted input can make the TLS handshake throw any type of exception.
         {
@@ -200,6 +213,7 @@ internal sealed class TlsTransport : Transport
     private static string Bracketed(string host) => IPAddress.TryParse(host, out var ip) && ip.AddressFamily == AddressFamily.InterNetworkV6 ? $"[{ip}]" : host;
 
     internal const string Scheme = "ssl.tcp";
+    private const string DefaultScheme = "tcp";
     internal const int HandshakesMax = 128;
     private static readonly TimeSpan AcceptRetryDelay = TimeSpan.FromMilliseconds(200), RenewBefore = TimeSpan.FromDays(14);
 }

@@ -23,6 +23,8 @@ internal sealed class ClusterSingletons : ISingletonHost
 
     public bool IsShared => true;
 
+    public void UseIdentity(ActorSystem system, SecretKey identity) => SharedIdentity.Of(system).Set(identity);
+
     public IActorRef Start(IActorContext context, string name, Props props)
     {
         var supervised = BackoffSupervisor.Props(Backoff.OnStop(props.In(context.System), "it", RetryMin, RetryMax, RandomFactor, UnlimitedRetries)
