@@ -103,7 +103,7 @@ public sealed class TableBuilder<TDb, TScope, TEntity> where TDb : DbContext whe
         return this;
     }
 
-    /// <summary>Merges two edits of one column. Without this, the database's value stays, and the device's write is refused with a reason.</summary>
+    /// <summary>Merges two edits of a column. Without this, the database's value stays, and the device's write is refused with a reason.</summary>
     /// <remarks>A user's successive edits count as one: the function gets the same first two values again, with her latest one.</remarks>
     /// <param name="column">An editable column, such as <c>v => v.Notes</c>.</param>
     /// <param name="merge">Gets the value that the user saw, the value in the table, and the value that she wrote. Returns the value to save.</param>

@@ -126,14 +126,14 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, BatchConte
         bool isStored = await _references.MatchesAsync(column, stored, written.Value).ConfigureAwait(false);
         bool mayBeMissing = isStored && column.CanEdit && OlderDocuments.WasMissing(column, written);
         if (mayBeMissing && await seen.ReadPublishedAsync(column, stored).ConfigureAwait(false) is null) _addedMembers.Add(column.Path);
-        // Two equal edits count as one. But two users who each add 1 to a number have made two changes, which its merge function must see.
-        if (isStored && (column.Merge is null || !column.Format.IsNumber || written.IsSeenErased)) return;
+        if (isStored && !CanEqualEditsConflict(column)) return;
         if (column.FollowsReference)
         {
             _otherParts[column] = written.Value;
             return;
         }
         bool hasSeen = column.CanEdit && await seen.IsUnchangedAsync(column, stored, written).ConfigureAwait(false);
+        if (hasSeen && isStored) return;
         if (!hasSeen && UnwrittenValues.FillsInDefault(column, written)) return;
         if (!column.CanEdit) throw Refuse.Changing(column, written.Name);
         object? value = await ReadAsync(column, written.Value).ConfigureAwait(false);
@@ -142,6 +142,10 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, BatchConte
         if (column.Format.AreEqual(stored, value)) KeepMergeBase(column, stored);
         else (_former[column], _values[column]) = (stored, value);
     }
+
+    // Two users who take one job, or who each add 1 to a number, have made two changes. A merge function would only repeat an equal text.
+    private static bool CanEqualEditsConflict(RowColumn column) =>
+        column is { CanEdit: true, FollowsReference: false } && (column.Merge is null || column.Format.IsNumber);
 
     private async Task<object?> MergeConflictAsync(RowColumn column, object? stored, object? value, WrittenProperty written)
     {

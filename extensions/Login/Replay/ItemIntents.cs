@@ -23,6 +23,9 @@ internal sealed record ItemPut(StoredItem Item, StoredItem? Edit, StoredItem? Be
     /// <summary>True if the replay replaces a value that the user has never seen. See <see cref="UnseenValues"/>.</summary>
     public bool ReplacesUnseen { get; init; }
 
+    /// <summary>True for a table's row. Its server must also judge an edit that equals another user's, because both may have taken one job.</summary>
+    public bool IsOfRow => MapTable.NameOf(Key) != "";
+
     /// <summary>For an addition that repeats values of a removed item, the user's own part. Otherwise null. See <see cref="RevivedItems"/>.</summary>
     public Literal? OwnPartOfRevived { get; init; }
 

@@ -62,8 +62,10 @@ internal sealed class ItemRebaser
 
         var item = ItemValues.ToItem(put.Key, merged);
         if (put.Edit is null) return new(new(item, Edit: null, Before: null), LacksEarlierValues: !merged.Equals(after));
-        bool changesNothing = merged.Equals(now) && put.Edit.Additions.Count == 0;
-        return new(changesNothing ? null : new(item, EditOf(current, item, put.Edit.Additions), current), LacksEarlierValues: lacksEarlierValues);
+        var contested = put is { IsOfRow: true, ReplacesUnseen: true } ? put.Edit.Properties : Literal.Map.Empty;
+        bool changesNothing = merged.Equals(now) && put.Edit.Additions.Count == 0 && contested.Count == 0;
+        var edit = changesNothing ? null : EditOf(current, item, contested, put.Edit.Additions);
+        return new(edit is null ? null : new(item, edit, current), LacksEarlierValues: lacksEarlierValues);
     }
 
     private static IEnumerable<string> ChangedNames(ItemPut put, Literal.Map before, Literal.Map after)
@@ -74,10 +76,11 @@ internal sealed class ItemRebaser
         return written.Where(name => !Equals(before[name], after[name]));
     }
 
-    private static StoredItem EditOf(StoredItem current, StoredItem item, IReadOnlyList<AdditionMessages.Addition> additions)
+    // The contested properties are written even if they have the value already.
+    private static StoredItem EditOf(StoredItem current, StoredItem item, Literal.Map contested, IReadOnlyList<AdditionMessages.Addition> additions)
     {
         var wanted = item.WithoutOthers(ValueMerge.NamesOf(current.Properties)).Properties.Entries.ToArray();
-        var changed = wanted.Where(property => !current.Has(property.Key, property.Value));
+        var changed = wanted.Where(property => !current.Has(property.Key, property.Value) || contested.Has(property.Key));
         return new(item.Key, item.Itself, Literal.Map.FromPairs([.. changed])) { Additions = additions };
     }
 }

@@ -41,7 +41,7 @@ internal sealed class UnseenValues(ReplicatedObject source, ReplayWriter writer)
             {
                 var value = below.ValueOf(name);
                 bool isSeen = Note(ItemLayout.Field(put.Key, name), value, AreSame(value, put.Before!.Properties[name]));
-                replacesUnseen |= !isSeen && !AreSame(value, written);
+                replacesUnseen |= !isSeen && (put.IsOfRow || !AreSame(value, written));
             }
         }
         return replacesUnseen ? put with { ReplacesUnseen = true } : put;
