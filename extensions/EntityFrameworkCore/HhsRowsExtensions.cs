@@ -39,7 +39,12 @@ public static class HhsRowsExtensions
         if (rows.Tables.Count == 0) throw new ArgumentException($"'{family}' has no table: call Table", nameof(configure));
 
         var maps = hhs.AddMaps<JsonObject>(family);
-        hhs.Services.AddKeyedSingleton(family, (services, _) => new RowFamily(rows, services));
+        hhs.Services.AddKeyedSingleton(family, (services, _) =>
+        {
+            var created = new RowFamily(rows, services);
+            maps.DescribeItems(() => RowSchema.Write(created.Tables));
+            return created;
+        });
         hhs.Services.AddSingleton(services => services.GetRequiredKeyedService<RowFamily>(family));
         hhs.Services.AddKeyedSingleton(family, (services, _) => new RowSync(services.GetRequiredKeyedService<RowFamily>(family)));
         hhs.Services.TryAddSingleton(services => new RowSync(services.GetServices<RowFamily>()));

@@ -251,6 +251,9 @@ public sealed class HhsBuilder
         _registered!.MustBeFilled = true;
     }
 
+    /// <summary>Replaces the description of the items for the queries of pages. Call it before devices can connect.</summary>
+    internal void DescribeItems(Func<string> writeSchema) => _registered!.Schema = new(writeSchema);
+
     private static ServedName ItemsNamed<T>(string name, string kind, bool isFamily, JsonTypeInfo<T>? type) where T : notnull => new(name, kind, isFamily)
     {
         CreateReader = options => new ItemChangeReader<T>(new(isFamily ? ItemOptions.ForWeb(type) : type), isList: kind == "list", options),

@@ -2,6 +2,7 @@ using System.Collections;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Attachments;
+using Hhs.Hosting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
@@ -34,6 +35,9 @@ internal sealed class ValueFormat
 
     public bool IsNumber =>
         (Nullable.GetUnderlyingType(_plainType) ?? _plainType) is { IsEnum: false } type && Type.GetTypeCode(type) is >= TypeCode.SByte and <= TypeCode.Decimal;
+
+    /// <summary>The kind by which a page's query compares the values, or null if it compares their JSON.</summary>
+    public Literal? QueryKind => ItemSchemaWriter.KindOf(_plainType, member => JsonSerializer.SerializeToElement(member, _plainType, _options).ToString());
 
     /// <summary>Returns the format of a column, or null if its values cannot travel as JSON.</summary>
     public static ValueFormat? Of(ColumnPath path, string name, bool isEditable)

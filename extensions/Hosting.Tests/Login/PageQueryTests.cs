@@ -57,7 +57,7 @@ public sealed class PageQueryTests
         await using var server = await StartAsync(hhs => hhs.AddMaps<Order>("orders").Keep(() => (string[])["a"]));
         await using var page = await VisitAsync(server, new MemoryJournal(), message => message is LoginMessage.Schema ? null : message);
         var map = await OpenAsync(page.Peer, "orders/a");
-        await PutAsync(page.Peer, map, "{'price':'2.50'}", "{'price':100}");
+        await PutAsync(page.Peer, map, "{'price':'3'}", "{'price':100}");
         var arguments = With(listener == "query" ? map : Family, "{'query':{'orderBy':'price','take':5}}").With("as", listener);
         await using var results = PageChanges.WatchAsync(page.Peer, arguments, Cancel).GetAsyncEnumerator(Cancel);
         await NextAsync("1,0");
@@ -132,7 +132,7 @@ public sealed class PageQueryTests
         var map = With(plain, "{'compareAs':{'a.price':'number','due':'dateTime','took':'time','stage':['Open','Done'],'id':'guid'}}");
         await PutAsync(peer, map,
             "{'a':{'price':100},'due':'2027-03-02T00:00:00.1Z','took':'1.00:00:00','stage':'Done','id':'B0000000-0000-0000-0000-000000000000'}",
-            "{'a':{'price':'2.50'},'due':'2027-03-02T00:00:00Z','took':'23:00:00','stage':'Open','id':'a0000000-0000-0000-0000-000000000000'}");
+            "{'a':{'price':'3'},'due':'2027-03-02T00:00:00Z','took':'23:00:00','stage':'Open','id':'a0000000-0000-0000-0000-000000000000'}");
 
         foreach (string path in (string[])["a.price", "due", "took", "stage", "id"])
         {
@@ -141,6 +141,24 @@ public sealed class PageQueryTests
         }
         var refused = await Assert.ThrowsAsync<HhsException>(() => FindAsync(peer, With(plain, "{'compareAs':{'price':'decimal'}}"), "{}"));
         Assert.Contains("'compareAs.price' is to be 'number'", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("{'where':{'price':{'$lt':20}},'orderBy':'price'}", "4,1,2")]
+    [InlineData("{'where':{'price':{'$gte':'2.50','$lt':1000}},'orderBy':'price'}", "1,2,0")]
+    [InlineData("{'where':{'price':2.5}}", "1")]
+    [InlineData("{'where':{'price':{'$in':[2.5,'10115']}},'orderBy':'price'}", "1,6")]
+    [InlineData("{'where':{'price':{'$startsWith':'2.'}}}", "1")]
+    [InlineData("{'orderBy':'price'}", "8,4,1,2,0,5,3,7,6")]
+    [InlineData("{'orderBy':'price','after':['1',{'price':'2.50'}],'take':2}", "2,0")]
+    public async Task Without_a_server_a_page_query_takes_the_string_of_a_decimal_or_long_for_a_number_and_a_postcode_for_a_text(string query, string keys)
+    {
+        await using var peer = new LoopPeer(new MemoryJournal(), _ => throw new IOException("no network"));
+        var map = Literal.Map.Of(("id", ((Literal.Map)await CallAsync(peer, "peer.create", Literal.Map.Empty, "{'type':'record'}"))["id"]!));
+        string[] prices = ["100", "'2.50'", "3", "'9007199254740993'", "'-0.10'", "9007199254740992", "'10115'", "'01067'", "null"];
+        await PutAsync(peer, map, [.. prices.Select(price => $"{{'price':{price}}}")]);
+
+        Assert.Equal(keys, await FindAsync(peer, map, query));
     }
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -27,17 +27,21 @@ internal sealed class PageQuery(CallArguments call)
                 "is not part of a query, which has where, orderBy, after, skip and take. Conditions go into where");
         }
         var parts = new CallArguments(call.Peer, queryJson);
-        var query = new ItemQuery(
-            parts.Has("where") ? ParseConditions(parts.Map("where")) : [],
-            parts.Has("orderBy") ? ParseOrders(parts.Value("orderBy")) : [],
-            ParseCount(parts, "skip", 0),
-            ParseCount(parts, "take", int.MaxValue));
+        var conditions = parts.Has("where") ? ParseConditions(parts.Map("where")) : [];
+        var orders = parts.Has("orderBy") ? Array.ConvertAll(ParseOrders(parts.Value("orderBy")), order => Align(order, conditions)) : [];
+        var query = new ItemQuery(conditions, orders, ParseCount(parts, "skip", 0), ParseCount(parts, "take", int.MaxValue));
         if (parts.Has("after")) query = new NextItems(query, ParseAfter(parts.Value("after"), query));
         if (isLive && query.Take > ItemQuery.LiveItemsMax)
             throw CallArguments.InvalidArgument("take",
                 $"is to be at most {ItemQuery.LiveItemsMax} in a query that is watched. For all items there is watch() without a query");
         return query.WhyNot(isLive) is { } error ? throw new HhsException(error) : query;
     }
+
+    // A range of texts is sorted as texts, so that one index serves both the condition and the order.
+    private static ItemOrder Align(ItemOrder order, ItemCondition[] conditions) =>
+        order.Field is UntypedField { AsStored: var stored } && Array.Exists(conditions, condition => condition.IsRange && condition.Field.Id == stored.Id)
+            ? order with { Field = stored }
+            : order;
 
     private static IndexRow ParseAfter(Literal last, ItemQuery query) => last is Literal.Array { Items: [Literal.String key, var item] }
         ? query.RowOf(key.Value, (i, sort) => query.OrderBy[i].Field.TryAdd(JsonText.Write(item), sort))
@@ -75,7 +79,7 @@ internal sealed class PageQuery(CallArguments call)
 
     private static ItemCondition ConditionOf(ItemField field, ItemTest test, params Literal[] operands)
     {
-        if (field is not PageField known) return ItemCondition.Of(field, test, operands);
+        if (field is not PageField known) return ((UntypedField)field).ConditionOf(test, operands);
         bool comparesStoredJson = test switch
         {
             ItemTest.Equal or ItemTest.NotEqual or ItemTest.In => false,

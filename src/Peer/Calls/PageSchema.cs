@@ -7,11 +7,13 @@ namespace Hhs.Peer.Calls;
 internal sealed class PageSchema
 {
     private readonly Literal.Array? _classes;
+    private readonly string? _table;
     private readonly Dictionary<string, PropertyKind> _declared = new(StringComparer.Ordinal);
 
     public PageSchema(CallArguments call)
     {
         _classes = LoginCalls.SchemaOf(call);
+        _table = call.TextOrNull("table");
         foreach (var (name, kind) in (call.Has("compareAs") ? call.Map("compareAs") : Literal.Map.Empty).Entries)
         {
             _declared[name] = PropertyKind.Parse(kind) ?? throw CallArguments.InvalidArgument($"compareAs.{Reject.Excerpt(name)}",
@@ -19,18 +21,20 @@ internal sealed class PageSchema
         }
     }
 
-    /// <summary>Returns the field for a path such as <c>address.city</c>. A property that is neither described nor declared is read as it is stored.</summary>
+    /// <summary>Returns the field for a path such as <c>address.city</c>. It is untyped if the property is neither described nor declared.</summary>
     public ItemField FieldOf(string[] path)
     {
-        var described = FindDescribed(path);
-        if (_declared.GetValueOrDefault(string.Join('.', path)) is not { } kind) return described ?? new ItemField(path);
+        var described = FindDescribed(TableEntry, path) ?? FindDescribed(ItemEntry, path);
+        if (_declared.GetValueOrDefault(string.Join('.', path)) is not { } kind) return described ?? (ItemField)new UntypedField(path);
         return described?.As(kind) ?? new PageField([.. path.Select(name => new PageField.Step([name]))], kind);
     }
 
-    private PageField? FindDescribed(string[] path)
+    // A table has a class for those of its columns whose kind differs in another table.
+    private Literal.Map TableEntry => ClassOf(ItemEntry)?[$"{_table}:"] as Literal.Map ?? Literal.Map.Empty;
+
+    private PageField? FindDescribed(Literal.Map property, string[] path)
     {
         var steps = new PageField.Step[path.Length];
-        var property = Literal.Map.Of(("class", 0));
         for (int i = 0; i < path.Length; i++)
         {
             if (ClassOf(property) is not { } outer || FindProperty(outer, path[i]) is not var (facts, step)) return null;
@@ -54,4 +58,5 @@ internal sealed class PageSchema
     }
 
     private const string AnyKey = "";
+    private static readonly Literal.Map ItemEntry = Literal.Map.Of(("class", 0));
 }

@@ -66,7 +66,7 @@ public sealed class QueryPageTests(ChromiumFixture chromium) : IClassFixture<Chr
             const compareAs = { tip: 'number' }, query = { orderBy: 'tip', take: 5 };
             await use('map', 'orders', { compareAs });
             const local = await h.map('tips', { local: true, compareAs }), plain = await h.map('tips', { local: true });
-            for (const map of [orders, local]) await Promise.all([map.put('low', { tip: '2.50' }), map.put('high', { tip: 100 })]);
+            for (const map of [orders, local]) await Promise.all([map.put('low', { tip: '3' }), map.put('high', { tip: 100 })]);
             same([...(await orders.find(query)).keys()], ['low', 'high']);
             same((await (await h.maps('orders', { compareAs })).find(query)).map(({ key }) => key), ['low', 'high']);
 

@@ -156,5 +156,5 @@ public sealed class QueryCallsTests
     private static string Any(Random random) => Sorted[random.Next(Sorted.Length)];
 
     private static readonly string[] Fields = ["a", "b", "c.d"];
-    private static readonly string[] Sorted = ["null", "false", "true", "-1", "0", "1.1", "2", "10", "''", "'1.10'", "'B'", "'a'", "'ab'", "'😀'", "'ｚ'"];
+    private static readonly string[] Sorted = ["null", "false", "true", "-1", "0", "1.1", "2", "10", "''", "'110'", "'B'", "'a'", "'ab'", "'😀'", "'ｚ'"];
 }

@@ -37,6 +37,12 @@ internal sealed class ItemSchemaWriter
         }
     }
 
+    /// <summary>Returns the kind of a type that has no converter of the app, or null if its stored JSON is compared.</summary>
+    /// <param name="type">The type, which may be nullable.</param>
+    /// <param name="serialize">Returns the stored form of an enum's value.</param>
+    public static Literal? KindOf(Type type, Func<object, Literal?> serialize) =>
+        QueryExpressions.NonNullable(type) is { IsEnum: true } named ? NamesOf(named, serialize) : KindOf(QueryExpressions.NonNullable(type));
+
     private Literal.Array DescribeAll()
     {
         var described = new List<Literal>();
@@ -79,7 +85,7 @@ internal sealed class ItemSchemaWriter
         var (name, type, options) = (property?.Name ?? AnyKey, QueryExpressions.NonNullable(declared), _classes[0].Options);
         // The JSON of an app's converter can mean anything.
         bool isConverted = property?.CustomConverter is not null || QueryProperty.HasConverter(declared, options);
-        var kind = type.IsEnum ? NamesOf(type, Serialize) : isConverted ? null : KindOf(type);
+        var kind = type.IsEnum || !isConverted ? KindOf(type, Serialize) : null;
         if (kind is not null) facts = facts.With("kind", kind);
 
         int bytes = JsonText.Write(Literal.Map.Of((name, facts))).Length + ClassReferenceBytes;

@@ -18,7 +18,7 @@ internal sealed record ServedName(string Name, string Kind, bool IsFamily)
     public Func<CheckOptions, IChangeReader>? CreateReader { get; init; }
 
     /// <summary>The description of the item class for the queries of pages. It is null for all kinds except maps.</summary>
-    public Lazy<string>? Schema { get; init; }
+    public Lazy<string>? Schema { get; set; }
 
     /// <summary>The check of the writes from devices, or null if there is none. It is set only while the app registers its services.</summary>
     public CheckRule? Rule { get; set; }
