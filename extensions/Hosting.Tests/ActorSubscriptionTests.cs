@@ -18,7 +18,7 @@ public sealed class ActorSubscriptionTests
     {
         var received = Channel.CreateUnbounded<object>();
         var builder = Host.CreateEmptyApplicationBuilder(new());
-        builder.Services.AddSingleton(received.Writer).AddHhs(_ => { }).AddMap<Todo>("todos");
+        builder.Services.AddSingleton(received.Writer).AllowMemoryStore().AddHhs(_ => { }).AddMap<Todo>("todos");
         builder.Services.AddAkka("app", akka => akka.WithHhs().WithActors((system, _, services) => system.ActorOf(services.Props<Reader>())));
         using var host = builder.Build();
         await host.StartAsync();

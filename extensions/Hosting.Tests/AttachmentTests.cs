@@ -18,7 +18,7 @@ public sealed class AttachmentTests
     {
         var builder = WebApplication.CreateBuilder();
         builder.WebHost.UseTestServer();
-        builder.Services.AddHhs(_ => { }).AddMap<Plant>("plants");
+        builder.Services.AllowMemoryStore().AddHhs(_ => { }).AddMap<Plant>("plants");
         await using var app = builder.Build();
         app.MapPost("/files/{name}", (string name, HttpRequest request, AttachmentStore files) => files.AddAsync(request.Body, name));
         app.MapPut("/fern", (Plant fern, IReplicatedMap<Plant> plants) => plants.PutAsync("fern", fern));

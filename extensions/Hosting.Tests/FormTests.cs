@@ -16,7 +16,7 @@ public sealed class FormTests
     {
         var builder = WebApplication.CreateBuilder();
         builder.WebHost.UseTestServer();
-        builder.Services.AddHhs(_ => { }).AddMap<Product>("products");
+        builder.Services.AllowMemoryStore().AddHhs(_ => { }).AddMap<Product>("products");
         builder.Services.AddProblemDetails();
         await using var app = builder.Build();
         app.UseExceptionHandler(new ExceptionHandlerOptions { StatusCodeSelector = failure => (failure as BadHttpRequestException)?.StatusCode ?? 500 });

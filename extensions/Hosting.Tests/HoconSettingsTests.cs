@@ -110,8 +110,13 @@ public sealed class HoconSettingsTests : IDisposable
     [InlineData("hhs.dta-directory = data", "hhs.dta-directory is not a setting")]
     [InlineData("hhs.jurnal.provider = postgresql", "hhs.jurnal is not a setting")]
     [InlineData("hhs.journal.provider = postgress", "hhs.journal.provider")]
-    public async Task A_wrong_setting_in_the_HOCON_that_would_leave_the_data_in_memory_fails_the_start(string hocon, string named) =>
-        Assert.Contains(named, (await Assert.ThrowsAsync<OptionsValidationException>(() => AddItemAsync(TestHost.Builder(), hocon))).Message, StringComparison.Ordinal);
+    public async Task A_wrong_setting_in_the_HOCON_that_would_leave_the_data_in_memory_fails_the_start(string hocon, string named)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(new());
+        builder.Services.AddHhs(builder.Configuration);
+        var refused = await Assert.ThrowsAsync<OptionsValidationException>(() => AddItemAsync(builder, hocon));
+        Assert.Contains(named, refused.Message, StringComparison.Ordinal);
+    }
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("hhs.relay { allow = [KEY], bytes-mx = 1GiB }", "hhs.relay.bytes-mx")]

@@ -13,7 +13,7 @@ public sealed class HostTests
     public async Task Lists_and_logs_can_be_resolved_from_dependency_injection()
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());
-        builder.Services.AddHhs(builder.Configuration.GetSection("Hhs")).AddList<Todo>("todos").AddLog<string>("events");
+        builder.Services.AllowMemoryStore().AddHhs(builder.Configuration.GetSection("Hhs")).AddList<Todo>("todos").AddLog<string>("events");
         using var host = builder.Build();
         await host.StartAsync(TestContext.Current.CancellationToken);
         string key = await host.Services.GetRequiredService<IReplicatedList<Todo>>().AddAsync(new("bread", false));
@@ -53,7 +53,7 @@ public sealed class HostTests
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());
         builder.Services.AddHostedService<Worker>();
-        builder.Services.AddHhs(_ => { }).AddMap<Todo>("todos");
+        builder.Services.AllowMemoryStore().AddHhs(_ => { }).AddMap<Todo>("todos");
         using var host = builder.Build();
         await host.StartAsync();
         var worker = host.Services.GetServices<IHostedService>().OfType<Worker>().Single();
@@ -128,7 +128,7 @@ public sealed class HostTests
     public async Task Two_maps_of_one_item_type_are_resolved_by_name_as_keyed_services()
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());
-        builder.Services.AddHhs(_ => { }).AddMap<Todo>("todos").AddMap<Todo>("archive");
+        builder.Services.AllowMemoryStore().AddHhs(_ => { }).AddMap<Todo>("todos").AddMap<Todo>("archive");
         using var host = builder.Build();
         await host.StartAsync();
         await host.Services.GetRequiredKeyedService<IReplicatedMap<Todo>>("archive").PutAsync("1", new("bread", true));
@@ -153,7 +153,7 @@ public sealed class HostTests
     public async Task Without_a_host_the_node_starts_at_first_use_and_stops_when_the_service_provider_is_disposed()
     {
         var services = new ServiceCollection();
-        services.AddHhs(_ => { }).AddMap<Todo>("todos");
+        services.AllowMemoryStore().AddHhs(_ => { }).AddMap<Todo>("todos");
         HhsNode node;
         await using (var provider = services.BuildServiceProvider())
         {

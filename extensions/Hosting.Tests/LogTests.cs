@@ -11,13 +11,12 @@ namespace Hhs.Hosting.Tests;
 public sealed class LogTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task The_host_logs_the_nodes_address_and_warns_that_data_is_only_in_memory()
+    public async Task The_host_logs_the_nodes_address()
     {
         using var host = await TestHost.StartAsync(("listen", "ws://127.0.0.1:0"));
         var node = host.Services.GetRequiredService<HhsNode>();
         var lines = host.Services.GetRequiredService<HostLog>().Lines;
         Assert.Contains(lines, line => line.Level == LogLevel.Information && line.Text.Contains($"{node.Peers.Listening[0]}", StringComparison.Ordinal));
-        Assert.Contains(lines, line => line.Level == LogLevel.Warning && line.Text.Contains("in memory", StringComparison.Ordinal));
     }
 
     [Theory(Timeout = Hang.Test)]

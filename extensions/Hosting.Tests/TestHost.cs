@@ -16,7 +16,7 @@ internal static class TestHost
         var builder = Host.CreateEmptyApplicationBuilder(new());
         builder.Configuration.AddInMemoryCollection(settings.Select(s => KeyValuePair.Create<string, string?>($"Hhs:{s.Key}", s.Value)));
         builder.Services.AddSingleton<HostLog>().AddSingleton<ILoggerProvider>(services => services.GetRequiredService<HostLog>());
-        builder.Services.AddHhs(builder.Configuration.GetSection("Hhs")).AddMap<Todo>("todos");
+        builder.Services.AllowMemoryStore().AddHhs(builder.Configuration.GetSection("Hhs")).AddMap<Todo>("todos");
         return builder;
     }
 

@@ -45,7 +45,7 @@ public sealed class WebTests
     {
         var builder = WebApplication.CreateBuilder();
         builder.WebHost.UseTestServer();
-        builder.Services.AddHhs(_ => { }).AddMap<Todo>("todos");
+        builder.Services.AllowMemoryStore().AddHhs(_ => { }).AddMap<Todo>("todos");
         await using var app = builder.Build();
         app.MapGet("/changes", (IReplicatedMap<Todo> todos, CancellationToken cancel) => TypedResults.ServerSentEvents(todos.ChangesAsync(cancel)));
         await app.StartAsync();
@@ -78,7 +78,7 @@ public sealed class WebTests
     {
         var builder = WebApplication.CreateBuilder();
         builder.WebHost.UseTestServer();
-        builder.Services.AddHhs(_ => { });
+        builder.Services.AllowMemoryStore().AddHhs(_ => { });
         builder.Services.AddProblemDetails();
         await using var app = builder.Build();
         app.UseExceptionHandler();
@@ -100,6 +100,7 @@ public sealed class WebTests
 
     private sealed class App : WebApplicationFactory<Program>
     {
-        protected override void ConfigureWebHost(IWebHostBuilder builder) => builder.UseSetting("Hhs:data-directory", "").UseSetting("Hhs:listen:0", "ws://127.0.0.1:0");
+        protected override void ConfigureWebHost(IWebHostBuilder builder) =>
+            builder.UseSetting("Hhs:data-directory", "").UseSetting("Hhs:journal:provider", "memory").UseSetting("Hhs:listen:0", "ws://127.0.0.1:0");
     }
 }

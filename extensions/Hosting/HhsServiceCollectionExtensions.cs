@@ -23,6 +23,7 @@ public static class HhsServiceCollectionExtensions
     /// <remarks>
     /// If the node runs in your actor system, the section <c>hhs</c> of its HOCON supplies the keys that this section lacks.
     /// If this section has an unknown key or an invalid value, the host does not start, and an <see cref="OptionsValidationException"/> names the key.
+    /// The host also needs <c>data-directory</c>, unless <c>journal:provider</c> names another store, such as <c>memory</c>.
     /// </remarks>
     public static HhsBuilder AddHhs(this IServiceCollection services, IConfiguration configuration)
     {
@@ -34,7 +35,7 @@ public static class HhsServiceCollectionExtensions
 
     /// <summary>Adds a node that starts and stops with the host, and can be injected as <see cref="HhsNode"/>.</summary>
     /// <param name="services">The host's services.</param>
-    /// <param name="configure">Sets the node's options.</param>
+    /// <param name="configure">Sets the node's options. They must name a store, such as a <c>DataDirectory</c>, or the host does not start.</param>
     public static HhsBuilder AddHhs(this IServiceCollection services, Action<HhsOptions> configure)
     {
         services.AddOptions<HhsOptions>().Configure<HostedSettings>((options, settings) => settings.ReadHocon(options)).Configure(configure);

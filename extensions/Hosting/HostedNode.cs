@@ -1,7 +1,6 @@
 using Akka.Actor.Setup;
 using Akka.Hosting;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Protocols.Invitation;
@@ -121,8 +120,7 @@ internal sealed partial class HostedNode(IServiceProvider services, HostedSettin
         node.Runtime.Client.UserIdOf = new LoginRecords(node.Journal).UserIdOf;
         await StartRecoveryAsync(node, settings.Restored, hasNewKey).ConfigureAwait(false);
         if (hosted.System is not null) ActorRegistry.For(hosted.System).Register<HhsNode>(node.Runtime.Actor, overwrite: true);
-        if (settings is { DataDirectory: null, Store: null, Journal.Provider: JournalProvider.Sqlite }) LogInMemory();
-        else if (settings.DataDirectory is { } folder) LogFolder(Path.GetFullPath(folder));
+        if (settings.DataDirectory is { } folder) LogFolder(Path.GetFullPath(folder));
         LogStarted(node.KeyId.ToString(), node.Listening.Count == 0 ? "no address" : string.Join(", ", node.Listening));
         return node;
     }
@@ -152,9 +150,6 @@ internal sealed partial class HostedNode(IServiceProvider services, HostedSettin
 
     [LoggerMessage(1, LogLevel.Information, "Node {KeyId} has started, listening on {Addresses}")]
     private partial void LogStarted(string keyId, string addresses);
-
-    [LoggerMessage(2, LogLevel.Warning, "Data is in memory, and gone when the host stops: set data-directory to keep it")]
-    private partial void LogInMemory();
 
     [LoggerMessage(3, LogLevel.Information, "Data is in {Folder}")]
     private partial void LogFolder(string folder);

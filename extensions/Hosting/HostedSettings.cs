@@ -35,7 +35,7 @@ internal sealed partial class HostedSettings(IServiceProvider services, ILoggerF
 
     private IConfigurationSection? Section => services.GetService<HhsSection>()?.Value;
 
-    /// <exception cref="OptionsValidationException">A key is unknown, or a value is invalid.</exception>
+    /// <exception cref="OptionsValidationException">A key is unknown, a value is invalid, or a restart would lose the data.</exception>
     public void Resolve()
     {
         _system = FindActorSystem();
@@ -45,8 +45,9 @@ internal sealed partial class HostedSettings(IServiceProvider services, ILoggerF
         Value = options.Settings;
         foreach (var (key, reason) in _reasonsByInvalidKey)
         {
-            if (EssentialSettings.IsMissing(key, Value)) throw new OptionsValidationException(Options.DefaultName, typeof(HhsOptions), [reason]);
+            if (EssentialSettings.IsMissing(key, Value)) throw Refusal(reason);
         }
+        if (EssentialSettings.WhyNotDurable(Value) is { } why) throw Refusal(why);
         if (!Value.Singletons.IsShared && !string.IsNullOrEmpty(Hocon.GetString("hhs.cluster.listen"))) LogAlone();
     }
 
@@ -59,7 +60,7 @@ internal sealed partial class HostedSettings(IServiceProvider services, ILoggerF
         }
         catch (ConfigurationException wrong)
         {
-            throw new OptionsValidationException(Options.DefaultName, typeof(HhsOptions), [wrong.Message]);
+            throw Refusal(wrong.Message);
         }
     }
 
@@ -82,6 +83,8 @@ internal sealed partial class HostedSettings(IServiceProvider services, ILoggerF
         if (options.Settings.Singletons.IsShared || options.IsPreliminary) return false;
         return Section?.GetSection("cluster").Exists() == true;
     }
+
+    private static OptionsValidationException Refusal(string reason) => new(Options.DefaultName, typeof(HhsOptions), [reason]);
 
     private Config WithDefaults(Config hocon) =>
         services.GetService<HhsDefaults>() is { } defaults ? HoconSections.WithoutPlainHhs(hocon).WithFallback(defaults.Value) : hocon;

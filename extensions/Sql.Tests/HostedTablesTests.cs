@@ -15,7 +15,7 @@ public sealed class HostedTablesTests(Databases databases) : IClassFixture<Datab
     {
         var (one, other, builder) = (databases.New("sqlite"), databases.New("sqlite"), Host.CreateEmptyApplicationBuilder(null));
         builder.Services.AddTables(one.Target, [TableChoice.Typed<Todo>("todos")], takeEdits: true).AddTables(other.Target, ["todos"]);
-        builder.Services.AddHhs(_ => { }).AddMap<Todo>("todos");
+        builder.Services.AllowMemoryStore().AddHhs(_ => { }).AddMap<Todo>("todos");
         Assert.Throws<ArgumentException>(() => builder.Services.AddTables(one.Target, ["todos"]));
         using var host = builder.Build();
         var tables = host.Services.GetRequiredKeyedService<ObjectTables>(one.Target);
@@ -32,7 +32,7 @@ public sealed class HostedTablesTests(Databases databases) : IClassFixture<Datab
     public async Task A_host_fails_to_start_if_a_table_names_an_unknown_object()
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddHhs(_ => { }).Services.AddTables(databases.New("sqlite").Target, ["todos"]);
+        builder.Services.AllowMemoryStore().AddHhs(_ => { }).Services.AddTables(databases.New("sqlite").Target, ["todos"]);
         using var host = builder.Build();
         Assert.Contains("'todos'", (await Assert.ThrowsAsync<HhsException>(() => host.StartAsync())).Message, StringComparison.Ordinal);
     }

@@ -113,7 +113,7 @@ public sealed class TableScrubTests(Databases databases) : IClassFixture<Databas
         var builder = WebApplication.CreateSlimBuilder(["--urls", "http://127.0.0.1:0"]);
         builder.Logging.ClearProviders();
         builder.Services.AddAuthorization();
-        builder.Services.AddHhs(builder.Configuration.GetSection("Hhs")).AddMaps<Job>("jobs");
+        builder.Services.AllowMemoryStore().AddHhs(builder.Configuration.GetSection("Hhs")).AddMaps<Job>("jobs");
         builder.Services.AddTables(_database.Target, [TableChoice.Typed<Job>("jobs/north"), TableChoice.Typed<Job>("jobs/south")], takeEdits: true);
         _app = builder.Build();
         _app.MapHhs("/sync", (ClaimsPrincipal user, string name) => Access.Write).RequireAuthorization();

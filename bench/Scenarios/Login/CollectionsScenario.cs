@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Security.Claims;
 using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
 using Hhs.Bench.Tab;
 using Hhs.Hosting;
 using Microsoft.AspNetCore.Builder;
@@ -80,7 +81,7 @@ internal static class CollectionsScenario
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
         builder.Services.AddRouting().Configure<HhsLoginOptions>(options => options.WebFolder = runtime);
-        builder.Services.AddHhs(_ => { }).AddMaps<Job>("jobs");
+        builder.Services.AddHhs(options => options.Settings = new() { Journal = new() { Provider = JournalProvider.Memory } }).AddMaps<Job>("jobs");
         var app = builder.Build();
         app.Use((http, next) =>
         {

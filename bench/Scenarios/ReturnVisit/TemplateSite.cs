@@ -79,6 +79,7 @@ internal sealed class TemplateSite(string name, string folder, VisitTimer timer)
     {
         ["GroupApp:WebFolder"] = library,
         ["Hhs:data-directory"] = "",
+        ["Hhs:journal:provider"] = "memory",
         ["Hhs:listen:0"] = $"ws://127.0.0.1:{FreePort()}",
         ["Hhs:transport:origins:0"] = Address.TrimEnd('/'),
         ["Hhs:relay:members-only"] = "false",

@@ -191,7 +191,7 @@ public sealed class GroupAppTests : IAsyncLifetime
         builder.Logging.ClearProviders();
         builder.Configuration.AddInMemoryCollection([new("GroupApp:WebFolder", At("hhs-web")), new("Hhs:listen:0", "ws://127.0.0.1:0")]);
         foreach (var (key, value) in settings) builder.Configuration[key] = value;
-        builder.Services.AddHhsGroupApp(builder.Configuration);
+        builder.Services.AllowMemoryStore().AddHhsGroupApp(builder.Configuration);
         _app = builder.Build();
         _app.MapHhsGroupApp();
         await _app.StartAsync();

@@ -24,7 +24,7 @@ public sealed class OutputCacheTests
             builder.Configuration.AddInMemoryCollection();
             builder.WebHost.UseUrls("http://127.0.0.1:0");
             builder.Logging.ClearProviders();
-            builder.Services.AddHhs(builder.Configuration.GetSection("Hhs"));
+            builder.Services.AllowMemoryStore().AddHhs(builder.Configuration.GetSection("Hhs"));
             builder.Services.Configure<HhsLoginOptions>(options => options.WebFolder = folder.FullName);
             builder.Services.AddOutputCache(cache => cache.AddBasePolicy(policy => policy.Expire(TimeSpan.FromHours(1))));
             await using var app = builder.Build();

@@ -66,7 +66,7 @@ internal sealed class TeamServer : IAsyncDisposable
         builder.Services.AddAuthorization().AddDataProtection().UseEphemeralDataProtectionProvider();
         builder.Services.Configure<HhsLoginOptions>(options => options.CallbackTimeout = Hang.Wait);
         configure ??= (_, _) => { };
-        var hhs = builder.Services.AddHhs(builder.Configuration.GetSection("Hhs"));
+        var hhs = builder.Services.AllowMemoryStore().AddHhs(builder.Configuration.GetSection("Hhs"));
         Collections(hhs);
         Authentication.AddTo(builder.Services);
         configure(builder, hhs);

@@ -87,7 +87,7 @@ public sealed class HostingSample : IDisposable
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.ClearProviders();
         builder.Services.Configure<HhsLoginOptions>(options => options.CallbackTimeout = Hang.Wait);
-        builder.Services.AddAuthorization().AddDataProtection().UseEphemeralDataProtectionProvider();
+        builder.Services.AllowMemoryStore().AddAuthorization().AddDataProtection().UseEphemeralDataProtectionProvider();
         builder.Services.AddAuthentication().AddBearerToken(bearer => bearer.Events.OnMessageReceived = login =>
         {
             string[] parts = $"{login.Request.Headers.Authorization}"["Bearer ".Length..].Split('@');

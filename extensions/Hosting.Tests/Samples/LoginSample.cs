@@ -22,7 +22,7 @@ public sealed class LoginSample
         builder.Configuration.Sources.Clear();   // the samples' settings lie beside the tests
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
         builder.Logging.ClearProviders();
-        builder.Services.AddDataProtection().UseEphemeralDataProtectionProvider();
+        builder.Services.AllowMemoryStore().AddDataProtection().UseEphemeralDataProtectionProvider();
 
         // Program.cs
         builder.Services.AddHhs(builder.Configuration.GetSection("Hhs")).AddMaps<Card>("boards");   // boards/a, boards/b, ...

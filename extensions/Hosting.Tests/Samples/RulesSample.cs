@@ -88,7 +88,7 @@ internal sealed class TestApp : WebApplicationFactory<Program>
     protected override void ConfigureWebHost(IWebHostBuilder builder)
     {
         builder.ConfigureLogging(logging => logging.ClearProviders());
-        builder.UseSetting("Hhs:data-directory", "");
+        builder.UseSetting("Hhs:data-directory", "").UseSetting("Hhs:journal:provider", "memory");
         builder.ConfigureServices(services => services.AddAuthentication("Test").AddBearerToken("Test", bearer => bearer.Events.OnMessageReceived = login =>
         {
             string user = $"{login.Request.Headers.Authorization}"["Bearer ".Length..];   // the token is the user's name

@@ -84,7 +84,8 @@ public sealed class ShopAppTests : IAsyncDisposable
     private async Task<WebApplication> StartAsync()
     {
         var started = new TaskCompletionSource<WebApplication>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var run = ShopApp.RunAsync(["--Hhs:data-directory=", "--Hhs:listen:0", "ws://127.0.0.1:0"], ForTest, started.SetResult);
+        string[] settings = ["--Hhs:data-directory=", "--Hhs:journal:provider=memory", "--Hhs:listen:0", "ws://127.0.0.1:0"];
+        var run = ShopApp.RunAsync(settings, ForTest, started.SetResult);
         await await Task.WhenAny(run, started.Task);
         _apps.Add((await started.Task, run));
         return _apps[^1].App;

@@ -17,7 +17,8 @@ public sealed class EfCoreSample
     public async Task A_synced_map_is_read_and_written_by_EF_Core_without_converters()
     {
         string folder = Directory.CreateTempSubdirectory("hhs-ef-").FullName;
-        await using (var app = Build(["--urls", "http://127.0.0.1:0", "--contentRoot", folder, "--Logging:LogLevel:Default", "Warning"]))
+        string[] args = ["--urls", "http://127.0.0.1:0", "--contentRoot", folder, "--Logging:LogLevel:Default", "Warning", "--Hhs:journal:provider", "memory"];
+        await using (var app = Build(args))
         {
             await app.StartAsync();
             using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new(app.Urls.Single()) };

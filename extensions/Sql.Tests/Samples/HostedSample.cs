@@ -19,7 +19,7 @@ public sealed class HostedSample
         string folder = Directory.CreateTempSubdirectory("hhs-hosted-").FullName, path = Path.Combine(folder, "shop.db");
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration.AddInMemoryCollection([new("Tables", path)]);
-        builder.Services.AddHhs(_ => { }).AddMap<Todo>("todos");
+        builder.Services.AllowMemoryStore().AddHhs(_ => { }).AddMap<Todo>("todos");
         builder.Services.AddHostedService<Tables>();
         using (var host = builder.Build())
         {

@@ -64,7 +64,7 @@ public sealed class PrerenderingTests
     private async Task<IHost> StartAsync(Action<IServiceCollection> addServices)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddHhs(new ConfigurationBuilder().Build()).AddMap<Note>("notes");
+        builder.Services.AllowMemoryStore().AddHhs(new ConfigurationBuilder().Build()).AddMap<Note>("notes");
         builder.Services.AddSingleton<ILogger<HhsUsers>>(_log);
         addServices(builder.Services);
         var host = builder.Build();

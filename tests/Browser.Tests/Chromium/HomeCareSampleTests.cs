@@ -236,7 +236,8 @@ public sealed class HomeCareSampleTests(ChromiumFixture chromium) : IClassFixtur
     {
         protected override void ConfigureWebHost(IWebHostBuilder builder) => builder
             .UseContentRoot(folder).UseSetting("DemoPassword", "change-me").UseSetting("ConnectionStrings:Sqlite", database)
-            .UseSetting("Hhs:data-directory", "").UseSetting("CompareEvery", "00:00:00.5").UseSetting("Logging:LogLevel:Default", "Error")
+            .UseSetting("Hhs:data-directory", "").UseSetting("Hhs:journal:provider", "memory")
+            .UseSetting("CompareEvery", "00:00:00.5").UseSetting("Logging:LogLevel:Default", "Error")
             .ConfigureServices(services => services
                 .Configure<HhsLoginOptions>(login => (login.WebFolder, login.CallbackTimeout) = (Site.Folder, Hang.Wait))
                 .AddDataProtection().PersistKeysToFileSystem(new(Path.Combine(folder, "keys"))));

@@ -52,7 +52,7 @@ public sealed class ServerIndexTests(ChromiumFixture chromium) : IClassFixture<C
         builder.WebHost.UseKestrel(kestrel => kestrel.Listen(System.Net.IPAddress.Loopback, 0));
         builder.Logging.ClearProviders();
         builder.Services.AddRouting().AddAuthorization().AddAuthentication().AddCookie();
-        builder.Services.AddDataProtection().UseEphemeralDataProtectionProvider();
+        builder.Services.AllowMemoryStore().AddDataProtection().UseEphemeralDataProtectionProvider();
         builder.Services.Configure<HhsLoginOptions>(login => login.WebFolder = Site.Folder);
 
         // Program.cs

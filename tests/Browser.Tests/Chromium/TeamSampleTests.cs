@@ -129,7 +129,8 @@ public sealed class TeamSampleTests(ChromiumFixture chromium) : IClassFixture<Ch
         public RuntimeGate Runtime { get; } = new();
 
         protected override void ConfigureWebHost(IWebHostBuilder builder) => builder
-            .UseContentRoot(folder).UseSetting("Hhs:data-directory", "").UseSetting("Logging:LogLevel:Default", "Error")
+            .UseContentRoot(folder).UseSetting("Hhs:data-directory", "").UseSetting("Hhs:journal:provider", "memory")
+            .UseSetting("Logging:LogLevel:Default", "Error")
             .ConfigureServices(services => services.Configure<HhsLoginOptions>(login => login.WebFolder = Site.Folder)
                 .AddSingleton<IStartupFilter>(Runtime).AddDataProtection().PersistKeysToFileSystem(new(Path.Combine(folder, "keys"))));
     }

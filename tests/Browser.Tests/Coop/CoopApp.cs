@@ -81,7 +81,7 @@ internal sealed class CoopApp : WebApplicationFactory<Coop::Program>
         .UseContentRoot(Checkout.At("samples/Coop"))
         .UseSetting("GroupApp:WebFolder", WebFolder)
         .ConfigureServices((host, _) => host.HostingEnvironment.WebRootFileProvider = new EditedFiles(Edits, host.HostingEnvironment.WebRootFileProvider))
-        .ConfigureServices(services => services.AddSingleton<IStartupFilter>(new RequestHook(this)))
+        .ConfigureServices(services => services.AllowMemoryStore().AddSingleton<IStartupFilter>(new RequestHook(this)))
         .UseSetting("Hhs:relay:object-bytes-max", RelayQuota)
         .UseSetting("Hhs:data-directory", DataDirectory)
         .UseSetting("Hhs:listen:0", "ws://127.0.0.1:0")
