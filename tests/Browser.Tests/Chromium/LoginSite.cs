@@ -115,7 +115,7 @@ internal sealed class LoginSite(string allowedOrigin, bool keepsData, DirectoryI
         if (keepsData) builder.Configuration["Hhs:data-directory"] = Path.Combine(_keys.FullName, "data");
         builder.WebHost.UseUrls(Address);
         builder.Logging.ClearProviders();
-        var hhs = builder.Services.AddHhs(builder.Configuration.GetSection("Hhs"))
+        var hhs = builder.Services.AllowMemoryStore().AddHhs(builder.Configuration.GetSection("Hhs"))
             .AddMaps<Card>("boards").AddLists<Card>("steps").AddLogs<Card>("logs").AddTexts("notes");
         addCollections?.Invoke(hhs);
         builder.Services.Configure<HhsLoginOptions>(login => login.WebFolder = Site.Folder);
