@@ -33,17 +33,17 @@ jobs:
           apt-get install -y -qq --no-install-recommends libicu72
           # The checkout belongs to the runner's user. Without this, git would not count its commits.
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0   # the number of commits is the version, and .ci/released builds an earlier commit
           persist-credentials: false
-      - uses: actions/setup-dotnet@v5
+      - uses: actions/setup-dotnet@v6
         with:
           global-json-file: global.json
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
-      - uses: mamba-org/setup-micromamba@v2   # .ci/install gets MySQL with it
+      - uses: mamba-org/setup-micromamba@v3   # .ci/install gets MySQL with it
         with:
           init-shell: none
       - run: .ci/run
@@ -56,7 +56,7 @@ jobs:
         run: |
           export HHS_SEEDS="$((100000 + GITHUB_RUN_NUMBER * 2000)),2000"   # new seeds for Sql.Tests
           .ci/release-tests "$SUITE"
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: results-linux-${{ job.check_run_id }}

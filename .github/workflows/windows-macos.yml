@@ -21,16 +21,16 @@ jobs:
     runs-on: ${{ matrix.system }}
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0   # the number of commits is the version
           persist-credentials: false
-      - uses: actions/setup-dotnet@v5
+      - uses: actions/setup-dotnet@v6
         with:
           global-json-file: global.json
       - run: dotnet build
       - run: dotnet test --no-build --logger trx --filter 'Category!=Release'
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: results-${{ matrix.system }}
