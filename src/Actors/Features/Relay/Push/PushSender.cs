@@ -88,10 +88,17 @@ internal sealed partial class PushSender : IPushSender, IDisposable
         return Fail(service, $"status {(int)response.StatusCode} {await ReasonAsync(response, either.Token).ConfigureAwait(false)}".TrimEnd());
     }
 
-    // There is no Topic header, because Apple refuses some. The browser replaces the earlier notification anyway.
+    // With a Topic, a message replaces the one that still waits for an absent browser (RFC 8030 §5.4). Services punish a long queue.
+    // Apple accepts only a topic whose length is valid Base64.
     private HttpRequestMessage RequestOf(Uri address, byte[] body) => new(HttpMethod.Post, address)
     {
-        Headers = { { "Authorization", $"vapid {_tokens.For(PushServices.OriginOf(address))}" }, { "TTL", TimeToLiveSeconds }, { "Urgency", "high" } },
+        Headers =
+        {
+            { "Authorization", $"vapid {_tokens.For(PushServices.OriginOf(address))}" },
+            { "Topic", "news" },
+            { "TTL", TimeToLiveSeconds },
+            { "Urgency", "high" },
+        },
         Content = new ByteArrayContent(body) { Headers = { { "Content-Encoding", "aes128gcm" }, { "Content-Type", "application/octet-stream" } } },
     };
 

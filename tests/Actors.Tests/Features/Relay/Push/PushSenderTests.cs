@@ -45,8 +45,8 @@ public sealed class PushSenderTests : IDisposable
         Assert.Equal(PushResult.Sent, await SendAsync("push.example/a"));
 
         var headers = Assert.Single(_services.Requests).Headers;
-        Assert.Equal(["Authorization", "Content-Encoding", "Content-Type", "TTL", "Urgency"], headers.Keys.Order(StringComparer.Ordinal));
-        Assert.Equal(("aes128gcm", "259200", "high"), (headers["Content-Encoding"], headers["TTL"], headers["Urgency"]));
+        Assert.Equal(["Authorization", "Content-Encoding", "Content-Type", "TTL", "Topic", "Urgency"], headers.Keys.Order(StringComparer.Ordinal));
+        Assert.Equal(("aes128gcm", "259200", "news", "high"), (headers["Content-Encoding"], headers["TTL"], headers["Topic"], headers["Urgency"]));
         Assert.StartsWith("vapid t=", headers["Authorization"], StringComparison.Ordinal);
         string[] parts = headers["Authorization"]["vapid t=".Length..].Split([".", ", k="], StringSplitOptions.None);
         Assert.Equal(_sender.Key, Bytes(parts[3]));
