@@ -10,6 +10,7 @@ copy=$data.copy
 secret=$data/operator-secret
 unit=/etc/systemd/system/hhs-group.service
 site=/etc/nginx/conf.d/hhs-group.conf
+nginx_main=/etc/nginx/nginx.conf
 
 fail() {
   echo "$1" >&2
@@ -29,6 +30,16 @@ require_same_domain() {
   fi
 }
 
+# .NET needs x86-64-v2, which QEMU's default processors lack.
+require_processor() {
+  [ "$(uname -m)" = x86_64 ] || return 0
+  for flag in cx16 lahf_lm popcnt sse4_1 sse4_2 ssse3; do
+    grep -qw $flag /proc/cpuinfo || fail ".NET needs a processor with x86-64-v2, and this one lacks $flag. Give the machine another type of processor."
+  done
+}
+
+require_curl() { type curl &>/dev/null || apt-get install -qy curl >&2; }
+
 get_certificate() {
   # A new server often installs its own updates first, and holds apt's locks meanwhile. Only 'install' can wait for its lock.
   for _ in {1..12}; do
@@ -45,20 +56,68 @@ stop_app() {
   if [ -e $unit ]; then systemctl stop hhs-group; fi
 }
 
+# The wait is long, because the first start of a release may rewrite a large store. A crash ends it at once.
+wait_for_app() {
+  local deadline=$((SECONDS + 1200))
+  until curl --fail --silent --max-time 10 --noproxy '*' --header "Host: $domain" --output /dev/null http://127.0.0.1:4100/relay.js; do
+    case $(systemctl is-active hhs-group) in activating | failed | inactive) return 1 ;; esac
+    [ $SECONDS -lt $deadline ] || return 1
+    sleep 1
+  done
+}
+
+# An interrupted update may have left the previous app, which is then the last one known to work.
+set_app_aside() {
+  if [ -e app ] && [ -e $unit ] && [ ! -e previous ]; then
+    cp $unit app/hhs-group.service
+    mv app previous
+  fi
+  rm -rf app
+}
+
+restore_previous_app() {
+  stop_app
+  rm -rf app
+  cp previous/hhs-group.service $unit
+  mv previous app
+  systemctl daemon-reload
+  systemctl start hhs-group
+}
+
 install_app() {
-  local program
+  local program log
   program=$(basename next/*.runtimeconfig.json .runtimeconfig.json)
   chmod +x "next/$program"
   ln -sf "$program" next/start-app
   chmod -R a+rX,go-w .
   id hhs-group &>/dev/null || useradd --system --home-dir $data --shell /usr/sbin/nologin hhs-group
+  require_curl
 
   stop_app
-  rm -rf app
+  set_app_aside
   mv next app
   sed "s/group\.example/$domain/g" deploy/hhs-group.service >$unit
   systemctl daemon-reload
-  systemctl enable --now hhs-group
+  if systemctl enable --now hhs-group && wait_for_app; then
+    rm -rf previous
+    return
+  fi
+  log=$(show_log)
+  [ -e previous ] || fail "$log"$'\n'"The app does not start. Read its log above."
+  restore_previous_app
+  fail "$log"$'\n'"The new app does not start, so the previous one runs again. Read the log above."
+}
+
+show_log() { journalctl --unit hhs-group --lines 100 --no-pager; }
+
+# Each WebSocket takes two connections, so Debian's 768 admit only 383 devices. nginx has these settings only in its main file.
+raise_connections() {
+  local setting='^(\s*worker_connections\s+)([0-9]+)' connections
+  [ -e $nginx_main ] || return 0
+  connections=$(sed -En "s/$setting.*/\2/p" $nginx_main)
+  if [ -n "$connections" ] && [ "$connections" -lt 4096 ]; then sed -Ei "s/$setting/\14096/" $nginx_main; fi
+  # The setting may be in an included file, and nginx allows it only once.
+  if [[ $(cat $nginx_main; nginx -T 2>&1) != *worker_rlimit_nofile* ]]; then sed -i '1i worker_rlimit_nofile 16384;' $nginx_main; fi
 }
 
 # A file with a mistake must not stay, because nginx would then neither start after a reboot nor load a renewed certificate.
@@ -72,6 +131,7 @@ install_site() {
     if [ -n "$previous" ]; then echo "$previous" >$site; else rm $site; fi
     fail "nginx refuses its configuration. The app and its data are unchanged."
   fi
+  raise_connections
   systemctl reload-or-restart nginx
 }
 
@@ -107,13 +167,14 @@ replace_data() {
 
 # curl gets the secret on its input, because all users of the server can read its arguments.
 ask_app() {
-  type curl &>/dev/null || apt-get install -qy curl >&2
+  require_curl
   echo "Authorization: Bearer $(<$secret)" | curl --fail --silent --show-error --noproxy '*' --header @- --data-raw "$2" "http://127.0.0.1:4100/operator/$1"
 }
 
 case $1 in
   install)
     take_lock
+    require_processor
     require_same_domain
     install_site
     install_app
@@ -122,12 +183,13 @@ case $1 in
     take_lock
     back_up
     ;;
-  log) journalctl --unit hhs-group --lines 100 --no-pager ;;
+  log) show_log ;;
   secret) if [ -e $secret ]; then cat $secret; fi ;;
   groups) ask_app list "" ;;
   drop) ask_app drop "$2" || fail "No group was dropped. Compare the id with those that 'groups' shows." ;;
   restore)
     take_lock
+    require_processor
     require_same_domain
     receive_backup
     install_site

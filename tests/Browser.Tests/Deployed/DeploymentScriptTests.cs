@@ -32,6 +32,8 @@ public sealed class DeploymentScriptTests
         string second = await server.RunAsync($"mv wwwroot/old.js wwwroot/new.js; DOTNET_BUILT='50 days ago' {Command("deploy")}");
         Assert.Matches(@"includes \.NET \d+\.\d+\.\d+, .*\n(?!Warning)", second);
 
+        string main = await File.ReadAllTextAsync(server.At("disk/etc/nginx/nginx.conf"), Cancel);
+        Assert.Equal("worker_rlimit_nofile 16384;\nevents {\n\tworker_connections 4096;\n}\n", main);
         Assert.Equal("old\n", await server.Http.GetStringAsync("new.js", Cancel));
         using var removed = await server.Http.GetAsync("old.js", Cancel);
         Assert.Equal(HttpStatusCode.NotFound, removed.StatusCode);
@@ -41,6 +43,22 @@ public sealed class DeploymentScriptTests
         await AssertMistakesAreRefusedAsync(server);
         Assert.Equal(relay, await server.Http.GetStringAsync("relay.js", Cancel));
         await AssertStaticFilesAreRevalidatedAsync(server);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_update_whose_program_cannot_run_leaves_the_previous_app_running()
+    {
+        await using var server = await GroupServer.CreateAsync();
+        string deploy = Command("deploy");
+        await server.RunAsync(deploy);
+        string relay = await server.RelayAsync();
+
+        Assert.Contains("x86-64-v2", await server.RunAsync($"PROCESSOR_LACKS=popcnt {deploy}", exitCode: 1), StringComparison.Ordinal);
+        string crashed = await server.RunAsync($"echo mistake >appsettings.json; {deploy}", exitCode: 1);
+
+        Assert.Contains("the previous one runs again", crashed, StringComparison.Ordinal);
+        string fetch = $"curl --silent {server.Address}/relay.js";
+        await Eventually.Holds(async () => (await server.RunAsync(fetch)).Contains(relay, StringComparison.Ordinal), "the previous app answers");
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -21,7 +21,15 @@ nginx() { "$NGINX_PROGRAM" -c "$TEST/nginx.conf" "$@"; }
 apt-get() {
   [ "$1" = install ] || return 0
   mkdir -p "$DISK/etc/nginx/conf.d" "$DISK/var/www/html"
+  # Only the scripts read this file. The running nginx has the test's own.
+  printf 'events {\n\tworker_connections 768;\n}\n' >"$DISK/etc/nginx/nginx.conf"
 }
+
+grep() {
+  if [ "${*: -1}" = /proc/cpuinfo ]; then [ "$2" != "${PROCESSOR_LACKS:-}" ]; else command grep "$@"; fi
+}
+
+uname() { echo x86_64; }
 
 # Leaves a challenge, as a renewal does.
 certbot() {
@@ -51,6 +59,7 @@ dotnet() {
 systemctl() {
   case $* in
     daemon-reload) ;;
+    "is-active hhs-group") if flock --nonblock "$TEST/hhs-group.lock" true; then echo activating; else echo active; fi ;;
     "stop hhs-group" | "stop nginx") stop_service "$2" ;;
     "start hhs-group" | "enable --now hhs-group") start_unit ;;
     "reload-or-restart nginx")
