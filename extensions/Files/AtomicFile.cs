@@ -18,14 +18,14 @@ internal static class AtomicFile
         string real = RealPath.Resolve(path);   // Replace the target of a symbolic link, so that the link remains.
         if (IsDevice(path) || !IsRegularFile(real)) throw new IOException($"{path} is a pipe or a device: name a file, or write to standard output");
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite };
-        if (isSecret && !OperatingSystem.IsWindows()) options.UnixCreateMode = TempFiles.OwnerOnly;
         // The new file gets the Unix permissions of the old file.
         if (File.Exists(real) && !OperatingSystem.IsWindows()) options.UnixCreateMode = File.GetUnixFileMode(real);
+        bool keepsMode = options.UnixCreateMode is not null;
         string tempPath = TempFiles.PathNextTo(real);
         try
         {
             T result;
-            var file = new FileStream(tempPath, options);
+            var file = isSecret && !keepsMode ? OwnerAccess.Open(tempPath, options) : new FileStream(tempPath, options);
             await using (file.ConfigureAwait(false)) result = await write(file).ConfigureAwait(false);
             File.Move(tempPath, real, overwrite: true);
             return result;

@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -30,8 +31,7 @@ internal sealed class OperatorSecret(IServiceProvider services) : IHostedService
         // A crash can leave an empty or short file, which anybody could guess.
         if (File.Exists(path) && File.ReadAllText(path).Trim() is var stored && stored.Length >= secret.Length) return stored;
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        using var file = new FileStream(path, options);
+        using var file = OwnerAccess.Open(path, options);
         file.Write(Encoding.ASCII.GetBytes(secret + "\n"));
         file.Flush(flushToDisk: true);
         return secret;

@@ -49,6 +49,7 @@ namespace Hhs.Actors.Settings;
     private static (SecretKey? Key, LockedIdentity? Locked) Read(string path, Action<string>? log)
     {
         if (!OperatingSystem.IsWindows()) RestrictToOwner(path, log);
+        else if (!OwnerAccess.TryRepair(new FileInfo(path))) log?.Invoke(ReadableWarning(path));
         try
         {
             string text = File.ReadAllText(path);
@@ -122,9 +123,11 @@ namespace Hhs.Actors.Settings;
         {
             // The permissions cannot be changed: the file belongs to another user, or the file system does not support them. A warning is logged below.
         }
-        if ((File.GetUnixFileMode(path) & Others) != 0)
-            log?.Invoke($"{path} is readable by other users, and its permissions cannot be changed there: they can act as this node");
+        if ((File.GetUnixFileMode(path) & Others) != 0) log?.Invoke(ReadableWarning(path));
     }
+
+    private static string ReadableWarning(string path) =>
+        $"{path} is readable by other users, and its permissions cannot be changed there: they can act as this node";
 
     // Returns whether a file in this folder can be restricted to its owner.
     [UnsupportedOSPlatform("windows")]
@@ -177,10 +180,9 @@ namespace Hhs.Actors.Settings;
     {
         string draft = $"{path}.{Path.GetRandomFileName()}";
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         try
         {
-            using (var file = new FileStream(draft, options))
+            using (var file = OwnerAccess.Open(draft, options))
             {
                 file.Write(text);
                 FileFlush.Flush(file);

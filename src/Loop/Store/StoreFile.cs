@@ -11,9 +11,8 @@ internal sealed class StoreFile : IStoreFile
     public StoreFile(string path)
     {
         var options = new FileStreamOptions { Mode = FileMode.OpenOrCreate, Access = FileAccess.ReadWrite, Share = FileShare.None, BufferSize = 0 };
-        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = TempFiles.OwnerOnly;
         if (IsWriteThrough) options.Options = FileOptions.WriteThrough;
-        _file = new(path, options);
+        _file = OwnerAccess.Open(path, options);
         _fileId = FileIdentity.Of(_file.Name);
     }
 

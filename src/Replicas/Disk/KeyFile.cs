@@ -42,8 +42,7 @@ internal sealed class KeyFile(string path) : IKeyFile
     public void Write(byte[] key) => Change("written", () =>
     {
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, Share = FileShare.ReadWrite };
-        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        using var file = new FileStream(path, options);
+        using var file = OwnerAccess.Open(path, options);
         file.Write(key);
         FileFlush.Flush(file);
         FolderFlush.Flush(Path.GetDirectoryName(file.Name)!);

@@ -10,13 +10,8 @@ internal static class TempFiles
     /// </summary>
     public static string PathNextTo(string path) => $"{path}.{RandomNumberGenerator.GetHexString(12, lowercase: true)}.part";
 
-    /// <summary>Creates an empty file that only its owner can read. Restricting the mode later would let another user open the file in between.</summary>
-    public static void CreateForOwner(string path)
-    {
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = OwnerOnly;
-        new FileStream(path, options).Dispose();
-    }
+    /// <summary>Creates an empty file that only its owner can read.</summary>
+    public static void CreateForOwner(string path) => OwnerAccess.Open(path, new() { Mode = FileMode.CreateNew, Access = FileAccess.Write }).Dispose();
 
     /// <summary>The Unix file mode 600.</summary>
     public const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;

@@ -85,7 +85,8 @@ internal sealed class StoreFolder(string folder, Action<string> warn)
         bool hasDatabase = File.Exists(Files.Database);
         if (File.Exists(Path.Join(Files.Folder, KeyFile.NodeStore)) && !wasUsed && !hasDatabase)
             throw new JournalException(JournalFault.ForeignSchema, $"{Files.Folder} is the folder of a node: choose another one, and sync with the node.");
-        Directory.CreateDirectory(Files.Folder);
+        if (OperatingSystem.IsWindows()) RestrictFolder();
+        else Directory.CreateDirectory(Files.Folder);
         // The check runs under the lock. But taking the lock would add the marker to a folder that is then refused.
         if (!File.Exists(Files.Marker)) FindKey(marker: null);
         if (wasUsed && !hasDatabase && wanted is null && OldStoreKey.Read(Files.Marker) is { } key) OldKeyRead(key);
@@ -97,6 +98,18 @@ internal sealed class StoreFolder(string folder, Action<string> warn)
             warn($"{Files.Database} is missing, so the app starts with an empty store and a new key. A backup must include the whole folder.");
 
         void FindKey(IStoreFile? marker) => Cipher = new StoreKeyCheck(Files, wanted).FindKey(marker, OldKeys);
+    }
+
+    // On Windows, SQLite's side files get the permissions of the folder. A folder that also has the app's own files keeps them.
+    [SupportedOSPlatform("windows")]
+    private void RestrictFolder()
+    {
+        OwnerAccess.CreateFolder(Files.Folder);
+        var folder = new DirectoryInfo(Files.Folder);
+        string[] names = [DeviceFiles.DatabaseName, DeviceFiles.MarkerName, DeviceFiles.OldPiecesName, KeyFile.FileName];
+        FileInfo[] own = [.. names.SelectMany(name => folder.GetFiles(name + "*"))];
+        if (own.Length == folder.GetFileSystemInfos().Length && OwnerAccess.TryRepair(folder)) return;
+        foreach (var file in own) OwnerAccess.TryRepair(file);
     }
 
     private StoreCipher ChangeKey(StoreCipher wanted)
