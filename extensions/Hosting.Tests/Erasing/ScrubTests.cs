@@ -14,7 +14,7 @@ public sealed class ScrubTests : IDisposable
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(true), InlineData(false)]
-    public async Task Scrubbing_removes_every_trace_of_an_erased_item_and_its_photo_but_keeps_files_of_other_collections(bool deletes)
+    public async Task Erasing_removes_every_trace_of_an_item_and_its_photo_without_a_scrub_but_keeps_files_of_other_collections(bool deletes)
     {
         await using var server = await StartAsync();
         var (photo, shared, undoable) = (await AttachAsync(server), await AttachAsync(server), await AttachAsync(server));
@@ -34,8 +34,8 @@ public sealed class ScrubTests : IDisposable
         await server.Boards["a"].PutAsync("job", new("anonymous"));
         await (deletes ? server.Boards.DeleteAsync("a") : server.Boards.ForgetHistoryAsync("a"));
         Assert.Equal([shared, undoable], new[] { photo, shared, undoable }.Where(file => server.Node.Journal.Contains(file.Id, file.Id)));
-        Assert.True((await ScrubAsync(server)).IsComplete);
         Assert.Empty(traces.InFolder(_folder.Path));
+        Assert.True((await ScrubAsync(server)).IsComplete);
     }
 
     [Fact(Timeout = Hang.Test)]

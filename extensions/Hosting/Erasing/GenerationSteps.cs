@@ -274,6 +274,7 @@ internal sealed class GenerationSteps(IGenerationHost host)
             DecisionList.Add(new(host.Journal), Decision.Of(step.Name, state), host.Time.GetUtcNow());
         }).ConfigureAwait(false);
         await TryReplaceAsync(step.Name, state, done).ConfigureAwait(false);
+        if (host.Journal.Sqlite is { } store) await host.WithStoreAsync(store.EraseDeleted).ConfigureAwait(false);
         host.OnChanged(step.Name, step.Obsolete);
     }
 

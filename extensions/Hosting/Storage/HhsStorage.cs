@@ -15,7 +15,8 @@ public sealed class HhsStorage
 
     /// <summary>Removes the remains of deleted collections, forgotten histories and deleted users from the store's files.</summary>
     /// <remarks>
-    /// It rewrites the whole store, which needs free disk space and makes writes wait. On PostgreSQL, reads wait too.
+    /// A SQLite store erases by itself, so there the call only finishes and confirms that.
+    /// PostgreSQL and Akka.Persistence are rewritten, which needs free disk space and makes reads and writes wait.
     /// Backups and PostgreSQL's write-ahead log keep the old data. In a cluster, one call on any instance is enough for the store.
     /// The call also rewrites the live tables that this host has added with <c>AddTables</c>.
     /// </remarks>

@@ -58,6 +58,8 @@ namespace Hhs.Actors.Journal;
         internal static readonly Compact Instance = new();
     }
 
+    private sealed record FinishDrop(ContentHash ObjectId);
+
     private readonly record struct PendingAppend(IActorRef Sender, JournalProtocol.Append Append, long Bytes)
     {
         public IEnumerable<ObjectBatch> Batches => Append.More.Prepend(Append.Batch);
@@ -68,7 +70,8 @@ namespace Hhs.Actors.Journal;
     private void Writing()
     {
         Receive<JournalProtocol.Append>(Enqueue);
-        Receive<JournalProtocol.Drop>(OnDrop);
+        Receive<JournalProtocol.Drop>(drop => OnDrop(drop.ObjectId, mayDetach: true));
+        Receive<FinishDrop>(drop => OnDrop(drop.ObjectId, mayDetach: false));
         Receive<JournalProtocol.Drain>(drain =>
         {
             while (_failed is null && _pending.Count > 0) CommitNext();
@@ -167,6 +170,7 @@ namespace Hhs.Actors.Journal;
     {
         Receive<JournalProtocol.Append>(append => Sender.Tell(Refusal(append)));
         Receive<JournalProtocol.Drop>(drop => Sender.Tell(new JournalProtocol.DropFailed(drop.ObjectId, _failed!.Reason)));
+        Receive<FinishDrop>(drop => Sender.Tell(new JournalProtocol.DropFailed(drop.ObjectId, _failed!.Reason)));
         Receive<JournalProtocol.Drain>(drain => Sender.Tell(new JournalProtocol.Drained(drain.ObjectId)));
         // Ignore the subscription to object sizes. The failed store accepts no writes, so no size will change.
         Receive<JournalProtocol.WatchSizes>(_ => { });
@@ -188,23 +192,34 @@ namespace Hhs.Actors.Journal;
         if (_pending.Count == 1) Self.Tell(Flush.Instance);
     }
 
-    private void OnDrop(JournalProtocol.Drop drop)
+    private void OnDrop(ContentHash id, bool mayDetach)
     {
         while (_failed is null && _pending.Count > 0) CommitNext();
         try
         {
-            if (_failed is null) GroupLogs.DropWithLogs(_journal, drop.ObjectId);
+            if (_failed is null && mayDetach && TryDropDetached(id)) return;
+            if (_failed is null) GroupLogs.DropWithLogs(_journal, id);
         }
         catch (JournalException e) when (e.Fault == JournalFault.Fenced || e.IsTransient)
         {
-            Sender.Tell(new JournalProtocol.DropFailed(drop.ObjectId, e.Message));
+            Sender.Tell(new JournalProtocol.DropFailed(id, e.Message));
             return;
         }
         catch (Exception e)
         {
             Fail([], e);
         }
-        Sender.Tell(_failed is null ? new JournalProtocol.Dropped(drop.ObjectId) : new JournalProtocol.DropFailed(drop.ObjectId, _failed.Reason));
+        Sender.Tell(_failed is null ? new JournalProtocol.Dropped(id) : new JournalProtocol.DropFailed(id, _failed.Reason));
+    }
+
+    // SQLite overwrites all that it deletes, so a large object gets a thread of its own. The drop is then repeated here, which reports any error.
+    private bool TryDropDetached(ContentHash id)
+    {
+        if (_journal.Sqlite is not { } store || GroupLogs.BytesOf(store, id, GroupLogs.Of(store, id)) <= InlineDropBytesMax) return false;
+        var finish = new FinishDrop(id);
+        _ = Task.Factory.StartNew(() => GroupLogs.DropWithLogs(store, id), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+            .PipeTo(Self, Sender, () => finish, _ => finish);
+        return true;
     }
 
     private void CommitNext()
@@ -303,6 +318,7 @@ namespace Hhs.Actors.Journal;
         base.PostStop();
     }
 
+    private const int InlineDropBytesMax = 1 << 20;
     private const string Dispatcher = "hhs.journal.dispatcher";
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ProbeIntervalDuringOutage = TimeSpan.FromMilliseconds(250);

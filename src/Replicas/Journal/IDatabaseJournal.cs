@@ -1,6 +1,6 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>A node's database. Its disk or server can be temporarily unavailable, and its files keep deleted data until they are rewritten.</summary>
+/// <summary>A node's database. Its disk or server can be temporarily unavailable, and its files can keep deleted data until a scrub.</summary>
 internal interface IDatabaseJournal : IJournal
 {
     /// <summary>The reason why readers or writers are currently waiting for the store, or null if they are not.</summary>
@@ -11,7 +11,7 @@ internal interface IDatabaseJournal : IJournal
     /// <exception cref="JournalException">The store is not writable.</exception>
     void CheckHealth(bool write);
 
-    /// <summary>Rewrites the store's files without the remains of dropped objects and old settings. It can be interrupted and repeated.</summary>
+    /// <summary>Removes the remains of dropped objects and old settings from the store's files. It can be interrupted and repeated.</summary>
     /// <returns>The work that is left to the operator, or null if there is none.</returns>
     /// <exception cref="JournalException">Remains may be left, for example because the disk is full.</exception>
     string? Scrub();

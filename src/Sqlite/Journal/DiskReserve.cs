@@ -35,7 +35,7 @@ internal sealed class DiskReserve(SqliteConnections connections)
             // Emptying the log frees its space, but the database must first grow by the log's new pages.
             Release(connections.Path);
             _bytes = 0;
-            SqliteConnections.TryCheckpoint(connections.Writer);
+            connections.TryCheckpoint();
             Fill(BytesToKeep(appendedBytes));
             RequireRoom(appendedBytes);
             commit();

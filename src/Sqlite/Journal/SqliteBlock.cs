@@ -125,7 +125,7 @@ internal sealed class SqliteBlock
             .Bind(Checksum(BlockPart.Links, linked, bytes))
             .Bind(Checksum(BlockPart.Texts, texts, packer.TextBytes))
             .Bind(hashes);
-        // Less than one page of a row lies among other rows. Filling that part with hashes and zeros lets DeviceEraser skip this table.
+        // Less than one page of a row lies among other rows. Filling that part with hashes and zeros lets SqliteEraser skip this table.
         if (isDevice) insert.Bind(Math.Max(0, SqliteSchema.DevicePageBytes - hashes.Length));
         insert.Bind(linked).Bind(texts).Run();
 

@@ -73,7 +73,7 @@ internal sealed class SqliteCatalog(SqliteConnections connections)
     {
         long highest = Writer.QueryNumber("SELECT COALESCE(MAX(id), 0) FROM object");
         _lastObjectNumber = Math.Max(_lastObjectNumber, highest);
-        if (Writer.IsDeviceStore) _lastObjectNumber = Math.Max(_lastObjectNumber, Writer.QueryNumber("SELECT MAX(id) FROM dropped"));
+        if (SqliteSchema.ListsDropped(Writer)) _lastObjectNumber = Math.Max(_lastObjectNumber, Writer.QueryNumber("SELECT MAX(id) FROM dropped"));
 
         var found = new Findings([], [], []);
         // The scan reads each page once, and would otherwise fill the page cache.
@@ -165,11 +165,11 @@ internal sealed class SqliteCatalog(SqliteConnections connections)
         return new(id, objectId, 0, 0, Position.Empty);
     }
 
-    /// <summary>Deletes the object's row and all of its entries. A device's store leaves the blocks to <see cref="DeviceEraser"/>.</summary>
+    /// <summary>Deletes the object's row and all of its entries. It leaves the blocks to <see cref="SqliteEraser"/>, which takes many commits.</summary>
     internal void DeleteRows(SqliteObject o)
     {
         DeleteUncompacted(o, from: 0);
-        if (Writer.IsDeviceStore) Writer["INSERT OR IGNORE INTO dropped VALUES (?)"].Bind(o.Id).Run();
+        if (o.CompactedBelow > 0 && SqliteSchema.ListsDropped(Writer)) Writer["INSERT OR IGNORE INTO dropped VALUES (?)"].Bind(o.Id).Run();
         else DeleteRange("block", o, from: 0);
         Writer["DELETE FROM object WHERE id = ?"].Bind(o.Id).Run();
     }

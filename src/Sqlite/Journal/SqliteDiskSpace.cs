@@ -35,22 +35,19 @@ internal sealed class SqliteDiskSpace(SqliteConnections connections, SqliteOptio
         if (all - free > LogAboveBytes)
             options.Log?.Invoke(string.Create(CultureInfo.InvariantCulture, $"The store gives {free >> 20} MiB back to the disk"));
         SqliteVacuum.Run(connections);
-        SqliteConnections.TryCheckpoint(Writer);
+        connections.TryCheckpoint();
     }
 
-    /// <summary>Rewrites the database file and empties its write-ahead log, to erase deleted data and earlier values of settings.</summary>
-    /// <remarks>Updating the row is not enough, because old values remain in unused pages, in gaps of used pages, and in the write-ahead log.</remarks>
-    /// <param name="notice">The message to log if the store is large.</param>
-    /// <exception cref="JournalException">The disk is too full, or a reader keeps the log from being emptied.</exception>
-    internal void EraseOldValues(string notice)
+    /// <summary>Rewrites the database into its write-ahead log, without the deleted data that lies in its unused space.</summary>
+    /// <exception cref="JournalException">The disk is too full.</exception>
+    internal void Rewrite()
     {
         string path = connections.Path;
         long used = (Writer.QueryNumber("PRAGMA page_count") - Writer.QueryNumber("PRAGMA freelist_count")) * Writer.QueryNumber("PRAGMA page_size");
         if (JournalFaults.FreeDiskBytes(path) < 2 * used)
             throw JournalFaults.Of(JournalFault.Full, path, $"it must be rewritten, which needs {(2 * used >> 20) + 1} MiB on its disk");
-        if (used > LogAboveBytes) options.Log?.Invoke(notice);
+        if (used > LogAboveBytes) options.Log?.Invoke("The store is being rewritten, to erase the deleted data that earlier releases have left in it");
         SqliteVacuum.Run(connections);
-        connections.EmptyLog();
     }
 
     private const long FreeBytesMin = 1 << 20;

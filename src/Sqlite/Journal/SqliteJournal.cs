@@ -22,10 +22,11 @@ namespace Hhs.Actors.Journal;
 /// Internal classes do the work. <see cref="SqliteConnections"/> owns the files, and <see cref="SqliteCatalog"/> lists the objects.
 /// <see cref="SqliteAppender"/> writes entries, <see cref="SqliteEntryLocator"/> finds them by hash, and <see cref="SqlitePayloadReader"/> reads payloads.
 /// <see cref="SqliteCompactor"/>, <see cref="SqliteRepair"/>, <see cref="SqliteMigration"/> and <see cref="SqliteDiskSpace"/> maintain the store.
+/// <see cref="SqliteEraser"/> removes deleted data from the files: before a drop returns, and otherwise at the next health check or at closing.
 /// </para>
 /// <para>
 /// A device's store (<see cref="SqliteOptions.Device"/>) must cope with frequent kills, a full disk and refused writes.
-/// See <see cref="WalStamp"/>, <see cref="DiskReserve"/>, <see cref="SqliteReplacer"/> and <see cref="DeviceEraser"/>.
+/// See <see cref="WalStamp"/>, <see cref="DiskReserve"/> and <see cref="SqliteReplacer"/>.
 /// </para>
 /// </remarks>
 [EditorBrowsable(Never)]
@@ -46,7 +47,7 @@ public sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IRepla
     private readonly SettingWrites _settingWrites;
     private readonly SqliteReplacer _replacer;
     private readonly DiskReserve? _reserve;
-    private readonly DeviceEraser? _eraser;
+    private readonly SqliteEraser _eraser;
     private readonly SnapshotFiles? _snapshots;
 
     internal SqliteJournal(SqliteConnections connections, int? migratedFrom, string? logSetAside, SqliteOptions options)
@@ -63,7 +64,7 @@ public sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IRepla
         _settingWrites = new(_writeLock, CommitSettings);
         _replacer = new(connections, _catalog, _locator, _payloads);
         _reserve = options.KeepsReserve ? new(connections) : null;
-        _eraser = connections.Writer.IsDeviceStore ? new(connections, commit => Write(commit)) : null;
+        _eraser = new(connections, _diskSpace, commit => Write(commit));
 
         _snapshots = connections.IsReadOnly ? null : new(this, connections.Path);
         var uncompacted = LoadObjects(options.PreloadedObjects);
@@ -137,14 +138,38 @@ public sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IRepla
     /// <inheritdoc/>
     public void Drop(ContentHash objectId)
     {
+        long? number;
         lock (_writeLock)
         {
             BeginWriting();
-            if (_options.IsDevice && !_catalog.TryGet(objectId, out _) && _repair.CountQuarantined(objectId) == 0) return;
+            if (!_catalog.TryGet(objectId, out _) && _repair.CountQuarantined(objectId) == 0) return;
             Write(() => _connections.Commit(() => DeleteRows(objectId)));
-            OnDropped(objectId);
+            number = OnDropped(objectId);
             EndWriting();
         }
+        if (number is not null) TryMaintain(() => DeleteDroppedBlocks(number));
+        EraseDeleted();
+    }
+
+    /// <summary>Removes the remains of deleted settings and entries from the files. If a reader or the disk prevents that, a later call does it.</summary>
+    internal void EraseDeleted() => TryMaintain(() => WhileOpen(() => _eraser.IsDue && _eraser.TryEmptyLog()));
+
+    // The pause lets the writes of other objects take the lock. A device has no other writing thread.
+    private void DeleteDroppedBlocks(long? only = null)
+    {
+        while (WhileOpen(() => _eraser.DeleteSomeBlocks(only)))
+        {
+            if (!_options.IsDevice) Thread.Sleep(1);
+        }
+    }
+
+    // Closing ends the work without an error, because the next opening finishes it.
+    private bool WhileOpen(Func<bool> step)
+    {
+        using var locked = _writeLock.EnterScope();
+        if (_connections.IsClosed) return false;
+        BeginWriting();
+        return step();
     }
 
     private void DeleteRows(ContentHash objectId)
@@ -153,10 +178,13 @@ public sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IRepla
         if (_catalog.TryGet(objectId, out var o)) _catalog.DeleteRows(o);
     }
 
-    private void OnDropped(ContentHash objectId)
+    // Returns the object's number, or null if the store had only damaged records of it.
+    private long? OnDropped(ContentHash objectId)
     {
-        if (_catalog.TryRemove(objectId, out var dropped)) ClearCaches(dropped);
-        if (_eraser is not null) TryMaintain(_eraser.DeleteDroppedBlocks);
+        _eraser.IsDue = true;
+        if (!_catalog.TryRemove(objectId, out var dropped)) return null;
+        ClearCaches(dropped);
+        return dropped.Id;
     }
 
     private void ClearCaches(SqliteObject o)
@@ -202,6 +230,7 @@ public sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IRepla
             if (cut is not null) ClearCaches(cut.Before);
         }
         foreach (var objectId in replacement.Dropped) OnDropped(objectId);
+        if (replacement.Dropped.Count > 0) TryMaintain(() => DeleteDroppedBlocks());
         if (replacement.Dropped.Count > 0 || replacement.Removed.Count > 0) _snapshots?.DeleteOrphans();
         CompactOnDevice(batch);
         EndWriting();
@@ -368,6 +397,7 @@ public sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IRepla
         {
             BeginWriting();
             _repair.ClearQuarantine();
+            _eraser.IsDue = true;
         }
     }
 
@@ -439,6 +469,7 @@ public sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IRepla
         {
             foreach (var (name, value) in changes) PutSettingRow(name, value);
         }));
+        _eraser.IsDue |= changes.Any(change => change.Value is null);
         JournalMetrics.Committed(entries: 0, bytes: 0, Stopwatch.GetElapsedTime(began));
         EndWriting();
     }
@@ -455,23 +486,33 @@ public sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IRepla
         set;
     }
 
-    void IPersistentJournal.EraseOldValues()
-    {
-        using var locked = _writeLock.EnterScope();
-        BeginWriting();
-        if (_eraser is not null) _eraser.ScrubSettings();
-        else _diskSpace.EraseOldValues("The store is being rewritten once, to erase old copies of your recovery phrase");
-    }
+    void IPersistentJournal.EraseOldValues() => Scrub(onlySettings: true);
 
-    void IReplacingJournal.Scrub() => ((IDatabaseJournal)this).Scrub();
+    void IReplacingJournal.Scrub() => Scrub(onlySettings: false);
 
     string? IDatabaseJournal.Scrub()
     {
-        using var locked = _writeLock.EnterScope();
-        BeginWriting();
-        if (_eraser is not null) _eraser.Scrub();
-        else _diskSpace.EraseOldValues("The store is being rewritten, to erase deleted data");
+        Scrub(onlySettings: false);
         return null;
+    }
+
+    private void Scrub(bool onlySettings)
+    {
+        if (!onlySettings) DeleteDroppedBlocks();
+        lock (_writeLock)
+        {
+            BeginWriting();
+            _eraser.PrepareScrub(onlySettings);
+        }
+        // Wait for readers without the lock, so that other writes go on.
+        for (int attempt = 0; attempt < ScrubAttemptsMax; attempt++)
+        {
+            Thread.Sleep(attempt * ScrubPause);
+            using var locked = _writeLock.EnterScope();
+            BeginWriting();
+            if (_eraser.TryEmptyLog()) return;
+        }
+        throw _connections.Writer.LogInUseError();
     }
 
     // The following members compact the store, and report its free space and health.
@@ -514,6 +555,8 @@ public sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IRepla
         {
             if (_connections.IsClosed || _connections.IsReadOnly) return;
             BeginWriting();
+            TryMaintain(() => _eraser.DeleteSomeBlocks(only: null));
+            EraseDeleted();
             if (!write) return;
             _connections.Commit(() =>
             {
@@ -539,12 +582,26 @@ public sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IRepla
         {
             SqliteVacuum.DeleteCopy(_connections.Path);
             if (uncompacted.Count > 0) new SqliteMigration(_connections, _catalog, _compactor, _options).CompactAll(uncompacted);
-            if (_eraser is not null) TryMaintain(_eraser.DeleteDroppedBlocks);
+            TryMaintain(() => DeleteDroppedBlocks());
+            TryUpgrade();
+            EraseDeleted();
             _diskSpace.ShrinkIfMostlyUnused();
         }
         catch (JournalException e) when (e.IsTransient && e.Fault != JournalFault.InputOutput)
         {
             _options.Log?.Invoke($"The store could not be made smaller, and is used as it is. {e.Message}");
+        }
+    }
+
+    private void TryUpgrade()
+    {
+        try
+        {
+            _eraser.Upgrade();
+        }
+        catch (JournalException e)
+        {
+            _options.Log?.Invoke($"The store may keep data that an earlier release has deleted. Each start tries again to erase it. {e.Message}");
         }
     }
 
@@ -591,7 +648,7 @@ public sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IRepla
         }
         catch (JournalException)
         {
-            // The work only saves space, and a later call repeats it. It must not fail a write that is already committed.
+            // A later call repeats the work. It must not fail a write that is already committed.
         }
     }
 
@@ -639,5 +696,7 @@ public sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IRepla
 
     private const long AllNumbers = long.MaxValue;
     private const int ReadAttemptsMax = 3;
+    private const int ScrubAttemptsMax = 10;
     private const string ProbeSetting = "journal/trial";
+    private static readonly TimeSpan ScrubPause = TimeSpan.FromMilliseconds(100);
 }

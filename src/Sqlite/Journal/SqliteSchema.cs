@@ -45,7 +45,7 @@ internal static class SqliteSchema
         """;
 
     // The differences of a device's store, applied once to the new, empty tables.
-    // See SqliteSettings (checksum), DeviceEraser (padding, dropped), LostHeads and WalStamp.
+    // See SqliteSettings (checksum), SqliteEraser (padding, dropped), LostHeads and WalStamp.
     private static string DeviceTables =>
         $"""
         DROP TABLE setting;
@@ -63,6 +63,16 @@ internal static class SqliteSchema
 
     /// <summary>Returns whether the store was created with <see cref="SqliteOptions.Device"/>.</summary>
     internal static bool IsDeviceStore(SqliteSession session) => session.QueryNumber("SELECT COUNT(*) FROM sqlite_master WHERE name = 'wal_stamp'") > 0;
+
+    /// <summary>Returns whether deleted data was always overwritten in this store, or all that earlier releases left has been since.</summary>
+    internal static bool IsWiped(SqliteSession session) => session.QueryNumber("SELECT COUNT(*) FROM sqlite_master WHERE name = 'wiped'") > 0;
+
+    /// <summary>Makes <see cref="IsWiped"/> true, in the caller's transaction. The version stays, because earlier releases ignore the additions.</summary>
+    internal static void MarkAsWiped(SqliteSession session) =>
+        session.Execute("CREATE TABLE IF NOT EXISTS dropped (id INTEGER PRIMARY KEY); CREATE VIEW wiped AS SELECT 1");
+
+    /// <summary>Returns whether the store has the table <c>dropped</c>, which lists the objects whose blocks are still to be deleted.</summary>
+    internal static bool ListsDropped(SqliteSession session) => session.IsDeviceStore || IsWiped(session);
 
     /// <summary>The version that this release writes.</summary>
     internal static int Version => Steps.Length;
@@ -91,6 +101,7 @@ internal static class SqliteSchema
         {
             for (int version = found; version < Version; version++) session.Execute(Steps[version]);
             if (isNewDevice) session.Execute(DeviceTables);
+            if (found == 0) MarkAsWiped(session);
             session.Execute($"PRAGMA application_id = {ApplicationId}");
             session.Execute($"PRAGMA user_version = {Version}");
         });

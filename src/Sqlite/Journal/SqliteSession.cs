@@ -43,7 +43,8 @@ internal sealed class SqliteSession : IDisposable
             if (salvage) Execute("PRAGMA writable_schema = 1");
             // Without these, a commit on macOS reaches only the drive's cache. They have no effect on other systems.
             Execute("PRAGMA fullfsync = 1; PRAGMA checkpoint_fullfsync = 1");
-            Execute($"PRAGMA cache_size = -{cacheKibibytes}");
+            // Backups and other copies need secure_delete too, because they may become a store.
+            Execute($"PRAGMA secure_delete = ON; PRAGMA cache_size = -{cacheKibibytes}");
         }
         catch (JournalException)
         {
@@ -98,8 +99,36 @@ internal sealed class SqliteSession : IDisposable
     /// <summary>Copies the write-ahead log into the database and empties it. It waits a few seconds for readers, and then throws.</summary>
     internal void EmptyLog()
     {
-        if (QueryNumber("PRAGMA wal_checkpoint(TRUNCATE)") != 0)
-            throw JournalFaults.Of(JournalFault.Locked, _path, "its log cannot be emptied while somebody reads it");
+        if (QueryNumber("PRAGMA wal_checkpoint(TRUNCATE)") != 0) throw LogInUseError();
+    }
+
+    /// <summary>Creates the error for a write-ahead log that cannot be emptied.</summary>
+    internal JournalException LogInUseError() => JournalFaults.Of(JournalFault.Locked, _path, "its log cannot be emptied while somebody reads it");
+
+    /// <summary>Runs a checkpoint in one of SQLite's modes. Returns the log's number of frames, or null if readers keep some from being copied.</summary>
+    /// <remarks>It waits only briefly for readers, because all writes wait too.</remarks>
+    internal long? Checkpoint(string mode)
+    {
+        Check(_library.sqlite3_busy_timeout(Handle, CheckpointBusyMilliseconds));
+        try
+        {
+            var result = this[$"PRAGMA wal_checkpoint({mode})"];
+            result.Step();
+            long isBusy = result.Integer(0), frames = result.Integer(1), copiedFrames = result.Integer(2);
+            result.Reset();
+            return frames == copiedFrames && (frames > 0 || isBusy == 0) ? Math.Max(frames, 0) : null;
+        }
+        finally
+        {
+            _library.sqlite3_busy_timeout(Handle, BusyMilliseconds);
+        }
+    }
+
+    /// <summary>Returns the number of pages that this connection has written since the last call.</summary>
+    internal int TakeWrittenPages()
+    {
+        _library.sqlite3_db_status(Handle, raw.SQLITE_DBSTATUS_CACHE_WRITE, out int pages, out _, 1);
+        return pages;
     }
 
     /// <summary>Runs statements without results, and does not cache them.</summary>
@@ -177,7 +206,7 @@ internal sealed class SqliteSession : IDisposable
     /// <summary>The path of a database without a file.</summary>
     internal const string InMemory = ":memory:";
 
-    private const int BusyMilliseconds = 5000;
+    private const int BusyMilliseconds = 5000, CheckpointBusyMilliseconds = 50;
 }
 
 /// <summary>A prepared statement. Bind its parameters in order, step through the rows, and read their columns.</summary>

@@ -54,7 +54,8 @@ internal sealed class StoreFileAccess(HhsPeer peer)
         session.EnableCheckpointOnClose();
         File.WriteAllBytes(copy, []);
         session["VACUUM INTO ?"].Bind(copy).Run();
-        SqliteVacuum.Run(new(Database, lockFile, session));
+        using var checkpointer = new SqliteCheckpointer(Database);
+        SqliteVacuum.Run(new(Database, lockFile, session, checkpointer));
         return "rewritten";
     }
 

@@ -170,6 +170,7 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
     {
         await RevokeAllAsync().ConfigureAwait(false);
         _records.DeleteUser(user);
+        host.Journal.Sqlite?.EraseDeleted();
     }
 
     /// <summary>Sets a device's access to a collection. Returns the response, which must not leave before <see cref="CommitAsync"/>.</summary>

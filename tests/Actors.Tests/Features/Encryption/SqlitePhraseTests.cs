@@ -57,6 +57,7 @@ public sealed class SqlitePhraseTests : PhraseContract
         using (var journal = Open())
         using (var reader = new SqliteConnection($"Data Source={_scratch.Path};Pooling=False"))
         {
+            journal.PutSetting("in the log", new byte[] { 1 });
             reader.Open();
             using var reading = new SqliteCommand("BEGIN; SELECT COUNT(*) FROM setting", reader);
             reading.ExecuteNonQuery();

@@ -48,14 +48,14 @@ public sealed class SqlitePlatformTests
     }, missing: "libc");
 
     [Fact, Trait("Category", "Long")]
-    public void Scrubbing_deleted_data_from_the_SQLite_store_of_a_server_writes_nothing_to_the_temporary_folder() => IsolatedSqlite.Run(static path =>
+    public void Rewriting_the_SQLite_store_of_an_earlier_release_writes_nothing_to_the_temporary_folder() => IsolatedSqlite.Run(static path =>
     {
         using var journal = SqliteJournal.Open(path);
         // VACUUM needs a temporary file only for more data than its cache holds.
         byte[] large = new byte[(SqliteConnections.WriterCacheKibibytes + 4096) << 10];
         journal.PutSetting("large", large);
         string temporary = Directory.CreateDirectory(path + " temporary").FullName;
-        using (var session = new SqliteSession(path, SessionMode.ReadWrite, 64)) session.Execute($"PRAGMA temp_store_directory = '{temporary}'");
+        using (var session = new SqliteSession(path, SessionMode.ReadWrite, 64)) session.Execute($"DROP VIEW wiped; PRAGMA temp_store_directory = '{temporary}'");
         Directory.SetLastWriteTimeUtc(temporary, DateTime.UnixEpoch);
         string[] files = Directory.GetFiles(Path.GetDirectoryName(path)!);
 

@@ -101,7 +101,7 @@ public sealed class GroupErasureTests : Clubs
         await relay.DisposeAsync();
         await ann.DisposeAsync();
         Assert.NotEmpty(_traces.In(FolderOf("relay")));
-        obstacle.Delete();
+        obstacle.Dispose();
 
         // No peer connects, so the relay does not load the group.
         relay = await StoringRelayAsync();
@@ -121,7 +121,7 @@ public sealed class GroupErasureTests : Clubs
 
         await WaitsForAsync(group, "this device's store, which could not be scrubbed");
         Assert.Contains("chapter", _traces.In(FolderOf("ann")));
-        obstacle.Delete();
+        obstacle.Dispose();
 
         var unreached = await GroupErasure.ForgetAsync(group, Cancel);
         Assert.Empty(_traces.In(FolderOf("ann")));
@@ -207,8 +207,13 @@ public sealed class GroupErasureTests : Clubs
         await FinalAsync(club.TransactAsync((all, tx) => tx.Remove(all.Posts, "secret"), Cancel));
     }
 
-    // A node rewrites its store through a file of this name.
-    private DirectoryInfo ObstructScrub(string node) => Directory.CreateDirectory(Path.Join(FolderOf(node), "store.db" + SqliteVacuum.CopySuffix));
+    // A reader, such as a backup, keeps the old pages from being overwritten.
+    private SqliteSession ObstructScrub(string node)
+    {
+        var reader = new SqliteSession(Path.Join(FolderOf(node), "store.db"), SessionMode.ReadWrite, cacheKibibytes: 64);
+        reader.Execute("BEGIN; SELECT COUNT(*) FROM payload");
+        return reader;
+    }
 
     private static async Task WaitsForAsync(ObjectHandle group, string awaited)
     {

@@ -1,11 +1,9 @@
 using Hhs.Actors.Journal;
-using Hhs.Peer.Tests.App;
-using static Hhs.Tests.Contracts.SampleLog;
 
 namespace Hhs.Peer.Tests.Groups;
 
 /// <summary>The pace of the scrubs that groups ask for. Each reading of the clock takes a second, and so does each scrub.</summary>
-public sealed class StoreScrubberTests : Apps
+public sealed class StoreScrubberTests
 {
     private readonly Queue<(TimeSpan Delay, Action Run)> _scheduled = [];
     private int _seconds;
@@ -39,24 +37,8 @@ public sealed class StoreScrubberTests : Apps
         Assert.Empty(_scheduled);
     }
 
-    [Fact]
-    public async Task A_large_database_is_left_to_its_operator()
-    {
-        using var journal = SqliteJournal.Open(Path.Join(Directory.CreateDirectory(FolderOf("relay")).FullName, "store.db"));
-        var scrubber = Create(journal);
-        journal.Append(ObjectId(1), [.. Chain(1, "small")]);
-        var ofSmall = scrubber.ScrubAsync();
-        RunOnly();
-        journal.Append(ObjectId(2), [.. Chain(200, "large")]);
-        var ofLarge = scrubber.ScrubAsync();
-        RunOnly();
-
-        Assert.Null(await ofSmall);
-        Assert.Contains("too large", await ofLarge, StringComparison.Ordinal);
-    }
-
     private StoreScrubber Create(IJournal journal) =>
-        new(journal, () => TimeSpan.FromSeconds(_seconds++), (delay, run) => _scheduled.Enqueue((delay, run))) { DatabaseBytesMax = 4_000 };
+        new(journal, () => TimeSpan.FromSeconds(_seconds++), (delay, run) => _scheduled.Enqueue((delay, run)));
 
     private TimeSpan RunOnly()
     {
