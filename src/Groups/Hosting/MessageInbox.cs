@@ -13,9 +13,12 @@ internal sealed class MessageInbox(GroupSync sync, IGroupHost host, Action resum
 
     public bool IsEmpty => _waiting.Count == 0;
 
-    public void Add(PeerId peer, ReadOnlyMemory<byte> bytes)
+    /// <summary>Returns the parsed message, or null if it is ignored.</summary>
+    public GroupMessage? Add(PeerId peer, ReadOnlyMemory<byte> bytes)
     {
-        if (sync.Parse(peer, bytes.ToArray()) is { } message) _waiting.Add((peer, message, bytes.Length, VerifyAhead(peer, message)));
+        var message = sync.Parse(peer, bytes.ToArray());
+        if (message is not null) _waiting.Add((peer, message, bytes.Length, VerifyAhead(peer, message)));
+        return message;
     }
 
     public void Forget(PeerId peer) => _waiting.RemoveAll(waiting => waiting.Peer == peer);

@@ -15,6 +15,7 @@ internal sealed class RunningGroup
     private readonly StoreEraser _eraser;
     private readonly DeferredMultiplier _multiplier;
     private readonly MessageInbox _inbox;
+    private readonly WriteBatcher _batcher;
     private readonly ContentRequests _contents;
     private readonly IReadOnlyList<IGroupRequests> _handlers;
     private (ContentHash Head, ContentHash? Seed, GroupCondition Condition) _shown = (default, null, new());
@@ -27,7 +28,7 @@ internal sealed class RunningGroup
     private RunningGroup(GroupContext context, GroupEnvironment environment, CommitGate gate, SnapshotKeeper snapshots, DeferredMultiplier multiplier)
     {
         (_context, _environment, _gate, _snapshots, _multiplier) = (context, environment, gate, snapshots, multiplier);
-        _inbox = new(Replica.Sync, Host, Step);
+        (_inbox, _batcher) = (new(Replica.Sync, Host, Step), new(Host.Setup.Now));
         _contents = new(context.View, new GuardedOutbox(Replica, Host), gate.Emit, Host.Setup.Identity)
         {
             CallFailed = failure => gate.Emit(new ObjectEffect.Warn($"a call has failed: {failure}")),
@@ -99,6 +100,7 @@ internal sealed class RunningGroup
     /// <summary>Handles a connection that begins, or with null one that ends.</summary>
     public void SetPeer(PeerId peer, KeyId? key, bool isTooOld = false)
     {
+        if (_batcher.DueAt is not null) Step();   // The peer's last writes may be among the waiting ones.
         _inbox.Forget(peer);
         _gate.Forget(peer);
         Replica.Sync.Leave(peer);
@@ -110,8 +112,9 @@ internal sealed class RunningGroup
     public void Receive(PeerId peer, ReadOnlyMemory<byte> message)
     {
         Replica.PausedUntil = null;
-        _inbox.Add(peer, message);
-        Step();
+        bool hasWrites = _inbox.Add(peer, message) is GroupMessage.Unsealed;
+        if (hasWrites && _batcher.TryHold(peer, message.Length, Replica.Sync.Peers.Count)) ArmTimer();
+        else Step();
     }
 
     public void TimerFired()
@@ -138,6 +141,7 @@ internal sealed class RunningGroup
     {
         if (_hasEnded) return;
         _isStepping = true;
+        if (advances) _batcher.OnDelivered();
         if (advances && Host.WhyReadOnly is null)
         {
             _inbox.Deliver();
@@ -185,7 +189,8 @@ internal sealed class RunningGroup
     // A timer that fires early only costs an idle step, so it is replaced only by an earlier one.
     private void ArmTimer()
     {
-        if (new[] { _environment.WakeUpAt, Statuses.PollsEndAt, _snapshots.DueAt, _eraser.RetryAt }.Min() is not { } next || _timerAt <= next) return;
+        TimeSpan?[] times = [_environment.WakeUpAt, Statuses.PollsEndAt, _snapshots.DueAt, _eraser.RetryAt, _batcher.DueAt];
+        if (times.Min() is not { } next || _timerAt <= next) return;
         _timerAt = next;
         var delay = next - Host.Setup.Now();
         Host.ArmTimer(delay > TimerMin ? delay : TimerMin);
