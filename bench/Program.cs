@@ -146,6 +146,8 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
             a => GroupAimsScenario.RunAsync(output, new(a.Int("POSTS"), a.Int("MEMBERS"), a.Int("ONLINE"), a.Int("WRITES"), a.Int("ROUNDS"), a.Rest))),
         new("group-newcomer POSTS=20000 MEMBERS=60 SINCE=500 ROUNDS=3 ROW-OR-OPTION...", "A group's first sync, beside ten posts, Jazz and a space.",
             a => NewcomerScenario.RunAsync(output, new(a.Int("POSTS"), a.Int("MEMBERS"), a.Int("SINCE"), a.Int("ROUNDS"), a.Rest))),
+        new("group-relay DEVICES=50 WRITES=20 LONE-WRITES=500 ROUNDS=3 OPTION...", "A write's cost on a group's relay, beside Hocuspocus and the floor.",
+            a => RelayCostScenario.RunAsync(output, new(a.Int("DEVICES"), a.Int("WRITES"), a.Int("LONE-WRITES"), a.Int("ROUNDS"), a.Rest))),
         new("return-visit POSTS=2000 ROUNDS=5 OPTION...", "A return visit to the template, beside plain HTML, the previous release and Jazz.",
             a => ReturnVisitScenario.RunAsync(output, a.Int("POSTS"), a.Int("ROUNDS"), a.Rest)),
         new("group-years MEMBERS=200 DEPARTURES=1000 TRANSACTIONS=100000 ITEMS=5000", "A group after ten years, beside a fresh one.",

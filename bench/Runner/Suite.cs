@@ -31,6 +31,7 @@ internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
         [
             new("group 20000 3 --alone", TimeoutMinutes: 45),
             new("group-aims", TimeoutMinutes: 20),
+            new("group-relay", TimeoutMinutes: 10),
             new("group-newcomer", TimeoutMinutes: 20),
             new("return-visit", TimeoutMinutes: 20),
             new("group-years", TimeoutMinutes: 20),
@@ -73,6 +74,7 @@ internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
             new("crowd 3", TimeoutMinutes: 10),
             new("group 30 0 app --alone --guests=3", TimeoutMinutes: 10),
             new("group-aims 10 2 2 2 1 final relay write --tiered", TimeoutMinutes: 10),
+            new("group-relay 2 2 2 1 --alone", TimeoutMinutes: 10),
             new("group-newcomer 20 2 5 1 app", TimeoutMinutes: 10),
             new("return-visit 12 1 --alone", TimeoutMinutes: 10),
             new("group-years 4 5 100 10", TimeoutMinutes: 10),
