@@ -14,11 +14,11 @@ export class Attachments {
     link.ending.addEventListener('abort', () => this.#revokeBeyond(0, 0));
   }
 
-  async add(file, { name = file?.name || 'file', type = file?.type || undefined, preview = true, onProgress, signal } = {}) {
+  async add(file, { name = file?.name || 'file', type = file?.type || undefined, preview = true, keepMetadata = false, onProgress, signal } = {}) {
     if (!isBlob(file)) throw new HhsError('InvalidOperation', 'an attachment is made of a File or a Blob');
     if (typeof preview !== 'boolean' && !isBlob(preview)) throw new HhsError('InvalidOperation', "'preview' is to be a Blob, true or false");
     const making = preview === true ? previewOf(file, type) : preview;
-    const { attachment } = await this.#transfer({ as: 'attach', name, type }, { onProgress, signal }, file);
+    const { attachment } = await this.#transfer({ as: 'attach', name, type, keepMetadata }, { onProgress, signal }, file);
     const small = await making;
     if (!small) return attachment;
     const smallName = small.name || `${[...attachment.name.replace(/\.[^.]*$/, '')].slice(0, 100).join('')}.preview${small.type === Jpeg ? '.jpg' : ''}`;

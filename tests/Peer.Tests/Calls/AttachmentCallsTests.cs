@@ -74,6 +74,18 @@ public sealed class AttachmentCallsTests
         Assert.Equal(Photo[..100], await ReadAsync(tab, held));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_photo_loses_its_location_unless_the_page_keeps_its_metadata()
+    {
+        await using var tab = NewTab();
+        byte[] photo = [0xFF, 0xD8, 0xFF, 0xE1, 0, 15, .. "http://ns.GPS"u8, 0xFF, 0xD9], plain = [0xFF, 0xD8, 0xFF, 0xD9];
+        Assert.Equal(plain, await ReadAsync(tab, await AddAsync(tab, photo)));
+
+        var arguments = Literal.Map.Of(("name", "fern.jpg"), ("keepMetadata", true));
+        var kept = (Literal.Map)await AttachmentCalls.AddAsync(new(tab, arguments), new MemoryStream(photo), _ => { }, default);
+        Assert.Equal(photo, await ReadAsync(tab, kept["attachment"]!));
+    }
+
     private LoopPeer NewTab() =>
         new(new FileJournal(_records, _pieces), WebSocketFrames.ConnectAsync, environment: PeerEnvironment.Default with { PieceTimeout = Hang.Wait });
 
