@@ -321,6 +321,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
     {
         string typeId = createPayload.Text("type") ?? "";
         if (isPrivate && PrivateObjects.WhyNotPrivate(createPayload, Types) is { } error) throw new HhsException(error);
+        await Protected.RequireSafeAsync(createPayload, Types, rules).ConfigureAwait(false);
         if (isPrivate) createPayload = new DeviceUser(Journal, Identity).Seal(createPayload);
         var create = Types.CreateEntry(createPayload, Types.RulesOf(createPayload, rules, _objects.Has));
         var message = new ObjectProtocol.CreateWith(create) { Rules = rules };

@@ -27,17 +27,17 @@ public sealed class AppPermissionsTests : PermissionsContract
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Creating_permissions_that_manage_themselves_warns()
+    public async Task New_permissions_that_manage_themselves_are_refused()
     {
         var app = Start("ann");
-        await app.CapabilitiesAsync("safe", Permissions);
-        Assert.Empty(Warnings);
+        var cycle = new Dictionary<string, string[]> { ["add"] = ["lead"], ["admin"] = ["lead"], ["lead"] = ["admin"] };
+        var direct = new Dictionary<string, IReadOnlyList<string>> { ["admin"] = ["admin"] };
 
-        await app.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["add"] = ["lead"], ["admin"] = ["lead"], ["lead"] = ["admin"] });
-        await app.SpaceAsync("shop", space => space with { Capabilities = new Dictionary<string, IReadOnlyList<string>> { ["admin"] = ["admin"] } });
+        var ofObject = await Assert.ThrowsAsync<HhsException>(() => app.CapabilitiesAsync("team", cycle));
+        var ofSpace = await Assert.ThrowsAsync<HhsException>(() => app.SpaceAsync("shop", space => space with { Capabilities = direct }));
 
-        await Eventually.Holds(() => Task.FromResult(Warnings.Count == 2), "both calls have warned");
-        Assert.All(Warnings, warning => Assert.Contains("'admin' manages itself", warning, StringComparison.Ordinal));
+        Assert.All([ofObject, ofSpace], refused => Assert.Contains("'admin' would manage itself", refused.Message, StringComparison.Ordinal));
+        await app.CapabilitiesAsync("team", Permissions);
     }
 
     private sealed class User(HhsPeer app) : IUser

@@ -12,15 +12,15 @@ namespace Hhs.Peer.Tests.Calls;
 public sealed class PermissionCallsTests : Apps
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_page_that_creates_a_permission_which_manages_itself_gets_a_warning()
+    public async Task A_page_cannot_create_a_permission_that_manages_itself()
     {
         var page = Ended(new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync));
-        List<string> warnings = [];
-        page.Logged += warnings.Add;
+        var cycle = Literal.Map.Of(("admin", new Literal.Array("admin")));
 
-        await IdAsync(page, "peer.named", ("name", "team"), ("type", "capabilities"), ("capabilities", Literal.Map.Of(("admin", new Literal.Array("admin")))));
+        var refused = await Assert.ThrowsAsync<HhsException>(
+            () => IdAsync(page, "peer.named", ("name", "team"), ("type", "capabilities"), ("capabilities", cycle)));
 
-        Assert.Contains("'admin' manages itself", Assert.Single(warnings), StringComparison.Ordinal);
+        Assert.Contains("'admin' would manage itself", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]

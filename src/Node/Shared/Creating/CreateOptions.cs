@@ -207,7 +207,6 @@ internal sealed class CreateOptions
             () => new JsonObject { ["id"] = created.Id.ToString(), ["name"] = name, ["seed"] = create.Text("seed"), ["type"] = created.TypeId,
                 ["private"] = isPrivate },
             () => $"{created.Id}  {name}{(isPrivate ? "  (private)" : "")}");
-        if (ManagerCycles.WarningFor(create) is { } cycle) context.Report.Warn(cycle);
         if (isPrivate && RecoveryWarning(new(store.Journal, store.Identity)) is { } warning) context.Report.Warn(warning);
         return ExitCode.Ok;
     }

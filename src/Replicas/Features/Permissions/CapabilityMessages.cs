@@ -21,6 +21,8 @@ public static class CapabilityMessages
     public sealed record CreateCap(string CapName, IReadOnlyList<string> ManagedBy) : Command
     {
         internal override Literal.Map Payload(ReplicatedCapabilities caps, DagVersion at) => CapabilityPayloads.CreateCap(CapName, ManagedBy);
+
+        internal override Reject? Check(ReplicatedCapabilities caps, DagVersion at) => ManagerCycles.Check(CapName, ManagedBy, caps.View(at));
     }
 
     /// <summary>Deletes a permission, which revokes it from all holders.</summary>
@@ -138,12 +140,15 @@ public static class CapabilityMessages
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
             if (AsCapabilities(target, out why) is not { } caps) return null;
+            if (Check(caps, at) is { } unsafeChange) return CommandHelpers.Refuse(unsafeChange.Detail, out why);
             var payload = Payload(caps, at);
             if (target is ReplicatedSpace space) return space.Sign(SpacePayloads.Op(SpacePayloads.Capabilities, payload), at, author);
             return caps.Sign(payload, at, author);
         }
 
         internal abstract Literal.Map Payload(ReplicatedCapabilities caps, DagVersion at);
+
+        internal virtual Reject? Check(ReplicatedCapabilities caps, DagVersion at) => null;
     }
 
     private static IReadOnlyList<ContentHash>? OriginsIfNative(ReplicatedCapabilities caps, DagVersion at, string cap) =>

@@ -62,14 +62,18 @@ internal sealed class ProtectedObjects(IPersonHost host, Func<Action, Cancellati
         return managers.Length == 0 ? create : create.With(RefAdvanceField, new Literal.Array(managers));
     }
 
-    /// <summary>
-    /// Warns if a new object defines unsafe permissions.
-    /// Applies the current permissions to it, if this device has made a change of them that must apply at once.
-    /// </summary>
+    /// <summary>Throws if a create payload defines unsafe permissions, unless its object is stored already.</summary>
+    public async Task RequireSafeAsync(Literal.Map create, TypeRegistry types, RuleSet? rules)
+    {
+        if (ManagerCycles.Check(create) is not { } why) return;
+        var id = types.CreateEntry(create, rules).Hash;
+        if (!await ReadStoreAsync(() => host.Journal.Contains(id, id)).ConfigureAwait(false)) throw new HhsException(why);
+    }
+
+    /// <summary>Applies the current permissions to a new object, if this device has made a change of them that must apply at once.</summary>
     /// <remarks>Until its first advance, an object knows no grant. Apps that advance by themselves keep deciding when that happens.</remarks>
     public async Task OnCreatedAsync(ObjectHandle created, Literal.Map create)
     {
-        if (ManagerCycles.WarningFor(create) is { } warning) created.Host.Runtime.Warn(warning);
         if (ReferenceOf(create) is not { } id) return;
         if (!await ReadStoreAsync(() => host.Journal.TryGetSetting(StoreKeys.AppliedAtOnce + id, out _)).ConfigureAwait(false)) return;
         try

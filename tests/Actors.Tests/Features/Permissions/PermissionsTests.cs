@@ -4,6 +4,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Set;
 
 namespace Hhs.Actors.Tests.Node;
@@ -56,6 +57,33 @@ public sealed class PermissionsTests
         Assert.Equal(Model.RejectCode.InvalidOperation, refused.Why.Code);
         await Assert.ThrowsAsync<ArgumentException>(() => node.CapabilitiesAsync("others", new Dictionary<string, string[]> { ["creator"] = [] }));
         await caps.CreateCapabilityAsync("creators", "creator");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_permission_that_manages_itself_cannot_be_created_but_a_stored_one_opens()
+    {
+        await using var node = await HhsNode.StartAsync(new HhsSettings());
+        var create = CapabilityPayloads.Create(CapabilityType.Ours, "old", [node.PublicKey], new Dictionary<string, string[]> { ["admin"] = ["admin"] });
+        await Assert.ThrowsAsync<HhsException>(() => node.Objects.CreateAsync(create));
+
+        var stored = Model.Dag.Entry.Make(create, Model.Dag.Position.Empty);
+        await node.Runtime.Host.ImportAsync(stored.Hash, [stored]);
+        var caps = new CapabilitiesHandle(await node.Objects.CreateAsync(create));
+
+        Assert.Equal(stored.Hash, caps.Id);
+        await caps.CreateCapabilityAsync("write", "admin");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_deleted_permission_cannot_return_under_one_that_it_manages()
+    {
+        await using var node = await HhsNode.StartAsync(new HhsSettings());
+        var caps = await node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["admin"] = [], ["lead"] = ["admin"], ["write"] = ["lead"] });
+        await caps.DeleteCapabilityAsync("admin");
+
+        var refused = await Assert.ThrowsAsync<HhsException>(() => caps.CreateCapabilityAsync("admin", "write"));
+
+        Assert.Contains("'admin' would manage itself", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test)]

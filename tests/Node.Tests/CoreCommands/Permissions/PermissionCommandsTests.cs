@@ -6,14 +6,15 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class PermissionCommandsTests
 {
     [Fact]
-    public async Task Creating_a_permission_that_manages_itself_warns()
+    public async Task A_new_permission_that_manages_itself_is_refused()
     {
         using var data = new DataFolder();
 
         var created = await data.HhsAsync("create", "caps", "team", "--cap", "admin=admin");
 
-        Assert.Equal(ExitCode.Ok, created.Code);
-        Assert.Single(created.Errors.Split('\n'), line => line.Contains("'admin' manages itself", StringComparison.Ordinal));
+        Assert.Equal(ExitCode.Refused, created.Code);
+        Assert.Contains("'admin' would manage itself", created.Errors, StringComparison.Ordinal);
+        Assert.DoesNotContain("team", (await data.HhsAsync("list")).Output, StringComparison.Ordinal);
     }
 
     [Fact]
