@@ -31,7 +31,7 @@ public sealed class UserIdTests
         await boards["a"].PutAsync("own", new("own"));
         var authors = await boards["a"].AuthorsAsync();
         var history = await (await boards["a"].RecordAsync()).Object.HistoryAsync();
-        var users = history.SelectMany(change => change.By).Select(author => author.UserId);
+        var users = history.SelectMany(change => change.By).Distinct().Select(author => author.UserId);
         Assert.NotEqual(authors["before"].KeyId, authors["after"].KeyId);
         Assert.Equal(("eve", "eve", null), (authors["before"].UserId, authors["after"].UserId, authors["own"].UserId));
         Assert.Equal(["eve", "eve"], users.OfType<string>());

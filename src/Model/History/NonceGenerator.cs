@@ -16,7 +16,7 @@ internal sealed class NonceGenerator(IRandomSource random)
     public IRandomSource Random => random;
 
     /// <summary>Sets the time and author name that the next operation's nonce will contain.</summary>
-    /// <param name="stamp">The time and name, and optionally the nonce's random part if the writer has chosen it.</param>
+    /// <param name="stamp">The time and name, and optionally the nonce's random part or its tail, if the writer has chosen that.</param>
     /// <param name="followsOwn">
     /// True if the operation will be based on the last locally written entry. The nonce can then repeat that entry's random part, which compresses well.
     /// </param>
@@ -25,8 +25,9 @@ internal sealed class NonceGenerator(IRandomSource random)
     /// <summary>Returns the nonce for one operation.</summary>
     public string Next()
     {
-        if (_stamp.Mark is not null) return _stamp.ToNonce();
+        string chosen = _stamp.Mark ?? "";
+        if (Stamp.IsMark(chosen)) return _stamp.ToNonce();
         string mark = _stamp.Time == 0 ? Stamp.NewMark(random) : _markOfRun ??= Stamp.NewMark(random);
-        return (_stamp with { Mark = mark }).ToNonce();
+        return (_stamp with { Mark = mark[..^chosen.Length] + chosen }).ToNonce();
     }
 }

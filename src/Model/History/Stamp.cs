@@ -26,6 +26,12 @@ internal readonly record struct Stamp(long Time, string? Mark, string? Name)
     public bool IsUndo => Mark?.StartsWith(UndoMark, StringComparison.Ordinal) == true;
 
     /// <summary>
+    /// The start of the mark, which a device repeats while it keeps an object loaded. So it tells writers without a name apart.
+    /// Null if the mark cannot show that: without a time, or in an import, which has a prefix.
+    /// </summary>
+    public string? Run => Time != 0 && Prefix is null ? Mark?[..RunUnits] : null;
+
+    /// <summary>
     /// The fixed stamp (nonce contents) for an insert that restores deleted data.
     /// If two users restore the same data on the same version, their entries are then identical, and the data is inserted only once.
     /// </summary>
@@ -60,6 +66,12 @@ internal readonly record struct Stamp(long Time, string? Mark, string? Name)
 
     /// <summary>Returns true if the text is a valid <see cref="Mark"/>.</summary>
     public static bool IsMark(string? text) => text is { Length: PartUnits } && !text.AsSpan().ContainsAnyExcept(Digits);
+
+    /// <summary>Returns the part of a mark that follows the <see cref="Run"/>. A writer can choose only this part, and so stay in the run.</summary>
+    public static string TailOf(string mark) => mark[RunUnits..];
+
+    /// <summary>Returns true if the text is a valid result of <see cref="TailOf"/>.</summary>
+    public static bool IsTail(string? text) => text is { Length: PartUnits - RunUnits } && !text.AsSpan().ContainsAnyExcept(Digits);
 
     /// <summary>Generates a random <see cref="Mark"/>.</summary>
     public static string NewMark(IRandomSource random)
@@ -122,7 +134,7 @@ internal readonly record struct Stamp(long Time, string? Mark, string? Name)
     private const char Separator = '~';   // Nonces of earlier releases never contain '~', because they are Base64, or hexadecimal with dots.
     // The size of a nonce's time, and also of its random part: 6 bytes, which are 8 Base64 characters.
     private const int PartBytes = 6, PartUnits = 8;
-    private const int HeadUnits = 2 * PartUnits;
+    private const int HeadUnits = 2 * PartUnits, RunUnits = 3;
     private const long TimeMax = (1L << (8 * PartBytes)) - 1;
 
     private static readonly SearchValues<char> Digits = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/");

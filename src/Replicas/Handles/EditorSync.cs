@@ -45,11 +45,13 @@ internal sealed class EditorSync(ObjectHandle handle)
 
     private async Task<Position> WriteAsync(Position shown, IReadOnlyList<TextSplice> typed, string? mark, CancellationToken cancel)
     {
-        var (found, missing) = await handle.AskAsync<EditMessages.Planned>(new EditMessages.Plan(typed, mark), shown, cancel).ConfigureAwait(false);
+        // With a whole new mark, each edit would look like another person's in the history.
+        string? tail = mark is null ? null : Stamp.TailOf(mark);
+        var (found, missing) = await handle.AskAsync<EditMessages.Planned>(new EditMessages.Plan(typed, tail), shown, cancel).ConfigureAwait(false);
         var writer = handle.At(shown);
         if (found is [.., var last]) writer.AdvancePast(last);
         StepRecorder.AddToStep(writer, found);
-        if (missing.Count > 0) await writer.ApplyAllAsync(missing, new Byline(Mark: mark), cancel).ConfigureAwait(false);
+        if (missing.Count > 0) await writer.ApplyAllAsync(missing, new Byline(Mark: tail), cancel).ConfigureAwait(false);
         return writer.Version!;
     }
 

@@ -153,7 +153,7 @@ internal abstract class ObjectMachineBase
     {
         var defaults = Setup.StampFor?.Invoke(caller) ?? default;
         if (by is null) return defaults;
-        string? mark = Stamp.IsMark(by.Mark) ? by.Mark : null;
+        string? mark = Stamp.IsMark(by.Mark) || Stamp.IsTail(by.Mark) ? by.Mark : null;
         string? name = by.Name is null ? defaults.Name : Stamp.NormalizeName(by.Name);
         return new(defaults.Time, mark, name) { Prefix = by.Prefix };
     }

@@ -1,7 +1,7 @@
 namespace Hhs.Actors.Objects;
 
 /// <summary>
-/// Groups an object's writes into changes, the units that the history shows to users. A pause in writing ends a change.
+/// Groups an object's writes into changes, the units that the history shows to users. A change has one writer, and a pause ends it.
 /// Each large removal and each undo is a change of its own.
 /// </summary>
 /// <remarks>
@@ -11,7 +11,6 @@ namespace Hhs.Actors.Objects;
 internal sealed class ChangeGrouper(EntryStamps.Write[] writes)
 {
     private readonly List<Range> _changes = [];
-    private readonly Dictionary<ChangeAuthor, long> _latest = [];   // The time of each writer's latest write, by that writer's own clock.
 
     /// <summary>Returns the index range of each change, oldest first. Call it only once.</summary>
     public List<Range> Group()
@@ -20,27 +19,36 @@ internal sealed class ChangeGrouper(EntryStamps.Write[] writes)
         for (int i = 0; i < writes.Length; i = Math.Max(i + 1, start))
         {
             var (end, removed) = GroupAt(i);
-            bool standsAlone = writes[i].Undo is not null || removed >= LargeRemovalWeight;
-            bool isOtherWritersRemoval = removed >= EntryStamps.ItemWeight && i > 0 && writes[i - 1].By != writes[i].By;
-            if (!standsAlone && !isOtherWritersRemoval) continue;
-            AddByPauses(start, i);
-            if (standsAlone) _changes.Add(i..end);
-            start = standsAlone ? end : i;
+            if (writes[i].Undo is null && removed < LargeRemovalWeight) continue;
+            foreach (var run in RunsOfWriters(start, i)) AddByPauses(run);
+            _changes.AddRange(RunsOfWriters(i, end));
+            start = end;
         }
-        AddByPauses(start, writes.Length);
+        foreach (var run in RunsOfWriters(start, writes.Length)) AddByPauses(run);
         return _changes;
+    }
+
+    // A revert takes back a whole change, so a change must not contain another person's write.
+    private IEnumerable<Range> RunsOfWriters(int start, int end)
+    {
+        for (int i = start + 1; i <= end; i++)
+        {
+            if (i < end && writes[i].HasWriterOf(writes[start])) continue;
+            yield return start..i;
+            start = i;
+        }
     }
 
     // Finds the group of writes that begins at `start`. Returns the group's end index and how much content it removed.
     // The writes of one undo form a group, and so do consecutive removals by one writer. Any other write stands alone.
-    // Other people's writes do not split a group if its writes are less than a second apart, as from a script.
+    // Other people's writes do not end a group if its writes are less than a second apart, as from a script.
     private (int End, long Removed) GroupAt(int start)
     {
         var first = writes[start];
         (int end, long removed) = (start + 1, first.Removed);
         for (int i = end; (removed > 0 || first.Undo is not null) && i < writes.Length && i - end < OthersBetweenMax; i++)
         {
-            if (writes[i].By != first.By) continue;
+            if (!writes[i].HasWriterOf(first)) continue;
             long gap = Math.Abs(writes[i].Claimed - writes[end - 1].Claimed);
             bool isNear = i == end ? gap < RemovalPause : gap < ScriptPause && first.Claimed != 0;
             if (!isNear || writes[i].Undo != first.Undo || (first.Undo is null && writes[i].Removed == 0)) break;
@@ -49,35 +57,29 @@ internal sealed class ChangeGrouper(EntryStamps.Write[] writes)
         return (end, removed);
     }
 
-    // Splits a range of writes into changes, ending a change at each pause. Some writes have no timestamp.
+    // Splits one writer's writes into changes, ending a change at each pause. Some writes have no timestamp.
     // If such a write lies between two timestamped writes of one change, it joins that change. The remaining ones could date from any day.
-    // They form separate changes, one for each run of writes by the same writer.
-    private void AddByPauses(int start, int end)
+    // They form separate changes.
+    private void AddByPauses(Range run)
     {
+        var (start, end) = (run.Start.Value, run.End.Value);
         int untimed = start;   // The index just after the latest write that has a timestamp. The writes from here up to the current one have none.
         long duration = 0;
         for (int i = start; i < end; i++)
         {
-            var (time, by) = (writes[i].Claimed, writes[i].By);
-            if (time == 0) continue;
-            // Measure the pause before this write. Ann's and Bob's clocks can be minutes apart, so a switch from Ann to Bob could look like
-            // a pause. So also measure the time since Bob's own previous write, and use the smaller value.
-            long gap = untimed == start ? Pause : Math.Min(Math.Abs(time - writes[untimed - 1].Claimed), Math.Abs(time - _latest.GetValueOrDefault(by)));
+            if (writes[i].Claimed == 0) continue;
+            long gap = untimed == start ? Pause : Math.Abs(writes[i].Claimed - writes[untimed - 1].Claimed);
             duration += gap;
             if (gap >= Pause || duration >= (gap < ScriptPause ? 2 * MaxDuration : MaxDuration)) CloseBefore(i);
-            (_latest[by], untimed) = (time, i + 1);
+            untimed = i + 1;
         }
         CloseBefore(end);
 
         void CloseBefore(int next)
         {
-            for (int i = untimed; i <= next; i++)
-            {
-                if (i == start || (i > untimed && i < next && writes[i].By == writes[i - 1].By)) continue;
-                _changes.Add(start..i);
-                start = i;
-            }
-            duration = 0;
+            if (start < untimed) _changes.Add(start..untimed);
+            if (untimed < next) _changes.Add(untimed..next);
+            (start, duration) = (next, 0);
         }
     }
 

@@ -29,7 +29,12 @@ internal sealed class EntryStamps
     /// <param name="By">The writer.</param>
     /// <param name="Removed">A score for how much content the entry removed: see <see cref="ItemWeight"/>.</param>
     /// <param name="Undo">An id of the revert or restore that wrote the entry; null for an ordinary write.</param>
-    public readonly record struct Write(long Claimed, ChangeAuthor By, int Removed, string? Undo);
+    /// <param name="Run">For a writer with neither name nor key, the <see cref="Stamp.Run"/>. Otherwise null.</param>
+    public readonly record struct Write(long Claimed, ChangeAuthor By, int Removed, string? Undo, string? Run)
+    {
+        /// <summary>Returns false if another write has another writer, or may have.</summary>
+        public bool HasWriterOf(Write other) => By == other.By && Run == other.Run;
+    }
 
     /// <summary>
     /// Returns the object's cache of writers and times.
@@ -97,7 +102,7 @@ internal sealed class EntryStamps
         string? key = SignerOf(entry);
         if (!_authors.TryGetValue((stamp.Name, key), out var by))
             _authors.Add((stamp.Name, key), by = new(stamp.Name, KeyId.TryParse(key, out var id) ? id : null));
-        return new(stamp.Time, by, int.CreateSaturating(RemovedBy(payload, _object)), stamp.IsUndo ? stamp.Mark : null);
+        return new(stamp.Time, by, int.CreateSaturating(RemovedBy(payload, _object)), stamp.IsUndo ? stamp.Mark : null, by is (null, null) ? stamp.Run : null);
     }
 
     // Returns the first entry that has this entry as a direct predecessor, or 0 if there is none. It searches only the next few entries in the log.

@@ -3,14 +3,14 @@ using System.Text.Json.Serialization;
 namespace Hhs.Actors.Objects;
 
 /// <summary>
-/// One change in an object's history: a group of writes that is shown as a unit.
+/// One change in an object's history: a group of one author's writes that is shown as a unit.
 /// A group ends at a five-minute pause, or after about an hour. A large removal or an undo is a change of its own.
 /// </summary>
 /// <param name="Version">The version after this change.</param>
 /// <param name="Before">The version before this change, which is the version of the previous change.</param>
-/// <param name="Began">The earliest time that the writers claim; null if no write has a time.</param>
-/// <param name="Ended">The latest time that the writers claim; null if no write has a time.</param>
-/// <param name="By">The writers, in the order of their first writes.</param>
+/// <param name="Began">The earliest time that the writer claims; null if no write has a time.</param>
+/// <param name="Ended">The latest time that the writer claims; null if no write has a time.</param>
+/// <param name="By">The writer, as the only element.</param>
 /// <param name="Entries">The number of writes.</param>
 /// <param name="Last">The entry of the last write. Commands identify the change by this hash.</param>
 public sealed record HistoryChange(

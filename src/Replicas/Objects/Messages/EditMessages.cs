@@ -18,7 +18,7 @@ internal static class EditMessages
     /// </summary>
     /// <param name="Typed">The splices, in ascending order of their indexes.</param>
     /// <param name="Mark">
-    /// A random id that is stored in each entry of this edit, so that a retry can find the entries that are already written. Null for none.
+    /// A random id that ends the mark of each entry of this edit, so that a retry can find the entries that are already written. Null for none.
     /// </param>
     public sealed record Plan(IReadOnlyList<TextSplice> Typed, string? Mark) : ObjectQuery<ReplicatedText>
     {
@@ -74,7 +74,7 @@ internal static class EditMessages
         {
             var log = target.Scope.Log;
             var since = log.EntriesBetween(at, log.FrontierVersion, target.OperationFilter).Order();
-            return since.Where(entry => target.Scope.StampOf(entry)?.Mark == Mark).Select(log.HashOf);
+            return since.Where(entry => target.Scope.StampOf(entry)?.Mark?.EndsWith(Mark!, StringComparison.Ordinal) == true).Select(log.HashOf);
         }
     }
 

@@ -50,7 +50,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
         var text = await TextAsync(isPrivate: false, isNested);
         await TypeAsync(text, 0, "Ann", "a misspelled phrase" + Sentence);
         await AsAsync(1, "Ann", () => text.DeleteAsync(0, 19));
-        await TypeAsync(text, 2, "Bob", "xyz");
+        await TypeAsync(text, 2, "Ann", "xyz");
         for (int i = 0; i < 3; i++) await AsAsync(3, "Ann", () => text.DeleteAsync(0, 1));
         await TypeAsync(text, 4, "Ann", "!");
         for (int i = 0; i <= Sentence.Length; i++) await AsAsync(5 + (i / 30), "Ann", () => text.DeleteAsync(0, 1));
@@ -84,7 +84,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Rapid_removals_are_one_change_despite_an_interleaved_write_and_exclude_an_earlier_removal()
+    public async Task Rapid_removals_exclude_an_earlier_removal_and_another_persons_write_between_them()
     {
         var (handle, add, remove) = await CollectionAsync("set");
         for (int i = 0; i < 9; i++) await AsAsync(0, "Ann", () => add($"{i}"));
@@ -94,7 +94,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
             await AsAsync(Minute, "Ann", () => remove($"{i}"));
             if (i == 1) await AsAsync(Minute, "Bob", () => add("new"));
         }
-        Assert.Equal(["Ann 10", "Ann,Bob 9"], await ToldAsync(handle));
+        Assert.Equal(["Ann 10", "Ann 2", "Bob 1", "Ann 6"], await ToldAsync(handle));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -124,15 +124,15 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Alternating_writes_of_two_people_are_grouped_into_one_change_although_their_clocks_differ()
+    public async Task Alternating_writes_of_two_people_are_separate_changes_although_their_clocks_differ()
     {
         var text = await TextAsync();
-        for (int minute = 0; minute < 10; minute++)
+        for (int minute = 0; minute < 2; minute++)
         {
             await TypeAsync(text, minute * Minute, "Ann", "a");
             await TypeAsync(text, (minute * Minute) - Day, "Bob", "b");
         }
-        Assert.Equal(["Ann 1", "Bob,Ann 19"], await ToldAsync(text.Object));
+        Assert.Equal(["Ann 1", "Bob 1", "Ann 1", "Bob 1"], await ToldAsync(text.Object));
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -32,20 +32,63 @@ public sealed class HistoryTests : IAsyncLifetime
         var text = new TextHandle(await CreateAsync(TextPayloads.Create("t"), isPrivate));
         Assert.Empty(await text.Object.HistoryAsync());
         await TypeAsync(text, minute: 0, name: null, index: 0, "one");
-        await TypeAsync(text, minute: 4, "Bob", 3, " two");
+        await TypeAsync(text, minute: 4, name: null, 3, " two");
         var last = await TypeAsync(text, minute: 9, name: null, index: 7, " three");
 
         var history = await text.Object.HistoryAsync();
-        Assert.Equal(["9-9 Ann 1", "0-4 Ann,Bob 2"], history.Select(Told));
+        Assert.Equal(["9-9 Ann 1", "0-4 Ann 2"], history.Select(Told));
         Assert.Equal((last, history[1].Version, Position.Of(text.Id)), (history[0].Last, history[0].Before, history[1].Before));
         Assert.Equal("one two", await text.TextAsync(history[1].Version));
         Assert.Equal([new(7, 0, " three")], (await text.CompareAsync(history[0].Before, history[0].Version)).Splices);
         Assert.Equal([new(7, 6, "")], (await text.CompareAsync(history[0].Version, history[0].Before)).Splices);
         Assert.True((await text.CompareAsync(history[0].Version, history[0].Version)).IsEmpty);
         var person = isPrivate ? (await text.Object.MembersAsync())[0].Person : (Model.Identity.KeyId?)null;
-        Assert.Equal([new(3, "Ann", person, At(0)), new(4, "Bob", person, At(4)), new(6, "Ann", person, At(9))], await text.AuthorsAsync());
+        Assert.Equal([new(7, "Ann", person, At(4)), new(6, "Ann", person, At(9))], await text.AuthorsAsync());
         string stored = string.Concat(await text.Object.LogAsync().Select(entry => entry.Payload.ToString()).ToListAsync());
-        Assert.Equal(!isPrivate, stored.Contains("~Bob", StringComparison.Ordinal));
+        Assert.Equal(!isPrivate, stored.Contains("~Ann", StringComparison.Ordinal));
+    }
+
+    [Theory(Timeout = Hang.Test), InlineData(false), InlineData(true)]
+    public async Task Reverting_one_persons_sentence_keeps_the_sentences_of_others(bool isPrivate)
+    {
+        var text = new TextHandle(await CreateAsync(TextPayloads.Create("t"), isPrivate));
+        await TypeAsync(text, minute: 0, name: null, index: 0, "one");
+        await TypeAsync(text, minute: 1, "Bob", 3, " two");
+        await TypeAsync(text, minute: 2, name: null, index: 7, " three");
+        var person = isPrivate ? (await text.Object.MembersAsync())[0].Person : (Model.Identity.KeyId?)null;
+        Assert.Equal([new(3, "Ann", person, At(0)), new(4, "Bob", person, At(1)), new(6, "Ann", person, At(2))], await text.AuthorsAsync());
+
+        var history = await text.Object.HistoryAsync();
+        Assert.Equal(["2-2 Ann 1", "1-1 Bob 1", "0-0 Ann 1"], history.Select(Told));
+        await text.Object.RevertAsync(history[1]);
+
+        Assert.Equal("one three", await text.TextAsync());
+    }
+
+    [Theory(Timeout = Hang.Test), InlineData(false), InlineData(true)]
+    public async Task Two_writers_without_names_or_signatures_have_separate_changes(bool usesEditor)
+    {
+        await using HhsNode ann = await HhsNode.StartAsync(new() { Clock = _clock }), bob = await HhsNode.StartAsync(new() { Clock = _clock });
+        var hers = await ann.Objects.CreateAsync<TextHandle>();
+        await TypeLettersAsync(hers, "ab");
+        await bob.Runtime.Host.ImportAsync(hers.Id, await hers.Object.LogAsync().ToListAsync());
+        var his = await bob.OpenAsync<TextHandle>(hers.Id);
+        await TypeLettersAsync(his, "xyz");
+
+        var history = await his.Object.HistoryAsync();
+        Assert.Equal([3, 2], history.Select(change => change.Entries));
+        await his.Object.RevertAsync(history[0]);
+
+        Assert.Equal("ba", await his.TextAsync());
+
+        async Task TypeLettersAsync(TextHandle text, string letters)
+        {
+            foreach (char letter in letters)
+            {
+                var shown = (await text.Object.StatusAsync()).Frontier;
+                await text.EditAsync(shown, [new(0, 0, $"{letter}")], length: null, usesEditor ? new string(letter, 8) : null, CancellationToken.None);
+            }
+        }
     }
 
     [Fact(Timeout = Hang.Test)]
