@@ -19,6 +19,9 @@ internal sealed class MembershipEditor(ObjectHandle handle)
     /// <summary>The time for which a change of a group waits for its seal.</summary>
     public TimeSpan SealTimeout { get; init; } = GroupWait.DefaultTimeout;
 
+    /// <summary>True if the caller could not sync, so that guests may have joined unknown to this device.</summary>
+    public bool IsUnsynced { get; init; }
+
     /// <summary>Adds a member from a card, which holds the public keys of a person and of one device. Returns the member's record after the change.</summary>
     public async Task<MembershipResult> AddAsync(Card card, MemberRight right, CancellationToken cancel)
     {
@@ -43,9 +46,9 @@ internal sealed class MembershipEditor(ObjectHandle handle)
     }
 
     /// <summary>Removes a member, and returns the removed person. <paramref name="key"/> identifies the person or one of the person's devices.</summary>
-    public Task<MembershipResult> RemoveAsync(KeyId key, CancellationToken cancel) => RemoveAsync(key, new(key.ToString()), cancel);
+    public Task<MembershipResult> RemoveAsync(KeyId key, CancellationToken cancel) => RemoveAsync(key, new(key.ToString()) { IsUnsynced = IsUnsynced }, cancel);
 
-    /// <summary>Removes a member, but syncs first if that closes an invitation by which other guests may have joined. It warns if the sync fails.</summary>
+    /// <summary>Removes a member, but tries to sync first if that revokes an invitation by which other guests may have joined.</summary>
     public async Task<MembershipResult> SyncAndRemoveAsync(KeyId key, CancellationToken cancel)
     {
         try
@@ -55,9 +58,7 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         catch (HhsException refused) when (refused.Why == LinkMessages.WaitsForSync)
         {
             bool isSynced = await UnseenGuests.TrySyncAsync(handle.RootHandle, cancel).ConfigureAwait(false);
-            var result = await RemoveAsync(key, cancel).ConfigureAwait(false);
-            if (!isSynced) (Warn ?? handle.Host.Runtime.Warn)($"object {handle.Root} {UnseenGuests.Warning}");
-            return result;
+            return await RemoveAsync(key, new(key.ToString()) { IsUnsynced = !isSynced }, cancel).ConfigureAwait(false);
         }
     }
 
@@ -92,7 +93,7 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         }
         catch (HhsException undelivered) when (undelivered.Why.Code == RejectCode.TimedOut)
         {
-            await CloseLinkAsync(link.KeyId, cancel).ConfigureAwait(false);   // Nobody gets the invitation's text.
+            await CloseNowAsync(link.KeyId, cancel).ConfigureAwait(false);   // Nobody gets the invitation's text.
             throw;
         }
         return invitation;
@@ -125,12 +126,13 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         Task SaveAsync(CancellationToken _) => handle.Host.Notes.SaveInvitationAsync(handle.Root, link.KeyId, terms.For, terms.Expires);
     }
 
-    /// <summary>Closes an invitation, and checks that it is closed afterwards.</summary>
+    /// <summary>Closes an invitation, and checks that it is closed afterwards. It tries to sync first, so that the guests who have joined stay.</summary>
     public async Task<ContentHash> CloseLinkAsync(KeyId link, CancellationToken cancel)
     {
-        var entry = await WriteAsync(new LinkMessages.Close(link.ToString()), cancel).ConfigureAwait(false);
-        var closed = (await handle.AllInvitationsAsync(cancel).ConfigureAwait(false)).Find(link);
-        return closed is { IsOpen: false } ? entry : throw ConflictError($"the invitation {link} is still open");
+        bool shouldSync = !IsUnsynced && !await IsGroupAsync(cancel).ConfigureAwait(false)
+            && (await handle.AllInvitationsAsync(cancel).ConfigureAwait(false)).Find(link) is { IsOpen: true } open && open.Used < open.Uses;
+        if (shouldSync) await UnseenGuests.TrySyncAsync(handle.RootHandle, cancel).ConfigureAwait(false);
+        return await CloseNowAsync(link, cancel).ConfigureAwait(false);
     }
 
     public static void CheckGrantable(MemberRight right)
@@ -155,7 +157,8 @@ internal sealed class MembershipEditor(ObjectHandle handle)
 
     private async Task<MembershipResult> RemoveAsync(KeyId key, LinkMessages.SendAway removal, CancellationToken cancel)
     {
-        var entry = await WriteAsync(removal, cancel).ConfigureAwait(false);
+        var now = await handle.WithNotesAsync(notes => Task.FromResult(notes.Now)).ConfigureAwait(false);
+        var entry = await WriteAsync(removal with { RevokesSharedLinks = true, Time = now.ToUnixTimeMilliseconds() }, cancel).ConfigureAwait(false);
         var people = await handle.AllPeopleAsync(cancel).ConfigureAwait(false);
         var remaining = people.Member(key.ToString());
         if (remaining is not null && !await IsOwnAsync(remaining).ConfigureAwait(false))
@@ -163,6 +166,13 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         await Sealing.WarnIfSealerIsGoneAsync(handle, Warn, leaving: remaining?.Person).ConfigureAwait(false);
         if (remaining is not null) return new(entry, remaining) { IsLeaving = true };
         return new(entry, people.AnyKnown(key.ToString()) ?? new(key.ToString(), Right.None, []));
+    }
+
+    private async Task<ContentHash> CloseNowAsync(KeyId link, CancellationToken cancel)
+    {
+        var entry = await WriteAsync(new LinkMessages.Close(link.ToString()), cancel).ConfigureAwait(false);
+        var closed = (await handle.AllInvitationsAsync(cancel).ConfigureAwait(false)).Find(link);
+        return closed is { IsOpen: false } ? entry : throw ConflictError($"the invitation {link} is still open");
     }
 
     private MemberMessages.Decide SignOpening(SecretKey link, AccessInvitationTerms terms)

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
@@ -11,9 +12,10 @@ namespace Hhs.Peer.Tests.App;
 public sealed class UnseenGuestTests : SharingUsers
 {
     private readonly TaskCompletionSource _online = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private User _carl = null!;
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_removal_right_after_the_start_syncs_first()
+    public async Task A_removal_right_after_the_start_removes_nobody_else()
     {
         var (bob, carl) = await JoinWhileAnnIsAwayAsync(asksToLeave: false);
         _online.SetResult();
@@ -21,22 +23,57 @@ public sealed class UnseenGuestTests : SharingUsers
 
         await (await GroupOf(ann)).RemoveMemberAsync(bob, Cancel);
 
-        // A very slow machine may need longer to connect than the call waits. The call must then say so.
-        if (Warnings.Any(IsAboutUnseenGuests)) return;
         await AssertOnlyBobIsGoneAsync(ann, bob, carl);
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_removal_without_a_connection_succeeds_and_warns_of_the_other_guests()
+    public async Task A_removal_without_a_connection_removes_nobody_else()
     {
-        var (bob, _) = await JoinWhileAnnIsAwayAsync(asksToLeave: false);
-        var group = await GroupOf(RestartAnn());
+        var (bob, carl) = await JoinWhileAnnIsAwayAsync(asksToLeave: false);
+        var ann = RestartAnn();
+        var group = await GroupOf(ann);
 
         await group.RemoveMemberAsync(bob, Cancel);
+        await ForumOf(ann).PutAsync("secret", "not for Bob");
 
         Assert.Single(await group.MembersAsync(Cancel));
         Assert.Empty(await group.LinksAsync(Cancel));
-        await Eventually.Holds(() => Warnings.Any(IsAboutUnseenGuests), "Ann is warned");
+        _online.SetResult();
+        await AssertOnlyBobIsGoneAsync(ann, bob, carl);
+        await _carl.ReadsAsync("secret");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Revoking_an_invitation_during_a_download_ejects_no_guest()
+    {
+        string scan = Convert.ToBase64String(RandomNumberGenerator.GetBytes(2 * HeldDownload.FrameBytesMax));
+        var (_, carl) = await JoinWhileAnnIsAwayAsync(asksToLeave: false, bobsItem: scan);
+        var group = await GroupOf(RestartAnn(async address => new HeldDownload(await WebSocketFrames.ConnectAsync(address), _online.Task)));
+        await Eventually.Holds(async () => await group.ProgressAsync(Cancel) is { Peers: > 0, IsSynced: false }, "the download has begun");
+
+        var closing = group.CloseLinkAsync(Assert.Single(await group.LinksAsync(Cancel)).Link, Cancel);
+        Assert.DoesNotContain(await group.MembersAsync(Cancel), member => member.Person == carl);
+        _online.SetResult();
+        await closing;
+
+        Assert.Contains(await group.MembersAsync(Cancel), member => member.Person == carl);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_removed_member_cannot_return_by_an_invitation_for_several_people_that_she_has_only_seen()
+    {
+        var ann = await FounderAsync();
+        var eve = await GuestAsync(ann, "Eve");
+        string posted = await ann.Forum.InviteAsync(MemberRight.Write, uses: 50), personal = await ann.Forum.InviteAsync(MemberRight.Write);
+
+        await (await ann.GroupAsync()).RemoveMemberAsync(await eve.Devices.PersonIdAsync(), Cancel);
+        await ann.Forum.PutAsync("secret", "not for Eve");
+        await ann.SyncAsync();
+
+        var (alias, dave) = (await UserAsync("Eve's other name"), await UserAsync("Dave"));
+        Assert.Contains("revoked", await RefusalAsync(alias.Forum.JoinAsync(posted)), StringComparison.Ordinal);
+        await dave.Forum.JoinAsync(personal);
+        await dave.ReadsAsync("secret");
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -54,7 +91,7 @@ public sealed class UnseenGuestTests : SharingUsers
         await AssertOnlyBobIsGoneAsync(ann, bob, carl);
     }
 
-    private async Task<(KeyId Bob, KeyId Carl)> JoinWhileAnnIsAwayAsync(bool asksToLeave)
+    private async Task<(KeyId Bob, KeyId Carl)> JoinWhileAnnIsAwayAsync(bool asksToLeave, string? bobsItem = null)
     {
         var ann = await FounderAsync();
         var (bob, carl) = (await UserAsync("Bob"), await UserAsync("Carl"));
@@ -65,9 +102,15 @@ public sealed class UnseenGuestTests : SharingUsers
         await ann.App.DisposeAsync();
         var bobsId = await bob.Devices.PersonIdAsync();
         if (asksToLeave) await StoreRequestToLeaveAsync(bob, bobsId);
+        if (bobsItem is not null)
+        {
+            await bob.Forum.PutAsync("scan", bobsItem);
+            await bob.SyncAsync();
+        }
         await carl.Forum.JoinAsync(invitation);
         await carl.Forum.PutAsync("minutes", "by Carl");
         await carl.SyncAsync();
+        _carl = carl;
         return (bobsId, await carl.Devices.PersonIdAsync());
     }
 
@@ -81,8 +124,8 @@ public sealed class UnseenGuestTests : SharingUsers
         await ((IPersonHost)ann.Opened).ImportAsync(group.Id, await group.LogAsync(Cancel).ToListAsync(Cancel));
     }
 
-    private HhsPeer RestartAnn() =>
-        Ended(new HhsPeer { Folder = FolderOf("Ann"), Peers = [$"{Relay.Address()}"], Warn = Warnings.Enqueue, Connect = ConnectWhenOnlineAsync });
+    private HhsPeer RestartAnn(Connect? connect = null) =>
+        Ended(new HhsPeer { Folder = FolderOf("Ann"), Peers = [$"{Relay.Address()}"], Warn = Warnings.Enqueue, Connect = connect ?? ConnectWhenOnlineAsync });
 
     private async Task<IFrameTransport> ConnectWhenOnlineAsync(Uri address)
     {
@@ -92,6 +135,7 @@ public sealed class UnseenGuestTests : SharingUsers
 
     private static async Task AssertOnlyBobIsGoneAsync(HhsPeer ann, KeyId bob, KeyId carl)
     {
+        await Eventually.Holds(() => ann.Connections.Any(state => state.IsConnected), "Ann has reached the relay");
         Assert.True(await ann.SyncAsync(Hang.Wait, Cancel));
         var members = await (await GroupOf(ann)).MembersAsync(Cancel);
         Assert.DoesNotContain(members, member => member.Person == bob);
@@ -99,9 +143,24 @@ public sealed class UnseenGuestTests : SharingUsers
         Assert.Equal("by Carl", await ForumOf(ann).GetAsync("minutes"));
     }
 
-    private static bool IsAboutUnseenGuests(string warning) => warning.Contains("could not sync before the removal", StringComparison.Ordinal);
-
     private static IReplicatedMap<string> ForumOf(HhsPeer peer) => peer.Map<string>("forum", isPrivate: true);
 
     private static async Task<ObjectHandle> GroupOf(HhsPeer peer) => (await ForumOf(peer).RecordAsync()).Object;
+
+    /// <summary>A connection that receives a large frame only after a task has completed.</summary>
+    private sealed class HeldDownload(IFrameTransport inner, Task released) : IFrameTransport
+    {
+        public const int FrameBytesMax = 8_000;
+
+        public Task SendAsync(ReadOnlyMemory<byte> frame) => inner.SendAsync(frame);
+
+        public async Task<byte[]?> ReceiveAsync()
+        {
+            byte[]? frame = await inner.ReceiveAsync();
+            if (frame?.Length > FrameBytesMax) await released;
+            return frame;
+        }
+
+        public void Close(string reason) => inner.Close(reason);
+    }
 }

@@ -43,6 +43,11 @@ internal sealed class DisputedDecisions(PrivateObject obj, RightsJudge judge)
     /// <summary>Returns the removals of a person, in the sense of <see cref="NotUndone"/>.</summary>
     public IEnumerable<int> RemovalsOf(string person) => NotUndone(PrivateTags.TakenOf(Right.Read), person);
 
+    /// <summary>Returns the entries that end a link without closing it, by taking its right to read. Void ones are included.</summary>
+    /// <remarks>A former manager can name any link on an old version, so an ending must follow a valid opening.</remarks>
+    public IEnumerable<int> EndingsOf(string link) =>
+        RemovalsOf(link).Where(ending => AnyPrecedes(obj.EntriesTagged(_at, PrivateTags.Link, link).Where(judge.Counts), ending));
+
     /// <summary>Returns the entries that revoke the device which wrote an entry.</summary>
     public IReadOnlyList<int> StrikesOfAuthor(int entry) =>
         obj.EntriesTagged(_at, PrivateTags.RevokedDevice, PrivateTags.RevokedDeviceValue(obj.AuthorOf(entry), obj.PersonOf(entry)));

@@ -16,6 +16,7 @@ internal sealed class DisputedMembers(PrivateObject obj, RightsJudge judge, Disp
     private readonly Dictionary<string, bool> _isShutOut = [], _isRemoved = [];
     private readonly Dictionary<string, int[]> _removalsByLink = [], _strikesByLink = [];
     private readonly Dictionary<string, DagVersion[]> _sparedByLink = [];
+    private readonly Dictionary<string, Ending[]> _endingsByLink = [];
 
     /// <summary>Returns true if the person gets no new keys, even with the right to read.</summary>
     public bool IsShutOut(string person)
@@ -55,8 +56,27 @@ internal sealed class DisputedMembers(PrivateObject obj, RightsJudge judge, Disp
         if (StrikesOfHolders(link).Any(strike => _log.Precedes(strike, grant))) return false;
         int opening = judge.OpeningOf(link, _log.VersionOf(grant))!.Value;
         if (!decisions.IsTrusted(opening) || SparedByClosingsOf(link).Any(spared => !_log.Includes(spared, grant))) return false;
+        var endings = EndingsOf(link);
+        if (!endings.All(ending => _log.Includes(ending.Spared, grant) || IsInTime(grant, ending))) return false;
         // A guest who joined beside or after the removal of a holder may be the removed person.
-        return RemovalsOfHolders(link).All(removal => _log.Precedes(grant, removal));
+        return RemovalsOfHolders(link).All(removal =>
+            _log.Precedes(grant, removal) || endings.Any(ending => ending.Entry == removal && IsInTime(grant, ending)));
+    }
+
+    // Returns true if a join claims to be older than an ending whose author had not received it.
+    private bool IsInTime(int join, Ending ending) =>
+        ending.Deadline > 0 && !_log.Precedes(ending.Entry, join) && EntryTime.In(obj.EntryAt(join).Salt) <= ending.Deadline;
+
+    private Ending[] EndingsOf(string link) => _endingsByLink.TryGetValue(link, out var known) ? known
+        : _endingsByLink[link] = [.. decisions.EndingsOf(link).Select(entry => new Ending(entry, SparedBy(entry), DeadlineOf(entry, link)))];
+
+    // A guest can claim any time. So times count only once a closing has voided all joins that arrive later.
+    private long DeadlineOf(int ending, string link)
+    {
+        var closings = obj.EntriesTagged(_at, PrivateTags.Closed, link).Where(closing => _log.Precedes(ending, closing));
+        return IsUndisputed(ending) && closings.Any(IsUndisputed) ? EntryTime.In(obj.EntryAt(ending).Salt) : 0;
+
+        bool IsUndisputed(int entry) => judge.Counts(entry) && decisions.IsTrusted(entry);
     }
 
     // A void closing may have been right, for example because the link had leaked. So it disputes the joins that it would have voided.
@@ -103,4 +123,7 @@ internal sealed class DisputedMembers(PrivateObject obj, RightsJudge judge, Disp
         var valid = removals[true];
         return valid.Concat(removals[false].Where(removal => valid.All(other => _log.Precedes(removal, other))));
     }
+
+    // An entry that ends a link. It spares the joins in a version, and the others up to the deadline, unless that is 0.
+    private sealed record Ending(int Entry, DagVersion Spared, long Deadline);
 }

@@ -50,6 +50,7 @@ internal sealed class KeyPolicy(PrivateObject obj, RightsJudge judge)
         // A void closing may have been right, for example because the link had leaked.
         // But a former manager can copy any opening to an old version, and close it there.
         if (Decisions.NotUndone(PrivateTags.Closed, id).Any(closing => obj.Scope.Log.Precedes(opening, closing))) return null;
+        if (Decisions.EndingsOf(id).Any()) return null;
         var link = new MemberRoster(obj, _at).LinkOf(id)!;
         if (link.Used >= link.Terms.Uses || judge.Of(link.Maker, _at) < Right.Manage) return null;
         // Each device that made or used the link has its secret, and so gets every key that the link gets.

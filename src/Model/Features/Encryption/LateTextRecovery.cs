@@ -110,11 +110,11 @@ internal sealed class LateTextRecovery(PrivateObject obj, DagVersion at)
 
     private bool IsShutOut(string person) => _judge.OfPerson(person, at) >= Right.Read && KeyRecipient.IsRemovalVoid(obj, person, at);
 
-    // A removed person may have joined again under a new name, by any invitation that she had.
+    // A removed person may have joined again under a new name, by any invitation that she had. An ended invitation has its own removal.
     private IEnumerable<string> PossibleNamesOf(string person)
     {
         var roster = new MemberRoster(obj, at);
-        return roster.Links.Where(link => roster.HoldersOf(link).Contains(person)).SelectMany(roster.GuestsOf).Prepend(person);
+        return roster.Links.Where(link => link.Id == person || roster.HoldersOf(link).Contains(person)).SelectMany(roster.GuestsOf).Prepend(person);
     }
 
     // Returns an error if undoing the removal would hide contents that are visible now.

@@ -36,6 +36,9 @@ internal sealed class MemberRoster(PrivateObject obj, DagVersion at)
     public IEnumerable<Link> UnclosedLinks => TagValues(PrivateTags.Link)
         .Where(id => WasOpen(id) && !obj.EntriesTagged(at, PrivateTags.Closed, id).Any(_judge.Counts)).Select(id => LinkOf(id)!);
 
+    /// <summary>Returns true if a link is neither closed nor ended.</summary>
+    public bool AdmitsGuests(Link link) => link.IsOpen && !_judge.KeyPolicy.Decisions.EndingsOf(link.Id).Any();
+
     /// <summary>Returns the people who have a link's secret, because they have made or used it.</summary>
     public IEnumerable<string> HoldersOf(Link link) => link.Entries.Select(obj.PersonOf).Append(link.Creator).Distinct();
 

@@ -75,6 +75,10 @@ internal sealed class PrivateWriter(PrivateObject obj, LazyContents contents, Ke
         return Seal(text, changes, at, random);
     }
 
+    /// <summary>Builds the signed payload for changes of rights. It tells a time, unless that is 0: see <see cref="EntryTime"/>.</summary>
+    public Literal.Map Decide(IReadOnlyList<AccessChange> changes, long time, DagVersion at, ReadOnlySpan<byte> random) =>
+        Seal(null, changes, at, random, time).Payload;
+
     /// <summary>Works like <see cref="Write"/>. But if some entries cannot be decrypted, the operation builds only on the given heads.</summary>
     /// <remarks>Readers ignore an operation that names too many heads, so a caller that must not be ignored chooses them itself.</remarks>
     /// <param name="heads">Decrypted entries in the history of <paramref name="at"/>. None is an ancestor of another.</param>
@@ -107,12 +111,13 @@ internal sealed class PrivateWriter(PrivateObject obj, LazyContents contents, Ke
     // It is the latest version even for a write that is based on an earlier one, so that members who were removed since cannot decrypt the write.
     private DagVersion LatestVersion => obj.Scope.Log.FrontierVersion;
 
-    private (Literal.Map Payload, bool IsSaid) Seal(Literal.Map? text, IReadOnlyList<AccessChange> changes, DagVersion at, ReadOnlySpan<byte> random)
+    private (Literal.Map Payload, bool IsSaid) Seal(
+        Literal.Map? text, IReadOnlyList<AccessChange> changes, DagVersion at, ReadOnlySpan<byte> random, long time = 0)
     {
         byte[] plain = JsonText.Write(text ?? Literal.Map.Empty);
         var changeList = new Literal.Array([.. changes.Select(change => (Literal)change.ToLiteral())]);
         var payload = StartPayload([.. plain, .. CanonicalJson.Write(changeList)], at, random, out var salt);
-        if (changes.Count > 0) payload = payload.With("change", changeList);
+        if (changes.Count > 0) payload = payload.With("change", changeList).With("salt", EntryTime.AddTo(salt, time).ToString());
         bool isComplete = changes.Count > 0;
         if (!isComplete)
         {

@@ -91,8 +91,7 @@ internal sealed class MemberChanges(CommandContext context, string target)
             .. closed.Select(link => $"the invitation {link} is revoked"),
             .. open.Select(StillOpenText),
         ]));
-        string guests = closed.Length == 0 ? "" : ", and so are joins by the revoked invitations";
-        await removal.EndAsync($"changes by {people.NameWithKey(person)} that had not arrived here yet are ignored{guests}: {RestoreHint(entry)}");
+        await removal.EndAsync($"changes by {people.NameWithKey(person)} that had not arrived here yet are ignored: {RestoreHint(entry)}");
         return ExitCode.Ok;
     }
 

@@ -132,14 +132,15 @@ internal sealed class MemberView
     /// <param name="operation">The operation to encrypt, or null for none.</param>
     /// <param name="changes">The changes of members, permissions or invitations.</param>
     /// <param name="on">Returns the version that the next entry is based on.</param>
-    public IEnumerable<Literal.Map> Entries(Literal.Map? operation, IReadOnlyList<AccessChange> changes, Func<DagVersion> on)
+    /// <param name="time">The <see cref="EntryTime"/> of the changes, or 0 for none.</param>
+    public IEnumerable<Literal.Map> Entries(Literal.Map? operation, IReadOnlyList<AccessChange> changes, Func<DagVersion> on, long time = 0)
     {
-        foreach (var chunk in AccessChangeRules.SplitIntoEntries(changes)) yield return Next(null, chunk, on()).Payload;
+        foreach (var chunk in AccessChangeRules.SplitIntoEntries(changes)) yield return CurrentWriter().Decide(chunk, time, on(), Random());
         // A membership change can require new encryption keys, so distribute them even if there is no operation to write.
         // A new member can then read at once. After a removal, the remaining members switch to a key that the removed member lacks.
         for (bool isDone = operation is null && !ChooseKey().Encryptor.ShouldDistributeKeys(on()); !isDone;)
         {
-            (var payload, isDone) = Next(operation, [], on());
+            (var payload, isDone) = CurrentWriter().Write(operation, [], on(), Random());
             yield return payload;
         }
     }
@@ -257,10 +258,10 @@ internal sealed class MemberView
         return (Outer.JudgeFrom(at).From, _keyring.Count, missingKeys);
     }
 
-    private (Literal.Map Payload, bool IsSaid) Next(Literal.Map? operation, IReadOnlyList<AccessChange> changes, DagVersion at)
+    private PrivateWriter CurrentWriter()
     {
         WithLatestKeys();
-        return ChooseKey().Encryptor.Write(operation, changes, at, Random());
+        return ChooseKey().Encryptor;
     }
 
     private DecryptedContents OpenContents() => Snapshot.Open(Outer, _keyring, Keys, () => WritingKey.Id);

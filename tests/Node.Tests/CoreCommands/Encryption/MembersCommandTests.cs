@@ -22,9 +22,11 @@ public sealed class MembersCommandTests
         await Done(bob, "join", shared.GetProperty("invitation").GetString()!, "--name", "diary", "--until-synced", "--timeout", Patience);
         await Done(bob, "insert", "diary", "0", "late");
         await Done(ann, "share", "diary", "--read", "--uses", "5", "--tracker", address);   // a tracker is named, and not dialled
+        await Done(ann, "share", "diary", "--read", "--tracker", address);
 
         var removed = await Done(ann, "members", "diary", "remove", "Bob", "--config", patient);   // it hears of him first, from the relay
-        Assert.Matches(@"^Bob \(\S{44}\) is removed, with 1 device\s+still open: an invitation to read, used 0 of 5", removed.Output);
+        Assert.Matches(@"^Bob \(\S{44}\) is removed, with 1 device\s+the invitation \S{44} is revoked\s+still open: an invitation to read, used 0 of 1",
+            removed.Output);
         Assert.DoesNotContain("no peer could be asked", removed.Errors, StringComparison.Ordinal);
         await Done(ann, "insert", "diary", "0", "secret");
         await Done(bob, "join", "diary", "--until-synced", "--timeout", Patience);

@@ -155,14 +155,13 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         bool isSynced = await UnseenGuests.IsSyncedAsync(obj).ConfigureAwait(false);
         // If the device joined by invitation before it became one of this user's devices, the object lists it as a separate user. Remove that user too.
         foreach (var guest in members.Where(one => one.Person != phraseKey.KeyId && one.Devices.Count > 0 && one.Devices.All(keys.Contains)))
-            await OwnDevices.TryApplyAsync(obj, new LinkMessages.SendAway(guest.Person.ToString())).ConfigureAwait(false);
-        await RevokeAsync(obj, revokedKeys).ConfigureAwait(false);
+            await OwnDevices.TryApplyAsync(obj, new LinkMessages.SendAway(guest.Person.ToString()) { IsUnsynced = !isSynced }).ConfigureAwait(false);
+        await RevokeAsync(obj, revokedKeys, mayLackJoins: !isSynced).ConfigureAwait(false);
         await Sealing.WarnIfSealerIsGoneAsync(obj, Warn).ConfigureAwait(false);
 
         var open = await obj.LinksAsync().ConfigureAwait(false);
         var remainingMember = (await obj.MembersAsync().ConfigureAwait(false)).FirstOrDefault(one => one.Devices.Any(keys.Contains));
         ObjectLink[] closed = [.. links.ExceptBy(open.Select(link => link.Link), link => link.Link)];
-        if (!isSynced && closed.Any(link => link.Used < link.Uses)) WarnAbout(obj, UnseenGuests.Warning);
         return new(_fetch.WithLocalName(id), ReasonStillReadable(remainingMember), closed, open);
     }
 
@@ -179,13 +178,15 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         return new(_fetch.WithLocalName(group.Id), why ?? ReasonStillReadable(other), closed, open);
     }
 
-    private async Task RevokeAsync(ObjectHandle obj, IReadOnlyList<KeyId> revokedKeys)
+    private async Task RevokeAsync(ObjectHandle obj, IReadOnlyList<KeyId> revokedKeys, bool mayLackJoins = false)
     {
         bool isComplete = true;
         foreach (var key in revokedKeys) isComplete &= await PhraseRevocation.WriteAsync(obj, _person, key).ConfigureAwait(false);
         if (!isComplete) WarnAbout(obj, "still accepts the device's back-dated changes: add or remove the members who are shut out, and repeat this");
-        // Run the object's automatic maintenance, which closes the invitations that the revoked device created.
-        await OwnDevices.TryApplyAsync(obj, new LinkMessages.Tend { Scope = UpkeepScope.KeysAndClosings }).ConfigureAwait(false);
+        // The revoked device knows the invitations that it has created or used.
+        if (mayLackJoins) await OwnDevices.TryApplyAsync(obj, new LinkMessages.EndSpentLinks()).ConfigureAwait(false);
+        var scope = mayLackJoins ? UpkeepScope.Keys : UpkeepScope.KeysAndClosings;
+        await OwnDevices.TryApplyAsync(obj, new LinkMessages.Tend { Scope = scope }).ConfigureAwait(false);
     }
 
     // A thief's object looks like one that the user shared or joined on the device before the theft. So only the user can decide.

@@ -145,7 +145,7 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
         RequireUnexpired();
         try
         {
-            await _root.ApplyAsync(new LinkMessages.ComeIn(Seed(), card), cancel).ConfigureAwait(false);
+            await _root.ApplyAsync(new LinkMessages.ComeIn(Seed(), card) { Time = Now }, cancel).ConfigureAwait(false);
         }
         catch (HhsException refused) when (IsRefusal(refused) && people.Former.Any(one => one.Person == card.Person.KeyId.ToString()))
         {
@@ -160,7 +160,7 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
             && await TryAsync(_root, new MemberMessages.Decide(new AccessChange.AddDevice(card)) { By = phrase }, cancel).ConfigureAwait(false);
         bool isUsable = opened.IsOpen && opened.Used < opened.Uses && InvitationSecret.WhyExpired(link, handle.Host.Notes.Now) is null;
         if (!isAdded && isUsable && await OpeningAsync(cancel).ConfigureAwait(false) is { } opening)
-            await TryAsync(_root.At(Position.Of(opening)), new LinkMessages.WriteJoin(Seed(), card), cancel).ConfigureAwait(false);
+            await TryAsync(_root.At(Position.Of(opening)), new LinkMessages.WriteJoin(Seed(), card, Now), cancel).ConfigureAwait(false);
         if ((await _root.StatusAsync(cancel).ConfigureAwait(false)).Access < MemberAccess.Read)
             throw HhsException.Invalid("you are a member on another device, and the invitation cannot admit this one: type your recovery phrase here");
         await _root.ApplyAsync(new LinkMessages.PassOnKeys(Seed()), cancel).ConfigureAwait(false);
@@ -195,6 +195,8 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
 
     // In a cluster the object may run on another node, and a phrase never leaves its process.
     private MemberSecret? Phrase() => !handle.Host.Runtime.IsCluster && _user.Secret is { } secret ? new(secret) : null;
+
+    private long Now => handle.Host.Notes.Now.ToUnixTimeMilliseconds();
 
     private byte[] Seed() => InvitationSecret.SeedOf(link);
 

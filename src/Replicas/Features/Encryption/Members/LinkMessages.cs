@@ -1,3 +1,4 @@
+using Hhs.Actors.Node;
 using Hhs.Actors.Private;
 using Hhs.Model.Types.Sealed;
 
@@ -16,6 +17,9 @@ internal static class LinkMessages
     /// <param name="Card">The certificate that ties the device to its user.</param>
     public sealed record ComeIn(byte[] Link, Card Card) : IMemberCommand
     {
+        /// <summary>The Unix time in milliseconds, or 0. It shows that the join is older than a removal which this device has not received.</summary>
+        public long Time { get; init; }
+
         /// <inheritdoc/>
         public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
@@ -29,18 +33,19 @@ internal static class LinkMessages
                 ?? obj.EntriesTagged(at, PrivateTags.Link, link.Id).Select(entry => obj.OpeningIn(entry, link.Id)).FirstOrDefault();
             why = opened is null && right == Right.None ? NotOpened : default;
             if (opened is null || right >= opened.Right) return why == default ? [] : null;
+            if (judge.KeyPolicy.Decisions.EndingsOf(link.Id).Any()) return MemberMessages.Refuse("the link is not open any more", out why);
             var statement = AccessChange.JoinStatement(device, obj.Id, obj.Scope.Log.PositionOf(at));
             string byLink = SignedStatement.Sign(statement, AccessChange.JoinProtocol, link.Signing);
-            return members.WithInvitation(link).Entries(null, [new AccessChange.Joins(link.Id, Card, byLink, opened.Right)], on);
+            return members.WithInvitation(link).Entries(null, [new AccessChange.Joins(link.Id, Card, byLink, opened.Right)], on, Time);
         }
     }
 
     /// <summary>Like <see cref="ComeIn"/>, but without the entries that hand out keys. Those must not be based on an earlier version.</summary>
-    public sealed record WriteJoin(byte[] Link, Card Card) : IMemberCommand
+    public sealed record WriteJoin(byte[] Link, Card Card, long Time) : IMemberCommand
     {
         /// <inheritdoc/>
         public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why) =>
-            new ComeIn(Link, Card).Entries(members, on, out why)?.Take(1);
+            new ComeIn(Link, Card) { Time = Time }.Entries(members, on, out why)?.Take(1);
     }
 
     /// <summary>Command with which a reader asks the managers for the right of an invitation to write. See <see cref="WriteRequests"/>.</summary>
@@ -68,13 +73,22 @@ internal static class LinkMessages
         }
     }
 
-    /// <summary>Command that removes a member, who then cannot read future changes. It closes the invitations that the member created or used.</summary>
+    /// <summary>Command that removes a member, who then cannot read future changes. It revokes the invitations that the member created or used.</summary>
     /// <remarks>With the key of this device or of its person, it writes a request to leave instead. See <see cref="Departures"/>.</remarks>
     /// <param name="Key">The key id of the member, or of one of the member's devices.</param>
     public sealed record SendAway(string Key) : IMemberCommand
     {
         /// <summary>True to refuse with <see cref="WaitsForSync"/> instead of closing an invitation that has a use left.</summary>
         public bool SparesUsableLinks { get; init; }
+
+        /// <summary>True to revoke all invitations for several people too, because the member may have seen them.</summary>
+        public bool RevokesSharedLinks { get; init; }
+
+        /// <summary>True if this device may lack the joins of guests. See <see cref="UnseenGuests"/>.</summary>
+        public bool IsUnsynced { get; init; }
+
+        /// <summary>The Unix time in milliseconds up to which such guests get keys. With 0, a manager must add them first.</summary>
+        public long Time { get; init; }
 
         /// <inheritdoc/>
         public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
@@ -87,13 +101,16 @@ internal static class LinkMessages
             string own = members.WritingKey.Id;
             bool isLeaving = Key == own || Key == obj.JudgeFrom(at).DeviceOf(own, at)?.Person;
             if (isLeaving) return Departures.Request(members, person, at);
-            MemberRoster.Link[] links = [.. roster.UnclosedLinks.Where(link => roster.HoldersOf(link).Contains(person))];
-            if (SparesUsableLinks && members.MayManage && links.Any(link => link.Used < link.Terms.Uses))
+            MemberRoster.Link[] links = [.. roster.UnclosedLinks.Where(MayBeKnown)];
+            if (SparesUsableLinks && members.MayManage && links.Any(UnseenGuests.MayHaveUsed))
             {
                 why = WaitsForSync;
                 return null;
             }
-            return members.Entries(null, [new AccessChange.Takes(person, Right.Read), .. links.Select(link => new AccessChange.Closes(link.Id))], on);
+            var revocations = links.Select(link => UnseenGuests.Revocation(link, IsUnsynced));
+            return members.Entries(null, [new AccessChange.Takes(person, Right.Read), .. revocations], on, IsUnsynced ? Time : 0);
+
+            bool MayBeKnown(MemberRoster.Link link) => (RevokesSharedLinks && link.Terms.Uses > 1) || roster.HoldersOf(link).Contains(person);
         }
 
         private string OwnerMessage(string owner) => owner == Key ? $"nobody is removed: {Key} is an owner, and an owner stays for good"
@@ -111,6 +128,19 @@ internal static class LinkMessages
             if (roster.LinkOf(Key) is null) return MemberMessages.Refuse($"no invitation is closed: {roster.Describe(Key)}", out why);
             why = default;
             return members.Entries(null, [new AccessChange.Closes(Key)], on);
+        }
+    }
+
+    /// <summary>Command that revokes the invitations which must no longer be used, on a device that may lack the joins of guests.</summary>
+    /// <remarks>It follows the revocation of a device. A thief may be among those guests, so they get no keys until a manager adds them.</remarks>
+    public sealed record EndSpentLinks : IMemberCommand
+    {
+        /// <inheritdoc/>
+        public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
+        {
+            why = default;
+            var spent = members.MayManage ? new MemberRoster(members.Outer, on()).SpentLinks : [];
+            return members.Entries(null, [.. spent.Select(link => UnseenGuests.Revocation(link, isUnsynced: true))], on);
         }
     }
 
@@ -158,7 +188,7 @@ internal static class LinkMessages
             return new LinkList([.. roster.Links.Select(Listed)]);
 
             LinkList.Listed Listed(MemberRoster.Link link) =>
-                new(link.Id, link.Terms.Right, link.Terms.Uses, link.Used, link.Creator, link.IsOpen, [.. roster.GuestsOf(link)]);
+                new(link.Id, link.Terms.Right, link.Terms.Uses, link.Used, link.Creator, roster.AdmitsGuests(link), [.. roster.GuestsOf(link)]);
         }
     }
 
@@ -183,7 +213,7 @@ internal sealed record LinkList(LinkList.Listed[] Links)
     /// <param name="Uses">The number of people that it is for.</param>
     /// <param name="Used">The number of times that it was used.</param>
     /// <param name="By">The key id of the member who created it.</param>
-    /// <param name="IsOpen">False once it is closed. A used-up invitation stays open until a manager's device learns that it is used up.</param>
+    /// <param name="IsOpen">False once it is revoked. A used-up invitation stays open until a manager's device learns that it is used up.</param>
     /// <param name="Guests">The people who joined with it.</param>
     public sealed record Listed(string Link, Right Right, int Uses, int Used, string By, bool IsOpen, string[] Guests);
 }

@@ -145,8 +145,14 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
         Undoable Read(int entry)
         {
             string author = obj.AuthorOf(entry);
-            return new(log.HashOf(entry), author, obj.PersonOf(entry), [.. obj.EntryAt(entry).Changes.Where(change => CanUndo(change, author))]);
+            return new(log.HashOf(entry), author, obj.PersonOf(entry),
+                [.. obj.EntryAt(entry).Changes.Where(change => CanUndo(change, author)).Select(AsShown)]);
         }
+
+        // Users need not tell an ended invitation from a closed one.
+        AccessChange AsShown(AccessChange change) =>
+            change is AccessChange.Takes(var key, _) && obj.EntriesTagged(log.FrontierVersion, PrivateTags.Link, key).Count > 0
+                && obj.EntriesTagged(log.FrontierVersion, PrivateTags.Person, key).Count == 0 ? new AccessChange.Closes(key) : change;
     }
 
     // Loads an in-memory copy of the object. Writes to the copy are never stored.
@@ -199,7 +205,8 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
             var log = obj.Scope.Log;
             var at = log.FrontierVersion;
             var contents = Enumerable.Range(0, log.Count).Where(entry => obj.EntryAt(entry).Content is not null).ToLookup(obj.JudgeFrom(at).Counts);
-            return new(MemberList.Of(obj, at).Persons, [.. new MemberRoster(obj, at).Links.Where(link => link.IsOpen).Select(link => link.Id)],
+            var roster = new MemberRoster(obj, at);
+            return new(MemberList.Of(obj, at).Persons, [.. roster.Links.Where(roster.AdmitsGuests).Select(link => link.Id)],
                 [.. contents[true].Select(log.HashOf)], contents[false].ToDictionary(log.HashOf, entry => obj.PersonOf(entry)));
         }
     }

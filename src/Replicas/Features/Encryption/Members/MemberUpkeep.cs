@@ -68,8 +68,9 @@ internal sealed class MemberUpkeep(LocalObject local, ObjectMachineSetup setup, 
         var result = local.Write([new LinkMessages.Tend { Scope = scope }], setup.Identity, admit);
         if (result.Admitted.Count > 0) carryOut(new ObjectEffect.Wrote(result.Admitted, By: null));
         IsHeldBack = result.Refused?.Why == LinkMessages.WaitsForSync;
+        // A pending closing can give keys to guests who are still shut out, so the warnings wait for it.
         if (IsHeldBack) _catchUp.Start();
-        (_warnings ??= new(local, carryOut)).Check();
+        else (_warnings ??= new(local, carryOut)).Check();
     }
 
     private void Arm(TimeSpan delayMax)

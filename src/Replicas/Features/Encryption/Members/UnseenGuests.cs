@@ -1,9 +1,13 @@
 using Hhs.Actors.Objects;
+using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Protects the guests whose joins have not reached this device, when a removal is about to close their invitation.</summary>
-/// <remarks>A closing voids each join that its author has not received, and with it that guest's items.</remarks>
+/// <summary>Protects the guests whose joins have not reached this device, when a removal revokes their invitation.</summary>
+/// <remarks>
+/// A closing voids each join that its author has not received, and with it that guest's items. So a removal syncs first.
+/// Without a sync it only ends the invitation, which then gets no keys. The upkeep closes it later. Source: docs/protocol/private.md#ending-a-link.
+/// </remarks>
 internal static class UnseenGuests
 {
     /// <summary>Waits for the entries of the peers. Returns false if no peer has delivered all of them in time.</summary>
@@ -13,7 +17,7 @@ internal static class UnseenGuests
         bool hasPeers = await handle.WithNotesAsync(notes => notes.Host.HasPeersAsync()).ConfigureAwait(false);
         var wait = new SyncWait(SyncGoal.WeHaveTheirs) { Timeout = Timeout, TimeoutWithoutPeers = hasPeers ? ConnectTimeout : TimeSpan.Zero };
         var syncing = wait.WaitAsync(handle, cancel);
-        await WaitNotice.AwaitAsync(syncing, handle.Host, () => $"the sync of object {handle.Root}, before a member is removed", cancel).ConfigureAwait(false);
+        await WaitNotice.AwaitAsync(syncing, handle.Host, () => $"the sync of object {handle.Root}, before access is revoked", cancel).ConfigureAwait(false);
         return await syncing.ConfigureAwait(false);
     }
 
@@ -21,9 +25,12 @@ internal static class UnseenGuests
     public static async Task<bool> IsSyncedAsync(ObjectHandle handle) =>
         await handle.ProgressAsync().ConfigureAwait(false) is { Peers: > 0, Behind: 0, Waiting: 0 };
 
-    /// <summary>The warning after a removal without a sync. It follows the name of the object.</summary>
-    public const string Warning = "could not sync before the removal, which has revoked an invitation. "
-        + "Guests who joined by it unknown to this device lose their access and their changes. Add them again, and let an owner restore those changes";
+    /// <summary>Returns true if a guest may have joined by an invitation, unknown to this device.</summary>
+    public static bool MayHaveUsed(MemberRoster.Link link) => link.Used < link.Terms.Uses;
+
+    /// <summary>Returns the change that revokes an invitation without voiding the join of such a guest.</summary>
+    public static AccessChange Revocation(MemberRoster.Link link, bool isUnsynced) =>
+        isUnsynced && MayHaveUsed(link) ? new AccessChange.Takes(link.Id, Right.Read) : new AccessChange.Closes(link.Id);
 
     // The member reads new changes until the removal, so she must not be able to delay it for long.
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
