@@ -9,6 +9,19 @@ namespace Hhs.Browser.Tests.Coop;
 public sealed class EnteringTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
+    public async Task A_browser_that_keeps_no_data_is_told_so_instead_of_getting_a_membership_that_ends_with_its_page()
+    {
+        await using var app = new CoopApp();
+        app.Start();
+        var ann = await Neighbour.VisitAsync(await chromium.StartAsync(), "about:blank");
+        await ann.Page.EvaluateExpressionOnNewDocumentAsync("delete Navigator.prototype.locks");
+
+        await ann.Page.GoToAsync(app.Address);
+
+        await ann.UntilAsync("text => document.body.innerText.includes(text)", "This browser keeps no data for the app");
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_newcomer_joins_before_the_runtime_has_started_and_learns_why_a_link_fails_and_comes_back_after_a_removal()
     {
         await using var app = new CoopApp();

@@ -20,6 +20,7 @@ const Reasons = [
 
 /** @type {Table} */
 const Failures = [
+  [/^nothing can be stored/, 'This browser keeps no data for the app. Use an https address in a window that is not private, and allow site data.'],
   [/^word (\d+) is mistyped: '(.*)' is not/, 'Word $1, “$2”, is not a word of a recovery phrase. Check its spelling.'],
   [/^word (\d+) is mistyped: '(.*)' has/, 'Word $1, “$2”, has a wrong letter.'],
   [/(\d+) words?, and a recovery phrase has (\d+)/, 'A recovery phrase has $2 words, and you have typed $1.'],

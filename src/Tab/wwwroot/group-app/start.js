@@ -80,7 +80,6 @@ async function openStore(store, syncAfter) {
     store,
     peers: [relay],
     syncAfter,
-    allowMemory: true,   // each screen then warns, and the relay has the group's data
     fetchMax: 0,   // a file is downloaded only when a screen shows it
     onLoading: part => showStartStatus(`Starting… ${Math.round(100 * part)}%`),
   });

@@ -47,7 +47,6 @@ export class StoredGroups {
 
   /** @param {Group} group */
   remember(group) {
-    if (this.hhs.notKept) return;
     for (const storage of [sessionStorage, localStorage]) storage.setItem(this.name, group.id);
   }
 

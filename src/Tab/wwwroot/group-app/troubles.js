@@ -44,11 +44,8 @@ export function logTrouble(subject, text) {
  * @param {Hhs} hhs
  */
 export async function deviceTroubles(hhs) {
-  if (hhs.notKept) logTrouble('store', hhs.notKept);
   if (!document.querySelector('[aria-busy]')) clearWaitWarnings();   // no control waits any more
   return [
-    hhs.notKept && notice('This browser does not keep your data',
-      h('p', {}, 'Closing the page deletes it. Use a window that is not private, and allow this site to store data.')),
     await connectionTrouble(hhs),
     isSlow && notice('The server is slow to answer', h('p', {}, 'The app keeps trying. Check your connection.')),
     warnings.size > 0 && notice('Please note', [...warnings].map(sentence => h('p', {}, sentence)), button('Understood', () => warnings.clear())),
