@@ -39,7 +39,7 @@ public sealed class CompositeKeyTests
         await using var server = await SalesDb.StartAsync(database, SalesDb.AddLines);
         await using var phone = await server.DeviceAsync("1");
         var writes = new Writes(server);
-        foreach (var (quantity, reason) in ((int, string?)[])[(5, null), (1, NotYours)])
+        foreach (var (quantity, reason) in ((int, string)[])[(5, "Quantity was changed meanwhile."), (1, NotYours)])
         {
             await server.WithDbAsync(db => db.Lines.Where(l => l.SaleId == 1).ExecuteDeleteAsync());
             await server.Sync.RefreshAsync(1);
