@@ -43,7 +43,7 @@ internal sealed class SqliteMigration(SqliteConnections connections, SqliteCatal
     // Compacts several blocks in one transaction, and returns the updated object.
     private SqliteObject CommitBlocks(SqliteObject o)
     {
-        connections.Commit(() =>
+        connections.Writer.InTransaction(() =>
         {
             for (int i = 0; i < BlocksPerCommit && HasFullBlock(o); i++) o = compactor.CompactOldest(o, allowPartial: false);
         });

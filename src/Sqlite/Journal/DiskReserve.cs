@@ -35,7 +35,7 @@ internal sealed class DiskReserve(SqliteConnections connections)
             // Emptying the log frees its space, but the database must first grow by the log's new pages.
             Release(connections.Path);
             _bytes = 0;
-            connections.TryCheckpoint();
+            SqliteConnections.TryCheckpoint(connections.Writer);
             Fill(BytesToKeep(appendedBytes));
             RequireRoom(appendedBytes);
             commit();

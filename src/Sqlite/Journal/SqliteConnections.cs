@@ -7,11 +7,10 @@ namespace Hhs.Actors.Journal;
 /// Any thread may call <see cref="Rent"/>. Writing, reopening and closing need the journal's write lock.
 /// <see cref="Reopen"/> replaces all connections, so do not store <see cref="Writer"/> in a field.
 /// </remarks>
-internal sealed class SqliteConnections(string path, FileStream lockFile, SqliteSession writer, SqliteCheckpointer checkpointer)
+internal sealed class SqliteConnections(string path, FileStream lockFile, SqliteSession writer)
 {
     private readonly StoreFileIdentity _files = new(path);
     private FileStream _lockFile = lockFile;
-    private SqliteCheckpointer _checkpointer = checkpointer;
     private ConcurrentStack<SqliteSession> _readers = [];
     private int _openingReaders;
     private volatile bool _hasDiskFailed;
@@ -50,15 +49,6 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
         if (!_files.IsInPlace) throw _files.MissingError("it was deleted, moved or replaced");
     }
 
-    /// <inheritdoc cref="SqliteCheckpointer.TryEmptyLog"/>
-    internal bool TryEmptyLog() => _checkpointer.TryEmptyLog(Writer);
-
-    /// <summary>Like <see cref="TryEmptyLog"/>, but also returns false if the disk is full.</summary>
-    internal bool TryCheckpoint() => TryCheckpoint(Writer, _checkpointer);
-
-    /// <inheritdoc cref="SqliteCheckpointer.WipeAll"/>
-    internal void WipeAll() => _checkpointer.WipeAll(Writer);
-
     /// <summary>Runs the work as one transaction. After an I/O error, the next write reopens the store.</summary>
     internal void Commit(Action work)
     {
@@ -76,7 +66,6 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
             _hasDiskFailed = true;
             throw;
         }
-        _checkpointer.OnCommitted(Writer);
     }
 
     /// <summary>
@@ -122,7 +111,6 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
         if (!File.Exists(path)) throw _files.MissingError("it was deleted or moved, or its disk was taken away");
         bool isSameFile = _files.IsSameDatabase;
         if (isSameFile) TryRescueLog();
-        var reopenedCheckpointer = isSameFile ? _checkpointer : new(path);
         SqliteSession? reopened = null;
         // Release the old lock before taking the new one. If the lock file is still the same file, the new lock would otherwise fail.
         _lockFile.Dispose();
@@ -138,13 +126,12 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
             bool isComplete = hasAllEntries(reopened);
             reopened.EndRead();
             if (!isComplete) throw _files.MissingError("it was replaced by another store, which lacks some of the stored entries");
-            Prepare(reopened, reopenedCheckpointer, path, bytesMax);
+            Prepare(reopened, path, bytesMax);
             reopened.EnableCheckpointOnClose();
         }
         catch (JournalException e)
         {
             reopened?.Dispose();
-            if (!isSameFile) reopenedCheckpointer.Dispose();
             _lockFile.Dispose();
             throw e.IsTransient ? e : new JournalException(e.Fault, e.Message, e) { Cause = e.Cause, IsTransient = true };
         }
@@ -152,8 +139,6 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
         Writer = reopened;
         CloseReaders();
         _readers = [];
-        if (!isSameFile) _checkpointer.Dispose();
-        _checkpointer = reopenedCheckpointer;
     }
 
     /// <summary>Completes an opening or reopening: records the files that are now in use, and clears an earlier I/O error.</summary>
@@ -175,43 +160,39 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
     /// <summary>Closes the writing connection, and then releases the lock file.</summary>
     internal void FinishClosing()
     {
-        // SQLite's own checkpoint at closing would not wipe.
-        if (!IsReadOnly && _files.IsInPlace) TryRescueLog();
         Writer.Dispose();
-        _checkpointer.Dispose();
         _lockFile.Dispose();
     }
 
     /// <summary>Migrates the schema, configures a writing connection, and checks that the file is not truncated.</summary>
     /// <remarks>Migration runs first, because it refuses the database of another program before anything is written.</remarks>
     /// <returns>The schema version that was found (0 for a new store), or null if it was already current.</returns>
-    internal static int? Prepare(SqliteSession session, SqliteCheckpointer checkpointer, string path, long? bytesMax, bool isDevice = false)
+    internal static int? Prepare(SqliteSession session, string path, long? bytesMax, bool isDevice = false)
     {
         int? migratedFrom = SqliteSchema.Migrate(session, path, isDevice);
-        // A backup, or the copy for a new key, was written without a log.
-        bool isCopy = migratedFrom != 0 && session.QueryNumber("SELECT journal_mode <> 'wal' FROM pragma_journal_mode") == 1;
-        if (isCopy && SqliteSchema.IsWiped(session)) checkpointer.WipeAll(session);
         session.QueryNumber("PRAGMA journal_mode = WAL");
         session.Execute("PRAGMA synchronous = FULL");
-        session.Execute("PRAGMA wal_autocheckpoint = 0");
+        session.Execute($"PRAGMA wal_autocheckpoint = {CheckpointPages}");
         session.Execute($"PRAGMA journal_size_limit = {WalBytesMax}");
         if (session.IsDeviceStore) session.Execute(DevicePragmas);
+        if (!session.WipesMovedRows && SqliteSchema.IsWiped(session)) session.Execute("DROP VIEW wiped");
         long pageBytes = session.QueryNumber("PRAGMA page_size");
         if (bytesMax is { } max) session.QueryNumber($"PRAGMA max_page_count = {Math.Max(1, max / pageBytes)}");
 
         // Detect a truncated file now, because SQLite would notice only when it reads a missing page.
         // The file has its full length only after a checkpoint. So skip the check if another reader or a full disk prevents the checkpoint.
-        if (!TryCheckpoint(session, checkpointer)) return migratedFrom;
+        if (!TryCheckpoint(session)) return migratedFrom;
         long expected = session.QueryNumber("PRAGMA page_count") * pageBytes, length = new FileInfo(path).Length;
         if (length < expected) throw JournalFaults.Of(JournalFault.Corrupt, path, $"the file was cut short: {length} bytes of {expected}");
         return migratedFrom;
     }
 
-    private static bool TryCheckpoint(SqliteSession session, SqliteCheckpointer checkpointer)
+    /// <summary>Copies the write-ahead log into the database and empties it. Returns false if a reader or a full disk prevents that.</summary>
+    internal static bool TryCheckpoint(SqliteSession session)
     {
         try
         {
-            return checkpointer.TryEmptyLog(session);
+            return session.QueryNumber("PRAGMA wal_checkpoint(TRUNCATE)") == 0;
         }
         catch (JournalException e) when (e.Fault == JournalFault.Full)
         {
@@ -219,17 +200,17 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
         }
     }
 
-    // Tries a checkpoint before the writer is closed.
-    // If a user has deleted the write-ahead log, the writer still has it open, so the checkpoint can save its commits.
+    // Tries a checkpoint before the store is reopened, in case a user has deleted the write-ahead log.
+    // The writer still has the deleted file open, so the checkpoint can save its commits.
     private void TryRescueLog()
     {
         try
         {
-            TryCheckpoint();
+            TryCheckpoint(Writer);
         }
         catch (JournalException)
         {
-            // The checkpoint failed, probably because of the disk. Continue, because the next opening checks whether any entries were lost.
+            // The checkpoint failed, probably because of the disk. Continue, because Reopen then checks whether any entries were lost.
         }
     }
 
@@ -292,4 +273,7 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
     private const int ReaderCacheKibibytes = 2 << 10;
     private const int IdleReadersMax = 16;
     private const int WalBytesMax = 4 << 20;
+
+    // About 1 MiB. Each erasure empties the log, so a longer one would make it pay for the writes of others.
+    private const int CheckpointPages = 240;
 }

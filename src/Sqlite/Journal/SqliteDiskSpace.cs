@@ -35,7 +35,7 @@ internal sealed class SqliteDiskSpace(SqliteConnections connections, SqliteOptio
         if (all - free > LogAboveBytes)
             options.Log?.Invoke(string.Create(CultureInfo.InvariantCulture, $"The store gives {free >> 20} MiB back to the disk"));
         SqliteVacuum.Run(connections);
-        connections.TryCheckpoint();
+        SqliteConnections.TryCheckpoint(Writer);
     }
 
     /// <summary>Rewrites the database into its write-ahead log, without the deleted data that lies in its unused space.</summary>
@@ -46,7 +46,7 @@ internal sealed class SqliteDiskSpace(SqliteConnections connections, SqliteOptio
         long used = (Writer.QueryNumber("PRAGMA page_count") - Writer.QueryNumber("PRAGMA freelist_count")) * Writer.QueryNumber("PRAGMA page_size");
         if (JournalFaults.FreeDiskBytes(path) < 2 * used)
             throw JournalFaults.Of(JournalFault.Full, path, $"it must be rewritten, which needs {(2 * used >> 20) + 1} MiB on its disk");
-        if (used > LogAboveBytes) options.Log?.Invoke("The store is being rewritten, to erase the deleted data that earlier releases have left in it");
+        if (used > LogAboveBytes) options.Log?.Invoke("The store is being rewritten, to erase deleted data");
         SqliteVacuum.Run(connections);
     }
 

@@ -2,10 +2,10 @@ namespace Hhs.Actors.Journal;
 
 /// <summary>Erases deleted data from a store's files, at a cost that depends only on that data.</summary>
 /// <remarks>
-/// <para>SQLite overwrites deleted rows with zeros (secure_delete). Two kinds of copies remain: those in the write-ahead log,
-/// and those that a row left behind when SQLite moved it to another page. Emptying the log removes both: see <see cref="PageWiper"/>.</para>
-/// <para>Encrypted pages cannot be wiped, so an encrypted store rewrites its tables of single rows. The table <c>block</c> needs no rewrite:
-/// padding keeps its contents in overflow pages, which belong to one row only.</para>
+/// <para>SQLite overwrites deleted rows with zeros (secure_delete), so only the copies in the write-ahead log remain to be erased.</para>
+/// <para>Before version 3.55, SQLite left a copy behind when it moved a row to another page. A store with such remains must be rewritten:
+/// once, or at each scrub if the app still brings an older SQLite. A device rewrites only its tables of single rows, which needs little free space.
+/// Padding keeps the contents of its table <c>block</c> in overflow pages, which belong to one row only.</para>
 /// <para>The caller holds the journal's write lock.</para>
 /// </remarks>
 /// <param name="connections">The store's connections.</param>
@@ -31,18 +31,15 @@ internal sealed class SqliteEraser(SqliteConnections connections, SqliteDiskSpac
     /// <summary>Erases the remains of all that is deleted so far. Returns false if a reader still needs the log.</summary>
     internal bool TryEmptyLog()
     {
-        write(() => IsDue = !connections.TryEmptyLog());
+        write(() => IsDue = !Writer.TryEmptyLog());
         return !IsDue;
     }
 
-    /// <summary>Erases the deleted data that earlier releases have left in a plain store. That takes one pass over the file, and is done once.</summary>
+    /// <summary>Erases the remains that earlier releases have left. That is done once, and only if this SQLite leaves no new ones.</summary>
     internal void Upgrade()
     {
-        if (Writer.Cipher is not null || SqliteSchema.IsWiped(Writer)) return;
-        // Only a device's store has always overwritten its free space.
-        if (!Writer.IsDeviceStore) diskSpace.Rewrite();
-        if (!TryEmptyLog()) throw Writer.LogInUseError();
-        if (Writer.IsDeviceStore) connections.WipeAll();
+        if (!Writer.WipesMovedRows || SqliteSchema.IsWiped(Writer)) return;
+        RewriteStore(RowTables);
         write(() => connections.Commit(() => SqliteSchema.MarkAsWiped(Writer)));
     }
 
@@ -52,10 +49,17 @@ internal sealed class SqliteEraser(SqliteConnections connections, SqliteDiskSpac
     {
         // Nothing tells whether a damaged record belongs to the deleted data.
         if (Writer.IsDeviceStore && !onlySettings) write(() => connections.Commit(() => Writer.Execute("UPDATE quarantine SET tags = NULL, body = NULL")));
-        if (Writer.Cipher is null) Upgrade();
-        else if (!Writer.IsDeviceStore) diskSpace.Rewrite();
-        else if (!TryEmptyLog()) throw Writer.LogInUseError();
-        else Array.ForEach<string>(onlySettings ? ["setting"] : ["quarantine", "entry", "payload", "setting"], Rewrite);
+        if (Writer.WipesMovedRows) Upgrade();
+        else RewriteStore(onlySettings ? ["setting"] : RowTables);
+    }
+
+    private void RewriteStore(string[] tablesOfDevice)
+    {
+        // The rewrite needs the log's room.
+        write(Writer.EmptyLog);
+        IsDue = true;
+        if (Writer.IsDeviceStore) Array.ForEach(tablesOfDevice, Rewrite);
+        else diskSpace.Rewrite();
     }
 
     // The condition keeps a damaged row from deleting the blocks of an object that still exists.
@@ -107,6 +111,7 @@ internal sealed class SqliteEraser(SqliteConnections connections, SqliteDiskSpac
         Writer.Execute($"DELETE FROM {copy}; DROP TABLE {copy}");
     }
 
+    private static readonly string[] RowTables = ["quarantine", "entry", "payload", "setting"];
     private const int BytesPerCommit = 256 << 10;
     private const int RowsPerInsert = 32;
 }

@@ -24,7 +24,6 @@ internal static class SqliteOpener
     {
         path = Path.GetFullPath(path);
         var lockFile = StoreLock.Take(path);
-        var checkpointer = new SqliteCheckpointer(path);
         SqliteSession? writer = null;
         try
         {
@@ -39,23 +38,21 @@ internal static class SqliteOpener
             if (options.IsDevice && !File.Exists(path)) CreateForOwner(path);
             writer = new(path, SessionMode.ReadWriteCreate, SqliteConnections.WriterCacheKibibytes, cipher: options.Cipher);
             if (options.IsDevice && writer.IsReadOnly) throw JournalFaults.Of(JournalFault.Unwritable, path, "the file is read-only");
-            int? migratedFrom = SqliteConnections.Prepare(writer, checkpointer, path, options.BytesMax, options.IsDevice);
+            int? migratedFrom = SqliteConnections.Prepare(writer, path, options.BytesMax, options.IsDevice);
             if (options.IsDevice && writer.IsDeviceStore) CheckIndexes(writer, path);
             if (options.RefusesEmpty) EmptyStoreGuard.AfterOpening(path);
             if (migratedFrom == 0) FolderFlush.FlushAllAbove(path);
             writer.EnableCheckpointOnClose();
-            return new(new SqliteConnections(path, lockFile, writer, checkpointer), migratedFrom, logSetAside, options);
+            return new(new SqliteConnections(path, lockFile, writer), migratedFrom, logSetAside, options);
         }
         catch (JournalException e) when (e.Fault == JournalFault.Unwritable && !options.IsDevice && File.Exists(path) && !SqliteJournal.HasLog(path))
         {
             writer?.Dispose();
-            checkpointer.Dispose();
             return OpenReadOnly(path, lockFile, options);
         }
         catch
         {
             writer?.Dispose();
-            checkpointer.Dispose();
             lockFile.Dispose();
             throw;
         }
@@ -73,7 +70,7 @@ internal static class SqliteOpener
             bool predatesBlocks = SqliteSchema.VersionOf(reader, path) == SqliteSchema.BlocksSince - 1;
             if (predatesBlocks) SchemaOverlay.Apply(reader);
             int? migratedFrom = predatesBlocks ? null : SqliteSchema.Migrate(reader, path);
-            var connections = new SqliteConnections(path, lockFile, reader, new(path)) { IsReadOnly = true, NeedsOverlay = predatesBlocks };
+            var connections = new SqliteConnections(path, lockFile, reader) { IsReadOnly = true, NeedsOverlay = predatesBlocks };
             return new(connections, migratedFrom, logSetAside: null, options);
         }
         catch

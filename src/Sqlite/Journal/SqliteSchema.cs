@@ -64,7 +64,7 @@ internal static class SqliteSchema
     /// <summary>Returns whether the store was created with <see cref="SqliteOptions.Device"/>.</summary>
     internal static bool IsDeviceStore(SqliteSession session) => session.QueryNumber("SELECT COUNT(*) FROM sqlite_master WHERE name = 'wal_stamp'") > 0;
 
-    /// <summary>Returns whether deleted data was always overwritten in this store, or all that earlier releases left has been since.</summary>
+    /// <summary>Returns whether the database has no remains of deleted or moved rows, which earlier releases and older versions of SQLite leave.</summary>
     internal static bool IsWiped(SqliteSession session) => session.QueryNumber("SELECT COUNT(*) FROM sqlite_master WHERE name = 'wiped'") > 0;
 
     /// <summary>Makes <see cref="IsWiped"/> true, in the caller's transaction. The version stays, because earlier releases ignore the additions.</summary>
@@ -72,7 +72,7 @@ internal static class SqliteSchema
         session.Execute("CREATE TABLE IF NOT EXISTS dropped (id INTEGER PRIMARY KEY); CREATE VIEW wiped AS SELECT 1");
 
     /// <summary>Returns whether the store has the table <c>dropped</c>, which lists the objects whose blocks are still to be deleted.</summary>
-    internal static bool ListsDropped(SqliteSession session) => session.IsDeviceStore || IsWiped(session);
+    internal static bool ListsDropped(SqliteSession session) => session.QueryNumber("SELECT COUNT(*) FROM sqlite_master WHERE name = 'dropped'") > 0;
 
     /// <summary>The version that this release writes.</summary>
     internal static int Version => Steps.Length;

@@ -66,6 +66,9 @@ internal sealed class SqliteSession : IDisposable
     /// <summary>Whether the database cannot be written. SQLite opens a read-only file without an error, even for writing.</summary>
     internal bool IsReadOnly => _library.sqlite3_db_readonly(Handle, MainSchema) == 1;
 
+    /// <summary>Whether this SQLite also overwrites the copy that a row leaves when it moves to another page. An app may bring an older one.</summary>
+    internal bool WipesMovedRows => _library.sqlite3_libversion_number() >= 3_055_000;
+
     /// <summary>Gets the cached prepared statement for the SQL text, reset and ready for binding.</summary>
     internal SqliteStatement this[string sql]
     {
@@ -105,30 +108,18 @@ internal sealed class SqliteSession : IDisposable
     /// <summary>Creates the error for a write-ahead log that cannot be emptied.</summary>
     internal JournalException LogInUseError() => JournalFaults.Of(JournalFault.Locked, _path, "its log cannot be emptied while somebody reads it");
 
-    /// <summary>Runs a checkpoint in one of SQLite's modes. Returns the log's number of frames, or null if readers keep some from being copied.</summary>
-    /// <remarks>It waits only briefly for readers, because all writes wait too.</remarks>
-    internal long? Checkpoint(string mode)
+    /// <summary>Like <see cref="EmptyLog"/>, but waits only briefly, because all writes wait too. Returns false if a reader still needs the log.</summary>
+    internal bool TryEmptyLog()
     {
         Check(_library.sqlite3_busy_timeout(Handle, CheckpointBusyMilliseconds));
         try
         {
-            var result = this[$"PRAGMA wal_checkpoint({mode})"];
-            result.Step();
-            long isBusy = result.Integer(0), frames = result.Integer(1), copiedFrames = result.Integer(2);
-            result.Reset();
-            return frames == copiedFrames && (frames > 0 || isBusy == 0) ? Math.Max(frames, 0) : null;
+            return QueryNumber("PRAGMA wal_checkpoint(TRUNCATE)") == 0;
         }
         finally
         {
             _library.sqlite3_busy_timeout(Handle, BusyMilliseconds);
         }
-    }
-
-    /// <summary>Returns the number of pages that this connection has written since the last call.</summary>
-    internal int TakeWrittenPages()
-    {
-        _library.sqlite3_db_status(Handle, raw.SQLITE_DBSTATUS_CACHE_WRITE, out int pages, out _, 1);
-        return pages;
     }
 
     /// <summary>Runs statements without results, and does not cache them.</summary>

@@ -54,8 +54,7 @@ internal sealed class StoreFileAccess(HhsPeer peer)
         session.EnableCheckpointOnClose();
         File.WriteAllBytes(copy, []);
         session["VACUUM INTO ?"].Bind(copy).Run();
-        using var checkpointer = new SqliteCheckpointer(Database);
-        SqliteVacuum.Run(new(Database, lockFile, session, checkpointer));
+        SqliteVacuum.Run(new(Database, lockFile, session));
         return "rewritten";
     }
 

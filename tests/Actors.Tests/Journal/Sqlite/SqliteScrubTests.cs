@@ -1,3 +1,4 @@
+using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
 using Hhs.Actors.Journal;
@@ -25,7 +26,7 @@ public sealed class SqliteScrubTests : ScrubContract, IDisposable
         Assert.Empty(Search());
     }
 
-    // Rows of many sizes in random order make SQLite move rows between pages, which leaves copies that secure_delete misses.
+    // Rows of many sizes in random order make SQLite move rows between pages, which left copies before its version 3.55.
     [Theory, Trait("Category", "Long")]
     [InlineData("restart"), InlineData("kill"), InlineData("backup"), InlineData("earlier release")]
     public void A_drop_leaves_no_copy_of_a_row_that_SQLite_has_moved_between_pages(string between)
@@ -42,13 +43,14 @@ public sealed class SqliteScrubTests : ScrubContract, IDisposable
         using var journal = Open();
         Assert.NotEmpty(Search());
 
-        for (int number = 0; number < Objects; number += 2) journal.Drop(ObjectId(number));
-        for (int number = 0; number < Objects; number += 2) journal.PutSetting($"{number}", null);
-        ((IDatabaseJournal)journal).CheckHealth(write: false);
-        Assert.Empty(Search());
-
-        // The writer's cache must not bring old pages back.
-        for (int number = 1; number < Objects; number += 2) journal.Append(ObjectId(number), Entry("later"));
+        // Later deletions would rebuild the pages, so the files are searched after each.
+        for (int number = 0; number < Objects; number += 2)
+        {
+            journal.PutSetting($"{number}", null);
+            journal.Drop(ObjectId(number));
+            using var file = new StreamReader(new FileStream(StorePath, FileMode.Open, FileAccess.Read, FileShare.ReadWrite), Encoding.Latin1);
+            Assert.DoesNotContain($"{Secret} {number}.", file.ReadToEnd(), StringComparison.Ordinal);
+        }
         Assert.Empty(Search());
         Assert.Equal(journal.Objects.Sum(o => o.EntryCount), journal.VerifyAll().Entries);
         Assert.Empty(journal.Quarantine);
@@ -129,7 +131,7 @@ public sealed class SqliteScrubTests : ScrubContract, IDisposable
             journal.PutSettings([.. numbers.Select(number => new KeyValuePair<string, ReadOnlyMemory<byte>?>($"{number}", Entry(TextOf(number)).Payload))]);
         }
 
-        string TextOf(int number) => string.Concat(Enumerable.Repeat(number % 2 == 0 ? Secret : "Other data stays", random.Next(1, 50)));
+        string TextOf(int number) => string.Concat(Enumerable.Repeat(number % 2 == 0 ? $"{Secret} {number}." : "Other data stays", random.Next(1, 40)));
 
         ObjectBatch NextBatch(int number)
         {
