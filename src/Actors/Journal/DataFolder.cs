@@ -1,3 +1,5 @@
+using System.Runtime.Versioning;
+
 namespace Hhs.Actors.Journal;
 
 /// <summary>Creates the folder for a node's store and identity. Git must ignore both, because anyone with the identity file can act as the node.</summary>
@@ -12,8 +14,7 @@ internal static class DataFolder
         try
         {
             // Only the owner may access a new folder, because most objects in a store are not encrypted.
-            if (OperatingSystem.IsWindows()) Directory.CreateDirectory(folder);
-            else Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            OwnerAccess.CreateFolder(folder);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -21,10 +22,24 @@ internal static class DataFolder
             throw failure is IOException ? new IOException(message, failure) : new UnauthorizedAccessException(message, failure);
         }
         string gitignore = Path.Combine(folder, ".gitignore");
-        if (File.Exists(gitignore)) return;
+        if (!File.Exists(gitignore)) WriteGitignore(folder, gitignore);
+        if (OperatingSystem.IsWindows()) Repair(new(folder), gitignore);
+    }
+
+    // A folder that also has the user's own files keeps its permissions.
+    [SupportedOSPlatform("windows")]
+    private static void Repair(DirectoryInfo folder, string gitignore)
+    {
+        bool isOwn = new FileInfo(gitignore) is { Exists: true } file && file.Length == AllFiles.Length;
+        if (isOwn && OwnerAccess.TryRepair(folder)) return;
+        foreach (var own in NodeFilePatterns.Split('\n', StringSplitOptions.RemoveEmptyEntries).SelectMany(folder.GetFiles)) OwnerAccess.TryRepair(own);
+    }
+
+    private static void WriteGitignore(string folder, string gitignore)
+    {
         // In an empty folder, git is told to ignore everything.
         // Otherwise it ignores only the node's files, because the other files may be the user's own work.
-        string ignored = Directory.EnumerateFileSystemEntries(folder).Any() ? NodeFilePatterns : "*\n";
+        string ignored = Directory.EnumerateFileSystemEntries(folder).Any() ? NodeFilePatterns : AllFiles;
         try
         {
             using var file = new StreamWriter(new FileStream(gitignore, FileMode.CreateNew));
@@ -39,6 +54,8 @@ internal static class DataFolder
 
     /// <summary>The name of the file with the passwords of the databases that have SQL copies.</summary>
     public const string SqlPasswordsName = "sql-passwords.json";
+
+    private const string AllFiles = "*\n";
 
     private const string NodeFilePatterns =
         SqlPasswordsName + "*\nidentity.json*\nstore.db*\nrecovery.key\noperator-secret*\ntracker.announcements*\ncontrol.sock\nnode.snapshot-*\n";
