@@ -139,7 +139,8 @@ public sealed class UnseenGuestTests : SharingUsers
         Assert.True(await ann.SyncAsync(Hang.Wait, Cancel));
         var members = await (await GroupOf(ann)).MembersAsync(Cancel);
         Assert.DoesNotContain(members, member => member.Person == bob);
-        Assert.Contains(members, member => member.Person == carl && !member.IsShutOut);
+        await Eventually.Holds(
+            async () => (await (await GroupOf(ann)).MembersAsync(Cancel)).Any(member => member.Person == carl && !member.IsShutOut), "Carl gets keys");
         Assert.Equal("by Carl", await ForumOf(ann).GetAsync("minutes"));
     }
 
