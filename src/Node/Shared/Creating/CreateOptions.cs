@@ -206,7 +206,7 @@ internal sealed class CreateOptions
         context.Report.Write(
             () => new JsonObject { ["id"] = created.Id.ToString(), ["name"] = name, ["seed"] = create.Text("seed"), ["type"] = created.TypeId,
                 ["private"] = isPrivate },
-            () => $"{created.Id}  {name}{(isPrivate ? "  (private)" : "")}");
+            () => $"{created.Id}  {name}  ({(isPrivate ? "private" : "not encrypted")})");
         if (isPrivate && RecoveryWarning(new(store.Journal, store.Identity)) is { } warning) context.Report.Warn(warning);
         return ExitCode.Ok;
     }

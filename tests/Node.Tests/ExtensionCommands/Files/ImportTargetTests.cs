@@ -45,6 +45,14 @@ public sealed class ImportTargetTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task Create_says_that_the_copy_of_a_private_map_is_not_encrypted()
+    {
+        using var ann = new DataFolder();
+        Assert.Contains("health  (private)", await ann.SaysAsync(0, "create", "map", "health", "--private"), StringComparison.Ordinal);
+        Assert.Contains("copy  (not encrypted)", await ann.SaysAsync(0, "create", "map", "copy", "--from", "health"), StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task An_import_that_would_undo_an_edit_names_the_cell_and_the_option()
     {
         using var ann = new DataFolder();
