@@ -88,11 +88,14 @@ internal sealed class SqliteTables : TablesDatabase
     public override void RestrictToOwner()
     {
         _isSecret = true;
-        if (OperatingSystem.IsWindows()) return;
         string real = RealPath.Resolve(_path);
         try
         {
-            foreach (string file in ((string[])[real, $"{real}-wal", $"{real}-shm"]).Where(File.Exists)) File.SetUnixFileMode(file, TempFiles.OwnerOnly);
+            foreach (string file in ((string[])[real, $"{real}-wal", $"{real}-shm"]).Where(File.Exists))
+            {
+                if (OperatingSystem.IsWindows()) OwnerAccess.TryRepair(new FileInfo(file));
+                else File.SetUnixFileMode(file, TempFiles.OwnerOnly);
+            }
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
