@@ -49,6 +49,16 @@ public sealed class OldValueTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task An_empty_cell_does_not_remove_a_property_of_an_item_that_was_added_again()
+    {
+        var notes = await Node.MapAsync<Dictionary<string, string>>("notes");
+        await notes.ImportAsync(Write("a.csv", "key,x,y\na,one,\n"));
+        await notes.RemoveAsync("a");
+        await notes.PutAsync("a", new() { ["x"] = "one", ["y"] = "two" });
+        await Assert.ThrowsAsync<ImportException>(() => notes.ImportAsync(At("a.csv")));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task An_old_export_does_not_bring_back_the_removed_element_of_a_set()
     {
         var set = await Node.Objects.CreateAsync<SetHandle>();

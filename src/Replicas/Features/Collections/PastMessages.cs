@@ -48,7 +48,7 @@ internal static class PastMessages
             return from entry in writes.Take(1).Union(writes.TakeLast(record.HasAmounts(field) ? SumsMax : 0))
                 where !log.IsOfBase(entry)
                 let before = ItemFields.Of(record, view.AtEarlierVersion(log.VersionBefore(entry)), key)
-                where before.Itself is not null
+                where before.MayHaveExisted
                 select before.ValueOf(name);
         }
 
