@@ -14,7 +14,10 @@ internal static class RecordFields
     /// <param name="rules">The app's text. A malformed one is returned unchanged, so that the reader of the rules describes the mistake.</param>
     /// <param name="find">Returns the declared map of a name, or null.</param>
     /// <exception cref="HhsException">The JSON type of a property is unknown.</exception>
-    public static string AddTo(string rules, Func<string, DeclaredMap?> find)
+    public static string AddTo(string rules, Func<string, DeclaredMap?> find) => Insert(rules, name => find(name) is { } map ? FieldsOf(name, map) : null);
+
+    /// <summary>Works like <see cref="AddTo"/>, with a function that gives the names and types of a map's fields, or null to leave them out.</summary>
+    public static string Insert(string rules, Func<string, IEnumerable<(string Name, FieldType Type)>?> fieldsOf)
     {
         if (Surrogates.FirstLone(rules) >= 0) return rules;
         byte[] source = Encoding.UTF8.GetBytes(rules.TrimStart(ByteOrderMark));
@@ -31,8 +34,9 @@ internal static class RecordFields
         var (text, copied) = (new StringBuilder(), 0);
         foreach (var gap in gaps)
         {
-            if (find(gap.Map) is not { } map) continue;
-            text.Append(Encoding.UTF8.GetString(source.AsSpan(copied..gap.Position))).Append(FieldsOf(gap.Map, map)).Append(gap.IsEmpty ? " " : ",");
+            if (fieldsOf(gap.Map)?.Select(field => $"\"{JsonEncodedText.Encode(field.Name)}\": \"{field.Type}\"") is not { } fields) continue;
+            text.Append(Encoding.UTF8.GetString(source.AsSpan(copied..gap.Position)));
+            text.Append(" \"fields\": { ").AppendJoin(", ", fields).Append(" }").Append(gap.IsEmpty ? ' ' : ',');
             copied = gap.Position;
         }
         return copied == 0 ? rules : text.Append(Encoding.UTF8.GetString(source.AsSpan(copied))).ToString();
@@ -65,15 +69,15 @@ internal static class RecordFields
         return hasFields ? null : gap;
     }
 
-    private static string FieldsOf(string name, DeclaredMap map)
+    private static IEnumerable<(string, FieldType)> FieldsOf(string name, DeclaredMap map)
     {
         if (map.Item is not { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null }) throw Unknown(name, $"the properties of {map.Item.Type.Name} vary");
-        return $" \"fields\": {{ {string.Join(", ", map.Properties.Select(FieldOf))} }}";
+        return map.Properties.Select(FieldOf);
 
-        string FieldOf(JsonPropertyInfo property)
+        (string, FieldType) FieldOf(JsonPropertyInfo property)
         {
             string type = ItemClassFit.FieldTypeOf(property) ?? throw Unknown(name, $"the JSON type of the property '{property.Name}' is unknown");
-            return $"\"{JsonEncodedText.Encode(property.Name)}\": \"{new FieldType(type, property.IsGetNullable)}\"";
+            return (property.Name, new(type, property.IsGetNullable));
         }
     }
 

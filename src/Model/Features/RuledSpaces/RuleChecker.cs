@@ -2,22 +2,24 @@ namespace Hhs.Model.Types.Ruled;
 
 /// <summary>Finds mistakes in a well-formed rule before it is stored, by following which map or item each part of the expression stands for.</summary>
 /// <remarks>It reports only parts that can never do what their author meant. No verdict depends on it.</remarks>
-internal sealed class RuleChecker(RuleBook book, string? map, string action)
+internal sealed class RuleChecker(RuleBook book, string? map, string action, List<NamedProperty>? undeclared)
 {
     private readonly List<Shape> _variables = [];
     private string? _mistake;
 
-    public static string? FindMistake(RuleBook book)
+    /// <param name="book">The rules.</param>
+    /// <param name="undeclared">Receives the undeclared properties that the rules name, which are then no mistake. Null reports them.</param>
+    public static string? FindMistake(RuleBook book, List<NamedProperty>? undeclared = null)
     {
-        string? mistake = new RuleChecker(book, null, "amend").FindMistake(book.Amend);
+        string? mistake = Check(null, "amend", book.Amend);
         foreach (var (name, rules) in book.Maps)
         {
-            mistake ??= new RuleChecker(book, name, "add").FindMistake(rules.Add)
-                ?? new RuleChecker(book, name, "edit").FindMistake(rules.Edit)
-                ?? new RuleChecker(book, name, "remove").FindMistake(rules.Remove)
-                ?? new RuleChecker(book, name, "check").FindMistake(rules.Check);
+            mistake ??= Check(name, "add", rules.Add) ?? Check(name, "edit", rules.Edit) ?? Check(name, "remove", rules.Remove)
+                ?? Check(name, "check", rules.Check);
         }
         return mistake;
+
+        string? Check(string? map, string action, Rule[]? rules) => new RuleChecker(book, map, action, undeclared).FindMistake(rules);
     }
 
     private string? FindMistake(Rule[]? rules)
@@ -45,9 +47,14 @@ internal sealed class RuleChecker(RuleBook book, string? map, string action)
         foreach (var operation in expression.Operations)
         {
             var right = operation.Operator is RuleOperator.All or RuleOperator.Exists ? FollowBody(operation.Right, shape) : Follow(operation.Right);
-            Follow(operation.Otherwise);
+            var otherwise = Follow(operation.Otherwise);
             if (operation.Operator != RuleOperator.Index) Check(operation, shape, right);
-            shape = operation.Operator == RuleOperator.Index ? Select(shape, right.Form == Form.Text ? right.Name : null, operation.Column) : default;
+            shape = operation.Operator switch
+            {
+                RuleOperator.Index => Select(shape, right.Form == Form.Text ? right.Name : null, operation.Column),
+                RuleOperator.Choose => new(Form.Unknown, Number: right.Number ?? otherwise.Number),
+                _ => default,
+            };
         }
         return shape;
     }
@@ -84,7 +91,8 @@ internal sealed class RuleChecker(RuleBook book, string? map, string action)
         Form.Maps or Form.Net when !book.Maps.ContainsKey(key) => Report(column, $"the map '{Reject.Excerpt(key)}' is not declared"),
         Form.Maps => new(Form.Map, key),
         Form.Net => new(Form.Totals, key),
-        Form.Item or Form.FoundItem or Form.Totals when !book.Maps[from.Name!].Fields.ContainsKey(key) => ReportUnknown(column, from.Name!, key),
+        Form.Item or Form.FoundItem or Form.Totals when !book.Maps[from.Name!].Fields.ContainsKey(key) =>
+            ReportUnknown(column, new(from.Name!, key, IsSummed: from.Form == Form.Totals)),
         Form.Totals when book.Maps[from.Name!].Fields[key].Name != "int" => Report(column, $"'net' sums only int properties, and '{key}' is none"),
         Form.Item or Form.FoundItem => ShapeOf(key, book.Maps[from.Name!].Fields[key]),
         _ => default,
@@ -94,6 +102,7 @@ internal sealed class RuleChecker(RuleBook book, string? map, string action)
     {
         "map" => new(Form.MapProperty),
         "list" => default,
+        "number" => new(Form.NotText, $"'{property}' is declared as number, so it", Number: property),
         _ => new(type.Name == "string" ? Form.Plain : Form.NotText, $"'{property}' is declared as {type.Name}, so it"),
     };
 
@@ -102,13 +111,16 @@ internal sealed class RuleChecker(RuleBook book, string? map, string action)
         bool isComparison = operation.Operator is RuleOperator.Equal or RuleOperator.NotEqual or RuleOperator.In;
         bool isLookup = operation.Operator == RuleOperator.In;
         if (left.Form == Form.Map || (right.Form == Form.Map && !isLookup && operation.Operator != RuleOperator.Choose))
-            Report(operation.Column, "a map of the space allows only [key] and 'in'");
+            Report(operation.Column, "a whole map allows only [key] and 'in'");
         else if (operation.Operator is RuleOperator.All or RuleOperator.Exists && (left.IsItem || left.Form == Form.MapProperty))
             Report(operation.Column, $"'{operation.Text}' over a map is not supported");
         else if (isLookup && left.Form == Form.Text && right.IsItem && book.Maps[right.Name!].Fields.ContainsKey(left.Name!))
             Report(operation.Column, $"a declared property is always in its item: compare '{left.Name}' with null");
         else if (operation.Operator == RuleOperator.Equal && (left.Form, right.Form) is (Form.FoundItem, Form.Null) or (Form.Null, Form.FoundItem))
             Report(operation.Column, "a missing item is an error, and never null: test its key with 'in'");
+        // Whole values would pass, so the author's own tests may not show that every fraction is refused.
+        else if (operation.Operator is >= RuleOperator.Add and <= RuleOperator.Remainder && (left.Number ?? right.Number) is { } number)
+            Report(operation.Column, $"'{operation.Text}' computes only with int, and '{number}' is a number: store an int in a smaller unit, such as cents");
         else if (isComparison)
         {
             CheckConstants(operation.Column, left, right);
@@ -125,7 +137,7 @@ internal sealed class RuleChecker(RuleBook book, string? map, string action)
             if (subject.Form == Form.Right && text is not ("write" or "manage" or "own"))
                 Report(column, $"'right' is 'write', 'manage' or 'own', and never '{Reject.Excerpt(text)}'");
             if (subject.Form == Form.NotText) Report(column, $"{subject.Name} never equals the string '{Reject.Excerpt(text)}'");
-            if (subject.Form is Form.Changed or Form.ChangedName && !book.Maps[map!].Fields.ContainsKey(text)) ReportUnknown(column, map!, text);
+            if (subject.Form is Form.Changed or Form.ChangedName && !book.Maps[map!].Fields.ContainsKey(text)) ReportUnknown(column, new(map!, text));
         }
         if (subject.Form != Form.Changed || constants.Items?.All(item => item.Form == Form.Text) != true) return;
 
@@ -133,7 +145,11 @@ internal sealed class RuleChecker(RuleBook book, string? map, string action)
         if (!written.SequenceEqual(sorted)) Report(column, $"'changed' is sorted: write ['{string.Join("', '", sorted)}']");
     }
 
-    private Shape ReportUnknown(int column, string of, string property) => Report(column, $"{of} has no property '{Reject.Excerpt(property)}'");
+    private Shape ReportUnknown(int column, NamedProperty property)
+    {
+        undeclared?.Add(property);
+        return undeclared is null ? Report(column, $"{property.Map} has no property '{Reject.Excerpt(property.Name)}'") : default;
+    }
 
     private Shape Report(int column, string mistake)
     {
@@ -147,8 +163,12 @@ internal sealed class RuleChecker(RuleBook book, string? map, string action)
     /// <param name="Form">The thing that the value stands for.</param>
     /// <param name="Name">The text of a constant, the name of a map, or for a value without properties, the beginning of a message.</param>
     /// <param name="Items">The items of a list that the rule writes out.</param>
-    private readonly record struct Shape(Form Form, string? Name = null, Shape[]? Items = null)
+    /// <param name="Number">The property of the type <c>number</c> that the value may come from.</param>
+    private readonly record struct Shape(Form Form, string? Name = null, Shape[]? Items = null, string? Number = null)
     {
         public bool IsItem => Form is Form.Item or Form.FoundItem;
     }
 }
+
+/// <summary>A property that a rule names. <paramref name="IsSummed"/> is true if the rule reads its total from <c>net</c>.</summary>
+internal readonly record struct NamedProperty(string Map, string Name, bool IsSummed = false);

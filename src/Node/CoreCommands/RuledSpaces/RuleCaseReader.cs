@@ -8,10 +8,12 @@ namespace Hhs.Node.Commands.Spaces;
 /// <remarks>Source: docs/reference/rules.md#testing-rules.</remarks>
 internal sealed class RuleCaseReader(RuleBook rules)
 {
-    public IReadOnlyList<RuleCase> Read(string text, string path)
+    public static Literal.Map Parse(string text, string path) =>
+        ItemOperations.Properties(ItemOperations.Json(text, path, new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true }), path);
+
+    public IReadOnlyList<RuleCase> Read(Literal.Map json, string path)
     {
-        var json = ItemOperations.Json(text, path, new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true });
-        var file = Fields(ItemOperations.Properties(json, path), path, "items", "cases");
+        var file = Fields(json, path, "items", "cases");
         var maps = WithItems(new Dictionary<string, ItemMap>(), file["items"], path);
         if (file["cases"] is not Literal.Array { Items.Length: > 0 } cases) throw Mistake(path, "\"cases\" must be a list of at least one case");
         return [.. cases.Items.ToArray().SelectMany((each, i) => ReadCaseOrSequence(each, maps, $"case {i + 1}", $"{path}, case {i + 1}"))];

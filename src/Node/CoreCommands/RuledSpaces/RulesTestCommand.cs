@@ -22,10 +22,17 @@ internal static class RulesTestCommand
         command.SetAction(parsed =>
         {
             var report = new Report(parsed.GetValue(GlobalOptions.Json));
-            var rules = RulesFile.Read(parsed.GetValue(rulesFile)!);
+            var (rulesPath, casesPath, guessed) = (parsed.GetValue(rulesFile)!, parsed.GetValue(casesFile), new GuessedFields());
+            string text = RulesFile.ReadText(rulesPath);
+            var cases = casesPath is null ? null : RuleCaseReader.Parse(RulesFile.ReadText(casesPath), casesPath);
+            var rules = RulesFile.Parse(guessed.AddTo(text, cases), rulesPath);
+            if (guessed.Maps.Count > 0) report.Warn($"the \"fields\" of {string.Join(", ", guessed.Maps)} are left out. {OnlyTheAppChecks}");
             WarnOfMissingActions(report, rules);
-            if (parsed.GetValue(casesFile) is { } path) return Run(report, new RuleCaseReader(rules).Read(RulesFile.ReadText(path), path));
-            report.Write(() => new JsonObject { ["maps"] = JsonLine.Array(rules.Maps.Keys, name => name), ["rules"] = rules.Text }, () => "no mistake found");
+            if (cases is not null) return Run(report, new RuleCaseReader(rules).Read(cases, casesPath!));
+
+            // An app stores such rules with the fields of its records, so their text is not known here.
+            string? stored = guessed.Maps.Count == 0 ? rules.Text : null;
+            report.Write(() => new JsonObject { ["maps"] = JsonLine.Array(rules.Maps.Keys, name => name), ["rules"] = stored }, () => "no mistake found");
             return ExitCode.Ok;
         });
         return command;
@@ -70,4 +77,6 @@ internal static class RulesTestCommand
         Literal.Boolean { Value: true } => "a refusal",
         _ => "no refusal",
     };
+
+    private const string OnlyTheAppChecks = "Only a C# app can open these rules, and it then checks the names and types of the properties";
 }

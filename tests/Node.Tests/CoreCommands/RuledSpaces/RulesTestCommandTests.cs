@@ -32,6 +32,46 @@ public sealed partial class RulesTestCommandTests : IDisposable
         Assert.StartsWith($"FAIL  case 1: {says}", outcome.Output, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("after.a + after.b == 20", "'+' computes only with int, and 'a' is a number")]
+    [InlineData("after.n * before.b > 0", "'*' computes only with int, and 'b' is a number")]
+    [InlineData("-old.M[key].a < 0", "'-' computes only with int, and 'a' is a number")]
+    [InlineData("(after.n > 0 ? 0 : after.b) / 2 > 1", "'/' computes only with int, and 'b' is a number")]
+    [InlineData("after.a <= after.n + 1 && (after.b > 1 ? 1 : 0) + 1 > 0", null)]
+    public async Task Computing_with_a_number_is_a_mistake_and_comparing_it_is_none(string rule, string? mistake)
+    {
+        string rules = $$"""{ "maps": { "M": { "fields": { "a": "number", "b": "number?", "n": "int" }, "edit": { "R": "{{rule}}" } } } }""";
+
+        var outcome = await InProcess.RunAsync(["rules", "test", Write("rules.json", rules, Encoding.UTF8), "--data", Store]);
+
+        Assert.Equal(mistake is null ? ExitCode.Ok : ExitCode.BadInput, outcome.Code);
+        Assert.Contains(mistake ?? "no mistake found", outcome.Errors + outcome.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Rules_that_leave_their_fields_to_a_C_sharp_app_are_checked_and_judge_cases()
+    {
+        const string rules = """
+            { "amend": {}, "maps": { "Rows": { "add": {}, "remove": {},
+              "edit": { "Keep the sum.": "net.Rows.amount == 0 && net.Rows.tip == 0" },
+              "check": { "No credit notes.": "after.amount > 0 && (after.note == null || after.note.text != '')" } } } }
+            """;
+        var alone = await InProcess.RunAsync(["rules", "test", Write("rules.json", rules, Encoding.UTF8), "--data", Store]);
+        var withCases = await TestAsync(rules, """
+            { "items": { "Rows": { "a": { "amount": 5, "category": "Heating" } } },
+              "cases": [ { "author": "ann", "do": [["Rows", "put", "b", { "amount": 1, "price": 1 }], ["Rows", "put", "c", { "amount": 1, "price": 1.5 }]] },
+                         { "author": "ann", "do": [["Rows", "increment", "a", { "amount": 1 }]], "refused": "Keep the sum." },
+                         { "sequence": [
+                           { "author": "ann", "do": [["Rows", "put", "b", { "amount": -1, "paid": true }]], "refused": "No credit notes." } ] } ] }
+            """);
+        var misspelt = await TestAsync(rules.Replace("net.Rows.tip", "net.Row.tip", StringComparison.Ordinal), "{}");
+
+        Assert.Equal((ExitCode.Ok, ExitCode.Ok, ExitCode.BadInput), (alone.Code, withCases.Code, misspelt.Code));
+        Assert.Contains("Only a C# app", alone.Errors, StringComparison.Ordinal);
+        Assert.EndsWith("3 passed, 0 failed", withCases.Output.TrimEnd(), StringComparison.Ordinal);
+        Assert.Contains("the map 'Row' is not declared", misspelt.Errors, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Cases_may_have_comments_and_an_amendment_is_judged_by_its_stored_text()
     {

@@ -107,7 +107,7 @@ public sealed class RuleBookTests
     [InlineData("edit", "changed.all(p, p != 'Text')", "column 18: M has no property 'Text'")]
     [InlineData("edit", "changed.all(p, p in ['n', 'x'])", "column 18: M has no property 'x'")]
     [InlineData("edit", "right != 'writer'", "column 7: 'right' is 'write', 'manage' or 'own', and never 'writer'")]
-    [InlineData("edit", "size(old.M) < 9", "column 1: a map of the space allows only [key] and 'in'")]
+    [InlineData("edit", "size(old.M) < 9", "column 1: a whole map allows only [key] and 'in'")]
     [InlineData("edit", "after.m.all(k, true)", "column 9: 'all' over a map is not supported")]
     [InlineData("edit", "'text' in after", "column 8: a declared property is always in its item: compare 'text' with null")]
     [InlineData("edit", "old.M[key] == null", "column 12: a missing item is an error, and never null: test its key with 'in'")]
