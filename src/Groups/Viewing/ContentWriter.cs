@@ -1,5 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Ruled;
@@ -24,11 +23,21 @@ internal sealed class ContentWriter(GroupView view, IOutbox outbox, SecretKey id
     public ObjectProtocol.Refused? Write(IReadOnlyList<IObjectCommand> commands, List<ContentHash> written)
     {
         if (!view.IsReady) return new(LocalObject.NoReadAccess);
+        if (commands is [RuledMapMessages.PutAll put]) return PutAll(put, written);
         if (Plan(ref commands) is { } why) return new(why);
         foreach (var command in commands)
         {
             if (WriteOrSplit(command, written) is { } refused) return refused;
         }
+        return null;
+    }
+
+    private ObjectProtocol.Refused? PutAll(RuledMapMessages.PutAll put, List<ContentHash> written)
+    {
+        if (outbox.WhyNotWritable is { } unwritable) return new(unwritable);
+        var planner = new PutPlanner(view, put);
+        if (planner.Plan() is { } refused) return refused;
+        foreach (var transaction in planner.Transactions) Add(transaction, written);
         return null;
     }
 
@@ -53,7 +62,7 @@ internal sealed class ContentWriter(GroupView view, IOutbox outbox, SecretKey id
         var refused = WriteOne(command, written);
         if (refused?.Why.Code != RejectCode.OverLimit || command is not ISplittableCommand large) return refused;
         var now = view.Show();
-        var parts = large.Split(now.Space, now.Version, MemberView.OperationBytesMax);
+        var parts = large.Split(now.Space, now.Version, TransactionLimits.BytesMax);
         return parts.Count < 2 ? refused : parts.Select(part => WriteOne(part, written)).FirstOrDefault(each => each is not null);
     }
 
@@ -71,7 +80,7 @@ internal sealed class ContentWriter(GroupView view, IOutbox outbox, SecretKey id
         if (outbox.WhyNotWritable is { } unwritable) return new(unwritable);
         if (LocalObject.Build(command, basis.Space, basis.Version, identity, out var why) is not Literal.Map transaction)
             return new(why) { More = Explain(command, basis) };
-        if ((WhyTooLarge(transaction) ?? GroupItems.CheckForm(transaction)) is { } malformed) return new(malformed);
+        if (TransactionLimits.Check(transaction) is { } malformed) return new(malformed);
         if (basis != now && RefusalAt(now, transaction) is { } refused) return refused;
         Add(transaction, written);
         return null;
@@ -134,13 +143,6 @@ internal sealed class ContentWriter(GroupView view, IOutbox outbox, SecretKey id
         SpaceMessages.Command.RefusalOf(now.Space, transaction, now.Version, identity.KeyId) is { } refusal ? RefusalOf(refusal) : null;
 
     private static ObjectProtocol.Refused RefusalOf(SpaceRefusal refusal) => new(new(RejectCode.InvalidOperation, refusal.Text)) { More = refusal };
-
-    private static Reject? WhyTooLarge(Literal.Map transaction)
-    {
-        const int BytesMax = MemberView.OperationBytesMax;
-        if (PayloadBounds.IsCertainlyWithin(transaction, BytesMax) || JsonText.Write(transaction).Length <= BytesMax) return null;
-        return new(RejectCode.OverLimit, $"a transaction in a group has at most {BytesMax:N0} bytes");
-    }
 
     private static SpaceRefusal BuiltInRefusal(string text) => new(EntryJudge.Refusal(text), null, text);
 

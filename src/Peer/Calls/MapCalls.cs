@@ -1,3 +1,4 @@
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -127,13 +128,28 @@ internal static class MapCalls
         int position = shown.Skip(before).FirstOrDefault(currentKeys.ToHashSet(StringComparer.Ordinal).Contains) is { } next
             ? currentKeys.IndexOf(next)
             : int.MaxValue;
-        var added = call.Texts("keys").Zip(call.List("items"), (key, item) => ParseItem(new(call.Peer, Literal.Map.Of(("item", item))), key));
+        var added = call.Texts("keys").Zip(call.List("items"), (key, item) => ParseItem(new(call.Peer, Literal.Map.Of(("item", item))), key)).ToList();
+        added.ForEach(RequireStorable);
         var writes = removedKeys.Select(IObjectCommand (key) =>
             call.Has("before") ? new ListMessages.Move(key, position) : new MapMessages.Remove(key)).ToList();
         writes.AddRange(call.Texts("keys").Chunk(SequencePayloads.ItemsMax).Select(keys => new ListMessages.Insert(position, keys)));
         writes.AddRange(added.SelectMany(item => ItemBatches.Of([item])).Select(part => new MapMessages.Put(part)));
         if (writes.Count > 0 && !await call.AskAsync<bool>(new ListMessages.HasOrder()).ConfigureAwait(false)) writes.Insert(0, new ListMessages.Begin());
         return await CallResults.DoneAsync((await call.GetObjectAsync().ConfigureAwait(false)).ApplyAllAsync(writes)).ConfigureAwait(false);
+    }
+
+    // A splice is several entries, and its removals would stay if the map refused a new item after them.
+    private static void RequireStorable(StoredItem item)
+    {
+        if (Attachment.TryRead(item.Properties, out _))
+            throw CallArguments.InvalidArgument("items", "has an attachment as a whole item: make it a property of the item, such as 'photo'");
+        foreach (var (name, value) in item.Properties.Entries.ToArray().Append(new("", item.Itself!)))
+        {
+            if (!RecordPayloads.IsName(StoredItem.Field(item.Key, name))) throw OverLimit($"the name of the property '{Reject.Excerpt(name)}' is too long");
+            if (!PayloadValue.IsWithinLimit(value)) throw OverLimit($"an item has at most {PayloadValue.BytesMaxText} bytes in a value");
+        }
+
+        static HhsException OverLimit(string why) => new(new(RejectCode.OverLimit, why));
     }
 
     private static async Task<Literal> GetAsync(CallArguments call)

@@ -56,6 +56,16 @@ public sealed class GroupViewTests
     }
 
     [Fact]
+    public void A_property_beyond_the_limit_of_typed_maps_is_refused_in_any_transaction()
+    {
+        static Literal.Map PutText(int length) =>
+            Transact(Stock, RuledPayloads.Put("pen", Literal.Map.Of(("n", 1), ("tags", new Literal.Array(new string('x', length))))));
+
+        Assert.Contains("the property 'tags' of 'pen' has more than 65,536 bytes", _group.RefusalOf(PutText(65_533)).Why.Detail);
+        _group.Write(PutText(65_532));
+    }
+
+    [Fact]
     public void A_rollback_that_is_not_final_names_the_winner_and_can_be_neither_retried_nor_dismissed()
     {
         var lost = _group.Write(Claim("pen", 1));

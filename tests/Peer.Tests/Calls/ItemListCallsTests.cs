@@ -61,6 +61,19 @@ public sealed class ItemListCallsTests
         Assert.Equal(log, await page.DoAsync("object.log"));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_splice_whose_new_item_is_too_large_removes_nothing()
+    {
+        await using var page = await PageMap.MakeAsync();
+        await SpliceAsync(page, "'index':0,'count':0", "'a'");
+
+        string arguments = $"{{'index':0,'count':1,'keys':['b'],'items':[{{'text':'{new string('x', 70_000)}'}}]}}";
+        var refusal = await Assert.ThrowsAsync<HhsException>(() => page.AskAsync("map.splice", arguments));
+
+        Assert.Contains("at most 65,536 bytes", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal("a", await ItemsAsync(page));
+    }
+
     [Theory(Timeout = Hang.Test)]
     [InlineData("'index':1,'count':0", "'x'")]
     [InlineData("'index':0,'count':2", "")]

@@ -30,6 +30,12 @@ public interface IReplicatedMap<T> where T : notnull
     Task PutAsync(string key, T item, CancellationToken cancel = default);
 
     /// <summary>Adds or replaces many items, and returns how many of them were new or different.</summary>
+    /// <remarks>
+    /// All items are checked before the first is written, in a group also by its rules.
+    /// A group writes up to 512 items as one transaction, so a concurrent change that rolls one of them back rolls back the others too.
+    /// </remarks>
+    /// <exception cref="HhsException">An item is refused, and the message names it. Nothing was written.</exception>
+    /// <exception cref="PartlyWrittenException">The call failed after it had written some items, as when the disk fills up.</exception>
     Task<int> PutAsync(IEnumerable<KeyValuePair<string, T>> items, CancellationToken cancel = default);
 
     /// <summary>

@@ -6,7 +6,7 @@ namespace Hhs.Actors.Collections;
 /// <summary>Groups items into batches that each fit into one operation. An item that is too large for one operation is split over several.</summary>
 /// <remarks>
 /// A batch can still be too large, because the number of fields to write depends on the stored data.
-/// The map then refuses it with <see cref="MapMessages.TooMuch"/>, and the caller retries with fewer items.
+/// The map then refuses it with <see cref="RejectCode.OverLimit"/>, and the caller retries with fewer items.
 /// A complete item stays whole, because only the map knows which stored properties it must remove. The map splits it with <see cref="OfFields"/>.
 /// </remarks>
 internal static class ItemBatches

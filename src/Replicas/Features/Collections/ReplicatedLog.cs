@@ -27,18 +27,28 @@ internal class ReplicatedLog<T>(string name, INamedObjects objects, ItemSerializ
 
     public async Task AppendRangeAsync(IEnumerable<T> items, CancellationToken cancel = default)
     {
-        ArgumentNullException.ThrowIfNull(items);
-        _log.Scope.AnnounceWrite();
+        var values = await BatchCall.SerializeAsync(items, format.Write, (_, index) => NameOf(index), _log.Scope).ConfigureAwait(false);
         await _log.OpenAsync(cancel).ConfigureAwait(false);
-        var pendingWrites = new Queue<Task>();
-        foreach (var item in items)
+        var call = new BatchCall(values.Count, PendingWritesMax, NameOf);
+        // If the pending appends waited for the log to open, they could resume in the wrong order.
+        for (int i = 0; i < values.Count && !call.HasFailed; i++)
+            await call.AddAsync(WriteAsync(await _log.OpenAsync(cancel).ConfigureAwait(false), i)).ConfigureAwait(false);
+        await call.FinishAsync().ConfigureAwait(false);
+
+        async Task WriteAsync(ObjectHandle log, int index)
         {
-            // If the pending appends waited for the log to open, they could resume in the wrong order.
-            var log = await _log.OpenAsync(cancel).ConfigureAwait(false);
-            pendingWrites.Enqueue(log.ApplyAsync(new LogMessages.Append(format.Write(item)), cancel));
-            if (pendingWrites.Count >= PendingWritesMax) await pendingWrites.Dequeue().ConfigureAwait(false);
+            try
+            {
+                await log.ApplyAsync(new LogMessages.Append(values[index]), cancel).ConfigureAwait(false);
+                call.OnWritten(index);
+            }
+            catch (HhsException refused)
+            {
+                call.OnFailed(index, refused);
+            }
         }
-        await Task.WhenAll(pendingWrites).ConfigureAwait(false);
+
+        static string NameOf(int index) => $"the item at index {index}";
     }
 
     public Task<int> CountAsync(CancellationToken cancel = default) => _log.AskAsync<int>(new LogMessages.GetCount(), cancel);

@@ -70,36 +70,27 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
 
     public Task PutAsync(string key, T item, CancellationToken cancel = default) => PutInOrderAsync(key, item, isNew: false, cancel);
 
-    public Task<int> PutAsync(IEnumerable<KeyValuePair<string, T>> items, CancellationToken cancel = default) =>
-        PutAsync(items.Select(item => format.Write(RequireOwn(item.Key), item.Value)), cancel);
+    public async Task<int> PutAsync(IEnumerable<KeyValuePair<string, T>> items, CancellationToken cancel = default)
+    {
+        var stored = BatchCall.SerializeAsync(items, item => format.Write(RequireOwn(item.Key), item.Value), (item, _) => NameOf(item.Key), record.Scope);
+        return await PutAsync(await stored.ConfigureAwait(false), cancel).ConfigureAwait(false);
+    }
 
-    /// <summary>Writes serialized items in batches, and returns how many of them were new or different.</summary>
-    internal async Task<int> PutAsync(IEnumerable<StoredItem> items, CancellationToken cancel)
+    /// <summary>Writes serialized items in batches, and returns how many of them were new or different. Of items with one key, the last wins.</summary>
+    internal async Task<int> PutAsync(IReadOnlyList<StoredItem> items, CancellationToken cancel)
     {
         record.Scope.AnnounceWrite();
-        int count = 0;
-        var pendingWrites = new Queue<Task>();
-        var seen = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var chunk in items.Chunk(ItemsPerChunk))
-        {
-            // If the input repeats a key, the last item wins. An earlier chunk may still be writing the same key.
-            // In that case wait for its writes, because the code below compares each item with the stored item.
-            var last = chunk.Reverse().DistinctBy(item => item.Key).Reverse().ToList();
-            int repeatedKeys = last.Count(item => !seen.Add(item.Key));
-            if (repeatedKeys > 0) await Task.WhenAll(pendingWrites).ConfigureAwait(false);
+        var indexes = new Dictionary<string, int>(items.Count, StringComparer.Ordinal);
+        for (int i = 0; i < items.Count; i++) indexes[items[i].Key] = i;
 
-            var fitted = await FitToStoredAsync(last, cancel).ConfigureAwait(false);
-            var changed = await FindChangedAsync(fitted, cancel).ConfigureAwait(false);
-            count += changed.Count;
-            var target = await record.OpenAsync(cancel).ConfigureAwait(false);
-            foreach (var batch in BatchesOf(changed))
-            {
-                pendingWrites.Enqueue(WriteAsync(target, batch, cancel));
-                if (pendingWrites.Count >= PendingWritesMax) await pendingWrites.Dequeue().ConfigureAwait(false);
-            }
-        }
-        await Task.WhenAll(pendingWrites).ConfigureAwait(false);
-        return count;
+        // All comparisons come before the first write, because they can refuse an item too.
+        List<StoredItem> changed = [];
+        foreach (var chunk in items.Where((item, i) => indexes[item.Key] == i).Chunk(ItemsPerChunk))
+            changed.AddRange(await FindChangedAsync(await FitToStoredAsync(chunk, cancel).ConfigureAwait(false), cancel).ConfigureAwait(false));
+        var call = new BatchCall(items.Count, PendingWritesMax, index => NameOf(items[index].Key));
+        if (changed.Count > 0) await WriteManyAsync(changed, indexes, call, cancel).ConfigureAwait(false);
+        await call.FinishAsync().ConfigureAwait(false);
+        return changed.Count;
     }
 
     public async Task<T?> UpdateAsync(string key, Func<T, T> change, CancellationToken cancel = default)
@@ -284,6 +275,35 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
 
     // Private helpers for the methods that write.
 
+    /// <summary>Begins the writes of changed items, which report to <paramref name="call"/> with the positions in <paramref name="indexes"/>.</summary>
+    private protected virtual async Task WriteManyAsync(List<StoredItem> items, Dictionary<string, int> indexes, BatchCall call, CancellationToken cancel)
+    {
+        foreach (var batch in ItemBatches.For(record.View, items.Select(AsComplete)).TakeWhile(_ => !call.HasFailed))
+            await call.AddAsync(WriteBatchAsync(await record.OpenAsync(cancel).ConfigureAwait(false), batch)).ConfigureAwait(false);
+
+        async Task WriteBatchAsync(ObjectHandle target, IReadOnlyList<StoredItem> batch)
+        {
+            try
+            {
+                var write = batch is [var item] ? WriteItemAsync(target, item, cancel) : target.ApplyAsync(new MapMessages.Put(batch), cancel);
+                await write.ConfigureAwait(false);
+                call.OnWritten(batch.Select(each => indexes[each.Key]));
+            }
+            // The batch needs more fields than one operation can have, or more bytes than an encrypted one.
+            catch (HhsException refused) when (refused.Why.Code == RejectCode.OverLimit && batch.Count > 1)
+            {
+                foreach (var half in batch.Chunk((batch.Count + 1) / 2).TakeWhile(_ => !call.HasFailed))
+                    await WriteBatchAsync(target, half).ConfigureAwait(false);
+            }
+            catch (HhsException refused)
+            {
+                call.OnFailed(indexes[batch[0].Key], refused);
+            }
+        }
+    }
+
+    private static string NameOf(string key) => $"the item '{Reject.Excerpt(key)}'";
+
     private string RequireOwn(string key)
     {
         ArgumentNullException.ThrowIfNull(key);
@@ -320,8 +340,6 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
         await stored.ConfigureAwait(false);
     }
 
-    private IEnumerable<IReadOnlyList<StoredItem>> BatchesOf(IEnumerable<StoredItem> items) => ItemBatches.For(record.View, items.Select(AsComplete));
-
     private StoredItem AsComplete(StoredItem item) => item.AsComplete(format.ReplacesAllProperties);
 
     private async Task WriteItemAsync(ObjectHandle target, StoredItem item, CancellationToken cancel)
@@ -344,16 +362,6 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
             if (parts.Count == 1) throw;
             await Task.WhenAll(parts.Select(part => target.ApplyAsync(new MapMessages.Put(part), cancel))).ConfigureAwait(false);
         }
-    }
-
-    private Task WriteAsync(ObjectHandle target, IReadOnlyList<StoredItem> items, CancellationToken cancel) =>
-        items is [var item] ? WriteItemAsync(target, item, cancel) : WriteBatchAsync(target, items, cancel);
-
-    // Writes a batch, and halves it if it needs more fields than one operation can have.
-    private async Task WriteBatchAsync(ObjectHandle target, IReadOnlyList<StoredItem> items, CancellationToken cancel)
-    {
-        if (await CollectionObject.TryApplyAsync(target, new MapMessages.Put(items), MapMessages.TooMuch, cancel).ConfigureAwait(false)) return;
-        foreach (var half in items.Chunk((items.Count + 1) / 2)) await WriteAsync(target, half, cancel).ConfigureAwait(false);
     }
 
     private async Task<T?> UpdateWithSlotAsync(string key, Func<T, T> change, CancellationToken cancel)
@@ -511,7 +519,7 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
         return (items, unreadable);
     }
 
-    private const int ItemsPerChunk = 1024;
+    private protected const int ItemsPerChunk = 1024;
     private const int PendingWritesMax = 64;
     private const int ConcurrentUpdatesMax = 16;
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(5);

@@ -23,6 +23,9 @@ internal sealed class RuledDraft(Settlement now, IReadOnlyList<Literal> require,
     /// <summary>The payloads of the <see cref="CounterStarts"/> that would let this transaction's increments add up with concurrent ones.</summary>
     public List<Literal.Map> Starts { get; } = [];
 
+    /// <summary>True if <see cref="ToPayload"/> had no room for some of the conditions that it adds.</summary>
+    public bool LacksConditions { get; private set; }
+
     /// <summary>Returns the items of a map after the operations so far.</summary>
     public ItemMap ItemsOf(string map) => _written.GetValueOrDefault(map) ?? ItemsBefore(map);
 
@@ -116,6 +119,7 @@ internal sealed class RuledDraft(Settlement now, IReadOnlyList<Literal> require,
         foreach (var condition in _counterConditions.Concat(_itemConditions).Distinct())
         {
             int size = SizeOf(condition) + GroupingBytes;
+            LacksConditions |= size > bytesLeft;
             if (size > bytesLeft) continue;
             bytesLeft -= size;
             fitting.Add(condition);
@@ -124,6 +128,7 @@ internal sealed class RuledDraft(Settlement now, IReadOnlyList<Literal> require,
         if (fitting.Count <= places) return fitting;
         int partsEach = fitting.Any(condition => ((Literal.Map)condition).Has("anyOf")) ? 1 + Alternatives : 1;
         int perGroup = (Limits.ConditionPartsMax - 1) / partsEach;
+        LacksConditions |= fitting.Count > places * perGroup;
         return fitting.Chunk(perGroup).Select(parts => Literal.Map.Of(("allOf", new Literal.Array(parts)))).Take(places);
     }
 

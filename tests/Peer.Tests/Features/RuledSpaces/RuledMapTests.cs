@@ -44,7 +44,7 @@ public sealed class RuledMapTests
         var refused = await Assert.ThrowsAsync<TransactionRefusedException>(() => posts.AddAsync(new("bob", "forged"), Cancel));
         Assert.Equal("Post in your own name.", refused.Message);
         Dictionary<string, Post> both = new() { ["a"] = new(me, "honest"), ["b"] = new("bob", "forged") };
-        await Assert.ThrowsAsync<TransactionRefusedException>(() => posts.PutAsync(both, Cancel));
+        Assert.Equal([0], (await Assert.ThrowsAsync<PartlyWrittenException>(() => posts.PutAsync(both, Cancel))).WrittenIndexes);
         Assert.Equal(["a"], (await posts.ToDictionaryAsync(Cancel)).Keys);
     }
 

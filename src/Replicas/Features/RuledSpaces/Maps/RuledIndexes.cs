@@ -27,13 +27,6 @@ internal sealed class RuledIndexes(RuledSpace space) : IMapIndexSource
         return search;
     }
 
-    /// <inheritdoc cref="MapIndexes.MayAffect"/>
-    public bool MayAffect(string map, ItemCondition[] conditions, DagVersion before, DagVersion after)
-    {
-        bool hasIndexes = _caches.GetValueOrDefault(map)?.Indexes.Count > 0;
-        return !hasIndexes || CacheAt(map, after).Indexes.MayAffect(conditions, before);
-    }
-
     IEnumerable<SortedItems> IMapIndexSource.Take(string map) => _caches.Remove(map, out var cache) ? cache.Orders : [];
 
     private RuledItemCache CacheAt(string map, DagVersion at)

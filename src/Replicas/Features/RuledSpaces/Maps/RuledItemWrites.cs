@@ -56,7 +56,7 @@ internal static class RuledItemWrites
     public static bool IsObject(StoredItem item) => item.Itself is Literal.Boolean { Value: true } && !item.Properties.Equals(ItemJson.Null);
 
     /// <summary>The refusal of an item that is a plain value, a list or null.</summary>
-    public static readonly Reject NoObject = new(RejectCode.InvalidOperation, "an item of a space with rules must be an object with properties");
+    public static readonly Reject NoObject = new(RejectCode.InvalidOperation, "an item of a map with rules must be an object with properties");
 
     private static Reject? Write(StoredItem item, ItemMap items, List<Literal.Map> operations)
     {
@@ -100,5 +100,5 @@ internal static class RuledItemWrites
 
     private static Literal.Map Differences(Literal.Map old, StoredItem written) => RuledDraft.Differences(old, written.Properties);
 
-    private static readonly Reject NoWholeAmount = new(RejectCode.InvalidOperation, "a space with rules adds only whole numbers of at most 15 digits");
+    private static readonly Reject NoWholeAmount = new(RejectCode.InvalidOperation, "a map with rules adds only whole numbers of at most 15 digits");
 }

@@ -1,10 +1,11 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
+using Hhs.Model.Settling;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A map of a ruled space. It works as any other map, but each write of an item is a transaction that the rules judge.</summary>
+/// <summary>A map of a ruled space. It works as any other map, but each write is a transaction that the rules judge.</summary>
 /// <remarks><see cref="RuledMapMessages"/> translates its messages. The map has no object of its own, so it refuses the calls that need one.</remarks>
 /// <param name="space">The space.</param>
 /// <param name="map">The map's name in the rules.</param>
@@ -42,15 +43,59 @@ internal sealed class RuledMap<T>(CollectionObject space, string map, ItemSerial
         throw Refusal(nameof(IReplicatedMap<>.CapabilitiesAsync), "the rules say who may write");
 
     Task<string> IReplicatedMap<T>.InviteAsync(MemberRight right, int uses, TimeSpan? expires, CancellationToken cancel) =>
-        throw Refusal(nameof(InviteAsync), UseSpace);
+        throw Refusal(nameof(InviteAsync), UseWhole);
 
     Task IReplicatedMap<T>.ResolveAsync(ItemConflict conflict, int choice, CancellationToken cancel) =>
-        throw Refusal(nameof(ResolveAsync), "it has no conflicts, and a write that is rolled back waits in the space's review");
+        throw Refusal(nameof(ResolveAsync), "it has no conflicts, and a write that is rolled back waits in the review");
 
-    private protected override CollectionObject WholeMap(string method) => throw Refusal(method, UseSpace);
+    private protected override CollectionObject WholeMap(string method) => throw Refusal(method, UseWhole);
 
-    private NotSupportedException Refusal(string method, string advice) => new($"{method} does not apply to {_name}, a map of a space with rules: {advice}");
+    // A group takes all items with one command, so that it can judge the last before it writes the first.
+    private protected override async Task WriteManyAsync(List<StoredItem> items, Dictionary<string, int> indexes, BatchCall call, CancellationToken cancel)
+    {
+        var group = await space.OpenAsync(cancel).ConfigureAwait(false);
+        if (!await GroupWait.IsKnownGroupAsync(group, cancel).ConfigureAwait(false))
+        {
+            await base.WriteManyAsync(items, indexes, call, cancel).ConfigureAwait(false);
+            return;
+        }
+        // A message in a cluster must fit into one frame.
+        foreach (var (number, round) in items.Chunk(group.Host.Runtime.IsCluster ? ItemsPerChunk : ItemsPerCommand).Index())
+        {
+            try
+            {
+                await PutAllAsync(group, round, cancel).ConfigureAwait(false);
+                call.OnWritten(round.Select(item => indexes[item.Key]));
+            }
+            catch (TransactionRefusedException refused) when (number == 0)
+            {
+                throw new TransactionRefusedException(refused.Why.Code, new(refused.Reason, null, $"nothing was written, because {refused.Message}"));
+            }
+            catch (HhsException refused)
+            {
+                string? key = (refused as TransactionRefusedException)?.Reason is SettledReason.RuleFails rule ? rule.Key : null;
+                call.OnFailed(indexes.GetValueOrDefault(key ?? "", indexes[round[0].Key]), refused);
+                return;
+            }
+        }
+    }
 
+    // Few rules need the defaults that the stored items lack, so those are computed only after a refusal.
+    private async Task PutAllAsync(ObjectHandle group, StoredItem[] items, CancellationToken cancel)
+    {
+        try
+        {
+            await group.ApplyAsync(new RuledMapMessages.PutAll(_name, items, []), cancel).ConfigureAwait(false);
+        }
+        catch (TransactionRefusedException) when (items.Select(Format.Untouched.WithDefaults).OfType<StoredItem>().ToArray() is [_, ..] complete)
+        {
+            await group.ApplyAsync(new RuledMapMessages.PutAll(_name, items, complete), cancel).ConfigureAwait(false);
+        }
+    }
+
+    private NotSupportedException Refusal(string method, string advice) => new($"{method} does not apply to {_name}, a map with rules: {advice}");
+
+    private const int ItemsPerCommand = 100_000;   // The group answers no other call meanwhile, and must answer this one in time.
     private const string OwnKeyRule = "key.endsWith(author)";
-    private const string UseSpace = "only the whole space is stored and shared";
+    private const string UseWhole = "it is stored and shared only together with the other maps of its rules";
 }

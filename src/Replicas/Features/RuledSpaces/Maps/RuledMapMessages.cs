@@ -55,6 +55,17 @@ internal static class RuledMapMessages
         }
     }
 
+    /// <summary>Puts items with distinct keys into a map of a group, in few transactions. If the rules refuse one item, none is written.</summary>
+    /// <param name="Map">The map.</param>
+    /// <param name="Items">The items.</param>
+    /// <param name="Fallbacks">Other forms of some items, each of which is tried if the item with its key is refused.</param>
+    public sealed record PutAll(string Map, StoredItem[] Items, StoredItem[] Fallbacks) : IObjectCommand
+    {
+        /// <inheritdoc/>
+        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) =>
+            CommandHelpers.Refuse($"object {target.Id} is {TypeTitles.Of(target)}, not a group", out why);
+    }
+
     /// <summary>Answers a query of an ordinary map. Items come in the ordinal order of their keys.</summary>
     public sealed record Read(string Map, IObjectQuery Query) : IObjectQuery
     {
@@ -99,16 +110,21 @@ internal static class RuledMapMessages
                 FormMessages.Batches batches => (batches with { Delta = this with { Delta = batches.Delta } }).Between(target, before, after),
                 MapMessages.Changes => ChangedItems(space, before, after) is [_, ..] items ? items : null,
                 MapMessages.ChangesFromStart => ChangedItems(space, before, after) is var items && (items.Length > 0 || before.Tips.Length == 0) ? items : null,
-                QueryMessages.Concerns(var query) => MayAffect(query) ? true : null,
+                QueryMessages.Concerns(var query) => before.Tips.Length == 0 || MayAffect(space, query, before, after) ? true : null,
                 _ => Delta.Between(target, before, after),
             };
+        }
 
-            bool MayAffect(ItemQuery query)
-            {
-                if (before.Tips.Length == 0) return true;
-                if (space.ChangedKeys(Map, before, after).Count == 0) return false;
-                return RuledIndexes.Of(space).MayAffect(Map, query.Where, before, after);
-            }
+        // Only the changed items are tested, so a write that the query does not concern costs no search.
+        private bool MayAffect(RuledSpace space, ItemQuery query, DagVersion before, DagVersion after)
+        {
+            var keys = space.ChangedKeys(Map, before, after);
+            // A state from another log may no longer have the old values.
+            if (space.Space.Settle(before).Given is { HasOnlyState: true }) return keys.Count > 0;
+            var (old, now, scratch) = (ItemsAt(space, Map, before), ItemsAt(space, Map, after), new SortKey());
+            return keys.Any(key => MayMatch(old.Find(key)) || MayMatch(now.Find(key)));
+
+            bool MayMatch(RuledItem? item) => item is not null && ItemCondition.AllHold(query.Where, item.TextToArray(), scratch) != false;
         }
 
         private StoredItem[] ChangedItems(RuledSpace space, DagVersion before, DagVersion after)
@@ -120,7 +136,7 @@ internal static class RuledMapMessages
 
     /// <summary>Returns the refusal of a message that only an ordinary map understands.</summary>
     public static Reject Unsupported(object message) =>
-        new(RejectCode.InvalidOperation, $"{message.GetType().Name} does not apply to a map of a ruled space");
+        new(RejectCode.InvalidOperation, $"{message.GetType().Name} does not apply to a map with rules");
 
     // A map that no rules have declared yet reads as empty, because its amendment may be on its way.
     private static ItemMap ItemsAt(RuledSpace space, string map, DagVersion at) => space.MapAt(map, at) ?? ItemMap.Empty;
@@ -128,5 +144,5 @@ internal static class RuledMapMessages
     private static StoredItem ItemIn(ItemMap items, string key) => items[key] is { } item ? new(key, true, item) : new(key, null, Literal.Map.Empty);
 
     private static Reject NotRuled(ReplicatedObject target) =>
-        new(RejectCode.InvalidOperation, $"object {target.Id} is a {Reject.Excerpt(target.TypeId)}, not a space with rules");
+        new(RejectCode.InvalidOperation, $"object {target.Id} is {TypeTitles.Of(target)}, which has no maps with rules");
 }

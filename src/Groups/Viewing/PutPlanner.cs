@@ -1,0 +1,96 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
+using Hhs.Model.Settling;
+
+namespace Hhs.Groups;
+
+/// <summary>Packs the items of one <see cref="RuledMapMessages.PutAll"/> into transactions, and judges each in turn. It writes nothing.</summary>
+/// <remarks>
+/// A refused transaction is halved, because its items may pass separately: the rules may need too many steps, or look for an earlier item in
+/// <c>old</c>. So only an item that is refused alone refuses the call.
+/// </remarks>
+internal sealed class PutPlanner(GroupView view, RuledMapMessages.PutAll put)
+{
+    private readonly ViewFrame _now = view.Show();
+    private readonly int[] _bytes = Array.ConvertAll(put.Items, item => item.Key.Length + item.Text.Length + OperationBytes);
+    private readonly Dictionary<string, StoredItem> _fallbacks = put.Fallbacks.ToDictionary(item => item.Key, StringComparer.Ordinal);
+    private GroupItems _planned = view.Shown;
+
+    /// <summary>The transactions, in order. They may be written only if <see cref="Plan"/> has returned null.</summary>
+    public List<Literal.Map> Transactions { get; } = [];
+
+    /// <summary>Returns the refusal of the first item that cannot be written, or null.</summary>
+    public ObjectProtocol.Refused? Plan()
+    {
+        for (int next = 0, countMax = ItemsMax, accepted = 0; next < put.Items.Length;)
+        {
+            int count = CountThatFits(next, countMax);
+            var refused = TryAdd(put.Items.AsSpan(next, count));
+            if (refused is not null && count > 1)
+            {
+                (countMax, accepted) = (count / 2, 0);
+                continue;
+            }
+            if (refused is not null && !TryAddFallback(put.Items[next].Key)) return Naming(put.Items[next].Key, refused);
+            next += count;
+            if (++accepted % AcceptedBeforeDoubling == 0) countMax = Math.Min(2 * countMax, ItemsMax);
+        }
+        return null;
+    }
+
+    private int CountThatFits(int first, int countMax)
+    {
+        int count = 1, bytes = _bytes[first];
+        while (count < countMax && first + count < _bytes.Length && (bytes += _bytes[first + count]) <= TransactionLimits.BytesMax) count++;
+        return count;
+    }
+
+    private bool TryAddFallback(string key) => _fallbacks.TryGetValue(key, out var fallback) && TryAdd([fallback]) is null;
+
+    // Each draft begins at the present items, because the earlier transactions have other keys.
+    private ObjectProtocol.Refused? TryAdd(ReadOnlySpan<StoredItem> items)
+    {
+        var (draft, isEmpty) = (new RuledDraft(_now.Settlement, [], isReviewed: true), true);
+        foreach (var item in items)
+        {
+            var one = new MapMessages.Put([item]);
+            var operations = RuledItemWrites.OperationsOf(one, draft.ItemsOf(put.Map), out var why);
+            if (operations is null && why != MapMessages.NothingToDo) return new(why);
+            foreach (var operation in operations ?? []) draft.Add(put.Map, operation, RuledItemWrites.CountersOf(one));
+            isEmpty &= operations is null;
+        }
+        if (isEmpty) return null;
+
+        var transaction = draft.ToPayload();
+        if (draft.LacksConditions && items.Length > 1) return new(TooManyConditions);
+        if (TransactionLimits.Check(transaction) is { } malformed) return new(malformed);
+        (var verdict, _planned) = _planned.Judge(transaction, view.OwnAuthor);
+        if (verdict.Reason is { } reason) return RefusalOf(reason);
+        Transactions.Add(transaction);
+        return null;
+    }
+
+    private ObjectProtocol.Refused RefusalOf(SettledReason reason)
+    {
+        string text = reason switch
+        {
+            SettledReason.RuleFails rule => RuledReasons.Of(rule),
+            SettledReason.Inapplicable impossible => RuledReasons.Of(impossible, put.Map),
+            _ => "a precondition does not hold",
+        };
+        return new(new(RejectCode.InvalidOperation, text)) { More = new SpaceRefusal(reason, null, text) };
+    }
+
+    private static ObjectProtocol.Refused Naming(string key, ObjectProtocol.Refused refused)
+    {
+        string text = $"the item '{Reject.Excerpt(key)}' is refused: {refused.Why.Detail}";
+        return new(new(refused.Why.Code, text)) { More = refused.More is SpaceRefusal refusal ? refusal with { Text = text } : null };
+    }
+
+    private const int ItemsMax = Limits.TransactionOperationsMax / 2;   // An item with counters can take two operations.
+    private const int OperationBytes = 128;   // The JSON around an item, with the name of its map.
+    private const int AcceptedBeforeDoubling = 8;   // Each doubling may waste one judgement.
+
+    private static readonly Reject TooManyConditions = new(RejectCode.OverLimit, "the conditions of these items do not fit into one transaction");
+}

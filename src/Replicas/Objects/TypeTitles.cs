@@ -1,0 +1,22 @@
+using Hhs.Model.Types.Groups;
+using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>Names the type of an object for a message, with its article. Only an app's own type is named by its id.</summary>
+internal static class TypeTitles
+{
+    /// <summary>Names a type. A group that has its items gives the id of a space with rules, so pass <see cref="GroupType.Id"/> for it.</summary>
+    public static string Of(string typeId) => typeId switch
+    {
+        GroupType.Id => "a group",
+        PrivateType.Id => "a private object",
+        RecordType.Id => "a map or record",
+        RuledSpaceType.Id => "a space with rules",
+        _ => TypeRegistry.BuiltIn.Describe(typeId)?.Title ?? $"a {Reject.Excerpt(typeId)}",
+    };
+
+    public static string Of(ReplicatedObject target) => Of(RuledSpace.Of(target)?.Given is null ? target.TypeId : GroupType.Id);
+}

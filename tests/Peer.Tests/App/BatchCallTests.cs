@@ -1,0 +1,53 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+
+namespace Hhs.Peer.Tests.App;
+
+/// <summary>The calls that write many items to a map, a list or a log.</summary>
+public sealed class BatchCallTests : Apps
+{
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_item_that_cannot_be_stored_stops_the_call_before_its_first_write()
+    {
+        var ann = Start("ann");
+        var (map, list, log) = (ann.Map("map", TodoJson.Default.Todo), ann.List("list", TodoJson.Default.Todo), ann.Log("log", TodoJson.Default.Todo));
+        Todo[] todos = [.. Enumerable.Range(0, 1500).Select(n => new Todo(n == 1400 ? new('x', 70_000) : $"{n}"))];
+
+        var refusal = await Assert.ThrowsAsync<HhsException>(() => map.PutAsync(todos.Select((todo, n) => KeyValuePair.Create($"t{n}", todo)), Cancel));
+        await Assert.ThrowsAsync<HhsException>(() => list.AddRangeAsync(todos, Cancel));
+        await Assert.ThrowsAsync<HhsException>(() => log.AppendRangeAsync(todos, Cancel));
+
+        Assert.Equal((0, 0, 0), (await map.CountAsync(Cancel), await list.Items.CountAsync(Cancel), await log.CountAsync(Cancel)));
+        Assert.Contains("'t1400'", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_private_map_takes_items_that_together_exceed_one_encrypted_entry()
+    {
+        var map = Start("ann").Map("map", TodoJson.Default.Todo, isPrivate: true);
+        var todos = Enumerable.Range(0, 40).ToDictionary(n => $"t{n}", n => new Todo(new('x', 50_000)));
+
+        Assert.Equal(40, await map.PutAsync(todos, Cancel));
+
+        Assert.Equal(40, await map.CountAsync(Cancel));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_call_that_is_refused_halfway_lists_exactly_the_written_items_and_names_the_refused_one()
+    {
+        // Unlike a group, a space with rules judges each item only when it writes it.
+        const string Rules = """{ "maps": { "Rows": { "fields": { "n": "int" }, "add": { "No sevens.": "after.n != 77" } } } }""";
+        var rows = (await Start("ann").RuledSpaceAsync<Ledger>("ledger", Rules, cancel: Cancel)).Map(ledger => ledger.Rows);
+        var items = Enumerable.Range(0, 300).Select(n => KeyValuePair.Create($"{n}", new Row(n)));
+
+        var failure = await Assert.ThrowsAsync<PartlyWrittenException>(() => rows.PutAsync(items, Cancel));
+
+        Assert.Equal((await rows.ToDictionaryAsync(Cancel)).Values.Select(row => row.N).Order(), failure.WrittenIndexes);
+        Assert.Equal(Enumerable.Range(0, 77), failure.WrittenIndexes.Take(77));
+        Assert.EndsWith("The call stopped at the item '77': No sevens.", failure.Message, StringComparison.Ordinal);
+    }
+
+    private sealed record Row(int N);
+
+    private sealed record Ledger(MapMember<Row> Rows);
+}
