@@ -1,10 +1,12 @@
 namespace Hhs.Groups;
 
-/// <summary>All that a device keeps about its chapters apart from their blocks: states, seeds and refusals. <see cref="Dropper"/> shortens it.</summary>
+/// <summary>All that a device keeps about its chapters apart from their blocks: states, seeds and verdicts. <see cref="Dropper"/> shortens it.</summary>
 internal sealed class DeviceHistory(
     GroupLogs logs, ChapterSeeds seeds, BaseLoader loader, BaseChecker bases, GroupReader reader, Review review, UndoneWrites undone)
 {
     private (ContentHash Head, Origin? Origin, int Checks, long Requests, int RequestCount) _filesCheckedFor;
+
+    public OwnVerdicts Verdicts { get; } = new(logs, reader, review, undone);
 
     public bool HasState => loader.Origin is not null;
 

@@ -16,6 +16,9 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
     /// <summary>The number of drops since the start.</summary>
     public int Count { get; private set; }
 
+    /// <summary>The verdicts on this device's writes, which outlast the drops.</summary>
+    public OwnVerdicts Verdicts => history.Verdicts;
+
     /// <summary>The newest base with <c>now</c>, or null.</summary>
     public Decision? ForgottenAt => Known.Now;
 
@@ -128,6 +131,7 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
 
     private void DropBefore(Chapter first)
     {
+        Verdicts.BeforeDrop(first);
         logs.Chapters.KeepOnly(IsKept);
         history.KeepOnly(IsKept);
         logs.Diary.Remove(Note.LeftLine);

@@ -9,7 +9,7 @@ internal enum Note
     OutboxWrite = 1, ReviewItem, Refused, KeyCheck, Secret, OriginFile, PendingRequest, PendingEntry, OwnRequest, Invitation, Pin, Suspects, Fork,
     CheckedBase, TakenOver, ReadUpTo, ReadCopy, WaitingBase, Unscrubbed, BaseSeen, Forget, DroppedWrite, LeftLine, Remains, OldSpace, Adopted,
     OwnCard, LastContact, UndoneWrite, SeenAttachment, NamedAttachment, AttachmentsListed, AttachmentsDue, ActiveDevice, FullAt,
-    PushSubscription, PushState, TakeoverRefused, RemovalInFork, WithdrawnContest,
+    PushSubscription, PushState, TakeoverRefused, RemovalInFork, WithdrawnContest, DroppedVerdicts,
 }
 
 /// <summary>This node's own notes about a group: all that does not follow from the sealed logs. It is a small, encrypted, durable dictionary.</summary>
@@ -21,6 +21,7 @@ internal sealed class Diary
 {
     private readonly IGroupStore _store;
     private readonly LocalCipher _cipher;
+    private readonly KeyId _node;
     private readonly string _prefix;
     private readonly Dictionary<(Note Kind, ContentHash Key), Value> _notes = [];
     private readonly Dictionary<(Note Kind, ContentHash Key), bool> _changed = [];   // The value says whether the log has the note.
@@ -28,18 +29,26 @@ internal sealed class Diary
     private long _order, _liveBytes, _logBytes;
     private int _generation;
     private bool _mustCompact;
+    private Diary? _archive;
 
     /// <param name="store">The group's logs.</param>
     /// <param name="cipher">The cipher of this node's key.</param>
     /// <param name="node">That key's id. A store that is opened with another key gets another diary, and keeps this one.</param>
-    public Diary(IGroupStore store, LocalCipher cipher, KeyId node)
+    public Diary(IGroupStore store, LocalCipher cipher, KeyId node) : this(store, cipher, node, Prefix)
     {
-        (_store, _cipher, _prefix) = (store, cipher, $"{Prefix}{Convert.ToHexStringLower(node.Hash.ToBytes(), 0, 8)}/");
+    }
+
+    private Diary(IGroupStore store, LocalCipher cipher, KeyId node, string prefix)
+    {
+        (_store, _cipher, _node, _prefix) = (store, cipher, node, $"{prefix}{Convert.ToHexStringLower(node.Hash.ToBytes(), 0, 8)}/");
         int[] generations = [.. store.Logs.Where(log => log.StartsWith(_prefix, StringComparison.Ordinal)).Select(GenerationOf).Order()];
         _generation = generations.LastOrDefault();
         foreach (int old in generations.SkipLast(1)) store.Drop(NameOf(old));
         for (int position = 0; position < store.CountOf(Name); position++) Load(store.Read(Name, position));
     }
+
+    /// <summary>A second diary, for large notes that a start does not need. It is read on its first use, and flushed with this one.</summary>
+    public Diary Archive => _archive ??= new(_store, _cipher, _node, ArchivePrefix);
 
     /// <summary>True if the store also has the diary of another key.</summary>
     public bool HasOthers => _store.Logs.Any(log => log.StartsWith(Prefix, StringComparison.Ordinal) && !log.StartsWith(_prefix, StringComparison.Ordinal));
@@ -92,6 +101,7 @@ internal sealed class Diary
     /// <param name="mayDefer">False to write the removals of <see cref="RemoveLater"/> even without another change.</param>
     public void Flush(bool mayDefer)
     {
+        _archive?.Flush(mayDefer);
         if (_changed.Count == 0 && !_mustCompact && (mayDefer || _deferred.Count == 0)) return;
         foreach (var key in _deferred) _changed[key] = true;
         _deferred.Clear();
@@ -164,7 +174,7 @@ internal sealed class Diary
 
     private const int SlackBytes = 128 << 10;
 
-    private const string Prefix = "diary/";
+    private const string Prefix = "diary/", ArchivePrefix = "archive/";
 
     private sealed record Value(long Order, ReadOnlyMemory<byte> Bytes);
 }

@@ -9,13 +9,21 @@ namespace Hhs.Groups;
 internal sealed class ContentSubscribers(GroupView view, Action<ObjectEffect> emit, Func<Exception, ObjectProtocol.Refused?> refusalFor)
 {
     private readonly Dictionary<object, Subscription> _subscriptions = [];
+    private readonly VerdictWaiters _waiters = new(view, emit);
 
-    public int Count => _subscriptions.Count;
+    public int Count => _subscriptions.Count + _waiters.All.Count;
 
     public bool HasWatchers => _subscriptions.Values.Any(subscription => subscription.Delta is ObjectMessages.Something);
 
     public void Add(ObjectProtocol.Subscribe request, object subscriber)
     {
+        if (request.Delta is SpaceMessages.FateOf(var write))
+        {
+            NotifyWaiters();
+            _waiters.Add(subscriber, write, isResumed: request.From is not null);
+            NotifyWaiters();
+            return;
+        }
         if (request.From is not { } from)
         {
             var now = view.IsReady ? view.Show().Baseline : null;
@@ -45,6 +53,8 @@ internal sealed class ContentSubscribers(GroupView view, Action<ObjectEffect> em
 
     public void Notify()
     {
+        NotifyWaiters();
+
         // The effects may add or remove subscribers.
         foreach (var (subscriber, subscription) in _subscriptions.ToArray())
         {
@@ -60,13 +70,26 @@ internal sealed class ContentSubscribers(GroupView view, Action<ObjectEffect> em
 
     public void Remove(object subscriber)
     {
+        _waiters.Remove(subscriber);
         if (!_subscriptions.Remove(subscriber, out var subscription) || !NeedsBaseline(subscription.Delta)) return;
         if (subscription.Seen is { } seen) view.States.Keep(seen.Version, seen.State);
     }
 
     public void End(ObjectProtocol.Refused why)
     {
-        foreach (object subscriber in _subscriptions.Keys.ToArray()) Refuse(subscriber, why);
+        foreach (object subscriber in _subscriptions.Keys.Concat(_waiters.All).ToArray()) Refuse(subscriber, why);
+    }
+
+    private void NotifyWaiters()
+    {
+        try
+        {
+            _waiters.Notify();
+        }
+        catch (Exception failure) when (refusalFor(failure) is { } refused)
+        {
+            foreach (object waiter in _waiters.All.ToArray()) Refuse(waiter, refused);
+        }
     }
 
     private void Notify(object subscriber, Subscription subscription)

@@ -18,18 +18,9 @@ internal static class FrameDelta
         return Between(space, start, end, fates, old.VerdictCount != last?.VerdictCount);
     }
 
-    private static SpaceDelta Between(RuledSpace space, Settlement start, Settlement end, List<ChangedFate> fates, bool isSealed)
-    {
-        var maps = start.State.Members.Keys.Union(end.State.Members.Keys).Order().Select(space.MemberAt);
-        return new(fates, [.. maps.Where(Differs).Select(map => map.Id)], isSealed, DagVersion.Empty);
-
-        // Equal items can be different objects, because the group judges a write again when it becomes final.
-        bool Differs(MemberDefinition map) =>
-            start.State.Members.ContainsKey(map.Entry) != end.State.Members.ContainsKey(map.Entry) || space.ChangedKeys(map.Name, start, end).Count > 0;
-    }
-
-    // Orders of one log share the nodes of their common beginning, so only the later nodes are compared.
-    private static List<ChangedFate> FatesBetween(ViewFrame? start, ViewFrame? end)
+    /// <summary>Returns the writes whose verdicts differ between two frames. Null stands for the empty version.</summary>
+    /// <remarks>Orders of one log share the nodes of their common beginning, so only the later nodes are compared.</remarks>
+    public static List<ChangedFate> FatesBetween(ViewFrame? start, ViewFrame? end)
     {
         Dictionary<ContentHash, SettledVerdict> before = [];
         Stack<Settled<SpaceState>> after = [];
@@ -55,5 +46,15 @@ internal static class FrameDelta
         }
         fates.AddRange(before.Select(gone => new ChangedFate(gone.Key, gone.Value, null)));
         return fates;
+    }
+
+    private static SpaceDelta Between(RuledSpace space, Settlement start, Settlement end, List<ChangedFate> fates, bool isSealed)
+    {
+        var maps = start.State.Members.Keys.Union(end.State.Members.Keys).Order().Select(space.MemberAt);
+        return new(fates, [.. maps.Where(Differs).Select(map => map.Id)], isSealed, DagVersion.Empty);
+
+        // Equal items can be different objects, because the group judges a write again when it becomes final.
+        bool Differs(MemberDefinition map) =>
+            start.State.Members.ContainsKey(map.Entry) != end.State.Members.ContainsKey(map.Entry) || space.ChangedKeys(map.Name, start, end).Count > 0;
     }
 }

@@ -38,6 +38,12 @@ internal sealed class GroupView(ContentHash groupId, IRandomSource random, Shown
     /// <summary>Searches the group for a final write that the view has forgotten. It may be slow.</summary>
     public Func<ContentHash, (GroupWrite, SettledVerdict)?>? FindFinal { get; set; }
 
+    /// <summary>Finds the verdict on a final write of this device quickly, even if the group no longer has that write.</summary>
+    public Func<ContentHash, OwnVerdict?>? FindOwnVerdict { get; set; }
+
+    /// <summary>Gets each write that becomes pending or final, or leaves the pending writes or the review. Null stands for all writes.</summary>
+    public Action<ContentHash?>? OnFateChanged { get; set; }
+
     /// <inheritdoc cref="RuledSpace.OnIndexSorted"/>
     public Action<long>? OnIndexSorted { get; set; }
 
@@ -90,26 +96,29 @@ internal sealed class GroupView(ContentHash groupId, IRandomSource random, Shown
         ChangeCount++;
         Writes.Reset();
         Rebase(final);
+        OnFateChanged?.Invoke(null);
         OnReset?.Invoke(final);
     }
 
-    /// <summary>Stops showing the writes and items from before an erasure. The view must be ready.</summary>
+    /// <summary>Lets go of the writes and items from before an erasure. The view must be ready.</summary>
     public void Forget()
     {
         Writes.Forget();
+        States.Forget(Final);
         Reset(Final);
+        (_previousLog, _indexes) = (null, null);
     }
 
     public void AddPending(GroupWrite write)
     {
-        BeginChange(write.Id);
+        BeginChange(write.Id, getsNewFate: true);
         OnWrite?.Invoke(write);
         if (Writes.AddPending(write) is { } known) _log?.AddPending(known);
     }
 
     public void RemovePending(ContentHash id)
     {
-        BeginChange();
+        BeginChange(id, getsNewFate: false);
         if (Writes.RemovePending(id) is not null) _log?.RemovePending(id);
     }
 
@@ -121,7 +130,7 @@ internal sealed class GroupView(ContentHash groupId, IRandomSource random, Shown
             if (!verdict.IsLive) return;
             RemoveFromReview(write.Id);
         }
-        BeginChange(write.Id);
+        BeginChange(write.Id, getsNewFate: true);
         OnWrite?.Invoke(write);
         _final = after;
         var known = Writes.AddFinal(write, verdict);
@@ -137,7 +146,7 @@ internal sealed class GroupView(ContentHash groupId, IRandomSource random, Shown
             return;
         }
         var judged = Writes.FindWithVerdict(write.Id, verdict);
-        BeginChange(judged is null ? write.Id : null);
+        BeginChange(write.Id, getsNewFate: judged is null);
         var known = judged ?? Writes.AddFinal(write, verdict);
         Writes.AddToReview(known);
         if (judged is null) _log?.AddFinal(known);
@@ -146,21 +155,23 @@ internal sealed class GroupView(ContentHash groupId, IRandomSource random, Shown
 
     public void RemoveFromReview(ContentHash id)
     {
-        BeginChange();
+        BeginChange(id, getsNewFate: false);
         if (Writes.RemoveFromReview(id) is { } known) _log?.UpdateReview(known);
     }
 
     private void ReplaceVerdict(KnownWrite known, SettledVerdict verdict)
     {
         ChangeCount++;
+        OnFateChanged?.Invoke(known.Write.Id);
         known.Verdict = verdict;
         DropLog();
     }
 
     // A log that has just been read is renewed at once, so that its readers also learn the verdicts of the next changes.
-    private void BeginChange(ContentHash? getsNewFate = null)
+    private void BeginChange(ContentHash write, bool getsNewFate)
     {
         ChangeCount++;
+        OnFateChanged?.Invoke(write);
         if (_log is not { } log) return;
         long weightMax = LogWeightMax + ((long)ViewLog.WriteWeight * Writes.Count);
         if (log.Weight > weightMax && log.IsShown)
@@ -168,7 +179,7 @@ internal sealed class GroupView(ContentHash groupId, IRandomSource random, Shown
             DropLog();
             _log = NewLog();
         }
-        if (_log!.Weight > 2 * weightMax || (getsNewFate is { } id && _log.IsFinal(id))) DropLog();
+        if (_log!.Weight > 2 * weightMax || (getsNewFate && _log.IsFinal(write))) DropLog();
     }
 
     private void DropLog()

@@ -24,4 +24,16 @@ internal sealed class KnownWrite(GroupWrite write)
         ((Write.Transaction["ops"] as Literal.Array)?.Items.ToArray() ?? []).Cast<Literal.Map>()
             .Select(operation => (operation.Text("member")!, RuledPayloads.KeyOf((Literal.Map)operation["payload"]!)))
             .Distinct();
+
+    /// <summary>Removes the conditions and values of a final transaction, and keeps its <see cref="Items"/>.</summary>
+    public void ForgetValues()
+    {
+        var operations = ((Literal.Array)Write.Transaction["ops"]!).Items.ToArray().Cast<Literal.Map>().Select(WithoutValue);
+        Write = Write with { Transaction = Write.Transaction.With("require", new Literal.Array()).With("ops", new Literal.Array([.. operations])) };
+        Seen = null;
+
+        static Literal.Map WithoutValue(Literal.Map operation) => operation["payload"] is Literal.Map payload && payload.Has("value")
+            ? operation.With("payload", payload.With("value", Literal.Map.Empty))
+            : operation;
+    }
 }

@@ -51,13 +51,19 @@ internal sealed class KnownWrites
         return known;
     }
 
+    /// <summary>Returns one of this device's latest final writes, although a takeover may have undone it since.</summary>
+    public KnownWrite? FindRecent(ContentHash id) => _recent.Find(id) is { } known ? WithoutErased(known) : null;
+
     public void Reset() => _lastReset = ++VerdictCount;
 
-    /// <summary>Forgets the items that writes have seen, and hides the text of the final writes that the group no longer has.</summary>
+    /// <summary>Forgets the items that writes have seen, and the text of the final writes that are not in the review.</summary>
     public void Forget()
     {
         foreach (var known in Pending.Concat(InReview)) known.Seen = null;
         _lastErasure = VerdictCount;
+        _recent.Replace(known => known.IsInReview ? known : WithoutErased(known));
+        _recalled.Replace(WithoutErased);
+        foreach (var later in _reviewedItems.Values.Select(item => item.Later).OfType<KnownWrite>()) later.ForgetValues();
     }
 
     /// <summary>Returns the new pending write, or null if the write is pending already or in the review.</summary>

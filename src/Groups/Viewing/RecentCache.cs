@@ -19,6 +19,12 @@ internal sealed class RecentCache<TKey, TValue>(int capacity) where TKey : notnu
         _byAge.AddLast(node);
     }
 
+    /// <summary>Replaces each value, and keeps its age.</summary>
+    public void Replace(Func<TValue, TValue> replace)
+    {
+        foreach (var node in _byKey.Values) node.Value = (node.Value.Key, replace(node.Value.Value));
+    }
+
     public void Remove(TKey key)
     {
         if (_byKey.Remove(key, out var node)) _byAge.Remove(node);

@@ -37,7 +37,30 @@ internal sealed class ShownStates
         lock (_lock) return _awaited.Find(version) ?? _recent.Find(version);
     }
 
+    /// <summary>Replaces each item that has changed since by a placeholder. A reader that resumes needs only to learn that it differs.</summary>
+    public void Forget(GroupItems present)
+    {
+        Dictionary<(string Name, ItemMap Items), ItemMap> done = [];
+        foreach (var (version, state) in _held.ToArray()) _held.AddOrUpdate(version, WithoutOldItems(state));
+        lock (_lock)
+        {
+            _recent.Replace(WithoutOldItems);
+            _awaited.Replace(WithoutOldItems);
+        }
+
+        ShownState WithoutOldItems(ShownState state) => state with
+        {
+            Maps = Array.ConvertAll(state.Maps, map => (map.Name, done[map] = done.GetValueOrDefault(map) ?? Blank(map.Items, present[map.Name]))),
+        };
+    }
+
+    private static ItemMap Blank(ItemMap old, ItemMap? present) => old == present ? old : old.KeysDifferingFrom(present ?? ItemMap.Empty)
+        .Where(key => old.Find(key) is not null)
+        .Aggregate(old, (items, key) => items.With(key, Placeholder));
+
     private const int RecentCount = 256, AwaitedCount = 64;
+
+    private static readonly Literal.Map Placeholder = Literal.Map.Of(("", true));   // No rules can declare this property, so no item equals it.
 }
 
 /// <summary>The rules and items that a view has shown, apart from the log in which it did so.</summary>

@@ -1,4 +1,5 @@
 using Hhs.Actors.Objects;
+using Hhs.Model.Settling;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
@@ -14,7 +15,7 @@ internal sealed class ViewLog : IGivenRuledOrder
     private (GroupItems? Items, RuledState? State) _finalItems;
     private ViewFrame? _latest, _final;   // Each is null after a change that affects it.
     private ViewFrame? _imported;
-    private (DagVersion? Start, DagVersion? End, SpaceDelta? Delta) _lastDelta;   // Each waiting outcome asks for the same delta.
+    private (DagVersion? Start, DagVersion? End, SpaceDelta? Delta) _lastDelta;   // Many subscribers ask for the same delta.
 
     public ViewLog(GroupView view, IRandomSource random)
     {
@@ -93,9 +94,6 @@ internal sealed class ViewLog : IGivenRuledOrder
     /// <summary>Returns the change between a version of any log and a frame of this one. Null stands for the empty version.</summary>
     public object? ChangeBetween(Baseline? start, ViewFrame? end, IObjectDelta delta)
     {
-        // A new verdict always brings an explanation, so the items need not be compared.
-        if (delta is SpaceMessages.FateOf(var write) && end is not null && start?.Frame is { } seen && seen.VerdictCount != end.VerdictCount)
-            return new SpaceMessages.Explain(write).Answer(Space.Space, Use(end).Version) as Explanation;
         var first = start is null ? null : start.Frame?.Log == this ? Use(start.Frame) : _imported = Import(start);
         try
         {
@@ -114,15 +112,10 @@ internal sealed class ViewLog : IGivenRuledOrder
     public LoggedWrite? WriteAt(int entry) => _entries[entry];
 
     /// <inheritdoc cref="IGivenVerdicts.ExplainForgotten"/>
-    public Explanation? ExplainForgotten(ContentHash id)
-    {
-        if (_view.Writes.FindFinal(id, _view.FindFinal) is not { Write: var write, Verdict: { } verdict }) return null;
-        return new(id, write.Transaction.Text("action")!, write.Person, verdict, IsFinal: true)
-        {
-            Require = (write.Transaction["require"] as Literal.Array)?.Items.ToArray() ?? [],
-            Operations = (GroupTransactions.Parse(write.Transaction, name => Space.Maps[name]) as SpaceEntry.Transact)?.Ops ?? [],
-        };
-    }
+    public Explanation? ExplainForgotten(ContentHash id) => _view.Writes.FindFinal(id, _view.FindFinal) is { } known ? Explain(known) : ExplainOwn(id);
+
+    /// <summary>Explains a write in a frame of this log. An old write of this device comes without its contents, which spares searching the group.</summary>
+    public Explanation? ExplainVerdict(ViewFrame frame, ContentHash id) => (_entries.Find(id) is null ? ExplainOwn(id) : null) ?? frame.Settlement.Explain(id);
 
     // The members of IGivenRuledOrder. The group has told each write's author, and its sealer is no device of the space.
 
@@ -158,6 +151,23 @@ internal sealed class ViewLog : IGivenRuledOrder
     {
         if (_lastDelta.Start != start || _lastDelta.End != end) _lastDelta = (start, end, FrameDelta.Between(Space, Settle(start), Settle(end)));
         return _lastDelta.Delta!;
+    }
+
+    private Explanation Explain(KnownWrite final)
+    {
+        var write = final.Write;
+        return new(write.Id, write.Transaction.Text("action")!, write.Person, final.Verdict!, IsFinal: true)
+        {
+            Require = (write.Transaction["require"] as Literal.Array)?.Items.ToArray() ?? [],
+            Operations = (GroupTransactions.Parse(write.Transaction, name => Space.Maps[name]) as SpaceEntry.Transact)?.Ops ?? [],
+        };
+    }
+
+    private Explanation? ExplainOwn(ContentHash id)
+    {
+        if (_view.FindOwnVerdict?.Invoke(id) is not var (action, counts)) return null;
+        if (_view.Writes.FindRecent(id) is { } recent && recent.Verdict!.IsLive == counts) return Explain(recent);
+        return new(id, action, _view.OwnPerson, counts ? SettledVerdict.Live : RolledBack, IsFinal: true);
     }
 
     // Makes sure that Settle finds a frame during the present request.
@@ -209,4 +219,6 @@ internal sealed class ViewLog : IGivenRuledOrder
 
     private const int MarkerWeight = 64, ValueWeight = 16;
     private const int FrameCount = 256;   // A request for an older version is refused.
+
+    private static readonly SettledVerdict RolledBack = new(Fate.Void, EntryJudge.Refusal("The write was rolled back."));
 }

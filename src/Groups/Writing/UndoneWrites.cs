@@ -10,6 +10,14 @@ internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds see
     /// <summary>True if the device has not read the new line since a takeover. After a restart, it then cannot tell what was undone.</summary>
     public bool IsUnchecked => logs.Diary.Has(Note.TakenOver);
 
+    /// <summary>The chapters of the line of which this device has had a seed.</summary>
+    public IEnumerable<Chapter> OpenedInLine => seeds.OpenedChapters.Select(logs.Roster.FindChapter).OfType<Chapter>().OrderBy(chapter => chapter.Index);
+
+    public bool IsOwn(OpenedWrite write) => own.Find(write.Device) is not null;
+
+    /// <summary>Returns true if an own write has no final verdict, or has lost it.</summary>
+    public bool IsPending(ContentHash write) => outbox.Find(write) is not null;
+
     public void WatchTakeovers()
     {
         logs.Switched += (_, _) => OnTakeover();
@@ -36,7 +44,7 @@ internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds see
     /// <remarks>The base's number can be that of another write, from before a restore.</remarks>
     public void TakeBackPassed(FinalState loaded)
     {
-        var inLine = seeds.OpenedChapters.Select(logs.Roster.FindChapter).OfType<Chapter>().SelectMany(OwnWritesInLine).Select(write => write.Id);
+        var inLine = OpenedInLine.SelectMany(OwnWritesInLine).Select(write => write.Id);
         var undone = seeds.OpenedChapters.SelectMany(OwnWritesIn).ExceptBy(inLine, write => write.Id);
         foreach (var write in undone.Where(write => write.Number <= loaded.NumberOf(write.Device)).ToList()) outbox.Restore(write);
     }
@@ -46,7 +54,7 @@ internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds see
     {
         if (_hasGoneBack) ReportDropped(current);
         _hasGoneBack = false;
-        foreach (var write in Reported.Finish(write => outbox.Find(write) is not null))
+        foreach (var write in Reported.Finish(IsPending))
             environment.Warn($"write {write} was final, but the group has gone back to an earlier state. The write is sent again, and may be refused");
         logs.Diary.Remove(Note.TakenOver);
     }
@@ -61,8 +69,16 @@ internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds see
     /// <summary>Warns of the own writes before a loaded base. A false state may have shown them as live, although the group refused them.</summary>
     public void OnContestedStateReplaced(FinalState loaded)
     {
+        logs.Diary.Archive.Remove(Note.DroppedVerdicts);
         if (own.All.Any(key => loaded.NumberOf(key.Signing.KeyId) > 0))
             environment.Warn("this device has replaced contested items by a newer base. Its earlier writes may not count there, and cannot be repeated");
+    }
+
+    /// <summary>Decrypts the own writes in those blocks of a chapter that count in the line.</summary>
+    public IEnumerable<OpenedWrite> OwnWritesInLine(Chapter chapter)
+    {
+        var blocks = Enumerable.Range(1, logs.Chapters.CountOf(chapter)).Select(logs.Chapters.Of(chapter).BlockAt);
+        return OpenOwn(blocks.SelectMany(block => block.Entries), chapter.Id);
     }
 
     private void ReportDropped(FinalState current)
@@ -72,6 +88,7 @@ internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds see
             if (current.NumberOf(new(device)) >= new FieldReader(note).Long()) continue;
             environment.Warn("the group has gone back behind the writes that this device keeps. Some older final writes are undone, and cannot be repeated");
             Reported.AddLostWrites();
+            logs.Diary.Archive.Remove(Note.DroppedVerdicts);
             logs.Diary.Remove(Note.DroppedWrite, device);
         }
     }
@@ -80,12 +97,6 @@ internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds see
 
     private IEnumerable<OpenedWrite> OwnWritesIn(ContentHash chapter) =>
         OpenOwn(logs.Chapters.CopiesOf(chapter).SelectMany(copy => copy.AllEntries()), chapter);
-
-    private IEnumerable<OpenedWrite> OwnWritesInLine(Chapter chapter)
-    {
-        var blocks = Enumerable.Range(1, logs.Chapters.CountOf(chapter)).Select(logs.Chapters.Of(chapter).BlockAt);
-        return OpenOwn(blocks.SelectMany(block => block.Entries), chapter.Id);
-    }
 
     private IEnumerable<OpenedWrite> OpenOwn(IEnumerable<GroupEntry> entries, ContentHash chapter)
     {

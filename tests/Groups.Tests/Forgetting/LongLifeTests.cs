@@ -15,6 +15,7 @@ public sealed class LongLifeTests
     {
         var life = new GroupLife(shape);
         life.RunUntil(shape.Transactions);
+        life.Device.Advance();   // Otherwise the measured start could include a drop that has just become due, which reads its chapters once.
         var probe = new LifeProbe(life, () => GC.GetAllocatedBytesForCurrentThread());
         return new()
         {

@@ -336,9 +336,9 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     private IAsyncEnumerable<object> ExplanationsOf(ContentHash entry) =>
         Object.SubscribeAsync<object>(new SpaceMessages.FateOf(entry), ExplainKnown(entry), CancellationToken.None);
 
-    // Only a served space can lose an entry. Other spaces get the query that the cluster nodes of earlier releases understand.
+    // Only a served space and a group can lose an entry. Other spaces get the query that the cluster nodes of earlier releases understand.
     private IObjectQuery ExplainKnown(ContentHash entry) =>
-        _create is not null && ServedSpace.IsServed(_create) ? new SpaceMessages.ExplainKnown(entry) : new SpaceMessages.Explain(entry);
+        _create is not null && (_create.HasRules || ServedSpace.IsServed(_create)) ? new SpaceMessages.ExplainKnown(entry) : new SpaceMessages.Explain(entry);
 
     private Task<ContentHash> WriteAsync(Literal.Map payload, CancellationToken cancel) => Object.ApplyAsync(new SpaceMessages.Write(payload), cancel);
 

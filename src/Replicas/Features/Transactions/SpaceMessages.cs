@@ -88,10 +88,11 @@ public static class SpaceMessages
     public sealed record Explain(ContentHash Entry) : ObjectQuery<ReplicatedSpace>
     {
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at) =>
-            (object?)ExplainAt(target, Entry, at) ?? new Reject(RejectCode.InvalidOperation, $"the space has no entry {Entry} here");
+            (object?)ExplainAt(target, Entry, at) ?? new Reject(RejectCode.InvalidOperation, $"the object has no entry {Entry} here");
     }
 
     /// <summary>Like <see cref="Explain"/>, for an entry that was once in the local log. It also explains a transaction that a server has rejected.</summary>
+    /// <remarks>A group may leave out the conditions and operations of an old write.</remarks>
     internal sealed record ExplainKnown(ContentHash Entry) : ObjectQuery<ReplicatedSpace>
     {
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at) =>
