@@ -53,7 +53,7 @@ internal sealed class CallArguments(LoopPeer peer, Literal.Map arguments)
     {
         var handle = await GetObjectAsync().ConfigureAwait(false);
         if (At is not { } version) return handle;
-        return handle.View is null ? handle.At(version) : throw InvalidArgument("at", "does not apply to a space with rules, which judges the present items");
+        return handle.View is null ? handle.At(version) : throw InvalidArgument("at", "does not apply to a map with rules, which judges the present items");
     }
 
     /// <summary>Applies a command at the version in the argument <c>at</c>, and returns the id of the new entry.</summary>

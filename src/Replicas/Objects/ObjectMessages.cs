@@ -161,7 +161,7 @@ public static class ObjectMessages
         /// <inheritdoc/>
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
-            why = new(RejectCode.InvalidOperation, $"a {Reject.Excerpt(target.TypeId)} has no operation '{Reject.Excerpt(Word)}', or needs several entries");
+            why = new(RejectCode.InvalidOperation, $"{TypeTitles.Of(target)} has no operation '{Reject.Excerpt(Word)}', or needs several entries");
             var payloads = target.Description?.Operation(Word)?.Make([.. Arguments], target, at).ToArray();
             return payloads is [var only] ? CommandHelpers.Sign(target, only, at, author) : null;
         }
@@ -284,6 +284,6 @@ internal static class CommandHelpers
     public static Reject Mismatch<T>(ReplicatedObject target)
     {
         string expected = typeof(T).Name.Replace("Replicated", "", StringComparison.Ordinal).ToLowerInvariant();
-        return new(RejectCode.InvalidOperation, $"object {target.Id} is a {Reject.Excerpt(target.TypeId)}, not a {expected}");
+        return new(RejectCode.InvalidOperation, $"object {target.Id} is {TypeTitles.Of(target)}, not a {expected}");
     }
 }

@@ -126,7 +126,7 @@ class RuledMap extends ReplicatedMap {
 
   /** @param {string} call */
   #refusal(call) {
-    return new HhsError('InvalidOperation', `${call} does not apply to ${this.#map}, a map of a space with rules: use the space '${this.name ?? this.id}'`);
+    return new HhsError('InvalidOperation', `${call} does not apply to ${this.#map}, a map with rules: call it on the whole of '${this.name ?? this.id}'`);
   }
 }
 

@@ -117,11 +117,11 @@ internal sealed class EntryJudge(RuledEntryReader reader, MapNames maps, IEntryA
     public const int FailedRetriesMax = 4;
 
     /// <summary>The reason for an entry whose author was removed, or has only the right to read.</summary>
-    public static readonly SettledReason MayNotWrite = Refusal("The author may not write to this space.");
+    public static readonly SettledReason MayNotWrite = Refusal("The author may not write.");
 
     private static readonly SettledReason NotOwnTransaction = Refusal("Only its author may retry or dismiss a transaction.");
     private static readonly SettledReason TooManyRetries = Refusal($"{FailedRetriesMax} retries of this transaction have failed. Write a new one.");
-    private static readonly SettledReason.RuleFails TooManyMaps = Refusal($"A space has at most {MapsEverMax} maps, including those of earlier rules.");
+    private static readonly SettledReason.RuleFails TooManyMaps = Refusal($"There can be at most {MapsEverMax} maps, including those of earlier rules.");
 
     /// <summary>Returns the reason for breaking a rule that every space has.</summary>
     public static SettledReason.RuleFails Refusal(string reason) => new("", "", reason);

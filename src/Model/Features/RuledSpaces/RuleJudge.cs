@@ -60,7 +60,7 @@ internal static class RuleJudge
     {
         var failure = Require(book.Amend, new(new AmendmentScope(book, author, maps, key, newText)), map: "", key ?? "");
         if (failure is not { Reason: NoRule }) return failure;
-        return failure with { Error = "the rules have no amend, so they are permanent. Copy the items into a new space" };
+        return failure with { Error = "the rules have no amend, so they are permanent. Only a copy of the items can have other rules" };
     }
 
     private static string MissingRule(RuledItemChange change)

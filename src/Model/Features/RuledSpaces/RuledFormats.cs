@@ -1,3 +1,4 @@
+using System.Globalization;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Space;
@@ -38,14 +39,14 @@ internal static class RuledFormats
     private static readonly PayloadFormat Write = WithValue(PayloadFormat.Anything), Increment = WithValue(ItemMap.IsWhole);
 
     /// <summary>Returns the reason why a payload is not an entry of a ruled space, or null. Operations and conditions are checked separately.</summary>
-    public static Reject? CheckEntry(Literal.Map payload) => Check(payload, payload.Text("action") switch
+    public static Reject? CheckEntry(Literal.Map payload) => CheckCounts(payload) ?? Check(payload, payload.Text("action") switch
     {
         "rules" => Rules,
         "transact" => Transact,
         "resolve" => Resolve,
         "seal" => Seal,
         _ => null,
-    }, "an entry of a space with rules is transact, resolve, rules or seal, with no field missing, unknown or out of bounds");
+    }, "a write is transact, resolve, rules or seal, with no field missing, unknown or out of bounds");
 
     public static Reject? CheckOperation(Literal.Map operation) => Check(operation, operation.Text("action") switch
     {
@@ -54,6 +55,17 @@ internal static class RuledFormats
         "delete" => Delete,
         _ => null,
     }, "an operation is put or update with a key and an object, increment with a key and whole numbers, or delete with a key");
+
+    // The format refuses these too, but an app's own transaction can exceed them, and its developer needs more than the grammar.
+    private static Reject? CheckCounts(Literal.Map payload) => (payload["ops"], payload["require"]) switch
+    {
+        (Literal.Array { Items.Length: > Limits.TransactionOperationsMax }, _) => TooMany(Limits.TransactionOperationsMax, "operations"),
+        (_, Literal.Array { Items.Length: > Limits.TransactionConditionsMax }) => TooMany(Limits.TransactionConditionsMax, "conditions"),
+        _ => null,
+    };
+
+    private static Reject TooMany(int most, string parts) =>
+        new(RejectCode.InvalidOperation, string.Create(CultureInfo.InvariantCulture, $"a transaction has at most {most:N0} {parts}: split it"));
 
     private static Reject? Check(Literal.Map payload, PayloadFormat? format, string expected) =>
         format?.Accepts(payload) == true ? null : new(RejectCode.InvalidOperation, format?.ErrorMessage(payload, expected) ?? expected);

@@ -11,11 +11,11 @@ internal static class RuledMapChoice
     /// <summary>Returns a handle that reads the chosen map like an ordinary one. The handle of another type of object is returned unchanged.</summary>
     public static async Task<ObjectHandle> SelectAsync(ObjectHandle handle, string? name)
     {
-        if (handle.TypeId != RuledSpaceType.Id) return name is null ? handle : throw TypeNames.WrongTypeError(handle, "export --map", "space with rules");
+        if (handle.TypeId != RuledSpaceType.Id) return name is null ? handle : throw TypeNames.WrongTypeError(handle, "export --map", "group");
 
         string[] names = [.. (await (await SpaceCommand.OpenAsync(handle)).MembersAsync()).Select(map => map.Name)];
-        if (name is null) throw CommandException.BadInput($"choose a map of the space with --map: it has {string.Join(", ", names)}");
-        if (!names.Contains(name)) throw CommandException.NotFound($"the space has no map '{name}': it has {string.Join(", ", names)}");
+        if (name is null) throw CommandException.BadInput($"choose a map with --map: the rules have {string.Join(", ", names)}");
+        if (!names.Contains(name)) throw CommandException.NotFound($"the rules have no map '{name}': they have {string.Join(", ", names)}");
         var map = handle.Through(new RuledMapMessages.View(name));
         map.TypeId = RecordType.Id;
         return map;

@@ -90,7 +90,7 @@ internal static class ExplainCommand
         }
         catch (HhsException missing) when (missing.Why.Code == RejectCode.InvalidOperation)
         {
-            throw CommandException.NotFound($"the space has no entry {entry} here: 'hhs log' lists them");
+            throw CommandException.NotFound($"the object has no entry {entry} here: 'hhs log' lists them");
         }
     }
 }

@@ -22,7 +22,7 @@ internal static class MemberCommand
         return SpaceCommand.On(command, async (parsed, context, space) =>
         {
             if (space.Create.HasRules)
-                throw CommandException.BadInput("a space with rules has the maps that its rules declare: change them with 'hhs rules SPACE --set FILE'");
+                throw CommandException.BadInput("the rules declare the maps: change them with 'hhs rules NAME --set FILE'");
             if (parsed.GetValue(create) is not null && initial.AreGiven(parsed))
                 context.Report.Warn("--initial, --element and --value are ignored, because --create has the whole create payload");
             var payload = (parsed.GetValue(create), parsed.GetValue(type)) switch

@@ -41,7 +41,7 @@ internal static class ReviewCommand
                     string.Join("; ", ExplanationText.Operations(item)), text.Reason(item),
                     string.Join(", ", item.Winners.First.Select(winner => winner.Short)),
                 ])]);
-                Console.Out.WriteLine("decide with 'hhs resolve SPACE ENTRY retry' or '... dismiss'; 'hhs explain SPACE ENTRY' tells more");
+                Console.Out.WriteLine("decide with 'hhs resolve NAME ENTRY retry' or '... dismiss'; 'hhs explain NAME ENTRY' tells more");
                 if (space.HasFinality && items.Any(item => !item.IsFinal))
                     Console.Out.WriteLine("dismiss or repeat a transaction only when its rollback is final, because it can count again until then");
             }
@@ -60,8 +60,8 @@ internal static class ReviewCommand
         if (words is not [var text, "retry" or "dismiss"])
         {
             throw CommandException.BadInput(
-                "for a space, name the transaction and the decision: hhs resolve SPACE ENTRY retry (or dismiss). "
-                + "'hhs review SPACE' lists them. To resolve a conflict between plain writes, write the value again with 'hhs tx'");
+                "name the transaction and the decision: hhs resolve NAME ENTRY retry (or dismiss). "
+                + "'hhs review NAME' lists them. To resolve a conflict between plain writes, write the value again with 'hhs tx'");
         }
         var transaction = await SpaceCommand.EntryOf(space, text);
         if (words[1] == "retry") return (await space.RetryAsync(transaction), "retried");

@@ -70,7 +70,9 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
         return named switch
         {
             [var only] => only,
-            [] => throw CommandException.NotFound(members.Count == 0 && !HasRules
+            [] when HasRules =>
+                throw CommandException.NotFound($"the rules have no map '{text}': they have {string.Join(", ", members.Select(map => map.Name))}"),
+            [] => throw CommandException.NotFound(members.Count == 0
                 ? $"the space has no object '{text}', nor any other: add one with 'hhs member SPACE NAME TYPE'"
                 : $"the space has no object '{text}': it has {string.Join(", ", members.Take(ListedNamesMax).Select(member => member.Name))}"),
             _ => throw CommandException.BadInput(

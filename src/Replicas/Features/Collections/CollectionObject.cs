@@ -125,7 +125,7 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
         var parsed = ObjectInvitations.Read(invitation);
         if (parsed.TypeName == GroupType.Id) throw new HhsException(GroupMessages.InvitationIsToGroup);
         if (parsed.TypeName is { Length: > 0 } type && type != typeId && type != PrivateType.Id)
-            throw new HhsException(new(RejectCode.InvalidOperation, $"the invitation is to a {Reject.Excerpt(type)}, and '{name}' is a {typeId}"));
+            throw HhsException.Invalid($"the invitation is to {TypeTitles.Of(type)}, and '{name}' is {TypeTitles.Of(typeId)}");
         bool isOther = (await OpenAsync(cancel).ConfigureAwait(false)).Id != parsed.Object;
         int localCount = isOther ? await OrDefaultAsync(AskAsync<int>(count, cancel)).ConfigureAwait(false) : 0;
         if (localCount == 0) await SwitchToAsync(parsed, part, cancel).ConfigureAwait(false);
@@ -231,9 +231,11 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
         // Likewise, a group has the type of a space with rules only once this device has its items.
         if (target.Current.Object.TypeId is { Length: > 0 } type and not (PrivateType.Id or GroupType.Id) && type != typeId)
         {
+            if (await GroupWait.IsKnownGroupAsync(target.Current.Object, cancel).ConfigureAwait(false))
+                throw HhsException.Invalid($"'{name}' is a group: open it with Groups.OpenAsync, and take the map from the group");
             if (type == RuledSpaceType.Id) throw HhsException.Invalid($"'{name}' is a space that has rules: open it with RuledSpaceAsync");
             string wanted = typeId[(typeId.IndexOf('/', StringComparison.Ordinal) + 1)..typeId.LastIndexOf('_')];
-            throw new HhsException(new(RejectCode.InvalidOperation, $"'{name}' is a {Reject.Excerpt(type)}, not a {wanted}: take another name"));
+            throw HhsException.Invalid($"'{name}' is {TypeTitles.Of(type)}, not a {wanted}: take another name");
         }
         return _target = target;
     }

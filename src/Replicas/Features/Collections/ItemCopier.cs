@@ -23,7 +23,7 @@ internal sealed class ItemCopier(ObjectHandle from, ObjectHandle to, string type
         var sourceStatus = await from.StatusAsync(cancel).ConfigureAwait(false);
         string type = await to.AskAsync<string>(new ObjectMessages.GetTypeId(), null, cancel).ConfigureAwait(false);
         Require(sourceStatus.Part is null, "it is a partial copy");
-        Require(sourceStatus.TypeId == type, $"it is a {Reject.Excerpt(sourceStatus.TypeId)}, and the invitation is to a {Reject.Excerpt(type)}");
+        Require(sourceStatus.TypeId == type, $"it is {TypeTitles.Of(sourceStatus.InvitedTypeId)}, and the invitation is to {TypeTitles.Of(type)}");
         bool isMap = type == RecordType.Id
             && (!await from.AskAsync<bool>(new MapMessages.HasFields(), null, cancel).ConfigureAwait(false)
                 || await from.AskAsync<bool>(new ListMessages.HasOrder(), null, cancel).ConfigureAwait(false));

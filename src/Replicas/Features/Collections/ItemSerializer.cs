@@ -158,7 +158,9 @@ internal sealed class ItemSerializer<T> where T : notnull
         catch (Exception failure) when (failure is JsonException or NotSupportedException or InvalidOperationException)
         {
             string where = failure is JsonException { Path: ['$', '.', .. var path] } ? $".{path}" : "";
-            throw ItemJson.CannotStore(typeof(T).Name + where, failure.Message.Split(" Path: ")[0]);
+            // The library wraps the writer's error about the depth in one without a reason.
+            bool isTooDeep = failure.InnerException?.Message.Contains("depth", StringComparison.OrdinalIgnoreCase) == true;
+            throw ItemJson.CannotStore(typeof(T).Name + where, isTooDeep ? TooDeepError : failure.Message.Split(" Path: ")[0]);
         }
         catch (ArgumentException failure) when (IsExact)   // JSON has no number for NaN or infinity.
         {
@@ -184,7 +186,7 @@ internal sealed class ItemSerializer<T> where T : notnull
         ArgumentNullException.ThrowIfNull(value);
         if (StoredItem.ValidateKey(key) is { } why) throw new HhsException(new(Model.RejectCode.InvalidOperation, why));
         var written = ToLiteral(value);
-        if (IsExact && written is not Literal.Map) throw ItemJson.CannotStore(typeof(T).Name, "an item in a space with rules is a JSON object");
+        if (IsExact && written is not Literal.Map) throw ItemJson.CannotStore(typeof(T).Name, "an item of a map with rules is a JSON object");
         if (written is not Literal.Map map) return new(key, Write(value), Literal.Map.Empty);
         // A space with rules stores no null property, so a null must also read back from a missing one.
         var stored = IsExact ? Literal.Map.FromPairs([.. map.Entries.ToArray().Where(property => !property.Value.Equals(ItemJson.Null))]) : map;
@@ -399,5 +401,6 @@ internal sealed class ItemSerializer<T> where T : notnull
     }
 
     private const string RoundTripError = "it does not deserialize to the same value. Give it properties that can be set, or a JsonConverter";
+    private const string TooDeepError = "it is nested too deeply. Flatten it, or store a part as a string";
     private static string TooLongError => $"it has more than {PayloadValue.BytesMaxText} bytes of JSON. Split it into several items, or use an attachment";
 }

@@ -42,7 +42,10 @@ internal static class TypedHandles
         // Check the object's type. Skip the check while the type is PrivateType, the placeholder that an encrypted object shows until this
         // device becomes a member.
         if (hasArrived && actual != PrivateType.Id && TypeRegistry.BuiltIn.Describe(wanted) is { } type && TypeRegistry.BuiltIn.Describe(actual) != type)
-            throw new HhsException(new(RejectCode.InvalidOperation, $"'{name}' is a {Reject.Excerpt(actual)}, not {type.Title}: take another name"));
+        {
+            bool isGroup = await GroupWait.IsKnownGroupAsync(found, cancel).ConfigureAwait(false);
+            throw HhsException.Invalid($"'{name}' is {(isGroup ? "a group" : TypeTitles.Of(actual))}, not {type.Title}: take another name");
+        }
         // The change stream of the returned handle must start at the present, whether the object is new or already existed.
         // A fresh handle ensures that, so `found` is not returned.
         var handle = new ObjectHandle(found.Host, found.Id) { TypeId = actual, ExpectedTypeId = hasArrived ? null : wanted };

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Hhs.Actors.Objects;
 using Hhs.Model.States;
 
 namespace Hhs.Actors.Parts;
@@ -72,7 +73,7 @@ public sealed record PartSelection
                     StateNames.Fields =>
                         "for a record or map, select 'fields a..f', 'field NAME', 'items a..f', 'item KEY', 'first 100', 'last 100' or 'all'",
                     StateNames.Elements => "for a set, select 'element VALUE', 'hashes 00..7f' or 'all'",
-                    _ => $"for a {Reject.Excerpt(typeId)}, you can only select 'all'",
+                    _ => $"for {TypeTitles.Of(typeId)}, you can only select 'all'",
                 };
                 return false;
         }

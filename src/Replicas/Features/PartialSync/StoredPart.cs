@@ -1,5 +1,6 @@
 using System.Globalization;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Model.Packing;
 using Hhs.Model.Parts;
 using Hhs.Model.States;
@@ -20,7 +21,7 @@ internal sealed record PartTerms(IReadOnlyList<PartSelection> Selections, IReadO
     /// <summary>Returns the reason why an object type does not support these selections, or null if it does.</summary>
     internal string? CheckType(string typeId)
     {
-        if (PartSelection.CollectionOf(typeId) is null) return $"a {Reject.Excerpt(typeId)} does not support partial sync: get a full copy";
+        if (PartSelection.CollectionOf(typeId) is null) return $"{TypeTitles.Of(typeId)} does not support partial sync: get a full copy";
         foreach (var selection in Selections) if (!selection.TryGetRange(typeId, out _, out string why)) return why;
         return null;
     }

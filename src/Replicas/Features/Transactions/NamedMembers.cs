@@ -53,7 +53,7 @@ internal sealed class NamedMembers(IReadOnlyList<SpaceMember> members)
         null => null,
         TMember match => match,
         var other => throw new HhsException(new(
-            RejectCode.InvalidOperation, $"the space's member '{name}' is a {Reject.Excerpt(other.TypeId)}, not a {typeof(TMember).Name}: take another name")),
+            RejectCode.InvalidOperation, $"the space's member '{name}' is {TypeTitles.Of(other.TypeId)}, not a {typeof(TMember).Name}: take another name")),
     };
 
     /// <summary>Returns the counters whose names start with a prefix, keyed by the rest of the name.</summary>

@@ -31,7 +31,7 @@ internal static class RuledTransactions
         }
         return draft;
 
-        string NameOf(string id) => names.GetValueOrDefault(id) ?? throw new ArgumentException($"the space has no map {id}");
+        string NameOf(string id) => names.GetValueOrDefault(id) ?? throw new ArgumentException($"the rules lack a map that the transaction uses: {id}");
 
         Literal WithNames(Literal condition) => condition switch
         {

@@ -58,7 +58,7 @@ public sealed class SpaceOperation
 
         /// <summary>Builds the operation for a map of a space with rules.</summary>
         /// <exception cref="ArgumentException">Such a map has no operation of this kind.</exception>
-        public virtual Literal.Map MakeRuled(ItemMap items) => throw new ArgumentException("a space with rules has only maps");
+        public virtual Literal.Map MakeRuled(ItemMap items) => throw new ArgumentException("rules declare only maps, and this is no operation on an item");
     }
 
     private sealed record FixedPayload(Literal.Map Payload) : Edit

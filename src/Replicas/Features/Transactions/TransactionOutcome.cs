@@ -67,7 +67,7 @@ public sealed class TransactionOutcome
         {
             throw WaitNotice.Cancelled("the sealer, which seals only while it runs, and after it has synced with a peer", cancelled, cancel);
         }
-        throw HhsException.Invalid("the space was closed before the transaction became final");
+        throw HhsException.Invalid("the object was closed before the transaction became final");
     }
 
     // A retry gives way to another attempt that counts. A caller who took that for a failure would pay again.
@@ -107,5 +107,5 @@ public sealed class TransactionOutcome
     }
 
     private SpaceHandle Space =>
-        _space.Target ?? throw HhsException.Invalid("this outcome is a serializer's copy, which has no space: pass its Account to SpaceHandle.FatesAsync");
+        _space.Target ?? throw HhsException.Invalid("this outcome is a serializer's copy, which cannot wait: pass its Account to SpaceHandle.FatesAsync");
 }

@@ -121,7 +121,7 @@ public static class SetMessages
     private static ReplicatedSet? AsSet(ReplicatedObject target, out Reject why)
     {
         var set = ReplicatedSet.In(target);
-        why = set is not null ? default : new(RejectCode.InvalidOperation, $"object {target.Id} is a {Reject.Excerpt(target.TypeId)}, not a set");
+        why = set is not null ? default : new(RejectCode.InvalidOperation, $"object {target.Id} is {TypeTitles.Of(target)}, not a set");
         return set;
     }
 }

@@ -309,7 +309,7 @@ public sealed class MapTests : TwoNodes
         refusal = await Assert.ThrowsAsync<HhsException>(async () => await notes.JoinAsync(await (await ann.LogAsync<Todo>("log")).InviteAsync()));
         Assert.Matches("^'notes' has 1 item of its own.* let the other node join this one, or call JoinWithItemsAsync", refusal.Message);
         refusal = await Assert.ThrowsAsync<HhsException>(async () => await todos.JoinAsync(await (await ann.LogAsync<Todo>("log")).InviteAsync()));
-        Assert.Contains("the invitation is to a hhs-actors/log_v1", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("the invitation is to a log", refusal.Message, StringComparison.Ordinal);
         refusal = await Assert.ThrowsAsync<HhsException>(() => todos.JoinAsync("hhs:anything"));
         Assert.Contains("that is no invitation", refusal.Message, StringComparison.Ordinal);
         refusal = await Assert.ThrowsAsync<HhsException>(() => ann.MapAsync<Todo>("log"));

@@ -67,7 +67,7 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
         Assert.Equal(3, (await space.ReadAsync()).ValueOf(shop.Stock, "pen"));
         Assert.Equal(new Dictionary<string, long> { ["pen"] = 3 }, await shops.ReadAsync(now => now.Stock));
         Assert.Equal("Pen", (await shops.ReadAsync(now => now.Articles))["pen"].Name);
-        await Refused<HhsException>("'Stock/ink' is a hhs-actors/text", shops.TransactAsync((now, tx) => tx.Increment(now.Stock, "ink")));
+        await Refused<HhsException>("'Stock/ink' is a text", shops.TransactAsync((now, tx) => tx.Increment(now.Stock, "ink")));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -81,7 +81,7 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
         await node.MapAsync<Sale>("diary", isPrivate: true);
         await Refused<HhsException>("not a space", node.SpaceAsync<Shop>("sales"));
         await Refused<HhsException>("not a space", node.SpaceAsync<Shop>("diary"));
-        await Refused<HhsException>("'Sales' is a hhs-actors/log_v1, not a RecordMember", node.SpaceAsync<Changed>("plain"));
+        await Refused<HhsException>("'Sales' is a log, not a RecordMember", node.SpaceAsync<Changed>("plain"));
         Assert.DoesNotContain("Other", await NamesAsync(plain));
     }
 

@@ -192,7 +192,7 @@ public sealed class RuledSpaceTests
         Olga.Write(Amendment(0, 61));
         for (int i = 1; i < 4; i++) Assert.Equal("live", Olga.VerdictOf(Olga.Write(Amendment(i, 64))));
         Assert.Equal(EntryJudge.MapsEverMax, Olga.Settled.Members.Count);
-        Assert.StartsWith("A space has at most 256 maps", Olga.VerdictOf(Olga.Write(Amendment(4, 1))), StringComparison.Ordinal);
+        Assert.StartsWith("There can be at most 256 maps", Olga.VerdictOf(Olga.Write(Amendment(4, 1))), StringComparison.Ordinal);
         Assert.Equal(EntryJudge.MapsEverMax, Olga.Settled.Members.Count);
 
         static Literal.Map Amendment(int round, int maps) => RuledPayloads.Rules(

@@ -81,7 +81,7 @@ internal sealed class RuledTown
 
     public static Literal.Map Transaction(params (string, Literal.Map)[] operations) => SpacePayloads.Transact([], operations, isReviewed: true);
 
-    public const string MayNotWrite = "The author may not write to this space.";
+    public const string MayNotWrite = "The author may not write.";
 
     public const string Rules = """
         { "amend": { "Only an owner changes the rules.": "right == 'own'" },

@@ -72,14 +72,14 @@ public sealed class RuledSpaceCommandsTests
         await CreateAsync(ann);
         await Do(ann, "create", "space", "plain");
         await Fails(ann, ExitCode.BadInput, "has no rules", "rules", "plain");
-        await Fails(ann, ExitCode.BadInput, "is for a space with rules", "export", "plain", "--map", "Posts");
-        await Fails(ann, ExitCode.BadInput, "with --map: it has Accounts, Posts", "export", "town");
-        await Fails(ann, ExitCode.BadInput, "the maps that its rules declare", "member", "town", "stock", "counter");
+        await Fails(ann, ExitCode.BadInput, "is for a group", "export", "plain", "--map", "Posts");
+        await Fails(ann, ExitCode.BadInput, "with --map: the rules have Accounts, Posts", "export", "town");
+        await Fails(ann, ExitCode.BadInput, "the rules declare the maps", "member", "town", "stock", "counter");
         await Fails(ann, ExitCode.BadInput, "Use 'hhs tx'", "set", "town", "key", "text", "a");
         await Fails(ann, ExitCode.BadInput, "is a space with rules", "grant", "town", await KeyId(ann), "write");
         await Fails(ann, ExitCode.BadInput, "expected put KEY", "tx", "town", "--do", "Posts set p=1");
         await Fails(ann, ExitCode.BadInput, "expected present KEY", "tx", "town", "--require", "Posts atLeast 1", "--do", "Posts delete p");
-        await Fails(ann, ExitCode.NotFound, "it has Accounts, Posts", "tx", "town", "--do", "Notes delete p");
+        await Fails(ann, ExitCode.NotFound, "they have Accounts, Posts", "tx", "town", "--do", "Notes delete p");
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -100,7 +100,7 @@ public sealed class RuledSharingTests : SharingUsers
         await (await eve.GroupAsync()).AccessChangesAsync(Cancel).FirstAsync(status => status.Access == MemberAccess.Ended, Cancel);
         Assert.Equal((0, 0), await eve.Town.ReadAsync((t, now) => (now.ItemsOf(t.Posts).Count, now.ItemsOf(t.Accounts).Count)));
         Action<Town, Transaction> post = (t, tx) => tx.Put(t.Posts, "p", new(eve.Id, "still here"));
-        Assert.Equal("The author may not write to this space.", await eve.Town.WhyRefusedAsync(post));
+        Assert.Equal("The author may not write.", await eve.Town.WhyRefusedAsync(post));
         await Assert.ThrowsAnyAsync<HhsException>(() => eve.Town.TransactAsync(post));
         var stored = await (await Relay.OpenAsync((await ann.GroupAsync()).Id)).LogAsync(Cancel).Select(entry => $"{entry.Payload}").ToArrayAsync(Cancel);
         Assert.True(stored.Length > 3);
@@ -115,7 +115,7 @@ public sealed class RuledSharingTests : SharingUsers
 
         Assert.Equal($"{await bob.User.Devices.PersonIdAsync()}", bob.Id);
         Assert.Equal(Town.Rules, await bob.Town.RulesAsync());
-        Assert.Equal("The author may not write to this space.", await bob.Town.WhyRefusedAsync((t, tx) => tx.Put(t.Posts, "p", new(bob.Id, "hello"))));
+        Assert.Equal("The author may not write.", await bob.Town.WhyRefusedAsync((t, tx) => tx.Put(t.Posts, "p", new(bob.Id, "hello"))));
     }
 
     [Theory(Timeout = Hang.Test)]

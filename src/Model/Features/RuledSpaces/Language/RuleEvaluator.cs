@@ -153,7 +153,7 @@ internal sealed class RuleEvaluator(IRuleScope scope)
 
     private static RuleValue Exhausted => RuleValue.Error("too many steps");
 
-    private static RuleValue NoLookup => RuleValue.Error("a map of the space allows only [key] and 'in'");
+    private static RuleValue NoLookup => RuleValue.Error("a whole map allows only [key] and 'in'");
 
     private const int UnitsPerStep = 64;
     private const int ShortList = 8;

@@ -89,7 +89,7 @@ internal readonly struct RuleValue
         RuleKind.String => "a string",
         RuleKind.List => "a list",
         RuleKind.Map => "a map",
-        RuleKind.Table => "a whole map of the space",
+        RuleKind.Table => "a whole map",
         _ => "an error",
     };
 

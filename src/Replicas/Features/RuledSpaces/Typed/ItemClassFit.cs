@@ -13,7 +13,7 @@ internal static class ItemClassFit
     public static void RequireSupported<T>(ItemSerializer<T> format) where T : notnull
     {
         if (FieldTypeOf(format.TypeInfo) is { } type and not "map")
-            throw HhsException.Invalid($"an item in a space with rules is an object with properties, and {typeof(T).Name} is stored as {type}: take a record");
+            throw HhsException.Invalid($"an item of a map with rules is an object with properties, and {typeof(T).Name} is stored as {type}: take a record");
         // The app would read the value of a property that the rules see under another name.
         if (format.Names.FirstOrDefault(name => format.FormerNamesOf(name).Count > 0) is { } renamed)
             throw HhsException.Invalid($"{typeof(T).Name}.{renamed} has [FormerNames], but rules know a property by one name: take [JsonPropertyName]");

@@ -21,7 +21,7 @@ internal sealed class RuledShape<T> where T : class
     public RuledShape([DynamicallyAccessedMembers(RuledShape.Constructors)] Type type, JsonSerializerContext? types)
     {
         var constructor = type.GetConstructors() is [var only] && only.GetParameters().Length > 0 && !type.IsAbstract ? only
-            : throw new ArgumentException($"{type.Name} needs one public constructor, whose parameters are the maps of the space");
+            : throw new ArgumentException($"{type.Name} needs one public constructor, whose parameters are the maps that the rules declare");
         _maps = [.. constructor.GetParameters().Select(parameter => (parameter.Name!, RuledShape.MapOf(parameter, $"{type.Name}.{parameter.Name}", types)))];
         Maps = (T)constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, [.. _maps.Select(each => each.Map.Member)], null);
     }
@@ -67,7 +67,7 @@ internal static class RuledShape
     {
         var type = parameter.ParameterType;
         if (!type.IsGenericType || type.GetGenericTypeDefinition() != typeof(MapMember<>))
-            throw new ArgumentException($"{path} is a {type.Name}, but a space with rules has only maps: take MapMember<T>");
+            throw new ArgumentException($"{path} is a {type.Name}, but rules declare only maps: take MapMember<T>");
         var item = type.GenericTypeArguments[0];
         if (item.IsValueType && !RuntimeFeature.IsDynamicCodeSupported) throw new ArgumentException($"{path} needs a class for {item.Name} with NativeAOT");
         var typeInfo = types is null ? null : types.GetTypeInfo(item) ?? throw new ArgumentException($"{path} needs [JsonSerializable] for {item.Name}");

@@ -80,7 +80,7 @@ internal class TypedRuledSpace<T> : TypedSpace<T>, IRuledSpace<T> where T : clas
         var parsed = ObjectInvitations.Read(invitation);
         if (parsed.TypeName == GroupType.Id) throw new HhsException(GroupMessages.InvitationIsToGroup);
         if (parsed.TypeName is { Length: > 0 } type and not (PrivateType.Id or RuledSpaceType.Id))
-            throw HhsException.Invalid($"the invitation is to a {Reject.Excerpt(type)}, not to a space with rules");
+            throw HhsException.Invalid($"the invitation is to {TypeTitles.Of(type)}, not to a space with rules");
         bool exists = await ExistsAsync(cancel).ConfigureAwait(false);
         if (exists) await ReplaceAsync(invitation, cancel).ConfigureAwait(false);
         else await _named.SwitchToAsync(parsed, null, cancel).ConfigureAwait(false);

@@ -214,7 +214,7 @@ public static class SpaceCollections
         public override Literal.Map MakeRuled(ItemMap items)
         {
             ItemFields.RequireNoAttachment(Item);
-            if (!Literal.Boolean.True.Equals(Item.Itself)) throw new ArgumentException("an item of a space with rules is an object with properties");
+            if (!Literal.Boolean.True.Equals(Item.Itself)) throw new ArgumentException("an item of a map with rules is an object with properties");
             var stored = items[Item.Key];
             var item = FitTo is not null && stored is not null ? FitTo(new(Item.Key, true, stored)) : Item;
             if (IsWhole || stored is null) return RuledPayloads.Put(Item.Key, RuledDraft.Differences(Literal.Map.Empty, item.Properties));
