@@ -159,7 +159,7 @@ public static class CapabilityMessages
         var caps = target as ReplicatedCapabilities ?? (target as ReplicatedSpace)?.Capabilities;
         why = caps is not null ? default : new(RejectCode.InvalidOperation, target is ReplicatedSpace
             ? $"space {target.Id} was made without capabilities"
-            : $"object {target.Id} is a {Reject.Excerpt(target.TypeId)}, not a capability object");
+            : $"object {target.Id} is {TypeTitles.Of(target)}, not a capability object");
         return caps;
     }
 }
