@@ -44,7 +44,7 @@ public sealed class DeviceFolderTests : IDisposable
         Assert.Contains("zebras", await OutputAsync("show", "notes"));
         await AssertRefusedAsync(4, "is in use", "verify");
         var backup = await HhsAsync("backup", Backup + Path.DirectorySeparatorChar);
-        Assert.True(backup.Code == 0, backup.Errors);
+        Assert.True(backup.Code == 6, backup.Errors);
         Assert.Contains("the backup lacks 1 attachment", backup.Errors);
         Assert.False(File.Exists(Path.Join(Backup, "recovery.key")));
         await AssertRefusedAsync(2, "exists already", "backup", Backup);

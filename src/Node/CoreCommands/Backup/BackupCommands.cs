@@ -14,6 +14,7 @@ internal static class BackupCommands
     {
         var file = new Argument<string>("FILE") { Description = "The backup: a new file, or for a device a new folder", CustomParser = Paths.Parse! };
         var accept = DamageCheck.AcceptOption();
+        accept.Description = "Succeed even if damaged entries or attachments are missing from the backup";
         var command = new Command("backup", "Back up the store into one file, also while a node runs") { file, accept };
         command.SetAction((parsed, cancel) =>
             Task.Run(() => BackupAsync(new(parsed, acceptsDevice: true), Path.GetFullPath(parsed.GetValue(file)!), parsed.GetValue(accept), cancel)));
@@ -47,7 +48,7 @@ internal static class BackupCommands
             () => new JsonObject { ["file"] = file, ["objects"] = report.Objects, ["entries"] = report.Entries, ["identityNotIncluded"] = identity },
             () => $"{Summarize(report)} are in {file}. The identity is not: keep a copy of {identity} in a safe place.");
         if (report.IsPhraseUnwritten) context.Report.Warn("the backup has no recovery phrase, and you have not saved yours. Write it down: 'hhs id --words'");
-        if (report.HasAttachmentReferences) await WarnOfAttachmentsAsync(context, file, cancel);
+        if (report.HasAttachmentReferences) await CheckAttachmentsAsync(context, file, acceptsLoss, cancel);
         return ExitCode.Ok;
     }
 
@@ -59,7 +60,7 @@ internal static class BackupCommands
             () => new JsonObject { ["folder"] = folder, ["objects"] = report.Objects, ["entries"] = report.Entries },
             () => $"{Summarize(report)} are in the folder {folder}. It has the device's private key: keep it in a safe place.");
         if (report.IsPhraseUnwritten) context.Report.Warn("the backup has no recovery phrase, and you have not saved yours. Write it down from the app");
-        if (report.HasAttachmentReferences) await WarnOfAttachmentsAsync(context, new DeviceFiles(folder).Database, cancel);
+        if (report.HasAttachmentReferences) await CheckAttachmentsAsync(context, new DeviceFiles(folder).Database, acceptsLoss, cancel);
         return ExitCode.Ok;
     }
 
@@ -70,10 +71,19 @@ internal static class BackupCommands
         GuardedFiles.RequireNoNodeFile(path);
     }
 
-    // Warns if the backup lacks attachments that its objects refer to.
-    // It reads the backup file, because a running node may have locked the store.
-    // The backup is already written, so this check must neither fail the command nor prompt for a passphrase.
-    private static async Task WarnOfAttachmentsAsync(CommandContext context, string file, CancellationToken cancel)
+    // The incomplete backup stays, because it has all entries, and a missing file may never arrive.
+    private static async Task CheckAttachmentsAsync(CommandContext context, string file, bool acceptsLoss, CancellationToken cancel)
+    {
+        int lacking = await CountMissingAttachmentsAsync(context, file, cancel);
+        if (lacking == 0) return;
+        string advice = context.Device is null ? "run 'hhs fetch OBJECT --all'" : "open the attachments in the app";
+        string message = $"the backup lacks {AttachmentNames.CountText(lacking)}, wholly or in part: {advice} first";
+        if (!acceptsLoss) throw new CommandException(ExitCode.Failed, $"{message}. The incomplete backup is kept. To accept it, add --accept-loss");
+        context.Report.Warn(message);
+    }
+
+    // It reads the backup file, because a running node may have locked the store. It never prompts for a passphrase, because nightly jobs run it.
+    private static async Task<int> CountMissingAttachmentsAsync(CommandContext context, string file, CancellationToken cancel)
     {
         try
         {
@@ -81,13 +91,13 @@ internal static class BackupCommands
             var identity = context.Device is null ? IdentityWithoutPrompt(context) : DeviceFolder.KeyIn(journal);
             await using var copy = new StoredObjects(journal, identity, context.Settings, isSerial: false);
             var (lacking, unread) = await copy.AttachmentManager.CountMissingAsync(cancel);
-            string advice = context.Device is null ? "run 'hhs fetch OBJECT --all'" : "open the attachments in the app";
-            if (lacking > 0) context.Report.Warn($"the backup lacks {AttachmentNames.CountText(lacking)}, wholly or in part: {advice} first");
             if (unread > 0) context.Report.Warn("the backup may lack attachments of private objects, which could not be read: see 'hhs attachments'");
+            return lacking;
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
             context.Report.Warn($"the backup may lack attachments, which could not be checked: {failure.Message}");
+            return 0;
         }
     }
 

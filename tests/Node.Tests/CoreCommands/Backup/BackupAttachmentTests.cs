@@ -20,14 +20,17 @@ public sealed class BackupAttachmentTests : IDisposable
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    public async Task A_backup_of_a_store_that_an_app_has_open_warns_of_missing_attachments_only_while_a_value_refers_to_them(bool isPrivate)
+    public async Task A_backup_of_a_store_that_an_app_has_open_fails_for_missing_attachments_only_while_a_value_refers_to_them(bool isPrivate)
     {
         await using var app = await HhsNode.StartAsync(new() { DataDirectory = _laptop.Path });
         var album = isPrivate ? await app.Objects.CreateAsync<RecordHandle>(isPrivate: true) : await app.Objects.CreateAsync<RecordHandle>();
         await album.SetAsync("photo", (await app.Attachments.AddAsync(new MemoryStream(new byte[70_000]), "fern.jpg")).ToLiteral());
         await album.SetAsync("film", await ElsewhereAsync());
-        Assert.Contains("the backup lacks 1 attachment, wholly or in part", await WarningsAsync(), StringComparison.Ordinal);
+        await Fails(_laptop, 6, "the backup lacks 1 attachment, wholly or in part", "backup", Copy);
         Assert.Equal([Copy], Directory.GetFiles(_copies.Path));
+
+        File.Delete(Copy);
+        Assert.Contains("the backup lacks 1 attachment", await WarningsAsync("--accept-loss"), StringComparison.Ordinal);
 
         File.Delete(Copy);
         await album.RemoveAsync("film");
@@ -43,9 +46,9 @@ public sealed class BackupAttachmentTests : IDisposable
         Assert.Contains("may lack attachments of private objects", await WarningsAsync(), StringComparison.Ordinal);
     }
 
-    private async Task<string> WarningsAsync()
+    private async Task<string> WarningsAsync(params string[] options)
     {
-        var outcome = await _laptop.HhsAsync("backup", Copy);
+        var outcome = await _laptop.HhsAsync(["backup", Copy, .. options]);
         Assert.Equal(0, outcome.Code);
         return outcome.Errors;
     }
