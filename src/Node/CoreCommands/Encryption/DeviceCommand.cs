@@ -41,9 +41,9 @@ internal static class DeviceCommand
         if (settings.Peers.Count + settings.Trackers.Count == 0)
         {
             await using var stored = await context.StartStoredAsync();
-            if ((await PrintResultsAsync(context.Report, stored, stored.Devices.AddAsync(phraseKey))).Count == 0)
-                context.Report.Write(() => new JsonObject { ["done"] = NoObjectsMessage }, () => $"{NoObjectsMessage}: {DownloadHint}");
-            return ExitCode.Ok;
+            var local = await PrintResultsAsync(context.Report, stored, stored.Devices.AddAsync(phraseKey));
+            if (local.Count == 0) context.Report.Write(() => new JsonObject { ["done"] = NoObjectsMessage }, () => $"{NoObjectsMessage}: {DownloadHint}");
+            return CodeOf(local);
         }
         // Add peers and trackers only after subscribing to their failures, so that no failure is missed.
         await using var node = await context.StartAsync(settings with
@@ -68,8 +68,11 @@ internal static class DeviceCommand
         var restored = results.Where(one => one.WhyNot is null).Select(one => one.Object.Id).ToList();
         foreach (var id in restored) JoinCommand.SaveInviters(node, await node.OpenAsync(id, cancel), settings);
         await node.FlushToPeersAsync(restored);
-        return ExitCode.Ok;
+        return CodeOf(results);
     }
+
+    private static int CodeOf(IReadOnlyList<(HomeObject Object, Reject? WhyNot)> results) =>
+        results.Any(one => one.WhyNot is not null) ? ExitCode.Failed : ExitCode.Ok;
 
     private static CommandException NoPeerError(HhsNode node, PeerErrors errors, SearchTimeout timeout) => timeout.WasConnected || errors.Declined
         ? CommandException.NotFound("no connected peer knows your private objects: give the --peer that another device of yours synced with. "
