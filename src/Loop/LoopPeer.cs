@@ -13,6 +13,7 @@ using Hhs.Peer.Objects;
 using Hhs.Peer.Sessions;
 using Hhs.Protocols.Invitation;
 using Hhs.Protocols.Presence;
+using Hhs.Protocols.Relay;
 
 namespace Hhs.Peer;
 
@@ -326,8 +327,9 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
         var create = Types.CreateEntry(createPayload, Types.RulesOf(createPayload, rules, _objects.Has));
         var message = new ObjectProtocol.CreateWith(create) { Rules = rules };
         void Send(TaskCompletionSource<object> response) => _objects.OpenNew(create).Handle(message, response);
-        await RunAndCommitAsync(() => _calls.RequestAsync<ObjectProtocol.Applied>(create.Hash, Send, RequestTimeout, default))
-            .ConfigureAwait(false);
+        await RunAndCommitAsync(() => SetSharing(create.Hash, createPayload) is { } failed
+            ? Task.FromException<ObjectProtocol.Applied>(new HhsException(failed))
+            : _calls.RequestAsync<ObjectProtocol.Applied>(create.Hash, Send, RequestTimeout, default)).ConfigureAwait(false);
         if (isPrivate) PrivateIndex.RequestUpdate();
         var created = new ObjectHandle(this, create.Hash) { TypeId = typeId };
         await Protected.OnCreatedAsync(created, createPayload).ConfigureAwait(false);
@@ -350,7 +352,16 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
     {
         _objects.AllowLists.Set(id, allowed);
         _connections.OnObjectChanged(id);
+        if (_connections.Share(id) is { } error) throw new HhsException(error);
     });
+
+    Task IObjectHost.ShareAsync(ContentHash id, CancellationToken cancel) => Loop.InvokeAsync(() =>
+    {
+        if (_connections.Share(id) is { } error) throw new HhsException(error);
+    });
+
+    Task<RelayLimit?> IObjectHost.FindRelayRefusalAsync(ContentHash id, CancellationToken cancel) =>
+        Loop.GetAsync(() => Sessions.Select(session => session.RefusalOf($"{id}")).FirstOrDefault(limit => limit is not null));
 
     /// <inheritdoc/>
     public Task DropAsync(ContentHash id) => Device.DropAsync(id);
@@ -610,6 +621,13 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
             IsStepped = environment.IsStepped,
             IsShared = environment.IsStoreShared,
         }, isInOrder: true, environment.WakeUp, environment.Names);
+    }
+
+    // Call it before the new object opens, because the sessions then offer it. Returns the error of the store, or null on success.
+    private Reject? SetSharing(ContentHash id, Literal.Map create)
+    {
+        if (UnsharedObjects.BeginsUnshared(create)) return OpenObjects.TryStore(() => UnsharedObjects.TryAdd(Journal, id));
+        return UnsharedObjects.PermissionsOf(create) is { } permissions ? _connections.Share(permissions) : null;
     }
 
     private void OnEntriesLost(ContentHash id)

@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Security.Cryptography;
 
 namespace Hhs.Actors.Settings;
@@ -13,8 +14,15 @@ namespace Hhs.Actors.Settings;
     /// <inheritdoc/>
     public void Fill(Span<byte> bytes) => RandomNumberGenerator.Fill(bytes);
 
-    /// <summary>Returns a new random seed as Base64. It is unique and cannot be guessed.</summary>
-    internal static string NewSeed() => Convert.ToBase64String(RandomNumberGenerator.GetBytes(SeedBytes));
+    /// <summary>Returns a new random seed. It is unique and cannot be guessed.</summary>
+    internal static string NewSeed() => Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(SeedBytes)) + SeedSuffix;
 
-    private const int SeedBytes = 18;
+    /// <summary>Returns whether a seed is a random one, so that no other device can derive the object's id.</summary>
+    /// <remarks>It comes from <see cref="NewSeed"/>, or from <c>hhs create</c>, which appends a space and 32 hexadecimal digits to the name.</remarks>
+    internal static bool IsRandomSeed(string? seed) => seed is not null && (seed.EndsWith(SeedSuffix, StringComparison.Ordinal) || HasRandomNumber(seed));
+
+    private static bool HasRandomNumber(string seed) => seed.Length > 33 && seed[^33] == ' ' && seed[^32..].All(char.IsAsciiHexDigitLower);
+
+    private const int SeedBytes = 16;
+    private const string SeedSuffix = "~r";
 }

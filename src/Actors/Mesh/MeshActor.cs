@@ -56,6 +56,7 @@ namespace Hhs.Actors.Mesh;
         _network = new(Self);
         _logs = setup.Journal is { } journal ? new(journal) : null;
         ReceiveTopics();
+        ReceiveUnsharedTopics();
         ReceiveStoredTopics();
         ReceiveSessions();
         ReceiveVisits();
@@ -111,8 +112,19 @@ namespace Hhs.Actors.Mesh;
         Receive<MeshProtocol.Watch>(_ =>
         {
             _watcher = Sender;
-            var discoverable = _topics.Offered.Unrestricted.Concat(_topics.Offered.Restricted).Where(topic => !topic.Value.IsQuiet);
+            var discoverable = _topics.Offered.Unrestricted.Concat(_topics.Offered.Restricted).Where(topic => topic.Value.IsAnnounced);
             _watcher.Tell(new MeshProtocol.TopicsOpened([.. discoverable.Select(topic => ContentHash.Parse(topic.Key))]));
+        });
+    }
+
+    private void ReceiveUnsharedTopics()
+    {
+        Receive<MeshProtocol.SetSharingSource>(set => _topics.SharingSource = set);
+        Receive<MeshProtocol.JoinedById>(joined => _topics.SharingSource?.Source.Tell(joined));
+        Receive<MeshProtocol.SetUnshared>(set =>
+        {
+            foreach (var (id, isUnshared) in set.Topics) _topics.SetUnshared(id, isUnshared);
+            UpdateTopics(set.Topics.Select(one => one.Topic));
         });
     }
 
@@ -293,13 +305,13 @@ namespace Hhs.Actors.Mesh;
     // Tells sessions, discovery and the dialler what has changed in these topics.
     private void UpdateTopics(params IEnumerable<ContentHash> ids)
     {
-        bool hadNoTopics = _topics.Offered.Count == 0, isOffered = false;
+        bool hadNoTopics = !_topics.HasShared, isOffered = false;
         var changes = _topics.Update(ids);
         if (changes.Count == 0) return;
         List<ContentHash> opened = [], closed = [];
         foreach (var (id, before, current) in changes)
         {
-            bool wasDiscoverable = before is { IsQuiet: false }, isDiscoverable = current is { IsQuiet: false };
+            bool wasDiscoverable = before is { IsAnnounced: true }, isDiscoverable = current is { IsAnnounced: true };
             if (isDiscoverable != wasDiscoverable) (isDiscoverable ? opened : closed).Add(id);
             isOffered |= isDiscoverable && (!wasDiscoverable || current!.Policy != before!.Policy);
         }

@@ -120,6 +120,20 @@ public static class MeshProtocol
     /// <summary>Hides an object from all peers regardless of its allow list, or makes it visible again.</summary>
     internal sealed record SetDormant(ContentHash Topic, bool Dormant);
 
+    /// <summary>Says for each object whether the user has not shared it. Send it before such an object's topic opens.</summary>
+    internal sealed record SetUnshared(IReadOnlyList<(ContentHash Topic, bool IsUnshared)> Topics);
+
+    /// <summary>Names the actor that gets <see cref="ReadUnshared"/> and <see cref="JoinedById"/>.</summary>
+    /// <param name="Source">The actor.</param>
+    /// <param name="IsAskedOnOpen">True if other processes create objects too. A topic then counts as unshared until the actor has answered.</param>
+    internal sealed record SetSharingSource(IActorRef Source, bool IsAskedOnOpen);
+
+    /// <summary>Asks which of the opened topics are unshared. The reply is <see cref="SetUnshared"/>.</summary>
+    internal sealed record ReadUnshared(IReadOnlyList<ContentHash> Topics);
+
+    /// <summary>Reports that a peer has asked for an unshared object. So the user has passed its id on, and the object is shared.</summary>
+    internal sealed record JoinedById(ContentHash Topic);
+
     // Messages of an app's server, which reads objects and allow lists from the store only when it needs them
 
     /// <summary>Makes the mesh send <see cref="ReadPolicies"/> and <see cref="ListStored"/> to an actor. Send it before any topic opens.</summary>

@@ -18,28 +18,39 @@ internal sealed class MeshTopics(LoginTopics logins)
     private readonly Dictionary<string, (IActorRef Actor, bool IsQuiet)> _channels = new(StringComparer.Ordinal);
     private readonly Dictionary<string, TopicPolicy> _policies = new(StringComparer.Ordinal);
     private readonly HashSet<string> _dormant = new(StringComparer.Ordinal), _hidden = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _unshared = new(StringComparer.Ordinal);
     private IActorRef? _storedChannel;
     private long _lastRank;
+    private int _sharedCount;
 
     /// <summary>A change of a topic that peers may see. Null means that the topic is closed or hidden.</summary>
     internal readonly record struct Change(ContentHash Id, CarriedTopic? Before, CarriedTopic? Current);
 
     public CarriedTopics Offered { get; private set; } = CarriedTopics.None;
 
+    /// <summary>Whether <see cref="Offered"/> has a topic besides the unshared ones.</summary>
+    public bool HasShared => _sharedCount > 0;
+
     /// <summary>The actor that reads allow lists on request. Null if the mesh is told all of them at its start.</summary>
     public IActorRef? PolicySource { get; set; }
+
+    /// <summary>The actor that stores which objects are unshared.</summary>
+    public MeshProtocol.SetSharingSource? SharingSource { get; set; }
 
     /// <summary>Sets the channel of topics. With <paramref name="onlyIfClosed"/>, an open topic keeps its channel.</summary>
     public void Open(IReadOnlyList<ContentHash> ids, IActorRef channel, Predicate<ContentHash> isQuiet, bool onlyIfClosed = false)
     {
-        List<ContentHash> unread = [];
+        List<ContentHash> unread = [], maybeUnshared = [];
         foreach (var id in ids)
         {
             string topic = id.ToString();
             bool isOpen = _channels.ContainsKey(topic);
             if (!isOpen || !onlyIfClosed) _channels[topic] = (channel, isQuiet(id));
             if (!isOpen && PolicyOf(topic) is null) unread.Add(id);
+            if (!isOpen && !isQuiet(id) && SharingSource is { IsAskedOnOpen: true }) maybeUnshared.Add(id);
         }
+        foreach (var id in maybeUnshared) SetUnshared(id, isUnshared: true);
+        if (maybeUnshared.Count > 0) SharingSource!.Source.Tell(new MeshProtocol.ReadUnshared(maybeUnshared));
         if (unread.Count > 0) PolicySource!.Tell(new MeshProtocol.ReadPolicies(unread));
     }
 
@@ -70,6 +81,12 @@ internal sealed class MeshTopics(LoginTopics logins)
         else _dormant.Remove(id.ToString());
     }
 
+    public void SetUnshared(ContentHash id, bool isUnshared)
+    {
+        if (isUnshared) _unshared.Add(id.ToString());
+        else _unshared.Remove(id.ToString());
+    }
+
     /// <summary>Sets the channel of the stored objects that are not in this table. Returns the topics that it has taken over from its predecessor.</summary>
     public ContentHash[] SetStoredChannel(IActorRef channel)
     {
@@ -89,6 +106,7 @@ internal sealed class MeshTopics(LoginTopics logins)
             string topic = id.ToString();
             Offered.TryFind(topic, out var before);
             var current = Publish(topic, before);
+            _sharedCount += (current is { IsUnshared: false } ? 1 : 0) - (before is { IsUnshared: false } ? 1 : 0);
             if (before != current) changes.Add(new(id, before, current));
         }
         if (changes.Count > 0) Offered = Offered.With(changes.Select(change => (change.Id.ToString(), change.Current)));
@@ -102,7 +120,11 @@ internal sealed class MeshTopics(LoginTopics logins)
         if (PolicyOf(topic) is { } policy)
         {
             if (_dormant.Contains(topic)) policy = TopicPolicy.Nobody;
-            var offered = new CarriedTopic(channel.Actor, policy, before?.Rank ?? ++_lastRank) { IsQuiet = channel.IsQuiet };
+            var offered = new CarriedTopic(channel.Actor, policy, before?.Rank ?? ++_lastRank)
+            {
+                IsQuiet = channel.IsQuiet,
+                IsUnshared = _unshared.Contains(topic),
+            };
             logins.Publish(topic, offered);
             return offered;
         }

@@ -382,6 +382,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         if (!_peerTopics!.TryFind(topic, out var carried)) return;
         _joined.Add(topic, (carried.Channel, new(_connection), carried.IsQuiet));
         _hasJoinedTopic = true;
+        if (_peerTopics.IsUnshared(topic)) _setup.Mesh.Tell(new MeshProtocol.JoinedById(ContentHash.Parse(topic)));
         var (remote, abilities) = (_session.Remote!, _session.Abilities);
         carried.Channel.Tell(new MeshProtocol.PeerJoined(topic, _peerId, remote.KeyId, remote.Kind, Self, before)
         {

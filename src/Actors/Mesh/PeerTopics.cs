@@ -25,13 +25,13 @@ internal sealed class PeerTopics : IOpenTopics
     }
 
     public IEnumerable<string> All =>
-        _topics.Unrestricted.Concat(_permittedRestricted).Where(topic => !topic.Value.IsQuiet).OrderBy(topic => topic.Value.Rank).Select(topic => topic.Key);
+        _topics.Unrestricted.Concat(_permittedRestricted).Where(topic => topic.Value.IsAnnounced).OrderBy(topic => topic.Value.Rank).Select(topic => topic.Key);
 
     public string? First
     {
         get
         {
-            var topics = _setup.Wanted.Where(Contains);
+            var topics = _setup.Wanted.Where(topic => Contains(topic) && !IsUnshared(topic));
             if (_setup.WantsAll) topics = topics.Concat(All.Order(StringComparer.Ordinal));
             return FirstRequested = topics.FirstOrDefault(topic => !_setup.Declined.Contains(topic));
         }
@@ -48,6 +48,8 @@ internal sealed class PeerTopics : IOpenTopics
 
     public bool IsQuiet(string topic) => TryFind(topic, out var carried) && carried.IsQuiet;
 
+    public bool IsUnshared(string topic) => _subscriptions is null && TryFind(topic, out var carried) && carried.IsUnshared;
+
     // Returns whether the peer may access the attachment with the id `topic`.
     // For a user who logged in to the host app, the connection decides.
     // For other peers, the store is read only if some object on this node is restricted.
@@ -63,11 +65,7 @@ internal sealed class PeerTopics : IOpenTopics
 
     public bool MayFetch(string topic) => MayUseRelay && !_topics.Contains(topic) && ContentHash.TryParse(topic, out _);
 
-    public bool IsStopped(string topic) => WhyStopped(topic) == RelayLimit.Growth;
-
-    public bool IsUnwanted(string topic) => WhyStopped(topic) == RelayLimit.NotAdmitted;
-
-    private RelayLimit? WhyStopped(string topic) => MayUseRelay && _setup.Relay!.Stopped.TryGetValue(topic, out var limit) ? limit : null;
+    public RelayLimit? WhyStopped(string topic) => MayUseRelay && _setup.Relay!.Stopped.TryGetValue(topic, out var limit) ? limit : null;
 
     private bool MayUseRelay => _setup.Relay?.Admits(_peer) == true;
 

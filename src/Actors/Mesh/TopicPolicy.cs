@@ -26,4 +26,10 @@ internal sealed record CarriedTopic(IActorRef Channel, TopicPolicy Policy, long 
     /// Unlike other objects, it is requested only when the file is to be transferred, and it is not announced through peer discovery.
     /// </remarks>
     public bool IsQuiet { get; init; }
+
+    /// <summary>True if the user has not shared the object. Only a peer that already has its id can sync it.</summary>
+    public bool IsUnshared { get; init; }
+
+    /// <summary>True if the node requests the topic from its peers, and announces it through peer discovery.</summary>
+    public bool IsAnnounced => !IsQuiet && !IsUnshared;
 }

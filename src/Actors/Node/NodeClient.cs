@@ -12,6 +12,7 @@ using Hhs.Actors.Settings;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Telemetry;
 using Hhs.Protocols.Presence;
+using Hhs.Protocols.Relay;
 
 namespace Hhs.Actors.Node;
 
@@ -213,6 +214,11 @@ internal sealed class NodeClient : IObjectHost, IPermissionsHost
 
     // This is always the system clock, because the actors' timers use real time. The replaceable clock in HhsSettings only supplies dates.
     public TimeProvider Time => TimeProvider.System;
+
+    public Task ShareAsync(ContentHash id, CancellationToken cancel) => Facade!.Peers.SetSharedAsync(id, isShared: true, cancel);
+
+    public async Task<RelayLimit?> FindRelayRefusalAsync(ContentHash id, CancellationToken cancel) =>
+        (await Facade!.Peers.ListAsync(cancel).ConfigureAwait(false)).SelectMany(peer => peer.NoRoomFor).FirstOrDefault(refused => refused.Id == id)?.Limit;
 
     public Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel) => Facade!.Device.InviteAsync(id, link, cancel);
 

@@ -97,6 +97,8 @@ internal sealed class NodeDeviceHost(NodeRuntime node) : IDeviceHost
             : HhsNode.NewSeed();
         var payload = create(seed);
         var request = new ObjectsProtocol.Create(payload) { Rules = rules, IsPrivate = isPrivate };
+        // The seed of a cluster is as secret as a random one, but does not look like one.
+        if (node.IsShared && !GroupType.IsCreate(payload)) await node.Objects.WithholdAsync(request).ConfigureAwait(false);
         // Ignore cancellation here. A cancelled call could still create the object, but the caller would not get to store its name.
         var created = await node.Objects.CreateAsync(request, CancellationToken.None).ConfigureAwait(false);
         return node.IsShared && GroupType.IsCreate(payload) ? await AgreeOnAsync(name, created).ConfigureAwait(false) : created;

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Model.Types.Authority;
@@ -136,11 +137,23 @@ public sealed partial class NodeObjects
         ArgumentNullException.ThrowIfNull(create.Payload, "createPayload");
         if (create.IsPrivate && PrivateObjects.WhyNotPrivate(create.Payload, _node.Settings.Types) is { } why) throw new HhsException(why);
         await _node.Device.Protected.RequireSafeAsync(create.Payload, _node.Settings.Types, create.Rules).ConfigureAwait(false);
+        if (!create.IsPrivate && UnsharedObjects.BeginsUnshared(create.Payload)) await WithholdAsync(create).ConfigureAwait(false);
         var applied = await _client.AskAsync<ObjectProtocol.Applied>(create, cancel: cancel).ConfigureAwait(false);
         if (create.IsPrivate) _node.Device.PrivateIndex.RequestUpdate();
         var created = new ObjectHandle(_client, applied.Entry) { TypeId = create.Payload.Text("type") ?? "" };
         await _node.Device.Protected.OnCreatedAsync(created, create.Payload).ConfigureAwait(false);
+        if (UnsharedObjects.PermissionsOf(create.Payload) is { } permissions && !await IsUnsharedAsync(created.Id).ConfigureAwait(false))
+            await _client.ShareAsync(permissions, CancellationToken.None).ConfigureAwait(false);
         return created;
+    }
+
+    /// <summary>Marks the object that a request will create as unshared. The mark comes first, so that no peer hears of the object in between.</summary>
+    internal async Task WithholdAsync(ObjectsProtocol.Create create)
+    {
+        var (types, journal) = (_node.Settings.TypesWithRules, _node.Ready.Journal);
+        var rules = await _node.Scheduler.CallAsync(() => types.RulesOf(create.Payload, create.Rules, id => journal.Contains(id, id)), CancellationToken.None)
+            .ConfigureAwait(false);
+        await _node.Peers.SetSharedAsync(types.CreateEntry(create.Payload, rules).Hash, isShared: false, CancellationToken.None).ConfigureAwait(false);
     }
 
     /// <summary>Imports entries, for example from a file, and validates them like a peer's. Returns the hash of the last entry that was stored.</summary>
@@ -149,6 +162,14 @@ public sealed partial class NodeObjects
     /// <param name="rules">The object's rule set, in the form of <see cref="Model.Types.Replica.StoredRuleSetName"/>, or null if it is unknown.</param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The first entry is refused, or cannot be stored.</exception>
-    internal async Task<ContentHash> TakeAsync(ContentHash id, IReadOnlyList<Entry> entries, string? rules, CancellationToken cancel) =>
-        (await _client.AskAsync<ObjectProtocol.Applied>(id, new ObjectProtocol.Take(entries, rules), cancel).ConfigureAwait(false)).Entry;
+    internal async Task<ContentHash> TakeAsync(ContentHash id, IReadOnlyList<Entry> entries, string? rules, CancellationToken cancel)
+    {
+        // A file does not say whether its object was ever shared.
+        if (entries is [{ Payload: Literal.Map create } first, ..] && first.Hash == id && UnsharedObjects.BeginsUnshared(create))
+            await _node.Peers.SetSharedAsync(id, isShared: false, cancel).ConfigureAwait(false);
+        return (await _client.AskAsync<ObjectProtocol.Applied>(id, new ObjectProtocol.Take(entries, rules), cancel).ConfigureAwait(false)).Entry;
+    }
+
+    private Task<bool> IsUnsharedAsync(ContentHash id) =>
+        _node.Scheduler.CallAsync(() => UnsharedObjects.Contains(_node.Ready.Journal, id), CancellationToken.None);
 }

@@ -86,7 +86,10 @@ public sealed class NodePeers
     public void SetMode(ContentHash id, TopicMode mode) => _client.Node.Tell(new DiscoveryActor.SetMode(id, mode));
 
     /// <summary>Sets an object's allow list: from now on, only these peers may sync the object with this node. The list survives restarts.</summary>
-    /// <remarks>A peer that already has the object keeps its copy, and can pass it on. You can set the list before the object has arrived.</remarks>
+    /// <remarks>
+    /// A peer that already has the object keeps its copy, and can pass it on. You can set the list before the object has arrived.
+    /// The call shares an unencrypted object with the allowed peers.
+    /// </remarks>
     public Task OfferToAsync(ContentHash id, Audience audience, CancellationToken cancel = default) =>
         _client.AskAsync<Status.Success>(new AudiencesActor.Set(id, ArgumentChecks.NotNull(audience) switch
         {
@@ -119,6 +122,10 @@ public sealed class NodePeers
         if (!_isMembersOnly) return;
         await _client.AskAsync<Status.Success>(new AdmissionProtocol.AdmitGroupsOf(device), cancel: cancel).ConfigureAwait(false);
     }
+
+    /// <summary>Shares an object, or marks one that is about to be created as unshared. See <see cref="LocalDevice.UnsharedObjects"/>.</summary>
+    internal Task SetSharedAsync(ContentHash id, bool isShared, CancellationToken cancel) =>
+        _client.AskAsync<Status.Success>(new AudiencesActor.SetShared(id, isShared), cancel: cancel);
 
     /// <summary>Returns the objects that this members-only relay has admitted. The list is empty for any other node.</summary>
     internal async Task<AdmissionProtocol.Admitted[]> AdmittedAsync(CancellationToken cancel = default) =>

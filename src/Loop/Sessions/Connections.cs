@@ -1,3 +1,4 @@
+using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Mesh;
 using Hhs.Peer.Objects;
 using Hhs.Protocols;
@@ -166,6 +167,17 @@ internal sealed class Connections
         if (_objects.IsQuiet(id)) return;
         foreach (var feature in Features) feature.OnObjectChanged(id);
         _dialler.Do((dialler, now) => dialler.TopicsOpened(areFirst: false, now));
+    }
+
+    /// <summary>Offers an unshared object to peers from now on. Returns the error of the store, or null on success.</summary>
+    public Reject? Share(ContentHash id)
+    {
+        if (!UnsharedObjects.Contains(_objects.Journal, id)) return null;
+        IReadOnlyList<ContentHash> shared = [];
+        // The dependencies are read from the store, so the object's entries must be there.
+        var error = _objects.Commit() ?? OpenObjects.TryStore(() => shared = UnsharedObjects.Share(_objects.Journal, id));
+        foreach (var each in shared) OnObjectChanged(each);
+        return error;
     }
 
     /// <summary>Closes all sessions and delays redialling, because received data cannot be stored at present. See <see cref="Dialler.Suspend"/>.</summary>

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
+using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Private;
 using Hhs.Peer.Objects;
@@ -89,6 +90,9 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
 
     /// <summary>A message that explains which objects cannot sync with the remote peer, and why; null if there is no problem.</summary>
     public string? Warning => _incompatibility ?? DescribeRelayLimits();
+
+    /// <summary>Returns the limit because of which the remote peer, a relay, refuses an object; null if it does not.</summary>
+    public RelayLimit? RefusalOf(string topic) => _relayLimits.TryGetValue(topic, out var limit) ? limit : null;
 
     public void Start()
     {
@@ -224,6 +228,8 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
 
     bool IOpenTopics.IsQuiet(string topic) => ContentHash.TryParse(topic, out var id) && _objects.IsQuiet(id);
 
+    bool IOpenTopics.IsUnshared(string topic) => ContentHash.TryParse(topic, out var id) && IsUnshared(id);
+
     bool IOpenTopics.Shares(string topic, bool isVisited) =>
         AttachmentAudience.MayDownload(_objects.Journal, ContentHash.Parse(topic), isVisited, id => IsOffered(id) && _objects.Has(id));
 
@@ -257,7 +263,9 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
 
     private bool IsOffered(ContentHash id) => _objects.AllowLists.Admits(Remote!.KeyId, id);
 
-    private bool IsAnnounced(ContentHash id) => !_objects.IsQuiet(id) && IsOffered(id);
+    private bool IsAnnounced(ContentHash id) => !_objects.IsQuiet(id) && IsOffered(id) && !IsUnshared(id);
+
+    private bool IsUnshared(ContentHash id) => UnsharedObjects.Contains(_objects.Journal, id);
 
     // Passes an input to the session, and executes its effects. If an effect causes another input, the new effects run after those already queued.
     private void Apply(Action input) => _pump.Apply(input);
@@ -307,6 +315,8 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
         joined.OnPeerJoined(this);
         if (arriving is null && join.ReceivedLog is { } announcement) joined.OnMessage(Peer, announcement);
         if (_objects.IsQuiet(joined.Id)) return;
+        // The peer has asked by id, so the user has passed that id on. If the store is full, the next join tries again.
+        if (RemoteRole == PeerRole.Mesh && IsUnshared(id)) _loop.Post(() => _owner.Share(id));
         _owner.OnJoined(this);
         foreach (var feature in _owner.Features) feature.OnJoined(this, joined.Id);
     }

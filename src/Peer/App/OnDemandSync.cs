@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Journal;
+using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
@@ -46,7 +47,10 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
     {
         if (server is not null && peer.Login.DescribeObstacle() is { } reason) peer.Replicas.Log($"SyncAsync has timed out: {reason}");
         else if (!_unsynced.IsEmpty && peer.Peers.Any(state => state.IsConnected))
-            peer.Replicas.Log($"SyncAsync has timed out: it waits until a peer has all changes and attachments of {NamesOf(_unsynced.Keys)}");
+        {
+            string troubles = string.Concat(peer.Peers.Where(state => state is { IsConnected: true, Trouble: not null }).Select(state => $"; {state.Trouble}"));
+            peer.Replicas.Log($"SyncAsync has timed out: it waits until a peer has all changes and attachments of {NamesOf(_unsynced.Keys)}{troubles}");
+        }
     });
 
     private string NamesOf(IEnumerable<ContentHash> ids)
@@ -83,7 +87,8 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
 
     private List<ContentHash> OwnObjects()
     {
-        var named = new LocalNames(peer.Journal).All.Where(named => server is null || peer.Login.Find(named.Name) is null).Select(named => named.Id);
+        var named = new LocalNames(peer.Journal).All.Where(named => server is null || peer.Login.Find(named.Name) is null).Select(named => named.Id)
+            .Except(UnsharedObjects.In(peer.Journal));
         return [.. peer.PrivateIndex.Home.Id is { } index ? named.Append(index).Distinct() : named.Distinct()];
     }
 

@@ -1,9 +1,11 @@
+using Hhs.Protocols.Relay;
+
 namespace Hhs.Protocols.Session;
 
 /// <summary>The topics (object ids) on this node that the peer of one session is allowed to sync.</summary>
 internal interface IOpenTopics
 {
-    /// <summary>All topics except those of attachments, in the order in which they are requested from the peer.</summary>
+    /// <summary>All topics except attachments and unshared objects, in the order in which they are requested from the peer.</summary>
     IEnumerable<string> All { get; }
 
     /// <summary>The topic to request first after dialling a TypeScript peer, or null if there is none left to try.</summary>
@@ -20,19 +22,17 @@ internal interface IOpenTopics
     /// </summary>
     bool IsQuiet(string topic) => false;
 
+    /// <summary>Returns whether the user has not shared the topic's object. The peer may ask for it, but must not learn its id from this node.</summary>
+    bool IsUnshared(string topic) => false;
+
     /// <summary>Returns whether the peer is allowed to receive the attachment with this id. The check can read the store, so call it sparingly.</summary>
     bool Shares(string topic, bool isVisited) => true;
 
     /// <summary>Returns whether the peer may ask the relay running on this node to fetch and host an object that does not exist here.</summary>
     bool MayFetch(string topic);
 
-    /// <summary>
-    /// Returns whether this node's relay has stopped syncing the topic because the object is too large. Always false if the peer may not use the relay.
-    /// </summary>
-    bool IsStopped(string topic) => false;
-
-    /// <summary>Returns whether this node's members-only relay is dropping the topic's object, because it is not admitted.</summary>
-    bool IsUnwanted(string topic) => false;
+    /// <summary>Returns why this node's relay has stopped syncing the topic, or is dropping it. Always null if the peer may not use the relay.</summary>
+    RelayLimit? WhyStopped(string topic) => null;
 
     /// <summary>Returns true once for each round of refusals that the peer was sent. A device leaves and rejoins the topic to replay its writes.</summary>
     bool TryExcuseLeave() => false;

@@ -67,7 +67,7 @@ internal sealed class SessionTopics
         {
             if (_joined.Contains(topic)) continue;
             _wanted.Add(topic);
-            Request(topic);
+            if (IsWanted(topic)) Request(topic);
         }
     }
 
@@ -83,7 +83,7 @@ internal sealed class SessionTopics
     {
         if (_openTopics is null) return;
         _requests.RequeueUnanswered();
-        foreach (string topic in WantsAll ? _openTopics.All : _wanted) if (!_joined.Contains(topic)) Request(topic);
+        foreach (string topic in WantsAll ? _openTopics.All : _wanted.Where(IsWanted)) if (!_joined.Contains(topic)) Request(topic);
     }
 
     /// <summary>Requests the recently changed topics whose back-off delay has passed.</summary>
@@ -342,8 +342,7 @@ internal sealed class SessionTopics
 
     private void SendNoCapacity(string topic, RelayLimit? limit)
     {
-        if (_openTopics!.IsStopped(topic)) limit = RelayLimit.Growth;
-        if (_openTopics.IsUnwanted(topic)) limit = RelayLimit.NotAdmitted;
+        limit = _openTopics!.WhyStopped(topic) ?? limit;
         if (limit is { } reached && _session.Remote!.Kind == PeerKind.Native) _session.Send(new MuxFrame.NoRoom(topic, reached));
     }
 
@@ -358,7 +357,7 @@ internal sealed class SessionTopics
         if (!_requests.Contains(topic) && IsOpen(topic)) _requests.Request(topic);
     }
 
-    private bool IsWanted(string topic) => (WantsAll || _wanted.Contains(topic)) && !IsQuiet(topic);
+    private bool IsWanted(string topic) => (WantsAll || _wanted.Contains(topic)) && !IsQuiet(topic) && _openTopics?.IsUnshared(topic) != true;
 
     // A peer is penalized if it leaves one topic more often than this between two periodic checks.
     // An honest peer stays far below this, because it syncs a topic for at least half a minute.

@@ -1,5 +1,6 @@
 using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Objects;
+using Hhs.Protocols.Relay;
 
 namespace Hhs.Actors.Node;
 
@@ -40,6 +41,13 @@ internal interface IObjectHost : IPresenceHost
 
     /// <summary>Waits without a timeout until the object's first entry has arrived, and returns the object's status.</summary>
     Task<ObjectProtocol.Status> WhenHereAsync(ContentHash id, CancellationToken cancel);
+
+    /// <summary>Offers an object to peers from now on, if the user has not shared it before. The change is stored.</summary>
+    Task ShareAsync(ContentHash id, CancellationToken cancel) => Runtime == this ? Task.CompletedTask : Runtime.ShareAsync(id, cancel);
+
+    /// <summary>Returns the limit because of which a connected relay refuses an object, or null if none does.</summary>
+    Task<RelayLimit?> FindRelayRefusalAsync(ContentHash id, CancellationToken cancel) =>
+        Runtime == this ? Task.FromResult<RelayLimit?>(null) : Runtime.FindRelayRefusalAsync(id, cancel);
 
     /// <summary>Creates the text of an invitation by which other peers can find an object.</summary>
     /// <param name="id">The object.</param>

@@ -355,15 +355,21 @@ public sealed partial class ObjectHandle
     }
 
     /// <summary>Waits until all changes that the connected peers have announced have arrived. Call it after joining, before the first read.</summary>
-    /// <remarks>If no connected peer has the object, the call waits for such a peer. Later writes of peers arrive as ordinary changes.</remarks>
+    /// <remarks>
+    /// If no connected peer has the object, the call waits for such a peer. Later writes of peers arrive as ordinary changes.
+    /// The call shares an unencrypted object: your peers and relays can read it from now on.
+    /// </remarks>
     /// <param name="cancel">Cancels the wait.</param>
-    /// <exception cref="HhsException">The object has a different type than the type that you opened it as.</exception>
+    /// <exception cref="HhsException">The object has another type than you opened it as. Or a relay refuses it, and no other peer syncs it.</exception>
     public async Task WhenSyncedAsync(CancellationToken cancel = default)
     {
         try
         {
             await WhenHereAsync(cancel).ConfigureAwait(false);
-            await new SyncWait(SyncGoal.WeHaveTheirs).WaitAsync(this, cancel).ConfigureAwait(false);
+            await _host.ShareAsync(Root, cancel).ConfigureAwait(false);
+            var refusals = new RelayRefusalWatch(_host, Root);
+            var wait = new SyncWait(SyncGoal.WeHaveTheirs) { ShouldStopAsync = progress => refusals.OnProgressAsync(progress, cancel) };
+            await wait.WaitAsync(this, cancel).ConfigureAwait(false);
         }
         catch (OperationCanceledException cancelled) when (cancel.IsCancellationRequested)
         {

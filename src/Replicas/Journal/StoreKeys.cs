@@ -250,6 +250,9 @@ internal static class StoreKeys
     /// <summary>Key prefix, followed by a hosted group's id. The setting holds the ids of attachments that the relay must drop if nothing needs them.</summary>
     public const string RelayUnused = "relay-unused/";
 
+    /// <summary>Key prefix, followed by an object's id. The setting lists the rolled-back writes that <c>hhs sync</c> has reported.</summary>
+    public const string ReportedRollbacks = "reported-rollbacks/";
+
     /// <summary>Key prefix, followed by an object's id and a name. In an app or page, the setting caches a result computed from the object's log.</summary>
     public const string Result = "result/";
 
@@ -281,6 +284,9 @@ internal static class StoreKeys
 
     /// <summary>Key prefix, followed by a tracker's address. The setting holds the key that the tracker has authenticated with.</summary>
     public const string TrackerKey = "tracker-key:";
+
+    /// <summary>Key prefix, followed by an unencrypted object's id. The setting marks that the user has not shared the object yet.</summary>
+    public const string Unshared = "unshared/";
 
     /// <summary>Key prefix, followed by a space's id. The setting says how far this device has followed the space's upgrade to a group.</summary>
     public const string Upgrade = "upgrade/";

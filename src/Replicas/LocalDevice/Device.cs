@@ -203,7 +203,8 @@ internal sealed class Device : INamedObjects
     /// <exception cref="HhsException">Guests could not reach the object, or an address cannot be used in an invitation.</exception>
     public async Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel)
     {
-        var (type, peers, trackers, isNear) = await _host.SourcesAsync(id, cancel).ConfigureAwait(false);
+        await _setup.Objects.ShareAsync(id, cancel).ConfigureAwait(false);
+        var (type, peers, trackers, isNear) = await FindSourcesAsync(id, cancel).ConfigureAwait(false);
         var inviter = _host.Identity.KeyId.Hash;
         if (!ObjectInvitations.TryWrite(id, type, inviter, peers, trackers, out byte[] bytes, out string why, link, isNear))
             throw HhsException.Invalid(why);
@@ -354,6 +355,20 @@ internal sealed class Device : INamedObjects
         if (!isStored) return null;
         bool isConnected = await _host.IsConnectedAsync().ConfigureAwait(false);
         return await LastCopy.DescribeLossAsync(new(_setup.Objects, id), Attachments, isConnected, cancel).ConfigureAwait(false);
+    }
+
+    private async Task<ObjectSources> FindSourcesAsync(ContentHash id, CancellationToken cancel)
+    {
+        try
+        {
+            return await _host.SourcesAsync(id, cancel).ConfigureAwait(false);
+        }
+        catch (HhsException)
+        {
+            // The host's message advises to name a relay, which is no help if a relay has refused the object.
+            await new RelayRefusalWatch(_setup.Objects, id).ThrowIfRefusedAsync(cancel).ConfigureAwait(false);
+            throw;
+        }
     }
 
     private Task<bool> IsUpgradedAsync(ContentHash id) =>

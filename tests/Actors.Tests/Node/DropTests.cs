@@ -21,7 +21,7 @@ public sealed class DropTests
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [alice.Address()] });
         var copy = await bob.OpenAsync<SetHandle>(kept.Id);
         await copy.Object.WhenSyncedAsync();
-        var other = await bob.Objects.CreateAsync<SetHandle>();
+        var other = await bob.Objects.CreateAsync<SetHandle>("other");
         await using var changes = copy.ChangesAsync().GetAsyncEnumerator();
         var next = changes.MoveNextAsync();
 

@@ -33,9 +33,9 @@ public sealed class AttachmentTests(ChromiumFixture chromium) : IClassFixture<Ch
               same([photo.name, photo.type, photo.preview.name, photo.preview.type], ['fern.bmp', 'image/bmp', 'fern.preview.jpg', 'image/jpeg']);
               same([parts.length > 5, parts.at(-1), parts], [true, 1, parts.toSorted()]);
               await plants.put('fern', { photo });
+              await plants.whenSynced();
               await until(async () => (await h.attachment(photo)).isElsewhere);
               same(await h.blob({ ...photo, key: photo.preview.key }).catch(refused => refused.message.split(': ')[1]), 'its key does not open the file');
-              await plants.whenSynced();   // an invitation waits only seconds for a peer that has the map
               return plants.invite();
             }
             """, relay.Address().ToString());

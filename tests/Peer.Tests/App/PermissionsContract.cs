@@ -273,6 +273,7 @@ public abstract class PermissionsContract : Apps
     {
         foreach (var copy in copies)
         {
+            await copy.Host.ShareAsync(copy.Id, Cancel);
             var (sent, own) = ((await copy.StatusAsync()).Frontier, await user.FollowAsync(copy.Id));
             await own.WhenHereAsync(Cancel);
             await Eventually.Holds(async () => !sent.Except(await own.LogAsync(Cancel).Select(entry => entry.Hash).ToListAsync(Cancel)).Any(), "all is here");

@@ -34,6 +34,7 @@ public sealed class PermissionCallsTests : Apps
         var requires = Literal.Map.Of(("all", "write"));
         string notes = await IdAsync(ann, "peer.named", ("name", "notes"), ("type", "text"), ("governedBy", team), ("requires", requires));
         await CallAsync(ann, "capabilities.grantNow", ("id", team), ("key", bob.Identity.PublicKey.ToBase64()), ("capability", "admin"));
+        await CallAsync(ann, "object.whenSynced", ("id", notes));
         var bobs = await bob.FollowAsync(ContentHash.Parse(notes));
         await WhenHasAsync(bobs, entries: 2);
         await ann.DisposeAsync();

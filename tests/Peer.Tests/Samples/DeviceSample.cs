@@ -22,6 +22,10 @@ public sealed class DeviceSample : Hhs.Peer.Tests.App.Apps
         await rows.Loaded;
         Assert.Equal("bread", Assert.Single(rows).Item.Text);
         Assert.True(isSynced || await hhs.SyncAsync(Hang.Wait, Cancel));   // a busy machine may take longer
+        Assert.Empty(await node.Objects.ListAsync(Cancel));
+
+        await todos.WhenSyncedAsync(Cancel);
+        Assert.True(await hhs.SyncAsync(Hang.Wait, Cancel));
         Assert.Equal(2, (await node.Objects.ListAsync(Cancel)).Single().Entries);
     }
 }

@@ -6,6 +6,11 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Tests;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Capabilities;
+using Hhs.Model.Types.Log;
 
 namespace Hhs.Tests.Contracts;
 
@@ -171,6 +176,61 @@ public abstract class DeviceContract : IAsyncLifetime
         Assert.Equal(["eggs"], (await Map("todos", isPrivate: true).ToDictionaryAsync()).Values);
     }
 
+    [Theory(Timeout = Hang.Test), InlineData("invite"), InlineData("wait"), InlineData("allow")]
+    public async Task A_relay_gets_an_unencrypted_object_only_once_it_is_shared_also_after_a_restart(string way)
+    {
+        var relay = await ListeningAsync(isRelay: true);
+        var board = new ReplicatedMap<string>("board", relay.Device, new(), isPrivate: false);
+        string invitation = await board.InviteAsync();
+        await Map("before").PutAsync("monday", "biopsy");
+        await JoinedAsync(Map("board"), invitation);
+        await Map("diary").PutAsync("monday", "biopsy");
+        var (before, diary) = ((await HandleAsync(Map("before"))).Id, await HandleAsync(Map("diary")));
+        Assert.Empty((await HostedAfterAsync("first")).Intersect([before, diary.Id]));
+
+        await (way switch
+        {
+            "invite" => Map("diary").InviteAsync(),
+            "wait" => diary.WhenSyncedAsync(Cancel),
+            _ => _bob.OfferAsync(diary.Id, relay.KeyId),
+        });
+        await Eventually.Holds(() => relay.Journal.Contains(diary.Id, diary.Id), "the relay has the shared map");
+
+        await RestartAsync();
+        await relay.Objects.DropAsync(diary.Id, Cancel);
+        await JoinedAsync(Map("board"), invitation);
+        await Eventually.Holds(() => relay.Journal.Contains(diary.Id, diary.Id), "the map is still shared");
+        Assert.DoesNotContain(before, await HostedAfterAsync("second"));
+
+        // The relay takes requests in order, so it has seen all earlier ones when it has a new private object.
+        async Task<IEnumerable<ContentHash>> HostedAfterAsync(string name)
+        {
+            var marker = (await HandleAsync(Map(name, isPrivate: true))).Id;
+            await Eventually.Holds(() => relay.Journal.Contains(marker, marker), "the relay has the private map");
+            return (await relay.Peers.HostedAsync(Cancel)).Select(hosted => hosted.Id);
+        }
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_shared_object_takes_its_permissions_to_the_relay()
+    {
+        var relay = await ListeningAsync(isRelay: true);
+        await JoinedAsync(Map("board"), await new ReplicatedMap<string>("board", relay.Device, new(), isPrivate: false).InviteAsync());
+        foreach (string? seed in (string?[])[null, "our own seed"])
+        {
+            var team = await CreateAsync($"team {seed}", random => CapabilityPayloads.Create(
+                CapabilityType.Ours, random, [_bob.Device.Host.Identity.PublicKey], new Dictionary<string, string[]> { ["write"] = ["creator"] }));
+            var rules = new AuthorityRules($"{team.Id}", new Dictionary<string, string> { ["append"] = "write" }, [], RefAdvanceCreators: true);
+            var log = await CreateAsync($"log {seed}", random =>
+                TypeRegistry.BuiltIn.Describe(LogType.Id)!.Create(new(seed ?? random, null, _bob.Device.Host.Identity.PublicKey, rules)));
+            if (seed is null) await log.InviteAsync(Cancel);
+            await Eventually.Holds(() => relay.Journal.Contains(log.Id, log.Id) && relay.Journal.Contains(team.Id, team.Id), "the relay has both");
+        }
+
+        async Task<ObjectHandle> CreateAsync(string name, Func<string, Literal.Map> create) =>
+            (await _bob.Device.OpenAsync(name, create, isPrivate: false, Cancel)).Current.Object;
+    }
+
     private ReplicatedMap<string> Map(string name, bool isPrivate = false) => new(name, _bob.Device, new(), isPrivate);
 
     private async Task<IReplicatedMap<string>> AnnsMapAsync(string name = "todos", bool isPrivate = false)
@@ -197,9 +257,9 @@ public abstract class DeviceContract : IAsyncLifetime
         _bob = await StartAsync(cutOffFrom);
     }
 
-    private async Task<HhsNode> ListeningAsync()
+    private async Task<HhsNode> ListeningAsync(bool isRelay = false)
     {
-        var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
+        var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Enabled = isRelay } });
         _others.Add(node);
         return node;
     }

@@ -10,6 +10,7 @@ namespace Hhs.Actors.Audiences;
 
 /// <summary>
 /// Stores each object's allow list (the peers that may sync the object). Passes the lists to the mesh (the connection manager), which enforces them.
+/// It does the same for the marks of the objects that the user has not shared.
 /// </summary>
 /// <remarks>
 /// An app's server has a list for each collection, which names only the server's own key. So it reads a list only when the object's topic opens,
@@ -20,6 +21,7 @@ internal sealed class AudiencesActor : HandlerActor, IWithTimers
     private readonly IJournal _journal;
     private readonly IActorRef _mesh;
     private readonly Server? _server;
+    private readonly UnsharedTopics _unshared;
     private readonly Dictionary<ContentHash, IActorRef> _followers = [];
     private readonly Dictionary<ContentHash, byte[]> _applied = [];
     private IActorRef _objects = ActorRefs.Nobody;
@@ -27,13 +29,13 @@ internal sealed class AudiencesActor : HandlerActor, IWithTimers
     private bool _hasListed, _isReloadQueued;
 
     // The actor runs on a dedicated thread, because it calls the store directly and those calls can block.
-    public static Props Props(IJournal journal, IActorRef mesh, Server? server) =>
-        Akka.Actor.Props.Create(() => new AudiencesActor(journal, mesh, server)).WithDispatcher("hhs.journal.dispatcher");
+    public static Props Props(IJournal journal, IActorRef mesh, Server? server, IReadOnlySet<ContentHash> unshared) =>
+        Akka.Actor.Props.Create(() => new AudiencesActor(journal, mesh, server, unshared)).WithDispatcher("hhs.journal.dispatcher");
 
-    public AudiencesActor(IJournal journal, IActorRef mesh, Server? server)
+    public AudiencesActor(IJournal journal, IActorRef mesh, Server? server, IReadOnlySet<ContentHash> unshared)
     {
         ActorNote.Begin(Context, "stores the allow lists of objects");
-        (_journal, _mesh, _server) = (journal, mesh, server);
+        (_journal, _mesh, _server, _unshared) = (journal, mesh, server, new(journal, mesh, unshared));
         _hiddenList = server is null ? null : new Audience.Keys([server.Key]).Write();
         Receive<Follow>(follow =>
         {
@@ -41,6 +43,9 @@ internal sealed class AudiencesActor : HandlerActor, IWithTimers
             if (server is null) Apply(journal.SettingsById(StoreKeys.Audience).Select(stored => (stored.Id, (byte[]?)stored.Text.ToArray())));
         });
         Receive<Set>(OnSet);
+        Receive<SetShared>(OnSetShared);
+        ReceiveWithRetry<MeshProtocol.JoinedById>(joined => NotifyCluster(_unshared.Share(joined.Topic)));
+        ReceiveWithRetry<MeshProtocol.ReadUnshared>(read => _unshared.Read(read.Topics));
         Receive<SharedSettings.Reload>(_ =>
         {
             // One reload serves all requests in the mailbox.
@@ -69,6 +74,9 @@ internal sealed class AudiencesActor : HandlerActor, IWithTimers
 
     /// <summary>Sets an object's allow list. The reply is <see cref="Status.Success"/>, after the list has been stored.</summary>
     internal sealed record Set(ContentHash Object, Audience Audience);
+
+    /// <summary>Shares an object, or marks a new one as unshared. The reply is <see cref="Status.Success"/>, or a refusal if the store fails.</summary>
+    internal sealed record SetShared(ContentHash Object, bool IsShared);
 
     /// <summary>Asks for an object's allow list. The reply is an <see cref="Audience"/>.</summary>
     internal sealed record Get(ContentHash Object);
@@ -123,14 +131,34 @@ internal sealed class AudiencesActor : HandlerActor, IWithTimers
         if (text is not null) value = text;
         _journal.PutSetting(StoreKeys.Audience + set.Object, value);
         Apply([(set.Object, text)]);
+        NotifyCluster(_unshared.Share(set.Object));
         if (_server is { IsShared: false } && !IsHidden(text) && _journal.TryGetSummary(set.Object, out _)) Offer([set.Object], then: null);
         Context.System.EventStream.Publish(new SharedSettings.AllowListSet(set.Object));
         Sender.Tell(new Status.Success(null));
     }
 
+    private void OnSetShared(SetShared set)
+    {
+        try
+        {
+            NotifyCluster(set.IsShared ? _unshared.Share(set.Object) : _unshared.Withhold(set.Object));
+            Sender.Tell(new Status.Success(null));
+        }
+        catch (JournalException failure)
+        {
+            Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.NotStored, $"the journal refused: {failure.Message}")));
+        }
+    }
+
+    private static void NotifyCluster(IReadOnlyList<ContentHash> changed)
+    {
+        foreach (var id in changed) Context.System.EventStream.Publish(new SharedSettings.AllowListSet(id));
+    }
+
     private void ReadPolicies(IReadOnlyList<ContentHash> ids)
     {
         var stored = _journal.GetSettings([.. ids.Select(id => StoreKeys.Audience + id)]);
+        _unshared.Read([.. ids.Where(id => !stored.ContainsKey(StoreKeys.Audience + id))]);
         Apply(ids.Select(id => (id, stored.TryGetValue(StoreKeys.Audience + id, out var text) ? text.ToArray() : null)));
     }
 
@@ -145,6 +173,7 @@ internal sealed class AudiencesActor : HandlerActor, IWithTimers
             if (IsHidden(text.Span)) objects.Remove(id);
             else lists.Add(id, text.ToArray());
         }
+        _unshared.ReadAll();
         Apply(objects.Select(id => (id, lists.GetValueOrDefault(id))));
         if (!_server!.IsShared) Offer([.. PrivateObjects.HomeAndSmallestFirst(_journal.GetSummaries(objects).Values, _journal)], then);
         else if (then is not null) _mesh.Tell(then);
@@ -165,6 +194,7 @@ internal sealed class AudiencesActor : HandlerActor, IWithTimers
         var changed = stored.Where(list => !_applied.TryGetValue(list.Key, out byte[]? before) || !list.Value.Span.SequenceEqual(before));
         (ContentHash, byte[]?)[] removed = [.. _applied.Keys.Where(id => !stored.ContainsKey(id)).Select(id => (id, (byte[]?)null))];
         Apply([.. changed.Select(list => (list.Key, (byte[]?)list.Value.ToArray())), .. removed]);
+        _unshared.ReadAll();
         if (_hasListed && !_server!.IsShared) ListStored(then: null);
     }
 
@@ -174,6 +204,7 @@ internal sealed class AudiencesActor : HandlerActor, IWithTimers
         byte[]? before = _applied.GetValueOrDefault(id);
         bool isSame = text is null ? before is null : before is not null && text.AsSpan().SequenceEqual(before);
         if (!isSame) Apply([(id, text)]);
+        _unshared.Read([id]);
     }
 
     // A null text allows every peer.

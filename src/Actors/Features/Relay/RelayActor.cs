@@ -285,7 +285,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private Fetch? TryRequest(ContentHash id, KeyId key, ContentHash? by, out RelayLimit? limit)
     {
         // This refusal is neither logged nor listed, because keys cost nothing. It comes first, so it says nothing about the id.
-        limit = _admission?.MayAsk(id, key) == false ? RelayLimit.NotAdmitted : null;
+        limit = _admission?.WhyRefused(id, key);
         if (limit is not null)
         {
             RelayMetrics.Requested("refused");

@@ -24,7 +24,7 @@ internal sealed class RelayAdmission
     private readonly MemberQueries _queries;
     private readonly OrderedDictionary<KeyId, DateTimeOffset> _founders = [];   // The devices that may bring groups, and until when.
     private readonly Dictionary<ContentHash, KeyId?> _personal = [];   // The members' own objects. The value is the person of a home object.
-    private readonly HashSet<(ContentHash Id, KeyId Key)> _unwanted = [];   // The requests that have brought an object that was then dropped.
+    private readonly Dictionary<(ContentHash Id, KeyId Key), RelayLimit> _unwanted = [];   // The requests that have brought an object that was then dropped.
     private readonly Dictionary<ContentHash, long> _replacedBytes = [];   // The sizes of the spaces when they were found to be upgraded.
     private RelayMembers _members = new([]);
     private ImmutableHashSet<KeyId> _published = [];
@@ -55,15 +55,20 @@ internal sealed class RelayAdmission
         Update();
     }
 
-    /// <summary>Returns whether a key may ask the relay to fetch an object.</summary>
-    public bool MayAsk(ContentHash id, KeyId key) => _admitted.Contains(id) || (IsKnown(key) && !_unwanted.Contains((id, key)));
+    /// <summary>Returns why a key may not ask the relay to fetch an object, or null if it may.</summary>
+    public RelayLimit? WhyRefused(ContentHash id, KeyId key)
+    {
+        if (_admitted.Contains(id)) return null;
+        if (!IsKnown(key)) return RelayLimit.NotAdmitted;
+        return _unwanted.TryGetValue((id, key), out var limit) ? limit : null;
+    }
 
     public void AdmitGroupsOf(KeyId device)
     {
         _founders.Remove(device);
         if (_founders.Count == FoundersMax) _founders.RemoveAt(0);
         _founders.Add(device, Now + FoundingTime);
-        _unwanted.RemoveWhere(request => request.Key == device);
+        foreach (var request in _unwanted.Keys.Where(request => request.Key == device)) _unwanted.Remove(request);
         _published = _published.Remove(device);   // Her sessions then repeat their refused requests.
         Publish();
         Update();
@@ -175,14 +180,14 @@ internal sealed class RelayAdmission
         {
             if (isNew) _personal.Add(id, PrivateObjects.PersonOfHome(Journal, id));
             if (PersonOf(hosted) is null && _queries.IsComplete) Drop(id);
-            else if (isNew && !FitsRoom(hosted)) Refuse(hosted);
+            else if (isNew && !FitsRoom(hosted)) Refuse(hosted, RelayLimit.MemberQuota);
         }
     }
 
     private void JudgeGroup(HostedObject group)
     {
         if (_upgrades.FindUpgradable(_members.OwnedBy(group.Owner)) is { } space) Admit(group.Id, space);
-        else if (!_queries.IsLoading) Refuse(group);
+        else if (!_queries.IsLoading) Refuse(group, RelayLimit.NotAdmitted);
     }
 
     private void Admit(ContentHash id, ContentHash? space)
@@ -192,18 +197,18 @@ internal sealed class RelayAdmission
         _queries.Request(id);
     }
 
-    private void Refuse(HostedObject hosted)
+    private void Refuse(HostedObject hosted, RelayLimit limit)
     {
         if (_unwanted.Count >= UnwantedMax) _unwanted.Clear();
-        _unwanted.Add((hosted.Id, hosted.Owner));
+        _unwanted[(hosted.Id, hosted.Owner)] = limit;
         _personal.Remove(hosted.Id);
-        Drop(hosted.Id);
+        Drop(hosted.Id, limit);
     }
 
     // The sessions tell their peers the reason when the topic closes.
-    private void Drop(ContentHash id)
+    private void Drop(ContentHash id, RelayLimit limit = RelayLimit.NotAdmitted)
     {
-        if (_book.Find(id) is not null) _setup.Stopped[id.ToString()] = RelayLimit.NotAdmitted;
+        if (_book.Find(id) is not null) _setup.Stopped[id.ToString()] = limit;
         _drop(id);
     }
 
@@ -229,7 +234,7 @@ internal sealed class RelayAdmission
     }
 
     /// <summary>The number of a member's own objects. A further one is refused.</summary>
-    public const int MemberObjectsMax = 16;
+    public const int MemberObjectsMax = 64;
 
     /// <summary>The size of a member's own objects, without attachments. An object that grows beyond it is no longer synced.</summary>
     public const int MemberBytesMax = 4 << 20;

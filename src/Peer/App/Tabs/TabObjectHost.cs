@@ -3,6 +3,7 @@ using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Protocols.Presence;
+using Hhs.Protocols.Relay;
 
 namespace Hhs.Peer.App;
 
@@ -63,6 +64,11 @@ internal sealed class TabObjectHost : IObjectHost, IPermissionsHost
 
     public Task<ObjectProtocol.Status> WhenHereAsync(ContentHash id, CancellationToken cancel) =>
         WaitAsync(CallKind.Request, peer => peer.WhenHereAsync(id, cancel), cancel);
+
+    public Task ShareAsync(ContentHash id, CancellationToken cancel) => Scope.RunAsync(stop => ((IObjectHost)Peer).ShareAsync(id, stop), cancel);
+
+    public Task<RelayLimit?> FindRelayRefusalAsync(ContentHash id, CancellationToken cancel) =>
+        WaitAsync(CallKind.Passive, peer => ((IObjectHost)peer).FindRelayRefusalAsync(id, cancel), cancel);
 
     public Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel) =>
         _turns.RunAsync(CallKind.Operation, attempt => attempt.Turn.Peer.InviteAsync(id, link, attempt.Cancel), cancel);

@@ -21,6 +21,8 @@ public enum RelayLimit
     Growth = 5,
     /// <summary>The relay stores only its operator's groups, and a little for each of their members.</summary>
     NotAdmitted = 6,
+    /// <summary>The limit on the number and size of a member's own objects on a members-only relay.</summary>
+    MemberQuota = 7,
 }
 
 /// <summary>User-facing texts for <see cref="RelayLimit"/>.</summary>
@@ -35,6 +37,7 @@ public static class RelayLimitText
         RelayLimit.Bytes => $"the relay has used up its space ({limit.Option()})",
         RelayLimit.Growth => "the data has grown beyond a size limit of the relay",
         RelayLimit.NotAdmitted => "the relay carries only its operator's groups and their members (hhs.relay.members-only)",
+        RelayLimit.MemberQuota => "your own objects have used up a member's quota on this members-only relay",
         _ => "the relay has reached one of its limits",
     };
 

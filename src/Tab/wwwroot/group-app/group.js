@@ -96,7 +96,8 @@ export class Group {
   async catchUp() {
     if (!this.isOnline) return false;
     const timeout = new Promise(resolve => setTimeout(resolve, CatchUpMs, false));
-    return Promise.race([this.space.whenSynced().then(() => true), timeout]);
+    const synced = this.space.whenSynced().then(() => true, error => error.code === 'OverLimit' ? false : Promise.reject(error));
+    return Promise.race([synced, timeout]);
   }
 
   /**

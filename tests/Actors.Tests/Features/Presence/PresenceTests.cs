@@ -27,7 +27,7 @@ public sealed class PresenceTests : IDisposable
             Relay = new() { Enabled = true }, DataDirectory = _folder.FullName, Objects = new() { PassivateAfter = TimeSpan.FromSeconds(1) },
         };
         await using HhsNode ann = await HhsNode.StartAsync(Patient with { Name = "Ann" }), bob = await HhsNode.StartAsync(Patient);
-        var notes = await ann.Objects.CreateAsync<TextHandle>();
+        var notes = await ann.Objects.CreateAsync<TextHandle>("notes");
         var (anns, bobs) = (notes.Object, await bob.FollowAsync(notes.Id, Cancel));
         await using (var before = await StartRelayAsync()) await bobs.WhenHereAsync(Cancel);
         Assert.All((HhsNode[])[ann, bob], node => Assert.Null(node.Actors("mesh/presence")));

@@ -21,7 +21,7 @@ public sealed class CopiedIdentityTests
         var log = new LogProbe(carrier.System);
         var original = await net.StartAsync("original", new() { Identity = key, Peers = [carrier.Address()] });
         var copy = await net.StartAsync("copy", new() { Identity = key, Peers = [carrier.Address()] });
-        var here = await original.Objects.CreateAsync<SpaceHandle>();
+        var here = await original.Objects.CreateAsync<SpaceHandle>("shop");
         var stock = await here.AddCounterAsync("stock", 10);
         var carried = await carrier.OpenAsync<SpaceHandle>(here.Id);
         var there = await copy.OpenAsync<SpaceHandle>(here.Id);

@@ -64,7 +64,7 @@ public sealed class MembersOnlyRelayTests : Towns
         var eve = await ConnectAsync("eve");
         var own = await OpenAsync(eve.Groups);
         await PostAsync(own, "spam");
-        await eve.TextAsync("public", cancel: Cancel);
+        await eve.Opened.SetAllowListAsync((await eve.TextAsync("public", cancel: Cancel)).Id, null);
         var space = await eve.RuledSpaceAsync<Town>("town", TownRules, cancel: Cancel);
         await (await ObjectOfAsync(space)).AddMemberAsync(await ann.Devices.CardAsync(Cancel), MemberRight.Write, cancel: Cancel);
 
@@ -106,15 +106,39 @@ public sealed class MembersOnlyRelayTests : Towns
 
         var own = await bob.Groups.OpenAsync<Club>("own", Rules, cancel: Cancel);
         for (int number = 0; number < RelayAdmission.MemberObjectsMax; number++) await bob.TextAsync($"text-{number}", isPrivate: true, Cancel);
-        await RefusalAsync(bob, objects: 2);
+        await Eventually.Holds(() => TroubleOf(bob).Contains("2 objects: your own objects have used up", StringComparison.Ordinal), "Bob is told why");
         await Eventually.Holds(async () => (await HostedAsync()).Length == 2 + RelayAdmission.MemberObjectsMax, "Bob's room is full");
         Assert.DoesNotContain(own.Id, await HostedAsync());
 
         var large = await ann.LogAsync("large", cancel: Cancel);
-        await SyncAllAsync(ann);
+        await large.Object.WhenSyncedAsync(Cancel);
         for (int number = 0; number < 100; number++) await large.AppendAsync(new string('x', RelayAdmission.MemberBytesMax / 80), Cancel);
         await Eventually.Holds(async () => (await _relay.Peers.HostedAsync(Cancel)).Any(hosted => hosted.Stopped is not null), "Ann's log is stopped");
         await FinalAsync(PostAsync(ofAnn, "still final"));
+    }
+
+    [Theory(Timeout = Hang.Test), InlineData(false), InlineData(true)]
+    public async Task Waiting_for_the_sync_of_an_object_beyond_a_members_quota_fails_and_names_the_quota(bool isNode)
+    {
+        await StartRelayAsync();
+        var (_, ofAnn) = await FoundAsync();
+        var node = isNode ? Ended(await HhsNode.StartAsync(new() { Peers = [_relay.Address()] })) : null;
+        var app = isNode ? null : await ConnectAsync("bob");
+        await AdmitAsync(ofAnn, node?.Groups ?? app!.Groups);
+        await Eventually.Holds(async () => (await HostedAsync()).Length == 3, "the relay has the group and both homes");
+        for (int number = 1; number < RelayAdmission.MemberObjectsMax; number++) await CreateAsync($"text-{number}");
+        await Eventually.Holds(async () => (await _relay.Peers.HostedAsync(Cancel)).Count(hosted => hosted.Bytes > 0) == 2 + RelayAdmission.MemberObjectsMax,
+            "Bob's room is full");
+
+        var refused = await CreateAsync("one too many");
+        await Eventually.Holds(async () => isNode ? (await node!.Peers.ListAsync(Cancel)).Any(peer => peer.NoRoomFor.Count > 0) : TroubleOf(app!) != "",
+            "the relay has refused it");
+
+        var failure = await Assert.ThrowsAsync<HhsException>(() => refused.WhenSyncedAsync(Cancel));
+        Assert.Contains("a member's quota", failure.Message, StringComparison.Ordinal);
+
+        async Task<ObjectHandle> CreateAsync(string name) =>
+            (await (node?.TextAsync(name, isPrivate: true, cancel: Cancel) ?? app!.TextAsync(name, isPrivate: true, Cancel))).Object;
     }
 
     [Fact(Timeout = Hang.Test)]

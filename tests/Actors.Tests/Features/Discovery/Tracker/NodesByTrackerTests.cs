@@ -1,3 +1,6 @@
+using System.Collections.Concurrent;
+using Akka.Actor.Dsl;
+using Hhs.Actors.Discovery;
 using Hhs.Actors.Node;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Settings;
@@ -21,6 +24,23 @@ public sealed class NodesByTrackerTests
         var copy = await two.OpenAsync<SetHandle>(set.Id);
         await Eventually.Holds(() => copy.ContainsAsync("bread"), "what the one wrote reaches the other");
         await tracker.Holds(2);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Discovery_learns_of_an_unencrypted_object_only_once_it_is_shared_or_a_peer_has_asked_for_it()
+    {
+        await using var ann = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
+        var carried = new ConcurrentQueue<IReadOnlyCollection<ContentHash>>();
+        var source = ann.System.ActorOf(dsl => dsl.Receive<DiscoveryProtocol.Carried>((message, _) => carried.Enqueue(message.Topics)));
+        ann.Peers.AddDiscovery(source, priority: 1);
+        var (diary, invited, asked) = (await ann.TextAsync("diary"), await ann.TextAsync("invited"), await ann.Objects.CreateAsync<TextHandle>());
+
+        await invited.Object.InviteAsync();
+        await using var bob = await HhsNode.StartAsync(new() { Peers = [ann.Address()] });
+        await bob.OpenAsync(asked.Id);
+
+        await Eventually.Holds(() => carried.Any(ids => ids.Contains(invited.Id) && ids.Contains(asked.Id)), "both are announced");
+        Assert.DoesNotContain(diary.Id, carried.SelectMany(ids => ids));
     }
 
     /// <summary>Who made the object is not at the tracker, and may be gone: what a relay hosts is found at the relay.</summary>

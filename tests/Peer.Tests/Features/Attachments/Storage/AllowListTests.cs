@@ -27,7 +27,8 @@ public sealed class AllowListTests
         await using var page = isPage ? new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync) : null;
         page?.AddPeer(eve.Address());
         var (files, key, journal) = isPage ? (new(page!), page!.Identity.KeyId, page.Journal) : (node!.Attachments, node.KeyId, node.Journal);
-        var board = isPage ? new RecordHandle(await page!.CreateAsync(RecordPayloads.Create("board"))) : await node!.Objects.CreateAsync<RecordHandle>();
+        var board = isPage ? new RecordHandle(await page!.CreateAsync(RecordPayloads.Create("board")))
+            : await node!.Objects.CreateAsync<RecordHandle>("board");
         await OfferAsync(eve.KeyId);
         await eve.FollowAsync(board.Id, Cancel);
         await Eventually.Holds(async () => await eve.AttachmentPeers.SyncingPeersAsync(board.Id, Cancel) is [_], "Eve has the board");
@@ -52,7 +53,7 @@ public sealed class AllowListTests
     {
         await using var relay = await HhsNode.StartAsync(Listening with { Relay = new() { Enabled = true } });
         await using var ann = await HhsNode.StartAsync(new());
-        var (album, papers) = (await ann.Objects.CreateAsync<RecordHandle>(), await ann.Objects.CreateAsync<RecordHandle>());
+        var (album, papers) = (await ann.Objects.CreateAsync<RecordHandle>("album"), await ann.Objects.CreateAsync<RecordHandle>("papers"));
         await ann.Peers.OfferToAsync(papers.Id, new Audience.Keys([ann.KeyId]));
         ann.Peers.Add(relay.Address());
         await Eventually.Holds(async () => await ann.AttachmentPeers.SyncingPeersAsync(album.Id, Cancel) is [_], "the relay has the album");
