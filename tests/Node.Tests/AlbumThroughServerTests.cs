@@ -101,7 +101,8 @@ public sealed class AlbumThroughServerTests : IAsyncDisposable
         {
             var outcome = await HhsProcess.RunAsync([.. command, "--json", "--config", _config, "--data", device.Path]);
             TestContext.Current.TestOutputHelper?.WriteLine($"{command[0]}: {outcome.Code} {outcome.Errors}");
-            if (outcome.Code == 0 && isDone(outcome)) return;
+            bool hasLeftFiles = outcome is { Code: 6, Json: [.., var last] } && last.TryGetProperty("attachments", out _);
+            if ((outcome.Code == 0 || hasLeftFiles) && isDone(outcome)) return;
             Assert.True(tries < TriesMax, outcome.Output + outcome.Errors);
         }
     }

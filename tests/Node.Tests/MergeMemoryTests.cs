@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Hhs.Actors.Journal;
+using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -29,7 +30,7 @@ public sealed class MergeMemoryTests
     public async Task A_node_and_a_relay_survive_costly_merges_in_many_objects_and_a_restart()
     {
         using DataFolder node = new(), relay = new();
-        for (int i = 0; i < 30; i++) Assert.Equal(0, (await node.HhsAsync("create", "record", $"r{i}")).Code);
+        for (int i = 0; i < 30; i++) Assert.Equal(0, (await node.HhsAsync("create", "record", $"r{i}", "--seed", $"r{i}")).Code);
         AddMerges(node.Store, branches: 2_000, groups: 50, groupSize: 100);
         for (int start = 0; start < 2; start++)
         {
@@ -44,6 +45,7 @@ public sealed class MergeMemoryTests
     {
         using DataFolder sender = new(), receiver = new(), relay = new(), node = new();
         await AskPeerAsync(sender, [], "fill first 1");
+        using (var store = SqliteJournal.Open(Path.Join(sender.Path, "device.db"))) UnsharedObjects.Share(store, UnsharedObjects.In(store).Single());
         // The copy has the same identity, and so the same map.
         foreach (string file in Directory.GetFiles(sender.Path)) File.Copy(file, Path.Join(receiver.Path, Path.GetFileName(file)));
         var (id, items) = Assert.Single(AddMerges(Path.Join(sender.Path, "device.db"), branches, groups, GroupSize));

@@ -20,7 +20,8 @@ public sealed class MovingTests
             trackedAt = await AddressAsync(tracker);
             await using var relay = Start("relay", "relay", ["--listen", "wss://127.0.0.1:0", "--tracker", trackedAt, .. tls]);
             string relayedAt = await AddressAsync(relay);
-            id = (await InProcess.RunAsync("create", "set", "s", "--element", "bread", "--data", At("node"), "--json")).Json[0].GetProperty("id").GetString()!;
+            var created = await InProcess.RunAsync("create", "set", "s", "--element", "bread", "--seed", "s", "--data", At("node"), "--json");
+            id = created.Json[0].GetProperty("id").GetString()!;
             await using var node = Start("serve", "node", "--peer", relayedAt, "--tls-ca", certificate);
             while ((await InProcess.RunAsync("log", id, "--data", At("relay"), "--json")).Code != 0) await Task.Delay(Often, TestContext.Current.CancellationToken);   // until the relay has it
             foreach (var running in new[] { node, relay, tracker })

@@ -105,7 +105,7 @@ internal sealed class GroupDemo(DemoStage stage)
         await SyncAsync(node);
     }
 
-    private Task<CommandReply> SyncAsync(DemoNode node) => node.DoAsync($"sync club --peer {_relay.Address}");
+    private Task<CommandReply> SyncAsync(DemoNode node) => node.SyncAsync($"sync club --peer {_relay.Address}");
 
     private static async Task<string> PersonOfAsync(DemoNode node) => (await node.QueryAsync("group status club")).Last.Text("person");
 

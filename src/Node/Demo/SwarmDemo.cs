@@ -65,6 +65,7 @@ internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCou
         {
             var creator = Early[i % Early.Length];
             string id = (await creator.DoAsync($"create set object-{i}")).Last.Text("id");
+            await creator.DoAsync($"share object-{i}");
             var others = Early.Except([creator]).OrderBy(_ => _random.Next()).Take(i == 0 ? nodes.Length : HostsPerObject - 1);
             _objects.Add(new($"object-{i}", id, [creator, .. others], []));
         }

@@ -22,7 +22,7 @@ internal static class ExitCode
         (NotFound, "not found", "not found: the object is not here, or no peer has it"),
         (Store, "store unusable", "the store or the identity is locked, damaged, too new or not writable"),
         (Network, "network", "network: a port is in use, no peer can be reached, or a peer has the wrong key"),
-        (Failed, "check failed", "a check failed: damaged entries, rows not imported, a test of rules, or no sync in time"),
+        (Failed, "check failed", "a check failed: damaged entries, rows not imported, a test of rules, or an incomplete sync or backup"),
         (Bug, "bug", "a bug in hhs"),
         (Interrupted, "interrupted", "interrupted by Ctrl-C or SIGTERM"),
     ];

@@ -18,7 +18,14 @@ public sealed class SharedGroupTests
         Assert.Equal(1, (await bob.StatusAsync()).GetProperty("unsent").GetInt32());
         await bob.JsonAsync("sync");
         Assert.Equal(("live", true), await bob.FateAsync(bobs));
-        await ann.JsonAsync("sync", "club");
+        var rolledBack = await ann.HhsAsync("sync", "club", "--json");
+        Assert.Equal((ExitCode.Failed, "rolledBack"), (rolledBack.Code, rolledBack.Json[0].Text("event")));
+        var write = Assert.Single(rolledBack.Json[0].GetProperty("rolledBack").EnumerateArray());
+        Assert.Equal((anns, "ConditionFails"), (write.Text("entry"), write.Text("reason")));
+        Assert.Contains("was rolled back: ", rolledBack.Errors, StringComparison.Ordinal);
+        Assert.Equal(1, (await ann.StatusAsync()).GetProperty("review").GetInt32());
+        Assert.Contains("1 write is rolled back", await ann.SaysAsync(0, "group", "status", "club"), StringComparison.Ordinal);
+        await ann.JsonAsync("sync", "club");   // A rollback is reported once.
         Assert.Equal(anns, Assert.Single(await ann.JsonAsync("review", "club")).Text("entry"));
         await ann.SaysAsync(ExitCode.Refused, "resolve", "club", anns[..8], "retry");
         await ann.JsonAsync("resolve", "club", anns, "dismiss");

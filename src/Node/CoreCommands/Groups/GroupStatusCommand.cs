@@ -11,7 +11,7 @@ internal static class GroupStatusCommand
     public static Command Make()
     {
         var target = GroupOptions.Target();
-        var status = new Command("status", "Show your right, the sealer, the writes that are not sent or not final, and any trouble") { target };
+        var status = new Command("status", "Show your right, the sealer, the writes that are not sent, not final or rolled back, and any trouble") { target };
         status.SetAction((parsed, cancel) => ShowStatusAsync(new(parsed), parsed.GetValue(target)!, cancel));
         return status;
     }
@@ -24,15 +24,16 @@ internal static class GroupStatusCommand
         var group = new GroupHandle(handle);
         var status = await group.StatusAsync(cancel);
         string? person = (await group.SelfAsync(cancel)).Person;
-        context.Report.Write(() => JsonOf(handle.Id, status, person), () => string.Join('\n', LinesOf(status, person, target)));
+        var review = status.IsReady ? await OwnRollbacks.ReadAsync(handle, author: null, cancel) : OwnRollbacks.None;
+        context.Report.Write(() => JsonOf(handle.Id, status, person, review), () => string.Join('\n', LinesOf(status, person, review, target)));
         return ExitCode.Ok;
     }
 
-    private static JsonObject JsonOf(ContentHash id, GroupStatus status, string? person) => new()
+    private static JsonObject JsonOf(ContentHash id, GroupStatus status, string? person, OwnRollbacks review) => new()
     {
         ["id"] = id.ToString(), ["person"] = person, ["right"] = RightOf(status), ["removed"] = status.Access == MemberAccess.Ended,
         ["sealer"] = status.Sealer, ["isSealer"] = status.IsSealer, ["ready"] = status.IsReady, ["unsent"] = status.Unsent, ["unsealed"] = status.Unsealed,
-        ["queued"] = status.Requests,
+        ["queued"] = status.Requests, ["review"] = review.Writes.Count,
         ["troubles"] = JsonLine.Array(status.Troubles, trouble => new JsonObject
         {
             ["kind"] = JsonNamingPolicy.CamelCase.ConvertName(trouble.Kind.ToString()), ["says"] = trouble.Text,
@@ -41,7 +42,7 @@ internal static class GroupStatusCommand
         }),
     };
 
-    private static IEnumerable<string> LinesOf(GroupStatus status, string? person, string target)
+    private static IEnumerable<string> LinesOf(GroupStatus status, string? person, OwnRollbacks review, string target)
     {
         yield return Line("right", status.Access switch
         {
@@ -54,6 +55,7 @@ internal static class GroupStatusCommand
         yield return Line("unsent", status.Unsent == 0 ? "none" : $"{GroupText.WritesAre(status.Unsent)} only on this device: run 'hhs sync {target}'");
         yield return Line("unsealed", status.Unsealed == 0 ? "none" : $"{GroupText.WritesAre(status.Unsealed)} not final yet");
         if (status.Requests > 0) yield return Line("queued", $"{GroupText.RequestsAre(status.Requests)} waiting for the sealer");
+        if (review.Writes.Count > 0) yield return Line("review", review.Summarize(target));
         if (status.Troubles.Count == 0) yield return Line("trouble", "none");
         foreach (var trouble in status.Troubles) yield return Line("trouble", Report.Visible(trouble.Text));
         foreach (var trouble in status.Troubles.Where(trouble => trouble.Doubts.Count > 0)) yield return Line("doubts", string.Join(' ', trouble.Doubts));

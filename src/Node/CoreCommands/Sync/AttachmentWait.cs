@@ -40,19 +40,18 @@ internal static class AttachmentWait
         }
     }
 
-    /// <summary>Prints a warning for each kind of transfer that did not complete.</summary>
-    public static void Warn(PendingAttachments pending, Action<string> warn)
+    /// <summary>Returns a message for each kind of transfer that did not complete.</summary>
+    public static IEnumerable<string> Describe(PendingAttachments pending)
     {
-        WarnIfAny(Missing(pending), "did not come from any connected peer: repeat the command when the sender is online");
-        WarnIfAny(pending.WithoutSpace, "could not be downloaded for lack of disk space: free some, or use 'hhs fetch'");
-        WarnIfAny(pending.ToOffer, "did not reach a connected peer: repeat the command, or leave 'hhs serve' running");
-        WarnIfAny(pending.LocalOnly, "stayed here, and no connected peer has a copy: leave 'hhs serve' running until one fetches it, or use a relay");
-        WarnIfAny(pending.Declined, "stayed here, since a relay has no room: ask its operator");
-
-        void WarnIfAny(int count, string message)
-        {
-            if (count > 0) warn($"{AttachmentNames.CountText(count)} {message}");
-        }
+        (int Count, string Text)[] kinds =
+        [
+            (Missing(pending), "did not come from any connected peer: repeat the command when the sender is online"),
+            (pending.WithoutSpace, "could not be downloaded for lack of disk space: free some, or use 'hhs fetch'"),
+            (pending.ToOffer, "did not reach a connected peer: repeat the command, or leave 'hhs serve' running"),
+            (pending.LocalOnly, "stayed here, and no connected peer has a copy: leave 'hhs serve' running until one fetches it, or use a relay"),
+            (pending.Declined, "stayed here, since a relay has no room: ask its operator"),
+        ];
+        return kinds.Where(kind => kind.Count > 0).Select(kind => $"{AttachmentNames.CountText(kind.Count)} {kind.Text}");
     }
 
     /// <summary>Returns the counts of incomplete transfers as JSON, or null if there are none.</summary>

@@ -101,6 +101,7 @@ internal static class JoinCommand
         var handle = part is null
             ? await OpenAsync(node, id, null, timeout, cancel)
             : await OpenPartialCopyAsync(node, id, new(node, id, part, context.Report.Json), timeout, cancel);
+        await handle.Host.ShareAsync(id, cancel);
         if (name is not null && !withItems) names.Assign(name, id);
         if (original is not null && (await handle.OriginalAsync(cancel)).Version != original.Name)
             await handle.ShareWithOriginalAsync(original.Name, cancel);

@@ -54,6 +54,7 @@ internal static class ShareCommand
                 throw CommandException.BadInput("the invitation would have no address: first start 'hhs serve --listen ws://HOST:PORT' in another terminal, "
                     + "or 'hhs serve --lan' for people on this network. Or give a --peer KEYID@ws://HOST:PORT or a --tracker");
             byte[] bytes = Invitations.Encode(handle.Id, status.IsGroup ? GroupType.Id : handle.TypeId, node.KeyId, peers, trackers, access?.Key);
+            await handle.Host.ShareAsync(handle.Id, cancel);
             PeerAddress[] others = shouldSend || contact is not null ? [.. peers.Where(one => one.KeyId != node.KeyId.Hash)] : [];
             bool? isSent = null;
             if (contact is not null) isSent = await GroupInvitations.OpenAsync(context, contact, access!, others, parsed.GetValue(target)!, cancel);

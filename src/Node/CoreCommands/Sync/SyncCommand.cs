@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Journal;
+using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
@@ -13,7 +14,11 @@ internal static class SyncCommand
 {
     public static Command Make(StoreCommands commands)
     {
-        var named = new Argument<string[]>("OBJECT") { Description = "Name or id. Default: all your objects", Arity = ArgumentArity.ZeroOrMore };
+        var named = new Argument<string[]>("OBJECT")
+        {
+            Description = "Name or id. Naming an unencrypted object shares it. Default: all but the unencrypted objects that you have never shared",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
         var command = new Command("sync", "Send and get the changes and attachments of your objects, then exit") { named };
         var options = new PeerOptions(command);
         command.SetAction(async (parsed, cancel) =>
@@ -22,21 +27,20 @@ internal static class SyncCommand
             var all = context.Read<List<Target>>(journal => [..
                 from one in ObjectsIn(journal, requested)
                 let peers = options.Read(parsed, context.Settings, null, () => new StoredInviters(journal).Of(one.Id))
-                select new Target(one.Id, one.Name, peers.Settings, peers.Inviters)]);
+                select new Target(one.Id, one.Name, peers.Settings, peers.Inviters, requested.Length == 0 && UnsharedObjects.Contains(journal, one.Id))]);
+            LeaveOutUnshared(all, context.Report);
             if (all.Count == 0) throw CommandException.NotFound("there is nothing to sync: make an object with 'hhs create', or get one with 'hhs join'");
             var byPeers = all.ToLookup(one => string.Join(' ', one.Settings.Peers.Concat<object>(one.Settings.Trackers).Concat(one.Inviters.Cast<object>())));
+            var failed = new ConcurrentQueue<(Target Target, (int Code, string Message) Why)>();
             if (byPeers.Contains(""))
             {
-                string noPeerMessage =
-                    $"no peer is known for {NamesOf(byPeers[""])}: give a --peer KEYID@ws://HOST:PORT, or let others sync with your 'hhs serve'";
-                if (requested.Length > 0 || byPeers.Count == 1) throw CommandException.BadInput(noPeerMessage);
-                context.Report.Warn(noPeerMessage);
+                if (requested.Length > 0 || byPeers.Count == 1) throw CommandException.BadInput($"no peer is known for {NamesOf(byPeers[""])}: {NoPeerAdvice}");
+                foreach (var one in byPeers[""]) failed.Enqueue((one, (ExitCode.BadInput, $"no peer is known: {NoPeerAdvice}")));
             }
-            var failed = new ConcurrentQueue<(Target Target, (int Code, string Message) Why)>();
             var parallel = new ParallelOptions { MaxDegreeOfParallelism = ParallelismMax, CancellationToken = cancel };
             foreach (var group in byPeers.Where(group => group.Key.Length > 0))
             {
-                var (id, _, settings, inviters) = group.First();
+                var (id, _, settings, inviters, _) = group.First();
                 await SyncNode.RunAsync(context, settings, commands, id, inviters,
                     syncNode => Parallel.ForEachAsync(group, parallel, (one, _) => SyncAsync(syncNode, one)));
             }
@@ -64,7 +68,18 @@ internal static class SyncCommand
         return command;
     }
 
-    private sealed record Target(ContentHash Id, string Name, HhsSettings Settings, KeyId[] Inviters);
+    private sealed record Target(ContentHash Id, string Name, HhsSettings Settings, KeyId[] Inviters, bool IsUnshared);
+
+    private static void LeaveOutUnshared(List<Target> all, Report report)
+    {
+        Target[] unshared = [.. all.Where(one => one.IsUnshared)];
+        if (unshared.Length == 0) return;
+        string message = $"not encrypted and never shared, so kept on this device: {NamesOf(unshared)}. "
+            + "To let your peers and relays read an object, name it: 'hhs sync OBJECT'";
+        if (unshared.Length == all.Count) throw CommandException.NotFound($"there is nothing to sync. These are {message}");
+        all.RemoveAll(one => one.IsUnshared);
+        report.Warn(message);
+    }
 
     private static IEnumerable<(ContentHash Id, string Name)> ObjectsIn(IJournal journal, string[] requested)
     {
@@ -78,5 +93,6 @@ internal static class SyncCommand
 
     private static string NamesOf(IEnumerable<Target> targets) => string.Join(", ", targets.Select(one => one.Name).Order(StringComparer.Ordinal));
 
+    private const string NoPeerAdvice = "give a --peer KEYID@ws://HOST:PORT, or let others sync with your 'hhs serve'";
     private const int ParallelismMax = 64;   // Objects sync in parallel, so that their timeouts do not add up.
 }

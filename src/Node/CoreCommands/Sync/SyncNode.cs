@@ -6,6 +6,7 @@ using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
 using Hhs.Groups;
 using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Space;
 using Hhs.Node.Control;
 using Hhs.Protocols.Sync;
 
@@ -58,9 +59,11 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
     /// <summary>
     /// Waits until an object and its attachments are synced, and prints the result. If a name is given, the result and the warnings include it.
     /// </summary>
+    /// <exception cref="CommandException">Changes or attachments were not transferred, or a write of this device was rolled back.</exception>
     public async Task UntilSyncedAsync(ObjectHandle handle, SearchTimeout timeout, SecretKey? accessKey, bool isNew, string? name, CancellationToken cancel)
     {
         var id = handle.Id;
+        await handle.Host.ShareAsync(id, cancel);
         ObjectProtocol.Status status;
         bool isConfirmed;
         PendingAttachments pending;
@@ -80,30 +83,33 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         {
             progressLine.End();
         }
-        AttachmentWait.Warn(pending, Warn);
-        bool isSynced = isConfirmed && pending.ToOffer == 0;
+        List<string> problems = [.. AttachmentWait.Describe(pending)];
+        if (!isConfirmed) problems.Insert(0, "no connected peer has confirmed your changes: repeat the command, or leave 'hhs serve' running");
         await node.FlushToPeersAsync([]);
         // For a newly joined object, wait until the inviter has sent the addresses of its other peers.
         // This device needs them if the inviter is offline at the next sync.
         if (isNew) await node.Peers.WhenIntroducedAsync(cancel);
         var ended = await EndedAccess.OfAsync(node.PrivateIndex.Home, status);
         var group = status.IsGroup ? await new GroupHandle(handle).StatusAsync(cancel) : null;
-        string verdict = $"{(isSynced ? "synced" : "received")} {name}".TrimEnd();
+        var rollbacks = (await RollbacksOfAsync(handle, status, group, cancel)).TakeUnreported(node.Journal, id);
+        string outcome = problems.Count > 0 ? "unconfirmed" : rollbacks.Writes.Count > 0 ? "rolledBack" : "synced";
+        problems.AddRange(rollbacks.Describe(LocalName()));
+        string verdict = $"{(problems.Count == 0 ? "synced" : "received")} {name}".TrimEnd();
         progressLine.End();   // End the progress line again, because the sync of another object may have written to it.
         context.Report.Write(() =>
         {
             var json = new JsonObject
             {
-                ["event"] = isSynced ? "synced" : "unconfirmed", ["id"] = id.ToString(), ["entries"] = status.Entries,
+                ["event"] = outcome, ["id"] = id.ToString(), ["entries"] = status.Entries,
                 ["frontier"] = JsonLine.Array(status.Frontier, h => h.ToString()),
             };
             if (name is not null) json["name"] = name;
             if (group is not null) (json["unsealed"], json["queued"]) = (group.Unsealed, group.Requests);
             if (ended is not null) json["ended"] = ended.Json();
             if (AttachmentWait.Json(pending) is { } attachments) json["attachments"] = attachments;
+            if (rollbacks.Writes.Count > 0) json["rolledBack"] = new JsonArray([.. rollbacks.Writes.Select(rollbacks.Text.Json)]);
             return json;
         }, () => $"{verdict}: {status.Entries} entries{(ended is null ? "" : $"\n{ended.Text(LocalName())}")}");
-        if (!isConfirmed) Warn("no connected peer has confirmed your changes: repeat the command, or leave 'hhs serve' running");
         if (status is { IsPrivate: true, Access: MemberAccess.None })
             Warn("this device stores the object, but cannot read it: it is end-to-end encrypted, and you have no access");
         if (status.Access >= MemberAccess.Read) await Sealing.WarnIfSealerIsGoneAsync(handle, Warn);
@@ -111,10 +117,17 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         if (status.MissingEntries > 0) DamageCheck.Warn(context.Report, node.Journal, id);
         if (status is { TypeId: RuledSpaceType.Id, Moves.Count: > 0 }) await FollowUpgradeAsync(handle, name, cancel);
         else await MovedObject.WarnAsync(context.Report, node.PrivateIndex.Home, status);
+        if (problems.Count > 0) throw new CommandException(ExitCode.Failed, string.Join(". ", problems));
 
         void Warn(string message) => context.Report.Warn(name is null ? message : $"{name}: {message}");
 
         string LocalName() => new ObjectNames(node.Journal).All.FirstOrDefault(one => one.Id == id).Name ?? $"{id}";
+    }
+
+    private async Task<OwnRollbacks> RollbacksOfAsync(ObjectHandle handle, ObjectProtocol.Status status, GroupStatus? group, CancellationToken cancel)
+    {
+        if (group is { IsReady: true }) return await OwnRollbacks.ReadAsync(handle, author: null, cancel);
+        return status is { TypeId: SpaceType.Id, Part: null } ? await OwnRollbacks.ReadAsync(handle, node.KeyId, cancel) : OwnRollbacks.None;
     }
 
     // A node follows an upgrade in the background, but this one exits too soon.

@@ -21,7 +21,14 @@ internal static class DemoSteps
     public static async Task ConnectAllAsync(this IReadOnlyList<DemoNode> nodes, string target)
     {
         await nodes.EachAsync(node => node.UnblockAllAsync());
-        await nodes.Skip(1).EachAsync(node => node.DoAsync($"join {target} {nodes.TakeWhile(other => other != node).AsPeers()} --until-synced"));
+        await nodes.Skip(1).EachAsync(node => node.SyncAsync($"join {target} {nodes.TakeWhile(other => other != node).AsPeers()} --until-synced"));
+    }
+
+    /// <summary>Runs a command that syncs. A rollback is no failure, because the demos provoke them.</summary>
+    public static async Task<CommandReply> SyncAsync(this DemoNode node, string command)
+    {
+        var reply = await node.TryAsync(command);
+        return reply.Lines.Count > 0 && reply.Last.Text("event") == "rolledBack" ? reply : reply.EnsureSuccess();
     }
 
     /// <summary>Disconnects the given nodes from all others by blocking, and waits until they have no connections left.</summary>

@@ -144,8 +144,8 @@ public sealed class AttachmentCommandTests : IDisposable
         await Do(_bob, "add", "album", "--file", Photo("moss.jpg", 1_000));
         await Eventually.Holds(async () =>
         {
-            await Do(_bob, "join", "album", "--until-synced", "--config", config);   // waits only some seconds for a peer to begin
-            return (await ListedAsync(_ann)).Contains("moss.jpg 1000");
+            var joined = await _bob.HhsAsync("join", "album", "--until-synced", "--config", config);   // waits only some seconds for a peer to begin
+            return joined.Code == 0 && (await ListedAsync(_ann)).Contains("moss.jpg 1000");
         }, "Ann has Bob's file");
         await Do(_ann, "fetch", "album", "moss.jpg", "--to", _pictures.Path, "--timeout", "1");
         foreach (string name in (string[])["fern.jpg", "storm.mp4", "moss.jpg"]) AssertSaved(name);

@@ -36,7 +36,7 @@ public sealed class DropCommandTests
         Assert.Equal(0, (await phone.HhsAsync("add", "album", "--file", phone.Write("wedding.mp4", "a video"))).Code);
 
         var synced = await phone.HhsAsync(sync);
-        Assert.Equal(1, synced.Json[^1].GetProperty("attachments").GetProperty("onlyHere").GetInt32());
+        Assert.Equal((6, 1), (synced.Code, synced.Json[^1].GetProperty("attachments").GetProperty("onlyHere").GetInt32()));
         var refused = await phone.HhsAsync("drop", "album", "--whole");
         Assert.Equal(1, refused.Code);
         Assert.Contains("the last copy: wedding.mp4", refused.Errors);

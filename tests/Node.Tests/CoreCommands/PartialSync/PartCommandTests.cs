@@ -122,6 +122,7 @@ public sealed class PartCommandTests
         await using var tracker = tracking.StartHere("tracker", "--listen", "ws://127.0.0.1:0", "--json");
         using var shown = JsonDocument.Parse(await tracker.LineWithAsync("tracking"));
         string address = shown.RootElement.GetProperty("addresses")[0].GetString()!;
+        await TypeCommandsTests.Do(alice, "share", id, "--tracker", address);
         await using var serving = alice.StartHere("serve", "--listen", "ws://127.0.0.1:0", "--tracker", address, "--json");
         using var listening = JsonDocument.Parse(await serving.LineWithAsync("listening"));
         string key = listening.RootElement.GetProperty("keyId").GetString()!;

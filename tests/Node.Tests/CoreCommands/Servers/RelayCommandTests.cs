@@ -10,7 +10,7 @@ public sealed class RelayCommandTests
     public async Task Two_peers_exchange_a_set_through_a_relay_that_is_killed_and_restarted_in_between()
     {
         using DataFolder relay = new(), alice = new(), bob = new();
-        string id = await alice.CreateSetAsync("s");
+        string id = await alice.CreateSetAsync("s", "--seed", "s");
         await alice.HhsAsync("add", "s", "bread");
         string address, port;
         await using (var relaying = relay.Start("relay", "--listen", "ws://127.0.0.1:0", "--health", "0", "--objects-max", "10", "--bytes-max", "1GiB", "--json"))
@@ -39,7 +39,7 @@ public sealed class RelayCommandTests
     {
         using DataFolder relay = new(), alice = new();
         using var http = new HttpClient();
-        await alice.CreateSetAsync("s");
+        await alice.CreateSetAsync("s", "--seed", "s");
         await alice.HhsAsync("add", "s", new string('x', 4000));
         await using var relaying = relay.StartHere("relay", "--listen", "ws://127.0.0.1:0", "--health", "0", option, limit, "--json");
         string listening = await relaying.LineWithAsync("listening");
@@ -54,8 +54,8 @@ public sealed class RelayCommandTests
     public async Task A_full_relay_reports_its_limit_to_the_sending_device_a_joining_device_and_the_operator()
     {
         using DataFolder relay = new(), alice = new();
-        await alice.CreateSetAsync("small");
-        await alice.CreateSetAsync("large");
+        await alice.CreateSetAsync("small", "--seed", "small");
+        await alice.CreateSetAsync("large", "--seed", "large");
         await alice.HhsAsync("add", "large", "bread");
         string key = (await alice.HhsAsync("id", "--json")).Json[0].GetProperty("keyId").GetString()!;
         await using (var relaying = relay.StartHere("relay", "--listen", "ws://127.0.0.1:0", "--objects-max", "1", "--json"))
@@ -112,7 +112,7 @@ public sealed class RelayCommandTests
     public async Task A_relay_serves_a_peer_outside_its_allow_list_only_with_the_serve_all_option(bool serveAll, int code)
     {
         using DataFolder relay = new(), alice = new(), bob = new();
-        string id = await alice.CreateSetAsync("s");
+        string id = await alice.CreateSetAsync("s", "--seed", "s");
         string key = (await alice.HhsAsync("id", "--json")).Json[0].GetProperty("keyId").GetString()!;
         await using var relaying = relay.StartHere(["relay", "--listen", "ws://127.0.0.1:0", "--allow", key, "--json", .. serveAll ? ["--serve-all"] : Array.Empty<string>()]);
         string address = Address(await relaying.LineWithAsync("listening"));
@@ -124,7 +124,7 @@ public sealed class RelayCommandTests
         if (!serveAll) return;
 
         // Served is not hosted for.
-        string his = await bob.CreateSetAsync("his");
+        string his = await bob.CreateSetAsync("his", "--seed", "his");
         await using var alsoServing = bob.StartHere("serve", "--peer", address, "--json");
         await alice.HhsAsync("add", "s", "bread");
         while ((await relay.HhsAsync("log", id, "--json")).Json.Count < 2) { }

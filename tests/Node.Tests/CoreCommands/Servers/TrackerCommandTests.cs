@@ -35,7 +35,7 @@ public sealed class TrackerCommandTests
         await using var tracker = tracking.StartHere("tracker", "--listen", "wss://127.0.0.1:0", "--listen", "tcp://127.0.0.1:0", "--tls-cert", certificate, "--tls-key", key, "--json");
         using var shown = JsonDocument.Parse(await tracker.LineWithAsync("tracking"));
         string[] addresses = [.. shown.RootElement.GetProperty("addresses").EnumerateArray().Select(a => a.GetString()!)];
-        string id = await alice.CreateSetAsync("s");
+        string id = await alice.CreateSetAsync("s", "--seed", "s");
         await using var serving = alice.StartHere("serve", "--listen", "ws://127.0.0.1:0", "--tracker", addresses.Single(a => a.Contains("@wss://", StringComparison.Ordinal)), "--tls-ca", certificate, "--json");
         var joined = await bob.HhsAsync("join", id, "--tracker", addresses.Single(a => a.Contains("@tcp://", StringComparison.Ordinal)), "--until-synced");
         Assert.True(joined.Code == 0, joined.Errors);

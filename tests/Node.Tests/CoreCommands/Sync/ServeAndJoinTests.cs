@@ -77,8 +77,8 @@ public sealed class ServeAndJoinTests
         {
             var joined = await data.HhsAsync(["join", "s", "--peer", $"{peer.Address()}", "--until-synced", "--timeout", "2", .. options]);
             Assert.DoesNotContain("synced", joined.Output, StringComparison.Ordinal);
-            if (joined.Code != 0) return false;
-            Assert.Contains("no connected peer has confirmed your changes", joined.Errors, StringComparison.Ordinal);
+            if (!joined.Errors.Contains("no connected peer has confirmed your changes", StringComparison.Ordinal)) return false;
+            Assert.Equal(6, joined.Code);
             Assert.Contains(says, joined.Output, StringComparison.Ordinal);
             return true;
         }, "the peer has answered");

@@ -64,6 +64,7 @@ public sealed class ShareTests
         string address = JsonDocument.Parse(await tracker.LineWithAsync("tracking")).RootElement.GetProperty("addresses")[0].GetString()!;
         await using var serving = alice.StartHere("serve", "--listen", "ws://127.0.0.1:0", "--tracker", address, "--json");
         await serving.LineWithAsync("listening");
+        await TypeCommandsTests.Do(alice, "share", "s");
         string id = (await alice.HhsAsync("list", "--json")).Json[0].GetProperty("id").GetString()!;
         var joined = await bob.HhsAsync("join", id, "--tracker", address, "--until-synced");
         Assert.True(joined.Code == 0, joined.Errors);

@@ -23,7 +23,7 @@ public sealed class SyncCommandTests
         var synced = await DoAsync(bob, "sync", "--json");
         Assert.Equal(["chores", "films", "shopping"], synced.Json.Select(line => line.GetProperty("name").GetString()).Order(StringComparer.Ordinal));
         Assert.All(synced.Json, line => Assert.Equal("synced", line.GetProperty("event").GetString()));
-        Assert.Contains("no peer is known for mine:", synced.Errors, StringComparison.Ordinal);
+        Assert.Contains("kept on this device: mine.", synced.Errors, StringComparison.Ordinal);
         Assert.Contains("bread", (await DoAsync(bob, "show", "shopping")).Output, StringComparison.Ordinal);
         Assert.Contains("Metropolis", (await DoAsync(cid, "show", "films")).Output, StringComparison.Ordinal);
         Assert.StartsWith("here:", (await DoAsync(ann, "fetch", "chores", "--all")).Output, StringComparison.Ordinal);
@@ -60,18 +60,51 @@ public sealed class SyncCommandTests
         await using var peer = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         await peer.FollowAsync(ContentHash.Parse(await ann.CreateSetAsync("shopping")));
         await ann.CreateSetAsync("mine");
-        Assert.Equal(ExitCode.BadInput, (await ann.HhsAsync("sync")).Code);
+        Assert.Equal(ExitCode.BadInput, (await ann.HhsAsync("sync", "mine")).Code);
         Assert.Equal(ExitCode.NotFound, (await ann.HhsAsync("sync", "unknown")).Code);
 
         await DoAsync(ann, "sync", "shopping", "--peer", $"{peer.Address()}");
         Assert.Equal(ExitCode.NotFound, (await ann.HhsAsync("sync", "mine", "--peer", $"{peer.Address()}", "--timeout", "1")).Code);
-        var again = await DoAsync(ann, "sync");
-        Assert.Equal("synced shopping: 1 entries", again.Output.Trim());
-        Assert.Contains("no peer is known for mine:", again.Errors, StringComparison.Ordinal);
+        var again = await ann.HhsAsync("sync");
+        Assert.Equal((ExitCode.BadInput, "synced shopping: 1 entries"), (again.Code, again.Output.Trim()));
+        Assert.Contains("mine: no peer is known", again.Errors, StringComparison.Ordinal);
 
         await using var endless = ann.StartHere("sync", "--peer", $"{peer.Address()}", "--timeout", "3600");
         await endless.LineWithAsync("synced shopping");
         Assert.Equal(ExitCode.Interrupted, await endless.StopAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_sync_sends_an_unencrypted_object_only_if_it_is_named_shared_or_seeded()
+    {
+        using var eve = new DataFolder();
+        await using var relay = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Enabled = true } });
+        string address = $"{relay.Address()}";
+        await eve.CreateSetAsync("diary");
+        var alone = await eve.HhsAsync("sync", "--peer", address);
+        Assert.Equal(ExitCode.NotFound, alone.Code);
+        Assert.Contains("kept on this device: diary.", alone.Errors, StringComparison.Ordinal);
+
+        string[] sent = [await eve.CreateSetAsync("named"), await eve.CreateSetAsync("shared"), await eve.CreateSetAsync("seeded", "--seed", "ours")];
+        await DoAsync(eve, "share", "shared", "--peer", address);
+        await DoAsync(eve, "sync", "named", "--peer", address);
+        Assert.Equal(3, (await DoAsync(eve, "sync", "--peer", address, "--json")).Json.Count);
+        Assert.Equivalent(sent, (await relay.Peers.HostedAsync()).Select(hosted => $"{hosted.Id}"), strict: true);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_sync_fails_if_the_relay_declines_an_attachment()
+    {
+        using DataFolder ann = new(), server = new();
+        await using var relay = server.StartHere("relay", "--listen", "ws://127.0.0.1:0", "--bytes-max", "1MiB", "--json");
+        string address = Groups.Club.AddressIn(await relay.LineWithAsync("listening"));
+        await ann.CreateSetAsync("plants");
+        await DoAsync(ann, "add", "plants", "--file", ann.Write("fern.txt", new('x', 2_000_000)));
+
+        var outcome = await ann.HhsAsync("sync", "plants", "--peer", address, "--timeout", "300", "--json");
+
+        Assert.Equal((ExitCode.Failed, "unconfirmed"), (outcome.Code, outcome.Json[0].GetProperty("event").GetString()));
+        Assert.Contains("1 attachment stayed here, since a relay has no room", outcome.Errors, StringComparison.Ordinal);
     }
 
     [Theory(Timeout = Hang.Test), InlineData(false), InlineData(true)]

@@ -31,7 +31,7 @@ public sealed class SpaceTablesTests
         await Eventually.Holds(() => Ask(anns, "select count(*) from hhs_edits") == "0", "the node takes it");
         Assert.Equal("bob", Ask(bobs, "select value from theatre_seats"));
 
-        Assert.Equal(0, (await bob.HhsAsync("join", "theatre", "--peer", address, "--until-synced")).Code);
+        Assert.Equal(6, (await bob.HhsAsync("join", "theatre", "--peer", address, "--until-synced")).Code);
         Assert.Contains("refused", (await bob.HhsAsync("tables")).Output, StringComparison.Ordinal);
         Assert.Equal("ann", Ask(bobs, "select value from theatre_seats"));
         Assert.Equal($"{key} was first: seats set 12=ann", Ask(bobs, "select reason from hhs_refused"));

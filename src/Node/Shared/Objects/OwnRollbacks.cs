@@ -1,0 +1,53 @@
+using System.Text;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Model.Types.Space;
+using Hhs.Node.Commands.Spaces;
+
+namespace Hhs.Node.Commands;
+
+/// <summary>This device's rolled-back writes in a group or space, which wait in its review.</summary>
+/// <param name="Writes">The writes.</param>
+/// <param name="Text">Formats them.</param>
+internal sealed record OwnRollbacks(IReadOnlyList<Explanation> Writes, ExplanationText Text)
+{
+    public static readonly OwnRollbacks None = new([], new([]));
+
+    /// <summary>Reads the review.</summary>
+    /// <param name="handle">A space, or a group that is ready.</param>
+    /// <param name="author">This device's key. Null for a group, whose review has only this device's writes.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    public static async Task<OwnRollbacks> ReadAsync(ObjectHandle handle, KeyId? author, CancellationToken cancel)
+    {
+        var space = new SpaceHandle(handle, null);
+        await space.WhenHereAsync(cancel);
+        List<Explanation> all = [];
+        while (await space.ReviewAsync(all.Count, PageSize, cancel) is { Count: > 0 } page) all.AddRange(page);
+        all.RemoveAll(write => author is not null && write.Author != author.ToString());
+        return all.Count == 0 ? None : new(all, new(await space.MembersAsync(cancel)));
+    }
+
+    /// <summary>Returns the writes that no sync has reported yet, and records them as reported.</summary>
+    /// <remarks>The record is stored, because another command or a running node may have received the rollback.</remarks>
+    public OwnRollbacks TakeUnreported(IJournal journal, ContentHash id)
+    {
+        string key = StoreKeys.ReportedRollbacks + id;
+        var reported = (journal.TryGetSetting(key, out var stored) ? Encoding.ASCII.GetString(stored.Span).Split(' ') : []).ToHashSet();
+        Explanation[] unreported = [.. Writes.Where(write => !reported.Contains($"{write.Entry}"))];
+        if (unreported.Length > 0) journal.PutSetting(key, Encoding.ASCII.GetBytes(string.Join(' ', Writes.Select(write => write.Entry))));
+        return this with { Writes = unreported };
+    }
+
+    /// <summary>Returns a sentence for each of the first writes, and one with the advice.</summary>
+    public IEnumerable<string> Describe(string target)
+    {
+        foreach (var write in Writes.Take(DescribedMax))
+            yield return $"your write {write.Entry} ({string.Join("; ", ExplanationText.Operations(write))}) was rolled back: {Text.Reason(write)}";
+        if (Writes.Count > 0) yield return Summarize(target);
+    }
+
+    public string Summarize(string target) => $"{GroupText.WritesAre(Writes.Count)} rolled back: see 'hhs review {target}'";
+
+    private const int PageSize = 1000;
+    private const int DescribedMax = 10;
+}
