@@ -78,6 +78,7 @@ public sealed class StoreDamageTests : Apps
         var app = Start("ann", relay);
         var photo = await app.Attachments.AddAsync(new MemoryStream(bytes), "fern.jpg");
         await Todos(app).PutAsync("fern", new("fern", Photo: photo));
+        await Todos(app).WhenSyncedAsync(Cancel);
         Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
         await app.DisposeAsync();
         Sql("UPDATE block SET texts = zeroblob(length(texts)) WHERE place = (SELECT MAX(place) FROM block)");
@@ -236,6 +237,7 @@ public sealed class StoreDamageTests : Apps
         await using var app = Start("ann", relay);
         var todos = Todos(app, isPrivate);
         await todos.PutAsync("bread", new("bread"));
+        await todos.WhenSyncedAsync(Cancel);
         Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
         await todos.PutAsync("long", new(RandomNumberGenerator.GetHexString(8_000)));
         await todos.PutAsync("tea", new("tea"));

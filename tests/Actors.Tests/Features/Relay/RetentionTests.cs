@@ -138,7 +138,7 @@ public sealed class RetentionTests : IAsyncLifetime
     private async Task<(ContentHash Album, ContentHash Photo, ContentHash Replaced)> UploadAsync(bool isPrivate)
     {
         await using var ann = await _net.StartAsync("ann", new HhsSettings { Peers = [new(_relay.KeyId.Hash, Address)] });
-        var album = await ann.Objects.CreateAsync<RegisterHandle>(isPrivate: isPrivate);
+        var album = await ann.Objects.CreateAsync<RegisterHandle>(isPrivate ? null : "album", isPrivate);
         var (replaced, photo) = (await SetAsync(), await SetAsync());
         await Eventually.Holds(async () => (await _relay.Objects.ListAsync()).Any(o => o.Id == album.Id && o.Entries >= 3), "the album is uploaded");
         return (album.Id, photo.Id, replaced.Id);

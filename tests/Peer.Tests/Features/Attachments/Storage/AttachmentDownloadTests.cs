@@ -26,7 +26,7 @@ public sealed class AttachmentDownloadTests
         {
             Peers = [ann.Address()], Attachments = new() { FetchMax = 1000 }, Objects = new() { FetchTimeout = Hang.Wait },
         });
-        var hers = await ann.Objects.CreateAsync<RecordHandle>();
+        var hers = await ann.Objects.CreateAsync<RecordHandle>("hers");
         var preview = await ann.Attachments.AddAsync(new MemoryStream(Bytes[..1000]), "small.jpg");
         var fern = await ann.Attachments.AddAsync(new MemoryStream(Bytes), "fern.jpg", preview: preview);
         await hers.SetAsync("fern", fern.ToLiteral());
@@ -93,7 +93,8 @@ public sealed class AttachmentDownloadTests
         await using var relay = await HhsNode.StartAsync(Listening with { Relay = new() { Enabled = true }, Identity = keys[0] });
         var patient = Listening with { Objects = new() { FetchTimeout = Hang.Wait } };
         await using var ann = await HhsNode.StartAsync(patient with { Peers = [relay.Address()], Identity = keys[1] });
-        var (plants, photo) = (await ann.Objects.CreateAsync<RecordHandle>(), await ann.Attachments.AddAsync(new MemoryStream(Bytes[..100]), "fern.jpg"));
+        var plants = await ann.Objects.CreateAsync<RecordHandle>("plants");
+        var photo = await ann.Attachments.AddAsync(new MemoryStream(Bytes[..100]), "fern.jpg");
         await plants.SetAsync("fern", photo.ToLiteral());
         await Eventually.Holds(async () => await ann.Kept.ListAsync(plants.Id) is [{ IsElsewhere: true }], "the relay has the photo");
         await Eventually.Holds(async () => await ann.AttachmentPeers.SyncingPeersAsync(plants.Id, Cancel) is [_], "the relay takes part");
@@ -111,7 +112,8 @@ public sealed class AttachmentDownloadTests
         await using var node = isPage ? null : await HhsNode.StartAsync(new() { Peers = [laptop.Address()] });
         await using var page = isPage ? new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync) : null;
         page?.AddPeer(laptop.Address());
-        var album = isPage ? new RecordHandle(await page!.CreateAsync(RecordPayloads.Create("album"))) : await node!.Objects.CreateAsync<RecordHandle>();
+        var album = isPage ? new RecordHandle(await page!.CreateAsync(RecordPayloads.Create("album")))
+            : await node!.Objects.CreateAsync<RecordHandle>("album");
         var video = await (isPage ? new(page!) : node!.Attachments).AddAsync(new MemoryStream(Bytes), "wedding.mp4");
         await album.SetAsync("video", video.ToLiteral());
         await laptop.OpenAsync(album.Id);
@@ -131,7 +133,7 @@ public sealed class AttachmentDownloadTests
         var hosting = Listening with { Relay = new() { Enabled = true }, Identity = SecretKey.Generate(SystemRandom.Instance) };
         await using var ann = await HhsNode.StartAsync(new());
         var photo = await ann.Attachments.AddAsync(new MemoryStream(Bytes[..100]), "fern.jpg");
-        await (await ann.Objects.CreateAsync<RecordHandle>()).SetAsync("fern", photo.ToLiteral());
+        await (await ann.Objects.CreateAsync<RecordHandle>("fern")).SetAsync("fern", photo.ToLiteral());
         for (int disk = 0; disk < 2; disk++)
         {
             await using var relay = await HhsNode.StartAsync(hosting);
@@ -153,7 +155,7 @@ public sealed class AttachmentDownloadTests
             for (int i = 0; i < photos.Length; i++) photos[i] = await phone.Attachments.AddAsync(new MemoryStream(Bytes[..100]), "fern.jpg");
             foreach (var photo in photos) await Eventually.Holds(async () => (await phone.Attachments.StatusAsync(photo)).IsElsewhere, "the relay has it");
         }
-        await (await relay.Objects.CreateAsync<RecordHandle>()).SetAsync("fern", photos[0].ToLiteral());
+        await (await relay.Objects.CreateAsync<RecordHandle>("kept")).SetAsync("fern", photos[0].ToLiteral());
         await Eventually.Holds(() => relay.Journal.Settings(StoreKeys.Attachment).Count == 1, "it is noted as the operator's");
         await Eventually.Holds(() => clock.Leap() && !relay.Journal.Contains(photos[1].Id, photos[1].Id), "the other one is dropped");
         Assert.Contains(await relay.Peers.HostedAsync(), hosted => hosted.Id == photos[0].Id);
