@@ -17,11 +17,8 @@ namespace Hhs.Actors.Settings;
     /// <summary>Returns a new random seed. It is unique and cannot be guessed.</summary>
     internal static string NewSeed() => Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(SeedBytes)) + SeedSuffix;
 
-    /// <summary>Returns whether a seed is a random one, so that no other device can derive the object's id.</summary>
-    /// <remarks>It comes from <see cref="NewSeed"/>, or from <c>hhs create</c>, which appends a space and 32 hexadecimal digits to the name.</remarks>
-    internal static bool IsRandomSeed(string? seed) => seed is not null && (seed.EndsWith(SeedSuffix, StringComparison.Ordinal) || HasRandomNumber(seed));
-
-    private static bool HasRandomNumber(string seed) => seed.Length > 33 && seed[^33] == ' ' && seed[^32..].All(char.IsAsciiHexDigitLower);
+    /// <summary>Returns whether a seed ends with one from <see cref="NewSeed"/>, so that no other device can derive the object's id.</summary>
+    internal static bool IsRandomSeed(string? seed) => seed?.EndsWith(SeedSuffix, StringComparison.Ordinal) == true;
 
     private const int SeedBytes = 16;
     private const string SeedSuffix = "~r";

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
@@ -58,7 +57,7 @@ internal sealed class CreateOptions
     }
 
     public string ReadSeed(ParseResult parsed) =>
-        parsed.GetValue(_seed) ?? $"{parsed.GetValue(Name)} {Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16))}";
+        parsed.GetValue(_seed) ?? $"{parsed.GetValue(Name)} {HhsNode.NewSeed()}";
 
     private bool IsPrivate(ParseResult parsed, Option<string?>? privateWith)
     {
@@ -187,7 +186,7 @@ internal sealed class CreateOptions
         var source = from is null ? null : await ObjectCommand.OpenAsync(store, from, null);
         var copy = source is null ? null
             : await DamageCheck.RetryOnNewDamageAsync(store.Journal, () => source.AskAsync<ObjectCopy>(new ObjectCopy.Get(create)));
-        if (source is not null) await MissingData.WarnAsync(context.Report, store.Home, await source.StatusAsync(), from!, "copied");
+        if (source is not null) await CheckCompleteAsync(context.Report, store, source, from!, acceptsLoss);
         if (source is not null) DamageCheck.Check(context.Report, store.Journal, [source.Id], acceptsLoss);
         if (source is not null) await WarnOfOldSpellingsAsync(context.Report, source);
         if (copy is not null) WarnOfReplacedOptions(context.Report, create, copy.Create);
@@ -209,6 +208,14 @@ internal sealed class CreateOptions
             () => $"{created.Id}  {name}  ({(isPrivate ? "private" : "not encrypted")})");
         if (isPrivate && RecoveryWarning(new(store.Journal, store.Identity)) is { } warning) context.Report.Warn(warning);
         return ExitCode.Ok;
+    }
+
+    private static async Task CheckCompleteAsync(Report report, StoredObjects store, ObjectHandle source, string name, bool acceptsLoss)
+    {
+        var status = await source.StatusAsync();
+        await MissingData.WarnAsync(report, store.Home, status, name, "copied");
+        if (!acceptsLoss && (MissingData.PartOf(status) is not null || status.WaitingForKey > 0))
+            throw new CommandException(ExitCode.Failed, $"this device has only a part of '{name}'. To make an incomplete copy, add --accept-loss");
     }
 
     // The copy of a record with a schema takes the source's schema and fields, which replace those of the options.

@@ -28,9 +28,10 @@ public sealed class PartAnswerTests
         string tables = Path.Combine(phone.Path, "costs.db");
         string[][] reading =
         [
-            ["query", "select sum(total) from costs"], ["export", "costs"], ["create", "record", "copy", "--from", "costs"],
+            ["query", "select sum(total) from costs"], ["export", "costs"], ["create", "record", "copy", "--from", "costs", "--accept-loss"],
             ["tables", "add", "costs", "--to", tables], ["tables"],
         ];
+        await Fails(phone, ExitCode.Failed, "add --accept-loss", "create", "record", "copy", "--from", "costs");
         foreach (string[] command in reading) await Fails(phone, ExitCode.Ok, "(items a..c), so only a part of the object is", command);
     }
 }
