@@ -77,7 +77,7 @@ public sealed class HostingTests
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_relay_cluster_drops_each_unused_object_once_on_whichever_node_it_runs()
     {
-        await using var cluster = await StartAsync(2, new() { SweepEvery = TimeSpan.FromMilliseconds(20) });
+        await using var cluster = await StartAsync(2, new() { SweepEvery = TimeSpan.FromMilliseconds(20), Quotas = new() { Retain = TimeSpan.FromDays(90) } });
         var dropped = Inbox.Create(cluster[0].System);
         foreach (int node in new[] { 0, 1 }) cluster[node].System.EventStream.Subscribe(dropped.Receiver, typeof(RelayProtocol.Dropped));
         await using var keeper = await ClientAsync(cluster[1]);

@@ -140,7 +140,7 @@ internal sealed class SectionReader(Config config) : ConfigReader(config)
             BytesMax = LongBytes("hhs.relay.bytes-max"),
             BytesPerKeyGiven = OrAuto("hhs.relay.bytes-per-key-max", LongBytes),
             ObjectBytesMax = LongBytes("hhs.relay.object-bytes-max"),
-            Retain = Time("hhs.relay.retain"),
+            RetainGiven = OrAuto("hhs.relay.retain", Time),
         },
         Push = new()
         {

@@ -25,7 +25,7 @@ namespace Hhs.Actors.Relay;
 /// <para>A request counts toward the quotas immediately, and then waits in a queue until the object is fetched from the requesting peer,
 /// its owner. The owner is saved before the object, so that every stored object has an owner.
 /// The relay does not search for peers of hosted objects: peers find the relay.</para>
-/// <para>An object is dropped when it has not been used for the retention period, which counts only the time in which the relay runs.
+/// <para>An object may be dropped when it has not been used for the retention period, which counts only the time in which the relay runs.
 /// A home object (a user's private list of devices and objects) is retained longer while there is free space.
 /// The reason is that it falls out of use when the user loses all devices, which is exactly when recovery needs it.</para>
 /// <para>An object that exceeds a quota is no longer synced.
@@ -37,6 +37,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private readonly IActorRef _objects;
     private readonly RelayBook _book;
     private readonly RetentionPeriod _retention;
+    private readonly UpgradedSpaceScan _upgraded;
     private readonly RemovedDevices _removed;
     private readonly UnusedGroupFiles _unused;
     private readonly RelayAdmission? _admission;   // Null unless the relay is members-only.
@@ -78,6 +79,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             RetentionGrace = quotas.Retain / 100,
         };
         _unused = new UnusedGroupFiles(setup, _book, objects, OnDrop, _dropping.ContainsKey);
+        _upgraded = new(setup.Journal, _book, objects, ReplyTimeout);
         _queue = new(setup.Settings.FetchesMax, setup.Settings.FetchesPerKeyMax);
         RelayRecord.RemoveUnreadable(setup.Journal);
         foreach (var hosted in RelayRecord.Load(setup.Journal))
@@ -117,6 +119,11 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         Receive<RemovedFound>(found => _removed.OnAnswered(found.Id, found.Result));
         Receive<AttachmentsScanned>(OnAttachmentsScanned);
         Receive<GroupScanned>(OnGroupScanned);
+        Receive<UpgradedSpaceScan.Found>(found =>
+        {
+            _upgraded.OnFound(found);
+            OnSweep();
+        });
         Receive<UnusedGroupFiles.Scanned>(scanned => _unused.OnScanned(scanned, Self));
         Receive<ObjectsProtocol.Dropped>(dropped => OnDropped(dropped.Id));
         Receive<ObjectsProtocol.DropFailed>(failed => _log.Error("Object {0} could not be dropped, and will be retried: {1}", failed.Id, failed.Why));
@@ -431,9 +438,9 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         bool TryFreeSpace()
         {
             OnSweep();
-            var homes = _book.FreeCapacityFor(id, ExpiryTime(ReadClock()));
-            foreach (var home in homes) Drop(home);
-            if (homes.Count > 0) OnSweep();   // Objects were dropped, so sweep again. That resumes the stopped objects that now fit their quota.
+            var freed = _book.FreeCapacityFor(id, ExpiryTime(ReadClock()));
+            foreach (var expired in freed) Drop(expired);
+            if (freed.Count > 0) OnSweep();   // Objects were dropped, so sweep again. That resumes the stopped objects that now fit their quota.
             return _book.Find(id) is { Stopped: null };
         }
     }
@@ -526,6 +533,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         foreach (var hosted in _book.Hosted) SaveLastUse(hosted.Id);
         UpdateMetrics();
         StartAttachmentScan(expiryTime);
+        if (_setup.Settings.Quotas.RetainGiven is null) _upgraded.OnSweep(expiryTime, Self);
     }
 
     // Saves the time when a hosted object was last used. To limit disk writes, it skips the save if the time has advanced only a little.

@@ -30,7 +30,7 @@ internal static class RelayCommand
         var bytes = new Option<string?>("--bytes-max") { Description = "Maximum size in total, such as 10GiB", HelpName = "SIZE" };
         var bytesPerKey = new Option<string?>("--bytes-per-key-max") { Description = "Maximum size stored for one key", HelpName = "SIZE" };
         var objectBytes = new Option<string?>("--object-bytes-max") { Description = "Maximum size of one object", HelpName = "SIZE" };
-        var retain = Options.Number("--retain", "DAYS", "Days after which an unused object is deleted", "90", 1, 36_500);
+        var retain = Options.Number("--retain", "DAYS", "Delete an object that is unused for so many days, even if there is room", "90", 1, 36_500);
         var health = HealthOption.Make();
         var command = new Command("relay", "Run a sync server that stores objects for peers, or a blind relay (--blind), until Ctrl-C")
         {
@@ -53,7 +53,7 @@ internal static class RelayCommand
             {
                 ObjectsMax = parsed.GetValue(objects) ?? quotas.ObjectsMax, BytesMax = Sizes.Read(bytes, parsed) ?? quotas.BytesMax,
                 ObjectBytesMax = Sizes.Read(objectBytes, parsed) ?? quotas.ObjectBytesMax,
-                Retain = parsed.GetValue(retain) is { } days ? TimeSpan.FromDays(days) : quotas.Retain,
+                RetainGiven = parsed.GetValue(retain) is { } days ? TimeSpan.FromDays(days) : quotas.RetainGiven,
             };
             if (parsed.GetValue(objectsPerKey) is { } objectsPerKeyMax) quotas = quotas with { ObjectsPerKeyMax = objectsPerKeyMax };
             if (Sizes.Read(bytesPerKey, parsed) is { } bytesPerKeyMax) quotas = quotas with { BytesPerKeyMax = bytesPerKeyMax };

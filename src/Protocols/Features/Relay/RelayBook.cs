@@ -58,6 +58,9 @@ namespace Hhs.Protocols.Relay;
     /// <summary>The attachments that the last scan has found named in a group. They are kept like that too, even if their owner is no member.</summary>
     internal IReadOnlySet<ContentHash> GroupFiles { get; set; } = new HashSet<ContentHash>();
 
+    /// <summary>The spaces that the last scan has found to be upgraded to groups. They expire, because they keep texts that their groups have erased.</summary>
+    internal IReadOnlySet<ContentHash> UpgradedSpaces { get; set; } = new HashSet<ContentHash>();
+
     /// <summary>The objects that are hosted or being fetched.</summary>
     public IReadOnlyCollection<HostedObject> Hosted => _hosted.Values;
 
@@ -89,7 +92,7 @@ namespace Hhs.Protocols.Relay;
                 Forget(due);
                 dropped.Add(due);
             }
-            dropped.AddRange(ForgetHomes(expiryTime, () => ReachedLimit(key) is not null, kept => MakesRoomFor(key, kept)));
+            dropped.AddRange(ForgetKept(expiryTime, () => ReachedLimit(key) is not null, kept => MakesRoomFor(key, kept)));
         }
         if (ReachedLimit(key) is { } limit) return new RelayVerdict.Refused(new(RejectCode.OverLimit, Describe(limit, key)), dropped) { Limit = limit };
         Put(new(id, key, now));
@@ -176,6 +179,7 @@ namespace Hhs.Protocols.Relay;
 
     /// <summary>
     /// Returns the objects to drop because their retention period has expired, oldest first. Objects that a connected peer syncs are excluded.
+    /// Without an explicit <see cref="RelayQuotaSettings.Retain"/>, expired objects stay until their room is needed.
     /// </summary>
     public IReadOnlyList<ContentHash> Due(DateTimeOffset now) => [.. ExpiredObjects(now).Where(o => !IsKeptWhileThereIsRoom(o)).Select(o => o.Id)];
 
@@ -187,10 +191,10 @@ namespace Hhs.Protocols.Relay;
 
     /// <summary>
     /// Frees capacity for an object that has grown beyond a quota, and returns the removed ids.
-    /// It removes expired home objects, oldest first. Those objects are otherwise kept for account recovery.
+    /// It removes the expired objects that are otherwise kept while there is room.
     /// </summary>
     internal IReadOnlyList<ContentHash> FreeCapacityFor(ContentHash id, DateTimeOffset now) => Find(id) is not { } grown ? []
-        : ForgetHomes(now, () => ExceededLimit(grown) is not null, kept => ExceededLimit(grown) switch
+        : ForgetKept(now, () => ExceededLimit(grown) is not null, kept => ExceededLimit(grown) switch
         {
             RelayStop.AllBytes => true,
             RelayStop.KeyBytes => kept.Owner == grown.Owner,
@@ -205,7 +209,8 @@ namespace Hhs.Protocols.Relay;
         return resumed;
     }
 
-    private IEnumerable<HostedObject> ExpiredObjects(DateTimeOffset now) =>
+    /// <summary>Returns the objects whose retention period has expired, oldest first.</summary>
+    internal IEnumerable<HostedObject> ExpiredObjects(DateTimeOffset now) =>
         _hosted.Values.Where(o => IsExpired(o, now) && (o.Pieces is null || IsExpired(o, ReferencesScannedAt))).OrderBy(o => o.LastUsed).ThenBy(o => o.Id);
 
     private bool IsExpired(HostedObject hosted, DateTimeOffset at) =>
@@ -218,23 +223,25 @@ namespace Hhs.Protocols.Relay;
         return _homes.Contains(hosted.Id);
     }
 
-    private bool IsKeptWhileThereIsRoom(HostedObject hosted)
+    private bool IsKeptWhileThereIsRoom(HostedObject hosted) => (_quotas.RetainGiven is null && !UpgradedSpaces.Contains(hosted.Id)) || IsDroppedLast(hosted);
+
+    private bool IsDroppedLast(HostedObject hosted)
     {
         if (_groups.Contains(hosted.Id) || IsProtectedHome(hosted)) return true;
         return hosted.Pieces is null ? IsGroup(hosted.Id) && _groups.Add(hosted.Id) : GroupDevices.Contains(hosted.Owner) || GroupFiles.Contains(hosted.Id);
     }
 
-    // Removes the expired files of groups, and then expired groups and home objects (which are kept for account recovery), until there is enough capacity.
+    // Removes expired objects until there is enough capacity. The files of groups go after all others, and groups and home objects go last.
     // freesCapacity says whether removing an object would help. For example, removing Bob's object frees nothing in Ann's quota.
-    private List<ContentHash> ForgetHomes(DateTimeOffset now, Func<bool> lacksCapacity, Func<HostedObject, bool> freesCapacity)
+    private List<ContentHash> ForgetKept(DateTimeOffset now, Func<bool> lacksCapacity, Func<HostedObject, bool> freesCapacity)
     {
         var forgotten = new List<ContentHash>();
-        foreach (var home in ExpiredObjects(now).Where(IsKeptWhileThereIsRoom).OrderBy(kept => kept.Pieces is null).ToList())
+        foreach (var kept in ExpiredObjects(now).Where(IsKeptWhileThereIsRoom).OrderBy(IsDroppedLast).ThenBy(o => o.Pieces is null).ToList())
         {
             if (!lacksCapacity()) break;
-            if (!freesCapacity(home)) continue;
-            Forget(home.Id);
-            forgotten.Add(home.Id);
+            if (!freesCapacity(kept)) continue;
+            Forget(kept.Id);
+            forgotten.Add(kept.Id);
         }
         return forgotten;
     }

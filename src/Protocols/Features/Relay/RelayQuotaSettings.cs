@@ -35,11 +35,14 @@ public sealed record RelayQuotaSettings
 
     /// <summary>The retention period. An object that no peer has requested, synced or changed for this long is dropped.</summary>
     /// <remarks>
+    /// If you do not set it, the period is 90 days, and an unused object stays beyond it until the relay needs its room.
     /// Only time in which the relay runs counts, so an outage, an old backup or a wrong clock deletes nothing.
     /// A user's home object, which is needed to restore data with the recovery phrase, is kept beyond this period while there is capacity.
     /// Attachments are kept 31 days longer, because devices renew each attachment by requesting it only once in 30 days.
     /// </remarks>
-    public TimeSpan Retain { get; init; } = TimeSpan.FromDays(90);
+    public TimeSpan Retain { get => RetainGiven ?? TimeSpan.FromDays(90); init => RetainGiven = value; }
+
+    internal TimeSpan? RetainGiven { get; init; }
 
     internal int? ObjectsPerKeyGiven { get; init; }
 

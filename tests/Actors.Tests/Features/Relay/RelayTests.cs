@@ -174,7 +174,7 @@ public sealed class RelayTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_relay_drops_an_unused_object_after_the_retention_time_and_hosts_it_again_on_request()
     {
-        var relay = await Start(new() { SweepEvery = TimeSpan.FromMilliseconds(5) });
+        var relay = await Start(new() { SweepEvery = TimeSpan.FromMilliseconds(5), Quotas = new() { Retain = TimeSpan.FromDays(90) } });
         var log = new LogProbe(relay.System);
         var alice = await Client(relay);
         var used = await MeshNet.NewSet(alice, "used");
@@ -202,7 +202,7 @@ public sealed class RelayTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_relay_keeps_a_users_index_of_encrypted_objects_longer_than_other_unused_objects()
     {
-        var relay = await Start(new() { SweepEvery = TimeSpan.FromMilliseconds(5) });
+        var relay = await Start(new() { SweepEvery = TimeSpan.FromMilliseconds(5), Quotas = new() { Retain = TimeSpan.FromDays(90) } });
         ContentHash diary, home;
         await using (var lost = await Client(relay, "lost"))
         {

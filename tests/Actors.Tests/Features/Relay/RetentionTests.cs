@@ -64,6 +64,20 @@ public sealed class RetentionTests : IAsyncLifetime
         await Eventually.Holds(async () => (await HostedAsync()).Count == 0, "the photo follows its album");
     }
 
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false), InlineData(true)]
+    public async Task By_default_a_relay_keeps_an_unused_object_and_its_photo_until_it_needs_the_room(bool isPrivate)
+    {
+        var (album, photo, _) = await UploadAsync(isPrivate);
+        await RunUntilAsync(day: 200, new());
+        Assert.Superset(new HashSet<ContentHash> { album, photo }, await HostedAsync());
+
+        await StartOnAsync(day: 200, new() { ObjectsMax = isPrivate ? 2 : 1 });
+        await using var bob = await _net.StartAsync("bob", new HhsSettings { Peers = [new(_relay.KeyId.Hash, Address)] });
+        await MeshNet.NewSet(bob, "new");
+        await Eventually.Holds(async () => !(await HostedAsync()).Contains(album), "the album has made room");
+    }
+
     [Fact(Timeout = Hang.Test)]
     public async Task An_expired_object_whose_drop_was_interrupted_is_not_fetched_again()
     {
@@ -116,12 +130,12 @@ public sealed class RetentionTests : IAsyncLifetime
     }
 
     // Adds the running time to the store, as a relay would that had run until that day. The relay's own clock stands still, so it adds none.
-    private async Task RunUntilAsync(double day)
+    private async Task RunUntilAsync(double day, RelayQuotaSettings? quotas = null)
     {
         var retention = new RetentionPeriod(_relay.Journal, "relay", TimeSpan.FromDays(90), pauseMax: TimeSpan.Zero);
         for (var time = _now; time < DateOf(day); time = time.AddDays(0.91)) retention.Advance(time);
         retention.Advance(DateOf(day));
-        await StartOnAsync(day);
+        await StartOnAsync(day, quotas);
     }
 
     private static DateTimeOffset DateOf(double day) => DateTimeOffset.UnixEpoch.AddDays(20_000 + day);
@@ -130,7 +144,8 @@ public sealed class RetentionTests : IAsyncLifetime
     {
         if (_starts++ > 0) await _relay.DisposeAsync();
         _now = DateOf(day);
-        var settings = new HhsSettings { Relay = new() { Enabled = true, Quotas = quotas ?? new() }, DataDirectory = _folder, Clock = new StillClock(_now) };
+        quotas ??= new() { Retain = TimeSpan.FromDays(90) };
+        var settings = new HhsSettings { Relay = new() { Enabled = true, Quotas = quotas }, DataDirectory = _folder, Clock = new StillClock(_now) };
         _relay = await _net.StartAsync($"relay{_starts}", settings, "ws://127.0.0.1:0");
         await HostedAsync();   // its first sweep is over
     }

@@ -62,7 +62,10 @@ public sealed class TransferTests : IAsyncDisposable
     [InlineData(true)]
     public async Task A_relay_accepts_offered_attachments_within_its_quota_and_expires_those_that_no_peer_still_needs(bool isPage)
     {
-        var quotas = new RelayQuotaSettings { BytesPerKeyMax = 20 * PieceCodec.Bytes, ObjectBytesMax = PieceCodec.Bytes, ObjectsPerKeyMax = 2 };
+        var quotas = new RelayQuotaSettings
+        {
+            BytesPerKeyMax = 20 * PieceCodec.Bytes, ObjectBytesMax = PieceCodec.Bytes, ObjectsPerKeyMax = 2, Retain = TimeSpan.FromDays(90),
+        };
         var relay = await NodeAsync(new() { Relay = new() { Enabled = true, Quotas = quotas, SweepEvery = TimeSpan.FromMilliseconds(10) }, Clock = _clock });
         var (ann, bob) = (await DeviceAsync(isPage, relay), await DeviceAsync(isPage, relay));
         var (needed, replaced, film) = (await AddAsync(ann.Files, 3), await AddAsync(ann.Files, 1), await AddAsync(ann.Files, 40));

@@ -87,7 +87,10 @@ public sealed class GroupAttachmentTests : Clubs
         var relay = Ended(await HhsNode.StartAsync(new()
         {
             Store = store, Clock = clock, Listen = [new("ws://127.0.0.1:0")],
-            Relay = new() { Enabled = true, SweepEvery = TimeSpan.FromMilliseconds(5), Quotas = new() { BytesMax = 1_500_000 } },
+            Relay = new()
+            {
+                Enabled = true, SweepEvery = TimeSpan.FromMilliseconds(5), Quotas = new() { BytesMax = 1_500_000, Retain = TimeSpan.FromDays(90) },
+            },
         }));
         var (ann, eve) = (Start("ann", relay), Start("eve", relay));
         var (album, kept, stray) = (await OpenAlbumAsync(ann.Groups), await AddLargeAsync(ann), await AddAsync(eve.Attachments));

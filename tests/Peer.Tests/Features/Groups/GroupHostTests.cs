@@ -170,7 +170,10 @@ public sealed class GroupHostTests : Apps
     public async Task A_relay_keeps_an_unused_group_until_it_needs_the_room()
     {
         var clock = new RelayClock();
-        var relay = await StartRelayAsync(new() { Clock = clock, Relay = new() { SweepEvery = Moment / 4, Quotas = new() { ObjectsMax = 2 } } });
+        var relay = await StartRelayAsync(new()
+        {
+            Clock = clock, Relay = new() { SweepEvery = Moment / 4, Quotas = new() { ObjectsMax = 2, Retain = TimeSpan.FromDays(90) } },
+        });
         ContentHash id, other;
         await using (var ann = await StartAsync(isNode: false, new MemoryJournal(), relay))
         {

@@ -147,7 +147,10 @@ public sealed class AttachmentDownloadTests
     public async Task A_relay_keeps_an_expired_attachment_that_one_of_its_own_objects_refers_to()
     {
         var clock = new LeapingClock();
-        var hosting = new Actors.Relay.RelaySettings { Enabled = true, SweepEvery = TimeSpan.FromMilliseconds(20) };
+        var hosting = new Actors.Relay.RelaySettings
+        {
+            Enabled = true, SweepEvery = TimeSpan.FromMilliseconds(20), Quotas = new() { Retain = TimeSpan.FromDays(90) },
+        };
         await using var relay = await HhsNode.StartAsync(Listening with { Relay = hosting, Clock = clock });
         var photos = new Attachment[2];
         await using (var phone = await HhsNode.StartAsync(new() { Peers = [relay.Address()] }))
