@@ -4,6 +4,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Settings;
 using Hhs.Files;
 using Hhs.Node.Control;
+using Hhs.Sql.Postgres;
 
 namespace Hhs.Node.Commands.Files;
 
@@ -40,6 +41,7 @@ internal static class BackupCommands
         RequireNewPath(file);
         var report = SqliteBackup.Write(store, file, draft =>
         {
+            StoredPasswords.RemoveFromBackup(draft);
             SqliteBackup.MarkAsBackup(draft);
             DamageCheck.CheckStoreCopy(context.Report, draft, acceptsLoss, cancel);
         }, cancel);

@@ -61,6 +61,7 @@ public sealed class TableSecretTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("tables")]
+    [InlineData("backup")]
     public async Task A_password_that_an_earlier_release_has_stored_is_in_no_later_backup(string firstCommand)
     {
         using var ann = new DataFolder();
