@@ -9,6 +9,7 @@ internal sealed record GroupRoster(GroupRoster.Person[] People, GroupRoster.Invi
     public static GroupRoster Of(Roster roster, long now)
     {
         var links = roster.Line.Where(decision => decision.Kind == EntryKind.Open).Select(open => roster.FindReader(open.Admitted[0].Key)!).ToList();
+        var forSeveral = roster.OpenLinks.Where(link => link.Terms!.IsForSeveral);
         var admissions = roster.Line.SelectMany(decision => decision.Rights, (decision, change) => (change.Person, decision.Time));
         return new(
             [.. admissions.DistinctBy(admission => admission.Person).Select(first => new Person($"{first.Person}", first.Time, OpenLinksOf(first.Person)))],
@@ -16,7 +17,7 @@ internal sealed record GroupRoster(GroupRoster.Person[] People, GroupRoster.Invi
 
         bool IsOpen(Reader link) => StateOf(roster, link, now) == Open;
 
-        string[] OpenLinksOf(KeyId person) => [.. roster.FindMember(person)!.KnownLinks.Where(IsOpen).Select(link => $"{link.Key}")];
+        string[] OpenLinksOf(KeyId person) => [.. roster.FindMember(person)!.KnownLinks.Union(forSeveral).Where(IsOpen).Select(link => $"{link.Key}")];
 
         Invitation Describe(Reader link)
         {
@@ -28,7 +29,7 @@ internal sealed record GroupRoster(GroupRoster.Person[] People, GroupRoster.Invi
     /// <summary>A present or former member.</summary>
     /// <param name="Id">Her key id.</param>
     /// <param name="JoinedAt">The sealer's time of her first admission, in seconds since 1970. The founder has 0.</param>
-    /// <param name="Invitations">The open invitations that she has made or used, which her removal closes.</param>
+    /// <param name="Invitations">The open invitations that her removal closes: those for several people, and those that she has made or used.</param>
     public sealed record Person(string Id, long JoinedAt, string[] Invitations);
 
     /// <summary>An invitation.</summary>
@@ -44,7 +45,7 @@ internal sealed record GroupRoster(GroupRoster.Person[] People, GroupRoster.Invi
     {
         if (link.UsesLeft == 0) return "usedUp";
         long ends = link.Terms!.Ends;
-        if (now < ends) return link.IsIn ? Open : "closed";
+        if (now < ends) return link.IsOpen ? Open : "closed";
         bool wasClosedEarly = !link.IsIn && roster.Line[link.Out].Time < ends - SealerClockErrorSeconds;
         return wasClosedEarly ? "closed" : "expired";
     }

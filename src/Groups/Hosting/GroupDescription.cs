@@ -13,7 +13,7 @@ internal static class GroupDescription
         var (own, condition) = (replica.Own, replica.Condition);
         List<GroupTrouble> troubles = [.. TroublesOf(condition), .. SealerTroublesOf(replica, condition), .. TakeoverTroublesOf(replica, condition)];
         if (own.Right >= Right.Manage && LinksClosedByRemovals(replica.Roster, now) is [_, ..] links)
-            troubles.Add(new(GroupTroubleKind.LinksClosed, $"A removal has closed invitations ({Join(links)}). Their other guests need a new one."));
+            troubles.Add(new(GroupTroubleKind.LinksClosed, $"A removal has closed invitations ({Join(links)}). Guests who have not joined yet need a new one."));
         var access = own.WasRemoved ? MemberAccess.Ended : (MemberAccess)own.Right;
         return new(access, $"{replica.Roster.Sealer}", own.IsSealer, condition.IsReady, condition.Unsent, condition.Unsealed, troubles.ToArray())
         {
@@ -122,8 +122,8 @@ internal static class GroupDescription
     {
         var newestFirst = Enumerable.Range(0, roster.Line.Count).Select(back => roster.Line[roster.Head.Number - back]);
         var sinceLastOpening = newestFirst.TakeWhile(decision => decision.Kind != EntryKind.Open);
-        var removed = sinceLastOpening.Where(decision => decision.Kind is EntryKind.Take or EntryKind.Strike).SelectMany(removal => removal.Removed);
-        return [.. removed.Where(key => roster.FindReader(key) is { UsesLeft: > 0, Terms.Ends: var ends } && ends > now.ToUnixTimeSeconds())];
+        var closed = sinceLastOpening.SelectMany(seal => seal.Removed.Where(key => seal.Kind != EntryKind.Close || roster.FindReader(key)!.IsExposed));
+        return [.. closed.Where(key => roster.FindReader(key) is { UsesLeft: > 0, Terms.Ends: var ends } && ends > now.ToUnixTimeSeconds())];
     }
 
     private static GroupEvents.Seal Describe(Decision decision, Roster roster) =>

@@ -92,8 +92,13 @@ internal sealed class MemberCommands(GroupContext context) : IGroupRequests
         if (member.Right == right) return Change.Done;
         if (member.Right == Right.None) return Change.Refused($"{member.Id} is no member any more: invite the person again");
         var phrase = right == Right.Own || member.Right == Right.Own ? by?.Signing ?? User.Secret : null;
-        return right > member.Right ? Give(member.Id, right, [], phrase) : new(Replica.Actions.Take(member.Id, right, phrase));
+        if (right > member.Right) return Give(member.Id, right, [], phrase);
+        return new(Replica.Actions.Take(member.Id, right, phrase)) { AwaitedAfterSeal = AwaitedClosing };
     }
+
+    private string? AwaitedClosing() => Replica.Own.Right >= Right.Manage && Roster.OpenLinks.Any(link => link.IsExposed)
+        ? $"the closing of the invitations to reach {GroupDescription.DescribeSealer(Replica)}"
+        : null;
 
     private Change LetIn(Card card, Right right, string[] excluded)
     {

@@ -65,6 +65,6 @@ internal sealed class MemberQueries(GroupContext context) : IGroupRequests
         return new([.. links.Select(Listed).OrderBy(link => link.Link, StringComparer.Ordinal)]);
 
         LinkList.Listed Listed(Reader link) =>
-            new($"{link.Key}", link.Terms!.Right, link.Terms.Uses, link.Terms.Uses - link.UsesLeft, $"{link.Person}", link.IsIn, [.. guests[link.Key]]);
+            new($"{link.Key}", link.Terms!.Right, link.Terms.Uses, link.Terms.Uses - link.UsesLeft, $"{link.Person}", link.IsOpen, [.. guests[link.Key]]);
     }
 }

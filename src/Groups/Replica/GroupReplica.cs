@@ -219,6 +219,7 @@ internal sealed class GroupReplica : IOutbox
     private void Write()
     {
         Parts.Takeovers.Repair(Sync.AwaitsOtherLine, Sync.Branches());
+        Parts.Duties.CloseExposedLinks();
         Writing?.Invoke();
         if (!Own.IsIn || Roster.Present.Format > GroupLimits.Format || Parts.Doubts.HoldsBack || !Sync.HasSyncedRoster) return;
 

@@ -50,7 +50,7 @@ internal static class GrantRules
         if (roster.FindReader(join.Link.KeyId) is not { Terms: { } terms } link) return No("the group has no such invitation");
         if (link.UsesLeft == 0) return No("the invitation is used up: ask for a new one");
         if (empty.Time >= terms.Ends) return Expired;
-        if (!link.IsIn) return No("the invitation is closed: ask for a new one");
+        if (!link.IsIn) return Closed;
         if (member?.TakenAt > link.In) return No("the invitation is older than your removal: ask for a new one");
         if (terms.Right <= held) return No("you are a member already: add this device with your recovery phrase, or from another of your devices");
 
@@ -93,6 +93,8 @@ internal static class GrantRules
 
     // The copy lets the large card be freed.
     private static byte[] PointOf(ReadOnlyMemory<byte> boxes) => boxes[..X25519.SizeBytes].ToArray();
+
+    public static readonly Reject Closed = No("the invitation is closed: ask for a new one");
 
     public static readonly Reject Expired = No("the invitation has expired: ask for a new one");
 

@@ -45,5 +45,17 @@ internal sealed class Reader(NewReader admitted, int number)
 
     public int UsesLeft { get; set; }
 
+    /// <summary>The number of the seal that took a link's last use, or the largest number.</summary>
+    public int UsedUpAt { get; set; } = int.MaxValue;
+
+    /// <summary>The number of the first seal that expelled a person or device while this link for several people was open, or the largest number.</summary>
+    public int ExposedAt { get; set; } = int.MaxValue;
+
+    /// <summary>True if somebody who is out may have seen this link, for example in the members' chat. It must then admit nobody.</summary>
+    public bool IsExposed => ExposedAt != int.MaxValue;
+
+    /// <summary>True for a link that is neither closed nor about to be closed.</summary>
+    public bool IsOpen => IsIn && !IsExposed;
+
     public bool IsInAt(int seal) => number <= seal && seal < Out;
 }

@@ -131,6 +131,7 @@ internal sealed class Roster
     public void Apply(Decision decision)
     {
         bool isByManager = decision.Kind == EntryKind.Card && PowerOf(decision.Author) >= Right.Manage;
+        bool expels = Expels(decision);
         _line.Add(decision);
         _byId.Add(decision.Id, decision);
         foreach (var change in decision.Rights) ChangeRight(change, decision);
@@ -139,8 +140,19 @@ internal sealed class Roster
         if (decision.Kind == EntryKind.Card && !isByManager) _members[decision.Admitted[0].Person].OwnCards++;
         foreach (var key in decision.Removed) PutOut(key, decision);
         foreach (var key in decision.Spent) PutOut(key, decision);
+        if (expels) ExposeLinks(decision);
         if (decision.Detail is not null) ApplyDetail(decision);
         if (decision.EndsChapter || decision.Number == 0) BeginChapter(decision);
+    }
+
+    // A person or device that leaves by its own choice needs no way back.
+    private bool Expels(Decision decision) => decision.Detail is DecisionDetail.Struck(_, var device)
+        ? device != decision.Author && decision.Removed.Contains(device)
+        : decision.Rights.Any(change => change.After == Right.None && change.Person != PersonOf(decision.Author));
+
+    private void ExposeLinks(Decision removal)
+    {
+        foreach (var link in _openLinks.Where(link => link is { Terms.IsForSeveral: true, IsExposed: false })) link.ExposedAt = removal.Number;
     }
 
     private void ChangeRight(RightChange change, Decision decision)
@@ -154,7 +166,7 @@ internal sealed class Roster
     private Reader UseLink(Decision join)
     {
         var link = _readers[join.Links[0]];
-        link.UsesLeft--;
+        if (--link.UsesLeft == 0) link.UsedUpAt = join.Number;
         _members[join.Rights[0].Person].KnownLinks.Add(link);
         return link;
     }

@@ -36,14 +36,23 @@ internal static class RosterJudge
             if (ordinary.Reign != roster.Reigns[^1].Id) return No("the seal names another takeover than the line's latest");
         }
 
-        var ruling = Judge(roster, block.Request, seal.Time);
+        var ruling = JudgeValidity(roster, block.Request, seal.Time);
         if (ruling.Decision is not { } decision) return ruling;
         if (seal.Ending?.ChapterId != (decision.EndsChapter ? roster.Present.Id : null)) return No("a seal names a last seal exactly if it ends that chapter");
         return decision with { Id = block.Id, Number = seal.Number, Ending = seal.Ending };
     }
 
-    /// <summary>Judges a request, or a takeover, as if it were sealed next at the given time.</summary>
-    public static Ruling Judge(Roster roster, GroupEntry request, long time)
+    /// <summary>Judges a request, or a takeover, that is to be sealed next at the given time.</summary>
+    /// <remarks>A join by an exposed link would be valid until a manager has closed the link. No node takes or seals it meanwhile.</remarks>
+    public static Ruling Judge(Roster roster, GroupEntry request, long time) =>
+        request.Body is Request.Join join && roster.FindReader(join.Link.KeyId) is { IsIn: true, IsExposed: true }
+            ? GrantRules.Closed
+            : JudgeValidity(roster, request, time);
+
+    /// <summary>Returns true if a request names no seal of the present chapter, so that its author must ask again.</summary>
+    public static bool IsStale(Roster roster, Request request) => roster.Find(request.At) is not { } at || !roster.Present.Contains(at.Number);
+
+    private static Ruling JudgeValidity(Roster roster, GroupEntry request, long time)
     {
         var ruling = JudgeAction(roster, request.Body, new(request.Id, request.Body.Kind, request.Author, time));
         if (ruling.Decision is not { EndsChapter: true } ending) return ruling;
@@ -52,9 +61,6 @@ internal static class RosterJudge
         var spent = roster.OpenLinks.Where(link => link.UsesLeft == 0 || time >= link.Terms!.Ends).Select(link => link.Key);
         return ending with { Spent = [.. spent.Except(ending.Removed)] };
     }
-
-    /// <summary>Returns true if a request names no seal of the present chapter, so that its author must ask again.</summary>
-    public static bool IsStale(Roster roster, Request request) => roster.Find(request.At) is not { } at || !roster.Present.Contains(at.Number);
 
     // A device that is not in cannot ask again without the phrase. The card counts until its person is removed, so it undoes no decision.
     private static bool IsLasting(Roster roster, Request.Card card, KeyId author) =>

@@ -2,7 +2,7 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups;
 
-/// <summary>Decides when a member's device writes by itself: a key, welcomes, a base, contests, and the closing of expired links.</summary>
+/// <summary>Decides when a member's device writes by itself: a key, welcomes, a base, contests, and the closing of links.</summary>
 /// <remarks>
 /// A device acts at once where it has caused the need, or is waiting itself. Work that any member could do waits for a random moment,
 /// so that mostly one device does it. The searches run only after the roster or the chapter's seed has changed.
@@ -12,7 +12,7 @@ internal sealed class Duties(
 {
     private (ContentHash Head, ContentHash? Seed, bool IsCurrent, bool IsLate) _doneFor;
     private (ContentHash Head, TimeSpan At) _late;
-    private ContentHash _linksCheckedAt;
+    private ContentHash _linksCheckedAt, _exposureCheckedAt;
 
     /// <summary>True if work is scheduled for a later moment.</summary>
     public bool IsWaiting => own.IsIn && !_doneFor.IsLate;
@@ -36,6 +36,14 @@ internal sealed class Duties(
 
         // On an older roster, the device would later doubt the guests who have joined in time.
         if (isLate && isLevel && own.Right >= Right.Manage) CloseExpiredLinks();
+    }
+
+    /// <summary>Asks to close the links that a removal has exposed. Call it before encrypting, because the device then holds back until they are out.</summary>
+    public void CloseExposedLinks()
+    {
+        if (own.Right < Right.Manage || _exposureCheckedAt == Roster.Head.Id) return;
+        _exposureCheckedAt = Roster.Head.Id;
+        foreach (var link in Roster.OpenLinks.Where(link => link.IsExposed)) Close(link);
     }
 
     private Roster Roster => logs.Roster;
@@ -66,7 +74,8 @@ internal sealed class Duties(
     {
         if (_linksCheckedAt == Roster.Head.Id) return;
         _linksCheckedAt = Roster.Head.Id;
-        foreach (var link in Roster.OpenLinks.Where(link => link.UsesLeft > 0 && link.Terms!.Ends <= environment.Seconds()).Take(1).ToList())
-            logs.TryAddPending(GroupEntry.Sign(logs.Group, new Removal.Close(link.Key), own.Device!.Signing), null);
+        foreach (var link in Roster.OpenLinks.Where(link => link.UsesLeft > 0 && link.Terms!.Ends <= environment.Seconds()).Take(1)) Close(link);
     }
+
+    private void Close(Reader link) => logs.TryAddPending(GroupEntry.Sign(logs.Group, new Removal.Close(link.Key), own.Device!.Signing), null);
 }
