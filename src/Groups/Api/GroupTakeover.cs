@@ -21,6 +21,7 @@ internal static class GroupTakeover
         var command = new GroupMessages.TakeOver(choice?.Key.ToString()) { By = words is null ? null : new GroupHandle(group).ReadPhrase(words) };
 
         // A takeover undoes all that this device has not read, and other members may have brought that to the new sealer already.
+        await group.ApplyAsync(new GroupMessages.ShowPhrase { By = command.By }, cancel).ConfigureAwait(false);
         await CatchUpAsync(group, cancel).ConfigureAwait(false);
         if (choice?.Address is { } address)
         {

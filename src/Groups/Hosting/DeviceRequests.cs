@@ -1,4 +1,5 @@
 using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups;
@@ -30,6 +31,7 @@ internal sealed class DeviceRequests : IGroupRequests
             ObjectProtocol.Apply or ObjectProtocol.ApplyAll when _isReplaced => new ObjectProtocol.Refused(Replaced),
             ObjectProtocol.Apply { Command: MoveMessages.Move } => Respond(Replace()),
             ObjectProtocol.Apply { Command: MemberMessages.Decide { All.Items: [var change] } decide } => Decide(change, decide.By?.Signing),
+            ObjectProtocol.Apply { Command: GroupMessages.ShowPhrase show } => Respond(ShowPhrase(show.By?.Signing)),
             // The devices of a former member are out. If one returns, the upkeep strikes it.
             ObjectProtocol.Apply { Command: FormerMemberRevocation } => Respond(null),
             _ => null,
@@ -78,6 +80,9 @@ internal sealed class DeviceRequests : IGroupRequests
         AccessChange.Strikes(var revocation) => Respond(_context.Host.WhyReadOnly ?? Strike(revocation, phrase)),
         _ => null,
     };
+
+    private Reject? ShowPhrase(SecretKey? given) =>
+        (given ?? new DeviceUser(_context.Host.Journal, Replica.Own.Node).Secret) is { } phrase ? Replica.Actions.ShowPhrase(phrase).Error : null;
 
     private Reject? AddDevice(Card card, SecretKey? phrase)
     {

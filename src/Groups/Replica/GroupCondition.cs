@@ -110,7 +110,7 @@ internal sealed record GroupCondition
             HasFork = parts.Logs.Forks.Open.Count > 0,
             WithholdsRepair = parts.Takeovers.WithholdsRepair,
             IsAhead = parts.DroppedWrites.DeclinedTerm is not null,
-            SealerLag = sync.Peers.FirstOrDefault(sync.Access.IsSealer) is { Known: not null } sealer ? LagOf(sealer, parts) : SealerLag.None,
+            SealerLag = sync.Peers.FirstOrDefault(sync.Access.IsSealer) is { IsHeard: true } sealer ? LagOf(sealer, parts) : SealerLag.None,
             AwaitsPin = parts.Joining.AwaitsPin,
             IsAdmissionUndone = parts.Loader.Origin is not null && parts.Own.Device is null,
             Undone = (parts.Undone.Reported.Repeated.Count(), parts.Undone.Reported.HasLostWrites),

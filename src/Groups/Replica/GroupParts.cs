@@ -34,7 +34,8 @@ internal sealed class GroupParts
         SeenAttachments = new(logs, Reader, Outbox, environment);
         NamedAttachments = new(logs, Holdings, ActiveDevices, environment);
         var attachments = new AttachmentSync(logs, Own, Reader, Outbox, SeenAttachments, NamedAttachments, environment);
-        Sync = new(logs, Own, Holdings, lines, attachments, ActiveDevices, environment);
+        Proofs = new(logs, Own, Joining);
+        Sync = new(logs, Own, Proofs, Holdings, lines, attachments, ActiveDevices, environment);
         Push = new(logs, Own, Holdings, Sync, Sealer, environment);
         Renewal = new(logs, Own, Reader, Loader, BaseWriter, environment);
         Forget = new(logs, Own, Reader, Outbox, BaseWriter);
@@ -91,6 +92,8 @@ internal sealed class GroupParts
     public SeenAttachments SeenAttachments { get; }
 
     public NamedAttachments NamedAttachments { get; }
+
+    public OwnProofs Proofs { get; }
 
     public GroupSync Sync { get; }
 

@@ -39,6 +39,13 @@ internal sealed class MemberActions(GroupParts parts, GroupEnvironment environme
         return Ask(phrase, author => AdmissionsOf(author, [card]) is [var admission] ? new Request.Card(Roster.Head.Id, admission) : null);
     }
 
+    /// <summary>Makes the peers send the roster to a device that is not in, if this is a member's recovery phrase.</summary>
+    public Wish ShowPhrase(SecretKey phrase)
+    {
+        parts.Proofs.Show(phrase);
+        return Wish.Done();
+    }
+
     public Wish OpenLink(SecretKey link, LinkTerms terms) => !FindsSecret(phrase: null) ? Wish.Done(WhyNoSecret) : Ask(null, author =>
     {
         byte[] boxes = new MemberSecret(link).Boxes.Bytes;
@@ -135,6 +142,7 @@ internal sealed class MemberActions(GroupParts parts, GroupEnvironment environme
 
     private Wish Ask(SecretKey? phrase, Func<MemberSecret, EntryBody?> build)
     {
+        if (phrase is not null) ShowPhrase(phrase);
         var author = phrase is null ? Own.Device : new MemberSecret(phrase);
         if (author is null || (phrase is null && !Own.IsIn)) return Wish.Done(NoMember);
         return build(author) is { } body ? parts.Wishes.Add(body, author.Signing) : Wish.Done(Ruling.No("the card's keys for encryption are unusable"));

@@ -5,7 +5,11 @@ namespace Hhs.Groups;
 /// <summary>How far a node has got: its line's newest seal, and its place in the first chapter that it does not have whole.</summary>
 /// <param name="Head">The id of the seal.</param>
 /// <param name="Next">The place, or null if the receiver may not get chapters.</param>
-internal sealed record Progress(ContentHash Head, ChapterPlace? Next);
+internal sealed record Progress(ContentHash Head, ChapterPlace? Next)
+{
+    /// <summary>True if the receiver may not follow the roster. The sender may then have later seals than <see cref="Head"/>.</summary>
+    public bool IsCut { get; init; }
+}
 
 /// <summary>How far a node has erased the data from before its line's newest base with <c>now</c>. The numbers are sent.</summary>
 internal enum Erasure
@@ -70,6 +74,9 @@ internal abstract record GroupMessage
 
         public KeyProof[] Proofs { get; init; } = [];
 
+        /// <summary>The proofs of a link, a phrase, or keys that the sender's roster lacks. They count only for the roster.</summary>
+        public KeyProof[] Passes { get; init; } = [];
+
         /// <summary>The bytes of all messages that the sender has received, and stored.</summary>
         public long Received { get; init; }
 
@@ -85,6 +92,11 @@ internal abstract record GroupMessage
 
         /// <summary>True if the sender is a relay that waits for a manager's list of attachments.</summary>
         public bool WantsAttachments { get; init; }
+
+        /// <summary>Returns true if this status can entitle its sender to more of the roster than an earlier one did.</summary>
+        public bool ClaimsMoreThan(Status? earlier) => earlier?.Progress.Head != Progress.Head || !ProvedKeys.SequenceEqual(earlier.ProvedKeys);
+
+        private IEnumerable<KeyId> ProvedKeys => Proofs.Concat(Passes).Select(proof => proof.Member.KeyId);
     }
 
     /// <summary>Asks for the roster's blocks after the first of these seals that the receiver's line has.</summary>

@@ -6,7 +6,8 @@ namespace Hhs.Groups;
 internal sealed class GroupPeer(PeerId id, KeyId node, Action<PeerId, byte[]> send)
 {
     private readonly Dictionary<ContentHash, int> _served = [];
-    private long _confirmed;
+    private GroupMessage.Status? _sentStatus;
+    private long _confirmed, _sentClaims;
 
     public PeerId Id => id;
 
@@ -15,6 +16,15 @@ internal sealed class GroupPeer(PeerId id, KeyId node, Action<PeerId, byte[]> se
 
     /// <summary>That key, and the member keys that it speaks for.</summary>
     public List<KeyId> Keys { get; } = [node];
+
+    /// <summary>The keys of all valid passes on this connection.</summary>
+    public List<KeyId> ProvedPasses { get; } = [];
+
+    /// <summary>Those that the latest status has. A device that has come in by the phrase must not keep that pass after its removal.</summary>
+    public IEnumerable<KeyId> Passes => (Status?.Passes ?? []).Select(pass => pass.Member.KeyId).Where(ProvedPasses.Contains);
+
+    /// <summary>True once the peer has shown its progress. A cut roster counts only if the peer had this node's proofs by then.</summary>
+    public bool IsHeard => Known is not null && (!Known.IsCut || _confirmed >= _sentClaims);
 
     /// <summary>The peer's latest status, or null before its first.</summary>
     public GroupMessage.Status? Status { get; set; }
@@ -109,6 +119,13 @@ internal sealed class GroupPeer(PeerId id, KeyId node, Action<PeerId, byte[]> se
     {
         Sent += message.Length;
         send(id, message);
+    }
+
+    public void SendStatus(GroupMessage.Status status)
+    {
+        Send(MessageCodec.Write(status));
+        if (status.ClaimsMoreThan(_sentStatus)) _sentClaims = Sent;
+        _sentStatus = status;
     }
 
     public void SendData(byte[] message)

@@ -14,6 +14,8 @@ internal sealed class GroupSync
 {
     private readonly GroupLogs _logs;
     private readonly OwnKeys _own;
+    private readonly OwnProofs _proofs;
+    private readonly RosterAccess _rosterAccess;
     private readonly Holdings _holdings;
     private readonly GroupEnvironment _environment;
     private readonly RelayRoom _room;
@@ -25,16 +27,17 @@ internal sealed class GroupSync
     private readonly List<GroupPeer> _peers = [];
     private readonly Dictionary<PeerId, GroupPeer> _byId = [];
     private readonly RecentCache<PeerId, GroupPeer> _departedStrangers = new(DepartedMax);
-    private (int Forks, bool IsFull, int Keys, int MissingBases, Erasure Erasure, bool WantsAttachments, int FirstChapter) _announced;
-    private readonly Dictionary<KeyId, KeyProof> _proofs = [];
+    private (int Forks, bool IsFull, int MissingBases, Erasure Erasure, bool WantsAttachments, int FirstChapter, (int, KeyId?, KeyProof?) Proofs) _announced;
     private KeyId? _awaitedNode;   // The last peer that has left before it had delivered its line.
 
     public GroupSync(
-        GroupLogs logs, OwnKeys own, Holdings holdings, LineChooser lines, AttachmentSync attachments, ActiveDevices active, GroupEnvironment environment)
+        GroupLogs logs, OwnKeys own, OwnProofs proofs, Holdings holdings, LineChooser lines, AttachmentSync attachments, ActiveDevices active,
+        GroupEnvironment environment)
     {
-        (_attachments, _active) = (attachments, active);
+        (_proofs, _attachments, _active) = (proofs, attachments, active);
         (_logs, _own, _holdings, _environment) = (logs, own, holdings, environment);
         (Access, _room) = (new(logs, active, environment), new(logs, environment));
+        _rosterAccess = new(logs, Access, environment);
         _downloader = new(logs, lines, holdings, Access, _room, environment);
         _uploader = new(logs, Access, environment);
         _laterSeals = new(logs, Access, _downloader, environment);
@@ -60,7 +63,7 @@ internal sealed class GroupSync
 
     /// <summary>True if an owner's device is connected, and has not followed this node's line.</summary>
     public bool HasOwnerOnOtherLine =>
-        _peers.Exists(peer => peer.Known is { } known && !_logs.Roster.Has(known.Head) && Access.RightOf(peer) == Right.Own);
+        _peers.Exists(peer => peer.Known is { } known && (known.IsCut || !_logs.Roster.Has(known.Head)) && Access.RightOf(peer) == Right.Own);
 
     /// <summary>True if this node is the sealer, or is connected to it and has the same seals.</summary>
     public bool IsLevelWithSealer => _own.IsSealer || _peers.Exists(peer => Access.IsSealer(peer) && peer.Known == _holdings.Progress);
@@ -153,17 +156,18 @@ internal sealed class GroupSync
     public void Advance()
     {
         _room.Advance();
+        _proofs.Advance();
         if (_peers.Count == 0) return;
         _downloader.SkipIfUnserved(_peers);
         var wanted = _holdings.WantedBases.ToList();
         int missingBases = wanted.Count + LostOwnBases;
-        var news = (_logs.Forks.Version, _environment.IsFull(), _own.All.Count, missingBases, Erasure, _attachments.WantsList, _holdings.First.Start);
+        var news = (_logs.Forks.Version, _environment.IsFull(), missingBases, Erasure, _attachments.WantsList, _holdings.First.Start, _proofs.Version);
         var full = _holdings.Progress;
-        var (rosterOnly, hasSealer) = (full with { Next = null }, _peers.Exists(peer => Access.IsSealer(peer) && IsTaking(peer)));
+        bool hasSealer = _peers.Exists(peer => Access.IsSealer(peer) && IsTaking(peer));
         foreach (var peer in _peers.Where(peer => !peer.IsIgnored))
         {
             bool isTrusted = Access.IsTrusted(peer);
-            var own = isTrusted ? full : rosterOnly;
+            var own = isTrusted ? full : RosterFor(peer);
             if (own != peer.Told && (_own.IsSealer || !_holdings.IsDevice)) _uploader.Push(peer, own);
             if (peer.AskedForReserve != NeedsReserveOf(peer)) AskForReserve(peer);
             bool mustConfirm = peer.Received - peer.ReceivedAsTold >= GroupPeer.ConfirmBytes;
@@ -196,7 +200,7 @@ internal sealed class GroupSync
     public SyncProgress ProgressWith(IReadOnlyCollection<ContentHash>? keys)
     {
         var peers = _peers.FindAll(peer => !peer.IsIgnored && keys?.Contains(peer.Node.Hash) != false);
-        int heard = peers.Count(peer => peer.Known is not null);
+        int heard = peers.Count(peer => peer.IsHeard);
         return new(heard, peers.Count - heard, peers.Count(_downloader.IsBehind), Waiting: 0, IsUnderWay: false)
         {
             Untaken = peers.Exists(HasDelivered) ? 0 : 1,
@@ -207,9 +211,12 @@ internal sealed class GroupSync
     private int LostOwnBases => _logs.Requests.List.Entries
         .Count(entry => entry.Body is Request.Base request && _own.Find(entry.Author) is not null && !_logs.Files.IsComplete(request));
 
+    private Progress RosterFor(GroupPeer peer) =>
+        _rosterAccess.CutFor(peer) is { } last ? new(last.Id, null) { IsCut = true } : new(_logs.Roster.Head.Id, null);
+
     private bool OwesLine(GroupPeer peer) => peer is { Known: not null, IsIgnored: false } && Access.IsTrusted(peer) && _downloader.HasOtherLine(peer);
 
-    private bool IsOnThisLine(GroupPeer peer) => peer.Known is not null && Access.IsTrusted(peer) && _logs.Roster.Has(peer.Known.Head);
+    private bool IsOnThisLine(GroupPeer peer) => peer.Known is { IsCut: false } && Access.IsTrusted(peer) && _logs.Roster.Has(peer.Known.Head);
 
     private static bool IsTaking(GroupPeer peer) => peer is { IsIgnored: false, Status: { IsFull: false, Forks: [] } };
 
@@ -230,11 +237,11 @@ internal sealed class GroupSync
 
     private void OnStatus(GroupPeer peer, Status status)
     {
-        foreach (var proof in status.Proofs.Where(proof => !peer.Keys.Contains(proof.Member.KeyId)))
-        {
-            if (peer.Keys.Count <= 2 * MessageCodec.ProofsMax && proof.IsValid(_logs.Group, peer.Node)) peer.Keys.Add(proof.Member.KeyId);
-            else peer.Strikes++;
-        }
+        Verify(peer, status.Proofs, peer.Keys);
+        Verify(peer, status.Passes, peer.ProvedPasses);
+
+        // The peer waits for the answer, even if its proofs get it nothing.
+        peer.NeedsStatus |= peer.Told is { IsCut: true } && status.ClaimsMoreThan(peer.Status);
         if (peer.Node == _awaitedNode) _awaitedNode = null;
         peer.Confirm(status.Received);
         NoteDevice(peer);
@@ -252,6 +259,15 @@ internal sealed class GroupSync
         peer.Failed.RemoveWhere(failed => !isPaused || _logs.Roster.FindChapter(failed) is null);
         (peer.Status, peer.Known) = (status, isOvertaken ? status.Progress with { Next = known } : status.Progress);
         FindForks(status);
+    }
+
+    private void Verify(GroupPeer peer, KeyProof[] proofs, List<KeyId> proved)
+    {
+        foreach (var proof in proofs.Where(proof => !proved.Contains(proof.Member.KeyId)))
+        {
+            if (proved.Count <= 2 * MessageCodec.ProofsMax && proof.IsValid(_logs.Group, peer.Node)) proved.Add(proof.Member.KeyId);
+            else peer.Strikes++;
+        }
     }
 
     // A chosen peer's key counts even if it is out, or this node lacks its card so far. The next status could omit the proof.
@@ -279,7 +295,7 @@ internal sealed class GroupSync
         if (message is Piece or Blocks { IsAnswer: true } && !Access.IsSealer(peer) && _peers.Remove(peer)) _peers.Add(peer);
         switch (message)
         {
-            case GetRoster request: _uploader.Answer(peer, request); break;
+            case GetRoster request: _uploader.Answer(peer, request, _rosterAccess.CutFor(peer) ?? _logs.Roster.Head); break;
             case GetChapter request: _uploader.Answer(peer, request); break;
             case GetPiece request: _uploader.Answer(peer, request); break;
             case Piece piece: _downloader.Take(peer, piece); break;
@@ -319,33 +335,28 @@ internal sealed class GroupSync
     private void SendStatus(GroupPeer peer, Progress own)
     {
         var (roster, log) = (_logs.Roster, _logs.RosterLog);
-        peer.Send(MessageCodec.Write(new Status(own)
+        var head = roster.Find(own.Head)!;
+        var status = new Status(own)
         {
-            HeadSeal = log.SealOf(roster.Head),
-            Takeover = log.SealOf(roster.Reigns[^1]),
-            ChapterSeal = own.Next is null ? null : _logs.Chapters.Of(_holdings.Next).TipSeal,
-            FirstChapter = _holdings.First.Start,
-            Forks = [.. _logs.Forks.Open],
-            Proofs = Proofs(),
-            WantsToFreeRoom = peer.AskedForReserve,
-            WantsAttachments = _attachments.WantsList,
+            HeadSeal = log.SealOf(head),
+            Takeover = log.SealOf(roster.Reigns.Last(reign => reign.Number <= head.Number)),
+            Proofs = _proofs.OfMembers(),
+            Passes = _proofs.Passes(isChosen: Access.IsSealer(peer) || _environment.IsChosenPeer(peer.Node)),
             Received = peer.Received,
             HasDeclined = peer.HasDeclined,
             IsFull = _environment.IsFull(),
+        };
+        peer.SendStatus(own.IsCut ? status : status with
+        {
+            ChapterSeal = own.Next is null ? null : _logs.Chapters.Of(_holdings.Next).TipSeal,
+            FirstChapter = _holdings.First.Start,
+            Forks = [.. _logs.Forks.Open],
+            WantsToFreeRoom = peer.AskedForReserve,
+            WantsAttachments = _attachments.WantsList,
             Erasure = Erasure,
-        }));
+        });
         (peer.Told, peer.ReceivedAsTold, peer.NeedsStatus, peer.HasDeclined) = (own, peer.Received, false, false);
     }
-
-    // Strangers get a status too. A key that this roster lacks would tie the node to its user's other groups and persons.
-    private KeyProof[] Proofs()
-    {
-        var members = _own.All.Skip(1).Select(key => key.Signing).Where(key => _logs.Roster.FindReader(key.KeyId) is not null);
-        return [.. members.TakeLast(MessageCodec.ProofsMax).Select(ProofOf)];
-    }
-
-    private KeyProof ProofOf(SecretKey member) =>
-        _proofs.TryGetValue(member.KeyId, out var known) ? known : _proofs[member.KeyId] = KeyProof.Create(member, _logs.Group, _own.Node.KeyId);
 
     private const int StrangerMessagesMin = 1_024, DepartedMax = 64;
 

@@ -10,9 +10,10 @@ internal static class MessageCodec
     {
         var writer = new FieldWriter().Byte(StatusKind).Hash(status.Progress.Head);
         ChapterPlace.WriteOptional(writer, status.Progress.Next);
+        writer.Flag(status.Progress.IsCut);
         foreach (var seal in new[] { status.HeadSeal, status.Takeover, status.ChapterSeal }) writer.Bytes(seal is null ? [] : seal.Bytes.Span);
         writer.Int(status.FirstChapter).List(status.Forks, fork => fork.Write(writer));
-        writer.List(status.Proofs, proof => writer.Key(proof.Member).Fixed(proof.Signature.Span));
+        foreach (var proofs in new[] { status.Proofs, status.Passes }) writer.List(proofs, proof => writer.Key(proof.Member).Fixed(proof.Signature.Span));
         writer.Flag(status.WantsToFreeRoom).Flag(status.WantsAttachments);
         return writer.Long(status.Received).Flag(status.HasDeclined).Flag(status.IsFull).Byte((int)status.Erasure).ToArray();
     }
@@ -125,14 +126,15 @@ internal static class MessageCodec
 
     private static Status ReadStatus(ContentHash group, FieldReader reader)
     {
-        var status = new Status(new(reader.Hash(), ChapterPlace.ReadOptional(reader)))
+        var status = new Status(new(reader.Hash(), ChapterPlace.ReadOptional(reader)) { IsCut = reader.Flag() })
         {
             HeadSeal = ReadOptional<LineSeal>(group, reader),
             Takeover = ReadOptional<Takeover>(group, reader),
             ChapterSeal = ReadOptional<ChapterSeal>(group, reader),
             FirstChapter = reader.Int(),
             Forks = reader.List(0, Forks.CountMax, "the number of forks", () => Fork.Read(reader, group)!),
-            Proofs = reader.List(0, ProofsMax, "the number of member keys", () => new KeyProof(reader.Key(), reader.Fixed(SignatureCheck.Bytes))),
+            Proofs = ReadProofs(reader),
+            Passes = ReadProofs(reader),
             WantsToFreeRoom = reader.Flag(),
             WantsAttachments = reader.Flag(),
             Received = reader.Long(),
@@ -144,6 +146,9 @@ internal static class MessageCodec
         reader.Require(IsSealOf(status.Progress.Next, status.ChapterSeal), "the status has another chapter seal than it names");
         return status;
     }
+
+    private static KeyProof[] ReadProofs(FieldReader reader) =>
+        reader.List(0, ProofsMax, "the number of member keys", () => new KeyProof(reader.Key(), reader.Fixed(SignatureCheck.Bytes)));
 
     private static bool IsSealOf(ChapterPlace? place, GroupEntry? entry) =>
         entry?.Body is ChapterSeal seal ? place == new ChapterPlace(seal.After.ChapterId, seal.Number, entry.Id) : place is null or { Count: 0 };

@@ -2,7 +2,7 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups;
 
-/// <summary>Decides which peers get chapters, bases and unsealed entries. Anybody who knows a group's id gets its roster.</summary>
+/// <summary>Decides which peers get chapters, bases and unsealed entries. <see cref="RosterAccess"/> decides about the roster.</summary>
 internal sealed class PeerAccess(GroupLogs logs, ActiveDevices active, GroupEnvironment environment)
 {
     /// <summary>Returns true for the sealer, a device that is in, and a relay that this node has chosen.</summary>

@@ -7,11 +7,12 @@ internal sealed class Uploader(GroupLogs logs, PeerAccess access, GroupEnvironme
 {
     private (ChapterPlace? From, ChapterPlace? To, byte[]? Message) _lastPush;
 
-    public void Answer(GroupPeer peer, GetRoster request)
+    /// <summary>Sends the next seals, up to the last one that the peer may get.</summary>
+    public void Answer(GroupPeer peer, GetRoster request, Decision last)
     {
         int from = request.Known.Select(Roster.Find).OfType<Decision>().FirstOrDefault()?.Number ?? 0;
         bool hasQuota = peer.MayServe(default, 0, Roster.Line.Count);
-        var blocks = hasQuota ? Fitting(Enumerable.Range(from + 1, Roster.Head.Number - from).Select(logs.RosterLog.BytesAt)) : [];
+        var blocks = hasQuota ? Fitting(Enumerable.Range(from + 1, Math.Max(last.Number - from, 0)).Select(logs.RosterLog.BytesAt)) : [];
         peer.MayServe(default, blocks.Count, Roster.Line.Count);
         peer.Send(MessageCodec.WriteBlocks(isAnswer: true, blocks));
     }

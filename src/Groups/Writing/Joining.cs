@@ -30,6 +30,9 @@ internal sealed class Joining
 
     public bool IsUnderWay => _invitation is { IsRedeemed: false };
 
+    /// <summary>The invitation's link, until it has admitted this device, and again if a takeover has undone that.</summary>
+    public SecretKey? NeededLink => IsUnderWay || _own.Device is null ? _invitation?.Link : null;
+
     /// <summary>Returns true if a line has the link and the seal that this device waits for.</summary>
     public bool Accepts(Roster line)
     {

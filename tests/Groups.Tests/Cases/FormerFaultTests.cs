@@ -128,7 +128,7 @@ public sealed class FormerFaultTests
     public void A_removed_manager_returns_by_no_invitation_and_ends_no_later_one()
     {
         var (max, alias, guest) = (_network.Join("max1", Right.Manage), _network.AddDevice("alias1"), _network.AddDevice("gus1"));
-        var (own, other) = (_network.Invite(max, uses: 9), _network.Invite(Ann, uses: 9));
+        var (own, other) = (_network.Invite(max, uses: 9), _network.Invite(Ann));
         GoOffline(max, alias);
         Ann.Remove(max);
         max.Do(actions => actions.CloseLink(other.KeyId));

@@ -37,7 +37,7 @@ public sealed class StallTests
         var laptop = _network.AddDevice("ann2");
         _network.Sync(Relay, laptop);
 
-        TestNetwork.RequireDone(laptop.Do(actions => actions.AddCard(laptop.Cards[0], laptop.Person!.Phrase.Signing)));
+        TestNetwork.RequireDone(laptop.Recover());
         TestNetwork.RequireDone(laptop.Do(actions => actions.Strike(laptop.Person!.RevocationOf(Ann.Key))));
         var deletion = laptop.Free("a");
         _network.Wait(TimeSpan.FromMinutes(1));

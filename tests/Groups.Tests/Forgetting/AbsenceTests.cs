@@ -87,7 +87,7 @@ public sealed class AbsenceTests
         var cat = _network.AddDevice("cat2");
         Ann.Do(actions => actions.Give(cat.Person!.Id, Right.Write, [cat.Person.CardOf("cat1")]));
         _network.Sync(Relay, cat);
-        cat.Do(actions => actions.AddCard(cat.Cards[0], cat.Person!.Phrase.Signing));
+        cat.Recover();
         _network.Disconnect(cat);
 
         Ann.Take("a");
@@ -104,7 +104,7 @@ public sealed class AbsenceTests
         Ann.Do(actions => actions.Give(cat.Person!.Id, Right.Manage, [cat.Person.CardOf("cat1")], Ann.Person!.Phrase.Signing));
         Array.ForEach([Ann, _olga], device => _network.Disconnect(device));
         _network.Sync(Relay, cat);
-        TestNetwork.RequireDone(cat.Do(actions => actions.AddCard(cat.Cards[0], cat.Person!.Phrase.Signing)));
+        TestNetwork.RequireDone(cat.Recover());
         Func<MemberActions, Wish>[] admissions =
         [
             actions => actions.AddCard(cat.Person!.CardOf("cat3")),
@@ -121,6 +121,7 @@ public sealed class AbsenceTests
     public void A_phrase_gives_the_secret_to_another_device_although_this_one_is_no_member()
     {
         var (visitor, laptop) = (_network.AddDevice("ann2"), _network.AddDevice("ann3"));
+        visitor.Actions.ShowPhrase(Ann.Person!.Phrase.Signing);
         _network.Sync(Relay, visitor);
         TestNetwork.RequireDone(visitor.Do(actions => actions.AddCard(laptop.Cards[0], Ann.Person!.Phrase.Signing)));
 

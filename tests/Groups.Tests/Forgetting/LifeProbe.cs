@@ -20,7 +20,7 @@ internal sealed class LifeProbe(GroupLife life, Func<double> meter)
         return new(roster, SnapshotOf(node).Length + node.Store.Records.Sum(record => (long)record.Length) - roster);
     }
 
-    /// <summary>Returns the work of a newcomer's own steps. She gets the whole roster as a stranger first, and then joins and reads.</summary>
+    /// <summary>Returns the work of a newcomer's own steps. She gets the whole roster by a phrase first, and then joins and reads.</summary>
     public SplitCost MeasureNewcomer()
     {
         var network = NewNetwork();
@@ -32,8 +32,8 @@ internal sealed class LifeProbe(GroupLife life, Func<double> meter)
         guest.Stepped += () => (work, lastStep) = (work + meter() - lastStep, meter());
 
         network.Connect(guest, network.Relay);
-        network.Settle();
-        Require(guest.Roster.Head.Id == network.Relay.Roster.Head.Id, "the stranger lacks the roster");
+        guest.Do(actions => actions.ShowPhrase(life.Network.Ann.Person!.Phrase.Signing));
+        Require(guest.Roster.Head.Id == network.Relay.Roster.Head.Id, "the newcomer lacks the roster");
         double roster = work;
 
         TestNetwork.RequireDone(guest.Do(actions => actions.Join(life.OpenLink, cards)));

@@ -80,7 +80,7 @@ internal sealed class HonestMoves(World world)
     private void Recover(TestNode device)
     {
         if (Start(device.Person!.Name + "4", device) is not { } laptop) return;
-        Network.Settle();
+        laptop.Do(actions => actions.ShowPhrase(laptop.Person!.Phrase.Signing));
         laptop.Actions.AddCard(laptop.Cards[0], laptop.Person!.Phrase.Signing);
         laptop.Advance();
     }

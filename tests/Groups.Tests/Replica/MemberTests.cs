@@ -59,7 +59,7 @@ public sealed class MemberTests
         var laptop = network.AddDevice("bob2");
         network.Connect(laptop, network.Relay);
         network.Settle();
-        TestNetwork.RequireDone(laptop.Do(actions => actions.AddCard(laptop.Cards[0], laptop.Person!.Phrase.Signing)));
+        TestNetwork.RequireDone(laptop.Recover());
         laptop.Restart();
         laptop.Free("a");
         network.Connect(laptop, network.Relay);

@@ -106,6 +106,7 @@ public sealed class RecoveryTests
     public void A_kept_card_counts_in_later_chapters_but_not_after_its_persons_removal_and_return()
     {
         var (bob, laptop) = (_network.Join("bob1"), _network.AddDevice("bob2"));
+        laptop.Actions.ShowPhrase(bob.Person!.Phrase.Signing);
         _network.Sync(Relay, laptop);
         _network.Disconnect(laptop);
         laptop.Replica.Parts.Joining.KeepCard(laptop.Cards[0], bob.Person!.Phrase, groupSecret: null);

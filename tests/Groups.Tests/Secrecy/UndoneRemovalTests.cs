@@ -131,8 +131,9 @@ public sealed class UndoneRemovalTests
     private TestNode Recover(string name)
     {
         var device = _network.AddDevice(name);
+        device.Actions.ShowPhrase(device.Person!.Phrase.Signing);
         _network.Sync(Relay, device);
-        device.Actions.AddCard(device.Cards[0], device.Person!.Phrase.Signing);
+        device.Actions.AddCard(device.Cards[0], device.Person.Phrase.Signing);
         device.Replica.Parts.Joining.KeepCard(device.Cards[0], device.Person.Phrase, device.Replica.Parts.Secrets.GroupSecret);
         device.Advance();
         _network.Sync(Relay);

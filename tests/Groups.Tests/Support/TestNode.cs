@@ -132,6 +132,13 @@ internal sealed class TestNode : IWriteObserver
     public Wish Remove(TestNode other, Right right = Right.None) =>
         Do(actions => actions.Take(other.Person!.Id, right, Roster.RightOf(other.Person.Id) == Right.Own ? Person!.Phrase.Signing : null));
 
+    /// <summary>Brings this device in by its person's phrase, which must first get it the roster.</summary>
+    public Wish Recover()
+    {
+        Do(actions => actions.ShowPhrase(Person!.Phrase.Signing));
+        return Do(actions => actions.AddCard(Cards[0], Person!.Phrase.Signing));
+    }
+
     public Wish TakeOver(TestNode sealer) => Do(actions => actions.TakeOver(Person!.Phrase.Signing, sealer.Key));
 
     void IWriteObserver.Reset(GroupItems final) => Final = final;

@@ -39,6 +39,13 @@ internal static class GroupMessages
         public bool OnlyChecks { get; init; }
     }
 
+    /// <summary>Asks the peers for the roster with a member's recovery phrase, on a device that is not in. It has no outcome to wait for.</summary>
+    public sealed record ShowPhrase : Command
+    {
+        /// <summary>The key of the phrase, or null for the stored one. It is never sent to another process.</summary>
+        public MemberSecret? By { get; init; }
+    }
+
     /// <summary>Ends the doubts with these ids. It has no outcome to wait for.</summary>
     public sealed record EndDoubts(string[] Seen) : Command;
 

@@ -138,7 +138,7 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
     /// </summary>
     public async Task<Reject?> JoinAsync(ContentHash id, MemberSecret person)
     {
-        var handle = await host.FollowAsync(id).ConfigureAwait(false);
+        var handle = await new OwnGroups(host, home).OpenAsync(id, person).ConfigureAwait(false);
         var card = _own.Known!.Value.Card;
         if ((await handle.MembersAsync().ConfigureAwait(false)).FirstOrDefault(one => one.Person == person.Signing.KeyId) is not { } member) return NotAMember;
         if (IsGroup(id)) return await new OwnGroups(host, home).JoinAsync(handle, card, person).ConfigureAwait(false);

@@ -11,6 +11,17 @@ internal sealed class OwnGroups(IPersonHost host, PersonHome home)
     public static Task<GroupDeviceMessages.State> StateAsync(ObjectHandle group) =>
         group.AskAsync<GroupDeviceMessages.State>(new GroupDeviceMessages.GetState());
 
+    /// <summary>Opens an object. A group's peers send its members only to members, so a device that is not in first gets them with the phrase.</summary>
+    public async Task<ObjectHandle> OpenAsync(ContentHash id, MemberSecret person)
+    {
+        var handle = await host.FollowAsync(id).ConfigureAwait(false);
+        if (!StoredGroups.IsGroup(host.Journal, id) || handle.Host.Runtime.IsCluster) return handle;   // A phrase never leaves its process.
+        if ((await StateAsync(handle).ConfigureAwait(false)).IsCurrent) return handle;
+        await OwnDevices.TryApplyAsync(handle, new GroupMessages.ShowPhrase { By = person }).ConfigureAwait(false);
+        await home.Fetch.CatchUpAsync([id]).ConfigureAwait(false);
+        return handle;
+    }
+
     /// <summary>Brings this device in with the recovery phrase, and waits for the items. Returns the reason why it is not in, or null.</summary>
     public async Task<Reject?> JoinAsync(ObjectHandle group, Card card, MemberSecret person)
     {
