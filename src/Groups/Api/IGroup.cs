@@ -111,7 +111,8 @@ public interface IGroup<T> where T : class
     /// <exception cref="HhsException">The person is no member, you may not make this change, or no owner would remain.</exception>
     Task SetRightAsync(string person, MemberRight right, string? words = null, CancellationToken cancel = default);
 
-    /// <summary>Removes a member with all her devices, and closes the invitations that she made or used. To leave, pass <see cref="Me"/>.</summary>
+    /// <summary>Removes a member with all her devices. To leave, pass <see cref="Me"/>.</summary>
+    /// <remarks>It closes the invitations that she made or used. Removing somebody else also closes all invitations for several people.</remarks>
     /// <remarks>She keeps what she has read, but cannot read later writes or change an item. Her writes that were not sealed are refused.</remarks>
     /// <param name="person">The member's id.</param>
     /// <param name="words">An owner's recovery phrase, which the removal of an owner needs. Null takes the phrase that is still stored on this device.</param>

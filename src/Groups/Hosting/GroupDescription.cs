@@ -13,7 +13,7 @@ internal static class GroupDescription
         var (own, condition) = (replica.Own, replica.Condition);
         List<GroupTrouble> troubles = [.. TroublesOf(condition), .. SealerTroublesOf(replica, condition), .. TakeoverTroublesOf(replica, condition)];
         if (own.Right >= Right.Manage && LinksClosedByRemovals(replica.Roster, now) is [_, ..] links)
-            troubles.Add(new(GroupTroubleKind.LinksClosed, $"A removal has closed invitations ({Join(links)}). Guests who have not joined yet need a new one."));
+            troubles.Add(new(GroupTroubleKind.LinksClosed, $"A removal has closed invitations ({Join(links)}). Waiting guests need a new one."));
         var access = own.WasRemoved ? MemberAccess.Ended : (MemberAccess)own.Right;
         return new(access, $"{replica.Roster.Sealer}", own.IsSealer, condition.IsReady, condition.Unsent, condition.Unsealed, troubles.ToArray())
         {

@@ -40,8 +40,8 @@ internal sealed class GroupLife
     /// <summary>The device of a member who is no manager, and is online from the first day.</summary>
     public TestNode Device { get; }
 
-    /// <summary>An invitation that stays open, because no member has joined by it.</summary>
-    public SecretKey OpenLink { get; }
+    /// <summary>An invitation for newcomers. <see cref="RunUntil"/> replaces it if a removal has closed it.</summary>
+    public SecretKey OpenLink { get; private set; }
 
     public int Transactions { get; private set; }
 
@@ -55,6 +55,7 @@ internal sealed class GroupLife
             Transact();
             Network.Wait(TimeSpan.FromDays(_shape.Days) / _shape.Transactions);
         }
+        if (!Network.Ann.Roster.FindReader(OpenLink.KeyId)!.IsOpen) OpenLink = Network.Invite(Network.Ann, uses: GroupLimits.LinkUsesMax);
         int items = Device.Final![Map]!.Count, expected = _items + (_shortLived is null ? 0 : 1);
         if (items != expected) throw new InvalidOperationException($"the group has {items} items instead of {expected}");
     }

@@ -30,7 +30,8 @@ public sealed class SeenLinkTests
 
         var (roster, chapters) = (_network.Relay.Roster, _network.Relay.Replica.Parts.Logs.Chapters);
         Assert.True(Ann.Verdicts[write].IsLive);
-        Assert.All(roster.Chapters.Where(chapter => roster.ReaderAt(link.KeyId, chapter.Start) is not null), chapter => Assert.Equal(0, chapters.CountOf(chapter)));
+        var readable = roster.Chapters.Where(chapter => roster.ReaderAt(link.KeyId, chapter.Start) is not null);
+        Assert.All(readable, chapter => Assert.Equal(0, chapters.CountOf(chapter)));
     }
 
     [Fact]

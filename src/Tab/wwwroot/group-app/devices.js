@@ -60,7 +60,7 @@ function row(group, device) {
  * @param {string} words
  */
 async function remove(group, device, words) {
-  if (!confirm(`Remove “${nameOf(device)}”? Its unsent changes are lost, and the invitation links that you made or used stop working.`)) return;
+  if (!confirm(`Remove “${nameOf(device)}”? Its unsent changes are lost, and guests who have not joined yet need a new invitation link.`)) return;
   await group.catchUp();
   await group.hhs.removeDevice(words, device.key);
 }

@@ -45,7 +45,7 @@ export async function erasureQuestion(group, person, app) {
   return questionCard(`Erase ${group.nameOf(person)}?`, 'Cancel',
     h('p', {}, `This ${isMember ? 'removes them from the group, and ' : ''}deletes their name and the entries that you choose. It cannot be undone.`),
     h('p.hint', {}, 'The server and the members’ devices then forget all that was ever deleted. What others have written about the person stays.'),
-    isMember && await knowsOpenLink(group, person) && h('p.hint', {}, 'It also closes the invitation link that they know.'),
+    isMember && await knowsOpenLink(group, person) && h('p.hint', {}, 'It also closes the invitation link. Guests who have not joined yet need a new one.'),
     readNote(group, 'erasure') ? h('p', {}, 'Another erasure must finish first.') : form('Erase for good', begin, mapChoice(items)));
 }
 

@@ -69,14 +69,14 @@ export function closedLinkNotice(group) {
   }
 
   return notice('The invitation link has closed',
-    h('p', {}, `${reason} Nobody can join by it any more.`),
+    h('p', {}, `${reason} Guests who have not joined yet need a new link.`),
     h('div.actions', {},
       group.canSend && button('Get a new link', renew, 'button'),
       button('We need none', () => writeNote(group, 'closed link', `${newest.link} ${reason}`))));
 }
 
 /**
- * Whether a person's removal would close a link, because she has made or used it. Without a roster, any open link may be hers.
+ * Whether a person's removal would close a link, because she may have seen it. Without a roster, any open link may be hers.
  * @param {Group} group
  * @param {string} person
  */

@@ -96,7 +96,7 @@ function clearName(group, person) {
  * @param {string} person
  */
 async function remove(group, person) {
-  const closing = await knowsOpenLink(group, person) ? '\n\nThis also closes the invitation link that they know. You can get a new one afterwards.' : '';
+  const closing = await knowsOpenLink(group, person) ? '\n\nThis also closes the invitation link. Guests who have not joined yet need a new one.' : '';
   if (!confirm(`Remove ${group.nameOf(person)}? They keep what they have read, but see nothing new.${closing}`)) return;
   await group.catchUp();
   await group.space.remove(person);
