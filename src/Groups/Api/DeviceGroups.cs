@@ -121,6 +121,7 @@ internal sealed class DeviceGroups(Device device)
         choice ??= await FindSealerAsync(cancel).ConfigureAwait(false);
         var copy = await device.OpenGroupAsync(newName, replacesRefused: true, () => NewPayload(choice.Key), FinishAsync, cancel).ConfigureAwait(false);
         device.PrivateIndex.RequestUpdate();
+        if (ReferenceMarkers.MayContainReference(items)) await NameFilesAsync(copy, cancel).ConfigureAwait(false);
         return await RequireGroupAsync(newName, copy, cancel).ConfigureAwait(false);
 
         async Task FinishAsync(ObjectHandle named)
@@ -131,6 +132,14 @@ internal sealed class DeviceGroups(Device device)
             if (!await IsUnfinishedAsync(named).ConfigureAwait(false)) throw HhsException.Invalid($"'{newName}' is the name of another object: choose another");
             await FillAsync(named, choice, new UpgradeMessages.Found(items)).ConfigureAwait(false);
         }
+    }
+
+    // Until a relay has a copy, an erasure in the old group would delete the files that both need.
+    private async Task NameFilesAsync(ObjectHandle copy, CancellationToken cancel)
+    {
+        await device.PrivateIndex.Home.Fetch.CatchUpAsync([copy.Id]).WaitAsync(cancel).ConfigureAwait(false);
+        var upload = new SyncWait(SyncGoal.PeerHasOurs) { Timeout = Host.PeerTimeout, TimeoutWithoutPeers = TimeSpan.Zero };
+        await upload.WaitAsync(copy, cancel).ConfigureAwait(false);
     }
 
     private async Task<SealerChoice> FindSealerAsync(CancellationToken cancel) =>

@@ -1,3 +1,4 @@
+using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 
@@ -13,7 +14,25 @@ internal static class GroupErasure
     /// <exception cref="HhsException">This device is no owner's, or the work is not done within a minute. In the second case it goes on.</exception>
     public static async Task<IReadOnlyList<string>> ForgetAsync(ObjectHandle group, CancellationToken cancel)
     {
-        await new GroupWait(group, new GroupMessages.Forget()).RunAsync(ticket: null, cancel).ConfigureAwait(false);
+        var needed = await group.WithNotesAsync(notes => FindNeededElsewhereAsync(group, notes.Host, cancel)).ConfigureAwait(false);
+        await new GroupWait(group, new GroupMessages.Forget { NeededElsewhere = needed }).RunAsync(ticket: null, cancel).ConfigureAwait(false);
         return (await group.AskAsync<GroupMessages.Unreached>(new GroupMessages.GetUnreached(), null, cancel).ConfigureAwait(false)).Sentences;
+    }
+
+    // The relay may have the only copy of a large file, and another group, such as a copy of this one, may not have reached that relay.
+    private static async Task<ContentHash[]> FindNeededElsewhereAsync(ObjectHandle group, IPersonHost host, CancellationToken cancel)
+    {
+        var others = await host.EnterStoreAsync(() => Task.FromResult(OtherGroupsWithFiles(host.Journal, group.Id))).ConfigureAwait(false);
+        if (others.Count == 0) return [];
+        var query = new GroupAttachmentMessages.FindUnnamed((await OwnGroups.StateAsync(group).ConfigureAwait(false)).Sealer);
+        List<ContentHash> needed = [];
+        foreach (var id in others) needed.AddRange(await new ObjectHandle(group.Host, id).AskAsync<ContentHash[]>(query, null, cancel).ConfigureAwait(false));
+        return [.. needed];
+    }
+
+    private static List<ContentHash> OtherGroupsWithFiles(IJournal journal, ContentHash group)
+    {
+        var named = new LocalNames(journal).All.Select(name => name.Id).Distinct();
+        return [.. named.Where(id => id != group && ReferenceMarkers.Has(journal, id) && StoredGroups.IsGroup(journal, id))];
     }
 }

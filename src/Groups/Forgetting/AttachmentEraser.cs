@@ -10,6 +10,9 @@ internal sealed class AttachmentEraser(
     private Queue<(ContentHash[] Files, bool AreHosted)>? _waiting;   // The batches that are not handed over yet. Null until the search.
     private (TimeSpan At, TimeSpan Pause) _poll;
 
+    /// <summary>True if this relay's latest erasure since its start has left attachments that it may not delete.</summary>
+    public bool HasSpared { get; private set; }
+
     /// <summary>Call it after <see cref="Dropper.Advance"/>.</summary>
     public void Advance()
     {
@@ -26,6 +29,8 @@ internal sealed class AttachmentEraser(
 
     private bool IsRelay => own.Device is null;
 
+    private int ForgottenBefore => dropper.ForgottenAt is { } now ? logs.Roster.ChapterAt(now.Number).Index : 0;
+
     private void OnDropped(IAttachmentKeeper keeper)
     {
         (_drops, _waiting, _poll) = (dropper.Count, null, default);
@@ -37,7 +42,7 @@ internal sealed class AttachmentEraser(
 
     private List<(ContentHash[] Files, bool AreHosted)> FindBatches(IAttachmentKeeper keeper)
     {
-        if (IsRelay) return Batches(named.FindUnused(dropper.ForgottenAt is { } now ? logs.Roster.ChapterAt(now.Number).Index : 0), areHosted: true);
+        if (IsRelay) return Batches(named.FindUnused(ForgottenBefore), areHosted: true);
         var unused = seen.All.Except(seen.FindLive()).ToList();
 
         // The attachment manager also knows attachments that no transaction has shown here, so it needs one batch in any case.
@@ -65,6 +70,7 @@ internal sealed class AttachmentEraser(
 
     private void Finish(IAttachmentKeeper keeper)
     {
+        HasSpared = IsRelay && named.HasAnyBefore(ForgottenBefore);
         if (keeper.HasAny && dropper.HasAttachmentsToErase) dropper.ScrubAgain();
         logs.Diary.Remove(Note.AttachmentsDue);
         (_drops, _waiting, _poll) = (dropper.Count, null, default);

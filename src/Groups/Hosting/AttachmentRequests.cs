@@ -1,10 +1,11 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
+using static Hhs.Actors.Objects.GroupAttachmentMessages;
 
 namespace Hhs.Groups;
 
-/// <summary>Tells the attachment manager when a group may refer to new files, and answers its scans.</summary>
+/// <summary>Tells the attachment manager when a group may refer to new files, and answers its scans and queries.</summary>
 /// <remarks>
 /// It sets the group's marker before the commit of the step that has read the reference, so a crash leaves no reference without a marker.
 /// For the same reason it need not check the items and writes that the group has loaded from its store.
@@ -13,16 +14,22 @@ internal sealed class AttachmentRequests : IGroupRequests
 {
     private readonly GroupContext _context;
     private bool _hasNewReferences;
+    private (Chapter Chapter, HashSet<ContentHash> Files)? _needed;   // The attachments that the group has referred to in the chapter that is being read.
 
     public AttachmentRequests(GroupContext context)
     {
         _context = context;
-        context.View.OnWrite = write => _hasNewReferences = _hasNewReferences || ReferenceMarkers.MayContainReference(JsonText.Write(write.Transaction));
-        context.View.OnReset = items => _hasNewReferences = _hasNewReferences || MayHaveReferences(items);
+        context.View.OnWrite = OnWrite;
+        context.View.OnReset = items => (_hasNewReferences, _needed) = (_hasNewReferences || MayHaveReferences(items), null);
     }
 
     public bool TryHandle(object request, object caller)
     {
+        if (request is ObjectProtocol.Ask { Query: var query } && Answer(query) is { } answer)
+        {
+            _context.Answer(caller, new ObjectProtocol.Answered(answer));
+            return true;
+        }
         if (request is not ObjectProtocol.Ask(NamingMessages.GetNamed scan, null)) return false;
         if (!_context.View.IsReady) return TryAnswerAsRelay(caller);
         var found = ScanChanges(scan) ?? ScanAll(scan);
@@ -49,6 +56,44 @@ internal sealed class AttachmentRequests : IGroupRequests
     public void RemoveCaller(object caller) { }
 
     public void End(Reject why) { }
+
+    private GroupParts Parts => _context.Replica.Parts;
+
+    private void OnWrite(GroupWrite write)
+    {
+        if (_hasNewReferences && _needed is null) return;
+        var json = JsonText.Write(write.Transaction);
+        _hasNewReferences |= ReferenceMarkers.MayContainReference(json);
+        _needed?.Files.UnionWith(SeenAttachments.In(json));
+    }
+
+    private object? Answer(IObjectQuery query) => query switch
+    {
+        FindTrusted(var peers) => Array.FindAll(peers, peer => Parts.Sync.Access.IsTrusted(PeerOf(peer))),
+        FindUnnamed(var relay) => Parts.AttachmentSync.FindUnnamed(KeyId.Parse(relay)),
+        PrepareOffer(var file, var peer) => Prepare(file, PeerOf(peer)),
+        _ => null,
+    };
+
+    // The group may not have heard of a connection yet. Its node's key then speaks for it.
+    private GroupPeer PeerOf(string key)
+    {
+        var node = KeyId.Parse(key);
+        return Parts.Sync.Peers.Where(peer => peer.Node == node).MaxBy(peer => peer.IsHeard) ?? new(default, node, (_, _) => { });
+    }
+
+    private Offer Prepare(ContentHash file, GroupPeer peer)
+    {
+        var access = Parts.Sync.Access;
+        if (!Parts.Own.IsIn) return Offer.Denied;
+        if (!access.IsTrusted(peer)) return peer.IsHeard ? Offer.Denied : Offer.Early;
+        if (access.IsDevice(peer)) return Offer.Allowed;
+        if (!_context.View.IsReady || Parts.AttachmentSync.ChapterToNameIn(peer) is not { } chapter) return Offer.Early;
+        if (_needed?.Chapter != chapter) _needed = (chapter, ScanAll(new(null, [], InFull: false)).Ids.ToHashSet());
+        if (!_needed!.Value.Files.Contains(file)) return Offer.Needless;
+        AttachmentSync.Send(peer, chapter.Id, [file]);
+        return Offer.Allowed;
+    }
 
     // A relay knows only the ids that members have named to it, and no sizes.
     private bool TryAnswerAsRelay(object caller)

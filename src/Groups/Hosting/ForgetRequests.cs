@@ -7,13 +7,13 @@ namespace Hhs.Groups;
 internal sealed class ForgetRequests(GroupContext context, StoreEraser eraser) : IGroupRequests
 {
     private readonly RecentCache<ContentHash, Wish> _tickets = new(TicketsMax);
-    private bool _isSealerClean;   // The sealer may have left again when the caller asks for the limits.
+    private bool _isSealerClean, _hasSealerSpared;   // The sealer may have left again when the caller asks for the limits.
 
     public bool TryHandle(object request, object caller)
     {
         object? response = request switch
         {
-            ObjectProtocol.Apply { Command: GroupMessages.Forget } => Begin(),
+            ObjectProtocol.Apply { Command: GroupMessages.Forget forget } => Begin(forget),
             ObjectProtocol.Ask { Query: GroupMessages.GetOutcome(var ticket) } when _tickets.Find(ticket) is { } wish =>
                 new ObjectProtocol.Answered(OutcomeOf(wish)),
             ObjectProtocol.Ask { Query: GroupMessages.GetUnreached } => new ObjectProtocol.Answered(new GroupMessages.Unreached([.. ListUnreached()])),
@@ -39,11 +39,12 @@ internal sealed class ForgetRequests(GroupContext context, StoreEraser eraser) :
 
     private string OtherOwnersHint => Roster.Reigns.Count > 1 ? ". It waits while an owner's other device has writes that a takeover lacks" : "";
 
-    private object Begin()
+    private object Begin(GroupMessages.Forget forget)
     {
         if (context.Host.WhyReadOnly is { } readOnly) return new ObjectProtocol.Refused(readOnly);
         var wish = Replica.Actions.Forget();
         if (wish.Error is { } why) return new ObjectProtocol.Refused(why);
+        Replica.Parts.AttachmentSync.NeededElsewhere = forget.NeededElsewhere;
         Span<byte> random = stackalloc byte[ContentHash.SizeBytes];
         context.Host.Setup.Random.Fill(random);
         var ticket = ContentHash.FromDigest(random);
@@ -59,6 +60,7 @@ internal sealed class ForgetRequests(GroupContext context, StoreEraser eraser) :
         if (wish.IsDone && Replica.Parts.Forget.IsUndone) return new GroupMessages.Outcome(null, null);
         if (FindAwaited(wish) is { } awaited) return new GroupMessages.Outcome(null, awaited);
         _isSealerClean = Replica.Own.IsSealer || ErasureOfSealer() == Erasure.Done;
+        _hasSealerSpared = Replica.Sync.Peers.Any(peer => Replica.Sync.Access.IsSealer(peer) && peer.Status is { HasSparedFiles: true });
         return new GroupMessages.Outcome(Roster.Head.Id, null);
     }
 
@@ -89,6 +91,8 @@ internal sealed class ForgetRequests(GroupContext context, StoreEraser eraser) :
         if (Replica.Sync.Peers.Any(IsOtherRelay)) yield return "A relay that does not seal forgets when it has got the new base.";
         yield return "A write that is unsent or refused stays on its author's device, with any text that it quotes, until it is final or dismissed.";
         if (Replica.Parts.Reader.Final is { } final && FirstBase.HasSource(final.State, Roster)) yield return SourceRemains;
+        if (Replica.Parts.AttachmentSync.NeededElsewhere.Count > 0) yield return "The relay keeps the files that your other groups need.";
+        if (_hasSealerSpared) yield return "The relay keeps some files of deleted items until they expire, because they came from a device outside this group.";
         yield return "Backups, exports and other copies stay as they are. A disk may also keep overwritten bytes outside its files.";
         if (OperatingSystem.IsBrowser()) yield return "If the browser keeps this page's store in IndexedDB, it decides when the old bytes leave its files.";
         if (Dropper.Remains is { } remains) yield return $"This device's store may keep old bytes. {remains}";

@@ -33,9 +33,9 @@ internal sealed class GroupParts
         ActiveDevices = new(logs);
         SeenAttachments = new(logs, Reader, Outbox, environment);
         NamedAttachments = new(logs, Holdings, ActiveDevices, environment);
-        var attachments = new AttachmentSync(logs, Own, Reader, Outbox, SeenAttachments, NamedAttachments, environment);
+        AttachmentSync = new(logs, Own, Reader, Outbox, SeenAttachments, NamedAttachments, environment);
         Proofs = new(logs, Own, Joining);
-        Sync = new(logs, Own, Proofs, Holdings, lines, attachments, ActiveDevices, environment);
+        Sync = new(logs, Own, Proofs, Holdings, lines, AttachmentSync, ActiveDevices, environment);
         Push = new(logs, Own, Holdings, Sync, Sealer, environment);
         Renewal = new(logs, Own, Reader, Loader, BaseWriter, environment);
         Forget = new(logs, Own, Reader, Outbox, BaseWriter);
@@ -92,6 +92,8 @@ internal sealed class GroupParts
     public SeenAttachments SeenAttachments { get; }
 
     public NamedAttachments NamedAttachments { get; }
+
+    public AttachmentSync AttachmentSync { get; }
 
     public OwnProofs Proofs { get; }
 

@@ -185,7 +185,7 @@ internal sealed class GroupReplica : IOutbox
     private void AdvanceSync()
     {
         Sync.WantsToFreeRoom = Parts.Outbox.HasDeletion || Parts.Forget.IsUnderWay;
-        Sync.Erasure = Parts.Dropper.Erasure;
+        (Sync.Erasure, Sync.HasSparedFiles) = (Parts.Dropper.Erasure, Parts.AttachmentEraser.HasSpared);
         Sync.Advance();
     }
 

@@ -16,19 +16,72 @@ internal sealed class AttachmentSync(
     public void Advance(GroupPeer relay)
     {
         if (!own.IsIn || reader.Final is null) return;
+        NameOldSpace(relay);
+        NameOrigin(relay);
         NameOutbox(relay);
         NameShared(relay);
         if (own.Right >= Right.Manage && reader.IsCurrent && reader.Chapter == Roster.Present) List(relay);
+    }
+
+    /// <summary>Returns the chapter in which a relay would note the attachments of this device's items, or null if either must catch up first.</summary>
+    /// <remarks>Items from before a drop or an erasure can refer to attachments that the relay must not get again.</remarks>
+    public Chapter? ChapterToNameIn(GroupPeer relay)
+    {
+        if (relay.Known is not { IsCut: false } known || Roster.Find(known.Head) is not { } head || reader.Chapter is not { } chapter) return null;
+        int first = Math.Max(relay.Status!.FirstChapter, Roster.ChapterAt(Roster.ForgottenAt?.Number ?? 0).Start);
+        return first <= chapter.Start && chapter.Start <= head.Number ? chapter : null;
+    }
+
+    /// <summary>Returns the needed attachments that a relay may not know of.</summary>
+    public ContentHash[] FindUnnamed(KeyId relay)
+    {
+        if (!own.IsIn || reader.Final is null) return [];
+        return Roster.Sealer == relay && Roster.Bases.Count > 0 ? [.. outbox.After(0).SelectMany(SeenAttachments.In)] : [.. seen.FindLive()];
+    }
+
+    /// <summary>The attachments that this device names ahead of its next base with <c>now</c>, because its other groups need them.</summary>
+    /// <remarks>They are stored beside the request to forget, whose key is all zeros.</remarks>
+    public IReadOnlyList<ContentHash> NeededElsewhere
+    {
+        get => [.. logs.Diary.All(Note.Forget).Select(note => note.Key).Where(file => file != default)];
+        set
+        {
+            foreach (var file in NeededElsewhere) logs.Diary.Remove(Note.Forget, file);
+            foreach (var file in value.Intersect(seen.All).Where(file => file != default)) logs.Diary.Put(Note.Forget, file, default);
+        }
+    }
+
+    public static void Send(GroupPeer peer, ContentHash chapter, IEnumerable<ContentHash> needed)
+    {
+        foreach (var files in needed.Chunk(MessageCodec.AttachmentsMax)) peer.Send(MessageCodec.Write(new Attachments(chapter, files, [])));
     }
 
     public void Receive(GroupPeer peer, Attachments message, PeerAccess access)
     {
         var right = access.RightOf(peer);
         if (own.Device is not null && access.IsTrusted(peer) && !access.IsDevice(peer)) environment.Attachments?.OfferAgain(message.Needed);
-        else if (own.Device is null && right > Right.None) Send(peer, message.Chapter, named.Take(message, peer.Node, right));
+        if (own.Device is not null || right == Right.None) return;
+        if (message.Space is { } space && right == Right.Own) named.TakeOldSpace(space, access.DeviceOf(peer)!.Value);
+        Send(peer, message.Chapter, named.Take(message, peer.Node, right));
     }
 
     private Roster Roster => logs.Roster;
+
+    private void NameOldSpace(GroupPeer relay)
+    {
+        if (relay.KnowsOldSpace || own.Right < Right.Own || logs.Diary.Find(Note.OldSpace) is not { } space) return;
+        relay.KnowsOldSpace = true;
+        relay.Send(MessageCodec.Write(new Attachments(Roster.Present.Id, [], []) { Space = ContentHash.FromDigest(space.Span) }));
+    }
+
+    // No write has named the attachments with which a copy or an upgrade begins. A manager lists them only after the first drop.
+    private void NameOrigin(GroupPeer relay)
+    {
+        if (relay.KnowsOrigin) return;
+        relay.KnowsOrigin = true;
+        if (own.Find(Roster.Line[0].Author) is null || relay.Status!.FirstChapter > 0 || !FirstBase.HasSource(reader.Final!.State, Roster)) return;
+        Send(relay, Roster.Chapters[0].Id, seen.FindLive());
+    }
 
     private void NameOutbox(GroupPeer relay)
     {
@@ -58,13 +111,9 @@ internal sealed class AttachmentSync(
         relay.Listed = reason;
 
         var (live, chapter) = (seen.FindLive(), Roster.Present.Id);
+        if (isForgetting) live.UnionWith(NeededElsewhere);
         Send(relay, chapter, live);
         foreach (var unused in seen.All.Except(live).Chunk(MessageCodec.AttachmentsMax)) relay.Send(MessageCodec.Write(new Attachments(chapter, [], unused)));
         relay.Send(MessageCodec.Write(new Attachments(chapter, [], [], isForgetting ? ListEnd.BeforeForgetting : ListEnd.AfterDrop)));
-    }
-
-    private static void Send(GroupPeer peer, ContentHash chapter, IEnumerable<ContentHash> needed)
-    {
-        foreach (var files in needed.Chunk(MessageCodec.AttachmentsMax)) peer.Send(MessageCodec.Write(new Attachments(chapter, files, [])));
     }
 }

@@ -87,6 +87,9 @@ internal abstract record GroupMessage
 
         public Erasure Erasure { get; init; }
 
+        /// <summary>True if that erasure has left attachments on this relay, because a node outside the group has uploaded them.</summary>
+        public bool HasSparedFiles { get; init; }
+
         /// <summary>True if the receiver is full, and the sender's writes must go into its reserve, because one of them deletes.</summary>
         public bool WantsToFreeRoom { get; init; }
 
@@ -120,7 +123,11 @@ internal abstract record GroupMessage
     /// <param name="Needed">The attachments to keep.</param>
     /// <param name="Unused">Part of a manager's list: the attachments of deleted items.</param>
     /// <param name="End">Whether this ends a manager's list.</param>
-    public sealed record Attachments(ContentHash Chapter, ContentHash[] Needed, ContentHash[] Unused, ListEnd End = ListEnd.None) : GroupMessage;
+    public sealed record Attachments(ContentHash Chapter, ContentHash[] Needed, ContentHash[] Unused, ListEnd End = ListEnd.None) : GroupMessage
+    {
+        /// <summary>The space that the group has replaced, or null. An owner names it, so that an erasure reaches its writers' attachments.</summary>
+        public ContentHash? Space { get; init; }
+    }
 
     /// <summary>The reason why a manager has named all attachments that the group needs. The numbers are sent.</summary>
     public enum ListEnd { None, AfterDrop, BeforeForgetting }

@@ -68,6 +68,12 @@ internal sealed class GroupPeer(PeerId id, KeyId node, Action<PeerId, byte[]> se
     /// <summary>The chapter in which this relay was told the attachments of the outbox, and the number of the last such write.</summary>
     public (ContentHash Chapter, long Number) NamedWrites { get; set; }
 
+    /// <summary>True if this relay was told the attachments with which a copy or an upgrade began, or there are none.</summary>
+    public bool KnowsOrigin { get; set; }
+
+    /// <summary>True if this relay was told the space that the group has replaced.</summary>
+    public bool KnowsOldSpace { get; set; }
+
     /// <summary>The base for which this relay was told the attachments that other objects need too.</summary>
     public ContentHash NamedSharedAt { get; set; }
 

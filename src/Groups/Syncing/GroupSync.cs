@@ -49,6 +49,9 @@ internal sealed class GroupSync
     /// <summary>This node's state, for its status.</summary>
     public Erasure Erasure { get; set; }
 
+    /// <inheritdoc cref="Status.HasSparedFiles"/>
+    public bool HasSparedFiles { get; set; }
+
     public IReadOnlyList<GroupPeer> Peers => _peers;
 
     /// <summary>True if a device may encrypt: a trusted peer has shown its roster, and none is delivering a later one.</summary>
@@ -354,6 +357,7 @@ internal sealed class GroupSync
             WantsToFreeRoom = peer.AskedForReserve,
             WantsAttachments = _attachments.WantsList,
             Erasure = Erasure,
+            HasSparedFiles = HasSparedFiles,
         });
         (peer.Told, peer.ReceivedAsTold, peer.NeedsStatus, peer.HasDeclined) = (own, peer.Received, false, false);
     }

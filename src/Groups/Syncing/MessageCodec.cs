@@ -15,7 +15,7 @@ internal static class MessageCodec
         writer.Int(status.FirstChapter).List(status.Forks, fork => fork.Write(writer));
         foreach (var proofs in new[] { status.Proofs, status.Passes }) writer.List(proofs, proof => writer.Key(proof.Member).Fixed(proof.Signature.Span));
         writer.Flag(status.WantsToFreeRoom).Flag(status.WantsAttachments);
-        return writer.Long(status.Received).Flag(status.HasDeclined).Flag(status.IsFull).Byte((int)status.Erasure).ToArray();
+        return writer.Long(status.Received).Flag(status.HasDeclined).Flag(status.IsFull).Byte((int)status.Erasure).Flag(status.HasSparedFiles).ToArray();
     }
 
     public static byte[] Write(GetRoster request)
@@ -33,7 +33,8 @@ internal static class MessageCodec
     public static byte[] Write(Attachments named)
     {
         var writer = new FieldWriter().Byte(AttachmentsKind).Hash(named.Chapter);
-        return writer.List(named.Needed, file => writer.Hash(file)).List(named.Unused, file => writer.Hash(file)).Byte((int)named.End).ToArray();
+        writer.List(named.Needed, file => writer.Hash(file)).List(named.Unused, file => writer.Hash(file)).Byte((int)named.End).Flag(named.Space is not null);
+        return (named.Space is { } space ? writer.Hash(space) : writer).ToArray();
     }
 
     public static byte[] Write(PushRequest request)
@@ -111,7 +112,10 @@ internal static class MessageCodec
 
     private static Attachments ReadAttachments(FieldReader reader)
     {
-        return new(reader.Hash(), ReadIds(), ReadIds(), (ListEnd)reader.Byte((int)ListEnd.None, (int)ListEnd.BeforeForgetting, "the end of a list"));
+        return new(reader.Hash(), ReadIds(), ReadIds(), (ListEnd)reader.Byte((int)ListEnd.None, (int)ListEnd.BeforeForgetting, "the end of a list"))
+        {
+            Space = reader.Flag() ? reader.Hash() : null,
+        };
 
         ContentHash[] ReadIds() => reader.List(0, AttachmentsMax, "the number of attachments", reader.Hash);
     }
@@ -141,6 +145,7 @@ internal static class MessageCodec
             HasDeclined = reader.Flag(),
             IsFull = reader.Flag(),
             Erasure = (Erasure)reader.Byte((int)Erasure.Done, (int)Erasure.Partial, "the state of an erasure"),
+            HasSparedFiles = reader.Flag(),
         };
         reader.Require(status.Progress.Head == (status.HeadSeal?.Id ?? group), "the status has another seal than it names");
         reader.Require(IsSealOf(status.Progress.Next, status.ChapterSeal), "the status has another chapter seal than it names");

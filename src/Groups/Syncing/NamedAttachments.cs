@@ -8,6 +8,7 @@ namespace Hhs.Groups;
 internal sealed class NamedAttachments(GroupLogs logs, Holdings holdings, ActiveDevices active, GroupEnvironment environment)
 {
     private int? _count;
+    private bool _hasOldSpace;
 
     public int Count => _count ??= logs.Diary.All(Note.NamedAttachment).Count;
 
@@ -30,6 +31,19 @@ internal sealed class NamedAttachments(GroupLogs logs, Holdings holdings, Active
         if (Count > 0) environment.Attachments?.Mark();
         return Array.FindAll(message.Needed, file => Find(file) is not null && environment.Attachments?.Allow(file) == true);
     }
+
+    /// <summary>Counts the writers of an upgraded space as having taken part in the group, if the device's person owns that space.</summary>
+    public void TakeOldSpace(ContentHash space, KeyId device)
+    {
+        if (_hasOldSpace) return;
+        var owner = logs.RosterLog.AdmissionOf(Roster.FindReader(device)!).Card.Person;
+        var writers = environment.Attachments?.WritersOf(space, owner) ?? [];
+        _hasOldSpace = writers.Count > 0;
+        foreach (var writer in writers.Where(writer => !active.Has(writer))) active.Add(writer, writer);
+    }
+
+    /// <summary>Returns true if the relay still has an attachment that was last needed before a chapter.</summary>
+    public bool HasAnyBefore(int chapter) => All.Exists(each => each.Name.Chapter.Index < chapter && environment.Attachments?.PayerOf(each.File) is not null);
 
     /// <summary>Returns the unused attachments that the group may delete.</summary>
     /// <param name="forgottenBefore">The index of the chapter before which an owner wants all erased.</param>

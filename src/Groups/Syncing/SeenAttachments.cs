@@ -10,6 +10,14 @@ internal sealed class SeenAttachments(GroupLogs logs, GroupReader reader, Outbox
 
     public static IEnumerable<ContentHash> In(OpenedWrite write) => In(write.Plain.Json.Span);
 
+    public static IEnumerable<ContentHash> In(ReadOnlySpan<byte> json)
+    {
+        if (!ReferenceMarkers.MayContainReference(json)) return [];
+        var finder = new ReferenceFinder([]);
+        finder.SearchPayload(json);
+        return finder.References.Select(file => file.Id);
+    }
+
     public void OnJudged(OpenedWrite write) => Add(In(write));
 
     /// <summary>Notes the attachments of the items that the device begins with. It will not see the transactions that wrote them.</summary>
@@ -39,14 +47,6 @@ internal sealed class SeenAttachments(GroupLogs logs, GroupReader reader, Outbox
 
     private static IEnumerable<ContentHash> In(GroupItems items) =>
         items.Maps.SelectMany(map => items[map.Name]!.ToSorted()).SelectMany(item => In(item.Text));
-
-    private static IEnumerable<ContentHash> In(ReadOnlySpan<byte> json)
-    {
-        if (!ReferenceMarkers.MayContainReference(json)) return [];
-        var finder = new ReferenceFinder([]);
-        finder.SearchPayload(json);
-        return finder.References.Select(file => file.Id);
-    }
 
     private static readonly byte[] Deleted = [1];
 }

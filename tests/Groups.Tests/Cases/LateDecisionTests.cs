@@ -95,6 +95,8 @@ public sealed class LateDecisionTests
 
         public KeyId? PayerOf(ContentHash file) => payer;
 
+        public IReadOnlyCollection<KeyId> WritersOf(ContentHash space, PublicKey owner) => [];
+
         public IReadOnlyList<ContentHash> FindShared() => [];
 
         public bool TryDelete(IReadOnlyCollection<ContentHash> files, bool areHosted)

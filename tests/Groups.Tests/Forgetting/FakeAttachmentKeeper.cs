@@ -19,6 +19,8 @@ internal sealed class FakeAttachmentKeeper : IAttachmentKeeper
 
     public KeyId? PayerOf(ContentHash file) => Hosted?.Contains(file) == false ? null : Payer;
 
+    public IReadOnlyCollection<KeyId> WritersOf(ContentHash space, PublicKey owner) => [];
+
     public IReadOnlyList<ContentHash> FindShared() => [];
 
     public bool TryDelete(IReadOnlyCollection<ContentHash> files, bool areHosted)

@@ -57,7 +57,11 @@ internal static class GroupMessages
     public sealed record Excluding(IObjectCommand Admission, string[] Devices) : Command;
 
     /// <summary>Makes all nodes erase the group's past. The outcome comes when this device and the sealer have done so.</summary>
-    public sealed record Forget : Command;
+    public sealed record Forget : Command
+    {
+        /// <summary>The attachments that the relay must keep for this device's other groups.</summary>
+        public ContentHash[] NeededElsewhere { get; init; } = [];
+    }
 
     /// <summary>Query for the copies that <see cref="Forget"/> has not reached. The response is <see cref="Unreached"/>.</summary>
     public sealed record GetUnreached : Query;

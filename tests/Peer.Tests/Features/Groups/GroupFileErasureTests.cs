@@ -3,6 +3,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Relay;
 using Hhs.Groups;
+using static Hhs.Actors.Objects.GroupAttachmentMessages;
 
 namespace Hhs.Peer.Tests.Groups;
 
@@ -106,6 +107,101 @@ public sealed class GroupFileErasureTests : Albums
         await OpenAlbumAsync(Start("bob", relay));
 
         await Eventually.Holds(() => HostsAsync(relay, file), "Bob has uploaded the file again");
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(true), InlineData(false)]
+    public async Task A_copy_keeps_a_file_that_only_the_relay_has_when_the_old_group_erases_it(bool isSealedByRelay)
+    {
+        var relay = await RelayAsync();
+        var (ann, bob) = (Ended(new HhsPeer { Folder = FolderOf("ann"), Peers = [$"{relay.Address()}"], FetchMax = 0 }), Start("bob", relay));
+        var ofAnn = await OpenAlbumAsync(ann);
+        var film = await PublishAsync(bob, await AdmitAsync(ofAnn, bob), "film");
+        await bob.DisposeAsync();
+        await Eventually.Holds(async () => (await ofAnn.ReadFinalAsync(all => all.Photos, Cancel)).Count == 1, "Ann has the item");
+        await ann.Groups.CopyAsync("album", "copy", isSealedByRelay ? null : $"{ann.KeyId}", Cancel);
+
+        await DeleteAsync(ofAnn, "film");
+        await ofAnn.ForgetAsync(Cancel);
+
+        Assert.Equal((true, 0), (await HostsAsync(relay, film), (await ann.Attachments.StatusAsync(film, Cancel)).Here));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_erasure_names_the_files_that_the_relay_may_not_delete()
+    {
+        var relay = await RelayAsync();
+        var (ann, sam) = (Start("ann", relay), Start("sam", relay));
+        var (album, file) = (await OpenAlbumAsync(ann), await AddAsync(sam));
+        await Eventually.Holds(() => HostsAsync(relay, file), "the relay has Sam's file");
+        Assert.DoesNotContain(await album.ForgetAsync(Cancel), sentence => sentence.Contains("keeps some files", StringComparison.Ordinal));
+        await FinalAsync(PutAsync(album, "foreign", new(file)));
+        await DeleteAsync(album, "foreign");
+
+        Assert.Contains(await album.ForgetAsync(Cancel), sentence => sentence.Contains("keeps some files", StringComparison.Ordinal));
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(true), InlineData(false)]
+    public async Task A_stale_device_does_not_bring_an_erased_photo_back_to_a_restored_relay(bool comesFirst)
+    {
+        var relay = await StoringRelayAsync();
+        var (ann, bob) = (Start("ann", relay), Start("bob", relay));
+        await AdmitAsync(await OpenAlbumAsync(ann), bob);
+        await StopAsync();
+        CopyFolder("relay", "backup");
+        relay = await StoringRelayAsync();
+        (ann, bob) = (Start("ann", relay), Start("bob", relay));
+        var (ofAnn, photo) = (await OpenAlbumAsync(ann), await PublishAsync(bob, await OpenAlbumAsync(bob), "photo"));
+        Assert.True(await bob.SyncAsync(Hang.Wait, Cancel));
+        await bob.DisposeAsync();
+        await HasAsync(ann, photo);
+        await DeleteAsync(ofAnn, "photo");
+        await ofAnn.ForgetAsync(Cancel);
+
+        // After a further erasure, Ann's device no longer remembers the photo.
+        await PutAsync(ofAnn, "later", new());
+        await ofAnn.ForgetAsync(Cancel);
+        await StopAsync();
+        CopyFolder("backup", "relay");
+        relay = await StoringRelayAsync();
+
+        await VisitAsync(comesFirst ? "bob" : "ann");
+        Assert.Equal(comesFirst, await HostsAsync(relay, photo));
+        await VisitAsync(comesFirst ? "ann" : "bob");
+
+        await Eventually.Holds(async () => !await HostsAsync(relay, photo), "the relay is without the photo");
+
+        async Task VisitAsync(string name)
+        {
+            var device = Start(name, relay);
+            await OpenAlbumAsync(device);
+            Assert.True(await device.SyncAsync(Hang.Wait, Cancel));
+        }
+
+        async Task StopAsync()
+        {
+            foreach (var host in new IAsyncDisposable[] { ann, bob, relay }) await host.DisposeAsync();
+        }
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_device_neither_offers_a_file_to_a_removed_members_node_nor_asks_it_for_one()
+    {
+        var relay = await RelayAsync();
+        var eve = await NodeAsync("eve", relay);
+        var ann = Ended(new HhsPeer { Folder = FolderOf("ann"), Peers = [$"{relay.Address()}", $"{eve.Address()}"] });
+        var ofAnn = await OpenAlbumAsync(ann);
+        var ofEve = await eve.Groups.JoinAsync<Album>("album", await ofAnn.InviteAsync(MemberRight.Write, cancel: Cancel), Cancel);
+        await Eventually.Holds(async () => (await ofAnn.MembersAsync(Cancel)).Count == 2, "Ann knows of Eve");
+        await ofAnn.RemoveAsync(ofEve.Me, cancel: Cancel);
+        await Eventually.Holds(() => WithReplicaAsync(ann, ofAnn, replica => replica.Sync.Peers.Count(peer => peer.IsHeard) == 2), "both are connected");
+        var (file, group) = (await PublishAsync(ann, ofAnn, "later"), await ann.FollowAsync(ofAnn.Id, Cancel));
+
+        var offers = await Task.WhenAll(new[] { relay, eve }.Select(node => group.AskAsync<Offer>(new PrepareOffer(file.Id, $"{node.KeyId}"), null, Cancel)));
+
+        Assert.Equal([Offer.Allowed, Offer.Denied], offers);
+        Assert.Equal([$"{relay.KeyId}"], await group.AskAsync<string[]>(new FindTrusted([$"{eve.KeyId}", $"{relay.KeyId}"]), null, Cancel));
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -16,6 +16,7 @@ internal sealed class AttachmentDownloader
     private readonly AttachmentRecords _records;
     private readonly DownloadQueue _downloads;
     private readonly DiskSpacePolicy _disk;
+    private readonly GroupTransferGate _groups;
     private readonly Action<AttachmentRecord> _onComplete;
     private readonly EarliestTimer _retryTimer, _progressTimer;
     private readonly List<PendingDownload> _running = [];
@@ -33,6 +34,7 @@ internal sealed class AttachmentDownloader
         DownloadQueue downloads, DiskSpacePolicy disk, Action<AttachmentRecord> onComplete)
     {
         (_setup, _queue, _records, _downloads, _disk, _onComplete) = (setup, queue, records, downloads, disk, onComplete);
+        _groups = new(setup, queue);
         (_retryTimer, _progressTimer) = (new(queue, EndBackOffs), new(queue, ScheduleDue));
     }
 
@@ -204,7 +206,7 @@ internal sealed class AttachmentDownloader
     private async Task<List<KeyId>> PeersAsync(PendingDownload download, CancellationToken cancel)
     {
         var peers = new List<KeyId>();
-        foreach (var obj in download.Referrers.ToList()) peers.AddRange(await _queue.Resume(_setup.Peers.SyncingPeersAsync(obj.Id, cancel)));
+        foreach (var obj in download.Referrers.ToList()) peers.AddRange(await _queue.Resume(_groups.SourcesAsync(obj.Id, cancel)));
         if (download.IsOpen) peers.AddRange(await _queue.Resume(_setup.Peers.PersistentPeersAsync(cancel)));
         return peers;
     }

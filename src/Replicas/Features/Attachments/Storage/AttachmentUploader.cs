@@ -1,6 +1,7 @@
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Journal;
 using Hhs.Protocols.Session;
+using static Hhs.Actors.Objects.GroupAttachmentMessages;
 
 namespace Hhs.Actors.Attachments;
 
@@ -19,6 +20,7 @@ internal sealed class AttachmentUploader
     private readonly SerialQueue _queue;
     private readonly AttachmentRecords _records;
     private readonly ReferenceIndex _references;
+    private readonly GroupTransferGate _groups;
     private readonly EarliestTimer _planTimer;
     private readonly PriorityQueue<(ContentHash Id, KeyId Peer), (bool CanWait, int Silences, int Pieces, long Number)> _due = new();
     // The upload offers that are queued or running, by attachment and peer.
@@ -33,6 +35,7 @@ internal sealed class AttachmentUploader
     public AttachmentUploader(AttachmentManagerSetup setup, SerialQueue queue, AttachmentRecords records, ReferenceIndex references)
     {
         (_setup, _queue, _records, _references) = (setup, queue, records, references);
+        _groups = new(setup, queue);
         _planTimer = new(queue, () => queue.Start(PlanAllAsync()));
     }
 
@@ -151,8 +154,12 @@ internal sealed class AttachmentUploader
             await _queue.Pause(TimeSpan.Zero);
             if (_backingOff.Contains(peer)) return;
             var answer = _records.ConfirmationBy(peer, _setup.Today);
-            outcome = (await _queue.Resume(_setup.Peers.OfferAsync(id, peer, _queue.Stopping))).Outcome;
-            if (outcome != TransferOutcome.Silent) _records.Change(id, record => record.With(answer, outcome));
+            var offer = await _queue.Resume(_groups.PrepareOfferAsync(_records.Find(id), peer));
+            outcome = offer == Offer.Allowed ? (await _queue.Resume(_setup.Peers.OfferAsync(id, peer, _queue.Stopping))).Outcome : TransferOutcome.No;
+            if (offer == Offer.Early) PlanAll(TimeSpan.FromMinutes(1));
+
+            // A stored refusal would delay the upload for a day after the group needs it.
+            if (outcome != TransferOutcome.Silent && offer is Offer.Allowed or Offer.Denied) _records.Change(id, record => record.With(answer, outcome));
         }
         finally
         {
