@@ -88,7 +88,7 @@ internal sealed class MemberChanges(CommandContext context, string target)
         }, () => string.Join('\n',
         [
             $"{people.NameWithKey(person)} is removed{(removed.Devices.Length == 0 ? "" : $", with {DevicesText(removed.Devices.Length)}")}",
-            .. closed.Select(link => $"the invitation {link} is revoked"),
+            .. closed.Select(link => $"the invitation {link} is revoked: waiting guests need a new one"),
             .. open.Select(StillOpenText),
         ]));
         await removal.EndAsync($"changes by {people.NameWithKey(person)} that had not arrived here yet are ignored: {RestoreHint(entry)}");

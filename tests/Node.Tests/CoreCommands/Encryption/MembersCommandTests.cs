@@ -25,7 +25,8 @@ public sealed class MembersCommandTests
         await Done(ann, "share", "diary", "--read", "--tracker", address);
 
         var removed = await Done(ann, "members", "diary", "remove", "Bob", "--config", patient);   // it hears of him first, from the relay
-        Assert.Matches(@"^Bob \(\S{44}\) is removed, with 1 device\s+the invitation \S{44} is revoked\s+still open: an invitation to read, used 0 of 1",
+        Assert.Matches(@"^Bob \(\S{44}\) is removed, with 1 device\s+the invitation \S{44} is revoked: waiting guests need a new one"
+            + @"\s+still open: an invitation to read, used 0 of 1",
             removed.Output);
         Assert.DoesNotContain("no peer could be asked", removed.Errors, StringComparison.Ordinal);
         await Done(ann, "insert", "diary", "0", "secret");

@@ -138,7 +138,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
     // Revokes the device in one object. Returns null if neither the user nor the device is a member of that object.
     private async Task<ObjectRemoval?> RemoveFromAsync(ContentHash id, IReadOnlySet<KeyId> keys, IReadOnlyList<KeyId> revokedKeys)
     {
-        var obj = await host.FollowAsync(id).ConfigureAwait(false);
+        var obj = await new OwnGroups(host, home).OpenAsync(id, _person).ConfigureAwait(false);
         var members = await obj.MembersAsync().ConfigureAwait(false);
         if (StoredGroups.IsGroup(host.Journal, id)) return await RemoveFromGroupAsync(obj, members, keys, revokedKeys).ConfigureAwait(false);
         // Check whether the lost device is a member, but skip home objects (a user's private list of devices and objects).
