@@ -23,6 +23,9 @@ internal sealed class GroupPeer(PeerId id, KeyId node, Action<PeerId, byte[]> se
     /// <summary>Those that the latest status has. A device that has come in by the phrase must not keep that pass after its removal.</summary>
     public IEnumerable<KeyId> Passes => (Status?.Passes ?? []).Select(pass => pass.Member.KeyId).Where(ProvedPasses.Contains);
 
+    /// <summary>True if the peer was sent this device's own card, because its roster was cut.</summary>
+    public bool HasKeptCard { get; set; }
+
     /// <summary>True once the peer has shown its progress. A cut roster counts only if the peer had this node's proofs by then.</summary>
     public bool IsHeard => Known is not null && (!Known.IsCut || _confirmed >= _sentClaims);
 

@@ -176,6 +176,7 @@ internal sealed class GroupSync
             bool mustConfirm = peer.Received - peer.ReceivedAsTold >= GroupPeer.ConfirmBytes;
             if (own != peer.Told || peer.NeedsStatus || mustConfirm || news != _announced) SendStatus(peer, own);
             if (!isTrusted || peer.Known is null) continue;
+            if (peer is { Known.IsCut: true, IsHeard: true, HasKeptCard: false }) SendKeptCard(peer);
             if (peer.Known.Head == own.Head && !Access.IsDevice(peer)) _attachments.Advance(peer);
             _uploader.ForwardRequests(peer, own);
 
@@ -216,6 +217,14 @@ internal sealed class GroupSync
 
     private Progress RosterFor(GroupPeer peer) =>
         _rosterAccess.CutFor(peer) is { } last ? new(last.Id, null) { IsCut = true } : new(_logs.Roster.Head.Id, null);
+
+    // A device that came in by the phrase on a former owner's line has nothing else that the true line would accept.
+    private void SendKeptCard(GroupPeer peer)
+    {
+        if (_proofs.KeptCard is not { } card) return;
+        peer.HasKeptCard = true;
+        peer.Send(MessageCodec.WriteUnsealed([card]));
+    }
 
     private bool OwesLine(GroupPeer peer) => peer is { Known: not null, IsIgnored: false } && Access.IsTrusted(peer) && _downloader.HasOtherLine(peer);
 

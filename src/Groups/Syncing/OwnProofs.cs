@@ -9,15 +9,15 @@ internal sealed class OwnProofs(GroupLogs logs, OwnKeys own, Joining joining)
     /// <summary>A value that changes whenever the proofs or passes do, although the roster has not.</summary>
     public (int Keys, KeyId? Link, KeyProof? Phrase) Version => (own.All.Count, joining.NeededLink?.KeyId, _phrase);
 
+    /// <summary>The request for this device's card that its phrase has signed, while its line lacks the pinned seal.</summary>
+    public ReadOnlyMemory<byte>? KeptCard => joining.AwaitsPin ? logs.Diary.Find(Note.OwnCard) : default(ReadOnlyMemory<byte>?);
+
     /// <summary>Proves a recovery phrase until this device is in. The proof is not stored, because the device may be stolen later.</summary>
-    public void Show(SecretKey phrase)
-    {
-        if (!own.IsIn) _phrase = KeyProof.Create(phrase, logs.Group, own.Node.KeyId);
-    }
+    public void Show(SecretKey phrase) => _phrase = KeyProof.Create(phrase, logs.Group, own.Node.KeyId);
 
     public void Advance()
     {
-        if (own.IsIn) _phrase = null;
+        if (own.IsIn && !joining.AwaitsPin) _phrase = null;
     }
 
     /// <summary>Returns the proofs of the further member keys that the roster has. Any other would tie the node to its user's other groups.</summary>

@@ -164,6 +164,26 @@ public sealed class RosterAccessTests
         Assert.Empty(ann.Roster.OpenLinks);
     }
 
+    [Fact]
+    public void A_device_that_came_in_by_the_phrase_on_a_former_owners_line_reaches_the_true_one_after_a_restart()
+    {
+        var (bob, hers, phone) = (_network.Join("bob1", Right.Own), _network.AddRelay("hers"), _network.AddDevice("bob2"));
+        _network.Disconnect(Ann);
+        TestNetwork.RequireDone(bob.Remove(Ann));
+        TestNetwork.RequireDone(Ann.TakeOver(hers));
+        phone.Actions.Pin(bob.Roster.Head.Id);
+        _network.Sync(hers, Ann, phone);
+        TestNetwork.RequireDone(phone.Recover());
+        phone.Replica.Parts.Joining.KeepCard(phone.Cards[0], phone.Person!.Phrase, phone.Replica.Parts.Secrets.GroupSecret);
+        phone.Advance();
+        phone.Restart();
+
+        _network.Sync(Relay, phone);
+
+        Assert.Equal(Relay.Roster.Head.Id, phone.Roster.Head.Id);
+        Assert.True(phone.Replica.Condition.IsCurrent);
+    }
+
     private TestNode Ann => _network.Ann;
 
     private TestNode Relay => _network.Relay;
