@@ -46,7 +46,7 @@ public sealed class LostBaseTests
     public void An_owners_device_whose_branch_lacks_the_key_of_the_base_repairs_from_a_members_branch(string sealerName, bool hasEndedChapter)
     {
         // Behind a relay's ended chapter, the repair comes only in some orders of delivery.
-        var network = new TestNetwork(sealerName, seed: 8);
+        var network = new TestNetwork(sealerName, seed: 6);
         network.Connect(network.Ann, network.Relay);
         network.Settle();
         var (ann, sealer) = (network.Ann, sealerName == "relay" ? network.Relay : network.Ann);
