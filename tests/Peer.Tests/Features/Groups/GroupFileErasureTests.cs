@@ -245,7 +245,8 @@ public sealed class GroupFileErasureTests : Albums
         var (clock, store) = (new RelayClock(), new MemoryJournal());
         var relay = Ended(await HhsNode.StartAsync(new()
         {
-            Store = store, Clock = clock, Listen = [new("ws://127.0.0.1:0")], Relay = new() { Enabled = true, SweepEvery = TimeSpan.FromMilliseconds(5) },
+            Store = store, Clock = clock, Listen = [new("ws://127.0.0.1:0")],
+            Relay = new() { Enabled = true, SweepEvery = TimeSpan.FromMilliseconds(5), Quotas = new() { Retain = TimeSpan.FromDays(90) } },
         }));
         var (ann, eve) = (Start("ann", relay), Start("eve", relay));
         var ofAnn = await OpenAlbumAsync(ann);
