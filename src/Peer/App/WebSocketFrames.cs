@@ -8,6 +8,7 @@ namespace Hhs.Peer.App;
 internal sealed class WebSocketFrames(WebSocket socket, int unsentBytesMax) : IFrameTransport
 {
     private readonly CancellationTokenSource _closed = new();
+    private readonly byte[] _receiveBuffer = new byte[InitialBufferBytes];
     private Task _sending = Task.CompletedTask;
     private long _unsentBytes;
     private volatile string? _closeReason;
@@ -80,7 +81,7 @@ internal sealed class WebSocketFrames(WebSocket socket, int unsentBytesMax) : IF
 
     private async Task<byte[]?> ReceiveMessageAsync()
     {
-        byte[] buffer = new byte[InitialBufferBytes];
+        byte[] buffer = _receiveBuffer;
         for (int length = 0; ;)
         {
             if (length == buffer.Length)
