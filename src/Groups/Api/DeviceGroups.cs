@@ -291,7 +291,7 @@ internal sealed class DeviceGroups(Device device)
 
     private static HhsException NotAGroup(string subject, string type, string adviceForSpace) => HhsException.Invalid(type == RuledSpaceType.Id
         ? $"{subject} a space with rules, not a group: {adviceForSpace}"
-        : $"{subject} a {Reject.Excerpt(type)}, not a group");
+        : $"{subject} {TypeTitles.Of(type)}, not a group");
 
     private const int SecretBytes = 32;
 }

@@ -77,14 +77,14 @@ internal static class GroupDescription
         if (condition.AwaitsPin)
             yield return new(GroupTroubleKind.Behind, "No peer has sent the group as your other devices know it. If that lasts, ask for a new invitation.");
         if (condition.IsAdmissionUndone)
-            yield return new(GroupTroubleKind.NotAdmitted, "A takeover has undone this device's admission. If that lasts, ask for a new invitation.");
+            yield return new(GroupTroubleKind.NotAdmitted, $"{WentBack} this device's admission. If that lasts, ask for a new invitation.");
         if (condition.Undone.Repeated is > 0 and var count)
         {
-            string text = $"A takeover has undone {count} of your final writes. Each is sent again, and goes to your review if it is refused.";
+            string text = $"{WentBack} {count} of your final writes. Each is sent again, and goes to your review if it is refused.";
             yield return new(GroupTroubleKind.Undone, text) { Writes = replica.Parts.Undone.Reported.Repeated.TakeLast(WritesMax).ToArray() };
         }
         if (condition.Undone.HasLost)
-            yield return new(GroupTroubleKind.Undone, "A takeover has undone older final writes of yours. This device cannot repeat them: tell an owner.");
+            yield return new(GroupTroubleKind.Undone, $"{WentBack} older final writes of yours. This device cannot repeat them: tell an owner.");
     }
 
     private static GroupTrouble About(IEnumerable<KeyId> people, GroupTroubleKind kind, string text) =>
@@ -165,4 +165,7 @@ internal static class GroupDescription
     private static string Join(IEnumerable<KeyId> keys) => string.Join(", ", keys.Select(key => key.Short));
 
     private const int WritesMax = 1_000;
+
+    // The cause is a restore of the relay, or a takeover. A member need not have heard of either.
+    private const string WentBack = "The group has gone back to an earlier state, which has undone";
 }

@@ -566,8 +566,8 @@ public sealed partial class ObjectHandle
 
     /// <summary>Removes a member with all their devices. The person still has the data received so far, but cannot read new changes.</summary>
     /// <remarks>
-    /// Invitations that the person created or joined by are closed. <see cref="LinksAsync"/> returns the invitations that stay open.
-    /// If one of them has a use left, the call first syncs for up to 30 seconds, so that its other guests stay. It warns if no peer could be reached.
+    /// It revokes the invitations that the person created or joined by, and all those for several people. <see cref="LinksAsync"/> returns the rest.
+    /// If one of them has a use left, the call first syncs for up to 30 seconds. Guests who have joined stay, also if no peer could be reached.
     /// The member can read the changes that you write before the call returns.
     /// To leave, pass your own id. That writes a request, and the next manager's device that receives it removes you.
     /// </remarks>
@@ -673,7 +673,7 @@ public sealed partial class ObjectHandle
             .Select(link => new ObjectLink(KeyId.Parse(link.Link), (MemberRight)link.Right, link.Uses, link.Used, KeyId.Parse(link.By))).ToArray();
 
     /// <summary>
-    /// Closes an invitation. Members who joined by it stay, but a guest whose join has not reached this device yet does not become a member.
+    /// Closes an invitation. Members who joined by it stay. The call syncs first. If it cannot, a guest whose join has not arrived loses access.
     /// </summary>
     /// <param name="link">The invitation's key id, from <see cref="LinksAsync"/>.</param>
     /// <param name="cancel">Cancels the wait.</param>
@@ -700,8 +700,11 @@ public sealed partial class ObjectHandle
         if (expected.Length == 0) return;
         if (typeId is RuledSpaceType.Id or GroupType.Id && expected == SpaceType.Id) return;   // Spaces and groups have the same handle.
         if (TypeRegistry.BuiltIn.Describe(expected) is not { } type) return;
-        if (TypeRegistry.BuiltIn.Describe(typeId) != type)
-            throw new HhsException(new(RejectCode.InvalidOperation, $"object {id} is a {Reject.Excerpt(typeId)}, not {type.Title}"));
+        if (TypeRegistry.BuiltIn.Describe(typeId) == type) return;
+
+        // A group that has its items gives this id too.
+        string actual = typeId == RuledSpaceType.Id ? "has maps with rules, and is not" : $"is {TypeTitles.Of(typeId)}, not";
+        throw new HhsException(new(RejectCode.InvalidOperation, $"object {id} {actual} {type.Title}"));
     }
 
     /// <inheritdoc cref="Sealing.SealAsync"/>

@@ -7,7 +7,6 @@ using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Set;
 
 namespace Hhs.Actors.Tests.Node;
@@ -110,7 +109,7 @@ public sealed class FollowingHandlesTests
     {
         await using var writer = await HhsNode.StartAsync(Listening);
         var counter = await writer.Objects.CreateAsync<CounterHandle>();
-        string expected = $"object {counter.Id} is a {CounterType.Id}, not a set";
+        string expected = $"object {counter.Id} is a counter, not a set";
         Assert.Equal(expected, (await Assert.ThrowsAsync<HhsException>(() => writer.FollowAsync<SetHandle>(counter.Id))).Message);
 
         await using var reader = await HhsNode.StartAsync(Impatient);

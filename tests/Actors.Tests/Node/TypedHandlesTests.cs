@@ -241,7 +241,7 @@ public sealed class TypedHandlesTests : IAsyncLifetime
     public async Task Opening_an_object_as_another_type_fails_with_its_actual_type()
     {
         var log = await _alice.Objects.CreateAsync<LogHandle>("events");
-        Assert.Contains("hhs-actors/log_v1, not a text",
+        Assert.Contains("a log, not a text",
             (await Assert.ThrowsAsync<HhsException>(() => _alice.OpenAsync<TextHandle>(log.Id))).Message, StringComparison.Ordinal);
         await Assert.ThrowsAsync<HhsException>(() => new TextHandle(log.Object).InsertAsync(0, "x"));
         await Assert.ThrowsAsync<HhsException>(() => log.CountAsync(Model.Dag.Position.Of(CanonicalJson.Hash("nothing"))));
