@@ -29,4 +29,6 @@ internal static class MessageHints
     public const string OpenGroup = "Open its name with Groups.OpenAsync, or with hhs.group in a page";
 
     public const string CopyGroup = "a manager calls Groups.CopyAsync, or hhs.copyGroup in a page";
+
+    public const string KeepMetadata = "To store it unchanged, call AddWithMetadataAsync, or pass keepMetadata in a page";
 }

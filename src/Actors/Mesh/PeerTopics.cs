@@ -9,7 +9,7 @@ namespace Hhs.Actors.Mesh;
 /// The topics (ids of objects) that one peer may sync with this node.
 /// These are all topics without an allow list, and the topics whose allow list contains the peer's key.
 /// </summary>
-internal sealed class PeerTopics : IOpenTopics
+internal sealed class PeerTopics : IOpenTopics, IStoppedTopics
 {
     private readonly KeyId _peer;
     private readonly SessionSetup _setup;

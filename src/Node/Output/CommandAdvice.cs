@@ -32,6 +32,7 @@ internal static class CommandAdvice
         (MessageHints.JoinById, "If it is yours, fetch it with: hhs join"),
         (MessageHints.RemoveUser, "'hhs members OBJECT remove KEYID' removes this user there:"),
         (MessageHints.OpenGroup, "Run 'hhs sync' to follow it"),
+        (MessageHints.KeepMetadata, "To store it unchanged, add --keep-metadata"),
         (MessageHints.CopyGroup, "a manager runs 'hhs group copy'"),
 
         // The following messages come from the projects Model and Protocols. Those projects cannot use MessageHints, so their wording is repeated here.

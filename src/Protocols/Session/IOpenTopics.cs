@@ -1,5 +1,3 @@
-using Hhs.Protocols.Relay;
-
 namespace Hhs.Protocols.Session;
 
 /// <summary>The topics (object ids) on this node that the peer of one session is allowed to sync.</summary>
@@ -30,9 +28,6 @@ internal interface IOpenTopics
 
     /// <summary>Returns whether the peer may ask the relay running on this node to fetch and host an object that does not exist here.</summary>
     bool MayFetch(string topic);
-
-    /// <summary>Returns why this node's relay has stopped syncing the topic, or is dropping it. Always null if the peer may not use the relay.</summary>
-    RelayLimit? WhyStopped(string topic) => null;
 
     /// <summary>Returns true once for each round of refusals that the peer was sent. A device leaves and rejoins the topic to replay its writes.</summary>
     bool TryExcuseLeave() => false;

@@ -342,7 +342,7 @@ internal sealed class SessionTopics
 
     private void SendNoCapacity(string topic, RelayLimit? limit)
     {
-        limit = _openTopics!.WhyStopped(topic) ?? limit;
+        limit = (_openTopics as IStoppedTopics)?.WhyStopped(topic) ?? limit;
         if (limit is { } reached && _session.Remote!.Kind == PeerKind.Native) _session.Send(new MuxFrame.NoRoom(topic, reached));
     }
 

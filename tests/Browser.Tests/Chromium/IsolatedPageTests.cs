@@ -54,12 +54,12 @@ public sealed class IsolatedPageTests(ChromiumFixture chromium) : IClassFixture<
     public async Task A_page_by_plain_HTTP_under_a_host_name_syncs_in_memory_if_it_allows_that()
     {
         await chromium.StartAsync();   // skips the test without a browser
-        string origin = $"http://office.test:{chromium.Address.Port}";
+        string origin = $"http://office.example:{chromium.Address.Port}";
         await using var node = await HhsNode.StartAsync(new()
         {
             Listen = [new("ws://127.0.0.1:0")], Transport = new() { Origins = [origin] }, Relay = new() { Enabled = true },
         });
-        const string Hosts = "--host-resolver-rules=\"MAP office.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1\"";
+        const string Hosts = "--host-resolver-rules=\"MAP office.example 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1\"";
         await using var browser = await SharedChromium.LaunchAsync(null, Hosts);
         var page = await ChromiumFixture.NewPageAsync(browser.DefaultContext);
         await page.GoToAsync($"{origin}/blank.html");

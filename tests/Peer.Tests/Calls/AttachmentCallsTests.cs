@@ -78,7 +78,7 @@ public sealed class AttachmentCallsTests
     public async Task A_photo_loses_its_location_unless_the_page_keeps_its_metadata()
     {
         await using var tab = NewTab();
-        byte[] photo = [0xFF, 0xD8, 0xFF, 0xE1, 0, 15, .. "http://ns.GPS"u8, 0xFF, 0xD9], plain = [0xFF, 0xD8, 0xFF, 0xD9];
+        byte[] photo = [0xFF, 0xD8, 0xFF, 0xE1, 0, 25, .. "http://ns.adobe.com/GPS"u8, 0xFF, 0xD9], plain = [0xFF, 0xD8, 0xFF, 0xD9];
         Assert.Equal(plain, await ReadAsync(tab, await AddAsync(tab, photo)));
 
         var arguments = Literal.Map.Of(("name", "fern.jpg"), ("keepMetadata", true));

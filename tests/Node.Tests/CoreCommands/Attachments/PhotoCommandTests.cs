@@ -11,7 +11,8 @@ public sealed class PhotoCommandTests
     {
         using DataFolder ann = new(), saved = new();
         string photo = Path.Combine(ann.Path, "fern.jpg");
-        await File.WriteAllBytesAsync(photo, [0xFF, 0xD8, 0xFF, 0xE1, 0, 23, .. "http://ns.GPSLatitude"u8, 0xFF, 0xD9], TestContext.Current.CancellationToken);
+        byte[] bytes = [0xFF, 0xD8, 0xFF, 0xE1, 0, 33, .. "http://ns.adobe.com/GPSLatitude"u8, 0xFF, 0xD9];
+        await File.WriteAllBytesAsync(photo, bytes, TestContext.Current.CancellationToken);
         string[] option = keeps ? ["--keep-metadata"] : [];
         await ann.SaysAsync(0, "create", "map", "plants");
         await ann.SaysAsync(0, ["set", "plants", "fern", "photo", .. option, "--file", photo]);

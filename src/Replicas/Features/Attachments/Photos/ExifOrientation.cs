@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Reduces an EXIF block to its orientation. Source: TIFF 6.0, section 2.</summary>
+/// <summary>Reduces an EXIF block to its orientation. Source: TIFF 6.0 (1992), section 2.</summary>
 internal static class ExifOrientation
 {
     /// <summary>The prefix of an EXIF block in a JPEG. Some programs write it in other formats too.</summary>

@@ -3,7 +3,7 @@ namespace Hhs.Actors.Attachments;
 /// <summary>A range of a HEIC or AVIF file that holds an item, or a part of one.</summary>
 internal sealed record HeifExtent(long Item, long Start, long End);
 
-/// <summary>Parses the contents of an <c>iloc</c> box, which says where each item's bytes are. Source: ISO/IEC 14496-12, section 8.11.3.</summary>
+/// <summary>Parses the contents of an <c>iloc</c> box, which says where each item's bytes are. Source: ISO/IEC 14496-12 (2015), section 8.11.3.</summary>
 /// <param name="table">The box's contents.</param>
 /// <param name="inlineStart">The offset of the contents of the <c>idat</c> box, or null if there is none.</param>
 /// <param name="fileLength">The file's length, at which all extents are cut off.</param>

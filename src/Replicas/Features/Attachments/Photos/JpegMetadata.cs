@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace Hhs.Actors.Attachments;
 
 /// <summary>Finds the metadata of a JPEG: its application segments, its comments, and everything after its first picture.</summary>
-/// <remarks>Like a decoder, it skips stray bytes between segments. Source: ITU-T T.81, annex B.</remarks>
+/// <remarks>Like a decoder, it skips stray bytes between segments. Source: ITU-T T.81 (1992), annex B.</remarks>
 internal sealed class JpegMetadata(PhotoReader file, PhotoEdits edits)
 {
     // The starts of the segments that say by their first bytes that they are metadata.
@@ -76,7 +76,7 @@ internal sealed class JpegMetadata(PhotoReader file, PhotoEdits edits)
     private static bool IsFrame(byte[] head) =>
         head is [_, (>= 0xC0 and <= 0xCF and not (0xC4 or 0xCC)) or 0xF7, 0, var length, _, _, _, _, _, var components, ..] && length == 8 + (3 * components);
 
-    private static bool IsLabelled(byte[] data) => data.StartsWith("Exif\0"u8) || data.StartsWith("http://ns."u8) || data.StartsWith("Photoshop"u8);
+    private static bool IsLabelled(byte[] data) => data.StartsWith("Exif\0"u8) || data.StartsWith("http://ns.adobe.com/"u8) || data.StartsWith("Photoshop"u8);
 
     private static byte[] Segment(byte marker, byte[] data) => [0xFF, marker, 0, (byte)(data.Length + 2), .. data];
 

@@ -24,7 +24,7 @@ internal static class PhotoMetadata
         }
         catch (InvalidDataException)
         {
-            string why = $"{SafeNames.Sanitize(name)} is a damaged photo, so its metadata, such as its location, cannot be removed. {Advice}";
+            string why = $"{SafeNames.Sanitize(name)} is a damaged photo, so its metadata, such as its location, cannot be removed. {MessageHints.KeepMetadata}";
             throw new HhsException(new(RejectCode.InvalidOperation, why));
         }
     }
@@ -38,5 +38,4 @@ internal static class PhotoMetadata
     }
 
     private const int HeadBytes = 128;
-    private const string Advice = "To store it unchanged, use AddWithMetadataAsync, keepMetadata or --keep-metadata";
 }

@@ -4,7 +4,7 @@ using System.Text;
 namespace Hhs.Actors.Attachments;
 
 /// <summary>Finds the metadata of a PNG: the chunks that a viewer does not need, and everything after the last chunk.</summary>
-/// <remarks>Source: PNG, third edition, section 5.</remarks>
+/// <remarks>Source: PNG, third edition (2025), section 5.</remarks>
 internal static class PngMetadata
 {
     public static bool IsStart(ReadOnlySpan<byte> head) => head is [0x89, (byte)'P', (byte)'N', (byte)'G', 13, 10, 26, 10, ..];

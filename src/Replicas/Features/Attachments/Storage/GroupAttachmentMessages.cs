@@ -10,7 +10,7 @@ internal static class GroupAttachmentMessages
     public sealed record FindUnnamed(string Relay) : GroupMessages.Query;
 
     /// <summary>Asks whether an attachment may be offered to a peer. If so, the group names it to a relay. The response is an <see cref="Offer"/>.</summary>
-    public sealed record PrepareOffer(ContentHash File, string Peer) : GroupMessages.Query;
+    public sealed record PrepareOffer(ContentHash Attachment, string Peer) : GroupMessages.Query;
 
     /// <summary>The response to <see cref="PrepareOffer"/>. Of several groups' responses, the last in this list counts.</summary>
     public enum Offer
