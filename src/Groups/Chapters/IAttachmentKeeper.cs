@@ -12,8 +12,9 @@ internal interface IAttachmentKeeper
     /// <summary>Returns the node whose quota an attachment counts against, or null if this relay does not host it.</summary>
     KeyId? PayerOf(ContentHash file);
 
-    /// <summary>Returns the keys that have written into a stored private object. It is empty unless the given person is an owner of that object.</summary>
-    IReadOnlyCollection<KeyId> WritersOf(ContentHash space, PublicKey owner);
+    /// <summary>Notes that the group continues a stored space, so that a relay lets the space expire. Returns the keys that have written into it.</summary>
+    /// <remarks>It does nothing, and returns none, unless the given person is an owner of that space.</remarks>
+    IReadOnlyCollection<KeyId> TakeUpgrade(ContentHash space, PublicKey owner);
 
     /// <summary>Returns this device's attachments that the group and another stored object both refer to, or once did.</summary>
     IReadOnlyList<ContentHash> FindShared();

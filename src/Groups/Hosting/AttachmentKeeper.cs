@@ -20,11 +20,12 @@ internal sealed class AttachmentKeeper(IGroupHost host) : IAttachmentKeeper
         Journal.TryGetSetting(StoreKeys.Relay + file, out var record) && KeyId.TryParse(Encoding.UTF8.GetString(record.Span).Split(' ')[0], out var payer)
             ? payer : null;
 
-    public IReadOnlyCollection<KeyId> WritersOf(ContentHash space, PublicKey owner)
+    public IReadOnlyCollection<KeyId> TakeUpgrade(ContentHash space, PublicKey owner)
     {
         if (!PrivateObjects.IsPrivate(Journal, space) || !Journal.TryReadPayload(space, space, out var text)) return [];
         if (!LiteralReader.TryRead(text.Span, out var create, out _) || (create as Literal.Map)?["owners"] is not Literal.Array owners) return [];
         if (!owners.Items.ToArray().OfType<Literal.Map>().Any(each => each.Text("person") == owner.ToBase64())) return [];
+        if (!TryWrite(() => Journal.PutSetting(StoreKeys.RelayUpgraded + Group, space.ToBytes()))) return [];
         var pool = new TagCode.KeyPool();
         var tags = Journal.ReadIndex(space).SelectMany(entry => TagCode.TryDecode(entry.Tags.Span, pool, out var found) ? found : []);
         return [.. tags.Where(tag => tag.Key == PrivateTags.Author).Select(tag => tag.Value).Distinct().Select(key => KeyId.Parse(key))];

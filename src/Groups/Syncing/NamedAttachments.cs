@@ -37,7 +37,7 @@ internal sealed class NamedAttachments(GroupLogs logs, Holdings holdings, Active
     {
         if (_hasOldSpace) return;
         var owner = logs.RosterLog.AdmissionOf(Roster.FindReader(device)!).Card.Person;
-        var writers = environment.Attachments?.WritersOf(space, owner) ?? [];
+        var writers = environment.Attachments?.TakeUpgrade(space, owner) ?? [];
         _hasOldSpace = writers.Count > 0;
         foreach (var writer in writers.Where(writer => !active.Has(writer))) active.Add(writer, writer);
     }

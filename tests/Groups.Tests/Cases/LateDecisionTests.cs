@@ -95,7 +95,7 @@ public sealed class LateDecisionTests
 
         public KeyId? PayerOf(ContentHash file) => payer;
 
-        public IReadOnlyCollection<KeyId> WritersOf(ContentHash space, PublicKey owner) => [];
+        public IReadOnlyCollection<KeyId> TakeUpgrade(ContentHash space, PublicKey owner) => [];
 
         public IReadOnlyList<ContentHash> FindShared() => [];
 

@@ -19,7 +19,7 @@ internal sealed class FakeAttachmentKeeper : IAttachmentKeeper
 
     public KeyId? PayerOf(ContentHash file) => Hosted?.Contains(file) == false ? null : Payer;
 
-    public IReadOnlyCollection<KeyId> WritersOf(ContentHash space, PublicKey owner) => [];
+    public IReadOnlyCollection<KeyId> TakeUpgrade(ContentHash space, PublicKey owner) => [];
 
     public IReadOnlyList<ContentHash> FindShared() => [];
 

@@ -37,7 +37,6 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private readonly IActorRef _objects;
     private readonly RelayBook _book;
     private readonly RetentionPeriod _retention;
-    private readonly UpgradedSpaceScan _upgraded;
     private readonly RemovedDevices _removed;
     private readonly UnusedGroupFiles _unused;
     private readonly RelayAdmission? _admission;   // Null unless the relay is members-only.
@@ -79,7 +78,6 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             RetentionGrace = quotas.Retain / 100,
         };
         _unused = new UnusedGroupFiles(setup, _book, objects, OnDrop, _dropping.ContainsKey);
-        _upgraded = new(setup.Journal, _book, objects, ReplyTimeout);
         _queue = new(setup.Settings.FetchesMax, setup.Settings.FetchesPerKeyMax);
         RelayRecord.RemoveUnreadable(setup.Journal);
         foreach (var hosted in RelayRecord.Load(setup.Journal))
@@ -119,11 +117,6 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         Receive<RemovedFound>(found => _removed.OnAnswered(found.Id, found.Result));
         Receive<AttachmentsScanned>(OnAttachmentsScanned);
         Receive<GroupScanned>(OnGroupScanned);
-        Receive<UpgradedSpaceScan.Found>(found =>
-        {
-            _upgraded.OnFound(found);
-            OnSweep();
-        });
         Receive<UnusedGroupFiles.Scanned>(scanned => _unused.OnScanned(scanned, Self));
         Receive<ObjectsProtocol.Dropped>(dropped => OnDropped(dropped.Id));
         Receive<ObjectsProtocol.DropFailed>(failed => _log.Error("Object {0} could not be dropped, and will be retried: {1}", failed.Id, failed.Why));
@@ -519,6 +512,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         foreach (var id in _users.Keys) _book.Used(id, now);
         // Mark the attachments of the relay operator's own objects as used now, so that they never expire.
         foreach (var own in new AttachmentRecords(_setup.Journal).All()) _book.Used(own.Id, now);
+        _book.UpgradedSpaces = _setup.Journal.Settings(StoreKeys.RelayUpgraded).Select(note => ContentHash.FromDigest(note.Value.Span)).ToHashSet();
         foreach (var id in _book.Due(expiryTime))
         {
             _book.Forget(id);
@@ -533,7 +527,6 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         foreach (var hosted in _book.Hosted) SaveLastUse(hosted.Id);
         UpdateMetrics();
         StartAttachmentScan(expiryTime);
-        if (_setup.Settings.Quotas.RetainGiven is null) _upgraded.OnSweep(expiryTime, Self);
     }
 
     // Saves the time when a hosted object was last used. To limit disk writes, it skips the save if the time has advanced only a little.

@@ -58,7 +58,7 @@ namespace Hhs.Protocols.Relay;
     /// <summary>The attachments that the last scan has found named in a group. They are kept like that too, even if their owner is no member.</summary>
     internal IReadOnlySet<ContentHash> GroupFiles { get; set; } = new HashSet<ContentHash>();
 
-    /// <summary>The spaces that the last scan has found to be upgraded to groups. They expire, because they keep texts that their groups have erased.</summary>
+    /// <summary>The spaces that their owners have upgraded to groups. They expire, because they keep texts that their groups have erased.</summary>
     internal IReadOnlySet<ContentHash> UpgradedSpaces { get; set; } = new HashSet<ContentHash>();
 
     /// <summary>The objects that are hosted or being fetched.</summary>
@@ -209,8 +209,7 @@ namespace Hhs.Protocols.Relay;
         return resumed;
     }
 
-    /// <summary>Returns the objects whose retention period has expired, oldest first.</summary>
-    internal IEnumerable<HostedObject> ExpiredObjects(DateTimeOffset now) =>
+    private IEnumerable<HostedObject> ExpiredObjects(DateTimeOffset now) =>
         _hosted.Values.Where(o => IsExpired(o, now) && (o.Pieces is null || IsExpired(o, ReferencesScannedAt))).OrderBy(o => o.LastUsed).ThenBy(o => o.Id);
 
     private bool IsExpired(HostedObject hosted, DateTimeOffset at) =>

@@ -18,8 +18,11 @@ public sealed class UpgradedSpaceExpiryTests : Towns
         var (ann, bob) = (Start("ann", relay), Start("bob", relay));
         var ofAnn = await ann.RuledSpaceAsync<Town>("town", TownRules, Cancel);
         await InviteAsync(ofAnn, bob);
-        await ann.TextAsync("diary", isPrivate: true, Cancel);
-        var (space, diary) = ((await ObjectOfAsync(ofAnn)).Id, (await ann.IdOfAsync("diary", Cancel))!.Value);
+
+        // The minutes have the same owner and members as the space.
+        var minutes = await ann.TextAsync("minutes", isPrivate: true, Cancel);
+        await minutes.Object.AddMemberAsync(await bob.Devices.CardAsync(Cancel), MemberRight.Write, Cancel);
+        var space = (await ObjectOfAsync(ofAnn)).Id;
         await UpgradeAsync(ann);
         await SyncAllAsync(ann);
         foreach (var device in new[] { ann, bob }) await device.DisposeAsync();
@@ -29,6 +32,6 @@ public sealed class UpgradedSpaceExpiryTests : Towns
         await clock.RunAsync(relay.Journal, days: 95);
 
         await Eventually.Holds(() => !relay.Journal.Contains(space, space), "the space has expired");
-        Assert.Contains(diary, (await relay.Peers.HostedAsync(Cancel)).Select(hosted => hosted.Id));
+        Assert.Contains(minutes.Object.Id, (await relay.Peers.HostedAsync(Cancel)).Select(hosted => hosted.Id));
     }
 }

@@ -28,8 +28,7 @@ internal sealed class SpaceUpgrades(AdmittedObjects admitted, Predicate<ContentH
         }
     }
 
-    /// <summary>Returns whether a group with these first members, the founder first, can have come from the space.</summary>
-    public static bool HasMigrants(GetMemberNodes.Result space, string[] migrants) =>
+    private static bool HasMigrants(GetMemberNodes.Result space, string[] migrants) =>
         Array.Exists(space.Persons, member => member.Person == migrants[0] && member.Right == Right.Own)
         && !migrants.Except(space.Persons.Select(member => member.Person)).Any();
 
