@@ -18,6 +18,9 @@ public sealed record GroupStatus(
     /// <summary>The number of this device's changes of members and invitations that wait for the sealer.</summary>
     internal int Requests { get; init; }
 
+    /// <summary>The latest such changes that were refused after they had waited.</summary>
+    internal RefusedRequest[] RefusedRequests { get; init; } = [];
+
     /// <summary>Returns true if all public values are equal, including the troubles.</summary>
     public bool Equals(GroupStatus? other) => other is not null && Values == other.Values && Troubles.SequenceEqual(other.Troubles);
 

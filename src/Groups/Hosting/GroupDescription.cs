@@ -18,6 +18,7 @@ internal static class GroupDescription
         return new(access, $"{replica.Roster.Sealer}", own.IsSealer, condition.IsReady, condition.Unsent, condition.Unsealed, troubles.ToArray())
         {
             Requests = condition.Requests,
+            RefusedRequests = [.. replica.Parts.Wishes.Refused],
         };
     }
 

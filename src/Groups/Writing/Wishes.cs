@@ -20,13 +20,20 @@ internal sealed class Wish
     }
 }
 
+/// <summary>A change of the roster that has failed after its call may have ended, with a sentence for the user.</summary>
+internal sealed record RefusedRequest(ContentHash Id, string Text);
+
 /// <summary>Keeps this device's requests until they are sealed. A request gets stale when its chapter ends, and is then signed again.</summary>
 internal sealed class Wishes(GroupLogs logs, OwnKeys own, GroupEnvironment environment)
 {
     private readonly List<Asked> _asked = [];
+    private readonly Queue<RefusedRequest> _refused = [];
     private ContentHash _checkedAt;
 
     public int Count => _asked.Count;
+
+    /// <summary>The user's latest requests that were refused after waiting for the sealer, since the group was loaded.</summary>
+    public IEnumerable<RefusedRequest> Refused => _refused;
 
     public void Load()
     {
@@ -132,10 +139,27 @@ internal sealed class Wishes(GroupLogs logs, OwnKeys own, GroupEnvironment envir
         _asked.Remove(asked);
         logs.Diary.Remove(Note.OwnRequest, asked.Key);
         asked.Wish.Finish(error);
-
-        // The call may have ended long ago with the word that its request stays queued, and the device now encrypts for the subject again.
-        if (error is { } why && asked.Entry.Body is Removal) environment.Warn($"a removal that has waited for the sealer does not count: {why.Detail}");
+        if (error is { } why) Report(asked, why);
     }
+
+    // The call may have ended long ago with the word that its request stays queued. The device repeats the other kinds by itself.
+    private void Report(Asked asked, Reject why)
+    {
+        string? subject = asked.Entry.Body switch
+        {
+            Removal => "a removal",
+            Request.Give => "a new member or right",
+            Request.Open => "an invitation",
+            _ => null,
+        };
+        if (subject is null) return;
+        string text = $"{subject} that has waited for the sealer does not count: {why.Detail}";
+        environment.Warn(text);
+        _refused.Enqueue(new(asked.Key, text));
+        if (_refused.Count > RefusedMax) _refused.Dequeue();
+    }
+
+    private const int RefusedMax = 64;
 
     private sealed class Asked(ContentHash key, ContentHash firstAt, GroupEntry entry, SecretKey? author)
     {

@@ -123,6 +123,30 @@ public sealed class SharedGroupTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task The_sync_that_learns_of_a_queued_changes_refusal_fails_and_names_it()
+    {
+        using DataFolder ann = new(), bob = new(), cy = new();
+        await ann.FoundAsync();
+        await using (var first = ann.StartHere("serve", "--listen", "ws://127.0.0.1:0", "--json"))
+        {
+            await first.LineWithAsync("listening");
+            await bob.JoinAsync(await ann.InviteAsync());
+            await ann.JsonAsync("members", "club", "role", (await bob.StatusAsync()).Text("person"), "manage");
+            await bob.JsonAsync("sync", "club");
+        }
+        string card = (await cy.JsonAsync("id", "--card"))[0].Text("card");
+        Assert.Contains("queued", await bob.SaysAsync(0, "members", "club", "add", card), StringComparison.Ordinal);
+        await ann.JsonAsync("members", "club", "role", (await bob.StatusAsync()).Text("person"), "write");
+
+        await using var serving = ann.StartHere("serve", "--listen", "ws://127.0.0.1:0", "--json");
+        string address = Club.AddressIn(await serving.LineWithAsync("listening"));
+
+        string said = await bob.SaysAsync(ExitCode.Failed, "sync", "club", "--peer", address);
+        Assert.Contains("a new member or right that has waited for the sealer does not count", said, StringComparison.Ordinal);
+        await bob.JsonAsync("sync", "club", "--peer", address);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_relay_that_is_not_the_sealer_takes_a_write_and_sync_says_that_it_is_not_final()
     {
         using DataFolder server = new(), sealer = new(), ann = new();

@@ -91,8 +91,9 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         if (isNew) await node.Peers.WhenIntroducedAsync(cancel);
         var ended = await EndedAccess.OfAsync(node.PrivateIndex.Home, status);
         var group = status.IsGroup ? await new GroupHandle(handle).StatusAsync(cancel) : null;
-        var rollbacks = (await RollbacksOfAsync(handle, status, group, cancel)).TakeUnreported(node.Journal, id);
-        string outcome = problems.Count > 0 ? "unconfirmed" : rollbacks.Writes.Count > 0 ? "rolledBack" : "synced";
+        var rollbacks = await RollbacksOfAsync(handle, status, group, cancel) with { Requests = group?.RefusedRequests ?? [] };
+        rollbacks = rollbacks.TakeUnreported(node.Journal, id);
+        string outcome = problems.Count > 0 ? "unconfirmed" : rollbacks.HasAny ? "rolledBack" : "synced";
         problems.AddRange(rollbacks.Describe(LocalName()));
         string verdict = $"{(problems.Count == 0 ? "synced" : "received")} {name}".TrimEnd();
         progressLine.End();   // End the progress line again, because the sync of another object may have written to it.

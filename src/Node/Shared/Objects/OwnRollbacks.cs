@@ -1,17 +1,22 @@
 using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Groups;
 using Hhs.Model.Types.Space;
 using Hhs.Node.Commands.Spaces;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>This device's rolled-back writes in a group or space, which wait in its review.</summary>
+/// <summary>This device's rolled-back writes in a group or space, which wait in its review, and its refused changes of a group's members.</summary>
 /// <param name="Writes">The writes.</param>
 /// <param name="Text">Formats them.</param>
 internal sealed record OwnRollbacks(IReadOnlyList<Explanation> Writes, ExplanationText Text)
 {
     public static readonly OwnRollbacks None = new([], new([]));
+
+    public RefusedRequest[] Requests { get; init; } = [];
+
+    public bool HasAny => Writes.Count + Requests.Length > 0;
 
     /// <summary>Reads the review.</summary>
     /// <param name="handle">A space, or a group that is ready.</param>
@@ -27,20 +32,26 @@ internal sealed record OwnRollbacks(IReadOnlyList<Explanation> Writes, Explanati
         return all.Count == 0 ? None : new(all, new(await space.MembersAsync(cancel)));
     }
 
-    /// <summary>Returns the writes that no sync has reported yet, and records them as reported.</summary>
+    /// <summary>Returns the writes and requests that no sync has reported yet, and records them as reported.</summary>
     /// <remarks>The record is stored, because another command or a running node may have received the rollback.</remarks>
     public OwnRollbacks TakeUnreported(IJournal journal, ContentHash id)
     {
         string key = StoreKeys.ReportedRollbacks + id;
         var reported = (journal.TryGetSetting(key, out var stored) ? Encoding.ASCII.GetString(stored.Span).Split(' ') : []).ToHashSet();
-        Explanation[] unreported = [.. Writes.Where(write => !reported.Contains($"{write.Entry}"))];
-        if (unreported.Length > 0) journal.PutSetting(key, Encoding.ASCII.GetBytes(string.Join(' ', Writes.Select(write => write.Entry))));
-        return this with { Writes = unreported };
+        var unreported = this with
+        {
+            Writes = [.. Writes.Where(write => !reported.Contains($"{write.Entry}"))],
+            Requests = Array.FindAll(Requests, request => !reported.Contains($"{request.Id}")),
+        };
+        string[] all = [.. Writes.Select(write => $"{write.Entry}"), .. Requests.Select(request => $"{request.Id}")];
+        if (unreported.HasAny) journal.PutSetting(key, Encoding.ASCII.GetBytes(string.Join(' ', all)));
+        return unreported;
     }
 
-    /// <summary>Returns a sentence for each of the first writes, and one with the advice.</summary>
+    /// <summary>Returns a sentence for each request and each of the first writes, and one with the advice.</summary>
     public IEnumerable<string> Describe(string target)
     {
+        foreach (var request in Requests) yield return request.Text;
         foreach (var write in Writes.Take(DescribedMax))
             yield return $"your write {write.Entry} ({string.Join("; ", ExplanationText.Operations(write))}) was rolled back: {Text.Reason(write)}";
         if (Writes.Count > 0) yield return Summarize(target);
