@@ -4,7 +4,7 @@ namespace Hhs.Actors.Journal;
 /// <remarks>
 /// <para>
 /// Some stores, such as PostgreSQL, are rewritten while all other writes wait, and on a relay the owner of any group can cause a scrub.
-/// So requests share the next scrub, and scrubs take at most a tenth of the time.
+/// So requests share the next scrub, scrubs take at most a tenth of the time, and a large store of that kind is left to its operator.
 /// </para>
 /// <para>A setting lets an unfinished request outlive the process. The class is thread-safe.</para>
 /// </remarks>
@@ -17,6 +17,9 @@ internal sealed class StoreScrubber(IJournal journal, Func<TimeSpan> now, Action
     private TaskCompletionSource<string?>? _next;
     private TimeSpan _notBefore;
     private bool _isScheduled;
+
+    /// <summary>The size of the largest store on a database server that is rewritten. SQLite needs no rewrite, and so has no limit.</summary>
+    public long RewrittenBytesMax { get; init; } = 512 << 20;
 
     /// <summary>Scrubs all that was deleted before this call. Returns a sentence about the remains that the store keeps, or null.</summary>
     /// <exception cref="JournalException">Remains may be left, for example because the disk is full. Call it again later.</exception>
@@ -73,13 +76,23 @@ internal sealed class StoreScrubber(IJournal journal, Func<TimeSpan> now, Action
 
     private string? Scrub()
     {
+        if (journal is IDatabaseJournal and not IReplacingJournal && IsTooLarge()) return TooLarge;
         if (journal.Database is { } database) return database.Scrub() ?? (journal.Batches is null ? null : ServerLog);
         if (journal is not IReplacingJournal store) return $"The store is a {journal.GetType().Name}, which this library cannot rewrite.";
         store.Scrub();
         return null;
     }
 
+    private bool IsTooLarge()
+    {
+        ContentHash[] ids = [.. journal.Objects.Select(each => each.ObjectId)];
+        return (journal.Batches?.GetSizes(ids).Values.Sum() ?? ids.Sum(journal.BytesOf)) > RewrittenBytesMax;
+    }
+
     private const int PauseFactor = 9;
+
+    private const string TooLarge =
+        "The database is too large to be rewritten while it serves. Its free space keeps the old bytes until its operator scrubs it, or they are overwritten.";
 
     private const string ServerLog = "PostgreSQL keeps the old bytes in its write-ahead log until it reuses that, and in its archive.";
 }

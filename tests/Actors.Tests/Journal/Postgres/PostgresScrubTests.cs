@@ -29,6 +29,22 @@ public sealed class PostgresScrubTests(SharedPostgres shared) : ScrubContract
         Assert.Empty(Search());
     }
 
+    [Theory(Timeout = Hang.Test), InlineData(1, true), InlineData(1 << 20, false)]
+    [Trait("Category", "Long")]
+    public async Task A_groups_erasure_rewrites_only_a_small_PostgreSQL_store_because_all_others_wait_for_that(int bytesMax, bool isLeft)
+    {
+        using var journal = Open();
+        journal.Append(ObjectId(1), Entry(Secret));
+        journal.Append(ObjectId(2), Entry("another group"));
+        journal.Drop(ObjectId(1));
+        var scrubber = new StoreScrubber(journal, () => default, (_, run) => ThreadPool.QueueUserWorkItem(_ => run())) { RewrittenBytesMax = bytesMax };
+
+        string? remains = await scrubber.ScrubAsync();
+
+        Assert.Equal(isLeft, remains!.Contains("too large", StringComparison.Ordinal));
+        if (!isLeft) Assert.Empty(Search());
+    }
+
     protected override IJournal Open() => shared.Open(_schema);
 
     protected override string[] Search() => Traces.InPostgres(shared.Server.ConnectionString, _schema);
