@@ -27,6 +27,7 @@ public sealed partial class HostSamples
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());
         builder.Services.AddHhs(_ => { }).AddMap("todos", AppJson.Default.Todo);
+        builder.Services.AllowMemoryStore();
         using var host = builder.Build();
         await host.StartAsync();
         var todos = host.Services.GetRequiredService<IReplicatedMap<Todo>>();

@@ -84,6 +84,7 @@ public sealed class EveryMessageTests : IAsyncLifetime
         Say<SequenceCursor>(await text.CursorAsync(1));
         Say<SpaceMember>(stock);
         Say<StoredItem>(new("key", true, Literal.Map.Of(("Text", "x"))));
+        Say<StoredItem[]>([new("key", true, Literal.Map.Of(("Text", "x")))]);
         Say<SpaceOperation>(SpaceOperation.Of(stock.Id, CounterPayloads.Add(1)));
         Say(new SpaceMessages.Transact([], RuledValues.OfType<SpaceOperation>().ToArray(), OnConflict.Review));
         Say<TextSplice>(new(0, 1, "x"));

@@ -32,7 +32,11 @@ internal sealed class AllowedTypes(IEnumerable<string> assemblies) : ITypeFilter
     {
         ["Hhs.Actors"] = ["Hhs.Actors.Objects."],
         ["Hhs.Cluster"] = ["Hhs.Cluster.Wire.FacadeSerializer+"],
-        ["Hhs.Groups"] = ["Hhs.Groups.GroupEvents", "Hhs.Groups.GroupRoster", "Hhs.Groups.GroupSelf", "Hhs.Groups.GroupStatus", "Hhs.Groups.GroupTrouble"],
+        ["Hhs.Groups"] =
+        [
+            "Hhs.Groups.GroupEvents", "Hhs.Groups.GroupRoster", "Hhs.Groups.GroupSelf", "Hhs.Groups.GroupStatus", "Hhs.Groups.GroupTrouble",
+            "Hhs.Groups.RefusedRequest",
+        ],
         ["Hhs.Model"] = ["Hhs.Model."],
         ["Hhs.Protocols"] = ["Hhs.Protocols.Login.BacklogBounds", "Hhs.Protocols.Sync."],
         ["Hhs.Replicas"] =

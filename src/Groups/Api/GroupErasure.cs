@@ -24,7 +24,8 @@ internal static class GroupErasure
     {
         var others = await host.EnterStoreAsync(() => Task.FromResult(OtherGroupsWithFiles(host.Journal, group.Id))).ConfigureAwait(false);
         if (others.Count == 0) return [];
-        var query = new GroupAttachmentMessages.FindUnnamed((await OwnGroups.StateAsync(group).ConfigureAwait(false)).Sealer);
+        var sealer = KeyId.Parse((await OwnGroups.StateAsync(group).ConfigureAwait(false)).Sealer);
+        var query = new GroupAttachmentMessages.FindUnnamed(sealer);
         List<ContentHash> needed = [];
         foreach (var id in others) needed.AddRange(await new ObjectHandle(group.Host, id).AskAsync<ContentHash[]>(query, null, cancel).ConfigureAwait(false));
         return [.. needed];

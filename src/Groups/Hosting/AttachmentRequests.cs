@@ -69,18 +69,15 @@ internal sealed class AttachmentRequests : IGroupRequests
 
     private object? Answer(IObjectQuery query) => query switch
     {
-        FindTrusted(var peers) => Array.FindAll(peers, peer => Parts.Sync.Access.IsTrusted(PeerOf(peer))),
-        FindUnnamed(var relay) => Parts.AttachmentSync.FindUnnamed(KeyId.Parse(relay)),
+        FindTrusted(var peers) => Array.FindAll(peers, peer => Parts.Sync.Access.IsTrusted(PeerOf(KeyId.Parse(peer)))),
+        FindUnnamed(var relay) => Parts.AttachmentSync.FindUnnamed(relay),
         PrepareOffer(var file, var peer) => Prepare(file, PeerOf(peer)),
         _ => null,
     };
 
     // The group may not have heard of a connection yet. Its node's key then speaks for it.
-    private GroupPeer PeerOf(string key)
-    {
-        var node = KeyId.Parse(key);
-        return Parts.Sync.Peers.Where(peer => peer.Node == node).MaxBy(peer => peer.IsHeard) ?? new(default, node, (_, _) => { });
-    }
+    private GroupPeer PeerOf(KeyId node) =>
+        Parts.Sync.Peers.Where(peer => peer.Node == node).MaxBy(peer => peer.IsHeard) ?? new(default, node, (_, _) => { });
 
     private Offer Prepare(ContentHash file, GroupPeer peer)
     {

@@ -366,6 +366,7 @@ public sealed partial class ObjectHandle
         try
         {
             await WhenHereAsync(cancel).ConfigureAwait(false);
+            cancel.ThrowIfCancellationRequested();
             await _host.ShareAsync(Root, cancel).ConfigureAwait(false);
             var refusals = new RelayRefusalWatch(_host, Root);
             var wait = new SyncWait(SyncGoal.WeHaveTheirs) { ShouldStopAsync = progress => refusals.OnProgressAsync(progress, cancel) };

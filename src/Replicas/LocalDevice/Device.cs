@@ -203,6 +203,7 @@ internal sealed class Device : INamedObjects
     /// <exception cref="HhsException">Guests could not reach the object, or an address cannot be used in an invitation.</exception>
     public async Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel)
     {
+        cancel.ThrowIfCancellationRequested();
         await _setup.Objects.ShareAsync(id, cancel).ConfigureAwait(false);
         var (type, peers, trackers, isNear) = await FindSourcesAsync(id, cancel).ConfigureAwait(false);
         var inviter = _host.Identity.KeyId.Hash;

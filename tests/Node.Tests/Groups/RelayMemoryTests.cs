@@ -37,6 +37,7 @@ public sealed class RelayMemoryTests
         await PostAsync(ofAnn, secondPost);
         await ann.Attachments.AddAsync(new MemoryStream(Encoding.UTF8.GetBytes(file)), $"{file}.txt", cancel: Cancel);
         await ann.Map<string>("unencrypted").PutAsync("text", open, Cancel);
+        await ann.Map<string>("unencrypted").WhenSyncedAsync(Cancel);   // That shares it.
         Assert.True(await ann.SyncAsync(Hang.Wait, Cancel));
 
         var (sought, publicKey) = await KeysOfAsync(ann, ofAnn.Id);

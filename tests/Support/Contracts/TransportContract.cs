@@ -135,7 +135,7 @@ public abstract class TransportContract : IAsyncLifetime
     public async Task A_remote_that_does_not_read_is_disconnected_when_the_send_queue_is_full()
     {
         var (one, other) = await Pair(new() { SendQueueBytesMax = 8 << 20, ReceiveWindowBytes = 1000 }, consume: false);
-        for (int i = 0; i < 64; i++) one.Send(new byte[1 << 20]);
+        for (int i = 0; i < 1_024; i++) one.Send(new byte[64 << 10]);   // More frames and bytes than any transport buffers by itself.
         var closed = await one.ClosedAsync();
         Assert.Equal((RejectCode.OverLimit, "the remote reads too slowly: the send queue is full"), (closed.Fault, closed.Reason));
         other.Connection.Consumed(0, 1_000_000);

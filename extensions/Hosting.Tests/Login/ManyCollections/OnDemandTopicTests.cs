@@ -107,7 +107,9 @@ public sealed class OnDemandTopicTests
         await using var server = await StartAsync();
         await server.Boards["a"].PutAsync("card", new("card"));
         await server.Node.Map<Card>("notes").PutAsync("note", new("note"));
-        return ((await server.Node.Objects.IdOfAsync("boards/a"))!.Value, (await server.Node.Objects.IdOfAsync("notes"))!.Value);
+        var notes = (await server.Node.Objects.IdOfAsync("notes"))!.Value;
+        await server.Node.Peers.SetSharedAsync(notes, isShared: true, CancellationToken.None);
+        return ((await server.Node.Objects.IdOfAsync("boards/a"))!.Value, notes);
     }
 
     private Task<TeamServer> StartAsync(HhsSettings? settings = null)

@@ -72,7 +72,7 @@ public sealed class RetentionTests : IAsyncLifetime
         await RunUntilAsync(day: 200, new());
         Assert.Superset(new HashSet<ContentHash> { album, photo }, await HostedAsync());
 
-        await StartOnAsync(day: 200, new() { ObjectsMax = isPrivate ? 2 : 1 });
+        await StartOnAsync(day: 200, new() { ObjectsMax = 1 });
         await using var bob = await _net.StartAsync("bob", new HhsSettings { Peers = [new(_relay.KeyId.Hash, Address)] });
         await MeshNet.NewSet(bob, "new");
         await Eventually.Holds(async () => !(await HostedAsync()).Contains(album), "the album has made room");

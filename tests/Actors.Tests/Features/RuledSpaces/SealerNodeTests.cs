@@ -100,7 +100,7 @@ public sealed class SealerNodeTests : IAsyncLifetime
         Assert.Equal([note], change.Version);
         Assert.IsType<Model.Types.Space.SpaceDelta>(await _space.CompareAsync(start, change.Version, Cancel));
         Func<Task>[] calls = [() => _space.RevertAsync(change, Cancel), () => _space.RestoreAsync(start, Cancel), () => _space.UndoAsync([note], Cancel)];
-        foreach (var call in calls) Assert.Contains("a space with rules", (await Assert.ThrowsAsync<HhsException>(call)).Message, StringComparison.Ordinal);
+        foreach (var call in calls) Assert.Contains("a map with rules", (await Assert.ThrowsAsync<HhsException>(call)).Message, StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test)]

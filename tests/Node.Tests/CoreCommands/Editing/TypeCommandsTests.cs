@@ -161,11 +161,12 @@ public sealed class TypeCommandsTests
         await Fails(bob, ExitCode.NotFound, "nothing is in conflict", "resolve", id, "1");
     }
 
-    internal static async Task Sync(DataFolder from, DataFolder to, string id)
+    internal static async Task Sync(DataFolder from, DataFolder to, string id, int code = ExitCode.Ok)
     {
         await using var serving = from.StartHere("serve", "--listen", "ws://127.0.0.1:0", "--json");
         string address = JsonDocument.Parse(await serving.LineWithAsync("listening")).RootElement.GetProperty("addresses")[0].GetString()!;
-        await Do(to, "join", id, "--peer", address, "--until-synced");
+        var outcome = await to.HhsAsync("join", id, "--peer", address, "--until-synced");
+        Assert.True(outcome.Code == code, $"exit code {outcome.Code}: {outcome.Errors}");
         Assert.Equal(0, await serving.StopAsync());
     }
 

@@ -18,7 +18,7 @@ public sealed class SpaceCommandsTests
         string won = await Tx(alice, "theatre", [.. BuySeat12, "--do", "seats set 12=ann"]);
         string lost = await Tx(bob, id, [.. BuySeat12, "--do", "seats set 12=bob"]);
         string also = await Tx(bob, id, "--require", "seats is 12=bob", "--do", "stock add -4", "--on-conflict", "review");
-        await Sync(alice, bob, id);
+        await Sync(alice, bob, id, ExitCode.Failed);
 
         var review = (await bob.HhsAsync("review", id, "--json")).Json;
         Assert.Equal([lost, also], review.Select(item => item.GetProperty("entry").GetString()));

@@ -198,7 +198,7 @@ public sealed class GroupFileErasureTests : Albums
         await Eventually.Holds(() => WithReplicaAsync(ann, ofAnn, replica => replica.Sync.Peers.Count(peer => peer.IsHeard) == 2), "both are connected");
         var (file, group) = (await PublishAsync(ann, ofAnn, "later"), await ann.FollowAsync(ofAnn.Id, Cancel));
 
-        var offers = await Task.WhenAll(new[] { relay, eve }.Select(node => group.AskAsync<Offer>(new PrepareOffer(file.Id, $"{node.KeyId}"), null, Cancel)));
+        var offers = await Task.WhenAll(new[] { relay, eve }.Select(node => group.AskAsync<Offer>(new PrepareOffer(file.Id, node.KeyId), null, Cancel)));
 
         Assert.Equal([Offer.Allowed, Offer.Denied], offers);
         Assert.Equal([$"{relay.KeyId}"], await group.AskAsync<string[]>(new FindTrusted([$"{eve.KeyId}", $"{relay.KeyId}"]), null, Cancel));

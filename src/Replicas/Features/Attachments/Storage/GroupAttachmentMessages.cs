@@ -7,10 +7,10 @@ internal static class GroupAttachmentMessages
     public sealed record FindTrusted(string[] Peers) : GroupMessages.Query;
 
     /// <summary>Query for the attachments that the group needs, and may not have named to a relay. The response is an array of their ids.</summary>
-    public sealed record FindUnnamed(string Relay) : GroupMessages.Query;
+    public sealed record FindUnnamed(KeyId Relay) : GroupMessages.Query;
 
     /// <summary>Asks whether an attachment may be offered to a peer. If so, the group names it to a relay. The response is an <see cref="Offer"/>.</summary>
-    public sealed record PrepareOffer(ContentHash Attachment, string Peer) : GroupMessages.Query;
+    public sealed record PrepareOffer(ContentHash Attachment, KeyId Peer) : GroupMessages.Query;
 
     /// <summary>The response to <see cref="PrepareOffer"/>. Of several groups' responses, the last in this list counts.</summary>
     public enum Offer

@@ -34,7 +34,7 @@ internal sealed class GroupTransferGate(AttachmentManagerSetup setup, SerialQueu
         for (var end = queue.Now + Timeout; ; await queue.Pause(PollInterval))
         {
             if (!(await queue.Resume(setup.Peers.SyncingPeersAsync(obj, queue.Stopping))).Contains(peer)) return Offer.Needless;
-            var offer = IsGroup(obj) ? await queue.Resume(AskAsync<Offer>(obj, new PrepareOffer(file, $"{peer}"))) : Offer.Allowed;
+            var offer = IsGroup(obj) ? await queue.Resume(AskAsync<Offer>(obj, new PrepareOffer(file, peer))) : Offer.Allowed;
             if (offer != Offer.Early) _stalled.Remove((obj, peer));
             else if (queue.Now >= end) _stalled.Add((obj, peer));
             if (offer != Offer.Early || _stalled.Contains((obj, peer))) return offer;
