@@ -127,7 +127,6 @@ public sealed partial class ReferenceConfTests
         "hhs.name" or "hhs.restored" or "hhs.staging" => "Ann",
         "hhs.former-addresses" => "[\"old.example/sync\"]",
         "hhs.relay.objects-per-key-max" or "hhs.relay.bytes-per-key-max" => "7",
-        "hhs.relay.retain" => "7d",
         "hhs.journal.provider" => "memory",
         "hhs.original" => OriginalVersion.Known.First(version => version != HhsSettings.Reference.GetString(key)),
         "hhs.journal.postgresql.connection-string" => "\"Host=db\"",

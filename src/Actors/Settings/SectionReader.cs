@@ -140,7 +140,8 @@ internal sealed class SectionReader(Config config) : ConfigReader(config)
             BytesMax = LongBytes("hhs.relay.bytes-max"),
             BytesPerKeyGiven = OrAuto("hhs.relay.bytes-per-key-max", LongBytes),
             ObjectBytesMax = LongBytes("hhs.relay.object-bytes-max"),
-            RetainGiven = OrAuto("hhs.relay.retain", Time),
+            Retain = Time("hhs.relay.retain"),
+            DeleteUnused = Flag("hhs.relay.delete-unused"),
         },
         Push = new()
         {

@@ -54,7 +54,7 @@ internal static class RelayCommand
                 ObjectsMax = parsed.GetValue(objects) ?? quotas.ObjectsMax, BytesMax = Sizes.Read(bytes, parsed) ?? quotas.BytesMax,
                 ObjectBytesMax = Sizes.Read(objectBytes, parsed) ?? quotas.ObjectBytesMax,
             };
-            if (parsed.GetValue(retain) is { } days) quotas = quotas with { Retain = TimeSpan.FromDays(days) };
+            if (parsed.GetValue(retain) is { } days) quotas = quotas with { Retain = TimeSpan.FromDays(days), DeleteUnused = true };
             if (parsed.GetValue(objectsPerKey) is { } objectsPerKeyMax) quotas = quotas with { ObjectsPerKeyMax = objectsPerKeyMax };
             if (Sizes.Read(bytesPerKey, parsed) is { } bytesPerKeyMax) quotas = quotas with { BytesPerKeyMax = bytesPerKeyMax };
             settings = settings with

@@ -179,7 +179,7 @@ namespace Hhs.Protocols.Relay;
 
     /// <summary>
     /// Returns the objects to drop because their retention period has expired, oldest first. Objects that a connected peer syncs are excluded.
-    /// Without an explicit <see cref="RelayQuotaSettings.Retain"/>, expired objects stay until their room is needed.
+    /// Without <see cref="RelayQuotaSettings.DeleteUnused"/>, expired objects stay until their room is needed.
     /// </summary>
     public IReadOnlyList<ContentHash> Due(DateTimeOffset now) => [.. ExpiredObjects(now).Where(o => !IsKeptWhileThereIsRoom(o)).Select(o => o.Id)];
 
@@ -222,7 +222,7 @@ namespace Hhs.Protocols.Relay;
         return _homes.Contains(hosted.Id);
     }
 
-    private bool IsKeptWhileThereIsRoom(HostedObject hosted) => (_quotas.RetainGiven is null && !UpgradedSpaces.Contains(hosted.Id)) || IsDroppedLast(hosted);
+    private bool IsKeptWhileThereIsRoom(HostedObject hosted) => (!_quotas.DeleteUnused && !UpgradedSpaces.Contains(hosted.Id)) || IsDroppedLast(hosted);
 
     private bool IsDroppedLast(HostedObject hosted)
     {

@@ -33,16 +33,20 @@ public sealed record RelayQuotaSettings
     /// <summary>The maximum stored size of one object, in bytes. The relay stops syncing a larger object. This limit does not apply to attachments.</summary>
     public long ObjectBytesMax { get; init; } = 256L << 20;
 
-    /// <summary>The retention period. An object that no peer has requested, synced or changed for this long is dropped.</summary>
+    /// <summary>The retention period. An object that no peer has requested, synced or changed for this long may be dropped.</summary>
     /// <remarks>
-    /// If you do not set it, the period is 90 days, and an unused object stays beyond it until the relay needs its room.
     /// Only time in which the relay runs counts, so an outage, an old backup or a wrong clock deletes nothing.
     /// A user's home object, which is needed to restore data with the recovery phrase, is kept beyond this period while there is capacity.
     /// Attachments are kept 31 days longer, because devices renew each attachment by requesting it only once in 30 days.
     /// </remarks>
     public TimeSpan Retain { get => RetainGiven ?? TimeSpan.FromDays(90); init => RetainGiven = value; }
 
-    internal TimeSpan? RetainGiven { get; init; }
+    /// <summary>Whether an object is dropped after its retention period even if there is room. It is, if you set only <see cref="Retain"/>.</summary>
+    public bool DeleteUnused { get => DeleteUnusedGiven ?? RetainGiven is not null; init => DeleteUnusedGiven = value; }
+
+    private TimeSpan? RetainGiven { get; init; }
+
+    private bool? DeleteUnusedGiven { get; init; }
 
     internal int? ObjectsPerKeyGiven { get; init; }
 
