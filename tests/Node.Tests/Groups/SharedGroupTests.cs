@@ -22,7 +22,7 @@ public sealed class SharedGroupTests
         Assert.Equal((ExitCode.Failed, "rolledBack"), (rolledBack.Code, rolledBack.Json[0].Text("event")));
         var write = Assert.Single(rolledBack.Json[0].GetProperty("rolledBack").EnumerateArray());
         Assert.Equal((anns, "ConditionFails"), (write.Text("entry"), write.Text("reason")));
-        Assert.Contains("was rolled back: ", rolledBack.Errors, StringComparison.Ordinal);
+        Assert.Empty(rolledBack.Errors);   // The sync itself has not failed.
         Assert.Equal(1, (await ann.StatusAsync()).GetProperty("review").GetInt32());
         Assert.Contains("1 write is rolled back", await ann.SaysAsync(0, "group", "status", "club"), StringComparison.Ordinal);
         await ann.JsonAsync("sync", "club");   // A rollback is reported once.

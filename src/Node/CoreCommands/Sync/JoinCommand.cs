@@ -50,13 +50,10 @@ internal static class JoinCommand
             if (parsed.GetValue(moved)) return await MovedObject.FollowAsync(context, objectId, copy => JoinAsync(copy, untilSynced: true));
             return await JoinAsync(objectId, parsed.GetValue(until));
 
-            async Task<int> JoinAsync(ContentHash joined, bool untilSynced)
-            {
-                await SyncNode.RunAsync(context, settings, commands, joined, inviters, syncNode => RunAsync(
+            Task<int> JoinAsync(ContentHash joined, bool untilSynced) =>
+                SyncNode.RunAsync(context, settings, commands, joined, inviters, syncNode => RunAsync(
                     context, settings, inviters, syncNode, joined, part, parsed.GetValue(original),
                     parsed.GetValue(name), parsed.GetValue(withItems), untilSynced, invitation?.Link, cancel));
-                return ExitCode.Ok;
-            }
         });
         return command;
     }

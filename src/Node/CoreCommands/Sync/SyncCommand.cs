@@ -38,15 +38,16 @@ internal static class SyncCommand
                 foreach (var one in byPeers[""]) failed.Enqueue((one, (ExitCode.BadInput, $"no peer is known: {NoPeerAdvice}")));
             }
             var parallel = new ParallelOptions { MaxDegreeOfParallelism = ParallelismMax, CancellationToken = cancel };
+            List<int> codes = [ExitCode.Ok];
             foreach (var group in byPeers.Where(group => group.Key.Length > 0))
             {
                 var (id, _, settings, inviters, _) = group.First();
-                await SyncNode.RunAsync(context, settings, commands, id, inviters,
-                    syncNode => Parallel.ForEachAsync(group, parallel, (one, _) => SyncAsync(syncNode, one)));
+                codes.Add(await SyncNode.RunAsync(context, settings, commands, id, inviters,
+                    syncNode => Parallel.ForEachAsync(group, parallel, (one, _) => SyncAsync(syncNode, one))));
             }
             foreach (var same in failed.GroupBy(one => one.Why.Message, one => one.Target))
                 context.Report.Warn($"{NamesOf(same)}: {same.Key}");
-            if (failed.IsEmpty) return ExitCode.Ok;
+            if (failed.IsEmpty) return codes.Max();
             throw new CommandException(failed.Max(one => one.Why.Code), $"not synced: {NamesOf(failed.Select(one => one.Target))}");
 
             async ValueTask SyncAsync(SyncNode syncNode, Target one)

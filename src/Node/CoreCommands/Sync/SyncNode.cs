@@ -19,11 +19,15 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
 {
     public HhsNode Node => node;
 
+    /// <summary>True once a sync has reported a rolled-back write or a refused request. That sync is complete, but a script must hear of it.</summary>
+    public bool HasFoundRollback { get; private set; }
+
     /// <summary>
     /// Starts a node, or uses the running one, and runs <paramref name="work"/> on it.
     /// Meanwhile it searches the local network for the devices that invited this device to the object.
     /// </summary>
-    public static async Task RunAsync(
+    /// <returns>The exit code.</returns>
+    public static async Task<int> RunAsync(
         CommandContext context, HhsSettings settings, StoreCommands commands, ContentHash id, KeyId[] inviters, Func<SyncNode, Task> work)
     {
         CommandIo.Install();
@@ -38,8 +42,10 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         foreach (var tracker in settings.Trackers) node.AddTracker(tracker);
         using var discovery = new LocalDiscoverySearch(node, settings, errors, context.Report.Json);
         discovery.Start(id, inviters);
-        await work(new(context, settings, node, errors, progressLine));
+        var syncNode = new SyncNode(context, settings, node, errors, progressLine);
+        await work(syncNode);
         await new UpgradeUpkeep(node.Device).DeleteDueAsync(CancellationToken.None);
+        return syncNode.HasFoundRollback ? ExitCode.Failed : ExitCode.Ok;
     }
 
     public SearchTimeout NewTimeout(ContentHash? joined = null) => new(node, settings, errors, TimeProvider.System) { Joined = joined };
@@ -59,7 +65,7 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
     /// <summary>
     /// Waits until an object and its attachments are synced, and prints the result. If a name is given, the result and the warnings include it.
     /// </summary>
-    /// <exception cref="CommandException">Changes or attachments were not transferred, or a write of this device was rolled back.</exception>
+    /// <exception cref="CommandException">Changes or attachments were not transferred.</exception>
     public async Task UntilSyncedAsync(ObjectHandle handle, SearchTimeout timeout, SecretKey? accessKey, bool isNew, string? name, CancellationToken cancel)
     {
         var id = handle.Id;
@@ -94,8 +100,8 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         var rollbacks = await RollbacksOfAsync(handle, status, group, cancel) with { Requests = group?.RefusedRequests ?? [] };
         rollbacks = rollbacks.TakeUnreported(node.Journal, id);
         string outcome = problems.Count > 0 ? "unconfirmed" : rollbacks.HasAny ? "rolledBack" : "synced";
-        problems.AddRange(rollbacks.Describe(LocalName()));
-        string verdict = $"{(problems.Count == 0 ? "synced" : "received")} {name}".TrimEnd();
+        if (rollbacks.HasAny) HasFoundRollback = true;
+        string verdict = $"{(outcome == "synced" ? "synced" : "received")} {name}".TrimEnd();
         progressLine.End();   // End the progress line again, because the sync of another object may have written to it.
         context.Report.Write(() =>
         {
@@ -109,8 +115,10 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
             if (ended is not null) json["ended"] = ended.Json();
             if (AttachmentWait.Json(pending) is { } attachments) json["attachments"] = attachments;
             if (rollbacks.Writes.Count > 0) json["rolledBack"] = new JsonArray([.. rollbacks.Writes.Select(rollbacks.Text.Json)]);
+            if (rollbacks.Requests.Length > 0) json["refused"] = JsonLine.Array(rollbacks.Requests, request => request.Text);
             return json;
         }, () => $"{verdict}: {status.Entries} entries{(ended is null ? "" : $"\n{ended.Text(LocalName())}")}");
+        foreach (string rollback in context.Report.Json ? [] : rollbacks.Describe(LocalName())) Warn(rollback);
         if (status is { IsPrivate: true, Access: MemberAccess.None })
             Warn("this device stores the object, but cannot read it: it is end-to-end encrypted, and you have no access");
         if (status.Access >= MemberAccess.Read) await Sealing.WarnIfSealerIsGoneAsync(handle, Warn);
