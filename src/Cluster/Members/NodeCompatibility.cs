@@ -10,7 +10,7 @@ namespace Hhs.Cluster.Members;
 internal sealed record NodeCompatibility(string KeyId, string Store, int Shards, int Messages)
 {
     /// <summary>Increase this version with every change to the messages between nodes that an older node cannot read.</summary>
-    public const int MessagesVersion = 10;
+    public const int MessagesVersion = 11;
 
     /// <summary>The role of the members that hold objects, or null for all members.</summary>
     public string? Role { get; init; }
