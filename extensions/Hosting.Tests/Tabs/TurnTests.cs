@@ -236,12 +236,19 @@ public sealed class TurnTests : TabTest
     {
         var (first, second) = (Open(), Open());
         var log = first.App.Log<int>("log");
-
-        await Task.Run(() => log.AppendRangeAsync(Enumerable.Range(0, 1200).Select(number =>
+        await log.AppendAsync(0);
+        TaskCompletionSource hasBegun = new(TaskCreationOptions.RunContinuationsAsynchronously), mayGoOn = new();
+        Browser.Database.BeforeCommit = () =>
         {
-            if (number == 10) second.TakeOverAsync(first).GetAwaiter().GetResult();
-            return number;
-        })));
+            hasBegun.TrySetResult();
+            return mayGoOn.Task;
+        };
+
+        var appending = log.AppendRangeAsync(Enumerable.Range(1, 1199));
+        await hasBegun.Task;
+        var takeover = second.TakeOverAsync(first);
+        mayGoOn.SetResult();
+        await Task.WhenAll(appending, takeover);
 
         Assert.Equal(Enumerable.Range(0, 1200), (await log.ReadAsync()).Select(record => record.Item));
     }

@@ -40,6 +40,7 @@ internal sealed class ReleasedCoop : IAsyncDisposable
             ["Released:transport:origins:0"] = successor.Address,
         });
         builder.Services.AddHhs(builder.Configuration.GetSection("Released"));
+        builder.Services.AllowMemoryStore();
         _app = builder.Build();
 
         var files = new CompositeFileProvider(new PhysicalFileProvider(_screens.FullName), new PhysicalFileProvider(runtime));

@@ -30,7 +30,6 @@ internal sealed class BatchCall(int itemCount, int pendingMax, Func<int, string>
         IEnumerable<TItem> items, Func<TItem, TStored> serialize, Func<TItem, int, string> nameOf, CallScope scope)
     {
         ArgumentNullException.ThrowIfNull(items);
-        scope.AnnounceWrite();
         List<TStored> stored = [];
         foreach (var item in items)
         {

@@ -27,6 +27,7 @@ internal class ReplicatedLog<T>(string name, INamedObjects objects, ItemSerializ
 
     public async Task AppendRangeAsync(IEnumerable<T> items, CancellationToken cancel = default)
     {
+        _log.Scope.AnnounceWrite();
         var values = await BatchCall.SerializeAsync(items, format.Write, (_, index) => NameOf(index), _log.Scope).ConfigureAwait(false);
         await _log.OpenAsync(cancel).ConfigureAwait(false);
         var call = new BatchCall(values.Count, PendingWritesMax, NameOf);

@@ -72,6 +72,7 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
 
     public async Task<int> PutAsync(IEnumerable<KeyValuePair<string, T>> items, CancellationToken cancel = default)
     {
+        record.Scope.AnnounceWrite();
         var stored = BatchCall.SerializeAsync(items, item => format.Write(RequireOwn(item.Key), item.Value), (item, _) => NameOf(item.Key), record.Scope);
         return await PutAsync(await stored.ConfigureAwait(false), cancel).ConfigureAwait(false);
     }
