@@ -38,9 +38,9 @@ internal sealed class TableBuilder(
             return [await AddMemberAsync(choice, space, member, isWritable, cancel).ConfigureAwait(false)];
         }
         var source = await node.OpenAsync(id, cancel).ConfigureAwait(false);
-        await RequireConsentAsync(choice, source, cancel).ConfigureAwait(false);
         if (source.TypeId == SpaceType.Id)
         {
+            await RequireConsentAsync(choice, source, cancel).ConfigureAwait(false);
             if (choice.TypedColumns is not null) throw EditPlanner.Refusal($"'{choice.Name}' is a space: name one of its objects, as '{choice.Name}_MEMBER'");
             var members = await new SpaceHandle(source, null).MembersAsync(cancel).ConfigureAwait(false);
             if (members.Count == 0)
@@ -56,6 +56,7 @@ internal sealed class TableBuilder(
         if (isWritable == true && (await source.StatusAsync(cancel).ConfigureAwait(false)).IsPrivate)
             throw new HhsException(new(RejectCode.InvalidOperation, $"'{choice.Name}' is private, so its table must be read-only"));
         var rows = await ObjectRows.OfAsync(source, cancel).ConfigureAwait(false);
+        await RequireConsentAsync(choice, source, cancel).ConfigureAwait(false);
         if (rows is null or { Kind: RowKind.Record }) RequireUntyped(choice);
         return [await AddTableAsync(choice, id, null, rows?.BuiltInColumns ?? [], isWritable, cancel).ConfigureAwait(false)];
     }
