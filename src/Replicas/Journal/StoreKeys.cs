@@ -253,7 +253,7 @@ internal static class StoreKeys
     /// <summary>Key prefix, followed by a hosted group's id. The setting holds the id of the space that was upgraded to it.</summary>
     public const string RelayUpgraded = "relay-upgraded/";
 
-    /// <summary>Key prefix, followed by an object's id. The setting lists the rolled-back writes and refused requests that <c>hhs sync</c> has reported.</summary>
+    /// <summary>Key prefix, followed by an object's id. The setting lists the rolled-back writes and requests that <c>hhs sync</c> has reported.</summary>
     public const string ReportedRollbacks = "reported-rollbacks/";
 
     /// <summary>Key prefix, followed by an object's id and a name. In an app or page, the setting caches a result computed from the object's log.</summary>

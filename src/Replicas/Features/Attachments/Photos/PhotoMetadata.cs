@@ -24,8 +24,8 @@ internal static class PhotoMetadata
         }
         catch (InvalidDataException)
         {
-            string why = $"{SafeNames.Sanitize(name)} is a damaged photo, so its metadata, such as its location, cannot be removed. {MessageHints.KeepMetadata}";
-            throw new HhsException(new(RejectCode.InvalidOperation, why));
+            string why = $"{SafeNames.Sanitize(name)} is a damaged photo, so its metadata, such as its location, cannot be removed";
+            throw new HhsException(new(RejectCode.InvalidOperation, $"{why}. {MessageHints.KeepMetadata}"));
         }
     }
 
