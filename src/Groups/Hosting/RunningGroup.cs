@@ -113,7 +113,8 @@ internal sealed class RunningGroup
     {
         Replica.PausedUntil = null;
         bool hasWrites = _inbox.Add(peer, message) is GroupMessage.Unsealed;
-        if (hasWrites && _batcher.TryHold(peer, message.Length, Replica.Sync.Peers.Count)) ArmTimer();
+        bool isHeld = hasWrites ? _batcher.TryHoldWrites(peer, message.Length, Replica.Sync.Peers.Count) : _batcher.TryHoldOther(message.Length);
+        if (isHeld) ArmTimer();
         else Step();
     }
 

@@ -12,7 +12,7 @@ internal sealed class WriteBatcher(Func<TimeSpan> now)
 {
     private TimeSpan? _lastBatchAt;
     private PeerId? _lastSender;
-    private int _messages, _bytes;
+    private int _writes, _bytes;
 
     /// <summary>The time at which the waiting writes must be delivered, or null if none wait.</summary>
     public TimeSpan? DueAt { get; private set; }
@@ -21,26 +21,33 @@ internal sealed class WriteBatcher(Func<TimeSpan> now)
     /// <param name="sender">The peer that sent it.</param>
     /// <param name="length">Its length in bytes.</param>
     /// <param name="peers">The number of connected peers.</param>
-    public bool TryHold(PeerId sender, int length, int peers)
+    public bool TryHoldWrites(PeerId sender, int length, int peers)
     {
         var due = _lastBatchAt + (PausePerPeer * Math.Min(peers, PausingPeersMax));
         bool isOnlyWriter = DueAt is null && sender == _lastSender;
-        (_lastSender, _messages, _bytes) = (sender, _messages + 1, _bytes + length);
+        (_lastSender, _writes, _bytes) = (sender, _writes + 1, _bytes + length);
 
         bool isBusy = peers >= PeersMin && !isOnlyWriter && now() < due;
-        bool isFull = _messages >= peers || _bytes >= BytesMax;
+        bool isFull = _writes >= peers || _bytes >= BytesMax;
         DueAt = isBusy && !isFull ? due : null;
         return DueAt is not null;
+    }
+
+    /// <summary>Counts any other message. It waits while writes do, because the peers' statuses and requests would otherwise end each batch early.</summary>
+    public bool TryHoldOther(int length)
+    {
+        _bytes += length + OverheadBytes;
+        return DueAt is not null && _bytes < BytesMax;
     }
 
     /// <summary>Ends the batch. Call it whenever the peers' messages are delivered.</summary>
     public void OnDelivered()
     {
-        if (_messages > 0) _lastBatchAt = now();
-        (_messages, _bytes, DueAt) = (0, 0, null);
+        if (_writes > 0) _lastBatchAt = now();
+        (_writes, _bytes, DueAt) = (0, 0, null);
     }
 
-    private const int PeersMin = 8, PausingPeersMax = 50, BytesMax = 1 << 20;
+    private const int PeersMin = 8, PausingPeersMax = 50, BytesMax = 1 << 20, OverheadBytes = 256;
 
     private static readonly TimeSpan PausePerPeer = TimeSpan.FromMilliseconds(4);
 }

@@ -59,9 +59,21 @@ public sealed class WriteBatcherTests
         Assert.False(Holds(2, peers: 50, length: 600_000));
     }
 
+    [Fact]
+    public void Other_messages_wait_only_behind_writes_and_only_up_to_a_bound()
+    {
+        Holds(0, peers: 50);
+        Assert.False(_batcher.TryHoldOther(length: 100));
+        Holds(1, peers: 50);
+
+        int held = Enumerable.Range(0, 10_000).TakeWhile(_ => _batcher.TryHoldOther(length: 0)).Count();
+
+        Assert.InRange(held, 4_000, 4_096);
+    }
+
     private bool Holds(int sender, int peers, int length = 500)
     {
-        bool isHeld = _batcher.TryHold(new PeerId($"peer {sender}"), length, peers);
+        bool isHeld = _batcher.TryHoldWrites(new PeerId($"peer {sender}"), length, peers);
         if (!isHeld) _batcher.OnDelivered();
         return isHeld;
     }
