@@ -137,6 +137,7 @@ public sealed partial class NodeObjects
         ArgumentNullException.ThrowIfNull(create.Payload, "createPayload");
         if (create.IsPrivate && PrivateObjects.WhyNotPrivate(create.Payload, _node.Settings.Types) is { } why) throw new HhsException(why);
         await _node.Device.Protected.RequireSafeAsync(create.Payload, _node.Settings.Types, create.Rules).ConfigureAwait(false);
+        cancel.ThrowIfCancellationRequested();
         if (!create.IsPrivate && UnsharedObjects.BeginsUnshared(create.Payload)) await WithholdAsync(create).ConfigureAwait(false);
         var applied = await _client.AskAsync<ObjectProtocol.Applied>(create, cancel: cancel).ConfigureAwait(false);
         if (create.IsPrivate) _node.Device.PrivateIndex.RequestUpdate();
