@@ -23,8 +23,9 @@ public sealed class DeployedGroupTests
         await ann.FoundAsync("Ann");
         string words = await ann.WriteDownPhraseAsync();
         await ann.WhenAppIsKeptAsync();
-        await AssertCompressedAsync(server);
+        AssertFirstVisitIsSmall(server);
         await AssertLaterVisitIsCheapAsync(server, ann);
+        await AssertCompressedAsync(server);
 
         var bob = await Neighbour.VisitAsync(await browser.CreateBrowserContextAsync(), server.Address);
         await AssertStrangerCannotFoundAsync(server, bob);
@@ -87,6 +88,13 @@ public sealed class DeployedGroupTests
         TestContext.Current.TestOutputHelper?.WriteLine($"later visit: {string.Join(", ", answers)}");
         Assert.InRange(answers.DistinctBy(answer => answer.Path).Count(), 0, 5);
         Assert.DoesNotContain(answers, answer => answer.Status != "304" && before.Any(earlier => earlier.Path == answer.Path));
+    }
+
+    private static void AssertFirstVisitIsSmall(GroupServer server)
+    {
+        long sent = server.Answers.Sum(answer => answer.Bytes);
+        TestContext.Current.TestOutputHelper?.WriteLine($"first visit: {sent} bytes");
+        Assert.InRange(sent, 2_000_000, 4_500_000);
     }
 
     // The page offers her no form, and the relay refuses a group that she founds without the page.
@@ -155,10 +163,6 @@ public sealed class DeployedGroupTests
 
     private static async Task AssertCompressedAsync(GroupServer server)
     {
-        long sent = server.Answers.Sum(answer => answer.Bytes);
-        TestContext.Current.TestOutputHelper?.WriteLine($"first visit: {sent} bytes");
-        Assert.InRange(sent, 2_000_000, 4_500_000);
-
         string file = Directory.GetFiles(server.At("runtime/_framework"), "Hhs.Tab.*.wasm")[0];
         foreach (var (accepted, expected) in new[] { ("gzip, br", "br"), ("gzip, br;q=0", "gzip"), ("identity", null) })
         {
