@@ -13,9 +13,7 @@ namespace Hhs.Actors.Transport;
 /// </remarks>
 internal abstract class FramePump(ConnectionLimits limits) : IFrameConnection
 {
-    // An idle write loop goes on in the sender's thread. It never blocks, and waking another thread costs more than sending a small frame.
-    private readonly Channel<ReadOnlyMemory<byte>> _outgoing =
-        Channel.CreateUnbounded<ReadOnlyMemory<byte>>(new() { SingleReader = true, AllowSynchronousContinuations = true });
+    private readonly Channel<ReadOnlyMemory<byte>> _outgoing = Channel.CreateUnbounded<ReadOnlyMemory<byte>>(new() { SingleReader = true });
     // This token source is never disposed, because Close may use it even after the connection has ended.
     // That leaks nothing, as a cancelled source holds no resources.
     private readonly CancellationTokenSource _ended = new();

@@ -5,7 +5,6 @@ using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -37,9 +36,6 @@ internal sealed class WebServer : IAsyncDisposable
         collector.Services.AddOptions().AddMetrics().AddSingleton<ILoggerFactory>(NullLoggerFactory.Instance);
         collector.Services.AddSingleton<DiagnosticSource>(new NullDiagnosticSource());
         collector.UseKestrelCore().ConfigureKestrel(configure);
-
-        // The handlers only pass bytes on. Kestrel's own queues would wake two more threads for each frame.
-        collector.Services.Configure<SocketTransportOptions>(sockets => sockets.UnsafePreferInlineScheduling = true);
         var server = new WebServer(collector.Services.BuildServiceProvider());
         try
         {

@@ -8,7 +8,6 @@ namespace Hhs.Peer.App;
 internal sealed class WebSocketFrames(WebSocket socket, int unsentBytesMax) : IFrameTransport
 {
     private readonly CancellationTokenSource _closed = new();
-    private readonly byte[] _receiveBuffer = new byte[InitialBufferBytes];
     private Task _sending = Task.CompletedTask;
     private long _unsentBytes;
     private volatile string? _closeReason;
@@ -81,7 +80,7 @@ internal sealed class WebSocketFrames(WebSocket socket, int unsentBytesMax) : IF
 
     private async Task<byte[]?> ReceiveMessageAsync()
     {
-        byte[] buffer = _receiveBuffer;
+        byte[] buffer = new byte[InitialBufferBytes];
         for (int length = 0; ;)
         {
             if (length == buffer.Length)
