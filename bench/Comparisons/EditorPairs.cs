@@ -8,7 +8,7 @@ namespace Hhs.Bench.Peers;
 /// <remarks>All editors have the text of the trace, in lines. Their page is editor.mjs.</remarks>
 internal sealed class EditorPairs(Site site, IBrowser browser, string relay)
 {
-    private static readonly string Text = string.Join('\n', TextScenario.TextAfter(TextScenario.TraceEdits).Chunk(80).Select(line => new string(line)));
+    private static readonly string Text = string.Join('\n', TypingTrace.TextAfter(TypingTrace.Edits).Chunk(80).Select(line => new string(line)));
 
     public Pair Ours { get; private set; } = null!;
 

@@ -51,7 +51,7 @@ internal static class HistoryRows
     public static async Task<IEnumerable<Comparison>> RewindAsync(Bench bench)
     {
         var trace = await StoredTrace.TypeAsync(bench);
-        string half = TextScenario.TextAfter(Halfway);
+        string half = TypingTrace.TextAfter(Halfway);
         await TextRows.SaveAsync(bench, trace.Text, ["loro"]);
         using var loro = bench.Others ? new Library("loro") : null;
         Figures ours = new(), theirs = new();
@@ -119,10 +119,10 @@ internal static class HistoryRows
         {
             string folder = bench.NewFolder();
             await using var node = await HhsNode.StartAsync(new() { DataDirectory = folder, Name = Name });
-            var (text, edits) = (await node.CreateTextAsync(), TextScenario.Trace(TextScenario.TraceEdits));
-            await TypingScenario.TypeAsync(text, edits.Take(Halfway));
+            var (text, edits) = (await node.CreateTextAsync(), TypingTrace.Generate(TypingTrace.Edits));
+            await Typist.TypeAsync(text, edits.Take(Halfway));
             var half = (await text.Object.StatusAsync()).Frontier;
-            await TypingScenario.TypeAsync(text, edits.Skip(Halfway));
+            await Typist.TypeAsync(text, edits.Skip(Halfway));
             return new(bench, folder, text.Id, half, await text.TextAsync());
         }
 
@@ -140,7 +140,7 @@ internal static class HistoryRows
     private const string Name = "Ann";
     private const int Typed = 1000;
     private const int LettersInOneGo = 20;
-    private const int Halfway = TextScenario.TraceEdits / 2;
+    private const int Halfway = TypingTrace.Edits / 2;
     private const int WarmUps = 3;
     private const int Rounds = 5;
 }

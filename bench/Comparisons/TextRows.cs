@@ -7,14 +7,14 @@ using Hhs.Model.Types;
 
 namespace Hhs.Bench.Peers;
 
-/// <summary>The typing trace of <see cref="TextScenario"/>: what it takes on disk, and how long it is loaded.</summary>
+/// <summary>The typing trace of <see cref="TypingTrace"/>: what it takes on disk, and how long it is loaded.</summary>
 internal static class TextRows
 {
     public static async Task<IEnumerable<Comparison>> StoredAsync(Bench bench)
     {
         var ours = new Figures();
         string data = bench.NewFolder();
-        string final = (await TypingScenario.TypeAsync(data, TextScenario.TraceEdits)).Text;
+        string final = (await Typist.TypeAsync(data, TypingTrace.Edits)).Text;
         ours.Add(KiB(data));
         var theirs = await SaveAsync(bench, final, Names);
         return [new("the trace, gathered as an editor does: stored, KiB", "3 x", ours, theirs)];
@@ -33,15 +33,15 @@ internal static class TextRows
         {
             string data = bench.NewFolder();
             StoreStrokes(data, out string final, nonce);
-            if (final != TextScenario.TextAfter(TextScenario.TraceEdits)) throw new InvalidOperationException("the texts differ");
-            return Figures.Of(KiB(data) * 1024 / TextScenario.TraceEdits);
+            if (final != TypingTrace.TextAfter(TypingTrace.Edits)) throw new InvalidOperationException("the texts differ");
+            return Figures.Of(KiB(data) * 1024 / TypingTrace.Edits);
         }
     }
 
     public static async Task<IEnumerable<Comparison>> LoadAsync(Bench bench)
     {
         string gathered = bench.NewFolder(), strokes = bench.NewFolder();
-        var (id, final, _) = await TypingScenario.TypeAsync(gathered, TextScenario.TraceEdits);
+        var (id, final, _) = await Typist.TypeAsync(gathered, TypingTrace.Edits);
         var each = StoreStrokes(strokes, out string same);
         if (same != final) throw new InvalidOperationException("the texts differ");
         await SaveAsync(bench, final, Names);
@@ -83,7 +83,7 @@ internal static class TextRows
 
     private static ContentHash StoreStrokes(string data, out string final, Func<string>? nonce = null)
     {
-        var entries = TextScenario.Play(TextScenario.Trace(TextScenario.TraceEdits), out final, nonce);
+        var entries = TypingTrace.Play(TypingTrace.Generate(TypingTrace.Edits), out final, nonce);
         using var journal = SqliteJournal.Open(Path.Combine(data, "store.db"));
         Histories.Store(entries, journal);
         return entries[0].Hash;
@@ -93,7 +93,7 @@ internal static class TextRows
     public static async Task<(string Library, Figures Figures)[]> SaveAsync(Bench bench, string final, string[] names)
     {
         string trace = Path.Combine(bench.Folder, "trace.json");
-        await using (var file = File.CreateText(trace)) TextScenario.WriteTrace(file);
+        await using (var file = File.CreateText(trace)) TypingTrace.WriteJson(file);
         var saved = new List<(string, Figures)>();
         foreach (var (name, library) in bench.Start(names))
         {

@@ -57,7 +57,7 @@ internal sealed class ScenarioRunner(OrderedDictionary<string, Scenario[]> group
     private int PrintHelp()
     {
         Console.WriteLine($"Usage: Hhs.Bench [{InProcess}] SCENARIO [ARGUMENT...]");
-        Console.WriteLine("Arguments are positional, as in 'maps 10000'. Their defaults are shown after '='.");
+        Console.WriteLine("Arguments are positional, as in 'rush 100 22'. Their defaults are shown after '='.");
         Console.WriteLine($"A scenario runs in a child process. Use {InProcess} with a debugger or a profiler.");
         PrintGroup("Suites", Suite.All.Select(suite => ($"{suite.Name} SCENARIO...", suite.Summary)));
         foreach (var (heading, scenarios) in groups) PrintGroup(heading, scenarios.Select(scenario => (scenario.Usage, scenario.Summary)));

@@ -60,10 +60,6 @@ internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
         // These timeouts only end a hang, because a machine in CI can be very slow.
         new("smoke", "A few scenarios in tiny sizes. CI runs it to check that they work.",
         [
-            new("nodes 200 8", TimeoutMinutes: 10),
-            new("maps 100", TimeoutMinutes: 10),
-            new("login 2 1 0.05", TimeoutMinutes: 10),
-            new("login-names 2 3", TimeoutMinutes: 10),
             new("rush 2 3 0 --alone", TimeoutMinutes: 10),
             new("writes 2 2 2 --alone", TimeoutMinutes: 10),
             new("warm 6 2 1 --alone --every=0", TimeoutMinutes: 10),

@@ -26,7 +26,6 @@ internal static class ClusterScenario
 {
     public static async Task RunAsync(TextWriter output)
     {
-        output.WriteLine(Text($"baseline: SHA-256 of 300 bytes {NodesScenario.ShaMicroseconds():0.00} us; {Environment.ProcessorCount} cores"));
         await using (var warmUp = await Nodes.StartAsync(3, new SharedStore().Open)) await MeasureAsync(TextWriter.Null, "", warmUp, 300);   // code is compiled
         output.WriteLine("store       nodes      one write, us: here p50/p99/cpu   over the hop p50/p99/cpu"
             + "   64 at once: writes/s, cpu us   peer gets entries/s   peer's entries/s stored");

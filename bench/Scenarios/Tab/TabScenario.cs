@@ -50,7 +50,7 @@ internal static class TabScenario
         var options = new LaunchOptions
         {
             ExecutablePath = Chromium,
-            ProtocolTimeout = (int)TimeSpan.FromMinutes(20).TotalMilliseconds,   // Dexie takes minutes to store many items
+            ProtocolTimeout = (int)TimeSpan.FromMinutes(20).TotalMilliseconds,   // a large first sync takes minutes
             // It visits this machine alone, and says nothing to anybody else.
             Args = ["--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
                 "--disable-background-networking", "--disable-component-update", "--disable-sync"],

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using Hhs.Actors.Node;
-using Hhs.Bench.Load;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -22,7 +21,7 @@ internal static class SoakScenario
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(objects, commands);   // Each command needs an untouched object.
         string folder = Directory.CreateTempSubdirectory("hhs-soak-").FullName;   // short: a socket's path is
-        ObjectsScenario.Build(Path.Combine(folder, NodeActor.StoreName), objects);
+        SmallSets.Build(Path.Combine(folder, NodeActor.StoreName), objects);
         var start = new ProcessStartInfo(Environment.ProcessPath!) { RedirectStandardInput = true, RedirectStandardOutput = true };
         if (Path.GetFileNameWithoutExtension(start.FileName) == "dotnet") start.ArgumentList.Add(typeof(SoakScenario).Assembly.Location);
         foreach (string argument in (string[])["soak-node", folder]) start.ArgumentList.Add(argument);
@@ -91,7 +90,7 @@ internal static class SoakScenario
     private static Task CommandAsync(string folder, int from, int to, int objects) => Parallel.ForEachAsync(
         Enumerable.Range(from, to - from), SomeAtOnce, async (i, cancel) =>
     {
-        string id = ObjectsScenario.Create(i % objects).Hash.ToString();
+        string id = SmallSets.Create(i % objects).Hash.ToString();
         string[] command = (i % 4) switch { 0 => ["add", id, $"element of {i}"], 1 => ["show", id], 2 => ["remove", id, "element 1"], _ => ["log", id] };
         var errors = new StringWriter();
         int? code = await ControlClient.TryRunAsync(folder, command, TextWriter.Null, errors, cancel);
@@ -102,9 +101,9 @@ internal static class SoakScenario
     private static Task MeetAsync(Uri node, KeyId key, int from, int to, int objects) => Parallel.ForEachAsync(
         Enumerable.Range(from, to - from), SomeAtOnce, async (i, cancel) =>
     {
-        using var crowd = new Crowd(node, key, [ObjectsScenario.Create((int)(i * 7919L % objects))]);
+        using var crowd = new Crowd(node, key, [SmallSets.Create((int)(i * 7919L % objects))]);
         await crowd.ConnectAsync(1);
-        await crowd.UntilAllHaveAsync(ObjectsScenario.Entries);
+        await crowd.UntilAllHaveAsync(SmallSets.Entries);
     });
 
     private const int Tenths = 10;

@@ -9,13 +9,13 @@ using Hhs.Protocols.Pool;
 using Hhs.Protocols.Sync;
 using Hhs.Protocols.Tests.Sync;
 
-namespace Hhs.Bench.Load;
+namespace Hhs.Bench.Soak;
 
 /// <summary>A peer with the protocol and nothing else: no actors, no disk. A thousand of them fit into one process.</summary>
 internal sealed class LightPeer(Crowd crowd, Uri node, KeyId expected, IReadOnlyList<Entry> objects) : IDisposable
 {
     private readonly Channel<byte[]> _outgoing = System.Threading.Channels.Channel.CreateUnbounded<byte[]>();
-    private readonly Dictionary<string, (int Number, MemoryReplica Replica, TopicSync Sync)> _topics = [];
+    private readonly Dictionary<string, (MemoryReplica Replica, TopicSync Sync)> _topics = [];
     private readonly PriorityQueue<(string Topic, SyncTimer Timer), TimeSpan> _timers = new();
     private readonly Dictionary<(string, SyncTimer), TimeSpan> _armed = [];
     private readonly Lock _lock = new();
@@ -106,13 +106,13 @@ internal sealed class LightPeer(Crowd crowd, Uri node, KeyId expected, IReadOnly
         int number = objects.ToList().FindIndex(create => create.Hash.ToString() == topic);
         var replica = new MemoryReplica(objects[number].Hash);
         replica.Add(objects[number].Header, objects[number].Payload);
-        _topics.Add(topic, (number, replica, new(replica, SystemRandom.Instance, SyncSettings.Default)));
+        _topics.Add(topic, (replica, new(replica, SystemRandom.Instance, SyncSettings.Default)));
         Advance(topic, new SyncInput.PeerJoined(Node, PeerKind.Native, crowd.Now));
     }
 
     private void Advance(string topic, SyncInput input)
     {
-        var (number, replica, sync) = _topics[topic];
+        var (replica, sync) = _topics[topic];
         var inputs = new Queue<SyncInput>([input]);
         while (inputs.TryDequeue(out var next))
         {
@@ -128,7 +128,6 @@ internal sealed class LightPeer(Crowd crowd, Uri node, KeyId expected, IReadOnly
                     case SyncEffect.Misbehaved(_, var why, _): throw new InvalidOperationException($"the node misbehaved: {why}");
                     case SyncEffect.Offer(_, var entries):
                         foreach (var entry in entries) replica.Add(entry.Header, entry.Payload);
-                        crowd.Admitted(number, entries);
                         inputs.Enqueue(new SyncInput.EntriesAdmitted([.. entries.Select(e => e.Hash)], crowd.Now));
                         break;
                     case SyncEffect.Send(_, var message):

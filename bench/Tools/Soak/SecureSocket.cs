@@ -4,7 +4,7 @@ using Hhs.Model.Identity;
 using Hhs.Protocols.Channel;
 using Hhs.Protocols.Handshake;
 
-namespace Hhs.Bench.Load;
+namespace Hhs.Bench.Soak;
 
 /// <summary>A WebSocket to a node, and the channel that the handshake gave: frames in and out, nothing else.</summary>
 internal sealed class SecureSocket : IDisposable
@@ -17,13 +17,13 @@ internal sealed class SecureSocket : IDisposable
     /// <summary>Seals and opens frames.</summary>
     public SecureChannel Channel => _channel!;
 
-    /// <summary>Connects to the node and proves who we are: somebody new each time, if no key is given.</summary>
-    public static async Task<SecureSocket> ConnectAsync(Uri node, KeyId expected, CancellationToken cancel, SecretKey? own = null)
+    /// <summary>Connects to the node and proves who we are: somebody new each time.</summary>
+    public static async Task<SecureSocket> ConnectAsync(Uri node, KeyId expected, CancellationToken cancel)
     {
         var secure = new SecureSocket();
         secure._socket.Options.KeepAliveInterval = TimeSpan.Zero;
         await secure._socket.ConnectAsync(node, cancel);
-        await secure.ShakeHandsAsync(own ?? SecretKey.Generate(SystemRandom.Instance), expected, cancel);
+        await secure.ShakeHandsAsync(SecretKey.Generate(SystemRandom.Instance), expected, cancel);
         return secure;
     }
 
