@@ -33,13 +33,6 @@ install_packages() {
 
 as_root() { if [ "$(id -u)" = 0 ]; then "$@"; else sudo -n "$@"; fi; }
 
-# Tells the tests where .ci/released has put the previous release.
-use_released() {
-  local folder=$PWD/artifacts/released
-  [ -d "$folder" ] || return 0
-  export HHS_RELEASED=$folder/hhs/hhs HHS_RELEASED_APP=$folder/app/Hhs.BoardApp HHS_RELEASED_TAB=$folder/tab/wwwroot
-}
-
 failed_steps=0 failed_step_names=""
 
 count_failure() {

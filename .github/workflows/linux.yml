@@ -35,7 +35,7 @@ jobs:
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 0   # the number of commits is the version, and .ci/released builds an earlier commit
+          fetch-depth: 0   # the number of commits is the version
           persist-credentials: false
       - uses: actions/setup-dotnet@v6
         with:

@@ -14,7 +14,7 @@ internal sealed class NetworkCommand : IAsyncDisposable
         // 'ip netns exec' becomes the command: its process is the command's.
         // It also gives the command mounts of its own, so nobody else sees the list of names.
         string[] names = host.HostsFile is { } file ? ["sh", "-c", "mount --bind \"$0\" /etc/hosts && exec \"$@\"", file] : [];
-        string[] all = ["netns", "exec", host.Name, .. names, host.Hhs, .. arguments, "--data", data];
+        string[] all = ["netns", "exec", host.Name, .. names, NetworkHost.Hhs, .. arguments, "--data", data];
         var start = new ProcessStartInfo("ip", all) { RedirectStandardOutput = true };
         if (host.HasLan) start.Environment["HHS_LAN"] = "on";
         return new(Process.Start(start)!);

@@ -18,7 +18,7 @@ internal sealed class NetworkHost : IDisposable
     public string Name { get; }
 
     /// <summary>The executable that people run here.</summary>
-    public string Hhs { get; init; } = Path.Combine(AppContext.BaseDirectory, "hhs");
+    public static string Hhs { get; } = Path.Combine(AppContext.BaseDirectory, "hhs");
 
     /// <summary>Whether commands here may speak to the local network, which is the test's own.</summary>
     public bool HasLan { get; set; }

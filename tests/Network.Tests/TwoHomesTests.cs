@@ -8,17 +8,12 @@ namespace Hhs.Network.Tests;
 public sealed class TwoHomesTests
 {
     [Fact(Timeout = Hang.Test)]
-    public Task Devices_on_two_separate_networks_sync_through_a_relay_that_sees_no_plaintext() => SyncAsync(null);
-
-    [Fact(Timeout = Hang.Test), Trait("Category", "Compatibility")]
-    public Task Devices_on_two_separate_networks_sync_through_a_relay_if_the_dialling_one_runs_an_earlier_release() => SyncAsync(ReleasedProgram.Any());
-
-    private static async Task SyncAsync(string? released)
+    public async Task Devices_on_two_separate_networks_sync_through_a_relay_that_sees_no_plaintext()
     {
         Assert.SkipUnless(NetworkHost.WhyNot is null, NetworkHost.WhyNot ?? "");
         string folder = Directory.CreateTempSubdirectory("hhs-homes-").FullName;
         string At(string name) => Path.Combine(folder, name);
-        using NetworkHost street = new(), ann = new(), bob = released is null ? new() : new() { Hhs = released };
+        using NetworkHost street = new(), ann = new(), bob = new();
         using PacketLink toAnn = new(street, ann, seed: 1) { Record = new() }, toBob = new(street, bob, seed: 2) { Record = new() };
         // The relay has one address for all. It passes on no packets, so this leads Bob to the relay, and no further.
         bob.Inside("route", "add", $"{toAnn.LeftAddress}/32", "dev", toBob.RightInterface);

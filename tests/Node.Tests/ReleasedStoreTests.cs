@@ -17,11 +17,11 @@ public sealed class ReleasedStoreTests : IDisposable
     public void Dispose() => _data.Dispose();
 
     [Fact(Timeout = Hang.Test)]
-    public Task The_store_of_the_previous_release_opens_with_all_its_data() => AssertUnchangedAsync("07391fb28");
+    public Task The_store_of_the_previous_release_opens_with_all_its_data() => AssertUnchangedAsync("3fb3bdd93");
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("0e7bc9d"), InlineData("6171b5a"), InlineData("3dc5460f"), InlineData("b3dc385e"), InlineData("0bc3fe50"), InlineData("c818b2a0")]
-    [InlineData("3a9af6486")]
+    [InlineData("3a9af6486"), InlineData("07391fb28")]
     public Task The_store_of_an_older_release_opens_with_all_its_data(string release) => AssertUnchangedAsync(release);
 
     private async Task AssertUnchangedAsync(string release)

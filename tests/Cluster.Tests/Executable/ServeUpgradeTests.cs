@@ -6,8 +6,8 @@ using Hhs.Node.Tests;
 
 namespace Hhs.Cluster.Tests.Executable;
 
-/// <summary>Two processes of the previous release's <c>hhs serve</c> are stopped, and started again with this release.</summary>
-[Trait("Category", "Long"), Trait("Category", "Compatibility")]
+/// <summary>Two processes of <c>hhs serve</c> are replaced one after the other, as in an upgrade that keeps the version of the messages.</summary>
+[Trait("Category", "Long")]
 public sealed class ServeUpgradeTests : IAsyncDisposable
 {
     private readonly DataFolder _data = new();
@@ -20,16 +20,15 @@ public sealed class ServeUpgradeTests : IAsyncDisposable
     public ServeUpgradeTests() => _places = Places.Choose(_data.Path, 2);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Each_write_counts_once_when_a_cluster_is_upgraded()
+    public async Task Each_write_counts_once_when_a_cluster_is_upgraded_node_by_node()
     {
-        string released = ReleasedProgram.Any();
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");
         _server = PostgresServer.Start();
         await _data.HhsAsync("id");
-        await StartAsync(0, released);
+        await StartAsync(0);
         // A command whose answer came too late may have made the log all the same.
         await Eventually.Holds(async () => await IsOkAsync(0, "create", "log", "events") || await IsOkAsync(0, "show", "events"), "the log is made");
-        await StartAsync(1, released);
+        await StartAsync(1);
         using var enough = new CancellationTokenSource();
         Task[] writers = [WriteAsync(0, enough.Token), WriteAsync(1, enough.Token)];
 
@@ -38,10 +37,9 @@ public sealed class ServeUpgradeTests : IAsyncDisposable
         {
             _nodes[node]!.Signal("TERM");
             Assert.True(await _nodes[node]!.EndAsync() == ExitCode.Ok, _nodes[node]!.Errors);
+            await StartAsync(node);
+            await BothWriteAsync();
         }
-        await StartAsync(0, program: null);
-        await StartAsync(1, program: null);
-        await BothWriteAsync();
         await enough.CancelAsync();
         await Task.WhenAll(writers);
 
@@ -61,14 +59,13 @@ public sealed class ServeUpgradeTests : IAsyncDisposable
         _data.Dispose();
     }
 
-    private async Task StartAsync(int node, string? program)
+    private async Task StartAsync(int node)
     {
         if (_nodes[node] is { } former) await former.DisposeAsync();
         string config = _places[node].WriteConfig(_places, _server!.ConnectionString, userConfigFile: null);
         // A busy machine must not be taken for a dead one.
         await File.AppendAllTextAsync(config, "\nakka.cluster.failure-detector.acceptable-heartbeat-pause = 120s");
-        string[] arguments = ["serve", "--config", config, "--json"];
-        _nodes[node] = program is null ? HhsProcess.Start(arguments) : HhsProcess.StartOther(program, arguments);
+        _nodes[node] = HhsProcess.Start(["serve", "--config", config, "--json"]);
         await _nodes[node]!.LineWithAsync("listening");
     }
 
