@@ -29,7 +29,7 @@ namespace Hhs.Model;
     /// </remarks>
     public const int PayloadBytesMax = 1 << 20;
 
-    /// <summary>The maximum number of predecessors of a locally written entry. Nodes that run earlier releases refuse entries with more.</summary>
+    /// <summary>The maximum number of predecessors of a locally written entry.</summary>
     /// <remarks>
     /// An operation can switch an object to a newer version of its permissions.
     /// The same limit applies to the number of entry hashes that name that version.

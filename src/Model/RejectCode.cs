@@ -32,7 +32,8 @@ public enum RejectCode
     /// <summary>The data could not be stored, because the store is full, is read-only, or has failed.</summary>
     NotStored,
     /// <summary>
-    /// The entry and the local object follow the rules of different releases of the protocol's TypeScript implementation. The sender is not at fault.
+    /// The peer runs a release of this library with another protocol, so the older side needs an update.
+    /// Or an entry and the local object follow the rules of different releases of the TypeScript implementation. The peer is not at fault.
     /// </summary>
     OtherVersion,
 }

@@ -40,10 +40,7 @@ namespace Hhs.Protocols.Sync;
     /// <summary>Whether the object is an attachment. Each entry of an attachment can take seconds on a slow connection.</summary>
     internal bool IsAttachment => false;
 
-    /// <summary>
-    /// The ascending indices of the entries whose payloads are hashed as RFC 8785 canonical JSON.
-    /// Earlier releases of this library know only another canonical form, and cannot verify these entries.
-    /// </summary>
+    /// <summary>The ascending indices of the entries whose payloads are hashed as RFC 8785 canonical JSON. Packed entries mark those.</summary>
     internal ReadOnlySpan<int> Respelled => default;
 
     /// <summary>Returns the hash of the entry at the index, which must be less than <see cref="Count"/>.</summary>

@@ -37,8 +37,8 @@ public sealed class NodeCompatibilityTests
     }
 
     [Theory]
-    [InlineData("hhs-kin-1 key store 100 1", null)]
-    [InlineData("hhs-kin-1 key store 100 1 and what a later version adds", null)]
+    [InlineData("hhs-kin-1 key store 100 1 role= region=objects", null)]
+    [InlineData("hhs-kin-1 key store 100 1 role= region=objects and what a later version adds", null)]
     [InlineData("hhs-kin-1 key store 100 2", "version of the messages")]
     [InlineData("hhs-kin-1 key store 10 1", "number of shards")]
     [InlineData("hhs-kin-2 key store 100 1", "incompatible")]
@@ -65,8 +65,4 @@ public sealed class NodeCompatibilityTests
         else Assert.Contains(difference, own.DifferenceFrom(theirs), StringComparison.Ordinal);
         Assert.Equal(isUnrelated, own.IsUnrelatedTo(theirs));
     }
-
-    [Fact]
-    public void A_node_of_an_earlier_release_is_taken_to_use_the_apps_default_role() =>
-        Assert.Null(new NodeCompatibility("key", "store", 100, 1) { Role = "shop", FormerRole = "shop" }.DifferenceFrom("hhs-kin-1 key store 100 1"));
 }

@@ -56,17 +56,12 @@ public sealed class NodeMessageFormatsTests : IDisposable
         }
     }
 
-    // The bytes after the type's name, as Hyperion 0.12.2 writes them on .NET 10.
     [Theory]
-    [InlineData("5", "0005000000")]
-    [InlineData("-2147483648", "FC120100000000000080FFFFFFFF")]
-    [InlineData("-27670116110564327421", "FC1203000000FDFFFFFFFFFFFF7F01000000FFFFFFFF")]
-    public void A_BigInteger_has_the_same_bytes_as_on_nodes_of_earlier_releases(string text, string fields)
+    [InlineData("0"), InlineData("5"), InlineData("-2147483648"), InlineData("-27670116110564327421")]
+    public void A_serialized_BigInteger_keeps_its_value(string text)
     {
         var number = BigInteger.Parse(text, CultureInfo.InvariantCulture);
-        byte[] released = [0xFF, 0x33, 0, 0, 0, .. "System.Numerics.BigInteger, System.Runtime.Numerics"u8, .. Convert.FromHexString(fields)];
-        Assert.Equal(released, _facade.ToBinary(number));
-        Assert.Equal(number, _facade.FromBinary(released, FacadeSerializer.Version));
+        Assert.Equal(number, _facade.FromBinary(_facade.ToBinary(number), FacadeSerializer.Version));
     }
 
     [Fact]
@@ -82,7 +77,7 @@ public sealed class NodeMessageFormatsTests : IDisposable
     }
 
     [Fact]
-    public void A_serialized_query_carries_its_remaining_timeout_and_stays_readable_by_older_nodes()
+    public void A_serialized_query_carries_its_remaining_timeout()
     {
         var patience = TimeSpan.FromHours(1);
         var question = new ObjectProtocol.GetLog(1, 2);
@@ -90,7 +85,6 @@ public sealed class NodeMessageFormatsTests : IDisposable
         var read = Assert.IsType<ObjectProtocol.Awaited>(Assert.IsType<ObjectsProtocol.ToObject>(_relay.FromBinary(bytes, "to-object-1")).Message);
         Assert.Equal(question, read.Question);
         Assert.InRange(read.Left, TimeSpan.FromTicks(1), patience);
-        Assert.Equal(question, _facade.FromBinary(bytes[ContentHash.SizeBytes..], FacadeSerializer.Version));
     }
 
     [Fact]

@@ -71,9 +71,9 @@ public sealed class SessionBatchesTests : IAsyncDisposable
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Large_messages_keep_their_order_and_travel_in_bounded_batches_unless_a_node_is_of_an_earlier_release(bool isEarlier)
+    public async Task Large_messages_keep_their_order_and_travel_in_bounded_batches_unless_the_offer_of_batches_is_lost(bool isOfferLost)
     {
-        _ignoresOffer = isEarlier;
+        _ignoresOffer = isOfferLost;
         await JoinAsync(1);
         var (session, peer, atObject) = _devices[0];
         byte[][] messages = [.. Enumerable.Range(0, 30).Select(number => (byte[])[EntriesMessage.Announcement, (byte)number, .. new byte[10_000]])];
@@ -94,9 +94,9 @@ public sealed class SessionBatchesTests : IAsyncDisposable
             .. _crossed.OfType<ToSessions>().Select(batch => batch.Messages.Sum(bundle => bundle.Message.Length)),
             .. _crossed.OfType<FromSessions>().Select(batch => batch.Messages.Sum(item => item.Message.Message.Length)),
         ];
-        Assert.Equal(isEarlier ? 0 : 2 * messages.Sum(message => message.Length), sizes.Sum());
+        Assert.Equal(isOfferLost ? 0 : 2 * messages.Sum(message => message.Length), sizes.Sum());
         Assert.All(sizes, size => Assert.InRange(size, 0, BatchLimits.Bytes + messages[0].Length));
-        if (isEarlier) Assert.Empty(sizes);
+        if (isOfferLost) Assert.Empty(sizes);
     }
 
     [Fact]

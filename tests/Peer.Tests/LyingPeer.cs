@@ -27,6 +27,9 @@ internal sealed class LyingPeer(Entry @object, Func<int, (ContentHash Name, Head
     /// <summary>The role that the tab's connection gives this peer.</summary>
     public PeerRole Role { get; init; }
 
+    /// <summary>The version in its hello.</summary>
+    public byte Version { get; init; } = MuxFrame.Hello.CurrentVersion;
+
     public PeerAddress Address => new(Identity.KeyId.Hash, new("ws://127.0.0.1:1"));
 
     /// <summary>Lies told.</summary>
@@ -61,7 +64,7 @@ internal sealed class LyingPeer(Entry @object, Func<int, (ContentHash Name, Head
             return Say(new MuxFrame.TopicData(@object.Hash.ToString(), buffer.Written.ToArray()));
         }
 
-        await Say(new MuxFrame.Hello(NodeInstance.Make(SystemRandom.Instance)));
+        await Say(new MuxFrame.Hello(NodeInstance.Make(SystemRandom.Instance)) { Version = Version });
         var (name, header, payload) = lie(0);
         while (await frames.ReceiveAsync() is { } frame)
         {

@@ -32,7 +32,7 @@ internal class NativeNode(World world, string name, int seed, SyncSettings setti
 
     public PeerKind Kind => PeerKind.Native;
 
-    /// <summary>False for an older node, which neither gets nor sends packed entries.</summary>
+    /// <summary>False for a node that neither gets nor sends packed entries.</summary>
     public bool TakesEntries { get; init; } = true;
 
     public virtual bool TakesParts => false;
@@ -106,7 +106,7 @@ internal class NativeNode(World world, string name, int seed, SyncSettings setti
 
     public void Received(PeerId peer, ReadOnlyMemory<byte> message)
     {
-        if (!TakesEntries && EntriesMessage.IsEntriesMessage(message.Span) && !peer.Text.StartsWith("liar", StringComparison.Ordinal)) throw new InvalidOperationException($"{peer} sends {name} what no older node reads");
+        if (!TakesEntries && EntriesMessage.IsEntriesMessage(message.Span) && !peer.Text.StartsWith("liar", StringComparison.Ordinal)) throw new InvalidOperationException($"{peer} sends {name} packed entries, which it does not reads");
         OnReceived?.Invoke(peer, message);
         Do(new SyncInput.MessageArrived(peer, message, world.Now));
     }

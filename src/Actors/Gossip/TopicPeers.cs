@@ -25,9 +25,7 @@ internal sealed class TopicPeers(string topic)
         return new(joined.Peer, joined.Kind, now)
         {
             TakesEntries = joined.TakesEntries,
-            TakesParts = joined.TakesParts,
-            TakesWide = joined.TakesWide,
-            TakesRfc8785 = joined.TakesRfc8785,
+            TakesParts = joined.Kind == PeerKind.Native,
             IsRelay = joined.IsRelay,
             KeyId = joined.KeyId,
             Role = joined.IsLogin ? PeerRole.Device : PeerRole.Mesh,

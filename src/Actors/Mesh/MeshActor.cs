@@ -34,6 +34,7 @@ namespace Hhs.Actors.Mesh;
     private readonly MeshTopics _topics;
     // The sessions of peers that wait until the stored objects are listed. Otherwise this node would decline objects that it has.
     private readonly List<IActorRef> _heldSessions = [];
+    private readonly HashSet<string> _versionWarnings = [];
     private readonly CancellationTokenSource _stopping = new();
     private readonly NetworkMonitor _network;
     private IActorRef _watcher = ActorRefs.Nobody;
@@ -418,7 +419,7 @@ namespace Hhs.Actors.Mesh;
         if (!_sessions.TryFind(SenderId, out var session)) return;
         // Record the peer's details now. If the dialler decides below not to keep the connection, they are cleared again.
         session.Info = new(Sender.Path.Name, admit.KeyId, admit.Kind, admit.Remote, session.IsInbound, null);
-        if (admit.TakesAttachments) _sessions.AddWithAttachments(session, admit.KeyId);
+        if (admit.Kind == PeerKind.Native) _sessions.AddWithAttachments(session, admit.KeyId);
         // The allow list of a hidden collection names this node's key, so another node with that key may sync it.
         bool hasOwnKey = !session.IsLogin && admit.KeyId == _setup.Handshake.Own.KeyId && admit.Instance != _instance;
         if (hasOwnKey) ListStored(new(WithHidden: true));
@@ -434,7 +435,15 @@ namespace Hhs.Actors.Mesh;
 
     private void OnSessionEnded(MeshProtocol.SessionEnded ended)
     {
+        if (_sessions.TryFind(SenderId, out var session) && session.IsInbound) WarnOfOtherVersion(ended.End.Why);
         if (_sessions.Remove(SenderId)) _dialler.Ended(SenderId, ended.End, Now);
+    }
+
+    // The dialler reports only the peers that this node has dialled. A refused peer dials again and again, so it is named once.
+    private void WarnOfOtherVersion(Reject? why)
+    {
+        if (why is not { Code: RejectCode.OtherVersion } mismatch || _versionWarnings.Count >= VersionWarningsMax) return;
+        if (_versionWarnings.Add(mismatch.Detail)) _log.Warning("A connection was refused, because {0}", mismatch.Detail);
     }
 
     private static async Task<T> AskAsync<T>(IActorRef session, object request, T fallback)
@@ -471,6 +480,7 @@ namespace Hhs.Actors.Mesh;
 
     private string Schemes => string.Join(", ", _setup.Transports.Keys.Order(StringComparer.Ordinal).Select(s => s + "://"));
 
+    private const int VersionWarningsMax = 1024;
     private static readonly TimeSpan ListenerStopTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan SessionReplyTimeout = TimeSpan.FromSeconds(5);
 }

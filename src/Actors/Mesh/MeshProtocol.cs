@@ -258,18 +258,6 @@ public static class MeshProtocol
         /// <summary>Whether the peer supports the compact sync message that packs many entries together.</summary>
         public bool TakesEntries { get; init; }
 
-        /// <summary>Whether the peer supports partial copies of objects.</summary>
-        public bool TakesParts { get; init; }
-
-        /// <summary>Whether the peer can read entries with very many predecessors.</summary>
-        public bool TakesWide { get; init; }
-
-        /// <summary>Whether the peer can read entries whose payloads are hashed in the canonical JSON form of RFC 8785.</summary>
-        public bool TakesRfc8785 { get; init; }
-
-        /// <summary>Whether the peer reads the messages of groups.</summary>
-        public bool TakesGroups { get; init; }
-
         /// <summary>Whether the peer's hello has the rank of a relay.</summary>
         public bool IsRelay { get; init; }
 
@@ -340,9 +328,6 @@ public static class MeshProtocol
     {
         /// <summary>True if the connection runs through a blind relay. See <see cref="PooledConnection.IsRelayed"/>.</summary>
         public bool IsThroughDoor { get; init; }
-
-        /// <summary>Whether the peer supports attachments.</summary>
-        public bool TakesAttachments { get; init; }
     }
 
     internal sealed record Admitted;

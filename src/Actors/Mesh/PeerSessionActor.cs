@@ -47,8 +47,11 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
             : new ResponderHandshake(setup.Handshake, setup.Random);
         _session = new(handshake, new(setup.Instance)
         {
-            TakesEntries = true, TakesParts = true, TakesWide = true, TakesRfc8785 = true, TakesIntroductions = setup.TakesIntroductions,
-            TakesPresence = setup.TakesPresence, TakesAttachments = true, TakesJoins = setup.Logs is not null, TakesGroups = true, Rank = setup.Rank,
+            TakesEntries = true,
+            TakesIntroductions = setup.TakesIntroductions,
+            TakesPresence = setup.TakesPresence,
+            TakesJoins = setup.Logs is not null,
+            Rank = setup.Rank,
         }, SettingsOf(setup));
         _presence = new(setup, _session, Self, IsUploadOnly);
         _subscriptions = setup.Logins is { } logins ? new(logins, Self) : null;
@@ -271,7 +274,6 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
                 _setup.Mesh.Tell(new MeshProtocol.Admit(_session.Remote.KeyId, instance, _session.Remote.Kind, _connection.Remote)
                 {
                     IsThroughDoor = _setup.IsRelayed && _session.Abilities.TakesIntroductions,
-                    TakesAttachments = _session.Abilities.TakesAttachments,
                 });
                 break;
             case SessionEffect.ArmTimer(SessionTimer.Check, var interval) when _subscriptions is not null:
@@ -387,10 +389,6 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         carried.Channel.Tell(new MeshProtocol.PeerJoined(topic, _peerId, remote.KeyId, remote.Kind, Self, before)
         {
             TakesEntries = abilities.TakesEntries,
-            TakesParts = abilities.TakesParts,
-            TakesWide = abilities.TakesWide,
-            TakesRfc8785 = abilities.TakesRfc8785,
-            TakesGroups = abilities.TakesGroups,
             IsRelay = abilities.Rank == CopyRank.Relay,
             IsLogin = IsLogin,
             PeerHeads = joined?.PeerHeads,

@@ -491,7 +491,7 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
         string name, Func<string, Literal.Map> create, bool isPrivate, AuthorityRules? authority, CancellationToken cancel) =>
         TypedHandles.NamedAsync<THandle>(authority is null ? Device : NamesWith(authority), name, create, isPrivate, cancel);
 
-    // A cluster derives an object's id from its name, and its nodes may run different releases. They must all create the same object.
+    // A cluster derives an object's id from its name, so that id must stay the one under which earlier releases have stored the object.
     private ProtectedNames NamesWith(AuthorityRules? authority) => new(Device, authority) { KeepsId = Runtime.IsShared };
 
     private static T ApplyOptions<T>(T defaults, Func<T, T>? options) => options is null ? defaults : options(defaults);

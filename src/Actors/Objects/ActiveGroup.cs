@@ -42,8 +42,9 @@ internal sealed class ActiveGroup(ContentHash id, ObjectMachine machine, ObjectS
 
     public void OnPeerJoined(MeshProtocol.PeerJoined joined)
     {
+        if (joined.Kind != PeerKind.Native) return;   // A TypeScript peer knows no groups.
         _peers[joined.Peer] = joined;
-        if (!_isPaused || Host.IsWaitingForSpace) Host.OnPeerJoined(joined.Peer, joined.KeyId, joined.TakesGroups);
+        if (!_isPaused || Host.IsWaitingForSpace) Host.OnPeerJoined(joined.Peer, joined.KeyId);
     }
 
     public void OnPeerLeft(PeerId peer)

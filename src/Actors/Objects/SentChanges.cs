@@ -22,7 +22,7 @@ internal sealed class SentChanges
     /// <summary>Returns the answer to <see cref="Question"/>. It is -1 if the subscription has ended.</summary>
     public long CountOf(IActorRef subscriber) => _counts.GetValueOrDefault(subscriber, -1);
 
-    /// <summary>Asks an object's actor for the sender's count. It is a plain string, which a node of an earlier release ignores.</summary>
+    /// <summary>Asks an object's actor for the sender's count.</summary>
     public const string Question = "hhs-sent-changes-1";
 
     /// <summary>How often an actor that gets the changes of an object on another node checks that it has missed none.</summary>

@@ -66,7 +66,7 @@ internal sealed class LeaseTracker(string self, int expiryReads, int seedReads)
         // Only a holder that renews the lease is contacted, because a copy of the database names a node of the original's cluster.
         if (_isRenewed) return LeaseStep.Join;
 
-        // A free lease does not prove that no cluster runs, because nodes of older releases take no lease. So the seeds get time to answer.
+        // A free lease does not prove that no cluster runs, because a restore of the database can lose the lease. So the seeds get time to answer.
         if (_reads <= seedReads) return LeaseStep.Wait;
         if (lease == LeaseRecord.Free) return LeaseStep.Write;
 

@@ -10,18 +10,13 @@ namespace Hhs.Cluster.Members;
 internal sealed record NodeCompatibility(string KeyId, string Store, int Shards, int Messages)
 {
     /// <summary>Increase this version with every change to the messages between nodes that an older node cannot read.</summary>
+    /// <remarks>Releases with the same version run in one cluster, so it upgrades node by node. Another version needs a stop of all nodes.</remarks>
     public const int MessagesVersion = 11;
 
     /// <summary>The role of the members that hold objects, or null for all members.</summary>
     public string? Role { get; init; }
 
-    public string Region { get; init; } = FormerRegion;
-
-    /// <summary>The role that a node of an earlier release uses. Such a node does not send its role.</summary>
-    public string? FormerRole { get; init; }
-
-    /// <summary>Returns true if the text comes from a release that does not send its role.</summary>
-    public static bool IsFormer(string other) => FieldOf(other, RoleField) is null;
+    public string Region { get; init; } = "objects";
 
     /// <summary>Returns true if another node has both its own role and its own store. It then belongs to another app in the same Akka cluster.</summary>
     public bool IsUnrelatedTo(string other) =>
@@ -38,7 +33,7 @@ internal sealed record NodeCompatibility(string KeyId, string Store, int Shards,
             if (ours[i] != theirs[i]) return $"the {PropertyLabels[i - 1]} here is {ours[i]}, there {theirs[i]}";
         // With another role or region, each node would get its own coordinator, and both would load the same objects.
         if (RoleOf(other) != Role) return $"the role (hhs.cluster.role) here is '{Role}', there '{RoleOf(other)}'";
-        string region = FieldOf(other, RegionField) ?? FormerRegion;
+        string? region = FieldOf(other, RegionField);
         return region == Region ? null : $"the region (hhs.cluster.region-name) here is '{Region}', there '{region}'";
     }
 
@@ -46,12 +41,7 @@ internal sealed record NodeCompatibility(string KeyId, string Store, int Shards,
         CultureInfo.InvariantCulture,
         $"hhs-kin-1 {KeyId} {Store} {Shards} {Messages} {RoleField}{Uri.EscapeDataString(Role ?? "")} {RegionField}{Uri.EscapeDataString(Region)}");
 
-    private string? RoleOf(string other) => FieldOf(other, RoleField) switch
-    {
-        null => FormerRole,
-        "" => null,
-        var role => role,
-    };
+    private static string? RoleOf(string other) => FieldOf(other, RoleField) is { Length: > 0 } role ? role : null;
 
     private static string? FieldOf(string text, string name)
     {
@@ -59,7 +49,7 @@ internal sealed record NodeCompatibility(string KeyId, string Store, int Shards,
         return found is null ? null : Uri.UnescapeDataString(found[name.Length..]);
     }
 
-    private const string RoleField = "role=", RegionField = "region=", FormerRegion = "objects";
+    private const string RoleField = "role=", RegionField = "region=";
     private const int ExcerptMax = 100, StoreIndex = 2;
     private static readonly string[] PropertyLabels =
         ["identity (key id)", "store", "number of shards (hhs.cluster.number-of-shards)", "version of the messages between nodes"];

@@ -17,7 +17,7 @@ namespace Hhs.Cluster.Members;
 /// </remarks>
 internal sealed class NodeDirectoryActor : ReceiveActor, IWithTimers, IWithUnboundedStash
 {
-    /// <summary>The actor's name. Nodes of earlier releases send to it.</summary>
+    /// <summary>The actor's name.</summary>
     public const string Name = "kin";
 
     private readonly Akka.Cluster.Cluster _cluster = Akka.Cluster.Cluster.Get(Context.System);
@@ -55,12 +55,6 @@ internal sealed class NodeDirectoryActor : ReceiveActor, IWithTimers, IWithUnbou
         });
         // A node repeats its question, so only its first one waits here.
         Receive<string>(text => { if (_received.TryAdd(Sender.Path.Address, (ActorRefs.Nobody, text))) Stash.Stash(); });
-    }
-
-    /// <summary>Tells the parent that a node of an earlier release is in the cluster.</summary>
-    internal sealed record FormerNodeFound
-    {
-        public static readonly FormerNodeFound Instance = new();
     }
 
     private sealed record StoreNameRead(string Name);
@@ -116,7 +110,7 @@ internal sealed class NodeDirectoryActor : ReceiveActor, IWithTimers, IWithUnbou
     {
         if (!member.UniqueAddress.Equals(_cluster.SelfUniqueAddress))
         {
-            if (!_members.ContainsKey(member.Address)) Identify(member.Address, Contact);
+            if (!_members.ContainsKey(member.Address)) Identify(member.Address);
             _members[member.Address] = member;
         }
         // The ages are final only when the members are up, so each change calls for a new comparison.
@@ -128,16 +122,16 @@ internal sealed class NodeDirectoryActor : ReceiveActor, IWithTimers, IWithUnbou
         var settings = ClusterSettings.Of(Context.System);
         foreach (var member in _members.Values.Where(member => !_received.ContainsKey(member.Address)))
         {
-            Identify(member.Address, Contact);
+            Identify(member.Address);
             if (member.Status == MemberStatus.Up && settings.HoldsObjects(member) && _directory.LacksNode(member) && _reported.Add(member.Address))
                 _log.Warning(MissingNodeWarning, member.Address);
         }
     }
 
     // Akka can serialize a string as the question's id, and the answer repeats it.
-    private void Identify(Address member, IEnumerable<string> path)
+    private void Identify(Address member)
     {
-        var target = new RootActorPath(member) / path;
+        var target = new RootActorPath(member) / Contact;
         Context.ActorSelection(target).Tell(new Identify(target.ToString()), Self);
     }
 
@@ -146,7 +140,6 @@ internal sealed class NodeDirectoryActor : ReceiveActor, IWithTimers, IWithUnbou
         var asked = ActorPath.Parse((string)identity.MessageId);
         if (!_members.ContainsKey(asked.Address) || _received.ContainsKey(asked.Address)) return;
         if (identity.Subject is { } found) found.Tell(_own.ToString(), Self);
-        else if (asked.Name == NodeDirectory.ContactName) Identify(asked.Address, Self.Path.Elements);   // Earlier releases have no contact.
         else _directory.AddMemberWithoutNode(asked.Address);
     }
 
@@ -157,7 +150,6 @@ internal sealed class NodeDirectoryActor : ReceiveActor, IWithTimers, IWithUnbou
         if (!text.EndsWith(AnswerSuffix, StringComparison.Ordinal)) Sender.Tell(_own + AnswerSuffix, Self);
         if (_own.DifferenceFrom(text) is null) _directory.AddNode(Sender);
         else _directory.AddMemberWithoutNode(member);
-        if (NodeCompatibility.IsFormer(text)) Context.Parent.Tell(FormerNodeFound.Instance);
         Compare(member);
     }
 
@@ -178,7 +170,6 @@ internal sealed class NodeDirectoryActor : ReceiveActor, IWithTimers, IWithUnbou
 
     private const string MissingNodeWarning =
         "The member {0} runs no Hhs node, and Hhs cannot work while it is the oldest. Set hhs.cluster.role to a role that only the nodes have";
-    // Earlier releases ignore added fields. They answer only once, so they need no such mark.
     private const string AnswerSuffix = " answer";
     private static readonly string[] Contact = ["system", NodeDirectory.ContactName];
     private static readonly TimeSpan RereadDelay = TimeSpan.FromSeconds(1), RetryInterval = TimeSpan.FromSeconds(5);

@@ -4,7 +4,6 @@ using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Telemetry;
-using Hhs.Cluster.Compatibility;
 using Hhs.Cluster.Leasing;
 using Hhs.Cluster.Members;
 using Hhs.Cluster.Remoting;
@@ -31,7 +30,7 @@ internal sealed class ClusterObjectsActor : ReceiveActor, IWithTimers, IWithUnbo
     private readonly ObjectRegion _region = ObjectRegion.Of(Context.System);
     private readonly ClusterSettings _settings = ClusterSettings.Of(Context.System);
     private readonly ObjectServices _services;
-    private IActorRef _registry = ActorRefs.Nobody, _topics = ActorRefs.Nobody, _sharedSettings = ActorRefs.Nobody;
+    private IActorRef _registry = ActorRefs.Nobody;
 
     public static Props Props(ObjectServices services) => Akka.Actor.Props.Create(() => new ClusterObjectsActor(services)).OnStoreThreads(services.Journal);
 
@@ -79,24 +78,23 @@ internal sealed class ClusterObjectsActor : ReceiveActor, IWithTimers, IWithUnbo
     private void StartChildren()
     {
         NodeDirectory.Of(Context.System).Attach(Self.Path / NodeDirectoryActor.Name);
-        Context.StartActor(NodeDirectoryActor.Props(_services.Journal, CompatibilityOf(Context.System)), NodeDirectoryActor.Name);
+        Context.StartActor(NodeDirectoryActor.Props(_services.Journal, CompatibilityOf), NodeDirectoryActor.Name);
         var proxies = Context.StartActor(SessionProxiesActor.Props(_settings.BatchDelays), "session-proxies");
-        var topics = _topics = Context.StartActor(TopicsActor.Props(_services.Mesh, _services.Journal, proxies, _settings), "topics");
+        var topics = Context.StartActor(TopicsActor.Props(_services.Mesh, _services.Journal, proxies, _settings), "topics");
         var inCluster = _services with { Mesh = topics, IsShared = true, FencedDelay = _settings.LeftAfterFenced };
         var registry = _registry = Context.StartActor(ObjectsActor.Props(inCluster), "registry");
         var region = _region.Start(id => ObjectEntityActor.Props(id, registry, topics, proxies));
         topics.Tell(new TopicsActor.Begin(Context.StartActor(RemoteSessionsActor.Props(region, topics, _settings), "remote-sessions")));
-        _sharedSettings = Context.StartActor(SharedSettingsActor.Props(Context.Parent, _settings), "shared-settings");
+        Context.StartActor(SharedSettingsActor.Props(Context.Parent, _settings), "shared-settings");
         Context.StartActor(NodeCountActor.Props(), "members");
         LeaseActor.Start(Context, _services.Journal, _settings);
     }
 
-    private Func<string, NodeCompatibility> CompatibilityOf(ActorSystem system) =>
-        store => new(_services.Identity.KeyId.ToString(), store, _settings.NumberOfShards, NodeCompatibility.MessagesVersion)
+    private NodeCompatibility CompatibilityOf(string store) =>
+        new(_services.Identity.KeyId.ToString(), store, _settings.NumberOfShards, NodeCompatibility.MessagesVersion)
         {
             Role = _settings.Role,
             Region = _settings.RegionName,
-            FormerRole = ClusterSettings.DefaultRole(system.Settings.Config),
         };
 
     private void Running()
@@ -119,7 +117,6 @@ internal sealed class ClusterObjectsActor : ReceiveActor, IWithTimers, IWithUnbo
         Receive<ObjectsProtocol.TakePart>(_registry.Forward);
         Receive<ObjectsProtocol.DropPart>(_registry.Forward);
         Receive<ObjectsProtocol.GetParts>(_registry.Forward);
-        Receive<NodeDirectoryActor.FormerNodeFound>(_ => FormerBroadcasts.Subscribe(Context.System, _topics, _sharedSettings));
     }
 
     private void Forward(ContentHash id, object request) => _region.Current!.Forward(new ToEntity(id, request));

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Cluster.Tools.PublishSubscribe;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Telemetry;
 using Hhs.Cluster.Members;
@@ -23,7 +22,6 @@ internal sealed class SharedSettingsActor : ReceiveActor, IWithTimers
         Receive<SettingsChanged>(_ => node.Tell(SharedSettings.Reload.Instance));
         Receive<SharedSettings.AllowListSet>(set => TellAllNodes(new AllowListChanged(set.Object)));
         Receive<AllowListChanged>(changed => node.Tell(new SharedSettings.ReloadAllowList(changed.Id)));
-        Receive<SubscribeAck>(_ => { });
     }
 
     public ITimerScheduler Timers { get; set; } = null!;

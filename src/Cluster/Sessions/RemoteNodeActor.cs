@@ -29,7 +29,7 @@ internal sealed class RemoteNodeActor : ReceiveActor, IWithTimers
     private readonly HashSet<OutgoingRoute> _undrained = [];   // The routes that may have unreported bytes.
     private MessageBundles _bundles = new();
     private List<Processed> _processed = [];
-    private bool _readsBatches, _readsChecks;
+    private bool _readsBatches;
 
     public static Props Props(IActorRef node, BatchDelays delays) => Akka.Actor.Props.Create(() => new RemoteNodeActor(node, delays));
 
@@ -55,7 +55,6 @@ internal sealed class RemoteNodeActor : ReceiveActor, IWithTimers
             OnDrained(batch.Drained);
         });
         Receive<CheckDue>(_ => CheckOverdueRoutes());
-        Receive<string>(text => text == CheckRoutes.Offer, _ => _readsChecks = true);
         Receive<RoutesChecked>(OnChecked);
     }
 
@@ -155,11 +154,6 @@ internal sealed class RemoteNodeActor : ReceiveActor, IWithTimers
         ScheduleCheck();
         var overdue = _undrained.Where(route => route.CheckOverdue()).Select(route => (route.Number, route.MessageCount)).ToList();
         if (overdue.Count == 0) return;
-        if (!_readsChecks)
-        {
-            _node.Tell(CheckRoutes.Offer);
-            return;
-        }
         Send();   // The check must follow all messages that it counts.
         foreach (var totals in overdue.Chunk(BatchLimits.Bytes / BatchLimits.ItemBytes)) _node.Tell(new CheckRoutes(totals));
     }

@@ -54,7 +54,6 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
             foreach (var message in batch.Messages) OnToPeers(message);
         });
         Receive<string>(text => text == FromSessions.Offer, _ => _batches.AddReader(Context.Watch(Sender)));
-        Receive<string>(text => text == CheckRoutes.Offer, offer => Sender.Tell(offer));
         Receive<CheckRoutes>(OnCheck);
         Receive<SessionBatches.Due>(due => _batches.Send(due.Node));
         Receive<Charged>(charged =>
@@ -126,8 +125,10 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         if (CoordinatedShutdown.Get(Context.System).ShutdownReason is not null) return;
         route.RetryAt = Now + (JoinRetryDelay * (1 << Math.Min(route.JoinAttempts++, DoublingsMax)));
         var peer = route.Peer;
-        var join = new Join(route.Topic, route.Number, peer.Peer, peer.KeyId, peer.Kind, peer.TakesEntries, peer.TakesParts, peer.TakesWide, peer.TakesRfc8785);
-        join = join with { TakesGroups = peer.TakesGroups, IsLogin = peer.IsLogin, PeerHeads = peer.PeerHeads, SentHeads = peer.SentHeads };
+        var join = new Join(route.Topic, route.Number, peer.Peer, peer.KeyId, peer.Kind)
+        {
+            TakesEntries = peer.TakesEntries, IsLogin = peer.IsLogin, PeerHeads = peer.PeerHeads, SentHeads = peer.SentHeads,
+        };
         _region.Tell(new ToEntity(route.Topic, join));
     }
 

@@ -38,7 +38,7 @@ internal sealed class SessionBatch(BatchTimer timer)
         [.. _ended.Select(item => item.Peer)],
         new([.. _drained.Select(item => (item.Key.Route, item.Key.Channel, item.Value))]));
 
-    /// <summary>Sends each message to its own receiver, for a node that reads no batches.</summary>
+    /// <summary>Sends each message to its own receiver, for a node whose reader of batches is not known.</summary>
     public void SendSeparately(IActorRef sender)
     {
         foreach (var (proxy, _, message) in _messages) proxy.Tell(message, sender);

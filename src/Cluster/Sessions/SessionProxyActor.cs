@@ -117,8 +117,8 @@ internal sealed class SessionProxyActor : ReceiveActor, IWithTimers
         if (next is null) return;
         next.Tell(new MeshProtocol.PeerJoined(name, _self, _peer.KeyId, _peer.Kind, Self, before, _outbox)
         {
-            TakesEntries = _peer.TakesEntries, TakesParts = _peer.TakesParts, TakesWide = _peer.TakesWide, TakesRfc8785 = _peer.TakesRfc8785,
-            TakesGroups = _peer.TakesGroups, IsLogin = _peer.IsLogin, PeerHeads = subscription.Request?.PeerHeads, SentHeads = subscription.Request?.SentHeads,
+            TakesEntries = _peer.TakesEntries, IsLogin = _peer.IsLogin,
+            PeerHeads = subscription.Request?.PeerHeads, SentHeads = subscription.Request?.SentHeads,
         }, Self);
         subscription.Request = null;
         foreach (var buffered in subscription.Buffered) Deliver(buffered, subscription, next);

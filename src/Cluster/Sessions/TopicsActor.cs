@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Cluster;
-using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Event;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
@@ -119,7 +118,6 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers, IWithUnboundedSta
             Context.GetLogger().Warning(failure.Cause, "Could not list the objects in the store");
             OnPolled();
         });
-        Receive<SubscribeAck>(_ => { });
     }
 
     private void OnStoreListing(StoreListing stored)

@@ -1,5 +1,4 @@
 using Akka.Cluster.Sharding;
-using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
 using Hhs.Actors.Configuration;
@@ -12,8 +11,7 @@ internal static class ClusterDefaults
     private static readonly Config ClusterConf = Read("cluster.conf");
 
     /// <summary>The defaults of the Akka modules that a node uses.</summary>
-    public static Config Modules { get; } =
-        ClusterSharding.DefaultConfig().WithFallback(ClusterSingleton.DefaultConfig()).WithFallback(DistributedPubSub.DefaultConfig());
+    public static Config Modules { get; } = ClusterSharding.DefaultConfig().WithFallback(ClusterSingleton.DefaultConfig());
 
     /// <summary>All keys of <c>hhs.cluster</c>.</summary>
     public static Config Hhs { get; } = HoconSections.Only(ClusterConf, "hhs").WithFallback(ForHhs(Modules));

@@ -30,9 +30,6 @@ internal sealed record ClusterSettings(int NumberOfShards, TimeSpan PollInterval
     /// <exception cref="ConfigurationException">A key is unknown, or a value is invalid. The message names the key.</exception>
     public static ClusterSettings Of(ActorSystem system) => system.WithExtension<ClusterSettings, Provider>();
 
-    /// <summary>Returns the app's default role for shard regions, which also applies to Hhs if <c>hhs.cluster.role</c> is empty.</summary>
-    public static string? DefaultRole(Config config) => config.GetString("akka.cluster.sharding.role") is { Length: > 0 } role ? role : null;
-
     /// <summary>Returns true if the configuration sets <c>hhs.cluster.listen</c>.</summary>
     public static bool IsConfigured(Config config) => config.GetString("hhs.cluster.listen") is { Length: > 0 };
 
@@ -81,6 +78,9 @@ internal sealed record ClusterSettings(int NumberOfShards, TimeSpan PollInterval
             Singleton = config.GetConfig("hhs.cluster.singleton"),
         };
     }
+
+    // The app's default role for shard regions also applies to Hhs if hhs.cluster.role is empty.
+    private static string? DefaultRole(Config config) => config.GetString("akka.cluster.sharding.role") is { Length: > 0 } role ? role : null;
 
     private sealed class Provider : ExtensionIdProvider<ClusterSettings>
     {

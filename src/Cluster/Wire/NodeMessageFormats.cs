@@ -11,13 +11,11 @@ internal static class NodeMessageFormats
     /// <param name="facade">The serializer for the commands and queries that are sent to an object.</param>
     public static MessageFormats With(FacadeSerializer facade) => new(
         Of<AllowListChanged>("allow-list-changed-1", (m, to) => to.Put(m.Id), from => new(from.ReadHash())),
-        // This format and "open-1" end with an optional field, which is written only if the object is a file attachment.
-        // Nodes of older releases do not know that field, but can still read the messages about all other objects.
-        Of<Carried>("carried-1",
-            (m, to) => { to.Put(m.Id); to.Write(m.IsOpen); if (m.IsQuiet) to.Write(true); },
-            from => new(from.ReadHash(), from.ReadBoolean(), from.HasMore() && from.ReadBoolean())),
+        Of<Carried>("carried-2",
+            (m, to) => { to.Put(m.Id); to.Write(m.IsOpen); to.Write(m.IsQuiet); },
+            from => new(from.ReadHash(), from.ReadBoolean(), from.ReadBoolean())),
         Of<Charged>("charged-1",
-            (m, to) => { to.Write(m.Peer.Text); to.Write((int)CodeOf(m.Why)); to.Write(m.Why.Detail ?? ""); to.Write(m.Points); },
+            (m, to) => { to.Write(m.Peer.Text); to.Write((int)m.Why.Code); to.Write(m.Why.Detail ?? ""); to.Write(m.Points); },
             from => new(new(from.ReadString()), new(from.ToEnum<RejectCode>(from.ReadInt32()), from.ReadString()), from.ReadInt32())),
         Of<CheckRoutes>("check-routes-1", (m, to) => to.PutTotals(m.Totals), from => new(from.ReadTotals())),
         Of<Drained>("drained-2", (m, to) => to.Put(m), from => from.ReadDrained()),
@@ -26,27 +24,15 @@ internal static class NodeMessageFormats
             (m, to) => { to.Put(m.Topic); to.Write(m.Route); to.Write(m.Number); to.Write(m.Message.Span); },
             from => new(from.ReadHash(), from.ReadInt64(), from.ReadInt64(), from.ReadRemaining())),
         BatchFormats.FromSessions,
-        Of<Join>("join-5",
+        Of<Join>("join-6",
             (m, to) =>
             {
-                to.Put(m.Topic); to.Write(m.Route); to.Write(m.Peer.Text); to.Put(m.KeyId.Hash);
-                to.Write((byte)m.Kind);
-                foreach (bool takes in (bool[])[m.TakesEntries, m.TakesParts, m.TakesWide]) to.Write(takes);
-                // Nodes without groups read this byte as a boolean, so they can run in the same cluster during an update.
-                to.Write((byte)(m.TakesGroups ? 2 : m.TakesRfc8785 ? 1 : 0));
-                to.Write(m.IsLogin); to.PutHeads(m.PeerHeads); to.PutHeads(m.SentHeads);
+                to.Put(m.Topic); to.Write(m.Route); to.Write(m.Peer.Text); to.Put(m.KeyId.Hash); to.Write((byte)m.Kind);
+                to.Write(m.TakesEntries); to.Write(m.IsLogin); to.PutHeads(m.PeerHeads); to.PutHeads(m.SentHeads);
             },
-            from =>
+            from => new(from.ReadHash(), from.ReadInt64(), new(from.ReadString()), new KeyId(from.ReadHash()), from.ToEnum<PeerKind>(from.ReadByte()))
             {
-                var join = new Join(
-                    from.ReadHash(), from.ReadInt64(), new(from.ReadString()), new KeyId(from.ReadHash()),
-                    from.ToEnum<PeerKind>(from.ReadByte()), from.ReadBoolean(), from.ReadBoolean(), from.ReadBoolean());
-                byte level = from.ReadByte();
-                return join with
-                {
-                    TakesRfc8785 = level > 0, TakesGroups = level > 1,
-                    IsLogin = from.ReadBoolean(), PeerHeads = from.ReadHeads(), SentHeads = from.ReadHeads(),
-                };
+                TakesEntries = from.ReadBoolean(), IsLogin = from.ReadBoolean(), PeerHeads = from.ReadHeads(), SentHeads = from.ReadHeads(),
             }),
         Of<Joined>("joined-1", (m, to) => { to.Put(m.Topic); to.Write(m.Route); }, from => new(from.ReadHash(), from.ReadInt64())),
         Of<Leave>("leave-1", (m, to) => { to.Put(m.Topic); to.Write(m.Route); }, from => new(from.ReadHash(), from.ReadInt64())),
@@ -85,13 +71,9 @@ internal static class NodeMessageFormats
                 var awaited = m.Message as ObjectProtocol.Awaited;
                 to.Write(facade.ToBinary(awaited?.Question ?? m.Message));
                 // Send the request's remaining time instead of its deadline, because the nodes' clocks differ.
-                // Nodes of older releases ignore this extra field.
                 if (awaited is not null) to.Write((int)Math.Max(0, awaited.Left.TotalMilliseconds));
             },
             from => new(from.ReadHash(), WithTimeout(from, facade.Read(from.BaseStream)))));
-
-    // Returns the error code to send to another node. OtherVersion is sent as Unsupported, because nodes of earlier releases do not know OtherVersion.
-    private static RejectCode CodeOf(Reject why) => why.Code == RejectCode.OtherVersion ? RejectCode.Unsupported : why.Code;
 
     private static object WithTimeout(BinaryReader from, object request) =>
         from.HasMore() ? ObjectProtocol.Awaited.For(request, TimeSpan.FromMilliseconds(from.ReadInt32())) : request;

@@ -36,16 +36,10 @@ internal sealed record SettingsChanged : IRelayMessage
 /// <param name="Peer">The session's id.</param>
 /// <param name="KeyId">The identity of the peer.</param>
 /// <param name="Kind">Which implementation of the protocol the peer may be running.</param>
-/// <param name="TakesEntries">True if the peer can read log entries in the compact, packed format.</param>
-/// <param name="TakesParts">True if the peer supports partial sync.</param>
-/// <param name="TakesWide">True if the peer can read entries with very many predecessors.</param>
-/// <param name="TakesRfc8785">True if the peer can read entries whose payloads are hashed in the canonical form of RFC 8785.</param>
-internal sealed record Join(
-    ContentHash Topic, long Route, PeerId Peer, KeyId KeyId, PeerKind Kind, bool TakesEntries = false, bool TakesParts = false, bool TakesWide = false,
-    bool TakesRfc8785 = false) : IRelayMessage
+internal sealed record Join(ContentHash Topic, long Route, PeerId Peer, KeyId KeyId, PeerKind Kind) : IRelayMessage
 {
-    /// <summary>True if the peer reads the messages of groups. Such a peer also takes RFC 8785.</summary>
-    public bool TakesGroups { get; init; }
+    /// <summary>True if the peer reads packed entries.</summary>
+    public bool TakesEntries { get; init; }
 
     /// <summary>True if the peer is a device that has logged in to the app.</summary>
     public bool IsLogin { get; init; }
@@ -84,7 +78,7 @@ internal sealed record FromSessions(
     IReadOnlyList<(PeerId Peer, FromPeer Message)> Messages, IReadOnlyList<(PeerId Peer, Leave Leave)> Leaves, IReadOnlyList<PeerId> Ended, Drained Drained)
     : IRelayMessage
 {
-    /// <summary>Tells a node that the sender reads batches. It is a plain string, which a node of an earlier release reads and ignores.</summary>
+    /// <summary>Tells a node which actor reads the batches for the sender's node. If this message is lost, the items travel separately.</summary>
     public const string Offer = "hhs-batches-1";
 }
 
@@ -124,11 +118,7 @@ internal readonly record struct Receiver(long Route, long Number, int Channel);
 /// <summary>
 /// Asks about subscriptions whose <see cref="Drained"/> report is overdue. The number of sent messages reveals the loss of the last ones.
 /// </summary>
-internal sealed record CheckRoutes(IReadOnlyList<(long Route, long Messages)> Totals) : IRelayMessage
-{
-    /// <summary>A node that reads checks sends this plain string back. A node of an earlier release ignores it, and gets no check.</summary>
-    public const string Offer = "hhs-route-checks-1";
-}
+internal sealed record CheckRoutes(IReadOnlyList<(long Route, long Messages)> Totals) : IRelayMessage;
 
 /// <summary>Gives penalty points to a peer that has misbehaved.</summary>
 internal sealed record Charged(PeerId Peer, Reject Why, int Points) : IRelayMessage;

@@ -72,9 +72,6 @@ public enum GroupTroubleKind
     /// <summary>The relay, the sealer or this device's disk has no room for further writes.</summary>
     Full,
 
-    /// <summary>A peer runs a release without groups.</summary>
-    OldPeer,
-
     /// <summary>The group uses a newer format, so this app needs an update.</summary>
     UnknownFormat,
 

@@ -18,8 +18,8 @@ internal sealed record SealerChoice(KeyId Key, PeerAddress? Address)
             : throw HhsException.Invalid($"the sealer must be a peer's address or key id: {why}");
     }
 
-    /// <summary>Returns the first configured peer that is connected and is a relay for groups, or this device if none of them is such a relay.</summary>
-    /// <exception cref="HhsException">A peer that may be such a relay cannot be reached.</exception>
+    /// <summary>Returns the first configured peer that is connected and is a relay, or this device if none of them is a relay.</summary>
+    /// <exception cref="HhsException">A peer that may be a relay cannot be reached.</exception>
     public static async Task<SealerChoice> FindAsync(Device device, IReadOnlyList<KeyId> configured, CancellationToken cancel)
     {
         var (host, time) = (device.Host, device.Host.Time);
@@ -28,19 +28,15 @@ internal sealed record SealerChoice(KeyId Key, PeerAddress? Address)
         for (long started = time.GetTimestamp(); ; await Task.Delay(PollInterval, time, cancel).ConfigureAwait(false))
         {
             var connected = (await device.Peers.PeersAsync(null, cancel).ConfigureAwait(false)).ToLookup(peer => peer.Key);
-            var relays = candidates.SelectMany(key => connected[key]).Where(peer => peer.IsRelay).ToList();
-            if (relays.Find(relay => !relay.LacksGroups) is { } sealer) return new(sealer.Key, null);
+            if (candidates.SelectMany(key => connected[key]).FirstOrDefault(peer => peer.IsRelay) is { } relay) return new(relay.Key, null);
             KeyId[] absent = [.. candidates.Where(key => !connected.Contains(key))];
-            if (absent.Length == 0) return relays is [var old, ..] ? throw TooOld(old.Key) : new(host.Identity.KeyId, null);
+            if (absent.Length == 0) return new(host.Identity.KeyId, null);
 
             // Until a connection has failed, the first handshake may only be slow.
             var patience = host.ConnectionErrors.Any() ? host.PeerTimeout : 2 * host.PeerTimeout;
             if (time.GetElapsedTime(started) >= patience) throw Unreachable(absent[0], host);
         }
     }
-
-    private static HhsException TooOld(KeyId relay) =>
-        HhsException.Invalid($"no group is founded: the relay {relay} runs a release without groups. Update it, or name a sealer");
 
     private static HhsException Unreachable(KeyId peer, IDeviceHost host) => new(new(RejectCode.TimedOut,
         $"no group is founded: the peer {peer} may be the relay that should seal it, but cannot be reached. "

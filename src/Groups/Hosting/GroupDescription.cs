@@ -37,7 +37,6 @@ internal static class GroupDescription
     {
         var (condition, sealer) = (replica.Condition, $"the sealer {replica.Roster.Sealer}");
         if (condition.HasFork) return $"{sealer}, which has contradicted itself and pauses until an owner's device is online";
-        if (condition.TooOldPeers.Contains(replica.Roster.Sealer)) return $"{sealer}, which needs an update to a release with groups";
         if (condition.SealerLag == SealerLag.OtherLine) return $"{sealer}, which follows another history of the group";
         return condition.IsSealerConnected ? sealer : $"{sealer}, which is not connected";
     }
@@ -52,7 +51,7 @@ internal static class GroupDescription
             yield return About([removed.Person], GroupTroubleKind.SealerLeft, text);
         }
         bool isWaiting = condition.Unsealed + condition.Requests > 0;
-        if (isWaiting && !condition.IsSealerConnected && !condition.TooOldPeers.Contains(sealer))
+        if (isWaiting && !condition.IsSealerConnected)
         {
             yield return new(GroupTroubleKind.SealerAway, $"The sealer {sealer.Short} is not connected, so your changes are kept, but are not final. "
                 + "If an owner has moved the group, this device needs the new sealer's address, or a new invitation.");
@@ -114,8 +113,6 @@ internal static class GroupDescription
         }
         if (condition.IsPeerFull) yield return new(GroupTroubleKind.Full, "The relay or the sealer has no room for further writes. Your writes are kept.");
         if (condition.IsDiskFull) yield return new(GroupTroubleKind.Full, "This device could not store the last change, because its disk was full.");
-        if (condition.TooOldPeers.Count > 0)
-            yield return new(GroupTroubleKind.OldPeer, $"A peer needs an update to a release with groups: {Join(condition.TooOldPeers)}.");
         if (condition.HasUnknownFormat) yield return new(GroupTroubleKind.UnknownFormat, "The group has a newer format: update this app.");
     }
 

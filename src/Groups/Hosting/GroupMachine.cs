@@ -58,8 +58,6 @@ internal sealed class GroupMachine : IGroupMachine
 
     public void PeerJoined(PeerId peer, KeyId key) => _group?.SetPeer(peer, key);
 
-    public void PeerIsTooOld(PeerId peer, KeyId key) => _group?.SetPeer(peer, key, isTooOld: true);
-
     public void PeerLeft(PeerId peer) => _group?.SetPeer(peer, null);
 
     public void Receive(PeerId peer, ReadOnlyMemory<byte> message) => _group?.Receive(peer, message);

@@ -98,14 +98,13 @@ internal sealed class RunningGroup
     }
 
     /// <summary>Handles a connection that begins, or with null one that ends.</summary>
-    public void SetPeer(PeerId peer, KeyId? key, bool isTooOld = false)
+    public void SetPeer(PeerId peer, KeyId? key)
     {
         if (_batcher.DueAt is not null) Step();   // The peer's last writes may be among the waiting ones.
         _inbox.Forget(peer);
         _gate.Forget(peer);
         Replica.Sync.Leave(peer);
-        Replica.SetTooOld(peer, isTooOld ? key : null);
-        if (key is { } node && !isTooOld && Host.WhyReadOnly is null) Replica.Sync.Join(peer, node);
+        if (key is { } node && Host.WhyReadOnly is null) Replica.Sync.Join(peer, node);
         Step();
     }
 

@@ -79,18 +79,14 @@ internal sealed record GroupCondition
 
     public IReadOnlyList<KeyId> ContestedBy { get; init; } = [];
 
-    /// <summary>The connected peers that run a release without groups.</summary>
-    public IReadOnlyList<KeyId> TooOldPeers { get; init; } = [];
-
     /// <summary>Compares the lists by their items, which a record does not.</summary>
     public bool IsSameAs(GroupCondition other) =>
-        this with { Doubted = other.Doubted, Doubts = other.Doubts, ContestedBy = other.ContestedBy, TooOldPeers = other.TooOldPeers } == other
+        this with { Doubted = other.Doubted, Doubts = other.Doubts, ContestedBy = other.ContestedBy } == other
         && Doubted.SequenceEqual(other.Doubted)
         && Doubts.SequenceEqual(other.Doubts)
-        && ContestedBy.SequenceEqual(other.ContestedBy)
-        && TooOldPeers.SequenceEqual(other.TooOldPeers);
+        && ContestedBy.SequenceEqual(other.ContestedBy);
 
-    public static GroupCondition Of(GroupParts parts, IEnumerable<KeyId> tooOldPeers, bool isDiskFull)
+    public static GroupCondition Of(GroupParts parts, bool isDiskFull)
     {
         var (roster, sync, outbox) = (parts.Logs.Roster, parts.Sync, parts.Outbox);
         var loaded = parts.Loader.Origin is { } origin ? roster.Find(origin.Seal) : null;
@@ -122,7 +118,6 @@ internal sealed record GroupCondition
             Doubts = parts.Doubts.Ids,
             ContestedAuthor = contestedBy.Length > 0 ? PersonOf(roster, loaded!.Author) : null,
             ContestedBy = contestedBy,
-            TooOldPeers = [.. tooOldPeers],
         };
     }
 

@@ -22,7 +22,6 @@ internal sealed class GroupReplica : IOutbox
 {
     private readonly GroupEnvironment _environment;
     private readonly IWriteObserver _observer;
-    private readonly Dictionary<PeerId, KeyId> _tooOld = [];
 
     private GroupReplica(GroupLogs logs, IWriteObserver observer, GroupEnvironment environment)
     {
@@ -56,7 +55,7 @@ internal sealed class GroupReplica : IOutbox
 
     public GroupSync Sync => Parts.Sync;
 
-    public GroupCondition Condition => GroupCondition.Of(Parts, _tooOld.Values, _environment.IsDiskFull());
+    public GroupCondition Condition => GroupCondition.Of(Parts, _environment.IsDiskFull());
 
     /// <summary>Until this time, <see cref="Advance"/> stores nothing, and only sends statuses. The owner clears it before a write or a message.</summary>
     public TimeSpan? PausedUntil { get; set; }
@@ -145,13 +144,6 @@ internal sealed class GroupReplica : IOutbox
     {
         Own.Reload();
         Parts.Seeds.CheckAgain();
-    }
-
-    /// <summary>Notes a connection to a release without groups, or with null its end.</summary>
-    public void SetTooOld(PeerId peer, KeyId? key)
-    {
-        if (key is { } node) _tooOld[peer] = node;
-        else _tooOld.Remove(peer);
     }
 
     /// <summary>Returns true if a reader can read the group without any member being online.</summary>

@@ -18,7 +18,8 @@ internal sealed class GroupDriver(FullCopyDriver driver, OpenObjects objects)
     public void OnPeerJoined(ISyncConnection connection)
     {
         var joined = connection.CreateJoinedInput(default);
-        Host?.OnPeerJoined(connection.Peer, joined.KeyId!.Value, joined.TakesGroups);
+        if (joined.Kind != PeerKind.Native) return;   // A TypeScript peer knows no groups.
+        Host?.OnPeerJoined(connection.Peer, joined.KeyId!.Value);
     }
 
     public void OnPeerLeft(PeerId peer) => Host?.OnPeerLeft(peer);

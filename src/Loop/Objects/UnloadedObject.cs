@@ -34,9 +34,9 @@ internal sealed class UnloadedObject(ContentHash id, Position heads, long entryC
         }
     }
 
-    /// <summary>Returns whether stored heads are enough for a peer. TypeScript peers need pacing, and early releases cannot read all entries.</summary>
+    /// <summary>Returns whether stored heads are enough for a peer. They are not for a TypeScript peer, which needs pacing.</summary>
     public static bool Supports(ISyncConnection connection) =>
-        connection.CreateJoinedInput(default) is { Kind: PeerKind.Native, TakesEntries: true, TakesWide: true, TakesRfc8785: true };
+        connection.CreateJoinedInput(default) is { Kind: PeerKind.Native, TakesEntries: true };
 
     /// <summary>Returns whether the peer with this key has announced the stored heads on its current connection.</summary>
     public bool IsConfirmedBy(KeyId key) => _peers.FindLast(peer => peer.Connection.CreateJoinedInput(default).KeyId == key)?.HasAgreed == true;

@@ -49,9 +49,9 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
             : new ResponderHandshake(handshakeSettings, _objects.Random);
         _session = new(handshake, new(owner.Instance)
         {
-            TakesEntries = true, TakesParts = true, TakesWide = true, TakesRfc8785 = true, TakesGroups = true,
+            TakesEntries = true,
             TakesIntroductions = owner.Features.Any(feature => feature.TakesIntroductions),
-            TakesPresence = true, TakesAttachments = true, TakesJoins = frames.RemoteRole != PeerRole.Mesh, Rank = _objects.Rank,
+            TakesPresence = true, TakesJoins = frames.RemoteRole != PeerRole.Mesh, Rank = _objects.Rank,
         }, new MeshSettings());
         _pump = new(() => _session.TryTakeEffect(out var effect) ? effect : null, Execute);
         if (origin.RequestedTopics is null) _session.Topics.WantAll();
@@ -135,10 +135,7 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
         return new(Peer, Remote!.Kind, now)
         {
             TakesEntries = abilities.TakesEntries,
-            TakesParts = abilities.TakesParts,
-            TakesWide = abilities.TakesWide,
-            TakesRfc8785 = abilities.TakesRfc8785,
-            TakesGroups = abilities.TakesGroups,
+            TakesParts = _session.IsNative,
             IsRelay = abilities.Rank == CopyRank.Relay,
             KeyId = Remote.KeyId,
             Role = RemoteRole,

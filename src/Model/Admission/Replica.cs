@@ -356,7 +356,7 @@ namespace Hhs.Model.Types;
     }
 
     /// <summary>
-    /// The index tag for entries whose payload hash is valid only with RFC 8785 canonical JSON. Earlier releases of this library cannot verify such entries.
+    /// The index tag for entries whose payload hash is valid only with RFC 8785 canonical JSON.
     /// </summary>
     internal static readonly Tag RespelledTag = new("text", "rfc8785");
 }

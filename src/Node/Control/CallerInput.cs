@@ -23,12 +23,6 @@ internal sealed class CallerInput(CallerInput.Source from, ControlOutput to)
         else _ = Task.Run(() => TrySend(from.Lines.ReadLine));
     }
 
-    /// <summary>Supports nodes of older releases, which never request input. If the command reads input, this starts forwarding it at once.</summary>
-    public void ForwardToOlderRelease(string[] arguments)
-    {
-        if (arguments.Any(argument => argument is "--stdin" or "--words" or "device")) ForwardAll();
-    }
-
     private void ForwardAll()
     {
         if (_isForwarding) return;

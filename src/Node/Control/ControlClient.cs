@@ -48,7 +48,6 @@ internal static class ControlClient
                 {
                     case ControlMessage.Output(var text): output.Write(text); break;
                     case ControlMessage.Error(var text): errors.Write(text); break;
-                    case ControlMessage.Begun(AsksForInput: false): forwarder.ForwardToOlderRelease(arguments); break;
                     case ControlMessage.Wanted(var isSecret): forwarder.SupplyLine(isSecret); break;
                     case ControlMessage.Exit(var code): return code;
                 }

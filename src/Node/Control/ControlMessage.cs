@@ -21,8 +21,7 @@ namespace Hhs.Node.Control;
 internal abstract record ControlMessage
 {
     /// <summary>The node's confirmation that it has started the command. After it, the caller must not fall back to running the command itself.</summary>
-    /// <param name="AsksForInput">Whether the node requests input with <see cref="Wanted"/>. Older releases do not.</param>
-    public sealed record Begun(bool AsksForInput = false) : ControlMessage;
+    public sealed record Begun : ControlMessage;
 
     /// <summary>The caller's standard input has ended.</summary>
     public sealed record End : ControlMessage;

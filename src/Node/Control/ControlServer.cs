@@ -106,7 +106,7 @@ internal sealed class ControlServer : IAsyncDisposable
             if (ControlMessage.FromLine(line) is not ControlMessage.Run { Arguments: not null } run) return;
             if (_commands(run.Arguments) is not { } command) return;
             cancel.Token.ThrowIfCancellationRequested();
-            output.Send(new ControlMessage.Begun(AsksForInput: true));
+            output.Send(new ControlMessage.Begun());
             using var input = new ControlInput(output);
             var receiving = ReceiveInputAsync(reader, input, cancel);
             var results = output.CreateWriter(text => new ControlMessage.Output(text));

@@ -5,15 +5,12 @@ using Hhs.Peer.Sessions;
 namespace Hhs.Peer.App;
 
 /// <summary>Adapts a .NET <see cref="WebSocket"/> to <see cref="IFrameTransport"/>.</summary>
-internal sealed class WebSocketFrames(WebSocket socket, int unsentBytesMax) : IFrameTransport
+internal sealed class WebSocketFrames(WebSocket socket, int unsentBytesMax = WebSocketFrames.UnsentBytesMax) : IFrameTransport
 {
     private readonly CancellationTokenSource _closed = new();
     private Task _sending = Task.CompletedTask;
     private long _unsentBytes;
     private volatile string? _closeReason;
-
-    // Not an optional parameter, because the compiled tests of release 0.1.2741 call this signature (.ci/released-tests).
-    public WebSocketFrames(WebSocket socket) : this(socket, UnsentBytesMax) { }
 
     /// <summary>Opens a WebSocket connection.</summary>
     /// <exception cref="WebSocketException">The connection fails.</exception>

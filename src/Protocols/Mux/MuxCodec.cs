@@ -14,7 +14,7 @@ namespace Hhs.Protocols.Mux;
 /// The kinds 0x01 (interest), 0x02 (accept) and 0x03 (reject) contain a topic.
 /// </para>
 /// <para>
-/// Hhs.Actors nodes also use these kinds: 0x10 (hello: 16 bytes, then a byte of feature flags, which older nodes omit), 0x11 and 0x12 (ping and pong:
+/// Hhs.Actors nodes also use these kinds: 0x10 (hello: 16 bytes, then a byte each for features, rank and version), 0x11 and 0x12 (ping and pong:
 /// a u64), 0x13 (introduction), 0x14 (relay has no capacity: a limit, then a topic) and 0x15 (presence).
 /// A device and its login server add 0x16 (bundle), 0x17 (join) and 0x18 (log).
 /// Extra bytes after a hello, ping, pong or introduction are ignored, so that fields can be added.
@@ -55,9 +55,9 @@ namespace Hhs.Protocols.Mux;
             case MuxFrame.Bundle(var frames): return WriteBundle(frames, spareBytes: 0);
             case MuxFrame.Dropped: throw new ArgumentException("a dropped frame has no bytes", nameof(frame));
             case MuxFrame.Hello m:
-                byte[] hello = [ControlType, HelloSub, .. new byte[NodeInstance.Length], AbilitiesOf(m)];
+                byte[] hello = [ControlType, HelloSub, .. new byte[NodeInstance.Length], AbilitiesOf(m), (byte)m.Rank, m.Version];
                 m.Instance.Write(hello.AsSpan(2));
-                return FurtherByteOf(m) == 0 ? hello : [.. hello, FurtherByteOf(m)];
+                return hello;
             case MuxFrame.Introduce(var encoded): return [ControlType, IntroduceSub, .. encoded.Span];
             case MuxFrame.Interest(var topic): return WriteControl(InterestSub, topic);
             case MuxFrame.Join(var topic, var heads):
@@ -176,30 +176,24 @@ namespace Hhs.Protocols.Mux;
 
     private static MuxFrame.Hello ReadHello(ReadOnlySpan<byte> hello)
     {
-        int abilities = hello.Length > NodeInstance.Length ? hello[NodeInstance.Length] : 0;
-        int further = (abilities & HasFurtherByte) != 0 && hello.Length > NodeInstance.Length + 1 ? hello[NodeInstance.Length + 1] : 0;
-        return new(NodeInstance.Read(hello))
+        var instance = NodeInstance.Read(hello);
+        if (hello[NodeInstance.Length..] is not [var abilities, var rank, var version, ..]) return new(instance) { Version = 0 };
+        return new(instance)
         {
-            TakesEntries = (abilities & TakesEntries) != 0, TakesParts = (abilities & TakesParts) != 0,
-            TakesWide = (abilities & TakesWide) != 0, TakesRfc8785 = (abilities & TakesRfc8785) != 0,
-            TakesIntroductions = (abilities & TakesIntroductions) != 0, TakesPresence = (abilities & TakesPresence) != 0,
-            TakesAttachments = (abilities & TakesAttachments) != 0,
-            Rank = (CopyRank)(further & RankBits), TakesJoins = (further & TakesJoins) != 0, TakesGroups = (further & TakesGroups) != 0,
+            TakesEntries = (abilities & TakesEntries) != 0,
+            TakesIntroductions = (abilities & TakesIntroductions) != 0,
+            TakesPresence = (abilities & TakesPresence) != 0,
+            TakesJoins = (abilities & TakesJoins) != 0,
+            Rank = (CopyRank)(rank & RankBits),
+            Version = version,
         };
     }
 
     private static byte AbilitiesOf(MuxFrame.Hello hello) => (byte)(
         (hello.TakesEntries ? TakesEntries : 0)
-        | (hello.TakesParts ? TakesParts : 0)
-        | (hello.TakesWide ? TakesWide : 0)
-        | (hello.TakesRfc8785 ? TakesRfc8785 : 0)
         | (hello.TakesIntroductions ? TakesIntroductions : 0)
         | (hello.TakesPresence ? TakesPresence : 0)
-        | (hello.TakesAttachments ? TakesAttachments : 0)
-        | (FurtherByteOf(hello) != 0 ? HasFurtherByte : 0));
-
-    private static byte FurtherByteOf(MuxFrame.Hello hello) =>
-        (byte)((byte)hello.Rank | (hello.TakesJoins ? TakesJoins : 0) | (hello.TakesGroups ? TakesGroups : 0));
+        | (hello.TakesJoins ? TakesJoins : 0));
 
     private static byte[] WriteControl(byte sub, string topic)
     {
@@ -230,9 +224,8 @@ namespace Hhs.Protocols.Mux;
     private const byte DataType = 1, ControlType = 2;
     private const byte InterestSub = 1, AcceptSub = 2, RejectSub = 3, HelloSub = 0x10, PingSub = 0x11, PongSub = 0x12, IntroduceSub = 0x13, NoRoomSub = 0x14;
     private const byte PresenceSub = 0x15, BundleSub = 0x16, JoinSub = 0x17, LogSub = 0x18;
-    private const byte TakesEntries = 1, TakesParts = 2, TakesWide = 4, TakesRfc8785 = 8, TakesIntroductions = 16, TakesPresence = 32;
-    private const byte TakesAttachments = 64, HasFurtherByte = 128;
-    private const byte RankBits = 3, TakesJoins = 4, TakesGroups = 8;   // The bits of the further byte.
+    private const byte TakesEntries = 1, TakesIntroductions = 2, TakesPresence = 4, TakesJoins = 8;
+    private const byte RankBits = 3;
 
     private static readonly MuxFrame.Dropped
         Empty = new("empty frame"), UnknownType = new("unknown frame type"),

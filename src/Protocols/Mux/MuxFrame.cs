@@ -30,17 +30,14 @@ namespace Hhs.Protocols.Mux;
     /// <summary>The first frame that Hhs.Actors nodes send each other. It identifies the node among all nodes that share its key.</summary>
     public sealed record Hello(NodeInstance Instance) : MuxFrame
     {
-        /// <summary>Whether the node can read the compact binary messages that carry complete entries.</summary>
+        /// <summary>Increase this version with every change to the messages between peers that an older peer cannot read.</summary>
+        internal const byte CurrentVersion = 1;
+
+        /// <summary>The version of the node's protocol, or 0 if its hello has none. Only nodes with the same version stay connected.</summary>
+        internal byte Version { get; init; } = CurrentVersion;
+
+        /// <summary>Whether the node reads packed entries. Without them, it syncs by headers, as the TypeScript version does.</summary>
         internal bool TakesEntries { get; init; }
-
-        /// <summary>Whether the node can read the messages of partial sync.</summary>
-        internal bool TakesParts { get; init; }
-
-        /// <summary>Whether the node accepts entries with more than <see cref="Model.Limits.PrevEntryHashesMax"/> predecessors.</summary>
-        internal bool TakesWide { get; init; }
-
-        /// <summary>Whether the node accepts payloads whose hash is computed over RFC 8785 canonical JSON.</summary>
-        internal bool TakesRfc8785 { get; init; }
 
         /// <summary>
         /// Whether the node supports introductions (peer exchange).
@@ -51,14 +48,8 @@ namespace Hhs.Protocols.Mux;
         /// <summary>Whether the node reads and forwards presence frames.</summary>
         internal bool TakesPresence { get; init; }
 
-        /// <summary>Whether the node supports attachments.</summary>
-        internal bool TakesAttachments { get; init; }
-
         /// <summary>Whether the node reads bundles, joins and logs. Only a device and its login server say so.</summary>
         internal bool TakesJoins { get; init; }
-
-        /// <summary>Whether the node reads the messages of groups.</summary>
-        internal bool TakesGroups { get; init; }
 
         /// <summary>The node's rank, which decides whether other nodes may rely on its copies of attachments.</summary>
         internal CopyRank Rank { get; init; }

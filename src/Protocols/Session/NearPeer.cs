@@ -13,7 +13,4 @@ namespace Hhs.Protocols.Session;
 internal sealed record NearPeer(KeyId Key, bool IsThroughDoor, TimeSpan RoundTrip, CopyRank Rank, ulong Instance = 0)
 {
     public bool IsRelay => Rank == CopyRank.Relay;
-
-    /// <summary>True if the peer's release knows no groups. It is false if another node of this cluster reported the peer.</summary>
-    public bool LacksGroups { get; init; }
 }

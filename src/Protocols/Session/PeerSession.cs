@@ -13,7 +13,8 @@ namespace Hhs.Protocols.Session;
 /// <summary>State machine for one connection to a peer, from the handshake until it closes. It carries the topics of many objects.</summary>
 /// <remarks>
 /// <para>
-/// After the handshake, Hhs.Actors nodes exchange hello frames (greeting). The caller then decides whether to keep the connection (admitting).
+/// After the handshake, Hhs.Actors nodes exchange hello frames (greeting), and close if their versions differ.
+/// The caller then decides whether to keep the connection (admitting).
 /// A TypeScript peer must also agree on a first topic (negotiating). An open session routes messages by topic, pings the peer, repeats declined
 /// topic requests, counts penalty points, and closes when it is idle.
 /// </para>
@@ -68,8 +69,7 @@ internal sealed class PeerSession : SecureLink
 
     /// <summary>
     /// The features that the peer announced in its hello frame.
-    /// The flags for binary entries, introductions, presence, attachments and joins are set only if this node supports them too.
-    /// No flag is set for a TypeScript peer.
+    /// A flag is set only if this node has set it too. No flag is set for a TypeScript peer.
     /// </summary>
     public MuxFrame.Hello Abilities { get; private set; } = new(default(NodeInstance));
 
@@ -77,8 +77,11 @@ internal sealed class PeerSession : SecureLink
 
     public AttachmentSender Quiet { get; }
 
+    /// <summary>Whether the peer runs this library. A TypeScript peer knows no attachments, groups, partial sync or pings.</summary>
+    public bool IsNative => Remote?.Kind == PeerKind.Native;
+
     /// <summary>Whether the peer can be asked for attachments now.</summary>
-    public bool SupportsAttachments => Phase == SessionPhase.Open && Abilities.TakesAttachments;
+    public bool SupportsAttachments => Phase == SessionPhase.Open && IsNative;
 
     /// <summary>Whether this side is a device that asks its login server for topics with join frames.</summary>
     public bool SendsJoins => Abilities.TakesJoins && _hasDialled;
@@ -89,7 +92,7 @@ internal sealed class PeerSession : SecureLink
     /// <summary>The number of answered pings.</summary>
     internal long PongCount { get; private set; }
 
-    private bool CanPing => Phase == SessionPhase.Open && Remote!.Kind == PeerKind.Native;
+    private bool CanPing => Phase == SessionPhase.Open && IsNative;
 
     /// <summary>Describes the peer as a source of attachments. Returns null if the peer does not support attachments or does not sync the object.</summary>
     /// <remarks><paramref name="topic"/> is the object's id. Null means all objects: this node must then be set to sync everything with the peer.</remarks>
@@ -98,7 +101,7 @@ internal sealed class PeerSession : SecureLink
         bool isSource = SupportsAttachments && (topic is null ? Topics.WantsAll : Topics.IsJoined(topic));
         if (!isSource) return null;
         var roundTrip = Quiet.RoundTrip ?? TimeSpan.MaxValue;
-        return new(Remote!.KeyId, isThroughDoor, roundTrip, Abilities.Rank, Abilities.Instance.Low) { LacksGroups = !Abilities.TakesGroups };
+        return new(Remote!.KeyId, isThroughDoor, roundTrip, Abilities.Rank, Abilities.Instance.Low);
     }
 
     /// <summary>Processes a received frame, which is decrypted in place.</summary>
@@ -163,7 +166,7 @@ internal sealed class PeerSession : SecureLink
     {
         if (Phase != SessionPhase.Admitting) return;
         (_openTopics, _now) = (open, now);
-        if (Remote!.Kind == PeerKind.Native) Open(null);
+        if (IsNative) Open(null);
         else if (!_hasDialled) Negotiate(new ResponderNegotiation());
         else if (open.First is { } first) Negotiate(new InitiatorNegotiation(first, PeerKind.Original));
         else Fail(RejectCode.Declined, "the peer runs the TypeScript version, and has none of the objects that this node has or needs");
@@ -371,16 +374,24 @@ internal sealed class PeerSession : SecureLink
             Fail(RejectCode.UnexpectedMessage, "the first frame is not a hello frame");
             return;
         }
+        if (hello.Version != _localHello.Version)
+        {
+            Close(VersionMismatch(isPeerOlder: hello.Version < _localHello.Version));
+            return;
+        }
         Abilities = hello with
         {
             TakesEntries = hello.TakesEntries && _localHello.TakesEntries,
             TakesIntroductions = hello.TakesIntroductions && _localHello.TakesIntroductions,
             TakesPresence = hello.TakesPresence && _localHello.TakesPresence,
-            TakesAttachments = hello.TakesAttachments && _localHello.TakesAttachments,
             TakesJoins = hello.TakesJoins && _localHello.TakesJoins,
         };
         Admit(hello.Instance);
     }
+
+    private Reject VersionMismatch(bool isPeerOlder) => new(RejectCode.OtherVersion, isPeerOlder
+        ? $"{Remote!.KeyId.Short} runs an older release of Hhs.Actors: update that peer"
+        : $"{Remote!.KeyId.Short} runs a newer release of Hhs.Actors: update this program");
 
     private void Admit(NodeInstance? instance)
     {
@@ -437,7 +448,7 @@ internal sealed class PeerSession : SecureLink
         _idleSince = _now;
         _retryTopicsDelay = _settings.OfferAgainEvery;
         _retryTopicsAt = _now + _settings.OfferAgainEvery;
-        if (Remote!.Kind == PeerKind.Native) Ping();
+        if (IsNative) Ping();
         Emit(new SessionEffect.ArmTimer(SessionTimer.Check, _settings.CheckEvery));
     }
 
@@ -462,7 +473,7 @@ internal sealed class PeerSession : SecureLink
                 if (Introduction.TryRead(encoded.Span, out var introduction, out var why)) Emit(new SessionEffect.Introduced(introduction));
                 else Penalize(why, 1, _now);
                 break;
-            case MuxFrame.Ping(var number) when Remote!.Kind == PeerKind.Native: Send(new MuxFrame.Pong(number)); break;
+            case MuxFrame.Ping(var number) when IsNative: Send(new MuxFrame.Pong(number)); break;
             case MuxFrame.Pong(var number):
                 PongCount++;
                 if (Quiet.TryAcknowledge(number, _now)) break;
@@ -502,7 +513,7 @@ internal sealed class PeerSession : SecureLink
 
     private void Check(bool isReading)
     {
-        switch (Remote!.Kind == PeerKind.Native ? _keepAlive.Check(_now, isReading) : KeepAliveStep.Wait)
+        switch (IsNative ? _keepAlive.Check(_now, isReading) : KeepAliveStep.Wait)
         {
             case KeepAliveStep.Dead: Close(new(RejectCode.TimedOut, "no answer to a ping")); return;
             case KeepAliveStep.Ping: Send(new MuxFrame.Ping(_keepAlive.Number)); break;

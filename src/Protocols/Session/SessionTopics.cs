@@ -284,11 +284,8 @@ internal sealed class SessionTopics
     public bool OnSending(string topic, int bytes) => _visits.OnSending(topic, bytes);
 
     /// <summary>Returns whether the topic (an object's id) exists on this node and the peer may sync it.</summary>
-    /// <remarks>
-    /// A peer without attachment support may not sync an attachment.
-    /// That peer could be an older relay, which would count the attachment against its quota of ordinary objects.
-    /// </remarks>
-    public bool IsOpen(string topic) => _openTopics?.Contains(topic) == true && (_session.Abilities.TakesAttachments || !IsQuiet(topic));
+    /// <remarks>A TypeScript peer may not sync an attachment, because it would take it for an ordinary object.</remarks>
+    public bool IsOpen(string topic) => _openTopics?.Contains(topic) == true && (_session.IsNative || !IsQuiet(topic));
 
     /// <summary>Returns whether the topic belongs to an attachment.</summary>
     public bool IsQuiet(string topic) => _openTopics?.IsQuiet(topic) == true;

@@ -83,7 +83,7 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
     public void RequestIfVisited(string topic)
     {
         if (!_visited.TryGetValue(topic, out var visited) || visited is not { Kind: { } kind, IsRequested: false, State.Answer: VisitAnswer.None }) return;
-        if (topics.IsJoined(topic) || !session.Abilities.TakesAttachments || (kind == VisitKind.Transfer && !topics.IsOpen(topic))) return;
+        if (topics.IsJoined(topic) || !session.IsNative || (kind == VisitKind.Transfer && !topics.IsOpen(topic))) return;
         visited.IsRequested = kind == VisitKind.Reminder || topics.MayJoin(topic);
         if (visited.IsRequested) session.Send(new MuxFrame.Interest(topic));
         else visited.State = visited.State with { Answer = VisitAnswer.Rejected };

@@ -126,7 +126,7 @@ internal sealed class DeviceFanOut(SyncContext context, Gossip gossip)
     private byte[]? MessageFor(SyncPeer device, Round round)
     {
         if (device is not { SentCount: > 0, Announced: not null, TakesEntries: true }) return null;
-        if (round.Heads.Count >= WireLimits.HashesMax || context.ReplicaFor(device) != context.Replica) return null;
+        if (round.Heads.Count >= WireLimits.HashesMax) return null;
         if (!round.Messages.TryGetValue(device.SentCount, out byte[]? message)) round.Messages.Add(device.SentCount, message = Encode(device.SentCount, round));
         // Each connection encrypts its own copy. At the object's limit, devices request large changes instead, which go out as the connections drain.
         bool isOverLimit = context.InFlight >= context.Settings.InFlightBytesMax && message?.Length > UnsentBytesMax;

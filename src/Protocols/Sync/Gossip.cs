@@ -24,7 +24,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     /// <summary>Adds a device whose heads both sides know, without an announcement. Returns false if the device must join as usual.</summary>
     public bool TryJoinWithHeads(SyncPeer device, Position heads)
     {
-        if (context.ReplicaFor(device) != context.Replica || !heads.All(context.Replica.Contains)) return false;
+        if (!heads.All(context.Replica.Contains)) return false;
         RecordFrontier(device, heads);
         (device.LastSent, device.LastSentAt, device.SentHeads) = (heads, context.Now, heads);
         device.SentCount = device.LastSentCount = NewestIndexOf(heads) + 1;
@@ -61,10 +61,10 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         RecordFrontier(peer, announced);
         if (isFirst && !hasUnknown) ConfirmEarlierEntries(peer);
         foreach (var tip in announced.Hashes) peer.ExchangedHeads.Add(tip);
-        if (announced.Equals(context.ReplicaFor(peer).Frontier))   // An equal frontier needs no reply.
+        if (announced.Equals(context.Replica.Frontier))   // An equal frontier needs no reply.
         {
             if (peer.TakesEntries) peer.MayHaveMissedFrontier = false;   // The peer is up to date, even if it missed an announcement.
-            // An older relay ignores a hash, and repeats its frontier until it gets the heads.
+            // A relay that has ignored the hash, for example because it was busy, repeats its frontier until it gets the heads.
             if (peer.IsHashUnanswered && announced.Equals(peer.LastSent)) AnnounceTo(peer);
             return;
         }
@@ -79,7 +79,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     {
         bool isWaiting = IsWaitingForHeads(peer, announced);
         RecordFrontier(peer, announced);
-        if (announced.Equals(context.ReplicaFor(peer).Frontier)) (peer.MayHaveMissedFrontier, peer.SentHeads) = (false, announced);
+        if (announced.Equals(context.Replica.Frontier)) (peer.MayHaveMissedFrontier, peer.SentHeads) = (false, announced);
         if (peer.MayHaveMissedFrontier || isWaiting) AnnounceTo(peer);
         else if (peer.SentCount == 0) AnnounceIfChanged(peer);
     }
@@ -89,7 +89,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     private bool IsWaitingForHeads(SyncPeer peer, Position announced) =>
         peer.IsDevice
         && announced.Equals(peer.Announced)
-        && announced.Equals(context.ReplicaFor(peer).Frontier)
+        && announced.Equals(context.Replica.Frontier)
         && context.Now - peer.LastSentAt >= _settings.RetellEvery;
 
     private void RecordFrontier(SyncPeer peer, Position announced)
@@ -98,7 +98,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         peer.EarlierParts = isPart ? Position.Of([.. context.Replica.Frontier.Where(peer.HasAnnounced)]) : Position.Empty;
         peer.Announced = announced;
         if (Position.Of([.. announced.Where(context.Replica.Contains)]) is { Count: > 0 } known) peer.KnownHeads = known;
-        peer.Stage.OnPeerFrontier(announced, context.ReplicaFor(peer));
+        peer.Stage.OnPeerFrontier(announced, context.Replica);
     }
 
     // A peer that joins again may have sent entries that are still being checked or stored. They are not fetched again, but it waits for their receipt.
@@ -300,7 +300,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
 
     private bool NeedsRepeat(SyncPeer peer)
     {
-        var frontier = context.ReplicaFor(peer).Frontier;
+        var frontier = context.Replica.Frontier;
         // Recovery is paused for this peer, because earlier announcements did not help it. Send no repeats during that pause.
         if (peer.Recovery.StalledSince > context.Now) return false;
         if (peer.Kind == PeerKind.Original || !_settings.GossipTree) return !frontier.Equals(peer.Announced);
@@ -435,9 +435,9 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     private Position FrontierFor(SyncPeer peer)
     {
         // A partial copy gets no stages. It downloads no history, and would take the old heads of a stage for entries that it lacks.
-        if (IsSilent(peer) || peer.PartRequests.IsFollowing) return peer.Stage.FullFrontier(context.ReplicaFor(peer));
+        if (IsSilent(peer) || peer.PartRequests.IsFollowing) return peer.Stage.FullFrontier(context.Replica);
         if (peer.Recovery.Step is not (RecoveryStep.Withdrawn or RecoveryStep.Resting))
-            return peer.Stage.FrontierToAnnounce(peer.Announced, context.ReplicaFor(peer));
+            return peer.Stage.FrontierToAnnounce(peer.Announced, context.Replica);
         return FrontierKnownTo(peer, context.Replica.Id);
     }
 

@@ -6,7 +6,7 @@ namespace Hhs.Protocols.Sync;
 /// <remarks>
 /// <para>An Hhs.Actors peer is asked for all missing entries in the compact binary format, oldest first, so one peer is usually enough.
 /// The download switches to headers if that peer is slow and the entries are large, or if the entries exceed one response.</para>
-/// <para>Peers of older releases are always asked for headers.
+/// <para>A peer without packed entries is always asked for headers.
 /// First, several peers at a time are asked for a few headers with their payloads.
 /// If a response ends before it reaches the local history, the remaining headers come from the fastest peer, in long requests that run one
 /// at a time. Long requests bring no payloads, because <see cref="PayloadFetcher"/> spreads those over all peers.

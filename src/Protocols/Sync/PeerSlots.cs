@@ -64,7 +64,7 @@ internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.
         Deactivate(idle);
         _waiting[idle.Id] = new(idle.Id, idle.Kind, context.Now)
         {
-            TakesEntries = idle.TakesEntries, TakesWide = idle.TakesWide, TakesRfc8785 = idle.TakesRfc8785, KeyId = idle.KeyId,
+            TakesEntries = idle.TakesEntries, KeyId = idle.KeyId,
             IsPart = idle.HasPartialCopy, IsFollowing = idle.PartRequests.IsFollowing, Reputation = idle.Reputation, IsRelay = idle.IsRelay,
         };
         Activate(joined);
@@ -91,13 +91,11 @@ internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.
 
     private void Activate(SyncInput.PeerJoined joined)
     {
-        bool isOriginal = joined.Kind == PeerKind.Original;
         var peer = new SyncPeer(joined.Peer, joined.Kind, joined.TakesEntries, context.Settings)
         {
             JoinedAt = context.Now, UsefulAt = context.Now, KeyId = joined.KeyId, Reputation = joined.Reputation
                 ?? new(context.Now, WastedWork: _savedBudgets.Restore(joined.KeyId)),
-            TakesWide = joined.TakesWide || isOriginal, TakesRfc8785 = joined.TakesRfc8785 || isOriginal, HasPartialCopy = joined.IsPart,
-            Role = RoleOf(joined), IsRelay = joined.IsRelay,
+            HasPartialCopy = joined.IsPart, Role = RoleOf(joined), IsRelay = joined.IsRelay,
         };
         context.Peers.Add(peer.Id, peer);
         if (peer.Role == PeerRole.Mesh) context.MeshPeers.Add(peer.Id, peer);

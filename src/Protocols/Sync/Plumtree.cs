@@ -12,7 +12,7 @@ namespace Hhs.Protocols.Sync;
 /// <para>A lazy peer gets an announcement after <see cref="SyncSettings.LazyAfter"/>, unless it has shown by then that it has the entries.
 /// This repairs a broken tree: a peer that requests the entries makes the link eager at both ends.
 /// A peer that receives duplicates asks for a lazy link with a prune message.
-/// An older release gets only announcements, so its link becomes lazy if it does not request the entries.</para>
+/// A peer without packed entries gets only announcements, so its link becomes lazy if it does not request the entries.</para>
 /// <para>No peer has to be trusted. A peer that forwards nothing only delays its neighbours until a lazy link notifies them.
 /// Source: Leitao, Pereira, Rodrigues, "Epidemic Broadcast Trees" (2007).</para>
 /// </remarks>

@@ -20,7 +20,7 @@ internal sealed class Pusher(SyncContext context)
     /// </summary>
     public byte[]? MessageFor(SyncPeer peer, Position target)
     {
-        var replica = context.ReplicaFor(peer);
+        var replica = context.Replica;
         if (!peer.TakesEntries || context.IsBlocked(peer) || peer.InFlight >= context.Settings.InFlightBytesPerPeerMax || !target.Equals(replica.Frontier))
             return null;
         int[] missing = MissingAt(peer, replica, target);

@@ -24,7 +24,6 @@ internal sealed class StagedAnnouncer(int stageEntries)
     private int _stuckAt = -1;
     private bool _announcesAll;
     private int _part;
-    private int _skipped;
 
     /// <summary>
     /// Whether the next portion of the history (stage) is announced as soon as the peer has half of the current portion, instead of all of it.
@@ -39,17 +38,6 @@ internal sealed class StagedAnnouncer(int stageEntries)
     {
         if (announced.Equals(replica.Frontier)) { _firstMissing = replica.Count; return; }
         if (replica.Count > stageEntries) MarkHistory(announced, replica);
-    }
-
-    /// <summary>
-    /// Marks the hidden entries as if the peer already had them, so that announcements do not wait for them.
-    /// An entry is hidden if the peer runs an older release that cannot read it. Returns true if no entries had been skipped before.
-    /// </summary>
-    public bool SkipHidden(List<int> hidden)
-    {
-        bool isFirst = _skipped == 0;
-        for (; _skipped < hidden.Count; _skipped++) Set(hidden[_skipped]);
-        return isFirst;
     }
 
     /// <summary>

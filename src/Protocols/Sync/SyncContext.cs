@@ -9,23 +9,8 @@ namespace Hhs.Protocols.Sync;
 internal sealed class SyncContext(ISyncReplica replica, IRandomSource random, SyncSettings settings) : MachineContext(random, settings)
 {
     private readonly IncompatiblePeers _incompatible = new();
-    private readonly LegacyReplicaView _withoutWideOrRespelled = new(replica, hidesWide: true), _withoutRespelled = new(replica, hidesWide: false);
 
     public ISyncReplica Replica { get; } = replica;
-
-    /// <summary>
-    /// Returns the replica without the entries that the peer's release cannot read, and without their successors.
-    /// An earlier release would penalize this node for sending such entries, and could not use the successors.
-    /// </summary>
-    public ISyncReplica ReplicaFor(SyncPeer peer)
-    {
-        if (peer.TakesWide && peer.TakesRfc8785) return Replica;
-        var readable = peer.TakesWide ? _withoutRespelled : _withoutWideOrRespelled;
-        if (readable.Hidden.Count == 0) return Replica;
-        if (peer.Stage.SkipHidden(readable.Hidden))
-            Penalize(peer, new(RejectCode.Unsupported, $"object {Replica.Id.Short} has entries that it cannot read: it needs a newer release"), 0);
-        return readable;
-    }
 
     /// <summary>All peers, sorted so that every choice is deterministic. There can be thousands of devices, so do not scan them for each event.</summary>
     public SortedDictionary<PeerId, SyncPeer> Peers { get; } = [];

@@ -57,20 +57,6 @@ namespace Hhs.Protocols.Sync;
         /// <summary>Whether the peer can read the messages of partial sync.</summary>
         internal bool TakesParts { get; init; }
 
-        /// <summary>
-        /// Whether the peer accepts entries with more than <see cref="Limits.PrevEntryHashesMax"/> predecessors. The TypeScript version has no limit.
-        /// </summary>
-        internal bool TakesWide { get; init; }
-
-        /// <summary>
-        /// Whether the peer accepts entries whose payload hash is computed from the canonical JSON of RFC 8785.
-        /// Older TypeScript peers do not, and a TypeScript peer does not say whether it does.
-        /// </summary>
-        internal bool TakesRfc8785 { get; init; }
-
-        /// <summary>Whether the peer reads the messages of groups.</summary>
-        internal bool TakesGroups { get; init; }
-
         /// <summary>Whether the peer's hello has the rank of a relay.</summary>
         internal bool IsRelay { get; init; }
 

@@ -47,15 +47,6 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
     /// </summary>
     public bool TakesEntries => takesEntries;
 
-    /// <summary>Whether the peer accepts entries with very many predecessors, as the TypeScript version does.</summary>
-    public bool TakesWide { get; init; }
-
-    /// <summary>
-    /// Whether the peer accepts entries whose payload hash is computed from the canonical JSON of RFC 8785.
-    /// TypeScript peers do not report this, and are assumed to accept them.
-    /// </summary>
-    public bool TakesRfc8785 { get; init; }
-
     /// <summary>Whether the peer has only a partial copy. Such a peer is notified of changes, but is never asked for entries.</summary>
     public bool HasPartialCopy { get; set; }
 

@@ -36,7 +36,7 @@ internal sealed class SyncResponder(SyncContext context)
 
     public void OnInitRequest(SyncPeer peer, SyncMessage.InitRequest request)
     {
-        if (request.ObjectId != _replica.Id || IsFull(peer) || !context.ReplicaFor(peer).TryReadPayload(_replica.Id, out var json)) return;
+        if (request.ObjectId != _replica.Id || IsFull(peer) || !_replica.TryReadPayload(_replica.Id, out var json)) return;
         var buffer = context.ResetBuffer();
         buffer.Add("{\"type\":\"init-response\",\"objectId\":\""u8);
         _replica.Id.FormatTo(buffer.Room(ContentHash.TextLength));
@@ -127,8 +127,8 @@ internal sealed class SyncResponder(SyncContext context)
         var knownToPeer = (request.Packed ? peer.KnownHeads.Concat(peer.SentHeads) : peer.KnownHeads).Except(request.Start);
         int steps = 0;
         var entries = peer.Kind == PeerKind.Original
-            ? HistoryTraversal.BreadthFirst(context.ReplicaFor(peer), request.Start, [.. request.Limits, .. knownToPeer], max)
-            : HistoryTraversal.Difference(context.ReplicaFor(peer), request.Start, request.Limits, knownToPeer, max, out steps);
+            ? HistoryTraversal.BreadthFirst(_replica, request.Start, [.. request.Limits, .. knownToPeer], max)
+            : HistoryTraversal.Difference(_replica, request.Start, request.Limits, knownToPeer, max, out steps);
         // Charge the traversal to the peer's work budget now. Otherwise the peer could avoid the charge by cancelling the request.
         peer.WastedWork.Spend(WastedWorkBudget.TraversalCost(Math.Max(steps, entries.Length)), context.Now);
         // A result with exactly the maximum number of entries counts as incomplete, as in the TypeScript implementation.
@@ -200,7 +200,7 @@ internal sealed class SyncResponder(SyncContext context)
     private void BeginPayloads(SyncPeer peer, SyncMessage.PayloadRequest request)
     {
         var entries = new List<int>(request.Hashes.Count);
-        foreach (var hash in request.Hashes.Distinct()) { if (context.ReplicaFor(peer).TryIndex(hash, out int index)) entries.Add(index); }
+        foreach (var hash in request.Hashes.Distinct()) { if (_replica.TryIndex(hash, out int index)) entries.Add(index); }
         if (request.Packed)
         {
             BeginEntries(peer, request.RequestId, [.. entries], []);

@@ -411,7 +411,7 @@ namespace Hhs.Protocols.Sync;
         if (joined.IsFollowing) _parts.Follow(peer);
         if (peer.IsDevice) _fanOut.Add(peer);
         else if (peer.Role == PeerRole.Server) _uplink.Add(peer);
-        if (joined.Heads is { } heads) peer.Stage.OnPeerFrontier(heads, _context.ReplicaFor(peer));
+        if (joined.Heads is { } heads) peer.Stage.OnPeerFrontier(heads, _context.Replica);
         if (peer.IsDevice && joined.AgreedHeads is { } agreed && _gossip.TryJoinWithHeads(peer, agreed)) _fanOut.OnHandedOver(peer);
         else _gossip.OnPeerJoined(peer);
         _recovery.OnPeerJoined(peer);

@@ -3,7 +3,7 @@ using Hhs.Actors.Objects;
 namespace Hhs.Actors.Node;
 
 /// <summary>Tells apart the two reasons why a device cannot read a private object. The first needs a manager, and the second only time.</summary>
-/// <remarks>The object itself answers <see cref="LocalObject.NoReadAccess"/> for both, which nodes of earlier releases in a cluster compare with.</remarks>
+/// <remarks>The object itself answers <see cref="LocalObject.NoReadAccess"/> for both.</remarks>
 internal static class AccessErrors
 {
     /// <summary>Returns true if a refusal means that this device cannot decrypt the object, for either reason.</summary>

@@ -47,7 +47,7 @@ internal sealed class SyncWait(SyncGoal goal)
 
     // Waits for the sync progress with a long poll. If that times out or fails, this method makes an ordinary poll.
     // A timeout occurs when the object stops or moves to another node.
-    // Nodes of earlier releases refuse long polls, and so does a partial copy on a node.
+    // A partial copy on a node refuses long polls.
     private async Task<SyncProgress> LongPollAsync(ObjectHandle handle, ObjectProtocol.AwaitProgress request, CancellationToken cancel)
     {
         using var timeout = new CancellationTokenSource(LongPollTimeout, handle.Host.Time);

@@ -47,6 +47,6 @@ internal sealed class ChangeBacklog(IObjectDelta delta, Action signal)
     /// <summary>The number of unread changes at which a subscription pauses. Changes that are already on their way still arrive.</summary>
     public const int UnreadMax = 1024;
 
-    /// <summary>Requests to an object, which have no response. They are plain strings, which a cluster node of an earlier release ignores.</summary>
+    /// <summary>Requests to an object, which have no response.</summary>
     public const string Pause = "hhs-pause-changes-1", Resume = "hhs-resume-changes-1";
 }

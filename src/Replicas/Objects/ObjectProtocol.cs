@@ -142,21 +142,16 @@ public static class ObjectProtocol
         public IReadOnlyList<ObjectMove> Moves { get; init; } = [];
 
         /// <summary>The reason why the access ended. Meaningful only if <see cref="EndedBy"/> is set.</summary>
-        internal AccessEnd.Causes EndCause { get => EndCauseBits & ~GroupBit; init => EndCauseBits = (EndCauseBits & GroupBit) | value; }
+        internal AccessEnd.Causes EndCause { get; init; }
 
         /// <summary>True if the object is a group. Once it is readable, its <see cref="TypeId"/> is that of a space with rules.</summary>
-        internal bool IsGroup { get => EndCauseBits.HasFlag(GroupBit); init => EndCauseBits = value ? EndCause | GroupBit : EndCause; }
+        internal bool IsGroup { get; init; }
 
-        /// <summary>The type that an invitation names. An earlier release then refuses an invitation to a group at once.</summary>
+        /// <summary>The type that an invitation names.</summary>
         internal string InvitedTypeId => IsGroup ? GroupType.Id : TypeId;
 
         /// <summary>The details of how the access ended, or null if it has not ended.</summary>
         internal AccessEnd? End => EndedBy is { } by ? new(EndCause, by, OnlyHere) : null;
-
-        // Cluster nodes of different releases exchange this record field by field. So it cannot get another field, and two values share this one.
-        private AccessEnd.Causes EndCauseBits { get; init; }
-
-        private const AccessEnd.Causes GroupBit = (AccessEnd.Causes)0x100;
     }
 
     /// <summary>

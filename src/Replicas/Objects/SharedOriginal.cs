@@ -9,7 +9,6 @@ public sealed record SharedOriginal(string? Version, bool IsAssumed)
 {
     /// <summary>
     /// Queries which release of the TypeScript implementation an object is compatible with. Returns a <see cref="SharedOriginal"/>.
-    /// Cluster nodes that run an older release of this library refuse the query.
     /// </summary>
     internal sealed record Get : IObjectQuery
     {

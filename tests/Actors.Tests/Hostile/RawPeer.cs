@@ -191,7 +191,7 @@ internal sealed class RawPeer : IAsyncDisposable
         await closed;
     }
 
-    private sealed class ConnectionGoneException() : Exception("the node has closed the connection");
+    internal sealed class ConnectionGoneException() : Exception("the node has closed the connection");
 
     public ValueTask DisposeAsync()
     {

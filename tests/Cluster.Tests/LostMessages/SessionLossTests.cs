@@ -14,7 +14,7 @@ public sealed class SessionLossTests
     [MemberData(nameof(Kinds))]
     public async Task A_session_comes_to_rest_after_each_step_although_the_step_loses_a_message(string kind)
     {
-        bool isCheck = kind is nameof(CheckRoutes) or nameof(RoutesChecked) or CheckRoutes.Offer;
+        bool isCheck = kind is nameof(CheckRoutes) or nameof(RoutesChecked);
         bool hasBatches = kind is nameof(FromSessions) or nameof(ToSessions) or FromSessions.Offer;
         bool needsTimeout = kind is nameof(FromPeer) or nameof(FromSessions) or nameof(Processed) or nameof(ToSessions);
         var loss = new MessageLoss { Ignored = hasBatches ? [] : [FromSessions.Offer] };
@@ -48,7 +48,7 @@ public sealed class SessionLossTests
     [Fact(Timeout = Hang.Test)]
     public async Task No_bytes_stay_in_flight_if_a_session_joins_again_before_it_has_reported_them()
     {
-        await using var session = new RemoteSession(new() { Ignored = [CheckRoutes.Offer] }, Never);
+        await using var session = new RemoteSession(new() { Ignored = [nameof(CheckRoutes)] }, Never);
         session.SetReading(false);
         session.Join();
         await session.DeviceHearsAsync();
@@ -63,7 +63,7 @@ public sealed class SessionLossTests
     [Fact(Timeout = Hang.Test)]
     public async Task No_bytes_stay_in_flight_if_an_object_sends_to_a_session_that_has_left()
     {
-        await using var session = new RemoteSession(new() { Ignored = [CheckRoutes.Offer] }, Never);
+        await using var session = new RemoteSession(new() { Ignored = [nameof(CheckRoutes)] }, Never);
         session.Join();
         await session.AtRestAsync();
         session.Leave();
@@ -74,22 +74,21 @@ public sealed class SessionLossTests
         await session.AtRestAsync();
     }
 
-    [Theory(Timeout = Hang.Test)]
-    [InlineData(false), InlineData(true)]
-    public async Task A_peer_that_does_not_read_keeps_its_back_pressure_and_a_node_of_an_earlier_release_gets_no_check(bool isEarlier)
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_peer_that_does_not_read_keeps_its_back_pressure_through_a_check()
     {
-        var loss = new MessageLoss { Ignored = isEarlier ? [CheckRoutes.Offer] : [] };
+        var loss = new MessageLoss();
         await using var session = new RemoteSession(loss, Never);
         session.SetReading(false);
         session.Join();
 
-        await Eventually.Holds(() => loss.HasLost(CheckRoutes.Offer) || loss.HasPassed(nameof(RoutesChecked)), "the report is overdue");
+        await Eventually.Holds(() => loss.HasPassed(nameof(RoutesChecked)), "the report is overdue");
         session.WriteOnObject();
         await session.DeviceHearsAsync();
 
         Assert.Equal(2 * RemoteSession.MessageBytes, session.InFlight);
         session.SetReading(true);
         await session.AtRestAsync();
-        Assert.Equal((1, !isEarlier), (session.Joins, loss.HasPassed(nameof(CheckRoutes))));
+        Assert.Equal(1, session.Joins);
     }
 }

@@ -138,7 +138,6 @@ public sealed class PartitionCluster : IAsyncLifetime
           }
           split-brain-resolver.stable-after = 1s
           down-removal-margin = 500ms
-          pub-sub.gossip-interval = 200ms
           distributed-data { gossip-interval = 200ms, notify-subscribers-interval = 100ms }
           singleton.hand-over-retry-interval = 200ms
           sharding { retry-interval = 200ms, coordinator-failure-backoff = 200ms, rebalance-interval = 500ms }

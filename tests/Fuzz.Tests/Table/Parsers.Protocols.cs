@@ -193,7 +193,7 @@ internal static partial class Parsers
 
     private static readonly MuxFrame[] MuxFrames =
     [
-        new MuxFrame.Accept("a"), new MuxFrame.Hello(default) { TakesParts = true }, new MuxFrame.Interest("\u00e9"), new MuxFrame.Introduce("c"u8.ToArray()), new MuxFrame.Ping(1), new MuxFrame.Pong(ulong.MaxValue), new MuxFrame.Reject(""), new MuxFrame.TopicData("b", "c"u8.ToArray()),
+        new MuxFrame.Accept("a"), new MuxFrame.Hello(default) { TakesEntries = true }, new MuxFrame.Interest("\u00e9"), new MuxFrame.Introduce("c"u8.ToArray()), new MuxFrame.Ping(1), new MuxFrame.Pong(ulong.MaxValue), new MuxFrame.Reject(""), new MuxFrame.TopicData("b", "c"u8.ToArray()),
         new MuxFrame.NoRoom("d", Hhs.Protocols.Relay.RelayLimit.Bytes), new MuxFrame.Presence("e"u8.ToArray()),
         new MuxFrame.Hello(default) { TakesJoins = true }, new MuxFrame.Join("f", Position.Empty), new MuxFrame.Join("g", Position.Of(ContentHash.Of("a"u8), ContentHash.Of("b"u8))),
         new MuxFrame.Log("h", "i"u8.ToArray()), new MuxFrame.Bundle([MuxCodec.Write(new MuxFrame.Accept("j")), MuxCodec.Write(new MuxFrame.TopicData("k", new byte[200]))]),

@@ -67,7 +67,7 @@ public sealed class SyncWaitTests
 
     [Theory]
     [InlineData(false)]   // the object has moved to another node of its cluster
-    [InlineData(true)]   // that node is of an earlier release
+    [InlineData(true)]   // the object is a partial copy on a node
     public void Waiting_for_sync_succeeds_even_if_all_its_long_polls_are_lost_or_refused(bool isRefused)
     {
         var host = DispatchProxy.Create<IObjectHost, UnreliableHost>();

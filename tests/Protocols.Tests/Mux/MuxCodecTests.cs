@@ -63,21 +63,22 @@ public class MuxCodecTests
     [Fact]
     public void Native_control_frames_round_trip_and_trailing_bytes_are_ignored()
     {
-        foreach (var frame in new MuxFrame[] { new MuxFrame.Hello(new(1, ulong.MaxValue)) { TakesEntries = true }, new MuxFrame.Hello(new(3, 4)) { TakesParts = true }, new MuxFrame.Hello(new(5, 6)) { TakesWide = true }, new MuxFrame.Hello(new(7, 8)) { TakesRfc8785 = true }, new MuxFrame.Hello(new(9, 10)) { TakesIntroductions = true }, new MuxFrame.Ping(7), new MuxFrame.Pong(ulong.MaxValue) })
+        foreach (var frame in new MuxFrame[] { new MuxFrame.Hello(new(1, ulong.MaxValue)) { TakesEntries = true }, new MuxFrame.Hello(new(3, 4)) { TakesJoins = true }, new MuxFrame.Hello(new(5, 6)) { TakesPresence = true }, new MuxFrame.Hello(new(7, 8)) { Version = 9 }, new MuxFrame.Hello(new(9, 10)) { TakesIntroductions = true }, new MuxFrame.Ping(7), new MuxFrame.Pong(ulong.MaxValue) })
         {
             byte[] bytes = MuxCodec.Write(frame);
             Assert.Equal(frame, MuxCodec.Read(bytes));
             Assert.Equal(frame, MuxCodec.Read((byte[])[.. bytes, 1, 2, 3]));
-            Assert.Equal("truncated control frame", Assert.IsType<MuxFrame.Dropped>(MuxCodec.Read(bytes[..^2])).Reason);
+            Assert.Equal("truncated control frame", Assert.IsType<MuxFrame.Dropped>(MuxCodec.Read(bytes[..^4])).Reason);
         }
     }
 
-    [Fact]
-    public void The_hello_frame_of_an_older_node_is_read_without_feature_flags()
+    // The bytes after the instance id, as releases without a version send them: none, a page's, and a relay's.
+    [Theory]
+    [InlineData(""), InlineData("FF08"), InlineData("FF0A")]
+    public void The_hello_frame_of_a_release_without_a_version_has_version_0(string bits)
     {
-        byte[] bytes = MuxCodec.Write(new MuxFrame.Hello(new(1, 2)) { TakesEntries = true });
-        Assert.Equal(2 + NodeInstance.Length + 1, bytes.Length);
-        Assert.Equal(new MuxFrame.Hello(new(1, 2)), MuxCodec.Read(bytes[..^1]));
+        byte[] hello = [0x02, 0x10, .. new byte[NodeInstance.Length], .. Convert.FromHexString(bits)];
+        Assert.Equal(0, Assert.IsType<MuxFrame.Hello>(MuxCodec.Read(hello)).Version);
     }
 
     [Fact]

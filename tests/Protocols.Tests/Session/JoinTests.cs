@@ -45,7 +45,7 @@ public sealed class JoinTests
     [Theory]
     [InlineData(true, false)]
     [InlineData(false, true)]
-    public void A_peer_of_an_earlier_release_gets_no_bundles_and_no_joins(bool device, bool server)
+    public void Bundles_and_joins_are_sent_only_if_both_sides_take_them(bool device, bool server)
     {
         var pair = new SessionPair([A, B], [A, B], joins: (device, server));
 

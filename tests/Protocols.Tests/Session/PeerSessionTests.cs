@@ -31,8 +31,27 @@ public sealed class PeerSessionTests
     public void A_session_uses_only_the_features_that_both_nodes_support()
     {
         var pair = new SessionPair([A], [A]);
-        Assert.Equal((false, true), (pair.Dialler.Session.Abilities.TakesEntries, pair.Dialler.Session.Abilities.TakesParts));
-        Assert.Equal((false, true), (pair.Listener.Session.Abilities.TakesEntries, pair.Listener.Session.Abilities.TakesWide));
+        Assert.Equal((false, false), (pair.Dialler.Session.Abilities.TakesEntries, pair.Listener.Session.Abilities.TakesEntries));
+    }
+
+    [Theory]
+    [InlineData(-1, "older release of Hhs.Actors: update that peer", "newer release of Hhs.Actors: update this program")]
+    [InlineData(1, "newer release of Hhs.Actors: update this program", "older release of Hhs.Actors: update that peer")]
+    public void Peers_of_different_versions_sync_nothing_and_both_say_which_one_must_update(int ahead, string atDialler, string atListener)
+    {
+        var pair = new SessionPair([A], [A], listenerVersion: (byte)(MuxFrame.Hello.CurrentVersion + ahead));
+
+        AssertRefused(pair.Dialler, $"{ProtocolVectors.Key("bob").KeyId.Short} runs a", atDialler);
+        AssertRefused(pair.Listener, $"{ProtocolVectors.Key("alice").KeyId.Short} runs a", atListener);
+
+        static void AssertRefused(SessionEnd end, string peer, string advice)
+        {
+            var close = Assert.Single(end.All<SessionEffect.Close>());
+            Assert.Equal((RejectCode.OtherVersion, false), (close.Why.Code, close.IsFault));
+            Assert.StartsWith(peer, close.Why.Detail, StringComparison.Ordinal);
+            Assert.EndsWith(advice, close.Why.Detail, StringComparison.Ordinal);
+            Assert.Empty(end.All<SessionEffect.Admit>());
+        }
     }
 
     [Fact]

@@ -12,17 +12,12 @@ public sealed class QuietTopicsTests
     private static readonly string List = SessionPair.Topic(0), Photo = SessionPair.Topic(1), Film = SessionPair.Topic(2);
 
     [Fact]
-    public void The_hello_frame_announces_attachment_support_with_bit_0x40() =>
-        Assert.Equal(0x40, MuxCodec.Write(new MuxFrame.Hello(default(NodeInstance)) { TakesAttachments = true })[^1]);
-
-    [Fact]
-    public void The_hello_frame_carries_the_copy_rank_after_flag_bit_0x80()
+    public void The_hello_frame_carries_the_copy_rank_in_the_low_bits_of_its_second_byte()
     {
         var hello = new MuxFrame.Hello(default(NodeInstance)) { Rank = CopyRank.Relay };
         byte[] bytes = MuxCodec.Write(hello);
-        Assert.Equal([0x80, 2], bytes[^2..]);
-        Assert.Equal(hello, MuxCodec.Read((byte[])[.. bytes[..^1], 0xf2, 1]));
-        Assert.Equal(hello with { Rank = CopyRank.Dialling }, MuxCodec.Read(bytes[..^1]));
+        Assert.Equal(2, bytes[^2]);
+        Assert.Equal(hello, MuxCodec.Read((byte[])[.. bytes[..^2], 0xf2, bytes[^1]]));
     }
 
     [Fact]
@@ -36,9 +31,10 @@ public sealed class QuietTopicsTests
     }
 
     [Fact]
-    public void Attachments_are_neither_requested_from_nor_served_to_an_older_peer()
+    public void Attachments_are_neither_requested_from_nor_served_to_a_TypeScript_peer()
     {
-        var pair = Pair(listenerIsNew: false);
+        var pair = new SessionPair([List, Photo], [List, Photo], PeerKind.Original, quiet: [Photo]);
+        pair.Pass(1);
         pair.Listener.Quiet.Clear();
         Assert.Null(pair.Dialler.Session.AsSource(List, isThroughDoor: false));
         long before = BytesOf(pair.Dialler);

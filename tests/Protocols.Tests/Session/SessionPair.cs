@@ -4,6 +4,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols.Handshake;
+using Hhs.Protocols.Mux;
 using Hhs.Protocols.Pool;
 using Hhs.Protocols.Session;
 
@@ -19,16 +20,17 @@ internal sealed class SessionPair
     /// <param name="kind">Whether both are ours, or one is an original.</param>
     /// <param name="settings">Of both.</param>
     /// <param name="listenerAdmits">Whether the other end decides at once that the connection is kept.</param>
-    /// <param name="listenerIsNew">Whether the other end takes introductions, presence and attachments, as the one that dials does.</param>
+    /// <param name="listenerIsNew">Whether the other end takes introductions and presence, as the one that dials does.</param>
     /// <param name="quiet">The topics that are quiet.</param>
     /// <param name="joins">Whether each end takes joins and bundles, as a device and its login server do.</param>
     /// <param name="heads">The heads of all copies at the end that dials. Without them, it has no copies.</param>
-    public SessionPair(IEnumerable<string> dialler, IEnumerable<string> listener, PeerKind kind = PeerKind.Native, MeshSettings? settings = null, bool listenerAdmits = true, bool listenerIsNew = false, string[]? quiet = null, (bool Dialler, bool Listener) joins = default, Position? heads = null)
+    /// <param name="listenerVersion">The version in the hello of the other end.</param>
+    public SessionPair(IEnumerable<string> dialler, IEnumerable<string> listener, PeerKind kind = PeerKind.Native, MeshSettings? settings = null, bool listenerAdmits = true, bool listenerIsNew = false, string[]? quiet = null, (bool Dialler, bool Listener) joins = default, Position? heads = null, byte listenerVersion = MuxFrame.Hello.CurrentVersion)
     {
         KeyAgreement[] agreements = [kind == PeerKind.Native ? KeyAgreement.Native : KeyAgreement.Original];
         SecretKey alice = ProtocolVectors.Key("alice"), bob = ProtocolVectors.Key("bob");
         Dialler = new(new InitiatorHandshake(new(alice, agreements), new TestRandom(1), bob.KeyId), 1, dialler, settings ?? new(), admits: true, takesJoins: joins.Dialler) { Heads = heads ?? Position.Empty };
-        Listener = new(new ResponderHandshake(new(bob, agreements), new TestRandom(2)), 2, listener, settings ?? new(), listenerAdmits, listenerIsNew, joins.Listener);
+        Listener = new(new ResponderHandshake(new(bob, agreements), new TestRandom(2)), 2, listener, settings ?? new(), listenerAdmits, listenerIsNew, joins.Listener, listenerVersion);
         foreach (var end in Ends) end.Quiet.UnionWith(quiet ?? []);
         Dialler.Session.Topics.WantAll();
         foreach (var end in Ends) end.Session.Start();
@@ -79,9 +81,9 @@ internal sealed class SessionEnd : IOpenTopics
     private readonly Queue<byte[]> _early = new();
     private readonly bool _admits;
 
-    public SessionEnd(IHandshake handshake, int number, IEnumerable<string> topics, MeshSettings settings, bool admits, bool takesIntroductions = false, bool takesJoins = false)
+    public SessionEnd(IHandshake handshake, int number, IEnumerable<string> topics, MeshSettings settings, bool admits, bool takesIntroductions = false, bool takesJoins = false, byte version = MuxFrame.Hello.CurrentVersion)
     {
-        Session = new(handshake, new(new NodeInstance(0, (ulong)number)) { TakesEntries = number == 1, TakesParts = true, TakesJoins = takesJoins, TakesWide = true, TakesIntroductions = number == 1 || takesIntroductions, TakesPresence = number == 1 || takesIntroductions, TakesAttachments = number == 1 || takesIntroductions }, settings);
+        Session = new(handshake, new(new NodeInstance(0, (ulong)number)) { TakesEntries = number == 1, TakesJoins = takesJoins, TakesIntroductions = number == 1 || takesIntroductions, TakesPresence = number == 1 || takesIntroductions, Version = version }, settings);
         Topics = [.. topics];
         _admits = admits;
     }

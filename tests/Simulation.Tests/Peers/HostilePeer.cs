@@ -214,7 +214,7 @@ internal abstract class HostilePeer(PeerWorld world, string name, int seed, Team
             (_owner, _frames, _ended) = (owner, frames, ended);
             var hello = new MuxFrame.Hello(NodeInstance.Make(new SeededRandom(owner.Random.Next())))
             {
-                TakesEntries = owner.TakesEntries, TakesParts = true, TakesWide = true, TakesAttachments = owner.World.HasAlbum,
+                TakesEntries = owner.TakesEntries,
             };
             _session = new(handshake, hello, new MeshSettings());
             _session.Topics.WantAll();

@@ -6,7 +6,7 @@ internal static class MessageKinds
     public static readonly string[] Sessions =
     [
         "Charged", "CheckRoutes", "Drained", "Ended", "FromPeer", "FromSessions", "Join", "Joined", "Leave", "Parted", "Processed", "RoutesChecked",
-        "ToPeers", "ToSessions", "hhs-batches-1", "hhs-route-checks-1",
+        "ToPeers", "ToSessions", "hhs-batches-1",
     ];
 
     public static readonly string[] Broadcasts = ["AllowListChanged", "Carried", "SettingsChanged"];

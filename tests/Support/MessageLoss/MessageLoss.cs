@@ -16,7 +16,7 @@ internal sealed class MessageLoss
     /// <summary>The setting by which an actor system finds this instance.</summary>
     public string Setting => $"test-message-loss = {_id}\n";
 
-    /// <summary>The kinds that never arrive, like those that a node of an earlier release ignores.</summary>
+    /// <summary>The kinds that never arrive.</summary>
     public IReadOnlyList<string> Ignored { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = [];
 
     public static MessageLoss Of(Config config) => All[config.GetString("test-message-loss")];

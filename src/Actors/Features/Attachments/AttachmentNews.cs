@@ -61,7 +61,7 @@ internal sealed class AttachmentNews
         else singleton.Tell(told, ActorRefs.NoSender);
     }
 
-    // After a lost notice, a new file would wait for the daily scan. The attempts are limited, because a node of an earlier release never confirms.
+    // After a lost notice, a new file would wait for the daily scan. The attempts are limited, because the singleton may be gone for good.
     private static async Task RepeatUntilConfirmedAsync(IActorRef singleton, Told notice)
     {
         for (int attempt = 0; attempt < NoticeAttemptsMax; attempt++)

@@ -221,7 +221,7 @@ internal sealed class PartActor : HandlerActor, IWithTimers
                 return new(true, $"{problem}: name a key that you trust (--trust {untrusted[0]}), or get a full copy", IsDoubted: true);
             }
             if (_machine.Sync.Peers > 0) return new(true, "no connected peer has sent a signed snapshot of the object yet");
-            return new(true, "no connected peer supports partial sync: earlier releases and the TypeScript version do not. Get a full copy");
+            return new(true, "no connected peer supports partial sync: the TypeScript version does not. Get a full copy");
         }
     }
 

@@ -26,7 +26,7 @@ internal static class GroupFinality
     {
         if (!await GroupHandle.IsGroupAsync(handle, cancel)) return;
         var status = await new GroupHandle(handle).StatusAsync(cancel);
-        bool hasPeer = GroupText.HasOldPeer(status) || (await handle.ProgressAsync(cancel)).Peers > 0;
+        bool hasPeer = (await handle.ProgressAsync(cancel)).Peers > 0;
         if (hasPeer && GroupText.WarningsOf(status).Length > 0) throw TimeoutError(status, problem);
     }
 

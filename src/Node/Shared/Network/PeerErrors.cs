@@ -57,13 +57,13 @@ internal sealed class PeerErrors
     }
 
     /// <summary>
-    /// Returns an error message if every given peer has presented a different key than its address specifies.
+    /// Returns an error message if every given peer has presented a different key than its address specifies, or runs another release.
     /// Retrying is useless in that case. Otherwise returns null.
     /// </summary>
     public string? PermanentError(IReadOnlyList<PeerAddress> peers)
     {
         var failures = peers.Select(p => _lastFailures.GetValueOrDefault(p)).ToList();
-        return failures.Count > 0 && failures.All(f => f is not null && IsWrongKey(f)) ? Text(failures[0]!) : null;
+        return failures.Count > 0 && failures.All(f => f is not null && (IsWrongKey(f) || IsOtherVersion(f))) ? Text(failures[0]!) : null;
     }
 
     /// <summary>Gets the reason why the store has failed, so that received entries cannot be stored. Null if the store has not failed.</summary>
@@ -137,6 +137,8 @@ internal sealed class PeerErrors
 
     private static bool IsWrongKey(MeshProtocol.PeerFailed failed) => failed.Why?.Code == RejectCode.UnexpectedRemote;
 
+    private static bool IsOtherVersion(MeshProtocol.PeerFailed failed) => failed.Why?.Code == RejectCode.OtherVersion;
+
     private static string Text(MeshProtocol.PeerFailed failed)
     {
         var (key, at) = (failed.Address.KeyId, failed.Address.Endpoint);
@@ -145,7 +147,7 @@ internal sealed class PeerErrors
             return $"the peer at {at.OriginalString} proved another key than {key}, and may have a new identity: "
                 + "ask there for a new invitation, or for the address that 'hhs serve' prints";
         }
-        return IsDiscoveredLocally(failed.Address)
+        return IsDiscoveredLocally(failed.Address) && !IsOtherVersion(failed)
             ? $"{key} was found on this network, at {at.Host}, but cannot be reached: open TCP port {at.Port} in its firewall"
             : $"peer {failed.Address}: {Report.Visible(failed.Detail)}";
     }

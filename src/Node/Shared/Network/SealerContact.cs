@@ -82,7 +82,6 @@ internal sealed record SealerContact(HhsNode Node, ObjectHandle Group, TimeSpan 
         {
             Timeout = timeout,
             TimeoutWithoutPeers = isReachable && !status.IsSealer ? timeout : Grace,
-            ShouldStopAsync = async progress => progress.Peers + progress.Unheard == 0 && GroupText.HasOldPeer(await calls.StatusAsync(cancel)),
         };
         bool isSynced = await wait.WaitAsync(group, cancel);
         foreach (string trouble in GroupText.WarningsOf(await calls.StatusAsync(cancel))) context.Report.Warn(trouble);

@@ -16,8 +16,6 @@ internal static class GroupText
             .Select(trouble => Report.Visible(trouble.Text)),
     ];
 
-    public static bool HasOldPeer(GroupStatus status) => status.Troubles.Any(trouble => trouble.Kind == GroupTroubleKind.OldPeer);
-
     /// <summary>Returns the start of a sentence, such as "2 requests are".</summary>
     public static string RequestsAre(int count) => count == 1 ? "1 request about members is" : $"{count} requests about members are";
 

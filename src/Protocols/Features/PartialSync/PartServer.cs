@@ -132,7 +132,7 @@ internal sealed class PartServer(SecretKey key)
         _builder = null;
         _hasFinishedFirst = _newest is null;
         _newest = state;
-        // Do not publish a snapshot with this many heads, because earlier releases of this library cannot read it.
+        // A published snapshot has at most as many heads as one write can name.
         if (state.Head.Tips.Count > Limits.PrevEntryHashesMax) return false;
         _states.Add((state.Head.Root, state));
         if (_states.Count > StatesMax) _states.RemoveAt(0);

@@ -72,7 +72,7 @@ internal sealed class ItemCounters<T> where T : notnull
         }
     }
 
-    /// <summary>Returns an item that names its counters to a space with rules, by adding 0 to each. A cluster's earlier nodes ignore that.</summary>
+    /// <summary>Returns an item that names its counters to a space with rules, by adding 0 to each.</summary>
     public StoredItem Marked(StoredItem item) => _format.IsExact && _names.Count > 0
         ? new(item.Key, item.Itself, item.Properties) { Additions = _names.Select(name => new AdditionMessages.Addition(name, 0)).ToArray() }
         : item;

@@ -355,14 +355,6 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
             var second = CollectionObject.TryApplyAsync(target, new MapMessages.Put([complete]), MapMessages.NothingToDo, cancel);
             await RefusedWrites.TryOtherAsync(first, second).ConfigureAwait(false);
         }
-        catch (HhsException refused) when (refused.Why.Code == RejectCode.OverLimit)
-        {
-            // In a cluster, the map may run on a node of an earlier release, which does not split items.
-            var edit = item.With(item.Properties);
-            var parts = ItemBatches.For(record.View, [edit]).ToList();
-            if (parts.Count == 1) throw;
-            await Task.WhenAll(parts.Select(part => target.ApplyAsync(new MapMessages.Put(part), cancel))).ConfigureAwait(false);
-        }
     }
 
     private async Task<T?> UpdateWithSlotAsync(string key, Func<T, T> change, CancellationToken cancel)

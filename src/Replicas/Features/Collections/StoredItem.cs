@@ -85,7 +85,7 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     }
 
     /// <summary>Returns a copy that is marked as a complete item instead of an edit, so that it inherits no properties of a removed item.</summary>
-    /// <remarks>The mark travels in <see cref="Version"/>, which writes do not use, because a cluster's earlier nodes cannot read a new field.</remarks>
+    /// <remarks>The mark travels in <see cref="Version"/>, which writes do not use.</remarks>
     /// <param name="replacesAll">True if the item inherits no properties of an existing item either.</param>
     public StoredItem AsComplete(bool replacesAll) => WithVersion(replacesAll ? ReplacingMark : CompleteMark);
 

@@ -96,10 +96,10 @@ internal sealed class GroupHost : IGroupHost
     public void RemoveCaller(object caller) => Run(() => Machine.RemoveCaller(caller));
 
     /// <summary>Handles a peer that has joined the topic. The machine learns of it when the peer's group has greeted.</summary>
-    public void OnPeerJoined(PeerId peer, KeyId key, bool takesGroups) => RunIfOpen(() =>
+    public void OnPeerJoined(PeerId peer, KeyId key) => RunIfOpen(() =>
     {
         if (!Setup.IsChosenPeer(key)) ReadInviters();
-        _peers.OnJoined(Machine, peer, key, takesGroups);
+        _peers.OnJoined(Machine, peer, key);
     });
 
     public void OnPeerLeft(PeerId peer) => Run(() => _peers.OnLeft(Machine, peer));

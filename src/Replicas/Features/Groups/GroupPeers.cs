@@ -9,28 +9,20 @@ namespace Hhs.Actors.Objects;
 internal sealed class GroupPeers(IRandomSource random, Action<ObjectEffect> carryOut)
 {
     private readonly Dictionary<PeerId, GroupLink> _links = [];
-    private readonly HashSet<PeerId> _tooOld = [];
     private byte[] _lastSent = GroupLink.Wrap([]);
 
-    public bool IsEmpty => _links.Count + _tooOld.Count == 0;
+    public bool IsEmpty => _links.Count == 0;
 
-    public void OnJoined(IGroupMachine machine, PeerId peer, KeyId key, bool takesGroups)
+    public void OnJoined(IGroupMachine machine, PeerId peer, KeyId key)
     {
         OnLeft(machine, peer);
-        if (!takesGroups)
-        {
-            _tooOld.Add(peer);
-            machine.PeerIsTooOld(peer, key);
-            return;
-        }
         var link = _links[peer] = new(key, random);
         carryOut(new ObjectEffect.SendToGroupPeer(peer, link.Greeting()));
     }
 
     public void OnLeft(IGroupMachine machine, PeerId peer)
     {
-        bool wasReported = _tooOld.Remove(peer) || (_links.Remove(peer, out var link) && link.HasBegun);
-        if (wasReported) machine.PeerLeft(peer);
+        if (_links.Remove(peer, out var link) && link.HasBegun) machine.PeerLeft(peer);
     }
 
     public void OnMessage(IGroupMachine machine, PeerId peer, ReadOnlyMemory<byte> message, bool dropsData)

@@ -27,9 +27,6 @@ internal interface IGroupMachine
     /// <param name="key">The key that the peer has proved in the handshake.</param>
     void PeerJoined(PeerId peer, KeyId key);
 
-    /// <summary>Handles a peer that has the topic open, but runs a release without groups. It gets no messages, and leaves like any peer.</summary>
-    void PeerIsTooOld(PeerId peer, KeyId key);
-
     void PeerLeft(PeerId peer);
 
     /// <summary>Handles the untrusted bytes that a joined peer has passed to <see cref="IGroupHost.Send"/>.</summary>

@@ -336,7 +336,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     private IAsyncEnumerable<object> ExplanationsOf(ContentHash entry) =>
         Object.SubscribeAsync<object>(new SpaceMessages.FateOf(entry), ExplainKnown(entry), CancellationToken.None);
 
-    // Only a served space and a group can lose an entry. Other spaces get the query that the cluster nodes of earlier releases understand.
+    // Only a served space and a group can lose an entry.
     private IObjectQuery ExplainKnown(ContentHash entry) =>
         _create is not null && (_create.HasRules || ServedSpace.IsServed(_create)) ? new SpaceMessages.ExplainKnown(entry) : new SpaceMessages.Explain(entry);
 

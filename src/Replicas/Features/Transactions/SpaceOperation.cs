@@ -8,7 +8,7 @@ namespace Hhs.Actors.Spaces;
 /// <summary>An immutable operation on a member of a space. Its payloads are built when the transaction is written.</summary>
 public sealed class SpaceOperation
 {
-    // These stay in this process, because a cluster's earlier nodes cannot read a new field.
+    // These are no field, because serializers copy all fields, and only this process needs them.
     private static readonly ConditionalWeakTable<Edit, Literal.Map> LocalCounters = [];
     // The edit is data rather than a delegate, because it must be serializable: in a cluster it is sent to the node that runs the space.
     private readonly Edit _edit;

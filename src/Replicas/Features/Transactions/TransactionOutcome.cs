@@ -76,34 +76,7 @@ public sealed class TransactionOutcome
         if (final is not { Transaction: { } retried, Operations.Count: > 0, Verdict.Reason: { } reason }) return final.Verdict.IsLive;
         if (reason is SettledReason.Revived) return true;
         if (reason is not SettledReason.Resolved) return false;
-        try
-        {
-            return await Space.Object.AskAsync<bool>(new RollbackMessages.IsRetried(retried), null, cancel).ConfigureAwait(false);
-        }
-        catch (HhsException unknown) when (unknown.Why.Code == RejectCode.Unsupported)
-        {
-            // The space runs on a cluster node of an earlier release.
-            if (await FindResolutionAsync(retried, cancel).ConfigureAwait(false) is not { } resolution) throw;
-            return resolution.Operations.Count > 0;
-        }
-    }
-
-    // Returns the retry or dismissal that is in effect.
-    private async Task<Explanation?> FindResolutionAsync(ContentHash transaction, CancellationToken cancel)
-    {
-        await foreach (var later in Space.Object.LogAsync(cancel).SkipWhile(entry => entry.Hash != transaction).ConfigureAwait(false))
-        {
-            try
-            {
-                var account = await Space.ExplainAsync(later.Hash, cancel).ConfigureAwait(false);
-                if (account.Transaction == transaction && account.Verdict.IsLive) return account;
-            }
-            catch (HhsException missing) when (missing.Why.Code == RejectCode.InvalidOperation)
-            {
-                // The log of a private space also has entries about its members and keys.
-            }
-        }
-        return null;
+        return await Space.Object.AskAsync<bool>(new RollbackMessages.IsRetried(retried), null, cancel).ConfigureAwait(false);
     }
 
     private SpaceHandle Space =>

@@ -33,7 +33,7 @@ public static class SetMessages
 
     /// <summary>Returns the command that removes an element.</summary>
     /// <remarks>
-    /// The command normally identifies the element by its hash, because cluster nodes of older releases know no other way.
+    /// The command normally identifies the element by its hash, which keeps it small between the nodes of a cluster.
     /// But the hash of a few elements depends on the protocol version. The command then carries the element itself.
     /// </remarks>
     internal static IObjectCommand RemoveAny(Literal element, bool barrier = false)

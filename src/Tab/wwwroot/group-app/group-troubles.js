@@ -28,7 +28,6 @@ const notices = {
   linksClosed: () => null,   // closedLinkNotice has it
   notAdmitted: () => notice('The group has lost your admission',
     h('p', {}, 'That can happen when it moves to a new server. The app asks again by itself. If this stays, ask a manager for a new link.')),
-  oldPeer: () => notice('The server needs an update', h('p', {}, `Your changes wait until then. ${TellOperator}`)),
   paused: group => notice('The group is paused',
     h('p', {}, 'The server has lost track of the latest changes. An owner’s device repairs that when it is online. Your changes wait, and are not lost.'),
     repair(group)),

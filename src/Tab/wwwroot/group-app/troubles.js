@@ -62,6 +62,12 @@ async function connectionTrouble(hhs) {
   if (!peer?.trouble) return null;
   logTrouble('connection', peer.trouble);
   if (isRefusal(peer.trouble)) return null;   // refusalNotice has it
+  if (/runs an older release/.test(peer.trouble)) {
+    return notice('The server needs an update', h('p', {}, 'Your changes wait until then. Tell the person who runs the site.'));
+  }
+  if (/runs a newer release/.test(peer.trouble)) {
+    return notice('This app needs an update', h('p', {}, 'Reload the page. Your changes wait, and are not lost.'), button('Reload', reloadNewest));
+  }
   if (peer.isConnected) {
     const cause = /no room/.test(peer.trouble) ? 'The server has no room left.' : 'The server does not take them.';
     return notice('Changes are not getting through', h('p', {}, `${cause} Yours stay on this device for now. Tell the person who runs the site.`));

@@ -192,19 +192,6 @@ public sealed class GroupHostTests : Apps
         Assert.Empty(relay.Store.Settings(StoreKeys.GroupLog));
     }
 
-    [Fact(Timeout = Hang.Test)]
-    public async Task A_peer_without_groups_is_reported_as_too_old_and_gets_no_message()
-    {
-        var ann = await StartAsync(isNode: false, new MemoryJournal(), relay: null);
-        await ann.OpenAsync((await ann.CreateAsync()).Id);
-        var (effects, old) = (new List<ObjectEffect>(), new PeerId("old"));
-        var peers = new GroupPeers(ann.Loop!.Replicas.Random, effects.Add);
-        peers.OnJoined(ann.Last!, old, key: default, takesGroups: false);
-        peers.Send(old, [1]);
-        Assert.Equal([old], ann.Last!.TooOld);
-        Assert.Empty(effects);
-    }
-
     private async Task<Member> StartRelayAsync(HhsSettings settings) =>
         Ended(await new Member(new MemoryJournal()).StartNodeAsync(settings with { Listen = [new("ws://127.0.0.1:0")], Relay = settings.Relay with { Enabled = true } }));
 

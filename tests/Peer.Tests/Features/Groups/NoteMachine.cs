@@ -43,8 +43,6 @@ internal sealed class NoteMachine : IGroupMachine
 
     public bool HasChosenPeer => _hasChosenPeer;
 
-    public List<PeerId> TooOld { get; } = [];
-
     public bool MustStayLoaded => false;
 
     public ObjectProtocol.Status Status => new(_host.Create.Hash, TypeId, _stored.Count, Position.Empty);
@@ -79,8 +77,6 @@ internal sealed class NoteMachine : IGroupMachine
     }
 
     public void PeerLeft(PeerId peer) => _peers.Remove(peer);
-
-    public void PeerIsTooOld(PeerId peer, KeyId key) => TooOld.Add(peer);
 
     public void RemoveCaller(object caller) { }
 

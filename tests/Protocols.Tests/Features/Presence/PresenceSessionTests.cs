@@ -12,7 +12,7 @@ public sealed class PresenceSessionTests
 
     [Theory]
     [InlineData(PeerKind.Native), InlineData(PeerKind.Original)]
-    public void An_older_node_or_a_TypeScript_peer_is_never_sent_presence(PeerKind kind)
+    public void A_node_without_presence_or_a_TypeScript_peer_is_never_sent_presence(PeerKind kind)
     {
         var pair = new SessionPair([Shared], [Shared], kind);
         pair.Pass(1);

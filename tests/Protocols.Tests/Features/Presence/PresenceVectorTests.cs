@@ -36,8 +36,8 @@ public sealed class PresenceVectorTests
     }
 
     [Fact]
-    public void The_hello_frame_announces_presence_support_with_bit_0x20() =>
-        Assert.Equal(0x20, MuxCodec.Write(new MuxFrame.Hello(default) { TakesPresence = true })[^1]);
+    public void The_hello_frame_announces_presence_support_with_bit_0x04() =>
+        Assert.Equal(0x04, MuxCodec.Write(new MuxFrame.Hello(default) { TakesPresence = true })[^3]);
 
     [Fact]
     public void An_encrypted_presence_value_decrypts_only_for_its_object_session_and_time()

@@ -5,7 +5,7 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Simulation.Tests.Peers.Roles;
 
-/// <summary>An older node that tells of entries, and shows headers that are others, lead nowhere or have no payloads.</summary>
+/// <summary>A node without packed entries that tells of entries, and shows headers that are others, lead nowhere or have no payloads.</summary>
 internal sealed class HeaderLiar(PeerWorld world, string name, int seed, Team team) : HostilePeer(world, name, seed, team)
 {
     private readonly Dictionary<ContentHash, Entry> _told = [];

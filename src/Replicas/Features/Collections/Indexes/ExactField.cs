@@ -1,7 +1,6 @@
 namespace Hhs.Actors.Collections;
 
 /// <summary>A <see cref="TypedField"/> of a type whose names are case-sensitive, so that a stored <c>By</c> is never read as <c>by</c>.</summary>
-/// <remarks>It is a subtype, because a field travels between the nodes of a cluster, and earlier releases must still read the ordinary one.</remarks>
 internal sealed class ExactField(FieldStep[] steps, ValueKind kind, byte[][] listed, string zone) : TypedField(steps, kind, listed, zone, "exact ")
 {
     protected override int Find(ReadOnlySpan<byte> json, string name, out ReadOnlySpan<byte> value)

@@ -49,11 +49,7 @@ internal record ItemQuery(ItemCondition[] Where, ItemOrder[] OrderBy, int Skip =
     public const int LiveItemsMax = 1_000;
 }
 
-/// <summary>
-/// A query for the items that follow a given item.
-/// It is a subtype instead of a new field of <c>ItemQuery</c>, so that ordinary queries keep their wire format, and cluster nodes with an
-/// older release can still read them.
-/// </summary>
+/// <summary>A query for the items that follow a given item.</summary>
 internal sealed record NextItems(ItemQuery Query, IndexRow Last) : ItemQuery(Query.Where, Query.OrderBy, Query.Skip, Query.Take)
 {
     public override IndexRow? After => Last;

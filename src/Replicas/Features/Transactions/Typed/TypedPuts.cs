@@ -4,7 +4,7 @@ using Hhs.Actors.Spaces;
 namespace Hhs.Actors.Collections;
 
 /// <summary>Compares the puts of one transaction with the stored items, by means of the app's classes.</summary>
-/// <remarks>It is no field of the transaction, because serializers copy all fields, and a cluster's earlier nodes cannot read a new one.</remarks>
+/// <remarks>It is no field of the transaction, because serializers copy all fields, and only this process needs it.</remarks>
 internal sealed class TypedPuts
 {
     private static readonly ConditionalWeakTable<Transaction, TypedPuts> All = [];

@@ -7,19 +7,12 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Tests.Sync;
 
-/// <summary>Entries whose payloads are hashed as RFC 8785 spells them, which earlier releases take for forged.</summary>
+/// <summary>Entries whose payloads are hashed as RFC 8785 spells them.</summary>
 public sealed class RespelledEntriesTests
 {
     private static readonly Literal
         Long = new Literal.Array([.. Enumerable.Range(0, 12).Select(i => (Literal)i)]),
         Swapped = new Literal.Array([.. new[] { 0, 1, 4, 5, 6, 7, 8, 9, 10, 11, 2, 3 }.Select(i => (Literal)i)]);
-
-    private static PeerId Join(Host host, string name, bool takesRfc8785 = true)
-    {
-        var peer = new PeerId(name);
-        host.Do(new SyncInput.PeerJoined(peer, PeerKind.Native, host.Now) { TakesEntries = true, TakesWide = true, TakesRfc8785 = takesRfc8785 });
-        return peer;
-    }
 
     private static MemoryReplica Copy(params Literal[] elements)
     {
@@ -43,10 +36,10 @@ public sealed class RespelledEntriesTests
     }
 
     [Fact]
-    public void Entries_hashed_by_RFC_8785_sync_between_nodes_that_support_that_form()
+    public void Entries_hashed_by_RFC_8785_sync_between_nodes()
     {
         var from = new Host(Copy("one\ntwo", Long, "plain"));
-        var peer = Join(from, "to");
+        var peer = from.Join("to", takesEntries: true);
         from.Hear(peer, new SyncMessage.HeaderRequest("0123456789abcdef", from.Replica.Id, from.Replica.Frontier, [from.Replica.Id],
             MaxHeaders: 100, AutoPayload: true) { Packed = true });
         var entries = new List<Entry>();
@@ -58,25 +51,8 @@ public sealed class RespelledEntriesTests
         Assert.Equal(from.Replica.Entries.Skip(1), entries.Select(entry => entry.Hash));
 
         var to = new Host(Copy());
-        to.Hear(Join(to, "from"), News(Copy("one\ntwo", Long)));
+        to.Hear(to.Join("from", takesEntries: true), News(Copy("one\ntwo", Long)));
         Assert.Equal(from.Replica.Entries.Take(3), to.Replica.Entries);
-    }
-
-    [Fact]
-    public void An_older_node_is_told_only_of_the_history_before_entries_hashed_by_RFC_8785()
-    {
-        var host = new Host(Copy("plain", "one\ntwo", "on top"));
-        PeerId released = Join(host, "released", takesRfc8785: false), recent = Join(host, "recent");
-        Assert.Equal(Position.Of(host.Replica.HeaderAt(1).Hash), FrontierTold(released));
-        Assert.Equal(host.Replica.Frontier, FrontierTold(recent));
-        Assert.Contains("newer release", Assert.Single(host.Notes).Detail, StringComparison.Ordinal);
-
-        Position FrontierTold(PeerId peer)
-        {
-            Assert.True(host.SentEntries(peer)[^1].TryRead(out var entries, out var frontier, out _));
-            Assert.Empty(entries);
-            return frontier;
-        }
     }
 
     [Theory]
@@ -86,7 +62,7 @@ public sealed class RespelledEntriesTests
     {
         var copy = Copy(Long);
         var host = new Host(Copy());
-        var liar = packed ? Join(host, "liar") : host.Join("liar");
+        var liar = host.Join("liar", takesEntries: packed);
         if (packed) host.Hear(liar, News(copy, instead: Swapped));
         else
         {
@@ -112,7 +88,7 @@ public sealed class RespelledEntriesTests
     public void A_native_object_refuses_and_penalizes_entries_hashed_by_RFC_8785()
     {
         var host = new Host();
-        var liar = Join(host, "liar");
+        var liar = host.Join("liar", takesEntries: true);
         host.Hear(liar, News(Copy("one\ntwo")));
         Assert.Equal((1, Penalties.HashMismatch), (host.Replica.Count, host.ChargeOf(liar)));
     }
