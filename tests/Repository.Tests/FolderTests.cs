@@ -13,7 +13,7 @@ public sealed partial class FolderTests
     {
         var order = Order;
         // The SQLite store calls its migrations when it opens an old file, and they work on the store's own classes.
-        var ordered = Uses().Where(use => use.Feature is null && (use.File.Folder, use.Folder) is not ("Sqlite/Journal", "Sqlite/Compatibility"));
+        var ordered = Uses().Where(use => use.Feature is null && (use.File.Folder, use.Folder) is not ("Sqlite/Journal", "Sqlite/Migrations"));
         var up = ordered.Where(use => Array.IndexOf(order, use.Folder) > Array.IndexOf(order, use.File.Folder));
         Rule.NoneOf(up.Select(use => $"{use.File.Path} uses {use.Name} of {use.Folder}"), "a lower folder uses a higher one; move the type, or pass in what is needed");
     }
@@ -64,7 +64,7 @@ public sealed partial class FolderTests
         /// <summary>The project and feature, if the page must list this use in its table; otherwise null.</summary>
         public string? Feature => (File.Folder.Split('/'), Folder.Split('/')) switch
         {
-            ([_, "Features" or "Compatibility", ..], _) => null,
+            ([_, "Features" or "Compatibility" or "Migrations", ..], _) => null,
             ([var own, ..], [var project, "Features", var feature, ..]) when own == project => $"{project}/{feature}",
             (["Model", "Types"], ["Model", "History" or "Permissions" or "States"]) => Folder,
             _ => null,

@@ -151,7 +151,7 @@ internal sealed record HomeField(string Kind, string Key, Literal.Map Value, Key
     public static ContentHash? ObjectIn(string kind) =>
         ContentHash.TryParse(kind.AsSpan(kind.StartsWith(GroupPrefix, StringComparison.Ordinal) ? GroupPrefix.Length : 0), out var id) ? id : null;
 
-    /// <summary>Precedes the id of a group. Releases without groups skip such a field, so they do not fetch an object that they cannot open.</summary>
+    /// <summary>Precedes the id of a group.</summary>
     public const string GroupPrefix = "group:";
 }
 
