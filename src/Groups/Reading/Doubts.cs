@@ -1,60 +1,59 @@
 using Hhs.Model.Types.Sealed;
+using static Hhs.Groups.Suspect;
 
 namespace Hhs.Groups;
 
-/// <summary>A key that a device can doubt: as a reader or person, or only as an owner.</summary>
-internal readonly record struct Suspect(KeyId Key, bool AsOwner = false)
-{
-    /// <summary>The text by which a user's call names this doubt.</summary>
-    public string Id => AsOwner ? $"{Key}:own" : $"{Key}";
-}
-
 /// <summary>The members that this device does not encrypt for, although the line has them. A takeover must not bring a removed person back unseen.</summary>
-/// <remarks>A doubt lasts until its subject is removed, or the user ends it. Source: docs/protocol/groups.md#doubts.</remarks>
+/// <remarks>
+/// A doubt lasts until its subject is removed, or the user ends it. Each method under "Rules" is one rule, and the methods named On… apply them in order.
+/// Source: docs/protocol/groups.md#doubts.
+/// </remarks>
 internal sealed class Doubts
 {
     private readonly GroupLogs _logs;
     private readonly OwnKeys _own;
-    private readonly HashSet<Suspect> _doubted = [];
-    private readonly HashSet<Suspect> _gone = [];   // Those that another line has removed, or that left while doubted. The present line has the others.
-    private readonly HashSet<DecisionDetail.Struck> _struck = [];   // The strikes that the line may lack. They last for ever, and so does a card.
+    private readonly StoredDoubts _stored;
 
     public Doubts(GroupLogs logs, OwnKeys own)
     {
-        (_logs, _own) = (logs, own);
+        (_logs, _own, _stored) = (logs, own, new(logs.Diary));
         logs.Extending += OnExtending;
         logs.Switched += OnSwitched;
-        if (!logs.Diary.Has(Note.Suspects)) return;
-        var stored = new FieldWriter();
-        foreach (var (_, part) in logs.Diary.All(Note.Suspects)) stored.Fixed(part.Span);
-        var reader = new FieldReader(stored.ToArray());
-        foreach (var set in new[] { _doubted, _gone }) set.UnionWith(reader.List(() => new Suspect(reader.KeyId(), reader.Flag())));
-        _struck.UnionWith(reader.List(() => new DecisionDetail.Struck(reader.KeyId(), reader.KeyId())));
     }
 
-    public IReadOnlyCollection<Suspect> Doubted => _doubted;
+    public IReadOnlyCollection<Suspect> Doubted => _stored.Doubted;
 
     /// <summary>The ids of <see cref="Doubted"/>, in order.</summary>
-    public string[] Ids => [.. _doubted.Select(suspect => suspect.Id).Order(StringComparer.Ordinal)];
+    public string[] Ids => [.. Doubted.Select(suspect => suspect.Id).Order(StringComparer.Ordinal)];
 
     /// <summary>True while the device must encrypt nothing: it doubts somebody, or knows a removal that its line has not sealed.</summary>
-    public bool HoldsBack => _doubted.Count > 0 || _logs.Requests.Removals.Any() || KnowsRemovalInFork;
+    public bool HoldsBack => Doubted.Count > 0 || _logs.Requests.Removals.Any() || KnowsRemovalInFork;
 
     /// <summary>Returns true if the device follows no takeover by this key.</summary>
-    public bool Suspects(KeyId author) => _doubted.Contains(new(author)) || _doubted.Contains(new(_logs.Roster.PersonOf(author), AsOwner: true));
+    public bool Suspects(KeyId author) => _stored.Doubted.Overlaps([new(author), new(Roster.PersonOf(author), AsOwner: true)]);
 
     /// <summary>Doubts a member whom this device has seen removed before the group began, and all whom she has brought in.</summary>
-    public void Add(Member member) => Doubt([new(member.Id), .. member.Readers.Select(reader => new Suspect(reader.Key))], from: 1);
+    public void Add(Member member) => DoubtWithTheirNewcomers([new(member.Id), .. member.Readers.Select(reader => new Suspect(reader.Key))], from: 1);
+
+    /// <summary>Ends the doubts with these ids, on the user's word. A doubt that has arisen since she looked stays.</summary>
+    public void End(IEnumerable<string> seen)
+    {
+        var accepted = Doubted.IntersectBy(seen, suspect => suspect.Id).ToHashSet();
+        _stored.Gone.ExceptWith(accepted);
+        _stored.Strikes.RemoveWhere(strike => accepted.Contains(new(strike.Device)));
+        _stored.Doubted.ExceptWith(accepted);
+        _stored.Save();
+    }
 
     /// <summary>Takes note of the removals on the other branch of a fork. Call it after asking again for those that count on this one.</summary>
     /// <param name="other">The line of the other branch.</param>
     /// <param name="from">The number of its first own seal.</param>
     public void OnOtherBranch(Roster other, int from)
     {
-        Decision[] removals = [.. other.Line.Skip(from).Where(decision => decision is { IsRemoval: true, EndsChapter: true })];
+        Decision[] removals = [.. other.Line.Skip(from).Where(IsChapterEndingRemoval)];
         if (!IsWatching || removals.Length == 0) return;
-        NoteRemovalInFork();
-        Doubt(SubjectsOf(removals.Where(IsAuthorizedTake), other), from);
+        HoldBackUntilTakeover();
+        DoubtWithTheirNewcomers(RemovedOnlyOn(other, removals.Where(IsAuthorizedTake)), from);
     }
 
     /// <summary>Ends the doubts that a former owner's line may have caused, once a new device has reached the line that it waits for.</summary>
@@ -62,173 +61,166 @@ internal sealed class Doubts
     /// <param name="own">The seals that only that line has.</param>
     public void OnPinReached(Roster left, Decision[] own)
     {
-        bool isOfFormerOwner = own.Any(decision => decision.Kind == EntryKind.Takeover && _logs.Roster.PowerOf(decision.Author) < Right.Own);
+        bool isOfFormerOwner = own.Any(seal => seal.Kind == EntryKind.Takeover && Roster.PowerOf(seal.Author) < Right.Own);
         if (own.Length > 0 && !isOfFormerOwner) return;
-        var kept = SubjectsOf(own.Where(decision => decision.Kind == EntryKind.Strike || IsAuthorizedTake(decision)), left);
-        if (own.Length > 0) AddArrivalsBy(kept, own[0].Number);
-        End([.. _doubted.Except(kept).Select(suspect => suspect.Id)]);
+        var kept = RemovedOnlyOn(left, own.Where(seal => seal.Kind == EntryKind.Strike || IsAuthorizedTake(seal)));
+        if (own.Length > 0) AddTheirNewcomers(kept, own[0].Number);
+        End([.. Doubted.Except(kept).Select(suspect => suspect.Id)]);
     }
 
-    /// <summary>Ends the doubts with these ids, on the user's word. A doubt that has arisen since she looked stays.</summary>
-    public void End(IEnumerable<string> seen)
-    {
-        var accepted = _doubted.IntersectBy(seen, suspect => suspect.Id).ToHashSet();
-        _gone.ExceptWith(accepted);
-        _struck.RemoveWhere(strike => accepted.Contains(new(strike.Device)));
-        _doubted.ExceptWith(accepted);
-        Save();
-    }
-
-    // A takeover may have undone this device's own admission. It must not overlook the seals until its return.
-    private bool IsWatching => _own.Device is not null || _logs.Diary.Has(Note.Suspects);
-
-    // Only a takeover ends a fork, and it begins a new chapter.
-    private bool KnowsRemovalInFork => _logs.Diary.Find(Note.RemovalInFork) is { } note && ContentHash.FromDigest(note.Span) == _logs.Roster.Reigns[^1].Id;
-
-    // A person whom only the other branch has admitted may have the key of this branch's present chapter.
-    private void NoteRemovalInFork() => _logs.Diary.Put(Note.RemovalInFork, default, _logs.Roster.Reigns[^1].Id.ToBytes());
-
-    // With a hostile sealer, a former owner can write any removal on a branch from before her own.
-    private bool IsAuthorizedTake(Decision removal) =>
-        removal.Kind == EntryKind.Take
-        && removal.Rights.All(change => Authority.WhyNot(_logs.Roster, removal.Author, _logs.Roster.RightOf(change.Person)) is null);
-
-    private HashSet<Suspect> SubjectsOf(IEnumerable<Decision> removals, Roster other)
-    {
-        var lost = removals.ExceptBy(_logs.Roster.Line.Select(decision => decision.Request), removal => removal.Request);
-        return [.. lost.SelectMany(removal => ExcludedBy(removal, other)).Where(suspect => !IsPresent(suspect, other))];
-    }
-
-    // Adds those whom the suspects have brought in from a seal on.
-    private void AddArrivalsBy(HashSet<Suspect> suspects, int from)
-    {
-        var roster = _logs.Roster;
-        foreach (var seal in roster.Line.Skip(from).Where(seal => suspects.Overlaps(SponsorsOf(seal, roster)))) suspects.UnionWith(ArrivalsOf(seal));
-    }
-
-    // Those whose removal is under way need no doubt.
-    private void Doubt(HashSet<Suspect> suspects, int from)
-    {
-        AddArrivalsBy(suspects, from);
-        suspects.ExceptWith(_logs.Requests.Removals.SelectMany(DeparturesOf));
-        _doubted.UnionWith(suspects.Where(suspect => IsPresent(suspect, _logs.Roster)));
-        Save();
-    }
-
-    private void OnExtending(Decision decision)
+    private void OnExtending(Decision seal)
     {
         if (!IsWatching) return;
-        var (roster, before) = (_logs.Roster, (_doubted.Count, _gone.Count, _struck.Count));
-        if (decision.IsRemoval) KeepStrikesVoidedBy(decision);
-        _doubted.UnionWith(decision.Admitted.Where(IsStruck).Select(reader => new Suspect(reader.Key)));
-        Suspect[] arrivals = [.. ArrivalsOf(decision)];
-        if (arrivals.Length > 0 && IsSuspicious(SponsorsOf(decision, roster))) _doubted.UnionWith(arrivals);
-        else _gone.ExceptWith(arrivals);
-        _gone.UnionWith(DeparturesOf(decision).Concat(decision.Spent.Select(link => new Suspect(link))).Where(_doubted.Remove).ToList());
-        if (before != (_doubted.Count, _gone.Count, _struck.Count)) Save();
+        var before = _stored.Counts;
+        if (seal.IsRemoval) KeepStrikesVoidedBy(seal);
+        _stored.Doubted.UnionWith(StruckDevicesAdmittedBy(seal));
+        DoubtNewcomersOfSuspects(seal);
+        EndDoubtsOfThoseWhoLeave(seal);
+        if (_stored.Counts != before) _stored.Save();
     }
 
-    // A strike has its person's signature, so it must outlast its author. A stolen device can also void it by making that person leave.
+    /// <param name="old">The line that the device has left.</param>
+    /// <param name="path">The seals that only the new line has.</param>
+    private void OnSwitched(Roster old, IReadOnlyList<Decision> path)
+    {
+        bool wasIn = _own.All.Any(key => old.FindReader(key.Signing.KeyId) is not null);
+        if (!IsWatching && !wasIn) return;
+        int parted = path[0].Number;
+        Decision[] unsealed = [.. UnsealedRemovalsAt(old).ExceptBy(path.Select(seal => seal.Request), removal => removal.Request)];
+        Decision[] undone = [.. old.Line.Skip(parted), .. unsealed];
+        bool isInFork = parted > Roster.Reigns[^1].Number && old.Line[parted].Kind != EntryKind.Takeover;
+
+        if (isInFork && undone.Any(IsChapterEndingRemoval)) HoldBackUntilTakeover();
+        RememberRemovalsOf(old, unsealed);
+        DoubtThoseWhoAreBack(old, path);
+        if (!isInFork) DoubtReadersWithThePresentKey(old, undone, parted);
+        _stored.Strikes.RemoveWhere(strike => Roster.IsStruck(strike.Person, strike.Device));
+        _stored.Save();
+    }
+
+    // Rules
+
+    /// <summary>A device watches from its first admission on, because a takeover may undo that admission, and it must miss no seal until its return.</summary>
+    private bool IsWatching => _own.Device is not null || _stored.Exists;
+
+    /// <summary>A removal on a fork's other branch stops all writes, because its subject may have the key of this branch's present chapter.</summary>
+    private void HoldBackUntilTakeover() => _logs.Diary.Put(Note.RemovalInFork, default, Roster.Reigns[^1].Id.ToBytes());
+
+    /// <summary>That stop lasts for the present reign. Only a takeover ends a fork, and it begins a new chapter.</summary>
+    private bool KnowsRemovalInFork => _logs.Diary.Find(Note.RemovalInFork) is { } note && ContentHash.FromDigest(note.Span) == Roster.Reigns[^1].Id;
+
+    /// <summary>Another line's <c>take</c> counts only if its author has the right here. With a hostile sealer, a former owner can write any there.</summary>
+    private bool IsAuthorizedTake(Decision removal) =>
+        removal.Kind == EntryKind.Take
+        && removal.Rights.All(change => Authority.WhyNot(Roster, removal.Author, Roster.RightOf(change.Person)) is null);
+
+    /// <summary>A suspect who is in is doubted, with her newcomers. If her removal is under way, that already stops all writes.</summary>
+    private void DoubtWithTheirNewcomers(HashSet<Suspect> suspects, int from)
+    {
+        AddTheirNewcomers(suspects, from);
+        suspects.ExceptWith(BeingRemoved);
+        _stored.Doubted.UnionWith(suspects.Where(suspect => suspect.IsIn(Roster)));
+        _stored.Save();
+    }
+
+    /// <summary>A strike outlasts the removal of its author or its person, because a stolen device could void it by making that person leave.</summary>
     private void KeepStrikesVoidedBy(Decision removal)
     {
         var leaving = DeparturesOf(removal).ToHashSet();
-        foreach (var asked in UnsealedRemovalsAt(_logs.Roster).Where(asked => asked.Request != removal.Request))
+        foreach (var asked in UnsealedRemovalsAt(Roster).Where(asked => asked.Request != removal.Request))
         {
-            if (asked.Detail is not DecisionDetail.Struck strike || !leaving.Overlaps([new(asked.Author), new(strike.Person)])) continue;
-            _struck.Add(strike);
-            _doubted.UnionWith(DeparturesOf(asked).Except(leaving));
+            if (asked.Detail is not DecisionDetail.Struck strike) continue;
+            if (!leaving.Overlaps([new(asked.Author), new(strike.Person)])) continue;
+            _stored.Strikes.Add(strike);
+            _stored.Doubted.UnionWith(DeparturesOf(asked).Except(leaving));
         }
     }
 
-    // A person who learns of her coming removal could quickly bring in another key of her own.
-    private bool IsSuspicious(Suspect[] sponsors) =>
-        _doubted.Overlaps(sponsors)
-        || _logs.Requests.Removals.SelectMany(removal => RemovalRules.SubjectsOf(_logs.Roster, removal)).Any(key => sponsors.Contains(new(key)));
+    /// <summary>A device whose strike this line lacks is doubted whenever it is admitted again.</summary>
+    private IEnumerable<Suspect> StruckDevicesAdmittedBy(Decision seal) => seal.Admitted
+        .Where(reader => reader.Kind == ReaderKind.Device && _stored.Strikes.Contains(new(reader.Person, reader.Key)))
+        .Select(reader => new Suspect(reader.Key));
 
-    private void OnSwitched(Roster old, IReadOnlyList<Decision> path)
+    /// <summary>A newcomer is doubted if her sponsor is doubted or being removed, because she may be that sponsor. Any other sponsor clears her past.</summary>
+    private void DoubtNewcomersOfSuspects(Decision seal)
     {
-        var now = _logs.Roster;
-        if (!IsWatching && !_own.All.Any(key => old.FindReader(key.Signing.KeyId) is not null)) return;
-        Decision[] asked = [.. UnsealedRemovalsAt(old).ExceptBy(path.Select(decision => decision.Request), removal => removal.Request)];
-        var left = old.Line.Skip(path[0].Number).ToList();
-        bool isInFork = path[0].Number > now.Reigns[^1].Number && left[0].Kind != EntryKind.Takeover;
-        if (isInFork && left.Concat(asked).Any(decision => decision is { IsRemoval: true, EndsChapter: true })) NoteRemovalInFork();
-        _gone.UnionWith(old.Line.SelectMany(decision => ExcludedBy(decision, old)).Where(suspect => !IsPresent(suspect, old)));
-        _gone.UnionWith(asked.SelectMany(removal => ExcludedBy(removal, old)).Except(_logs.Requests.Removals.SelectMany(DeparturesOf)));
-        _struck.UnionWith(StrikesIn(old.Line.Concat(asked)));
-        var struck = path.SelectMany(decision => decision.Admitted).Where(IsStruck).Select(reader => new Suspect(reader.Key));
-        HashSet<Suspect> suspects = [.. _gone, .. _doubted, .. struck];
-        foreach (var decision in path.Where(decision => suspects.Overlaps(SponsorsOf(decision, now))))
-            suspects.UnionWith(ArrivalsOf(decision).Where(arrival => !IsPresent(arrival, old)));
-        _doubted.Clear();
-        _doubted.UnionWith(suspects.Where(suspect => IsPresent(suspect, now)));
-        _gone.UnionWith(suspects.Except(_doubted));
-
-        // An invitation can lead to a line on which an old chapter goes on. A reader who was never on that line can have the chapter's key.
-        var removed = left.Concat(asked).Where(decision => decision.IsRemoval).SelectMany(removal => removal.Removed).Select(key => old.FindReader(key)!);
-        var informed = removed.Where(reader => reader.In >= path[0].Number && FirstWelcomedChapter(reader, old) <= now.Present.Index);
-        if (!isInFork && now.Present.Start < path[0].Number) _doubted.UnionWith(informed.Select(reader => new Suspect(reader.Key)));
-        _struck.RemoveWhere(strike => now.IsStruck(strike.Person, strike.Device));
-        Save();
+        Suspect[] arrivals = [.. ArrivalsOf(seal)];
+        if (arrivals.Length == 0) return;
+        var sponsors = SponsorsOf(seal, Roster);
+        var subjects = _logs.Requests.Removals.SelectMany(removal => RemovalRules.SubjectsOf(Roster, removal));
+        if (_stored.Doubted.Overlaps(sponsors) || subjects.Any(key => sponsors.Contains(new(key)))) _stored.Doubted.UnionWith(arrivals);
+        else _stored.Gone.ExceptWith(arrivals);
     }
+
+    /// <summary>A doubt ends when its subject is removed, or its link is used up. The device remembers the subject, in case another line has her.</summary>
+    private void EndDoubtsOfThoseWhoLeave(Decision seal)
+    {
+        foreach (var suspect in DeparturesOf(seal).Concat(seal.Spent.Select(link => new Suspect(link))))
+        {
+            if (_stored.Doubted.Remove(suspect)) _stored.Gone.Add(suspect);
+        }
+    }
+
+    /// <summary>A device remembers each removal and strike of a line that it leaves, also an unsealed one that the new line has voided.</summary>
+    private void RememberRemovalsOf(Roster old, Decision[] unsealed)
+    {
+        _stored.Gone.UnionWith(old.Line.SelectMany(seal => ExcludedBy(seal, old)).Where(suspect => !suspect.IsIn(old)));
+        _stored.Gone.UnionWith(unsealed.SelectMany(removal => ExcludedBy(removal, old)).Except(BeingRemoved));
+        _stored.Strikes.UnionWith(old.Line.Concat(unsealed).Select(seal => seal.Detail).OfType<DecisionDetail.Struck>());
+    }
+
+    /// <summary>Each remembered suspect whom the new line has is doubted, with those whom a suspect has brought in on that line alone.</summary>
+    private void DoubtThoseWhoAreBack(Roster old, IReadOnlyList<Decision> path)
+    {
+        HashSet<Suspect> suspects = [.. _stored.Gone, .. Doubted, .. path.SelectMany(StruckDevicesAdmittedBy)];
+        foreach (var seal in path)
+        {
+            if (suspects.Overlaps(SponsorsOf(seal, Roster))) suspects.UnionWith(ArrivalsOf(seal).Where(arrival => !arrival.IsIn(old)));
+        }
+        _stored.Doubted.Clear();
+        _stored.Doubted.UnionWith(suspects.Where(suspect => suspect.IsIn(Roster)));
+        _stored.Gone.UnionWith(suspects.Except(Doubted));
+    }
+
+    /// <summary>A reader who joined and was removed on the old line alone is doubted, if her welcome opens a chapter that goes on in the new line.</summary>
+    private void DoubtReadersWithThePresentKey(Roster old, Decision[] undone, int parted)
+    {
+        if (Roster.Present.Start >= parted) return;
+        var removed = undone.Where(seal => seal.IsRemoval).SelectMany(removal => removal.Removed).Select(key => old.FindReader(key)!);
+        var informed = removed.Where(reader => reader.In >= parted && FirstWelcomedChapter(reader, old) <= Roster.Present.Index);
+        _stored.Doubted.UnionWith(informed.Select(reader => new Suspect(reader.Key)));
+    }
+
+    // Queries that the rules share
+
+    private Roster Roster => _logs.Roster;
+
+    private IEnumerable<Suspect> BeingRemoved => _logs.Requests.Removals.SelectMany(DeparturesOf);
+
+    // Those whom these removals keep out of another line. Removals that this line has too are left out.
+    private HashSet<Suspect> RemovedOnlyOn(Roster other, IEnumerable<Decision> removals)
+    {
+        var missing = removals.ExceptBy(Roster.Line.Select(seal => seal.Request), removal => removal.Request);
+        return [.. missing.SelectMany(removal => ExcludedBy(removal, other)).Where(suspect => !suspect.IsIn(other))];
+    }
+
+    // Adds those whom the suspects have brought in from a seal on, and those whom these have brought in.
+    private void AddTheirNewcomers(HashSet<Suspect> suspects, int from)
+    {
+        foreach (var seal in Roster.Line.Skip(from))
+        {
+            if (suspects.Overlaps(SponsorsOf(seal, Roster))) suspects.UnionWith(ArrivalsOf(seal));
+        }
+    }
+
+    // Each removal that waits for a seal, as if it were the line's next one.
+    private IEnumerable<Decision> UnsealedRemovalsAt(Roster line) => _logs.Requests.List.Entries
+        .Where(entry => entry.Body is Removal)
+        .Select(entry => RosterJudge.Judge(line, entry, time: 0).Decision)
+        .OfType<Decision>()
+        .Select(removal => removal with { Number = line.Line.Count });
+
+    private static bool IsChapterEndingRemoval(Decision seal) => seal is { IsRemoval: true, EndsChapter: true };
 
     private static int FirstWelcomedChapter(Reader reader, Roster line) => line.ChapterAt(reader.In).Index - ChapterClaims.SeedsOwedTo(line, reader) + 1;
-
-    private bool IsStruck(NewReader reader) => reader.Kind == ReaderKind.Device && _struck.Contains(new(reader.Person, reader.Key));
-
-    private IEnumerable<Decision> UnsealedRemovalsAt(Roster line) =>
-        _logs.Requests.List.Entries.Where(entry => entry.Body is Removal).Select(entry => RosterJudge.Judge(line, entry, time: 0).Decision)
-            .OfType<Decision>().Select(removal => removal with { Number = line.Line.Count });
-
-    private static IEnumerable<DecisionDetail.Struck> StrikesIn(IEnumerable<Decision> decisions) =>
-        decisions.Select(decision => decision.Detail).OfType<DecisionDetail.Struck>();
-
-    // A removal does not list the links of its person that had run out before. On another line they can be open.
-    private static IEnumerable<Suspect> ExcludedBy(Decision decision, Roster line)
-    {
-        if (!decision.IsRemoval) return [];
-        var people = decision.Detail is DecisionDetail.Struck strike ? [strike.Person] : decision.Rights.Select(change => change.Person);
-        var links = people.SelectMany(person => line.FindMember(person)!.KnownLinks).Where(link => link.In < decision.Number);
-        return DeparturesOf(decision).Concat(links.Select(link => new Suspect(link.Key)));
-    }
-
-    private static Suspect[] SponsorsOf(Decision decision, Roster roster)
-    {
-        if (decision.Kind == EntryKind.Join) return [new(decision.Links[0])];
-        return [new(decision.Author), new(roster.FindReader(decision.Author)?.Person ?? decision.Author, AsOwner: true)];
-    }
-
-    private static IEnumerable<Suspect> ArrivalsOf(Decision decision) =>
-    [
-        .. decision.Admitted.Select(reader => new Suspect(reader.Key)),
-        .. decision.Rights.Where(change => change.Before == Right.None).Select(change => new Suspect(change.Person)),
-        .. decision.Rights.Where(change => change.After == Right.Own).Select(change => new Suspect(change.Person, AsOwner: true)),
-    ];
-
-    private static IEnumerable<Suspect> DeparturesOf(Decision decision) =>
-    [
-        .. decision.Removed.Select(key => new Suspect(key)),
-        .. decision.Rights.Where(change => change.After == Right.None).Select(change => new Suspect(change.Person)),
-        .. decision.Rights.Where(change => change.Before == Right.Own).Select(change => new Suspect(change.Person, AsOwner: true)),
-    ];
-
-    private static bool IsPresent(Suspect suspect, Roster roster)
-    {
-        var right = roster.RightOf(suspect.Key);
-        return suspect.AsOwner ? right == Right.Own : right > Right.None || roster.FindReader(suspect.Key) is { IsIn: true };
-    }
-
-    private void Save()
-    {
-        var writer = new FieldWriter();
-        foreach (var set in new[] { _doubted, _gone }) writer.List(set, suspect => writer.KeyId(suspect.Key).Flag(suspect.AsOwner));
-        writer.List(_struck, strike => writer.KeyId(strike.Person).KeyId(strike.Device));
-
-        // A note must fit into one record. The first part has the key of zeros.
-        foreach (var (key, _) in _logs.Diary.All(Note.Suspects)) _logs.Diary.Remove(Note.Suspects, key);
-        foreach (var (index, part) in writer.ToArray().Chunk(NoteBytesMax).Index())
-            _logs.Diary.Put(Note.Suspects, index == 0 ? default : new FieldWriter().Int(index).ToHash(), part);
-    }
-
-    private const int NoteBytesMax = 512 << 10;
 }
