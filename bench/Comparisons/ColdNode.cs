@@ -15,7 +15,7 @@ internal static class ColdNode
     {
         await using var node = await HhsNode.StartAsync(new() { DataDirectory = data, Peers = [Address(from)] });
         long began = Stopwatch.GetTimestamp();
-        var copy = await node.OpenSetAsync(ContentHash.Parse(id));
+        var copy = await node.OpenAsync<SetHandle>(ContentHash.Parse(id));
         while ((await copy.Object.StatusAsync()).Entries <= count) await Task.Delay(5);
         double taken = Stopwatch.GetElapsedTime(began).TotalSeconds;
         if (!await copy.ContainsAsync(Bench.Element(count - 1))) throw new InvalidOperationException("the copy lacks the last element");
@@ -26,7 +26,7 @@ internal static class ColdNode
     public static async Task HearAsync(TextWriter output, string data, int count)
     {
         await using var node = await HhsNode.StartAsync(new() { DataDirectory = data, Listen = [new("ws://127.0.0.1:0")] });
-        var set = await node.CreateSetAsync();
+        var set = await node.Objects.CreateAsync<SetHandle>();
         await using var changes = set.ChangesAsync().GetAsyncEnumerator();
         await output.WriteLineAsync($"{node.Address()} {set.Id}");
         var delays = new List<double>();
@@ -44,7 +44,7 @@ internal static class ColdNode
     public static async Task WriteAsync(TextWriter output, string data, string to, string id, int count)
     {
         await using var node = await HhsNode.StartAsync(new() { DataDirectory = data, Peers = [Address(to)] });
-        var set = await node.OpenSetAsync(ContentHash.Parse(id));
+        var set = await node.OpenAsync<SetHandle>(ContentHash.Parse(id));
         for (int i = 0; i < count; i++)
         {
             await set.AddAsync(Stopwatch.GetTimestamp().ToString(CultureInfo.InvariantCulture));

@@ -23,10 +23,10 @@ internal static class CrowdRow
         try
         {
             for (int i = 0; i < People; i++) nodes.Add(await HhsNode.StartAsync(new() { Peers = [relay.Address], Name = $"Person {i}" }));
-            var first = await nodes[0].CreateTextAsync();
+            var first = await nodes[0].Objects.CreateAsync<TextHandle>();
             var letters = await first.InsertAsync(0, new string('x', 1000));
             await first.Object.WhenSyncedAsync();
-            var texts = await Task.WhenAll(nodes.Select(node => node.FollowTextAsync(first.Id)));
+            var texts = await Task.WhenAll(nodes.Select(node => node.FollowAsync<TextHandle>(first.Id)));
             await Task.WhenAll(texts.Select(text => text.WhenHereAsync()));
             var seen = new IReadOnlyList<PresentPerson>[People];
             Array.Fill(seen, []);

@@ -13,8 +13,8 @@ internal static class LiveRows
         var theirs = Names.Select(n => (Name: n, P50: new Figures(), P99: new Figures())).ToArray();
         await using var writer = await HhsNode.StartAsync(new() { DataDirectory = bench.NewFolder(), Listen = [new("ws://127.0.0.1:0")] });
         await using var reader = await HhsNode.StartAsync(new() { DataDirectory = bench.NewFolder(), Peers = [writer.Address()] });
-        var set = await writer.CreateSetAsync();
-        var copy = await reader.FollowSetAsync(set.Id);
+        var set = await writer.Objects.CreateAsync<SetHandle>();
+        var copy = await reader.FollowAsync<SetHandle>(set.Id);
         await copy.WhenHereAsync();
         await using var heard = copy.ChangesAsync().GetAsyncEnumerator();
         await set.AddAsync("first");
@@ -78,7 +78,7 @@ internal static class LiveRows
     {
         string data = bench.NewFolder();
         Hhs.Model.Hashing.ContentHash id;
-        await using (var node = await HhsNode.StartAsync(new() { DataDirectory = data })) id = (await node.CreateSetAsync()).Id;
+        await using (var node = await HhsNode.StartAsync(new() { DataDirectory = data })) id = (await node.Objects.CreateAsync<SetHandle>()).Id;
         var start = OwnProcess.Of("hhs", "serve", "--data", data, "--listen", "ws://127.0.0.1:0");
         using var server = Process.Start(start)!;
         var libraries = bench.Start("yjs", "yjs");
@@ -87,7 +87,7 @@ internal static class LiveRows
             string[] words = (await server.StandardOutput.ReadLineAsync() ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
             if (!PeerAddress.TryParse(words[^1], out var address, out string why)) throw new InvalidOperationException(why);
             await using var reader = await HhsNode.StartAsync(new() { DataDirectory = bench.NewFolder(), Peers = [address] });
-            await (await reader.FollowSetAsync(id)).WhenHereAsync();
+            await (await reader.FollowAsync<SetHandle>(id)).WhenHereAsync();
             if (libraries.Count > 0)
             {
                 var served = await libraries[0].Library.AskAsync("serve", ("count", 0), ("folder", bench.NewFolder()));

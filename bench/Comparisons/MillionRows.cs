@@ -60,7 +60,7 @@ internal static class MillionRows
 
         async Task AskAsync(ContentHash id)
         {
-            if (!await (await node.OpenSetAsync(id)).ContainsAsync(Bench.Element(500))) throw new InvalidOperationException("an element is missing");
+            if (!await (await node.OpenAsync<SetHandle>(id)).ContainsAsync(Bench.Element(500))) throw new InvalidOperationException("an element is missing");
         }
     }
 

@@ -79,7 +79,7 @@ internal static class SyncRows
     {
         await using var client = await HhsNode.StartAsync(new() { DataDirectory = data, Peers = [from] });
         long began = Stopwatch.GetTimestamp();
-        var copy = await client.OpenSetAsync(id);
+        var copy = await client.OpenAsync<SetHandle>(id);
         while ((await copy.Object.StatusAsync()).Entries <= count) await Task.Delay(5);
         double taken = Stopwatch.GetElapsedTime(began).TotalSeconds;
         return await copy.ContainsAsync(Bench.Element(count - 1)) ? taken : throw new InvalidOperationException("the copy lacks the last element");

@@ -75,7 +75,7 @@ internal static class TextRows
     {
         await using var node = await HhsNode.StartAsync(new() { DataDirectory = data });
         long began = Stopwatch.GetTimestamp();
-        var text = await node.OpenTextAsync(id);
+        var text = await node.OpenAsync<TextHandle>(id);
         string read = await text.TextAsync();
         double taken = Stopwatch.GetElapsedTime(began).TotalMilliseconds;
         return read == final ? taken : throw new InvalidOperationException("the stored text differs");

@@ -19,9 +19,9 @@ internal static class LiveScenario
         {
             await using var ann = await HhsNode.StartAsync(new HhsSettings { DataDirectory = Path.Combine(root, "ann"), Listen = [new("ws://127.0.0.1:0")] });
             await using var bob = await HhsNode.StartAsync(new HhsSettings { DataDirectory = Path.Combine(root, "bob"), Peers = [ann.Address()] });
-            var list = await ann.CreateSetAsync();
+            var list = await ann.Objects.CreateAsync<SetHandle>();
             await list.AddAsync("the first");
-            var copy = await bob.OpenSetAsync(list.Id);
+            var copy = await bob.OpenAsync<SetHandle>(list.Id);
             using var bare = new Bare(root);
             using var over = new CancellationTokenSource();
             await using var changes = copy.ChangesAsync(over.Token).GetAsyncEnumerator(over.Token);

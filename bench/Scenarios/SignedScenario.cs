@@ -53,7 +53,7 @@ internal static class SignedScenario
     public static async Task ServeAsync(string folder, string id)
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings { DataDirectory = folder, Listen = [new("ws://127.0.0.1:0")] });
-        await node.OpenSetAsync(ContentHash.Parse(id));
+        await node.OpenAsync<SetHandle>(ContentHash.Parse(id));
         Console.WriteLine(node.Address());
         await Console.In.ReadToEndAsync();
     }
@@ -62,7 +62,7 @@ internal static class SignedScenario
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings { DataDirectory = folder, Peers = [from] });
         var clock = Rate.Begin();
-        var copy = await node.OpenSetAsync(id);
+        var copy = await node.OpenAsync<SetHandle>(id);
         while ((await copy.Object.StatusAsync()).Entries <= count) await Task.Delay(5);
         return clock.After(count);
     }

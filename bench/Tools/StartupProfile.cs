@@ -47,7 +47,7 @@ internal sealed class StartupProfile : EventListener
         using (var journal = SqliteJournal.Open(Path.Combine(served, NodeActor.StoreName))) Histories.Store(history, journal);
         await using var server = await HhsNode.StartAsync(new() { DataDirectory = served, Listen = [new("ws://127.0.0.1:0")] });
         await using var client = await HhsNode.StartAsync(new() { DataDirectory = Path.Combine(folder, "copy"), Peers = [server.Address()] });
-        var (set, copy) = (await server.OpenSetAsync(history[0].Hash), await client.OpenSetAsync(history[0].Hash));
+        var (set, copy) = (await server.OpenAsync<SetHandle>(history[0].Hash), await client.OpenAsync<SetHandle>(history[0].Hash));
         await UntilAsync(copy.Object, Entries + 1);
         await copy.AddAsync("written there");
         await UntilAsync(set.Object, Entries + 2);

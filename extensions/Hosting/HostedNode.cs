@@ -121,7 +121,7 @@ internal sealed partial class HostedNode(IServiceProvider services, HostedSettin
         await StartRecoveryAsync(node, settings.Restored, hasNewKey).ConfigureAwait(false);
         if (hosted.System is not null) ActorRegistry.For(hosted.System).Register<HhsNode>(node.Runtime.Actor, overwrite: true);
         if (settings.DataDirectory is { } folder) LogFolder(Path.GetFullPath(folder));
-        LogStarted(node.KeyId.ToString(), node.Listening.Count == 0 ? "no address" : string.Join(", ", node.Listening));
+        LogStarted(node.KeyId.ToString(), node.Peers.Listening.Count == 0 ? "no address" : string.Join(", ", node.Peers.Listening));
         return node;
     }
 

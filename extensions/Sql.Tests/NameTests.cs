@@ -7,7 +7,7 @@ using Hhs.Sql.Tests.Typed;
 namespace Hhs.Sql.Tests;
 
 /// <summary>Objects that were made in code, and have no name.</summary>
-/// <remarks>These tests call the former <c>CreateSpaceAsync</c> on purpose, because only that method saves a seed as a name.</remarks>
+/// <remarks>Stores of earlier releases have the seeds of such spaces as names.</remarks>
 public sealed class NameTests(Databases databases) : IClassFixture<Databases>, IAsyncLifetime
 {
     private HhsNode _node = null!;
@@ -19,10 +19,10 @@ public sealed class NameTests(Databases databases) : IClassFixture<Databases>, I
     [Fact(Timeout = Hang.Test)]
     public async Task SQL_finds_a_transaction_space_by_its_seed_or_id_and_a_second_one_with_that_seed_does_not_take_over_its_tables()
     {
-        var (database, theatre) = (databases.New("sqlite"), await _node.CreateSpaceAsync("theatre"));
+        var (database, theatre) = (databases.New("sqlite"), await StoredWithSeedAsync("theatre"));
         await theatre.AddRecordAsync("seats");
         await theatre.AddCounterAsync("stock", initial: 300);
-        var second = await _node.CreateSpaceAsync(new SpaceOptions { Seed = "theatre", Creators = [_node.PublicKey], HasNoSealAuthority = true });
+        var second = await CreateAsync(_node, new() { Seed = "theatre", Creators = [_node.PublicKey], HasNoSealAuthority = true });
         await second.AddRecordAsync("seats");
         foreach (var (name, seat) in new[] { (theatre.Id.ToString(), 12), ("theatre", 13), ("theatre_seats", 14) })
         {
@@ -40,12 +40,11 @@ public sealed class NameTests(Databases databases) : IClassFixture<Databases>, I
     public async Task A_SQL_table_name_refers_to_the_object_with_that_name_rather_than_one_with_that_seed_whichever_was_created_first()
     {
         await (await _node.MapAsync<int>("before")).PutAsync("a", 1);
-        await (await _node.CreateSpaceAsync("Before")).AddRecordAsync("seats");
-        await (await _node.CreateSpaceAsync("after")).AddRecordAsync("seats");
+        await (await StoredWithSeedAsync("Before")).AddRecordAsync("seats");
+        await (await StoredWithSeedAsync("after")).AddRecordAsync("seats");
         await (await _node.MapAsync<int>("after")).PutAsync("a", 2);
-        await (await _node.CreateSpaceAsync("shop")).AddCounterAsync("stock", initial: 9);
+        await (await StoredWithSeedAsync("shop")).AddCounterAsync("stock", initial: 9);
         await _node.Objects.NameAsync((await _node.Objects.CreateAsync(CounterPayloads.Create("stock", 3))).Id, "shop_stock");
-        await _node.CreateSpaceAsync("-\n");
         Assert.Equal(["1 2 3"], await AskAsync("select b.value, a.value, v.value from \"before\" b, \"after\" a, hhs_values v"));
     }
 
@@ -53,7 +52,7 @@ public sealed class NameTests(Databases databases) : IClassFixture<Databases>, I
     public async Task The_SQL_error_for_an_object_without_a_name_suggests_NameAsync()
     {
         await using var stranger = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
-        var foreign = await stranger.CreateSpaceAsync(new SpaceOptions { Seed = "theatre", Creators = [stranger.PublicKey, _node.PublicKey] });
+        var foreign = await CreateAsync(stranger, new() { Seed = "theatre", Creators = [stranger.PublicKey, _node.PublicKey] });
         await foreign.AddRecordAsync("seats");
         await (await _node.JoinAsync(await stranger.Device.InviteAsync(foreign.Id, link: null, default))).WhenSyncedAsync();
         var (file, tags) = (databases.New("sqlite").Target, await _node.Objects.CreateAsync<SetHandle>());
@@ -66,6 +65,16 @@ public sealed class NameTests(Databases databases) : IClassFixture<Databases>, I
         await using var tables = await _node.TablesAsync(file, [tags.Id.ToString()]);
         Assert.Equal("tags", (await tables.StatusAsync()).Single().Name);
     }
+
+    private async Task<SpaceHandle> StoredWithSeedAsync(string seed)
+    {
+        var space = await CreateAsync(_node, new() { Seed = seed, Creators = [_node.PublicKey] });
+        LocalNames.OfSeeds(_node.Journal).Assign(seed, space.Id);
+        return space;
+    }
+
+    private static async Task<SpaceHandle> CreateAsync(HhsNode node, SpaceOptions options) =>
+        await node.OpenAsync<SpaceHandle>((await node.Objects.CreateAsync(SpacePayloads.Create(options))).Id);
 
     private async Task<List<string>> AskAsync(string sql)
     {

@@ -48,10 +48,10 @@ public sealed class EveryMessageTests : IAsyncLifetime
     {
         _cluster = await TestCluster.OfAsync(2);
         foreach (var create in typeof(HhsNode).GetMethods().Where(IsCreateOfNew)) _targets.Add(Of(await ElsewhereAsync(() => CreateAsync(create))));
-        _targets.Add(Of(await ElsewhereAsync(async () => (await Here.Objects.CreateTypeScriptSetAsync(new() { Seed = HhsNode.NewSeed() })).Object)));
+        _targets.Add(Of(await ElsewhereAsync(async () => (await Here.Objects.CreateTypeScriptSetAsync(new() { Seed = SystemRandom.NewSeed() })).Object)));
 
         var sets = await ElsewhereAsync(async () =>
-            (await Here.Objects.CreateTypeScriptSetAsync(new() { Seed = HhsNode.NewSeed(), ContentType = SetType.Id })).Object);
+            (await Here.Objects.CreateTypeScriptSetAsync(new() { Seed = SystemRandom.NewSeed(), ContentType = SetType.Id })).Object);
         _targets.Add(new(sets, await new SetHandle(sets).AddNestedSetAsync(new SetOptions { Seed = "nested" })));
         var record = await ElsewhereAsync(async () => (await Here.Objects.CreateAsync<RecordHandle>()).Object);
         _targets.Add(new(record, (await new RecordHandle(record).AddNestedAsync("nested", CounterPayloads.Create("nested"))).Id));

@@ -40,7 +40,7 @@ public sealed class SealerTests
 
     private static Task<ContentHash> NoteAsync(ObjectHandle space)
     {
-        var put = RuledPayloads.Put(HhsNode.NewSeed(), Literal.Map.Empty);
+        var put = RuledPayloads.Put(SystemRandom.NewSeed(), Literal.Map.Empty);
         return space.ApplyAsync(new SpaceMessages.Write(SpacePayloads.Transact([], [("Notes", put)], isReviewed: false)), Cancel);
     }
 

@@ -59,7 +59,7 @@ internal static class ClusterScenario
         string hop = await FirstAsync(nodes, sets, here: false) is { } far ? await OneAtATimeAsync(far, writes) : "-";
 
         var handles = new List<SetHandle>();
-        foreach (var set in sets) foreach (var node in nodes.All) handles.Add(await node.OpenSetAsync(set.Id));
+        foreach (var set in sets) foreach (var node in nodes.All) handles.Add(await node.OpenAsync<SetHandle>(set.Id));
         int perWriter = writes / 20;
         var (seconds, cpu) = await TimedAsync(() => Task.WhenAll(Enumerable.Range(0, AtOnce).Select(async writer =>
         {
@@ -74,7 +74,7 @@ internal static class ClusterScenario
         var copies = new List<SetHandle>();
         var (gets, _) = await TimedAsync(async () =>
         {
-            foreach (var set in sets) copies.Add(await peer.OpenSetAsync(set.Id));
+            foreach (var set in sets) copies.Add(await peer.OpenAsync<SetHandle>(set.Id));
             await SameAsync(sets, copies);
         });
         int gives = writes / 2;

@@ -131,7 +131,7 @@ internal sealed class PartsScenario
     private async Task RewrittenAsync(ContentHash id)
     {
         var state = await TakeAsync(_bench.NewFolder(), async node =>
-            Expect(_keys / 1000, (await new RecordHandle(await node.OpenByStateAsync(id, [Trusted])).FieldsAsync()).Count));
+            Expect(_keys / 1000, (await new RecordHandle(await node.Parts.OpenByStateAsync(id, [Trusted])).FieldsAsync()).Count));
         var whole = await TakeAsync(_bench.NewFolder(), async node =>
         {
             await WholeAsync(node, id, _keys + 1);
@@ -158,7 +158,7 @@ internal sealed class PartsScenario
 
     private KeyId Trusted => KeyId.TryParse(_server.Address.KeyId.ToString(), out var key) ? key : throw new InvalidOperationException("no key");
 
-    private Task<ObjectHandle> PartAsync(HhsNode node, ContentHash id, string part) => node.TakePartAsync(id, part, [Trusted]);
+    private Task<ObjectHandle> PartAsync(HhsNode node, ContentHash id, string part) => node.Parts.TakeAsync(id, part, [Trusted]);
 
     private static async Task WholeAsync(HhsNode node, ContentHash id, int entries)
     {

@@ -25,7 +25,7 @@ internal static class TabScenario
                 {
                     DataDirectory = Path.Combine(root, "node"), Listen = [new("ws://127.0.0.1:0")], Transport = new() { Origins = [site.Origin] },
                 });
-            var set = await node.CreateSetAsync();
+            var set = await node.Objects.CreateAsync<SetHandle>();
             await Task.WhenAll(Enumerable.Range(0, entries).Select(i => set.AddAsync($"element {i}")));
             output.WriteLine("ready first s  again s  fetched s  processor s  there and back p50 ms  p99 ms  runtime MB");
             for (int round = 0; round < Rounds; round++) await MeasureAsync(output, site, set, $"{node.Address()}", entries, changes);

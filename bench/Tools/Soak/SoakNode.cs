@@ -27,7 +27,7 @@ internal static class SoakNode
         await using var node = await HhsNode.StartAsync(settings);
         await using var control = ControlServer.Start(node, settings, Hhs.Node.Program.ResolveForwarded)
             ?? throw new InvalidOperationException($"no control socket can be in {folder}");
-        Console.WriteLine($"{node.KeyId} {node.Listening[0]}");
+        Console.WriteLine($"{node.KeyId} {node.Peers.Listening[0]}");
         while (await Console.In.ReadLineAsync() is { } question)
         {
             if (question == AtRest) Console.WriteLine((await MeasureAsync(node)).ToLine());
@@ -46,7 +46,7 @@ internal static class SoakNode
         var system = (ActorSystemImpl)node.System;
         var objects = (ActorRefWithCell)await system.ActorSelection("/user/hhs/objects").ResolveOne(TimeSpan.FromMinutes(1));
         // One child is the channel of all that sleep.
-        while (((ActorCell)objects.Underlying).GetChildren().Count() > 1 || (await node.PeersAsync()).Count > 0) await Task.Delay(50);
+        while (((ActorCell)objects.Underlying).GetChildren().Count() > 1 || (await node.Peers.ListAsync()).Count > 0) await Task.Delay(50);
         GC.Collect();
         GC.WaitForPendingFinalizers();
         long heap = GC.GetTotalMemory(forceFullCollection: true);

@@ -93,7 +93,7 @@ internal abstract class Subject
         public override async Task<ContentHash> CreateAsync(HhsNode node)
         {
             var schema = new Dictionary<string, FieldRule> { ["hot/most"] = new("number", Max: 8) };
-            var record = new RecordHandle(await node.Objects.CreateAsync(RecordPayloads.Create(HhsNode.NewSeed(), schema: schema, isOpen: true)));
+            var record = new RecordHandle(await node.Objects.CreateAsync(RecordPayloads.Create(SystemRandom.NewSeed(), schema: schema, isOpen: true)));
             await record.SetAsync("hot/", Literal.Map.Of(("city", "Genk"), ("email", "hot"), ("most", 1), ("stock", 0)));
             return record.Id;
         }
@@ -282,7 +282,7 @@ internal abstract class Subject
         protected override string Modelled => "select key, value from TABLE where key not like 'other%' order by 1";
 
         public override async Task<ContentHash> CreateAsync(HhsNode node) =>
-            (await node.Objects.CreateAsync(RecordPayloads.Create(HhsNode.NewSeed(), Literal.Map.Of(("other", "first"))))).Id;
+            (await node.Objects.CreateAsync(RecordPayloads.Create(SystemRandom.NewSeed(), Literal.Map.Of(("other", "first"))))).Id;
 
         public override string Begin(Random random) => $"create table model (key text primary key, value); alter table {Table} add column note";
 

@@ -94,7 +94,7 @@ internal sealed class MemberRows : IObjectRows
         {
             if (!HasSpacePrefix(table, name)) continue;
             if ((await node.OpenAsync(id, cancel).ConfigureAwait(false)).TypeId != SpaceType.Id) continue;
-            var members = await (await node.OpenSpaceAsync(id, cancel).ConfigureAwait(false)).MembersAsync(cancel).ConfigureAwait(false);
+            var members = await (await node.OpenAsync<SpaceHandle>(id, cancel).ConfigureAwait(false)).MembersAsync(cancel).ConfigureAwait(false);
             var found = members.FirstOrDefault(member => TableOf(name, member.Name).Equals(table, StringComparison.OrdinalIgnoreCase));
             if (found is not null) return (name, id, found);
         }

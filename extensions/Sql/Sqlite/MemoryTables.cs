@@ -199,7 +199,7 @@ internal sealed class MemoryTables : IAsyncDisposable
     private async Task<IObjectRows?> MemberAsync(string table, CancellationToken cancel)
     {
         if (await MemberRows.FindAsync(_node, table, cancel).ConfigureAwait(false) is not var (_, id, member)) return null;
-        var space = await _node.OpenSpaceAsync(id, cancel).ConfigureAwait(false);
+        var space = await _node.OpenAsync<SpaceHandle>(id, cancel).ConfigureAwait(false);
         return MemberRows.Of(member, await space.ReadAsync([member], cancel).ConfigureAwait(false))
             ?? throw HhsException.Invalid(NotATableError(table));
     }

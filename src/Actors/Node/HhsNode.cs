@@ -51,7 +51,7 @@ namespace Hhs.Actors.Node;
 /// Errors: a refused operation throws <see cref="HhsException"/>. A wrong setting, store or address throws an exception whose message says how to fix it.
 /// </para>
 /// </remarks>
-public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerificationNeeded
+public sealed class HhsNode : IAsyncDisposable, INoSerializationVerificationNeeded
 {
     private readonly bool _isBorrowed;
 
@@ -99,7 +99,7 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
     /// <exception cref="JournalException">The store cannot be opened.</exception>
     /// <exception cref="Transport.TransportException">The node cannot listen on one of its addresses.</exception>
     /// <exception cref="IdentityFileException">The identity file cannot be used.</exception>
-    public static Task<HhsNode> StartAsync(HhsSettings settings, [Optional] Config? config, CancellationToken cancel) =>
+    public static Task<HhsNode> StartAsync(HhsSettings settings, Config? config = null, CancellationToken cancel = default) =>
         NodeStarter.StartAsync(ArgumentChecks.NotNull(settings), config ?? Config.Empty, ActorSystemSetup.Empty, cancel);
 
     /// <summary>Starts a node in an existing actor system, as the actor <c>/user/hhs</c>. The task completes when the node listens.</summary>
@@ -121,7 +121,7 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
     public Task<string?> WhyNotReadyAsync(CancellationToken cancel = default) => Runtime.WhyNotReadyAsync(cancel);
 
     /// <summary>Returns a reference to this node for code that must not stop it. Disposing of that reference does nothing.</summary>
-    [EditorBrowsable(Never)] public HhsNode Borrow() => new(Runtime, isBorrowed: true);
+    internal HhsNode Borrow() => new(Runtime, isBorrowed: true);
 
     /// <summary>
     /// Stops the node and closes its connections. Calls in progress get up to five seconds to finish, and all acknowledged writes are stored.
@@ -242,76 +242,6 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
     private static string RequireValidName(string name) =>
         LocalNames.WhyInvalid(ArgumentChecks.NotNull(name)) is { } error ? throw new ArgumentException(error, nameof(name)) : name;
 
-    // The following methods also open the collection at once. Editors hide them, so that apps see one way to open a collection.
-    // The overloads with `isPrivate` have a lower priority.
-    // Otherwise the call MapAsync<T>(name, default) could bind `default` to `isPrivate`.
-
-    /// <inheritdoc cref="MapAsync{T}(string, bool, JsonTypeInfo{T}, CancellationToken)"/>
-    [EditorBrowsable(Never)]
-    public Task<IReplicatedMap<T>> MapAsync<T>(
-        string name, JsonTypeInfo<T>? type = null, CancellationToken cancel = default) where T : notnull =>
-        MapAsync(name, isPrivate: false, type, cancel);
-
-    /// <summary>Like <see cref="Map{T}(string, JsonTypeInfo{T}, bool)"/>, but opens or creates the map at once.</summary>
-    /// <param name="name">The collection's name on this node. The <c>hhs</c> tool uses the same name.</param>
-    /// <param name="isPrivate">
-    /// Whether the collection is end-to-end encrypted. Your other devices find it by its name; other people need an invitation.
-    /// </param>
-    /// <param name="type">Source-generated JSON metadata of the item type (<c>AppJson.Default.Todo</c>), or null to use reflection.</param>
-    /// <param name="cancel">Cancels the wait.</param>
-    /// <exception cref="HhsException">
-    /// The name belongs to an object of another type, or to an unencrypted object although you asked for a private one.
-    /// </exception>
-    [OverloadResolutionPriority(-1)]
-    [EditorBrowsable(Never)]
-    public async Task<IReplicatedMap<T>> MapAsync<T>(
-        string name, bool isPrivate, JsonTypeInfo<T>? type = null, CancellationToken cancel = default)
-        where T : notnull
-    {
-        var map = new NodeMap<T>(name, Device, new(type), isPrivate);
-        // The first query loads the object from disk, which is slow. Run a dummy query now, so that the app's first real query is fast.
-        await CollectionObject.OrDefaultAsync(map.GetAsync("", cancel)).ConfigureAwait(false);
-        return map;
-    }
-
-    /// <inheritdoc cref="ListAsync{T}(string, bool, JsonTypeInfo{T}, CancellationToken)"/>
-    [EditorBrowsable(Never)]
-    public Task<IReplicatedList<T>> ListAsync<T>(
-        string name, JsonTypeInfo<T>? type = null, CancellationToken cancel = default) where T : notnull =>
-        ListAsync(name, isPrivate: false, type, cancel);
-
-    /// <summary>Like <see cref="List{T}(string, JsonTypeInfo{T}, bool)"/>, but opens or creates the list at once.</summary>
-    /// <inheritdoc cref="MapAsync{T}(string, bool, JsonTypeInfo{T}, CancellationToken)"/>
-    [OverloadResolutionPriority(-1)]
-    [EditorBrowsable(Never)]
-    public async Task<IReplicatedList<T>> ListAsync<T>(
-        string name, bool isPrivate, JsonTypeInfo<T>? type = null, CancellationToken cancel = default)
-        where T : notnull
-    {
-        var list = new NodeList<T>(name, Device, new(type), isPrivate);
-        await CollectionObject.OrDefaultAsync(list.Items.GetAsync("", cancel)).ConfigureAwait(false);
-        return list;
-    }
-
-    /// <inheritdoc cref="LogAsync{T}(string, bool, JsonTypeInfo{T}, CancellationToken)"/>
-    [EditorBrowsable(Never)]
-    public Task<IReplicatedLog<T>> LogAsync<T>(
-        string name, JsonTypeInfo<T>? type = null, CancellationToken cancel = default) where T : notnull =>
-        LogAsync(name, isPrivate: false, type, cancel);
-
-    /// <summary>Like <see cref="Log{T}(string, JsonTypeInfo{T}, bool)"/>, but opens or creates the log at once.</summary>
-    /// <inheritdoc cref="MapAsync{T}(string, bool, JsonTypeInfo{T}, CancellationToken)"/>
-    [OverloadResolutionPriority(-1)]
-    [EditorBrowsable(Never)]
-    public async Task<IReplicatedLog<T>> LogAsync<T>(
-        string name, bool isPrivate, JsonTypeInfo<T>? type = null, CancellationToken cancel = default)
-        where T : notnull
-    {
-        var log = new NodeLog<T>(name, Device, new(type), isPrivate);
-        await CollectionObject.OrDefaultAsync(log.CountAsync(cancel)).ConfigureAwait(false);
-        return log;
-    }
-
     /// <summary>Opens the space with the given local name, or creates it if the name is new. A space groups objects for transactions.</summary>
     /// <remarks>Other users join the space with an invitation.</remarks>
     /// <typeparam name="T">A class whose constructor takes the objects of the space (its members): see <see cref="IReplicatedSpace{T}"/>.</typeparam>
@@ -388,9 +318,6 @@ public sealed partial class HhsNode : IAsyncDisposable, INoSerializationVerifica
         await new NodeRuledSpace<T>(name, null, Device, new(typeof(T), types)).JoinedAsync(invitation, cancel).ConfigureAwait(false);
 
     // Objects of each built-in type, by their local names. Source: docs/types/README.md.
-
-    /// <summary>Returns a random string to pass as the seed when you create an object. The object then gets a unique id that cannot be guessed.</summary>
-    [EditorBrowsable(Never)] public static string NewSeed() => SystemRandom.NewSeed();
 
     /// <summary>Opens the shared text with the given local name, or creates it if the name is new.</summary>
     /// <remarks>

@@ -89,12 +89,12 @@ internal sealed class NodeDeviceHost(NodeRuntime node) : IDeviceHost
 
     public async Task<ObjectHandle> CreateAsync(string name, Func<string, Literal.Map> create, RuleSet? rules, bool isPrivate, CancellationToken cancel)
     {
-        if (isPrivate && node.IsShared) return await CreatePrivateInClusterAsync(name, create(HhsNode.NewSeed())).ConfigureAwait(false);
+        if (isPrivate && node.IsShared) return await CreatePrivateInClusterAsync(name, create(SystemRandom.NewSeed())).ConfigureAwait(false);
         // The seed determines the new object's id. In a cluster, derive the seed from the name, so that two nodes that get the same request
         // at once create the same object.
         string seed = node.IsShared
             ? (await _client.AskAsync<NodeProtocol.Seed>(new NodeProtocol.GetSeed(name), null, cancel).ConfigureAwait(false)).Text
-            : HhsNode.NewSeed();
+            : SystemRandom.NewSeed();
         var payload = create(seed);
         var request = new ObjectsProtocol.Create(payload) { Rules = rules, IsPrivate = isPrivate };
         // The seed of a cluster is as secret as a random one, but does not look like one.

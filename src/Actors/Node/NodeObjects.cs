@@ -7,7 +7,7 @@ using Hhs.Model.Types.Authority;
 namespace Hhs.Actors.Node;
 
 /// <summary>Lists, names and deletes a node's objects by their ids, and creates objects without a name.</summary>
-public sealed partial class NodeObjects
+public sealed class NodeObjects
 {
     private readonly NodeRuntime _node;
     private readonly NodeClient _client;
@@ -15,15 +15,11 @@ public sealed partial class NodeObjects
     internal NodeObjects(NodeRuntime node) => (_node, _client) = (node, node.Client);
 
     /// <summary>Returns the id and entry count of each object in this node's store.</summary>
-    /// <param name="cancel">Cancels the wait. It is nullable only to distinguish this method from an older overload, which has another return type.</param>
-    public async Task<StoredObjectList> ListAsync(CancellationToken? cancel)
+    public async Task<StoredObjectList> ListAsync(CancellationToken cancel = default)
     {
-        var objects = await _client.AskAsync<ObjectsProtocol.Objects>(ObjectsProtocol.GetObjects.Instance, cancel: cancel ?? default).ConfigureAwait(false);
+        var objects = await _client.AskAsync<ObjectsProtocol.Objects>(ObjectsProtocol.GetObjects.Instance, cancel: cancel).ConfigureAwait(false);
         return new([.. objects.Stored]);
     }
-
-    /// <summary>Returns the id and entry count of each object in this node's store.</summary>
-    public Task<StoredObjectList> ListAsync() => ListAsync(CancellationToken.None);
 
     /// <summary>Creates an empty object without a name.</summary>
     /// <typeparam name="THandle">The handle class for the object's type, such as <see cref="TextHandle"/>.</typeparam>
@@ -38,7 +34,7 @@ public sealed partial class NodeObjects
         string? seed = null, bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) where THandle : class
     {
         var type = TypeRegistry.BuiltIn.Describe(TypedHandles.TypeIdOf<THandle>())!;
-        var create = type.Create(new(seed ?? HhsNode.NewSeed(), null, _node.Ready.PublicKey, authority));
+        var create = type.Create(new(seed ?? SystemRandom.NewSeed(), null, _node.Ready.PublicKey, authority));
         if (authority is not null && AuthorityRules.Read(create) is null) throw new ArgumentException($"{type.Title} takes no authority", nameof(authority));
         var created = await CreateAsync(create, isPrivate, null, cancel).ConfigureAwait(false);
         return await TypedHandles.OfAsync<THandle>(created, CancellationToken.None).ConfigureAwait(false);

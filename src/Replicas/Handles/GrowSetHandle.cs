@@ -5,7 +5,7 @@ using Hhs.Model.Types.GrowSet;
 namespace Hhs.Actors.Node;
 
 /// <summary>A handle to a replicated grow-only set: elements can be added, but never removed.</summary>
-public sealed partial class GrowSetHandle(ObjectHandle handle) : TypedHandle<GrowSetDelta>(handle)
+public sealed class GrowSetHandle(ObjectHandle handle) : TypedHandle<GrowSetDelta>(handle)
 {
     /// <summary>Returns a handle that reads and writes the set at the given version. See <see cref="ObjectHandle.At"/>.</summary>
     public GrowSetHandle At(Position version) => new(Object.At(version));
@@ -24,12 +24,12 @@ public sealed partial class GrowSetHandle(ObjectHandle handle) : TypedHandle<Gro
     }
 
     /// <summary>Returns whether the set contains the element.</summary>
-    public Task<bool> ContainsAsync(Literal element, [Optional] Position? at, CancellationToken cancel) =>
+    public Task<bool> ContainsAsync(Literal element, Position? at = null, CancellationToken cancel = default) =>
         Object.AskAsync<bool>(new GrowSetMessages.Contains(ArgumentChecks.NotNull(element)), at, cancel);
 
     /// <summary>Returns the elements, in ordinal order of their hashes.</summary>
     /// <param name="at">An earlier version to read; null for the latest local version.</param>
     /// <param name="cancel">Cancels the wait.</param>
-    public Task<IReadOnlyList<Literal>> ElementsAsync([Optional] Position? at, CancellationToken cancel) =>
+    public Task<IReadOnlyList<Literal>> ElementsAsync(Position? at = null, CancellationToken cancel = default) =>
         Object.AskAsync<IReadOnlyList<Literal>>(new GrowSetMessages.GetElements(), at, cancel);
 }

@@ -5,7 +5,7 @@ using Hhs.Model.Types.Log;
 namespace Hhs.Actors.Node;
 
 /// <summary>A handle to a replicated append-only log.</summary>
-public sealed partial class LogHandle(ObjectHandle handle) : TypedHandle<LogDelta>(handle)
+public sealed class LogHandle(ObjectHandle handle) : TypedHandle<LogDelta>(handle)
 {
     /// <summary>Returns a handle that reads and writes the log at the given version. See <see cref="ObjectHandle.At"/>.</summary>
     public LogHandle At(Position version) => new(Object.At(version));
@@ -15,7 +15,7 @@ public sealed partial class LogHandle(ObjectHandle handle) : TypedHandle<LogDelt
         Object.ApplyAsync(new LogMessages.Append(ArgumentChecks.NotNull(value)), cancel);
 
     /// <summary>Returns the number of records.</summary>
-    public Task<int> CountAsync([Optional] Position? at, CancellationToken cancel) => Object.AskAsync<int>(new LogMessages.GetCount(), at, cancel);
+    public Task<int> CountAsync(Position? at = null, CancellationToken cancel = default) => Object.AskAsync<int>(new LogMessages.GetCount(), at, cancel);
 
     /// <summary>Returns all records in order, or one page of them.</summary>
     /// <param name="skip">The number of results to skip.</param>
@@ -23,9 +23,9 @@ public sealed partial class LogHandle(ObjectHandle handle) : TypedHandle<LogDelt
     /// <param name="at">An earlier version to read; null for the latest local version.</param>
     /// <param name="cancel">Cancels the wait.</param>
     public Task<IReadOnlyList<LogRecord>> RecordsAsync(
-        [Optional] int skip,
-        [Optional, DefaultParameterValue(int.MaxValue)] int take,
-        [Optional] Position? at,
-        CancellationToken cancel) =>
+        int skip = 0,
+        int take = int.MaxValue,
+        Position? at = null,
+        CancellationToken cancel = default) =>
         Object.AskAsync<IReadOnlyList<LogRecord>>(new LogMessages.GetRecords(skip, take), at, cancel);
 }

@@ -36,7 +36,7 @@ namespace Hhs.Actors.Node;
 /// <see cref="WhenHereAsync"/> completes. If you opened the object as private, the handle verifies that before it first reads or writes contents.
 /// </para>
 /// </remarks>
-public sealed partial class ObjectHandle
+public sealed class ObjectHandle
 {
     private readonly IObjectHost _host;
     private PinnedVersion? _pinned;
@@ -228,7 +228,7 @@ public sealed partial class ObjectHandle
     }
 
     /// <summary>Returns the conflicts between concurrent operations. The list is empty for types that have no conflicts.</summary>
-    public Task<IReadOnlyList<Conflict>> ConflictsAsync([Optional] Position? at, CancellationToken cancel) =>
+    public Task<IReadOnlyList<Conflict>> ConflictsAsync(Position? at = null, CancellationToken cancel = default) =>
         AskAsync<IReadOnlyList<Conflict>>(new ObjectMessages.Conflicts(), at, cancel);
 
     /// <summary>

@@ -5,7 +5,7 @@ using Hhs.Model.Types.Record;
 namespace Hhs.Actors.Node;
 
 /// <summary>A handle to a replicated record: named fields that hold values or nested objects.</summary>
-public sealed partial class RecordHandle(ObjectHandle handle) : TypedHandle<RecordDelta>(handle)
+public sealed class RecordHandle(ObjectHandle handle) : TypedHandle<RecordDelta>(handle)
 {
     /// <summary>Returns a handle that reads and writes the record at the given version. See <see cref="ObjectHandle.At"/>.</summary>
     public RecordHandle At(Position version) => new(Object.At(version));
@@ -28,13 +28,13 @@ public sealed partial class RecordHandle(ObjectHandle handle) : TypedHandle<Reco
         Object.ApplyAsync(new RecordMessages.Remove(ArgumentChecks.CopyNotNull(fields)), cancel);
 
     /// <summary>Returns the value of a field; null if the field has no value or holds a nested object.</summary>
-    public async Task<Literal?> ValueAsync(string field, [Optional] Position? at, CancellationToken cancel) =>
+    public async Task<Literal?> ValueAsync(string field, Position? at = null, CancellationToken cancel = default) =>
         await FieldAsync(field, at, cancel).ConfigureAwait(false) is { } found ? found.Value : null;
 
     /// <summary>Returns all non-empty fields in ordinal order, each with the values of its concurrent writes.</summary>
     /// <param name="at">An earlier version to read; null for the latest local version.</param>
     /// <param name="cancel">Cancels the wait.</param>
-    public Task<IReadOnlyList<RecordField>> FieldsAsync([Optional] Position? at, CancellationToken cancel) =>
+    public Task<IReadOnlyList<RecordField>> FieldsAsync(Position? at = null, CancellationToken cancel = default) =>
         Object.AskAsync<IReadOnlyList<RecordField>>(new RecordMessages.GetFields(), at, cancel);
 
     /// <summary>Creates a nested object of any type from its create payload, stores it in the field, and returns its handle.</summary>

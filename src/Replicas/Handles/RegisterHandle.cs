@@ -5,7 +5,7 @@ using Hhs.Model.Types.Register;
 namespace Hhs.Actors.Node;
 
 /// <summary>A handle to a replicated register, which holds a single value.</summary>
-public sealed partial class RegisterHandle(ObjectHandle handle) : TypedHandle<RegisterDelta>(handle)
+public sealed class RegisterHandle(ObjectHandle handle) : TypedHandle<RegisterDelta>(handle)
 {
     /// <summary>Returns a handle that reads and writes the register at the given version. See <see cref="ObjectHandle.At"/>.</summary>
     public RegisterHandle At(Position version) => new(Object.At(version));
@@ -20,12 +20,12 @@ public sealed partial class RegisterHandle(ObjectHandle handle) : TypedHandle<Re
     /// <summary>Returns the value, or null if there is none. All nodes that have the same writes return the same value.</summary>
     /// <param name="at">An earlier version to read; null for the latest local version.</param>
     /// <param name="cancel">Cancels the wait.</param>
-    public async Task<Literal?> ValueAsync([Optional] Position? at, CancellationToken cancel) => (await ViewAsync(at, cancel).ConfigureAwait(false)).Value;
+    public async Task<Literal?> ValueAsync(Position? at = null, CancellationToken cancel = default) => (await ViewAsync(at, cancel).ConfigureAwait(false)).Value;
 
     /// <summary>
     /// Returns the concurrent writes that no later write has replaced. The last item of the list is the winner, whose value the register shows.
     /// </summary>
-    public async Task<IReadOnlyList<ConflictCandidate>> CandidatesAsync([Optional] Position? at, CancellationToken cancel) =>
+    public async Task<IReadOnlyList<ConflictCandidate>> CandidatesAsync(Position? at = null, CancellationToken cancel = default) =>
         (await ViewAsync(at, cancel).ConfigureAwait(false)).Candidates;
 
     private Task<RegisterView> ViewAsync(Position? at, CancellationToken cancel) => Object.AskAsync<RegisterView>(new RegisterMessages.GetView(), at, cancel);

@@ -5,7 +5,7 @@ using Hhs.Model.Types.Sequence;
 namespace Hhs.Actors.Node;
 
 /// <summary>A handle to a replicated list.</summary>
-public sealed partial class SequenceHandle(ObjectHandle handle) : TypedHandle<SequenceDelta>(handle)
+public sealed class SequenceHandle(ObjectHandle handle) : TypedHandle<SequenceDelta>(handle)
 {
     /// <summary>Returns a handle that reads and writes the list at the given version. See <see cref="ObjectHandle.At"/>.</summary>
     public SequenceHandle At(Position version) => new(Object.At(version));
@@ -63,7 +63,7 @@ public sealed partial class SequenceHandle(ObjectHandle handle) : TypedHandle<Se
     /// <summary>Returns the items in order.</summary>
     /// <param name="at">An earlier version to read; null for the latest local version.</param>
     /// <param name="cancel">Cancels the wait.</param>
-    public Task<IReadOnlyList<Literal>> ItemsAsync([Optional] Position? at, CancellationToken cancel) =>
+    public Task<IReadOnlyList<Literal>> ItemsAsync(Position? at = null, CancellationToken cancel = default) =>
         Object.AskAsync<IReadOnlyList<Literal>>(new SequenceMessages.GetItems(), at, cancel);
 
     /// <summary>Returns the author of each item, in list order. Moving an item does not change its author.</summary>

@@ -6,7 +6,7 @@ namespace Hhs.Actors.Node;
 
 /// <summary>A handle to a replicated set.</summary>
 /// <remarks>Methods throw <see cref="HhsException"/> when an operation is refused, such as removing an element that is not in the set.</remarks>
-public sealed partial class SetHandle(ObjectHandle handle)
+public sealed class SetHandle(ObjectHandle handle)
 {
     /// <summary>Returns a handle that reads and writes the set at the given version. See <see cref="ObjectHandle.At"/>.</summary>
     public SetHandle At(Position version) => new(Object.At(version));
@@ -20,15 +20,15 @@ public sealed partial class SetHandle(ObjectHandle handle)
     /// <summary>
     /// Adds an element, and returns the entry's hash once the entry is durable. If the element is a nested object, that hash is the object's id.
     /// </summary>
-    public Task<ContentHash> AddAsync(Literal element, [Optional] bool barrier, CancellationToken cancel) =>
+    public Task<ContentHash> AddAsync(Literal element, bool barrier = false, CancellationToken cancel = default) =>
         handle.ApplyAsync(new SetMessages.Add(ArgumentChecks.NotNull(element), barrier), cancel);
 
     /// <summary>Removes an element, and returns the entry's hash once the entry is durable.</summary>
-    public Task<ContentHash> RemoveAsync(Literal element, [Optional] bool barrier, CancellationToken cancel) =>
+    public Task<ContentHash> RemoveAsync(Literal element, bool barrier = false, CancellationToken cancel = default) =>
         handle.ApplyAsync(SetMessages.RemoveAny(ArgumentChecks.NotNull(element), barrier), cancel);
 
     /// <summary>Removes an element by its hash, or a nested object by its id.</summary>
-    public Task<ContentHash> RemoveByHashAsync(ContentHash element, [Optional] bool barrier, CancellationToken cancel) =>
+    public Task<ContentHash> RemoveByHashAsync(ContentHash element, bool barrier = false, CancellationToken cancel = default) =>
         handle.ApplyAsync(new SetMessages.Remove(element, barrier), cancel);
 
     /// <summary>Returns whether the set contains the element.</summary>

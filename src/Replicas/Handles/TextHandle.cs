@@ -6,7 +6,7 @@ using Hhs.Model.Types.Text;
 namespace Hhs.Actors.Node;
 
 /// <summary>A handle to a replicated text. Indices count UTF-16 code units, as in a .NET string.</summary>
-public sealed partial class TextHandle(ObjectHandle handle) : TypedHandle<TextDelta>(handle)
+public sealed class TextHandle(ObjectHandle handle) : TypedHandle<TextDelta>(handle)
 {
     /// <summary>Returns a handle that reads and writes the text at the given version. See <see cref="ObjectHandle.At"/>.</summary>
     public TextHandle At(Position version) => new(Object.At(version));
@@ -56,13 +56,13 @@ public sealed partial class TextHandle(ObjectHandle handle) : TypedHandle<TextDe
     /// <summary>Returns the whole text.</summary>
     /// <param name="at">An earlier version to read; null for the latest local version.</param>
     /// <param name="cancel">Cancels the wait.</param>
-    public Task<string> TextAsync([Optional] Position? at, CancellationToken cancel) => Object.AskAsync<string>(new TextMessages.GetText(), at, cancel);
+    public Task<string> TextAsync(Position? at = null, CancellationToken cancel = default) => Object.AskAsync<string>(new TextMessages.GetText(), at, cancel);
 
     /// <summary>Returns a cursor that stays at its place in the text while other people edit.</summary>
     /// <param name="index">The cursor's current index.</param>
     /// <param name="stickToNext">True to attach the cursor to the next character, so that text inserted at the cursor appears before the cursor.</param>
     /// <param name="cancel">Cancels the wait.</param>
-    public Task<SequenceCursor> CursorAsync(int index, [Optional] bool stickToNext, CancellationToken cancel) =>
+    public Task<SequenceCursor> CursorAsync(int index, bool stickToNext = false, CancellationToken cancel = default) =>
         Object.AskAsync<SequenceCursor>(new TextMessages.CursorAt(index, stickToNext), null, cancel);
 
     /// <summary>Returns the current index of a cursor, or 0 if the character that it is attached to has not arrived yet.</summary>

@@ -77,7 +77,7 @@ internal static partial class Parsers
         {
             var report = await new ArchiveImport(Importing.Value, Importing.Value.Journal, packed, progress: null, cancel: default).ReadAsync();
             // The next input finds none of it.
-            foreach (var one in report.Objects.Where(one => one.New > 0).Reverse()) await Importing.Value.DropAsync(one.Id);
+            foreach (var one in report.Objects.Where(one => one.New > 0).Reverse()) await Importing.Value.Objects.DropAsync(one.Id);
             return report.Stopped switch
             {
                 null => Reading.Taken(null, $"{report.Objects.Count} {report.Objects.Sum(one => one.New)}"),

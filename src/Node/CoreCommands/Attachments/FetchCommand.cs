@@ -85,7 +85,7 @@ internal sealed class FetchCommand(Report report, TransferBar bar, SavedFiles? f
                 if (MissingBytes < missingBytes) idle.Restart();
                 missingBytes = MissingBytes;
                 bar.Show(_remaining is [var last] ? last.SafeName : AttachmentNames.CountText(_remaining.Count), all - missingBytes, all);
-                bool isConnected = (await node.PeersAsync(cancel)).Count > 0;
+                bool isConnected = (await node.Peers.ListAsync(cancel)).Count > 0;
                 wasConnected |= isConnected;
                 if (_remaining.Count == 0) return;
                 // Give up at once if no peer has ever connected and this command started the node itself.

@@ -25,21 +25,21 @@ internal static class DropCommand
             if (isPart)
             {
                 await RequireNoLossAsync($"'hhs join {id} --peer ... --until-synced' sends changes, and 'hhs serve' connects to peers");
-                await node.DropPartAsync(id, cancel);
+                await node.Parts.DropAsync(id, cancel);
             }
             // The store has the object's name, but no data. An earlier drop of a partial copy leaves the name behind, so that the user can join again.
             else if (!node.Journal.Contains(id, id))
             {
                 if (!parsed.GetValue(whole))
                     throw CommandException.NotFound($"only the name '{name}' is left here: 'hhs drop {name} --whole' frees it");
-                await node.DropAsync(id, cancel);
+                await node.Objects.DropAsync(id, cancel);
             }
             else
             {
                 if (!parsed.GetValue(whole))
                     throw new CommandException(ExitCode.Refused, $"'{name}' is a full copy: add --whole to delete it from this node");
                 await RequireNoLossAsync("Sync with a peer first, and leave 'hhs serve' running");
-                await node.DropAsync(id, cancel);
+                await node.Objects.DropAsync(id, cancel);
             }
             context.Report.Write(
                 () => new JsonObject { ["dropped"] = id.ToString() },

@@ -51,8 +51,8 @@ internal static class DeviceCommand
             Peers = [], Trackers = [], Objects = settings.Objects with { FetchTimeout = SearchTimeout.MaxDuration(settings) },
         });
         var errors = PeerErrors.Watch(node, context.Report.Json);
-        foreach (var peer in settings.Peers) node.AddPeer(peer);
-        foreach (var tracker in settings.Trackers) node.AddTracker(tracker);
+        foreach (var peer in settings.Peers) node.Peers.Add(peer);
+        foreach (var tracker in settings.Trackers) node.Peers.AddTracker(tracker);
         var line = new RestoreProgressLine(context.Report);
         var devices = new OwnDevices(node.Runtime.Host, node.PrivateIndex.Home) { OnProgress = line.Update };
         var printing = PrintResultsAsync(context.Report, new(node.Borrow(), node.Identity), devices.AddAsync(phraseKey), line.Clear);

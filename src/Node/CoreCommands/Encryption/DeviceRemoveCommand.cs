@@ -26,7 +26,7 @@ internal static class DeviceRemoveCommand
         var phraseKey = RecoveryPhraseInput.ReadPhrase(report);
         await using var node = await KnownPeers.StartAsync(context, PrivateObjects.WithGroupsIn, peers, cancel);
         var home = node.PrivateIndex.Home;
-        bool isConnected = (await node.PeersAsync(cancel)).Count > 0;
+        bool isConnected = (await node.Peers.ListAsync(cancel)).Count > 0;
         // Resolve the device's name from the local device list, which the user has seen.
         // A thief with the lost device may have renamed devices since, so a newer list could select the wrong one.
         var record = await home.ReadAsync();

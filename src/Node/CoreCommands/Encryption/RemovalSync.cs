@@ -47,7 +47,7 @@ internal sealed class RemovalSync : IAsyncDisposable
         try
         {
             var handle = await ObjectCommand.OpenAsync(new(node.Borrow(), node.Identity), target, null);
-            if ((await node.PeersAsync(cancel)).Count > 0) await node.PrivateIndex.Home.WaitForObjectAsync(handle, context.Settings.Objects.FetchTimeout);
+            if ((await node.Peers.ListAsync(cancel)).Count > 0) await node.PrivateIndex.Home.WaitForObjectAsync(handle, context.Settings.Objects.FetchTimeout);
             return new(context.Report, node, handle, await handle.ProgressAsync(cancel) is { Peers: > 0, Behind: 0 });
         }
         catch

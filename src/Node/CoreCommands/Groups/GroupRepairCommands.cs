@@ -102,7 +102,7 @@ internal static class GroupRepairCommands
     private static async Task<string> FindRelayAsync(SealerContact contact, CancellationToken cancel)
     {
         string present = (await new GroupHandle(contact.Group).StatusAsync(cancel)).Sealer;
-        var connected = (await contact.Node.PeersAsync(cancel)).Select(peer => peer.KeyId).OrderBy(key => $"{key}" == present);
+        var connected = (await contact.Node.Peers.ListAsync(cancel)).Select(peer => peer.KeyId).OrderBy(key => $"{key}" == present);
         return $"{(await SealerChoice.FindAsync(contact.Node.Device, [.. connected], cancel)).Key}";
     }
 }

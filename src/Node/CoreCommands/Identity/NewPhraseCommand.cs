@@ -69,7 +69,7 @@ internal sealed class NewPhraseCommand
     private async Task<int> RunAsync(CancellationToken cancel)
     {
         var home = _node.PrivateIndex.Home;
-        if (_node.Journal.Objects.Count > 0 && (await _node.PeersAsync(cancel)).Count > 0) await home.FindAsync();
+        if (_node.Journal.Objects.Count > 0 && (await _node.Peers.ListAsync(cancel)).Count > 0) await home.FindAsync();
         _names = (await home.ReadAsync()).Names;
         var line = new RestoreProgressLine(_report);
         var change = new PhraseChange(_node.Runtime.Host, home)

@@ -37,10 +37,10 @@ internal sealed record TopSample(
     public static async Task<TopSample> TakeAsync(HhsNode node, CancellationToken cancel)
     {
         using var rates = new NodeRates();
-        var before = (await node.ObjectsAsync()).ToDictionary(o => o.Id, o => o.Entries);
+        var before = (await node.Objects.ListAsync()).ToDictionary(o => o.Id, o => o.Entries);
         await Task.Delay(Duration, cancel);
-        var now = await node.ObjectsAsync();
-        var sessions = await node.PeersAsync();
+        var now = await node.Objects.ListAsync();
+        var sessions = await node.Peers.ListAsync();
         double commits = rates["hhs.journal.commits"];
         var growing = now
             .Select(o => (o.Id, Grown: o.Entries - before.GetValueOrDefault(o.Id)))

@@ -16,7 +16,7 @@ internal sealed class PartialCopyDownload(HhsNode node, ContentHash id, PartTerm
 
     /// <summary>Downloads and opens the partial copy. Fails when the node's own timeout for the download expires.</summary>
     public Task<ObjectHandle> DownloadAsync(CancellationToken cancel) =>
-        terms.ThenWhole ? node.OpenByStateAsync(id, terms.Trusted, cancel) : node.TakePartAsync(id, terms.Selections, terms.Trusted, cancel);
+        terms.ThenWhole ? node.Parts.OpenByStateAsync(id, terms.Trusted, cancel) : node.Parts.TakeAsync(id, terms.Selections, terms.Trusted, cancel);
 
     /// <summary>
     /// Warns if the download is waiting because the available snapshot is signed by an untrusted key. It warns only once, and checks at most once a second.
@@ -40,7 +40,7 @@ internal sealed class PartialCopyDownload(HhsNode node, ContentHash id, PartTerm
     /// </summary>
     public async Task EndAsync()
     {
-        if (new StoredPart(node.Journal, id) is { Terms: not null, Head: null }) await node.DropPartAsync(id, CancellationToken.None);
+        if (new StoredPart(node.Journal, id) is { Terms: not null, Head: null }) await node.Parts.DropAsync(id, CancellationToken.None);
     }
 
     private async Task<PartActor.Trouble?> MissingReasonAsync()

@@ -16,14 +16,14 @@ internal static class BlockCommands
     {
         if (key == node.KeyId) throw CommandException.BadInput($"{key} is the key of this node: 'hhs peers' shows the keys of others");
         await PeerKeys.RejectUserKeysAsync(node, [key]);
-        node.Block(key);
+        node.Peers.Block(key);
         return $"blocked {key}";
     }
 
     private static Task<string> UnblockAsync(HhsNode node, KeyId key)
     {
         string[] blocked = [.. node.Journal.Settings(StoreKeys.Blocked).Select(setting => setting.Key[StoreKeys.Blocked.Length..])];
-        node.Unblock(key);
+        node.Peers.Unblock(key);
         return Task.FromResult(blocked.Contains(key.ToString()) ? $"unblocked {key}"
             : $"{key} was not blocked{(blocked.Length == 0 ? "" : $"; still blocked: {string.Join(", ", blocked)}")}");
     }

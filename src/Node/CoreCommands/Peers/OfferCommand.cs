@@ -31,8 +31,8 @@ internal static class OfferCommand
             var requested = ParseAudience(parsed.GetValue(to)!, parsed.GetValue(holders), parsed.GetValue(capability), names);
             if (requested is Audience.Keys(var keys)) await PeerKeys.RejectUserKeysAsync(node, keys);
             if (requested is Audience.Holders holding) await CheckAsync(node, holding, context.Report);
-            if (requested is not null) await node.OfferToAsync(id, requested);
-            var audience = await node.AudienceAsync(id);
+            if (requested is not null) await node.Peers.OfferToAsync(id, requested);
+            var audience = await node.Peers.AudienceAsync(id);
             context.Report.Write(() => Json(id, audience), () => $"{id} can be downloaded by {Text(audience)}");
             return ExitCode.Ok;
         });

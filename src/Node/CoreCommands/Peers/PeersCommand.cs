@@ -22,15 +22,15 @@ internal static class PeersCommand
             await using var node = await context.OpenOfflineAsync();
             if (parsed.GetValue(near))
             {
-                ShowDiscovered(context.Report, await node.Peers.LanPeersAsync(), (await node.PeersAsync()).Select(peer => peer.KeyId).ToHashSet());
+                ShowDiscovered(context.Report, await node.Peers.LanPeersAsync(), (await node.Peers.ListAsync()).Select(peer => peer.KeyId).ToHashSet());
                 return ExitCode.Ok;
             }
             await ReadinessWarning.WriteAsync(context.Report, node);
-            var peers = await node.PeersAsync();
+            var peers = await node.Peers.ListAsync();
             foreach (var peer in peers)
                 context.Report.Write(() => Json(peer), () => string.Join('\n', [Text(peer), .. RelayQuotaText.Lines(peer, node.Journal)]));
             foreach (var error in await node.Peers.BlindRelayErrorsAsync()) context.Report.Warn(Report.Visible($"{error}"));
-            foreach (var key in await node.BlockedAsync())
+            foreach (var key in await node.Peers.BlockedAsync())
                 context.Report.Write(() => new JsonObject { ["keyId"] = key.ToString(), ["blocked"] = true }, () => $"{key}  blocked");
             if (peers.Count > 0 || context.Report.Json) return ExitCode.Ok;
             string hint = (await node.Peers.LanPeersAsync()).Port is null ? "" : ": 'hhs peers --near' shows the nodes found on this network";

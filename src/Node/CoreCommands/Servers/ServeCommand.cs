@@ -149,7 +149,7 @@ internal static class ServeCommand
     }
 
     private static IEnumerable<string> Addresses(HhsNode node) =>
-        node.Runtime.Addresses.Dialable.Select(address => address.ToString().TrimEnd('/')).Concat(node.Doors.Select(door => $"{door}"));
+        node.Runtime.Addresses.Dialable.Select(address => address.ToString().TrimEnd('/')).Concat(node.Peers.Doors.Select(door => $"{door}"));
 
     /// <summary>Shows the node's status line until the command is cancelled or the node stops.</summary>
     public static Task WatchAsync(Report report, HhsNode node, CancellationToken cancel) => WatchAsync(report, node, cancel, isInCluster: false);
@@ -182,9 +182,9 @@ internal static class ServeCommand
         try
         {
             var hidden = await Task.Run(() => UnlistedObjects.In(node.Journal), cancel).WaitAsync(cancel);
-            var objects = (await node.ObjectsAsync(cancel)).Where(o => !hidden.Contains(o.Id)).ToList();
-            int parts = isInCluster ? 0 : (await node.PartsAsync(cancel)).ExceptBy(objects.Select(o => o.Id), part => part.Id).Count();
-            line.Update(objects.Count, parts, objects.Sum(o => o.Entries), (await node.PeersAsync(cancel)).Count);
+            var objects = (await node.Objects.ListAsync(cancel)).Where(o => !hidden.Contains(o.Id)).ToList();
+            int parts = isInCluster ? 0 : (await node.Parts.ListAsync(cancel)).ExceptBy(objects.Select(o => o.Id), part => part.Id).Count();
+            line.Update(objects.Count, parts, objects.Sum(o => o.Entries), (await node.Peers.ListAsync(cancel)).Count);
             return true;
         }
         catch (Exception error) when (error is JournalException { IsTransient: true } or HhsException)

@@ -19,7 +19,7 @@ internal static class AccessInvitationDelivery
     {
         // Watch for connection errors only if this command started the node. A node that was already running reports them itself.
         var errors = CommandIo.Current is null ? PeerErrors.Watch(node, context.Report.Json) : null;
-        foreach (var peer in peers) node.AddPeer(peer);
+        foreach (var peer in peers) node.Peers.Add(peer);
         var waited = Stopwatch.StartNew();
         var wait = new SyncWait(SyncGoal.Both)
         {
@@ -27,7 +27,7 @@ internal static class AccessInvitationDelivery
             Keys = [.. peers.Select(peer => peer.KeyId)],
             Timeout = context.Settings.Objects.FetchTimeout,
             ShouldStopAsync = async _ => (errors?.WereAllTried(peers, []) ?? waited.Elapsed > ConnectTimeout)
-                && !(await node.PeersAsync(cancel)).Any(session => peers.Any(peer => peer.KeyId == session.KeyId.Hash)),
+                && !(await node.Peers.ListAsync(cancel)).Any(session => peers.Any(peer => peer.KeyId == session.KeyId.Hash)),
         };
         if (await wait.WaitAsync(handle, cancel))
         {

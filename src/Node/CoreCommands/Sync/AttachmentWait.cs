@@ -34,7 +34,7 @@ internal static class AttachmentWait
             progressLine.Update(pending);
             if (!pending.IsDone && idle.Elapsed <= idleTimeout) continue;
             int unsent = pending.ToOffer + pending.LocalOnly;
-            if (Missing(pending) + unsent == 0 || (await node.PeersAsync(cancel)).Count > 0) return pending;
+            if (Missing(pending) + unsent == 0 || (await node.Peers.ListAsync(cancel)).Count > 0) return pending;
             throw new CommandException(ExitCode.Failed, $"the connection has ended with {pending.ToFetch} attachments to download, and {unsent} to send: "
                 + "repeat the command. The transferred pieces are kept");
         }

@@ -30,14 +30,14 @@ internal sealed class LocalDiscoverySearch(HhsNode node, HhsSettings settings, P
         {
             var waited = Stopwatch.StartNew();
             while (waited.Elapsed < StartDelay && !errors.WereAllTried(settings.Peers, settings.Trackers)) await Task.Delay(PollInterval, cancel);
-            if ((await node.PeersAsync(cancel)).Any(peer => inviters.Contains(peer.KeyId))) return;
+            if ((await node.Peers.ListAsync(cancel)).Any(peer => inviters.Contains(peer.KeyId))) return;
         }
         node.Peers.SearchLan(id, inviters, startDiscovery: true);
         errors.LocalDiscoveryError = NotFoundMessage;
         await Task.Delay(ResponseTimeout, cancel);
         bool isFound = (await node.Peers.LanPeersAsync(cancel)).Nodes.Any(near => near.Key is { } key && inviters.Contains(key));
         if (isFound) errors.LocalDiscoveryError = null;
-        else if ((await node.PeersAsync(cancel)).Count == 0)
+        else if ((await node.Peers.ListAsync(cancel)).Count == 0)
             Failure.Warn(Console.Error, json, $"{NotFoundMessage}. The search goes on for up to {settings.Objects.FetchTimeout.TotalSeconds:0} s");
     }
 

@@ -26,7 +26,7 @@ internal sealed class SearchTimeout(HhsNode node, HhsSettings settings, PeerErro
 
     public async Task<bool> HasExpiredAsync()
     {
-        WasConnected |= (await node.PeersAsync()).Count > 0;
+        WasConnected |= (await node.Peers.ListAsync()).Count > 0;
         bool hasDialled = WasConnected || errors.WereAllTried(settings.Peers, settings.Trackers);
         if (hasDialled || time.GetElapsedTime(_diallingSince) > MaxDialDuration(settings)) _searchingSince ??= time.GetTimestamp();
         return _searchingSince is { } since && time.GetElapsedTime(since) >= settings.Objects.FetchTimeout;

@@ -76,9 +76,9 @@ internal static class ShareCommand
     // An address with port 0 is skipped, because its real port is unknown until the node listens.
     private static IReadOnlyList<PeerAddress> OwnAddresses(HhsNode node, CommandContext context)
     {
-        var listening = node.Listening.Count > 0 ? node.Listening : context.Settings.Listen;
+        var listening = node.Peers.Listening.Count > 0 ? node.Peers.Listening : context.Settings.Listen;
         var addresses = DialableAddresses.ForInvitation(listening, context.Settings.Announce, context.Settings.Tls,
-            [.. node.Doors.Select(door => door.Endpoint)]);
+            [.. node.Peers.Doors.Select(door => door.Endpoint)]);
         return [.. addresses.Select(address => new PeerAddress(node.KeyId.Hash, address))];
     }
 

@@ -38,8 +38,8 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         await using var node = await context.StartAsync(settings with { Peers = [], Trackers = [], Objects = objectSettings });
         await using var control = CommandIo.Current is null ? ControlServer.Start(node, settings, commands) : null;
         var errors = PeerErrors.Watch(node, context.Report.Json, includesLocalPeers: true);
-        foreach (var peer in settings.Peers) node.AddPeer(peer);
-        foreach (var tracker in settings.Trackers) node.AddTracker(tracker);
+        foreach (var peer in settings.Peers) node.Peers.Add(peer);
+        foreach (var tracker in settings.Trackers) node.Peers.AddTracker(tracker);
         using var discovery = new LocalDiscoverySearch(node, settings, errors, context.Report.Json);
         discovery.Start(id, inviters);
         var syncNode = new SyncNode(context, settings, node, errors, progressLine);
@@ -185,6 +185,6 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
     private async Task<string?> FindIncompatibilityAsync(ContentHash id)
     {
         string marker = $"object {id.Short} is not synced with it";
-        return (await node.PeersAsync()).Select(peer => peer.Note).FirstOrDefault(note => note?.Contains(marker, StringComparison.Ordinal) == true);
+        return (await node.Peers.ListAsync()).Select(peer => peer.Note).FirstOrDefault(note => note?.Contains(marker, StringComparison.Ordinal) == true);
     }
 }

@@ -29,7 +29,7 @@ internal sealed class ArchiveCards(int count)
     /// </summary>
     public static async Task FillAsync(HhsNode node, int count, CancellationToken cancel)
     {
-        var cards = (ReplicatedMap<Card>)await node.MapAsync<Card>(Name, cancel: cancel);
+        var cards = (ReplicatedMap<Card>)node.Map<Card>(Name);
         var record = (await cards.RecordAsync(cancel)).Object;
         var pending = new Queue<Task>();   // The next batch is validated while the previous batch is written to disk.
         foreach (int[] batch in Enumerable.Range(0, count).Chunk(BatchCards))

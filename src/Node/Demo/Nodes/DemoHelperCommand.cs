@@ -48,7 +48,7 @@ internal static class DemoHelperCommand
         while (true)
         {
             var status = await watched.StatusAsync(cancel);
-            var now = (status.Entries, Peers: (await io.Node.PeersAsync(cancel)).Count);
+            var now = (status.Entries, Peers: (await io.Node.Peers.ListAsync(cancel)).Count);
             if (now != printed)
                 Print(io, new() { ["entries"] = now.Entries, ["peers"] = now.Peers, ["frontier"] = JsonLine.Array(status.Frontier, head => head.ToString()) });
             await Task.Delay(now == printed ? IdlePauseMs : BusyPauseMs, cancel);

@@ -179,7 +179,7 @@ internal static class ImportCommand
 
     // Creates the map, or opens it if a concurrent import has created a map with this name meanwhile.
     private static async Task<ObjectHandle> CreateMapAsync(HhsNode node, string name) =>
-        (await (await node.MapAsync<Dictionary<string, object>>(name)).RecordAsync()).Object;
+        (await node.Map<Dictionary<string, object>>(name).RecordAsync()).Object;
 
     private static string UnitOf(ObjectHandle? target) => target?.TypeId switch { null or RecordType.Id => "items", LogType.Id => "records", _ => "elements" };
 

@@ -57,7 +57,7 @@ internal sealed class CreateOptions
     }
 
     public string ReadSeed(ParseResult parsed) =>
-        parsed.GetValue(_seed) ?? $"{parsed.GetValue(Name)} {HhsNode.NewSeed()}";
+        parsed.GetValue(_seed) ?? $"{parsed.GetValue(Name)} {SystemRandom.NewSeed()}";
 
     private bool IsPrivate(ParseResult parsed, Option<string?>? privateWith)
     {

@@ -45,7 +45,7 @@ internal static class KnownPeers
     /// <summary>Sends objects to the connected peers. Returns the objects for which no peer has confirmed all of this device's changes.</summary>
     public static async Task<IReadOnlyList<ContentHash>> SendToPeersAsync(HhsNode node, IReadOnlyList<ContentHash> ids)
     {
-        if ((await node.PeersAsync()).Count == 0) return ids;
+        if ((await node.Peers.ListAsync()).Count == 0) return ids;
         await node.FlushToPeersAsync(ids);
         var unconfirmed = new List<ContentHash>();
         foreach (var id in ids)
@@ -60,12 +60,12 @@ internal static class KnownPeers
     private static async Task ConnectAsync(CommandContext context, HhsNode node, HhsSettings settings, IReadOnlyList<ContentHash> ids, CancellationToken cancel)
     {
         var errors = PeerErrors.Watch(node, context.Report.Json);
-        foreach (var peer in settings.Peers) node.AddPeer(peer);
-        foreach (var tracker in settings.Trackers) node.AddTracker(tracker);
+        foreach (var peer in settings.Peers) node.Peers.Add(peer);
+        foreach (var tracker in settings.Trackers) node.Peers.AddTracker(tracker);
         var withoutPeer = new Queue<ContentHash>(ids.Where(id => node.Journal.Contains(id, id)));
         for (var waited = Stopwatch.StartNew(); ; await Task.Delay(PollInterval, cancel))
         {
-            var connected = (await node.PeersAsync(cancel)).Select(session => session.KeyId.Hash).ToHashSet();
+            var connected = (await node.Peers.ListAsync(cancel)).Select(session => session.KeyId.Hash).ToHashSet();
             bool areTried = errors.WereAllTried(settings.Peers.Where(peer => !connected.Contains(peer.KeyId)), settings.Trackers);
             if (areTried && (settings.Trackers.Count == 0 || waited.Elapsed > TrackerGracePeriod)) return;
             if (connected.Count == 0) continue;

@@ -42,7 +42,7 @@ internal sealed record SealerContact(HhsNode Node, ObjectHandle Group, TimeSpan 
 
     /// <summary>Returns true if this device is the sealer, or is connected to it.</summary>
     public static async Task<bool> IsReachableAsync(HhsNode node, GroupStatus status, CancellationToken cancel) =>
-        status.IsSealer || (await node.PeersAsync(cancel)).Any(peer => peer.KeyId.ToString() == status.Sealer);
+        status.IsSealer || (await node.Peers.ListAsync(cancel)).Any(peer => peer.KeyId.ToString() == status.Sealer);
 
     /// <summary>Returns the advice for a queued request.</summary>
     public static string HowToSend(string target) =>
@@ -60,11 +60,11 @@ internal sealed record SealerContact(HhsNode Node, ObjectHandle Group, TimeSpan 
     private static async Task ConnectAsync(
         HhsNode node, GroupStatus status, PeerAddress[] peers, TrackerAddress[] trackers, PeerErrors errors, CancellationToken cancel)
     {
-        foreach (var peer in peers) node.AddPeer(peer);
-        foreach (var tracker in trackers) node.AddTracker(tracker);
+        foreach (var peer in peers) node.Peers.Add(peer);
+        foreach (var tracker in trackers) node.Peers.AddTracker(tracker);
         for (var waited = Stopwatch.StartNew(); waited.Elapsed < ConnectTimeout; await Task.Delay(PollInterval, cancel))
         {
-            var connected = (await node.PeersAsync(cancel)).Select(session => session.KeyId.Hash).ToHashSet();
+            var connected = (await node.Peers.ListAsync(cancel)).Select(session => session.KeyId.Hash).ToHashSet();
             if (connected.Any(key => key.ToString() == status.Sealer)) return;
             bool areTried = errors.WereAllTried(peers.Where(peer => !connected.Contains(peer.KeyId)), trackers);
             if (areTried && (trackers.Length == 0 || waited.Elapsed > KnownPeers.TrackerGracePeriod)) return;
@@ -76,7 +76,7 @@ internal sealed record SealerContact(HhsNode Node, ObjectHandle Group, TimeSpan 
     {
         var (calls, timeout) = (new GroupHandle(group), context.Settings.Objects.FetchTimeout);
         var status = await calls.StatusAsync(cancel);
-        if ((await node.PeersAsync(cancel)).Count == 0) return status.IsSealer ? timeout : TimeSpan.Zero;
+        if ((await node.Peers.ListAsync(cancel)).Count == 0) return status.IsSealer ? timeout : TimeSpan.Zero;
         bool isReachable = await IsReachableAsync(node, status, cancel);
         var wait = new SyncWait(SyncGoal.WeHaveTheirs)
         {

@@ -7,7 +7,7 @@ namespace Hhs.Actors.Node;
 
 /// <summary>A handle to a permissions object, which lists identities and the permissions (capabilities) that they hold.</summary>
 /// <remarks>The node's identity signs every operation. If that identity lacks a permission, the <see cref="HhsException"/> names the permission.</remarks>
-public sealed partial class CapabilitiesHandle(ObjectHandle handle)
+public sealed class CapabilitiesHandle(ObjectHandle handle)
 {
     /// <summary>The untyped handle, for features that all types share, such as status and log.</summary>
     public ObjectHandle Object => handle;

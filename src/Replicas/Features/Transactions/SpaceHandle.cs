@@ -22,7 +22,7 @@ namespace Hhs.Actors.Node;
 /// The node's identity signs every write. A <see cref="TransactionRefusedException"/> names the failed condition or the missing permission.
 /// Other refusals throw <see cref="HhsException"/>. Source: docs/reference/spaces.md.
 /// </remarks>
-public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
+public sealed class SpaceHandle : TypedHandle<SpaceDelta>
 {
     private SpaceCreate? _create;
 
@@ -68,8 +68,8 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     public async Task<SpaceMember> AddMemberAsync(
         string name,
         Literal.Map create,
-        [Optional] IReadOnlyDictionary<string, string>? requires,
-        CancellationToken cancel)
+        IReadOnlyDictionary<string, string>? requires = null,
+        CancellationToken cancel = default)
     {
         string typeId = ArgumentChecks.NotNull(create).Text("type") ?? "";
         // Check the action names in `requires` here, because validation of the entry accepts any name.
@@ -84,28 +84,28 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     /// <summary>Adds a counter to the space. <paramref name="requires"/> can name the permission that is needed for the action <c>add</c>.</summary>
     public Task<CounterMember> AddCounterAsync(
         string name,
-        [Optional] long initial,
-        [Optional] IReadOnlyDictionary<string, string>? requires,
-        CancellationToken cancel) =>
+        long initial = 0,
+        IReadOnlyDictionary<string, string>? requires = null,
+        CancellationToken cancel = default) =>
         AddAsync<CounterMember>(name, CounterPayloads.Create(name, initial), requires, cancel);
 
     /// <summary>Adds a grow-only set to the space. <paramref name="requires"/> can name the permission that is needed for the action <c>add</c>.</summary>
     public Task<GrowSetMember> AddGrowSetAsync(
         string name,
-        [Optional] IReadOnlyList<Literal>? initial,
-        [Optional] IReadOnlyDictionary<string, string>? requires,
-        CancellationToken cancel) =>
+        IReadOnlyList<Literal>? initial = null,
+        IReadOnlyDictionary<string, string>? requires = null,
+        CancellationToken cancel = default) =>
         AddAsync<GrowSetMember>(name, GrowSetPayloads.Create(name, [.. initial ?? []]), requires, cancel);
 
     /// <summary>
     /// Adds a list to the space. <paramref name="requires"/> can map the actions <c>insert</c>, <c>delete</c> and <c>move</c> to the
     /// permissions that they need.
     /// </summary>
-    public Task<ListMember> AddListAsync(string name, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) =>
+    public Task<ListMember> AddListAsync(string name, IReadOnlyDictionary<string, string>? requires = null, CancellationToken cancel = default) =>
         AddAsync<ListMember>(name, SequencePayloads.Create(name), requires, cancel);
 
     /// <summary>Adds a log to the space. <paramref name="requires"/> can name the permission that is needed for the action <c>append</c>.</summary>
-    public Task<LogMember> AddLogAsync(string name, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) =>
+    public Task<LogMember> AddLogAsync(string name, IReadOnlyDictionary<string, string>? requires = null, CancellationToken cancel = default) =>
         AddAsync<LogMember>(name, LogPayloads.Create(name), requires, cancel);
 
     /// <summary>
@@ -113,11 +113,11 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     /// </summary>
     public Task<RecordMember> AddRecordAsync(
         string name,
-        [Optional] Literal.Map? initial,
-        [Optional] IReadOnlyDictionary<string, FieldRule>? schema,
-        [Optional] bool isOpen,
-        [Optional] IReadOnlyDictionary<string, string>? requires,
-        CancellationToken cancel) =>
+        Literal.Map? initial = null,
+        IReadOnlyDictionary<string, FieldRule>? schema = null,
+        bool isOpen = false,
+        IReadOnlyDictionary<string, string>? requires = null,
+        CancellationToken cancel = default) =>
         AddAsync<RecordMember>(name, RecordPayloads.Create(name, initial, schema, isOpen), requires, cancel);
 
     /// <summary>
@@ -125,9 +125,9 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     /// </summary>
     public Task<RegisterMember> AddRegisterAsync(
         string name,
-        [Optional] Literal? initial,
-        [Optional] IReadOnlyDictionary<string, string>? requires,
-        CancellationToken cancel) =>
+        Literal? initial = null,
+        IReadOnlyDictionary<string, string>? requires = null,
+        CancellationToken cancel = default) =>
         AddAsync<RegisterMember>(name, RegisterPayloads.Create(name, initial), requires, cancel);
 
     /// <summary>
@@ -136,9 +136,9 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     /// </summary>
     public Task<SetMember> AddSetAsync(
         string name,
-        [Optional] IReadOnlyList<string>? initial,
-        [Optional] IReadOnlyDictionary<string, string>? requires,
-        CancellationToken cancel)
+        IReadOnlyList<string>? initial = null,
+        IReadOnlyDictionary<string, string>? requires = null,
+        CancellationToken cancel = default)
     {
         var options = new SetOptions { Seed = name, InitialElements = initial ?? [], AcceptRedundantAdd = true, AcceptRedundantDelete = true };
         return AddAsync<SetMember>(name, SetPayloads.Create(options), requires, cancel);
@@ -147,7 +147,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     /// <summary>
     /// Adds a text to the space. <paramref name="requires"/> can map the actions <c>insert</c> and <c>delete</c> to the permissions that they need.
     /// </summary>
-    public Task<TextMember> AddTextAsync(string name, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) =>
+    public Task<TextMember> AddTextAsync(string name, IReadOnlyDictionary<string, string>? requires = null, CancellationToken cancel = default) =>
         AddAsync<TextMember>(name, TextPayloads.Create(name), requires, cancel);
 
     /// <summary>Returns the members, in the order in which they were added.</summary>
@@ -181,8 +181,8 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     /// <exception cref="HhsException">The transaction is empty, has an invalid operation or condition, exceeds a limit, or could not be stored.</exception>
     public Task<TransactionOutcome> TransactAsync(
         Action<Transaction> build,
-        [Optional, DefaultParameterValue(OnConflict.Void)] OnConflict onConflict,
-        CancellationToken cancel)
+        OnConflict onConflict = OnConflict.Void,
+        CancellationToken cancel = default)
     {
         var transaction = new Transaction();
         ArgumentChecks.NotNull(build)(transaction);
@@ -192,8 +192,8 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     /// <summary>Applies a transaction that you have already built, and returns the outcome once the transaction is durable.</summary>
     public async Task<TransactionOutcome> TransactAsync(
         Transaction transaction,
-        [Optional, DefaultParameterValue(OnConflict.Void)] OnConflict onConflict,
-        CancellationToken cancel)
+        OnConflict onConflict = OnConflict.Void,
+        CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(transaction);
         await LoadCreateAsync(cancel).ConfigureAwait(false);
@@ -249,7 +249,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     /// <param name="skip">The number of results to skip.</param>
     /// <param name="most">The maximum number of results.</param>
     /// <param name="cancel">Cancels the wait.</param>
-    public Task<IReadOnlyList<Explanation>> ReviewAsync([Optional] int skip, [Optional, DefaultParameterValue(100)] int most, CancellationToken cancel) =>
+    public Task<IReadOnlyList<Explanation>> ReviewAsync(int skip = 0, int most = 100, CancellationToken cancel = default) =>
         Object.AskAsync<IReadOnlyList<Explanation>>(new SpaceMessages.Review(skip, most), null, cancel);
 
     /// <summary>Retries a rolled-back transaction at the latest local version. This works with either <c>OnConflict</c> setting.</summary>
@@ -295,16 +295,15 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     /// </remarks>
     /// <param name="at">An earlier version to read; null for the latest local version.</param>
     /// <param name="cancel">Cancels the wait.</param>
-    public Task<IReadOnlyList<ContentHash>> ContradictingSealsAsync([Optional] Position? at, CancellationToken cancel) =>
+    public Task<IReadOnlyList<ContentHash>> ContradictingSealsAsync(Position? at = null, CancellationToken cancel = default) =>
         Object.AskAsync<IReadOnlyList<ContentHash>>(new SpaceMessages.ContradictingSeals(), at, cancel);
 
     /// <summary>Returns the first 16 pairs of contradicting seals in the space's history. A seal is an entry that makes earlier transactions final.</summary>
     /// <remarks>Both seals of a pair are signed, so the pair proves that the signing key has contradicted itself.</remarks>
-    /// <param name="cancel">Cancels the wait. The token is nullable only so that this signature differs from that of an earlier release.</param>
-    public async Task<EquivocationList> EquivocationsAsync(CancellationToken? cancel = null)
+    public async Task<EquivocationList> EquivocationsAsync(CancellationToken cancel = default)
     {
         var query = new SpaceMessages.Equivocations();
-        return new([.. await Object.AskAsync<IReadOnlyList<(ContentHash, ContentHash)>>(query, null, cancel ?? default).ConfigureAwait(false)]);
+        return new([.. await Object.AskAsync<IReadOnlyList<(ContentHash, ContentHash)>>(query, null, cancel).ConfigureAwait(false)]);
     }
 
     /// <summary>Streams the changes to a transaction's outcome, such as being rolled back or becoming final, until cancelled.</summary>

@@ -97,7 +97,7 @@ public sealed class RelayedWriteTests : Apps
             var handle = await ObjectOfAsync(shed);
             (id, entry) = (handle.Id, (await ClaimAsync(shed, "drill")).Entry);
             Assert.False(await handle.IsDeliveredAsync(entry, Cancel));
-            node.AddPeer(relay.Address());
+            node.Peers.Add(relay.Address());
             await Eventually.Holds(() => handle.IsDeliveredAsync(entry, Cancel), "the relay has the claim");
         }
         await relay.DisposeAsync();

@@ -123,7 +123,7 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
     public static Attachment OfNothing(int number, long size = 100) =>
         Attachment.Create(ContentHash.Of(BitConverter.GetBytes(number)), new byte[32], "x", size, type: null, preview: null);
 
-    public ObjectHandle NewMap(bool isPrivate = false) => Run(Peer.CreateAsync(RecordPayloads.Create(HhsNode.NewSeed()), isPrivate: isPrivate));
+    public ObjectHandle NewMap(bool isPrivate = false) => Run(Peer.CreateAsync(RecordPayloads.Create(SystemRandom.NewSeed()), isPrivate: isPrivate));
 
     /// <summary>Writes an item as a typed map does.</summary>
     public ContentHash Put(ObjectHandle map, string key, Literal.Map item) => Write(map, new MapMessages.Put([new StoredItem(key, itself: true, item)]));
