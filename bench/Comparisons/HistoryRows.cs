@@ -119,7 +119,7 @@ internal static class HistoryRows
         {
             string folder = bench.NewFolder();
             await using var node = await HhsNode.StartAsync(new() { DataDirectory = folder, Name = Name });
-            var (text, edits) = (await node.CreateTextAsync(), TypingTrace.Generate(TypingTrace.Edits));
+            var (text, edits) = (await node.Objects.CreateAsync<TextHandle>(), TypingTrace.Generate(TypingTrace.Edits));
             await Typist.TypeAsync(text, edits.Take(Halfway));
             var half = (await text.Object.StatusAsync()).Frontier;
             await Typist.TypeAsync(text, edits.Skip(Halfway));
@@ -131,7 +131,7 @@ internal static class HistoryRows
             string copy = Bench.NewFolder();
             foreach (string file in Directory.GetFiles(Folder)) File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
             await using var node = await HhsNode.StartAsync(new() { DataDirectory = copy, Name = Name });
-            var text = await node.OpenTextAsync(Id);
+            var text = await node.OpenAsync<TextHandle>(Id);
             Check(await text.TextAsync(), Text);
             return await measure(text);
         }

@@ -12,7 +12,7 @@ internal static class Typist
     internal static async Task<(ContentHash Id, string Text, int Entries)> TypeAsync(string folder, int edits)
     {
         await using var node = await HhsNode.StartAsync(new() { DataDirectory = folder });
-        var text = await node.CreateTextAsync();
+        var text = await node.Objects.CreateAsync<TextHandle>();
         await TypeAsync(text, TypingTrace.Generate(edits));
         return (text.Id, await text.TextAsync(), (await text.Object.StatusAsync()).Entries);
     }

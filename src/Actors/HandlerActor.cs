@@ -9,7 +9,7 @@ namespace Hhs.Actors;
 /// Akka's class compiles code for each behaviour on first use, which takes longer than the rest of an actor's start. This class does not.
 /// Register handlers in the constructor, or in the action passed to <see cref="Become(Action)"/>. They are tried in the order of registration.
 /// </remarks>
-[EditorBrowsable(Never)] public abstract class HandlerActor : UntypedActor
+internal abstract class HandlerActor : UntypedActor
 {
     private readonly long _started = Stopwatch.GetTimestamp();
     private List<Func<object, bool>> _handlers = [];

@@ -14,15 +14,14 @@ namespace Hhs.Cluster;
 /// <param name="Reachable">False if the failure detector considers the member unreachable.</param>
 /// <param name="Shards">The number of shards on the member, or null if it did not respond in time.</param>
 /// <param name="Objects">The number of objects on the member, or null if it did not respond in time.</param>
-[EditorBrowsable(Never)]
-public sealed record ClusterMember(Address Address, long Uid, MemberStatus Status, IReadOnlyList<string> Roles, bool Reachable, int? Shards, int? Objects);
+internal sealed record ClusterMember(Address Address, long Uid, MemberStatus Status, IReadOnlyList<string> Roles, bool Reachable, int? Shards, int? Objects);
 
 /// <summary>State of the cluster, as one of its nodes sees it.</summary>
 /// <param name="Self">The address of the reporting node.</param>
 /// <param name="Members">All members, with the oldest first.</param>
 /// <param name="Leader">The node that admits and removes members, or null if there is no leader.</param>
 /// <param name="Oldest">The node that runs the cluster singletons, or null if no node is up.</param>
-[EditorBrowsable(Never)] public sealed record ClusterStatus(Address Self, IReadOnlyList<ClusterMember> Members, Address? Leader, Address? Oldest)
+internal sealed record ClusterStatus(Address Self, IReadOnlyList<ClusterMember> Members, Address? Leader, Address? Oldest)
 {
     /// <summary>The membership state of the reporting node. <see cref="MemberStatus.Removed"/> if that node is not a member.</summary>
     public MemberStatus SelfStatus => Members.FirstOrDefault(m => m.Address.Equals(Self))?.Status ?? MemberStatus.Removed;

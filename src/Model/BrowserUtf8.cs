@@ -6,7 +6,7 @@ namespace Hhs.Model;
 /// Decodes UTF-8 exactly as a browser's TextDecoder does.
 /// It is used for names in protocol messages, so that they decode as in the TypeScript implementation of the protocol.
 /// </summary>
-[EditorBrowsable(Never)] public static class BrowserUtf8
+internal static class BrowserUtf8
 {
     /// <summary>Decodes the bytes. Drops one leading byte order mark, and replaces invalid bytes with U+FFFD. Never throws.</summary>
     /// <remarks>Source: WHATWG Encoding "UTF-8 decode"; docs/protocol/topics.md#frames.</remarks>

@@ -4,7 +4,7 @@ namespace Hhs.Model;
 /// <remarks>
 /// The limits are far above normal use. An entry over a limit is refused and logged, even if the TypeScript implementation of the protocol accepts it.
 /// </remarks>
-[EditorBrowsable(Never)] public static class Limits
+internal static class Limits
 {
     /// <summary>
     /// The maximum nesting depth of arrays and maps in a payload.

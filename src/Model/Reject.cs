@@ -16,7 +16,7 @@ public readonly record struct Reject(RejectCode Code, string Detail)
     /// <summary>
     /// Shortens untrusted text for an error message. Returns at most its first 64 UTF-16 code units, followed by "..." if the text was cut.
     /// </summary>
-    public static string Excerpt(string text)
+    internal static string Excerpt(string text)
     {
         if (text.Length <= ExcerptUnitsMax) return text;
         int end = char.IsHighSurrogate(text[ExcerptUnitsMax - 1]) ? ExcerptUnitsMax - 1 : ExcerptUnitsMax;

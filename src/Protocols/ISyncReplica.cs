@@ -8,7 +8,7 @@ namespace Hhs.Protocols.Sync;
 /// All members are synchronous, and only payloads are read from disk. The view shows only entries that are admitted (validated) and durably stored,
 /// and it never shrinks. Entries are indexed from 0 without gaps, in order of arrival, so predecessors always have lower indices.
 /// </remarks>
-[EditorBrowsable(Never)] public interface ISyncReplica
+internal interface ISyncReplica
 {
     /// <summary>The object's id. It is the hash of the object's first entry, and also the object's topic on a connection.</summary>
     ContentHash Id { get; }

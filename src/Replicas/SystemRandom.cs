@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 namespace Hhs.Actors.Settings;
 
 /// <summary>The operating system's cryptographic random number generator, for code that takes its randomness as a parameter.</summary>
-[EditorBrowsable(Never)] public sealed class SystemRandom : IRandomSource
+internal sealed class SystemRandom : IRandomSource
 {
     /// <summary>The only instance.</summary>
     public static readonly SystemRandom Instance = new();

@@ -1,5 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;

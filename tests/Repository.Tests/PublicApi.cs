@@ -8,7 +8,7 @@ internal static class PublicApi
 {
     public static IEnumerable<string> Of(Assembly assembly)
     {
-        foreach (var type in assembly.GetExportedTypes().Concat(assembly.GetForwardedTypes()).OrderBy(t => t.FullName, StringComparer.Ordinal))
+        foreach (var type in assembly.GetExportedTypes().OrderBy(t => t.FullName, StringComparer.Ordinal))
         {
             yield return Head(type);
             foreach (string member in Members(type).Order(StringComparer.Ordinal)) yield return "    " + member;

@@ -25,13 +25,12 @@ public sealed class PublicApiTests
     }
 
     // A host app may wrap one in a generated proxy, or put a stand-in of its tests in its place. Neither can have members that it does not see.
-    // What the sync machine reads has been otherwise before, and nobody passes it a replica but ourselves.
     [Fact]
     [OwnSamples]
     public void Public_interfaces_have_no_internal_members()
     {
         var interfaces = Packages().SelectMany(library => Assembly.Load(library).GetExportedTypes()).Where(type => type.IsInterface).Some();
-        Assert.Empty(interfaces.Where(type => type.Name != "ISyncReplica").SelectMany(InternalMethods));
+        Assert.Empty(interfaces.SelectMany(InternalMethods));
         Assert.Single(InternalMethods(typeof(IBadSample)));
 
         static IEnumerable<string> InternalMethods(Type type) => type.GetMethods(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)

@@ -50,16 +50,19 @@ public sealed partial class StructureTests
 
     [Fact]
     [OwnSamples]
-    public void The_login_has_no_public_types_and_Peer_forwards_those_of_Loop()
-    {
-        Assert.Empty(Assembly.Load("Hhs.Login").GetExportedTypes());
-        Assert.Equal(NamesOf(Assembly.Load("Hhs.Loop").GetExportedTypes()), NamesOf(Assembly.Load("Hhs.Peer").GetForwardedTypes()));
+    public void The_login_has_no_public_types() => Assert.Empty(Assembly.Load("Hhs.Login").GetExportedTypes());
 
-        static IEnumerable<string?> NamesOf(Type[] types) => types.Select(type => type.FullName).Order(StringComparer.Ordinal);
-    }
+    [Fact]
+    [Refuses("src/Model/Bad.cs", "[EditorBrowsable(EditorBrowsableState.Never)] public class Bad;")]
+    [Refuses("src/Model/Bad.cs", "[assembly: TypeForwardedTo(typeof(Bad))]")]
+    public void No_source_hides_or_forwards_a_name_for_old_programs() =>
+        NoneOf(Repository.ProductSources.Some().Where(file => OldName().IsMatch(Repository.Read(file))), "delete it, or make it internal");
 
     private const int LoginLinesMax = 4_500, FeatureUsesMax = 130;
 
     [GeneratedRegex(@"\b(class|record|struct|interface|enum) Sealed\w*")]
     private static partial Regex SealedTypeName();
+
+    [GeneratedRegex(@"EditorBrowsable|TypeForwardedTo|\[Obsolete")]
+    private static partial Regex OldName();
 }

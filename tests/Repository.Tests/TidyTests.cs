@@ -280,7 +280,7 @@ public sealed partial class TidyTests
     private static partial Regex Impure();
 
     // Actors with another base class have their note from that one. Nested actors answer a single request, outside a node.
-    [GeneratedRegex(@"^(\[EditorBrowsable\(Never\)\] )?(\w+ )*class \w+(<.*>)?(\([^{;]*?\))?\s*: (Handler|Receive|Untyped)Actor\b", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^(\w+ )*class \w+(<.*>)?(\([^{;]*?\))?\s*: (Handler|Receive|Untyped)Actor\b", RegexOptions.Multiline)]
     private static partial Regex ActorOfANode();
 
     [GeneratedRegex(@"\bThread\.Sleep\(|\bTask\.Delay\(\s*[\d(]|\bTask\.Delay\(\s*TimeSpan\.")]

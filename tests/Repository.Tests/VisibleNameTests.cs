@@ -1,13 +1,13 @@
-using System.ComponentModel;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using Hhs.Actors.Node;
 using static Hhs.Repository.Tests.Rule;
 
 namespace Hhs.Repository.Tests;
 
-/// <summary>An editor offers what the manual teaches, and the manual teaches what an editor offers. The rest is <c>[EditorBrowsable(Never)]</c>.</summary>
+/// <summary>A type is public only if the manual leads to it.</summary>
 public sealed partial class VisibleNameTests
 {
     [Fact]
@@ -16,42 +16,18 @@ public sealed partial class VisibleNameTests
     {
         string[] names = [.. VisibleNames(typeof(HhsNode))];
         Assert.Contains(nameof(HhsNode.Attachments), names);
-        Assert.DoesNotContain(nameof(HhsNode.CreateSetAsync), names);
         Assert.True(names.Length <= 36, $"put what is seldom needed under a property: {string.Join(", ", names)}");
     }
 
     [Fact]
-    [Refuses("README.md", "Call `CreateSetAsync`.")]
-    [Refuses("samples/Todo/Program.cs", "node.Block(key);")]
-    [Refuses("tests/Actors.Tests/Samples/PrivateSample.cs", "bob.CardAsync", Instead = "bob.Devices.CardAsync")]
-    public void The_manual_and_its_samples_use_no_former_API_names()
-    {
-        var former = typeof(HhsNode).GetMembers().Where(IsHidden).Select(member => member.Name).Except(VisibleNames(typeof(HhsNode))).ToHashSet();
-        var ofOthers = Types().SelectMany(VisibleNames).ToHashSet();
-        NoneOf(ManualCode().SelectMany(file => FormerIn(file.Code).Select(use => $"{file.Path}: {use}")), "editors do not offer it: see HhsNode.Former.cs");
-
-        // A name that another class has, too, counts only where it is said to a node.
-        IEnumerable<string> FormerIn(string code)
-        {
-            var nodes = NodeVariable().Matches(code).Select(match => match.Groups["name"].Value).Append("node").ToHashSet();
-            return Member().Matches(code)
-                .Where(use => former.Contains(use.Groups["name"].Value))
-                .Where(use => !ofOthers.Contains(use.Groups["name"].Value) || nodes.Contains(use.Groups["of"].Value))
-                .Select(use => use.Value);
-        }
-    }
-
-    [Fact]
-    [Refuses("README.md", "`InitiatorHandshake`")]
     [Refuses("docs/platforms/dotnet.md", "`Gone`", Instead = "`ExactNumberConverter`")]
-    public void IntelliSense_shows_exactly_the_public_types_that_the_manual_names_or_leads_to()
+    public void The_manual_names_or_leads_to_every_public_type()
     {
         string code = string.Join('\n', ManualCode().Select(file => file.Code));
         var uses = Member().Matches(code).ToLookup(use => use.Groups["name"].Value);
         var types = Types().Where(type => !type.IsNested).ToHashSet();
         var needed = Reachable(types.Where(IsNamed), types);
-        NoneOf(types.Where(type => IsHidden(type) == needed.Contains(type)).Select(type => $"{(IsHidden(type) ? "show" : "hide")} {type.FullName}"),
-            "[EditorBrowsable(Never)] belongs on exactly those public types to which the manual does not lead");
+        NoneOf(types.Except(needed).Select(type => type.FullName!), "make it internal, or show it in the manual");
 
         // No signature shows an exception, and nobody writes the name of a class of extension methods.
         bool IsNamed(Type type) => type.IsSubclassOf(typeof(Exception))
@@ -74,9 +50,14 @@ public sealed partial class VisibleNameTests
             if (type.GetElementType() is { } element) return [element];
             if (type.IsConstructedGenericType) return [type.GetGenericTypeDefinition(), .. type.GenericTypeArguments];
             if (!ours.Contains(type) && !(type.IsNestedPublic && ours.Any(one => one.Assembly == type.Assembly))) return [];
-            return [type.DeclaringType ?? type, type.BaseType ?? type, .. type.GetInterfaces(), .. VisibleMembers(type).SelectMany(TypesOf)];
+            var converters = VisibleMembers(type).Append(type).SelectMany(ConvertersOf);
+            return [type.DeclaringType ?? type, type.BaseType ?? type, .. type.GetInterfaces(), .. VisibleMembers(type).SelectMany(TypesOf), .. converters];
         }
     }
+
+    // An app's source-generated JSON code creates these.
+    private static IEnumerable<Type> ConvertersOf(MemberInfo member) =>
+        member.GetCustomAttributes<JsonConverterAttribute>().Select(attribute => attribute.ConverterType).OfType<Type>();
 
     private static IEnumerable<Type> TypesOf(MemberInfo member) => member switch
     {
@@ -88,7 +69,7 @@ public sealed partial class VisibleNameTests
         _ => [(Type)member],
     };
 
-    private static IEnumerable<MemberInfo> VisibleMembers(Type type) => type.GetMembers(Declared).Where(member => !IsHidden(member) && member switch
+    private static IEnumerable<MemberInfo> VisibleMembers(Type type) => type.GetMembers(Declared).Where(member => member switch
     {
         EventInfo told => IsOffered(told.AddMethod!),
         FieldInfo field => field.IsPublic || field.IsFamily,
@@ -101,8 +82,6 @@ public sealed partial class VisibleNameTests
     private static IEnumerable<string> VisibleNames(Type type) => VisibleMembers(type).Select(member => member.Name).Distinct();
 
     private static bool IsOffered(MethodBase method) => method.IsPublic || method.IsFamily || method.IsFamilyOrAssembly;
-
-    private static bool IsHidden(MemberInfo member) => member.GetCustomAttribute<EditorBrowsableAttribute>(inherit: false)?.State == EditorBrowsableState.Never;
 
     private static IEnumerable<Type> Types() => PublicApiTests.Packages().SelectMany(library => Assembly.Load(library).GetExportedTypes());
 
@@ -128,12 +107,8 @@ public sealed partial class VisibleNameTests
     [GeneratedRegex(@"""(?:\\.|[^""\\\n])*""|//.*")]
     private static partial Regex CommentOrString();
 
-    // The lookbehind takes what stands before the dot without using it up, so that each name of a chain is found.
-    [GeneratedRegex(@"((?<=(?<of>\w*))\.)?\b(?<name>[A-Z]\w*)")]
+    [GeneratedRegex(@"\.?\b(?<name>[A-Z]\w*)")]
     private static partial Regex Member();
-
-    [GeneratedRegex(@"\bHhsNode (?<name>\w+)|(?<name>\w+) = await HhsNode\.")]
-    private static partial Regex NodeVariable();
 
     [GeneratedRegex(@"`\d$|Attribute$")]
     private static partial Regex Suffix();

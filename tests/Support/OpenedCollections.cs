@@ -10,7 +10,7 @@ internal static class OpenedCollections
     extension(HhsNode node)
     {
         public async Task<IReplicatedMap<T>> MapAsync<T>(
-            string name, JsonTypeInfo<T>? type = null, bool isPrivate = false, CancellationToken cancel = default) where T : notnull
+            string name, bool isPrivate = false, JsonTypeInfo<T>? type = null, CancellationToken cancel = default) where T : notnull
         {
             var map = node.Map(name, type, isPrivate);
             await CollectionObject.OrDefaultAsync(map.GetAsync("", cancel));
@@ -18,7 +18,7 @@ internal static class OpenedCollections
         }
 
         public async Task<IReplicatedList<T>> ListAsync<T>(
-            string name, JsonTypeInfo<T>? type = null, bool isPrivate = false, CancellationToken cancel = default) where T : notnull
+            string name, bool isPrivate = false, JsonTypeInfo<T>? type = null, CancellationToken cancel = default) where T : notnull
         {
             var list = node.List(name, type, isPrivate);
             await CollectionObject.OrDefaultAsync(list.Items.GetAsync("", cancel));
@@ -26,7 +26,7 @@ internal static class OpenedCollections
         }
 
         public async Task<IReplicatedLog<T>> LogAsync<T>(
-            string name, JsonTypeInfo<T>? type = null, bool isPrivate = false, CancellationToken cancel = default) where T : notnull
+            string name, bool isPrivate = false, JsonTypeInfo<T>? type = null, CancellationToken cancel = default) where T : notnull
         {
             var log = node.Log(name, type, isPrivate);
             await CollectionObject.OrDefaultAsync(log.CountAsync(cancel));

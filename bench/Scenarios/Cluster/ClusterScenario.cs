@@ -54,7 +54,7 @@ internal static class ClusterScenario
         var sets = new List<SetHandle>();
         while (sets.Count < Objects || (nodes.All.Count > 1 && await FirstAsync(nodes, sets, here: false) is null)
             || await FirstAsync(nodes, sets, here: true) is null)
-            sets.Add(await nodes.All[0].CreateSetAsync(new SetOptions { Seed = $"bench {sets.Count}" }));
+            sets.Add(await nodes.All[0].Objects.CreateAsync<SetHandle>($"bench {sets.Count}"));
         string here = await OneAtATimeAsync((await FirstAsync(nodes, sets, here: true))!, writes);
         string hop = await FirstAsync(nodes, sets, here: false) is { } far ? await OneAtATimeAsync(far, writes) : "-";
 

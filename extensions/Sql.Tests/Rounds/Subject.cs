@@ -3,6 +3,7 @@ using Dapper;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Settings;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;

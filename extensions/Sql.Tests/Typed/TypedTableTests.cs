@@ -259,7 +259,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
     [Fact(Timeout = Hang.Test)]
     public async Task Lists_logs_and_source_generated_types_can_be_typed_tables_but_primitives_and_counters_cannot()
     {
-        var (database, people) = (databases.New("sqlite"), await _node.MapAsync("people", AppJson.Default.Person));
+        var (database, people) = (databases.New("sqlite"), await _node.MapAsync("people", type: AppJson.Default.Person));
         var (list, log) = (await _node.ListAsync<Todo>("list"), await _node.LogAsync<Todo>("log"));
         await people.PutAsync("ann", new("Ann Lee", 30));
         await using var tables = await _node.TablesAsync(database.Target,

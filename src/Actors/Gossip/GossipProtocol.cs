@@ -1,7 +1,7 @@
 namespace Hhs.Actors.Gossip;
 
 /// <summary>Events that the syncing actors of objects publish on Akka's event stream.</summary>
-[EditorBrowsable(Never)] public static class GossipProtocol
+internal static class GossipProtocol
 {
     /// <summary>Published when a peer has sent new entries, before they are validated. Use it to observe how changes spread.</summary>
     /// <param name="Object">The object's id.</param>

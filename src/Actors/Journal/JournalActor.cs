@@ -15,7 +15,7 @@ namespace Hhs.Actors.Journal;
 /// <para>While no write is pending, the actor lets a SQLite store compact itself, one block at a time.
 /// Reads do not use this actor, and a single entry can bypass it: see <see cref="SqliteJournal.TryAppendInline"/>.</para>
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class JournalActor : HandlerActor
+internal sealed class JournalActor : HandlerActor
 {
     private readonly ActorNote _note = ActorNote.Begin(Context, "writes the batches of many objects in one go");
     private readonly IJournal _journal;

@@ -1,7 +1,7 @@
 namespace Hhs.Actors.Journal;
 
 /// <summary>Messages to and from <see cref="JournalActor"/>.</summary>
-[EditorBrowsable(Never)] public static class JournalProtocol
+internal static class JournalProtocol
 {
     /// <summary>
     /// Asks the actor to store entries. The sender gets <see cref="Appended"/> or <see cref="AppendFailed"/>, in the order of its requests.

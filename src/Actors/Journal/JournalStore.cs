@@ -4,7 +4,7 @@ using Hhs.Actors.Private;
 namespace Hhs.Actors.Journal;
 
 /// <summary>Opens the store that the settings select.</summary>
-[EditorBrowsable(Never)] public static class JournalStore
+internal static class JournalStore
 {
     /// <summary>The file name of the SQLite store in a data folder.</summary>
     public const string FileName = KeyFile.NodeStore;

@@ -22,7 +22,7 @@ namespace Hhs.Actors.Mesh;
 /// The mesh also tracks the topics that the node syncs, in <see cref="MeshTopics"/>. It sends every change of an offered topic to the sessions of peers.
 /// The session of a logged-in device hears only of its own topics, through <see cref="LoginTopics"/>.
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class MeshActor : HandlerActor, IWithTimers
+internal sealed class MeshActor : HandlerActor, IWithTimers
 {
     private readonly MeshSetup _setup;
     private readonly NodeInstance _instance;
@@ -490,8 +490,7 @@ namespace Hhs.Actors.Mesh;
 /// <param name="Random">The source of randomness for handshakes and jitter.</param>
 /// <param name="Transports">The transports, by address scheme.</param>
 /// <param name="Settings">The limits and intervals of sessions and dialling.</param>
-[EditorBrowsable(Never)]
-public sealed record MeshSetup(HandshakeSettings Handshake, IRandomSource Random, IReadOnlyDictionary<string, ITransport> Transports, MeshSettings Settings)
+internal sealed record MeshSetup(HandshakeSettings Handshake, IRandomSource Random, IReadOnlyDictionary<string, ITransport> Transports, MeshSettings Settings)
 {
     /// <summary>Whether this node advertises support for introductions (peer exchange) to its peers.</summary>
     internal bool TakesIntroductions { get; init; }

@@ -40,7 +40,7 @@ namespace Hhs.Actors.Node;
 /// cannot overtake an earlier request to block, open or drop. The store is closed only after all children have stopped.
 /// </para>
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class NodeActor : HandlerActor, IWithUnboundedStash
+internal sealed class NodeActor : HandlerActor, IWithUnboundedStash
 {
     private readonly ActorNote _note = ActorNote.Begin(Context, "opens the store, starts the other actors");
     private readonly HhsSettings _settings;

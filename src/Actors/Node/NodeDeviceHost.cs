@@ -9,6 +9,7 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
 using Hhs.Actors.PeerExchange;
 using Hhs.Actors.Relay;
+using Hhs.Actors.Settings;
 using Hhs.Actors.Tracker;
 using Hhs.Model.Types.Groups;
 using Hhs.Model.Types.Ruled;

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
+using Hhs.Actors.Settings;
 using Hhs.Model.Types.Authority;
 
 namespace Hhs.Actors.Node;

@@ -9,12 +9,12 @@ namespace Hhs.Actors.Node;
 public sealed class StoredObjectList : ReadOnlyCollection<(ContentHash Id, long Entries)>
 {
     /// <summary>Copies a list. Newtonsoft.Json, the default serializer of Akka.NET, needs a public constructor to read one.</summary>
-    [EditorBrowsable(Never)] public StoredObjectList(IList<(ContentHash Id, long Entries)> objects) : base([.. objects])
+    public StoredObjectList(IList<(ContentHash Id, long Entries)> objects) : base([.. objects])
     {
     }
 
     /// <summary>Converts the list to and from JSON. It is public so that source-generated JSON code can use it.</summary>
-    [EditorBrowsable(Never)] public sealed class Converter : FormConverter<StoredObjectList>
+    public sealed class Converter : FormConverter<StoredObjectList>
     {
         /// <inheritdoc/>
         protected override Literal ToLiteral(StoredObjectList value, FieldNames names) =>

@@ -37,7 +37,7 @@ namespace Hhs.Actors.Objects;
 /// store again at once, and entries from peers wait for such a write or for a timer.
 /// </para>
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class ObjectActor : HandlerActor, IWithTimers, IWithUnboundedStash
+internal sealed class ObjectActor : HandlerActor, IWithTimers, IWithUnboundedStash
 {
     private readonly ActorNote _note = ActorNote.Begin(Context, "validates, stores and reads one object");
     private readonly ContentHash _id;

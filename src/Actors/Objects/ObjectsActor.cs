@@ -25,7 +25,7 @@ namespace Hhs.Actors.Objects;
 /// restarts by itself, at most three times a minute. Restarts because of a full store do not count towards that limit.
 /// </para>
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class ObjectsActor : HandlerActor, IWithTimers, IObjectRegistry
+internal sealed class ObjectsActor : HandlerActor, IWithTimers, IObjectRegistry
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ActiveObjects _active = new();

@@ -14,7 +14,7 @@ namespace Hhs.Actors.Settings;
 /// The keys are in Base64. The tracker of the TypeScript implementation stores the same fields.
 /// A file with a passphrase has the format of <see cref="LockedIdentity"/>.
 /// </remarks>
-[EditorBrowsable(Never)] public static class IdentityFile
+internal static class IdentityFile
 {
     /// <summary>The name of the identity file in a data folder.</summary>
     public const string Name = "identity.json";

@@ -53,15 +53,15 @@ internal static class FrameConnections
 }
 
 /// <summary>Message to a connection's owner: a complete frame has arrived.</summary>
-[EditorBrowsable(Never)] public sealed record FrameReceived(byte[] Bytes);
+public sealed record FrameReceived(byte[] Bytes);
 
 /// <summary>Message to a connection's owner: this many bytes of queued frames have been sent.</summary>
-[EditorBrowsable(Never)] public sealed record FramesSent(int Bytes);
+public sealed record FramesSent(int Bytes);
 
 /// <summary>Message to a connection's owner: the connection has ended.</summary>
 /// <param name="Reason">The cause, as text for logs.</param>
 /// <param name="Fault">The remote's protocol violation. Null if there was no violation, or if the cause is unknown.</param>
-[EditorBrowsable(Never)] public sealed record ConnectionClosed(string Reason, RejectCode? Fault = null);
+public sealed record ConnectionClosed(string Reason, RejectCode? Fault = null);
 
 /// <summary>Network transport that opens and accepts connections for one address scheme.</summary>
 public interface ITransport

@@ -5,7 +5,7 @@ using Hhs.Actors.Telemetry;
 namespace Hhs.Actors.Transport;
 
 /// <summary>In-process transport, for tests and for apps that run several nodes. Addresses have the form <c>mem://name</c>.</summary>
-[EditorBrowsable(Never)] public sealed class MemoryTransport(ConnectionLimits limits) : ITransport
+internal sealed class MemoryTransport(ConnectionLimits limits) : ITransport
 {
     private readonly ConcurrentDictionary<string, Listener> _listeners = new(StringComparer.Ordinal);
 

@@ -11,7 +11,7 @@ namespace Hhs.Actors.Transport;
 /// connects and sends nothing.
 /// </remarks>
 /// <param name="limits">The limits of each connection.</param>
-[EditorBrowsable(Never)] public sealed class TcpTransport(ConnectionLimits limits) : ITransport
+internal sealed class TcpTransport(ConnectionLimits limits) : ITransport
 {
     /// <summary>Creates the transport. This overload remains for compatibility, and does not use the actor system.</summary>
     public TcpTransport(ActorSystem system, ConnectionLimits limits) : this(limits) => ArgumentNullException.ThrowIfNull(system);

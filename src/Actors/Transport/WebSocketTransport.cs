@@ -24,7 +24,7 @@ namespace Hhs.Actors.Transport;
 /// </remarks>
 /// <param name="limits">The limits of each connection.</param>
 /// <param name="tls">The certificate settings for <c>wss://</c>, or null for <c>ws://</c>.</param>
-[EditorBrowsable(Never)] public sealed class WebSocketTransport(ConnectionLimits limits, TlsSettings? tls = null) : ITransport
+internal sealed class WebSocketTransport(ConnectionLimits limits, TlsSettings? tls = null) : ITransport
 {
     private readonly HashSet<string> _refusedOrigins = [];
 

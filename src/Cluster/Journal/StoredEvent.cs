@@ -11,7 +11,7 @@ internal sealed record StoredEvent(string Manifest, byte[] Bytes);
 /// <remarks>
 /// Deserialization never fails, so that a damaged event does not prevent reading the other events. The codec of each event kind validates the bytes.
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class StoredEventSerializer : SerializerWithStringManifest
+internal sealed class StoredEventSerializer : SerializerWithStringManifest
 {
     /// <summary>Creates the serializer. Akka calls this constructor.</summary>
     public StoredEventSerializer(ExtendedActorSystem system) : base(system)

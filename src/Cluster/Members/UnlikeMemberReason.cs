@@ -3,7 +3,7 @@ using Akka.Actor;
 namespace Hhs.Cluster.Placement;
 
 /// <summary>Shutdown reason of a node that is incompatible with an older member of the cluster.</summary>
-[EditorBrowsable(Never)] public sealed class UnlikeMemberReason(string text) : CoordinatedShutdown.Reason
+internal sealed class UnlikeMemberReason(string text) : CoordinatedShutdown.Reason
 {
     /// <summary>A description that names the other member, the property that differs, and both values.</summary>
     public string Text => text;

@@ -17,7 +17,7 @@ namespace Hhs.Cluster.Wire;
 /// A message that cannot be written or read is replaced by an <see cref="ObjectProtocol.Refused"/> with the reason.
 /// The waiting caller thus still gets a response.
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class FacadeSerializer : SerializerWithStringManifest
+internal sealed class FacadeSerializer : SerializerWithStringManifest
 {
     private readonly Hyperion.Serializer _hyperion;
     private readonly long _bytesMax;

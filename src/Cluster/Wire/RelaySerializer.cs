@@ -8,7 +8,7 @@ namespace Hhs.Cluster.Wire;
 /// <remarks>
 /// A <see cref="ToEntity"/> is written as the object's id and the inner message. The inner manifest is appended to the envelope's manifest.
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class RelaySerializer : SerializerWithStringManifest
+internal sealed class RelaySerializer : SerializerWithStringManifest
 {
     private readonly MessageFormats _formats;
 

@@ -5,7 +5,7 @@ namespace Hhs.Cluster.Wire;
 
 /// <summary>Akka serializer for messages to and from cluster singletons, in the formats of <see cref="SingletonFormats"/>.</summary>
 /// <remarks>Akka creates the instance.</remarks>
-[EditorBrowsable(Never)] public sealed class SingletonSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
+internal sealed class SingletonSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     /// <inheritdoc/>
     public override int Identifier => 4844;   // 4843 is in stored events, whose actor system can load this serializer too.

@@ -6,7 +6,6 @@ namespace Hhs.Peer;
 /// Converts <see cref="SyncState.Rejected"/> to and from JSON objects with <c>Before</c> and <c>Version</c>.
 /// The class is public only because source-generated JSON serializers must be able to access it.
 /// </summary>
-[EditorBrowsable(Never)]
 public sealed class RejectedWritesConverter : TuplesConverter<(Position Before, Position Version)>
 {
     /// <inheritdoc/>

@@ -29,7 +29,7 @@ namespace Hhs.Model.Types;
 /// </para>
 /// Source: docs/protocol/entries.md#admission.
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class Replica
+internal sealed class Replica
 {
     private readonly ObjectScope _scope;
     private readonly TypeRegistry _types;

@@ -127,16 +127,16 @@ public sealed class DagLog
     public bool Contains(ContentHash hash) => _hashes.TryFind(hash, out _);
 
     /// <summary>Finds an entry's number by its hash. Returns false if the entry is not in the log.</summary>
-    public bool TryIndex(ContentHash hash, out int entry) => _hashes.TryFind(hash, out entry);
+    internal bool TryIndex(ContentHash hash, out int entry) => _hashes.TryFind(hash, out entry);
 
     /// <summary>Returns the hash of the entry with the given number.</summary>
     public ContentHash HashOf(int entry) => _hashes[entry];
 
     /// <summary>Returns the hash of the entry's payload.</summary>
-    public ContentHash PayloadHashOf(int entry) => HeaderOf(entry).PayloadHash;
+    internal ContentHash PayloadHashOf(int entry) => HeaderOf(entry).PayloadHash;
 
     /// <summary>Returns the numbers of the entry's predecessors, in the order of their hashes.</summary>
-    public ReadOnlySpan<int> PrevOf(int entry)
+    internal ReadOnlySpan<int> PrevOf(int entry)
     {
         var links = LinksOf(entry);
         return SharedMerges.AreAmong(links) ? SortByHash([.. Merges.HeadsOf(links)]).ToArray() : links;
@@ -151,7 +151,7 @@ public sealed class DagLog
     }
 
     /// <summary>Rebuilds the entry's header.</summary>
-    public Header HeaderOf(int entry)
+    internal Header HeaderOf(int entry)
     {
         var (prev, hash) = (PositionOf(PrevOf(entry)), HashOf(entry));
         return new(entry < _restoredCount ? _payloadHashOf(hash, prev) : _payloadHashes[entry - _restoredCount], prev, hash);
@@ -175,7 +175,7 @@ public sealed class DagLog
     /// Returns all distinct index tags with the key, in order of first appearance.
     /// For example, a set tags each added element, so this yields all elements that were ever added.
     /// </summary>
-    public IEnumerable<Tag> TagValues(string key) => Unindexed?.MayHave(key) == false ? [] : Index.TagsUnder(key);
+    internal IEnumerable<Tag> TagValues(string key) => Unindexed?.MayHave(key) == false ? [] : Index.TagsUnder(key);
 
     /// <summary>Appends an entry and returns its number.</summary>
     /// <exception cref="ArgumentException">The entry is in the log already, or a predecessor is not.</exception>
@@ -250,7 +250,7 @@ public sealed class DagLog
     }
 
     /// <summary>Returns those hashes in <paramref name="position"/> whose entries are not in the log. The result is empty if none is missing.</summary>
-    public Position MissingOf(Position position)
+    internal Position MissingOf(Position position)
     {
         if (_base is not null) return _base.MissingOf(position);
         List<ContentHash>? missing = null;   // The list is allocated lazily, because usually nothing is missing.
@@ -283,13 +283,13 @@ public sealed class DagLog
     }
 
     /// <summary>Returns the version whose only head is the entry.</summary>
-    public DagVersion VersionOf(int entry) => _clocks.LazyOf(entry) is null ? new([entry], ClockOf(entry)) : LazyVersionOf([entry]);
+    internal DagVersion VersionOf(int entry) => _clocks.LazyOf(entry) is null ? new([entry], ClockOf(entry)) : LazyVersionOf([entry]);
 
     /// <summary>
     /// Returns the number of entries in the entry's history, including the entry itself.
     /// The cost is proportional to the number of chains (linear sequences of entries) in the log.
     /// </summary>
-    public long HistorySizeOf(int entry) => ClockOf(entry).Sum();
+    internal long HistorySizeOf(int entry) => ClockOf(entry).Sum();
 
     /// <summary>
     /// Returns the number of entries in the version's history. The cost is proportional to the number of chains (linear sequences of entries) in the log.
@@ -297,7 +297,7 @@ public sealed class DagLog
     internal long HistorySizeOf(DagVersion version) => version.Clock.Sum();
 
     /// <summary>Returns the version whose heads are the given entries. Their order and any duplicates do not matter.</summary>
-    public DagVersion VersionOf(params ReadOnlySpan<int> entries)
+    internal DagVersion VersionOf(params ReadOnlySpan<int> entries)
     {
         if (entries.Length == 0) return DagVersion.Empty;
         if (entries.Length == 1) return VersionOf(entries[0]);
@@ -325,7 +325,7 @@ public sealed class DagLog
     internal DagVersion MinimalVersionOf(IEnumerable<int> entries) => VersionOf(RemoveAncestors([.. entries.Distinct().Order()]));
 
     /// <summary>Returns the hashes of the version's heads.</summary>
-    public Position PositionOf(DagVersion version) => version.CachedPosition ??= PositionOf(version.Tips);
+    internal Position PositionOf(DagVersion version) => version.CachedPosition ??= PositionOf(version.Tips);
 
     /// <summary>Returns true if the entry is one of the version's heads or an ancestor of a head.</summary>
     public bool Includes(DagVersion version, int entry) => version.Lazy is { } lazy ? _clocks.Includes(lazy, entry) : Includes(version.Clock, entry);
@@ -346,7 +346,7 @@ public sealed class DagLog
         _chainOf[entry] == _chainOf[later] ? entry <= later : _clocks.Precedes(entry, later);
 
     /// <summary>Enumerates the version's history, each entry after its predecessors. Entries may be appended during the enumeration.</summary>
-    public IEnumerable<int> EntriesIn(DagVersion version)
+    internal IEnumerable<int> EntriesIn(DagVersion version)
     {
         if (version.Tips.Length == 0) yield break;
         var (last, clock) = (version.Tips[^1], version.Clock);
@@ -398,7 +398,7 @@ public sealed class DagLog
     }
 
     /// <summary>Returns an equivalent version without the heads that are ancestors of other heads.</summary>
-    public DagVersion MinimalCover(DagVersion version)
+    internal DagVersion MinimalCover(DagVersion version)
     {
         if (version.HasSharedMerges) return version;
         int[] tips = RemoveAncestors(version.Tips);
@@ -414,11 +414,11 @@ public sealed class DagLog
     internal (DagVersion Start, DagVersion End, DagVersion Answer)[] LastRevisionBound { get; set; } = [];
 
     /// <summary>Finds where the histories of two versions diverge.</summary>
-    public ForkPosition Fork(DagVersion a, DagVersion b) => ForkQuery.Run(this, a, b);
+    internal ForkPosition Fork(DagVersion a, DagVersion b) => ForkQuery.Run(this, a, b);
 
     /// <summary>Returns the latest version that is contained in all given versions.</summary>
     /// <exception cref="ArgumentException">No version is given.</exception>
-    public DagVersion Meet(params ReadOnlySpan<DagVersion> versions)
+    internal DagVersion Meet(params ReadOnlySpan<DagVersion> versions)
     {
         if (versions.Length == 0) throw new ArgumentException("at least one version is required", nameof(versions));
         var meet = MinimalCover(versions[0]);
@@ -449,7 +449,7 @@ public sealed class DagLog
     /// The search continues past entries that do not match. The predicate is called in descending order of entry number,
     /// and is not called for ancestors of a match. Source: docs/protocol/entries.md#covers.
     /// </remarks>
-    public IReadOnlyList<int> Cover(DagVersion from, TagFilter filter, Func<int, bool>? predicate = null) =>
+    internal IReadOnlyList<int> Cover(DagVersion from, TagFilter filter, Func<int, bool>? predicate = null) =>
         CoverQuery.Run(this, from, DagVersion.Empty, filter, predicate);
 
     /// <summary>
@@ -470,7 +470,7 @@ public sealed class DagLog
     /// An entry is concurrent with a head if it is not that head, its ancestor or its descendant. The search continues past other entries.
     /// Source: docs/protocol/entries.md#covers.
     /// </remarks>
-    public IReadOnlyList<int> ConcurrentCover(DagVersion from, DagVersion to, TagFilter filter, Func<int, bool>? predicate = null) =>
+    internal IReadOnlyList<int> ConcurrentCover(DagVersion from, DagVersion to, TagFilter filter, Func<int, bool>? predicate = null) =>
         CoverQuery.Run(this, from, to, filter, predicate);
 
     /// <summary>

@@ -7,7 +7,7 @@ namespace Hhs.Model.Json.Converters;
 /// A JSON converter that always throws, to prevent serializing a <see cref="DagVersion"/>.
 /// A version's entry numbers are valid for only one local log. Serialize a <see cref="Position"/> instead.
 /// </summary>
-[EditorBrowsable(Never)] public sealed class DagVersionConverter : JsonConverter<DagVersion>
+public sealed class DagVersionConverter : JsonConverter<DagVersion>
 {
     /// <summary>Always throws, because a version cannot be read from JSON.</summary>
     /// <exception cref="NotSupportedException">Always.</exception>

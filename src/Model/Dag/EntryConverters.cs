@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace Hhs.Model.Json.Converters;
 
 /// <summary>Converts a <see cref="Position"/> to and from a JSON array of entry hashes.</summary>
-[EditorBrowsable(Never)] public sealed class PositionConverter : FormConverter<Position>
+public sealed class PositionConverter : FormConverter<Position>
 {
     /// <inheritdoc/>
     protected override Literal ToLiteral(Position value, FieldNames names) => Write(value);
@@ -17,7 +17,7 @@ namespace Hhs.Model.Json.Converters;
 }
 
 /// <summary>Converts a <see cref="Header"/> to and from a JSON object. Reading verifies the header's hash.</summary>
-[EditorBrowsable(Never)] public sealed class HeaderConverter : FormConverter<Header>
+public sealed class HeaderConverter : FormConverter<Header>
 {
     /// <inheritdoc/>
     protected override Literal ToLiteral(Header value, FieldNames names) => Write(value, names);
@@ -39,7 +39,7 @@ namespace Hhs.Model.Json.Converters;
 }
 
 /// <summary>Converts an <see cref="Entry"/> to and from a JSON object. Reading verifies that the payload matches the header.</summary>
-[EditorBrowsable(Never)] public sealed class EntryConverter : FormConverter<Entry>
+public sealed class EntryConverter : FormConverter<Entry>
 {
     /// <inheritdoc/>
     protected override Literal ToLiteral(Entry value, FieldNames names) => Literal.Map.Of(

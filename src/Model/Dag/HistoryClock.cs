@@ -71,7 +71,7 @@ public sealed class HistoryClock
     }
 
     /// <summary>Returns the chains for which the two clocks have different counts, in ascending order.</summary>
-    public static IReadOnlyList<ClockDifference> Differences(HistoryClock left, HistoryClock right)
+    internal static IReadOnlyList<ClockDifference> Differences(HistoryClock left, HistoryClock right)
     {
         var found = new List<ClockDifference>();
         object a = left._root, b = right._root;

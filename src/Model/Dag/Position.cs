@@ -20,7 +20,7 @@ public sealed class Position : IReadOnlyList<ContentHash>, IEquatable<Position>
     private Position(ContentHash[] sorted) => _hashes = sorted;
 
     /// <summary>Same as <see cref="Of"/>. Newtonsoft.Json, the default serializer of Akka.NET, needs a public constructor to read a list.</summary>
-    [EditorBrowsable(Never), OverloadResolutionPriority(-1)]
+    [OverloadResolutionPriority(-1)]
     public Position(IList<ContentHash> hashes) => _hashes = Of([.. hashes])._hashes;
 
     /// <summary>The empty set of heads, which stands for the version before any entry.</summary>

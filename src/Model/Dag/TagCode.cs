@@ -8,7 +8,7 @@ namespace Hhs.Model.Dag;
 /// Each tag starts with the 16-bit length of its key, and the key. A hash value follows as the byte 0xFF and 32 bytes.
 /// A text value follows as a 16-bit length below 0xFF00, and the text. Lengths are big-endian.
 /// </remarks>
-[EditorBrowsable(Never)] public static class TagCode
+internal static class TagCode
 {
     /// <summary>Encodes the tags into a new array.</summary>
     /// <exception cref="ArgumentException">A key has over 65,535 bytes, or a value over 65,279.</exception>

@@ -98,7 +98,7 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
         TryParse(text, out var hash) ? hash : throw new FormatException("not a content hash: 44 characters of padded Base64 expected");
 
     /// <summary>Same as <see cref="Parse"/>. Newtonsoft.Json, the default serializer of Akka.NET, reads a dictionary's keys with it.</summary>
-    [EditorBrowsable(Never)] public static explicit operator ContentHash(string text) => Parse(text);
+    public static explicit operator ContentHash(string text) => Parse(text);
 
     /// <summary>Writes the 32 bytes of the digest.</summary>
     public void CopyTo(Span<byte> digest)

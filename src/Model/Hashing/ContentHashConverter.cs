@@ -1,7 +1,7 @@
 namespace Hhs.Model.Json.Converters;
 
 /// <summary>Converts a <see cref="ContentHash"/> to and from a JSON string of 44 Base64 characters.</summary>
-[EditorBrowsable(Never)] public sealed class ContentHashConverter : TextConverter<ContentHash>
+public sealed class ContentHashConverter : TextConverter<ContentHash>
 {
     /// <inheritdoc/>
     protected override bool TryRead(string text, out ContentHash value, out string why)

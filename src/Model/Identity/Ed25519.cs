@@ -9,7 +9,7 @@ namespace Hhs.Model.Identity;
 /// as each provider's comments explain. If it refuses, the exact ZIP-215 check decides.
 /// Source: docs/protocol/identities.md#verification.
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class Ed25519 : ISignatureSuite
+internal sealed class Ed25519 : ISignatureSuite
 {
     private Ed25519() { }
 

@@ -8,7 +8,7 @@ namespace Hhs.Model.Identity;
 /// So many texts decode to the same bytes, and a payload's hash covers the text that was actually sent. Anything else is refused,
 /// including the URL-safe alphabet. Source: WHATWG Infra "forgiving-base64 decode"; docs/protocol/identities.md#base64-of-keys-and-signatures.
 /// </remarks>
-[EditorBrowsable(Never)] public static class ForgivingBase64
+internal static class ForgivingBase64
 {
     /// <summary>Decodes untrusted text. Returns false if the text is invalid or too long. Never throws.</summary>
     /// <param name="text">The Base64 text.</param>

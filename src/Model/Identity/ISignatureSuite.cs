@@ -1,7 +1,7 @@
 namespace Hhs.Model.Identity;
 
 /// <summary>A signature algorithm. Each serialized public key contains the name of its algorithm.</summary>
-[EditorBrowsable(Never)] public interface ISignatureSuite
+internal interface ISignatureSuite
 {
     /// <summary>The name in serialized keys, such as <c>ed25519</c>.</summary>
     string Name { get; }
@@ -11,7 +11,7 @@ namespace Hhs.Model.Identity;
 }
 
 /// <summary>The supported signature algorithms.</summary>
-[EditorBrowsable(Never)] public static class SignatureSuites
+internal static class SignatureSuites
 {
     /// <summary>Returns the algorithm with the given name, or null if it is unsupported.</summary>
     /// <remarks>

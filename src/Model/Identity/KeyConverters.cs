@@ -5,7 +5,7 @@ using System.Text.Json.Serialization;
 namespace Hhs.Model.Json.Converters;
 
 /// <summary>Converts a <see cref="KeyId"/> to and from a JSON string of 44 Base64 characters.</summary>
-[EditorBrowsable(Never)] public sealed class KeyIdConverter : TextConverter<KeyId>
+public sealed class KeyIdConverter : TextConverter<KeyId>
 {
     /// <inheritdoc/>
     protected override bool TryRead(string text, out KeyId value, out string why)
@@ -16,7 +16,7 @@ namespace Hhs.Model.Json.Converters;
 }
 
 /// <summary>Converts a <see cref="PublicKey"/> to and from the Base64 string that payloads use.</summary>
-[EditorBrowsable(Never)] public sealed class PublicKeyConverter : TextConverter<PublicKey>
+public sealed class PublicKeyConverter : TextConverter<PublicKey>
 {
     /// <inheritdoc/>
     protected override bool TryRead(string text, [NotNullWhen(true)] out PublicKey? value, out string why)
@@ -31,7 +31,7 @@ namespace Hhs.Model.Json.Converters;
 }
 
 /// <summary>Prevents a <see cref="SecretKey"/> from being serialized to JSON by accident.</summary>
-[EditorBrowsable(Never)] public sealed class SecretKeyConverter : JsonConverter<SecretKey>
+public sealed class SecretKeyConverter : JsonConverter<SecretKey>
 {
     /// <summary>Always throws, because a secret key must not be read from JSON.</summary>
     /// <exception cref="NotSupportedException">Always.</exception>

@@ -8,7 +8,7 @@ namespace Hhs.Model.Identity;
 /// the predecessors, so such a payload can be replayed elsewhere. Later TypeScript versions and the native types sign more.
 /// Source: docs/protocol/identities.md#signed-payloads-of-the-originals-types.
 /// </remarks>
-[EditorBrowsable(Never)] public static class SignedPayload
+internal static class SignedPayload
 {
     /// <summary>The name of the field that holds the author's key id.</summary>
     public const string Author = "author";

@@ -4,7 +4,7 @@ namespace Hhs.Model.Identity;
 
 /// <summary>X25519 key agreement (RFC 7748). It uses the same library as Ed25519.</summary>
 /// <remarks>Scalars and points must have 32 bytes. Other lengths cause an <see cref="ArgumentException"/>.</remarks>
-[EditorBrowsable(Never)] public static class X25519
+internal static class X25519
 {
     /// <summary>The length of scalars, public keys and shared secrets, in bytes.</summary>
     public const int SizeBytes = 32;

@@ -4,7 +4,7 @@ namespace Hhs.Model.Json.Converters;
 
 /// <summary>Reads the fields of a JSON object for a converter, applying the serializer's naming policy and case sensitivity.</summary>
 /// <param name="options">The serializer options to apply.</param>
-[EditorBrowsable(Never)] public readonly struct FieldNames(JsonSerializerOptions options)
+public readonly struct FieldNames(JsonSerializerOptions options)
 {
     /// <summary>Returns the JSON field name for a C# property name.</summary>
     public string this[string name] => options.PropertyNamingPolicy?.ConvertName(name) ?? name;

@@ -6,7 +6,7 @@ namespace Hhs.Model.Json.Converters;
 /// <summary>Base class of JSON converters that convert through a <see cref="Literal"/>, for types that the serializer cannot construct itself.</summary>
 /// <remarks>Invalid input causes a <see cref="JsonException"/> that says which part is wrong or missing.</remarks>
 /// <typeparam name="T">The type to convert.</typeparam>
-[EditorBrowsable(Never)] public abstract class FormConverter<T> : JsonConverter<T> where T : class
+public abstract class FormConverter<T> : JsonConverter<T> where T : class
 {
     /// <summary>Converts the value to a literal.</summary>
     protected abstract Literal ToLiteral(T value, FieldNames names);
@@ -26,7 +26,7 @@ namespace Hhs.Model.Json.Converters;
 
 /// <summary>Converts a list of tuples to and from an array of JSON objects. By default, the serializer would write each tuple as an empty object.</summary>
 /// <typeparam name="T">The tuple type.</typeparam>
-[EditorBrowsable(Never)] public abstract class TuplesConverter<T> : FormConverter<IReadOnlyList<T>>
+public abstract class TuplesConverter<T> : FormConverter<IReadOnlyList<T>>
 {
     /// <summary>Converts a tuple to a JSON object.</summary>
     protected abstract Literal.Map ToMap(T tuple, FieldNames names);

@@ -1,7 +1,7 @@
 namespace Hhs.Model.Json.Converters;
 
 /// <summary>Converts a list of set elements with their hashes to and from an array of JSON objects.</summary>
-[EditorBrowsable(Never)] public sealed class HashedElementsConverter : TuplesConverter<(ContentHash Hash, Literal Element)>
+public sealed class HashedElementsConverter : TuplesConverter<(ContentHash Hash, Literal Element)>
 {
     /// <inheritdoc/>
     protected override Literal.Map ToMap((ContentHash Hash, Literal Element) tuple, FieldNames names) =>

@@ -2,7 +2,7 @@ namespace Hhs.Model.Json;
 
 /// <summary>Writes a literal as the ordinary JSON (RFC 8259) that is sent and stored. Hashes use <see cref="CanonicalJson"/> instead.</summary>
 /// <remarks>Keys are in ordinal order, so each literal has exactly one text. <see cref="LiteralReader"/> parses that text back to an equal literal.</remarks>
-[EditorBrowsable(Never)] public static class JsonText
+internal static class JsonText
 {
     /// <summary>Returns the JSON as UTF-8 in a new array.</summary>
     public static byte[] Write(Literal literal) => CanonicalJson.WriteToScratch(literal, CanonicalJson.Form.Stored).ToArray();

@@ -10,7 +10,7 @@ namespace Hhs.Model.Json.Converters;
 /// Invalid input causes a <see cref="JsonException"/> with the reason.
 /// </remarks>
 /// <typeparam name="T"><see cref="Literal"/> or one of its subclasses.</typeparam>
-[EditorBrowsable(Never)] public sealed class LiteralConverter<T> : JsonConverter<T> where T : Literal
+public sealed class LiteralConverter<T> : JsonConverter<T> where T : Literal
 {
     /// <inheritdoc/>
     public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>

@@ -13,7 +13,7 @@ namespace Hhs.Model.Json;
 /// Like the TypeScript version, it lets the last of duplicate keys win, and replaces a lone surrogate in a string with U+FFFD.
 /// Source: RFC 8259; docs/protocol/canonical-text.md#the-text-that-is-sent-and-stored.
 /// </remarks>
-[EditorBrowsable(Never)] public ref struct LiteralReader
+internal ref struct LiteralReader
 {
     private readonly ReadOnlySpan<byte> _text;
     private readonly Source _source;

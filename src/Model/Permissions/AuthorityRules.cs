@@ -87,15 +87,15 @@ public sealed record AuthorityRules(
     public const string All = "all";
 
     /// <summary>The maximum length of a capability name, in UTF-16 code units.</summary>
-    public const int CapNameUnitsMax = 256;
+    internal const int CapNameUnitsMax = 256;
 
     /// <summary>The maximum number of operations that can have a requirement.</summary>
-    public const int RequirementsMax = 64;
+    internal const int RequirementsMax = 64;
 
     /// <summary>
     /// The maximum number of capabilities that can be listed as allowing a ref-advance (switching an object to a newer version of its permissions).
     /// </summary>
-    public const int RefAdvanceMax = 64;
+    internal const int RefAdvanceMax = 64;
 
     private const string CapabilityRefField = "capabilityRef";
     private const string RequirementsField = "capRequirements";

@@ -29,7 +29,7 @@ public sealed class CapabilityCreate
     public string EnrollCapability { get; }
 
     /// <summary>Parses a create payload. Returns null and sets the reason if it is invalid.</summary>
-    public static CapabilityCreate? TryRead(Literal literal, CapabilityType type, out Reject why)
+    internal static CapabilityCreate? TryRead(Literal literal, CapabilityType type, out Reject why)
     {
         why = Check(literal, type) is { } detail ? new(RejectCode.InvalidOperation, detail) : default;
         return why.Detail is null ? new((Literal.Map)literal) : null;

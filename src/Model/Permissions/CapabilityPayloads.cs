@@ -35,7 +35,7 @@ public static class CapabilityPayloads
 
     /// <summary>Builds the operation that creates a capability.</summary>
     /// <exception cref="ArgumentException">The capability is named <c>creator</c>, see <see cref="CapabilityType.CreatorManager"/>.</exception>
-    public static Literal.Map CreateCap(string capName, params IEnumerable<string> managedBy)
+    internal static Literal.Map CreateCap(string capName, params IEnumerable<string> managedBy)
     {
         ThrowIfReserved(capName);
         return Literal.Map.Of(("action", "create-cap"), ("capName", capName), ("managedBy", Texts(managedBy)));
@@ -46,7 +46,7 @@ public static class CapabilityPayloads
     /// <param name="capOrigins">
     /// The entries that created the capability, from <c>CapabilityView.SurvivingOrigins</c>. Pass null if the object has the TypeScript-compatible type.
     /// </param>
-    public static Literal.Map DeleteCap(string capName, IReadOnlyList<ContentHash>? capOrigins) =>
+    internal static Literal.Map DeleteCap(string capName, IReadOnlyList<ContentHash>? capOrigins) =>
         WithOrigins(Literal.Map.Of(("action", "delete-cap"), ("capName", capName)), capOrigins);
 
     /// <summary>Builds the operation that grants a capability to an identity.</summary>

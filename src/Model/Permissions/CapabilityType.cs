@@ -24,7 +24,7 @@ public sealed class CapabilityType : IReplicatedType
     /// <summary>
     /// The type for objects that are shared with the TypeScript version. In this type, anybody can replay an old signed grant after it was revoked.
     /// </summary>
-    public static readonly CapabilityType Original = new("hhs/cap_v1", isOurs: false);
+    internal static readonly CapabilityType Original = new("hhs/cap_v1", isOurs: false);
 
     /// <summary>This library's own capability type, which is the default. The TypeScript implementation cannot read it.</summary>
     public static readonly CapabilityType Ours = new("hhs-actors/cap_v1", isOurs: true);
@@ -77,7 +77,7 @@ public sealed class CapabilityType : IReplicatedType
     }
 
     /// <summary>The reserved manager name that means the creators of the capability object.</summary>
-    public const string CreatorManager = "creator";
+    internal const string CreatorManager = "creator";
 
     private const int Ed25519SerializedBytes = 4 + 7 + 32;
 }

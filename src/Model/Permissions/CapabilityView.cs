@@ -14,29 +14,29 @@ public sealed class CapabilityView
     internal CapabilityView(ReplicatedCapabilities caps, ICapabilityJudge judge, DagVersion at) => (_caps, _judge, _at) = (caps, judge, at);
 
     /// <summary>Returns true if the key id belongs to a creator or to an enrolled identity.</summary>
-    public bool IsIdentity(string keyId) =>
+    internal bool IsIdentity(string keyId) =>
         _caps.IsCreator(keyId) || _caps.Scope.Log.Cover(_at, TagFilter.Of(_caps.Scope.Tag(CapabilityTags.Ids, keyId)), _caps.Scope.IsLive).Count > 0;
 
     /// <summary>Returns true if the capability exists.</summary>
     public bool Exists(string capName) => SurvivingOrigins(capName).Count > 0;
 
     /// <summary>Returns the entries that created the capability and that no deletion has cancelled, in ordinal order.</summary>
-    public IReadOnlyList<ContentHash> SurvivingOrigins(string capName) => _judge.RuleOf(capName, _at).Origins;
+    internal IReadOnlyList<ContentHash> SurvivingOrigins(string capName) => _judge.RuleOf(capName, _at).Origins;
 
     /// <summary>
     /// Returns the capabilities whose holders may grant and revoke the given capability. The name <c>creator</c> means the creators, who always may.
     /// </summary>
-    public IReadOnlyList<string> ManagedBy(string capName) => _judge.RuleOf(capName, _at).Managers;
+    internal IReadOnlyList<string> ManagedBy(string capName) => _judge.RuleOf(capName, _at).Managers;
 
     /// <summary>Returns true if the identity holds the capability. Creators hold every capability, even one that does not exist.</summary>
-    public bool HasCapability(string keyId, string capName) => _judge.Has(keyId, capName, _at);
+    internal bool HasCapability(string keyId, string capName) => _judge.Has(keyId, capName, _at);
 
     /// <summary>Returns the names of the existing capabilities, in ordinal order.</summary>
     public IReadOnlyList<string> Capabilities() =>
         _caps.Scope.TagsWithKey(CapabilityTags.Creates).Select(tag => tag.Value).Where(Exists).Order(StringComparer.Ordinal).ToArray();
 
     /// <summary>Returns the key ids that hold the capability through a grant, in ordinal order. Creators also hold it, but are not listed.</summary>
-    public IReadOnlyList<string> Holders(string capName) =>
+    internal IReadOnlyList<string> Holders(string capName) =>
         _caps.Index.GranteesOf(capName).Where(grantee => !_caps.IsCreator(grantee) && HasCapability(grantee, capName)).Order(StringComparer.Ordinal).ToArray();
 
     /// <summary>Returns the key ids of the enrolled identities, in ordinal order. A creator is listed only if it was also enrolled.</summary>

@@ -164,8 +164,8 @@ public abstract class GuardedObject : ReplicatedObject
     /// <remarks>
     /// On a node, <see cref="Sign"/> adds the field to every operation. Without it, two such operations have the same hash, and become one entry.
     /// </remarks>
-    public const string Nonce = "nonce";
+    internal const string Nonce = "nonce";
 
     /// <summary>The maximum length of a nonce, in UTF-16 code units.</summary>
-    public const int NonceUnitsMax = 64;
+    internal const int NonceUnitsMax = 64;
 }

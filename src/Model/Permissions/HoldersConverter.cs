@@ -1,7 +1,7 @@
 namespace Hhs.Model.Json.Converters;
 
 /// <summary>The JSON converter for pairs of a capability name and its holder's key id.</summary>
-[EditorBrowsable(Never)] public sealed class HoldersConverter : TuplesConverter<(string CapName, string KeyId)>
+public sealed class HoldersConverter : TuplesConverter<(string CapName, string KeyId)>
 {
     /// <inheritdoc/>
     protected override Literal.Map ToMap((string CapName, string KeyId) tuple, FieldNames names) =>

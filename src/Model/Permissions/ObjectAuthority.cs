@@ -49,7 +49,7 @@ public sealed class ObjectAuthority
     /// A switch to newer permissions also applies to concurrent entries. Such switches are looked up in the later version <paramref name="from"/>.
     /// </summary>
     /// <exception cref="MissingDependencyException">The capability object, or one of its entries, is not available locally.</exception>
-    public Position RefVersion(DagVersion at, DagVersion from)
+    internal Position RefVersion(DagVersion at, DagVersion from)
     {
         var caps = Capabilities();
         return caps.Scope.Log.PositionOf(Resolve(caps, at, from));

@@ -7,7 +7,7 @@ namespace Hhs.Model.Types.Authority;
 /// Unlike <see cref="SignedPayload"/>, this format requires exactly 64 bytes in canonical Base64.
 /// Source: docs/protocol/identities.md#signed-payloads-of-our-types.
 /// </remarks>
-[EditorBrowsable(Never)] public static class BoundSignature
+internal static class BoundSignature
 {
     /// <summary>Returns a copy of the payload with an author and a signature that is valid only for this object and these predecessors.</summary>
     public static Literal.Map Sign(Literal.Map payload, SecretKey author, ObjectScope scope, string typeId, Position prevEntryHashes)

@@ -8,7 +8,7 @@ namespace Hhs.Model.Types;
 public sealed record Conflict(string Subject, IReadOnlyList<ConflictCandidate> Candidates)
 {
     /// <summary>Returns true if the concurrent writes have different values. Equal values are usually no conflict, but see <see cref="Hint"/>.</summary>
-    public static bool IsAmong(IReadOnlyList<ConflictCandidate> candidates) =>
+    internal static bool IsAmong(IReadOnlyList<ConflictCandidate> candidates) =>
         candidates.Any(candidate => candidate.Child != candidates[0].Child || !Equals(candidate.Value, candidates[0].Value));
 
     /// <summary>The ids of the nested objects that lead to the conflict, outermost first. Empty if the conflict is in the object itself.</summary>

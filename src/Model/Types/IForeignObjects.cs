@@ -14,7 +14,7 @@ public interface IForeignObjects
 }
 
 /// <summary>An <see cref="IForeignObjects"/> that contains no objects.</summary>
-[EditorBrowsable(Never)] public sealed class NoForeignObjects : IForeignObjects
+internal sealed class NoForeignObjects : IForeignObjects
 {
     private NoForeignObjects() { }
 

@@ -55,7 +55,7 @@ public abstract class NativeType : IReplicatedType
     /// <summary>
     /// The maximum length of a seed, in UTF-16 code units. The seed is a text in the create payload that gives otherwise equal objects different ids.
     /// </summary>
-    public const int SeedUnitsMax = 1024;
+    internal const int SeedUnitsMax = 1024;
 }
 
 /// <summary>Builds the fields that the create payloads of all this library's own data types have.</summary>

@@ -55,7 +55,7 @@ public sealed class TypeDescription(string name, string title)
     internal Func<ReplicatedObject, Patch, IEnumerable<Literal.Map>>? Patch { get; init; }
 
     /// <summary>Returns true if the text is the type's name or short name.</summary>
-    public bool IsCalled(string text) => text == Name || text == ShortName;
+    internal bool IsCalled(string text) => text == Name || text == ShortName;
 
     /// <summary>Returns the operation with the given name, or null if there is none.</summary>
     public TypeOperation? Operation(string word) => Operations.FirstOrDefault(operation => operation.Word == word);

@@ -51,7 +51,7 @@ public sealed class TypeOperation
     internal bool TakesIndexes { get; private init; }
 
     /// <summary>Returns true if the number and kinds of the arguments match the syntax.</summary>
-    public bool Fits(Literal[] arguments)
+    internal bool Fits(Literal[] arguments)
     {
         bool isCountRight = arguments.Length == _argumentKinds.Length || (_takesSeveral && arguments.Length > _argumentKinds.Length);
         return isCountRight && _argumentKinds.Zip(arguments, IsOfKind).All(fits => fits);

@@ -9,7 +9,7 @@ namespace Hhs.Protocols.Tracker;
 /// <typeparam name="T">The type of a connection.</typeparam>
 /// <param name="max">The maximum number of connections.</param>
 /// <param name="perHostMax">The maximum number of connections from one host.</param>
-[EditorBrowsable(Never)] public sealed class ConnectionPlaces<T>(int max, int perHostMax) where T : class
+internal sealed class ConnectionPlaces<T>(int max, int perHostMax) where T : class
 {
     private readonly Dictionary<T, Slot> _all = [];
     private readonly Dictionary<string, int> _hosts = new(StringComparer.Ordinal);

@@ -7,7 +7,7 @@ namespace Hhs.Protocols.Tracker;
 /// </remarks>
 /// <param name="most">The maximum number of requests from one source in a window.</param>
 /// <param name="window">The length of a window.</param>
-[EditorBrowsable(Never)] public sealed class RequestQuota<TSource>(int most, TimeSpan window) where TSource : notnull
+internal sealed class RequestQuota<TSource>(int most, TimeSpan window) where TSource : notnull
 {
     private readonly Dictionary<TSource, int> _counts = [];
     private TimeSpan _windowEnds = TimeSpan.MinValue;

@@ -1,7 +1,7 @@
 namespace Hhs.Protocols.Channel;
 
 /// <summary>The send key and the receive key for one end of a secure channel. Only a handshake creates them.</summary>
-[EditorBrowsable(Never)] public sealed class ChannelKeys
+internal sealed class ChannelKeys
 {
     internal ChannelKeys(byte[] send, byte[] receive) => (Send, Receive) = (send, receive);
 

@@ -9,7 +9,7 @@ namespace Hhs.Protocols.Channel;
 /// So frames must be encrypted in the order of sending, and decrypted in the order of arrival.
 /// This class is not thread-safe. Source: docs/protocol/secure-channel.md.
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class SecureChannel : IDisposable
+internal sealed class SecureChannel : IDisposable
 {
     private readonly CipherBox _send, _receive;
     private ulong _sent, _received;

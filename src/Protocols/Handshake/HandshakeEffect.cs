@@ -3,7 +3,7 @@ using Hhs.Protocols.Channel;
 namespace Hhs.Protocols.Handshake;
 
 /// <summary>An action that a handshake asks its caller to perform. The caller performs the effects in the given order.</summary>
-[EditorBrowsable(Never)] public abstract record HandshakeEffect
+internal abstract record HandshakeEffect
 {
     private HandshakeEffect() { }   // The private constructor limits the effects to the nested types.
 

@@ -1,7 +1,7 @@
 namespace Hhs.Protocols.Handshake;
 
 /// <summary>An event that drives a handshake: a received message or a timeout.</summary>
-[EditorBrowsable(Never)] public abstract record HandshakeInput
+internal abstract record HandshakeInput
 {
     private HandshakeInput() { }   // The private constructor limits the inputs to the nested types.
 

@@ -1,7 +1,7 @@
 namespace Hhs.Protocols.Handshake;
 
 /// <summary>Size and time limits of the handshake. They are needed because the peer is not authenticated yet.</summary>
-[EditorBrowsable(Never)] public static class HandshakeLimits
+internal static class HandshakeLimits
 {
     /// <summary>The maximum size of a message, in bytes. A longer message closes the connection.</summary>
     /// <remarks>The longest messages of the TypeScript version, with hybrid keys and signatures, are under 8 KiB.</remarks>

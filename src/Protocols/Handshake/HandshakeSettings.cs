@@ -3,7 +3,7 @@ namespace Hhs.Protocols.Handshake;
 /// <summary>The identity and the key agreements of this node, used both as initiator and as responder of a handshake.</summary>
 /// <param name="Own">The secret key of this node.</param>
 /// <param name="Agreements">The supported key agreements, in order of preference. At least one is required.</param>
-[EditorBrowsable(Never)] public sealed record HandshakeSettings(SecretKey Own, IReadOnlyList<KeyAgreement> Agreements)
+internal sealed record HandshakeSettings(SecretKey Own, IReadOnlyList<KeyAgreement> Agreements)
 {
     /// <summary>The supported key agreements, in order of preference.</summary>
     /// <exception cref="ArgumentException">The list is empty.</exception>

@@ -1,7 +1,7 @@
 namespace Hhs.Protocols.Handshake;
 
 /// <summary>The state of a handshake. The caller stores it between steps and passes it back to the <see cref="IHandshake"/> that created it.</summary>
-[EditorBrowsable(Never)] public abstract record HandshakeState
+internal abstract record HandshakeState
 {
     private HandshakeState() { }   // The private constructor limits the states to the nested types.
 

@@ -3,7 +3,7 @@ namespace Hhs.Protocols.Handshake;
 /// <summary>The result of one step of a handshake.</summary>
 /// <param name="Next">The state to pass to the next step.</param>
 /// <param name="Effects">The actions that the caller must perform, in this order.</param>
-[EditorBrowsable(Never)] public sealed record HandshakeStep(HandshakeState Next, IReadOnlyList<HandshakeEffect> Effects)
+internal sealed record HandshakeStep(HandshakeState Next, IReadOnlyList<HandshakeEffect> Effects)
 {
     internal HandshakeStep(HandshakeState next, params HandshakeEffect[] effects) : this(next, (IReadOnlyList<HandshakeEffect>)effects) { }
 
@@ -18,7 +18,7 @@ namespace Hhs.Protocols.Handshake;
 /// This ensures that a frame which arrives together with the last handshake message is not lost.
 /// The TypeScript implementation loses such a frame. Source: docs/protocol/handshake.md.
 /// </remarks>
-[EditorBrowsable(Never)] public interface IHandshake
+internal interface IHandshake
 {
     /// <summary>Returns the first step. Call this once the transport is open.</summary>
     HandshakeStep Start();

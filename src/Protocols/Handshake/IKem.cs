@@ -4,7 +4,7 @@ namespace Hhs.Protocols.Handshake;
 
 /// <summary>A key encapsulation mechanism (KEM). One side publishes a public key, and the other side uses that key to send it a shared secret.</summary>
 /// <remarks>Invalid data from the peer never causes an exception. Source: docs/protocol/handshake.md#key-agreement.</remarks>
-[EditorBrowsable(Never)] public interface IKem
+internal interface IKem
 {
     /// <summary>Generates a new key pair.</summary>
     KemKeyPair Generate(IRandomSource random);
@@ -19,7 +19,7 @@ namespace Hhs.Protocols.Handshake;
 }
 
 /// <summary>An ephemeral KEM key pair, used for one connection.</summary>
-[EditorBrowsable(Never)] public sealed class KemKeyPair(byte[] publicKey, byte[] secretKey)
+internal sealed class KemKeyPair(byte[] publicKey, byte[] secretKey)
 {
     /// <summary>The public key, which is sent to the peer.</summary>
     public ReadOnlyMemory<byte> PublicKey { get; } = publicKey;

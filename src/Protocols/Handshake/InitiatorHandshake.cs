@@ -4,7 +4,7 @@ namespace Hhs.Protocols.Handshake;
 /// <param name="settings">The identity and key agreements of this node.</param>
 /// <param name="random">The random source for the nonce and the ephemeral key.</param>
 /// <param name="expectedRemote">The key id that the responder must have, or null to accept any responder.</param>
-[EditorBrowsable(Never)] public sealed class InitiatorHandshake(HandshakeSettings settings, IRandomSource random, KeyId? expectedRemote) : IHandshake
+internal sealed class InitiatorHandshake(HandshakeSettings settings, IRandomSource random, KeyId? expectedRemote) : IHandshake
 {
     /// <summary>Returns the first step, which sends message 1 with a nonce and the names of the supported key agreements.</summary>
     public HandshakeStep Start()

@@ -14,7 +14,7 @@ namespace Hhs.Protocols.Handshake;
 /// skips unknown names. An attacker cannot remove the offer, because message 1 is part of the transcript that the responder signs.</para>
 /// <para>To support another KEM, such as a post-quantum one, add another instance.</para>
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class KeyAgreement
+internal sealed class KeyAgreement
 {
     private readonly byte[] _identity, _initiatorToResponder, _responderToInitiator;
 

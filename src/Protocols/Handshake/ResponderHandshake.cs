@@ -3,7 +3,7 @@ namespace Hhs.Protocols.Handshake;
 /// <summary>The handshake of the side that accepted the connection. It proves its own identity first, and then authenticates the initiator.</summary>
 /// <param name="settings">The identity and key agreements of this node.</param>
 /// <param name="random">The random source for the connection's KEM key.</param>
-[EditorBrowsable(Never)] public sealed class ResponderHandshake(HandshakeSettings settings, IRandomSource random) : IHandshake
+internal sealed class ResponderHandshake(HandshakeSettings settings, IRandomSource random) : IHandshake
 {
     /// <summary>Returns the first step, which starts the deadline and waits for message 1.</summary>
     public HandshakeStep Start() =>

@@ -1,7 +1,7 @@
 namespace Hhs.Protocols.Handshake;
 
 /// <summary>An authenticated peer, which has proved in this connection's handshake that it owns a key. Only a handshake creates one.</summary>
-[EditorBrowsable(Never)] public sealed class VerifiedPeer
+internal sealed class VerifiedPeer
 {
     internal VerifiedPeer(PublicKey key, PeerKind kind) => (Key, Kind) = (key, kind);
 

@@ -8,7 +8,7 @@ namespace Hhs.Protocols.Handshake;
 /// The ciphertext is the sender's ephemeral public key; secret = HKDF(ikm = DH, salt = ephemeral || recipient key, info =
 /// "hhs3-dhkem-x25519", 32). An all-zero DH result is refused. Source: docs/protocol/handshake.md#key-agreement.
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class X25519Kem : IKem
+internal sealed class X25519Kem : IKem
 {
     /// <inheritdoc/>
     public KemKeyPair Generate(IRandomSource random)

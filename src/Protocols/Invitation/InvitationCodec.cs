@@ -14,7 +14,7 @@ namespace Hhs.Protocols.Invitation;
 /// Every version computes it in the same way, so that a mistyped invitation is not mistaken for an unknown version.</para>
 /// <para>Each invitation has exactly one encoding. Invalid bytes are reported as a <see cref="Reject"/>.</para>
 /// </remarks>
-[EditorBrowsable(Never)] public static class InvitationCodec
+internal static class InvitationCodec
 {
     /// <summary>The maximum size of an invitation, in bytes. A phone can still scan a QR code of this size.</summary>
     public const int BytesMax = 1023;

@@ -3,7 +3,7 @@ using System.Buffers.Text;
 namespace Hhs.Protocols.Invitation;
 
 /// <summary>The URI form of an invitation: <c>hhs:</c> followed by its bytes in URL-safe Base64 (RFC 4648 section 5), without padding.</summary>
-[EditorBrowsable(Never)] public static class InvitationUri
+internal static class InvitationUri
 {
     /// <summary>The prefix of every invitation URI.</summary>
     public const string Prefix = "hhs:";

@@ -7,7 +7,7 @@ namespace Hhs.Protocols.Invitation;
 /// Letters that are easily confused in speech or writing (c, p, q, x, z and e) are not used. Case does not matter.
 /// The first words encode the version and the start of the object's id. They suffice to compare two invitations, but not to join.
 /// </remarks>
-[EditorBrowsable(Never)] public static class InvitationWords
+internal static class InvitationWords
 {
     /// <summary>
     /// The number of leading words that are shown so that people can check that they have the same invitation.

@@ -4,7 +4,7 @@ namespace Hhs.Protocols.Invitation;
 
 /// <summary>An address in an invitation, in canonical form, such as <c>wss://node.example:443/hhs</c>.</summary>
 /// <remarks>It is printable ASCII: the scheme <c>ws</c>, <c>wss</c> or <c>tcp</c>, a host, a port above zero, and an optional path and query.</remarks>
-[EditorBrowsable(Never)] public sealed record InvitedEndpoint
+internal sealed record InvitedEndpoint
 {
     private InvitedEndpoint(string scheme, string host, int port, string path) => (Scheme, Host, Port, Path) = (scheme, host, port, path);
 

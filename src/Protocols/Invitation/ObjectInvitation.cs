@@ -10,8 +10,7 @@ namespace Hhs.Protocols.Invitation;
 /// <param name="TypeName">The object's type, such as <c>hhs/text_v1</c>, or empty. It is not verified, so use it only for display.</param>
 /// <param name="Peers">The peers that have the object, in the order in which to ask them.</param>
 /// <param name="Trackers">The trackers that know the addresses of such peers.</param>
-[EditorBrowsable(Never)]
-public sealed record ObjectInvitation(ContentHash Object, string TypeName, IReadOnlyList<InvitedPeer> Peers, IReadOnlyList<InvitedTracker> Trackers)
+internal sealed record ObjectInvitation(ContentHash Object, string TypeName, IReadOnlyList<InvitedPeer> Peers, IReadOnlyList<InvitedTracker> Trackers)
 {
     /// <summary>
     /// The secret key that gives its holder access to a private object, or null if the invitation has none. Source: docs/protocol/private.md.
@@ -22,12 +21,12 @@ public sealed record ObjectInvitation(ContentHash Object, string TypeName, IRead
 /// <summary>A peer that, according to an invitation, has the object.</summary>
 /// <param name="KeyId">The key id that the peer must prove in the handshake.</param>
 /// <param name="Endpoints">The peer's addresses. Empty if they must be looked up at a tracker.</param>
-[EditorBrowsable(Never)] public sealed record InvitedPeer(ContentHash KeyId, IReadOnlyList<InvitedEndpoint> Endpoints);
+internal sealed record InvitedPeer(ContentHash KeyId, IReadOnlyList<InvitedEndpoint> Endpoints);
 
 /// <summary>A tracker named in an invitation.</summary>
 /// <param name="KeyId">The key id that the tracker must prove in the handshake, or null to accept any key.</param>
 /// <param name="Endpoint">The tracker's address.</param>
-[EditorBrowsable(Never)] public sealed record InvitedTracker(ContentHash? KeyId, InvitedEndpoint Endpoint)
+internal sealed record InvitedTracker(ContentHash? KeyId, InvitedEndpoint Endpoint)
 {
     /// <inheritdoc/>
     public override string ToString() => KeyId is { } key ? $"{key}@{Endpoint}" : $"{Endpoint}";

@@ -1,7 +1,7 @@
 namespace Hhs.Protocols.Mux;
 
 /// <summary>The state of a topic negotiation. <see cref="ITopicNegotiation"/> returns each state, and the caller stores it.</summary>
-[EditorBrowsable(Never)] public abstract record NegotiationState
+internal abstract record NegotiationState
 {
     private NegotiationState() { }   // The private constructor limits the states to the nested types.
 
@@ -22,7 +22,7 @@ namespace Hhs.Protocols.Mux;
 }
 
 /// <summary>An event for a topic negotiation to process.</summary>
-[EditorBrowsable(Never)] public abstract record NegotiationInput
+internal abstract record NegotiationInput
 {
     private NegotiationInput() { }   // The private constructor limits the inputs to the nested types.
 
@@ -37,7 +37,7 @@ namespace Hhs.Protocols.Mux;
 }
 
 /// <summary>An action that a negotiation asks its caller to carry out. The caller must keep the order of the effects.</summary>
-[EditorBrowsable(Never)] public abstract record NegotiationEffect
+internal abstract record NegotiationEffect
 {
     private NegotiationEffect() { }   // The private constructor limits the effects to the nested types.
 
@@ -62,7 +62,7 @@ namespace Hhs.Protocols.Mux;
 /// <summary>The result of one step of a topic negotiation.</summary>
 /// <param name="Next">The state to pass to the next step.</param>
 /// <param name="Effects">The effects that the caller must carry out in order.</param>
-[EditorBrowsable(Never)] public sealed record NegotiationStep(NegotiationState Next, IReadOnlyList<NegotiationEffect> Effects)
+internal sealed record NegotiationStep(NegotiationState Next, IReadOnlyList<NegotiationEffect> Effects)
 {
     internal NegotiationStep(NegotiationState next, params NegotiationEffect[] effects) : this(next, (IReadOnlyList<NegotiationEffect>)effects) { }
 
@@ -72,7 +72,7 @@ namespace Hhs.Protocols.Mux;
 
 /// <summary>One side of the negotiation of a first topic on a new secure channel. The connection stays open only if both sides agree.</summary>
 /// <remarks>Later topic requests are handled by the open session. Source: docs/protocol/topics.md.</remarks>
-[EditorBrowsable(Never)] public interface ITopicNegotiation
+internal interface ITopicNegotiation
 {
     /// <summary>Returns the first step. Call it once the secure channel is established.</summary>
     NegotiationStep Start();

@@ -3,7 +3,7 @@ namespace Hhs.Protocols.Mux;
 /// <summary>Topic negotiation for the side that dialled. It requests one topic, and the next frame must accept or reject that topic.</summary>
 /// <param name="topic">The topic to request.</param>
 /// <param name="peer">The kind of peer, as determined by the handshake.</param>
-[EditorBrowsable(Never)] public sealed class InitiatorNegotiation(string topic, PeerKind peer) : ITopicNegotiation
+internal sealed class InitiatorNegotiation(string topic, PeerKind peer) : ITopicNegotiation
 {
     /// <summary>Requests the topic, and sets the deadline for the response.</summary>
     public NegotiationStep Start() => new(

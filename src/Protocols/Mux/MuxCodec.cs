@@ -23,7 +23,7 @@ namespace Hhs.Protocols.Mux;
 /// Topics are decoded as browsers decode UTF-8: a leading byte order mark is removed, and invalid bytes become U+FFFD. Source: docs/protocol/topics.md.
 /// </para>
 /// </remarks>
-[EditorBrowsable(Never)] public static class MuxCodec
+internal static class MuxCodec
 {
     /// <summary>The maximum length of a topic in UTF-8 bytes, as limited by its length field. A control frame with a longer topic is dropped.</summary>
     public const int TopicBytesMax = ushort.MaxValue;

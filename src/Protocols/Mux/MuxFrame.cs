@@ -8,7 +8,7 @@ namespace Hhs.Protocols.Mux;
 /// Honest peers use object ids as topics, but the codec accepts any text. Hello, ping and pong are sent only between Hhs.Actors nodes, because the
 /// TypeScript version would drop them as unknown control frames. Source: docs/protocol/topics.md.
 /// </remarks>
-[EditorBrowsable(Never)] public abstract record MuxFrame
+internal abstract record MuxFrame
 {
     private MuxFrame() { }   // The private constructor limits the frames to the nested types.
 

@@ -1,7 +1,7 @@
 namespace Hhs.Protocols.Mux;
 
 /// <summary>Timeouts for the negotiation of a connection's first topic.</summary>
-[EditorBrowsable(Never)] public static class NegotiationLimits
+internal static class NegotiationLimits
 {
     /// <summary>How long to wait for a topic request, or for its response, before the connection is closed.</summary>
     /// <remarks>Source: docs/protocol/topics.md#a-connection-with-an-original.</remarks>

@@ -1,7 +1,7 @@
 namespace Hhs.Protocols.Mux;
 
 /// <summary>Topic negotiation for the side that accepted the connection. It waits for one topic request, and asks its caller to decide.</summary>
-[EditorBrowsable(Never)] public sealed class ResponderNegotiation : ITopicNegotiation
+internal sealed class ResponderNegotiation : ITopicNegotiation
 {
     /// <summary>Starts to wait for the topic request, and sets the deadline.</summary>
     public NegotiationStep Start() =>

@@ -6,14 +6,14 @@ namespace Hhs.Protocols.Pool;
 /// <param name="Instance">The instance id of the remote node. Null for the TypeScript version, which sends none.</param>
 /// <param name="Dialled">The address that this node dialled, or null for an inbound connection.</param>
 /// <param name="At">The time at which the connection was opened.</param>
-[EditorBrowsable(Never)] public sealed record PooledConnection(PeerId Peer, KeyId KeyId, NodeInstance? Instance, string? Dialled, TimeSpan At)
+internal sealed record PooledConnection(PeerId Peer, KeyId KeyId, NodeInstance? Instance, string? Dialled, TimeSpan At)
 {
     /// <summary>Whether the connection runs through a blind relay, which only forwards encrypted traffic. Both ends prefer a direct connection.</summary>
     internal bool IsRelayed { get; init; }
 }
 
 /// <summary>The decision of a <see cref="ConnectionPool"/> about a new connection.</summary>
-[EditorBrowsable(Never)] public abstract record PoolVerdict
+internal abstract record PoolVerdict
 {
     private PoolVerdict() { }   // The private constructor limits the verdicts to the nested types.
 
@@ -38,7 +38,7 @@ namespace Hhs.Protocols.Pool;
 /// <param name="self">The key id of this node.</param>
 /// <param name="instance">The instance id of this node.</param>
 /// <param name="perKeyMax">The maximum number of connections per key id. Several devices may share a key.</param>
-[EditorBrowsable(Never)] public sealed class ConnectionPool(KeyId self, NodeInstance instance, int perKeyMax)
+internal sealed class ConnectionPool(KeyId self, NodeInstance instance, int perKeyMax)
 {
     private readonly Dictionary<PeerId, PooledConnection> _connections = [];
     private readonly Dictionary<KeyId, List<PooledConnection>> _byKey = [];

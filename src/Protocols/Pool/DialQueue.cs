@@ -4,7 +4,7 @@ namespace Hhs.Protocols.Pool;
 /// <typeparam name="T">The type of a dial's target. Each target is in the queue at most once.</typeparam>
 /// <param name="atOnceMax">The maximum number of concurrent dials.</param>
 /// <param name="perSecondMax">The maximum number of dials started in any second.</param>
-[EditorBrowsable(Never)] public sealed class DialQueue<T>(int atOnceMax, int perSecondMax) where T : notnull
+internal sealed class DialQueue<T>(int atOnceMax, int perSecondMax) where T : notnull
 {
     private readonly LinkedList<T> _waiting = new();
     private readonly Dictionary<T, LinkedListNode<T>> _nodes = [];

@@ -8,7 +8,7 @@ namespace Hhs.Protocols.Pool;
 /// </remarks>
 /// <param name="every">The idle time after which a ping is sent.</param>
 /// <param name="timeout">The longest wait for a frame after a ping.</param>
-[EditorBrowsable(Never)] public sealed class KeepAlive(TimeSpan every, TimeSpan timeout)
+internal sealed class KeepAlive(TimeSpan every, TimeSpan timeout)
 {
     private TimeSpan _lastReceivedAt, _lastPausedAt;
     private TimeSpan? _pingSentAt;
@@ -63,7 +63,7 @@ namespace Hhs.Protocols.Pool;
 }
 
 /// <summary>The action that a <see cref="KeepAlive"/> asks for.</summary>
-[EditorBrowsable(Never)] public enum KeepAliveStep
+internal enum KeepAliveStep
 {
     /// <summary>Do nothing for now.</summary>
     Wait,

@@ -5,7 +5,7 @@ namespace Hhs.Protocols.Pool;
 /// <summary>Instance id of a running node: 16 random bytes generated at startup. It distinguishes devices that share a key.</summary>
 /// <param name="High">The first 8 bytes, big-endian.</param>
 /// <param name="Low">The last 8 bytes, big-endian.</param>
-[EditorBrowsable(Never)] public readonly record struct NodeInstance(ulong High, ulong Low) : IComparable<NodeInstance>
+internal readonly record struct NodeInstance(ulong High, ulong Low) : IComparable<NodeInstance>
 {
     /// <summary>The length of an instance id, in bytes.</summary>
     public const int Length = 16;

@@ -13,7 +13,7 @@ namespace Hhs.Protocols.Sync;
 /// <param name="id">The object's id.</param>
 /// <param name="every">The delay between the first two rounds of requests. While no peer responds, it doubles, up to 30 seconds.</param>
 /// <param name="within">The timeout of the whole download. The TypeScript version uses 10 seconds.</param>
-[EditorBrowsable(Never)] public sealed class InitFetch(ContentHash id, TimeSpan every, TimeSpan within)
+internal sealed class InitFetch(ContentHash id, TimeSpan every, TimeSpan within)
 {
     private readonly List<PeerId> _peers = [];   // The connected peers, in the order in which they will be asked.
     private readonly byte[] _request = Encode(new SyncMessage.InitRequest(id));

@@ -5,7 +5,7 @@ using Hhs.Protocols.Parts;
 namespace Hhs.Protocols.Sync;
 
 /// <summary>An action that a sync state machine asks its caller to carry out. The caller must keep the order of the effects.</summary>
-[EditorBrowsable(Never)] public abstract record SyncEffect
+internal abstract record SyncEffect
 {
     private SyncEffect() { }   // The private constructor prevents subclasses elsewhere, so that a caller can handle every kind of effect.
 

@@ -1,10 +1,10 @@
 namespace Hhs.Protocols.Sync;
 
 /// <summary>Identifies a timer of a sync state machine by its purpose and, if it applies to one peer, by that peer.</summary>
-[EditorBrowsable(Never)] public readonly record struct SyncTimer(SyncTimerKind Kind, PeerId? Peer = null);
+internal readonly record struct SyncTimer(SyncTimerKind Kind, PeerId? Peer = null);
 
 /// <summary>The purpose of a sync timer.</summary>
-[EditorBrowsable(Never)] public enum SyncTimerKind
+internal enum SyncTimerKind
 {
     /// <summary>Announces the entries that were added since the last announcement.</summary>
     Announce,

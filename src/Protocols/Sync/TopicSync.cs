@@ -29,7 +29,7 @@ namespace Hhs.Protocols.Sync;
 /// </para>
 /// <para>Source: docs/protocol/sync-messages.md, docs/internals/sync.md.</para>
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class TopicSync
+internal sealed class TopicSync
 {
     private readonly SyncContext _context;
     private readonly PendingEntries _pending;

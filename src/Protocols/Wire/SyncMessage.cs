@@ -7,7 +7,7 @@ namespace Hhs.Protocols.Wire;
 /// The parameters correspond to the JSON fields, in the order in which the TypeScript version writes them.
 /// Source: docs/protocol/sync-messages.md#the-messages.
 /// </remarks>
-[EditorBrowsable(Never)] public abstract record SyncMessage
+internal abstract record SyncMessage
 {
     private SyncMessage() { }   // The private constructor limits the messages to the nested types.
 
@@ -89,4 +89,4 @@ namespace Hhs.Protocols.Wire;
 }
 
 /// <summary>A header with the hash that the sender claims for it. The claimed hash has not been verified.</summary>
-[EditorBrowsable(Never)] public readonly record struct NamedHeader(ContentHash Hash, Header Header);
+internal readonly record struct NamedHeader(ContentHash Hash, Header Header);

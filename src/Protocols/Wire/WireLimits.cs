@@ -7,7 +7,7 @@ namespace Hhs.Protocols.Wire;
 /// The TypeScript version has no limits. It sends 128 headers per batch, 64 hashes per request, and frontiers of any size.
 /// Hhs.Actors nodes send each other at most 256 headers per batch, and ask for at most 1,024 hashes per request.
 /// </remarks>
-[EditorBrowsable(Never)] public static class WireLimits
+internal static class WireLimits
 {
     /// <summary>The maximum length of a message in bytes. A payload of 1 MiB fits easily.</summary>
     public const int MessageBytesMax = 4 << 20;

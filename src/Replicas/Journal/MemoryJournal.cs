@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace Hhs.Actors.Journal;
 
 /// <summary>An in-memory store, for tests and for nodes that need no persistence.</summary>
-[EditorBrowsable(Never)] public sealed class MemoryJournal : IJournal, IReplacingJournal
+internal sealed class MemoryJournal : IJournal, IReplacingJournal
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<ContentHash, StoredObject> _objects = [];

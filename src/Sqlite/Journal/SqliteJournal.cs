@@ -29,8 +29,7 @@ namespace Hhs.Actors.Journal;
 /// See <see cref="WalStamp"/>, <see cref="DiskReserve"/> and <see cref="SqliteReplacer"/>.
 /// </para>
 /// </remarks>
-[EditorBrowsable(Never)]
-public sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IReplacingJournal
+internal sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IReplacingJournal
 {
     private readonly Lock _writeLock = new();
     private readonly UnpackedBlockCache _blockCache = new();

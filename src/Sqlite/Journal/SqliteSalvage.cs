@@ -5,7 +5,7 @@ namespace Hhs.Actors.Journal;
 /// Records are read one by one, so an unreadable page loses only its own records and their successors.
 /// Each copied record passes the same checks as on a normal read. Peers can supply the rest.
 /// </remarks>
-[EditorBrowsable(Never)] public static class SqliteSalvage
+internal static class SqliteSalvage
 {
     /// <summary>The result of a salvage.</summary>
     /// <param name="Objects">The number of objects of which at least one entry was saved.</param>

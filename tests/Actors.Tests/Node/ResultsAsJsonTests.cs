@@ -172,10 +172,6 @@ public sealed class ResultsAsJsonTests
         string expected = $$"""[{"entries":1,"id":"{{counter.Id}}"}]""";
         Assert.Equal(expected, JsonSerializer.Serialize(await node.Objects.ListAsync(), web));
         Assert.Equal(expected, JsonSerializer.Serialize(await node.Objects.ListAsync(TestContext.Current.CancellationToken), web));
-
-        // A compiled program calls the released signature, and ASP.NET Core serializes its result by the runtime type.
-        Func<CancellationToken, Task<IReadOnlyList<(ContentHash, long)>>> released = node.Objects.ListAsync;
-        Assert.Equal(expected, JsonSerializer.Serialize<object>(await released(default), web));
     }
 
     [Fact]

@@ -62,27 +62,25 @@ public class TopicNegotiationTests
         Assert.Equal(redial, closing.Redial);
     }
 
-    public static TheoryData<MuxFrame> NotAnInterest =>
+    private static MuxFrame[] NotAnInterest =>
         [new MuxFrame.Accept("T"), new MuxFrame.Reject("T"), new MuxFrame.TopicData("T", default), new MuxFrame.Dropped("noise")];
 
-    [Theory]
-    [MemberData(nameof(NotAnInterest))]
-    public void The_accepting_side_closes_a_connection_if_the_first_frame_is_not_a_request_to_sync_an_object(MuxFrame frame)
+    [Fact]
+    public void The_accepting_side_closes_a_connection_if_the_first_frame_is_not_a_request_to_sync_an_object() => Assert.All(NotAnInterest, frame =>
     {
         var responder = new ResponderNegotiation();
         Assert.Equal(RejectCode.UnexpectedMessage, Closing(responder.Advance(responder.Start().Next, Frame(frame))).Why.Code);
-    }
+    });
 
-    public static TheoryData<MuxFrame> NotTheAnswer =>
+    private static MuxFrame[] NotTheAnswer =>
         [new MuxFrame.Accept("U"), new MuxFrame.Reject("U"), new MuxFrame.Interest("T"), new MuxFrame.TopicData("T", default), new MuxFrame.Dropped("noise")];
 
-    [Theory]
-    [MemberData(nameof(NotTheAnswer))]
-    public void The_dialling_side_closes_a_connection_if_the_next_frame_does_not_answer_its_request_to_sync_an_object(MuxFrame frame)
+    [Fact]
+    public void The_dialling_side_closes_a_connection_if_the_next_frame_does_not_answer_its_request_to_sync_an_object() => Assert.All(NotTheAnswer, frame =>
     {
         var initiator = new InitiatorNegotiation("T", PeerKind.Native);
         Assert.Equal(RejectCode.UnexpectedMessage, Closing(initiator.Advance(initiator.Start().Next, Frame(frame))).Why.Code);
-    }
+    });
 
     [Fact]
     public void The_accepting_side_of_a_connection_times_out_after_ten_seconds_without_a_sync_request_or_a_local_decision_on_it()

@@ -4,7 +4,7 @@ using Hhs.Protocols.Relay;
 namespace Hhs.Actors.Relay;
 
 /// <summary>Messages to and from a node's relay.</summary>
-[EditorBrowsable(Never)] public static class RelayProtocol
+internal static class RelayProtocol
 {
     /// <summary>Event for a hosted object that has exceeded a quota. The relay no longer accepts its changes or serves it.</summary>
     /// <remarks>Published on the event stream. In a cluster, only the node that runs the relay singleton publishes it.</remarks>

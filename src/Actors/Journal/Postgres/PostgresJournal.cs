@@ -18,7 +18,7 @@ namespace Hhs.Actors.Journal.Postgres;
 /// The other errors are those of <see cref="IJournal"/>.</para>
 /// <para>Reads return the current content of the database, including other nodes' writes. All nodes share the same settings table.</para>
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class PostgresJournal
+internal sealed class PostgresJournal
     : IJournal, IPersistentJournal, IServerStore, IBatchJournal
 {
     private readonly PostgresConnections _connections;

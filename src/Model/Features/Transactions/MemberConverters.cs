@@ -5,7 +5,7 @@ namespace Hhs.Model.Json.Converters;
 
 /// <summary>The JSON converter for operations on the members of a space, each with its member's definition.</summary>
 /// <remarks>A member's type is written as its type id. Only built-in types can be read back.</remarks>
-[EditorBrowsable(Never)] public sealed class MemberOperationsConverter : TuplesConverter<(MemberDefinition Member, Literal.Map Payload)>
+public sealed class MemberOperationsConverter : TuplesConverter<(MemberDefinition Member, Literal.Map Payload)>
 {
     /// <inheritdoc/>
     protected override Literal.Map ToMap((MemberDefinition Member, Literal.Map Payload) tuple, FieldNames names) => Literal.Map.Of(
@@ -17,7 +17,7 @@ namespace Hhs.Model.Json.Converters;
 }
 
 /// <summary>The JSON converter for the definition of a member, which is an object inside a space. The member's type is written as its type id.</summary>
-[EditorBrowsable(Never)] public sealed class MemberDefinitionConverter : FormConverter<MemberDefinition>
+public sealed class MemberDefinitionConverter : FormConverter<MemberDefinition>
 {
     /// <inheritdoc/>
     protected override Literal ToLiteral(MemberDefinition value, FieldNames names) => Write(value, names);

@@ -30,7 +30,7 @@ public sealed class ReplicatedSpace : ReplicatedObject
     /// Puts the entries of a version into the total order that all replicas agree on, and applies them.
     /// The result tells which entries were rolled back, and holds the state of each object in the space.
     /// </summary>
-    public Settlement Settle(DagVersion at)
+    internal Settlement Settle(DagVersion at)
     {
         if (Format.GivenOrder is { } given) return given.Settle(at);
         var settler = Format.SettlerAt(at);
@@ -46,7 +46,7 @@ public sealed class ReplicatedSpace : ReplicatedObject
     /// <para>Concurrent seals make nothing final. The list becomes empty again once a new seal follows them all.
     /// It is in ascending order, and has at most <see cref="Limits.WinnersMax"/> items. Source: docs/protocol/spaces.md.</para>
     /// </remarks>
-    public IReadOnlyList<ContentHash> ContradictingSeals(DagVersion at)
+    internal IReadOnlyList<ContentHash> ContradictingSeals(DagVersion at)
     {
         var latest = Format.LatestSeals(at);
         return latest.Count < 2 ? [] : latest.Take(Limits.WinnersMax).Select(Scope.Log.HashOf).ToArray();
@@ -103,7 +103,7 @@ public sealed class ReplicatedSpace : ReplicatedObject
     /// </summary>
     /// <param name="payload">The entry's signed payload.</param>
     /// <param name="at">The version that the entry would be based on.</param>
-    public SettledReason? Foresee(Literal.Map payload, DagVersion at)
+    internal SettledReason? Foresee(Literal.Map payload, DagVersion at)
     {
         var before = Settle(at).State;
         if (Format.Read(payload, at, out _) is not { } entry || entry is SpaceEntry.Capability) return null;

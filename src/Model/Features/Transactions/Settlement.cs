@@ -51,7 +51,7 @@ public sealed class Settlement
     public int EquivocationCount => _finality.Value.EquivocationCount;
 
     /// <summary>Returns the verdict on an entry, or null if the entry is not in this version.</summary>
-    public SettledVerdict? VerdictOf(ContentHash entry) => Find(entry)?.Verdict ?? Given?.ExplainForgotten(entry)?.Verdict;
+    internal SettledVerdict? VerdictOf(ContentHash entry) => Find(entry)?.Verdict ?? Given?.ExplainForgotten(entry)?.Verdict;
 
     /// <summary>
     /// Returns true if no later entry can change whether this entry is applied or rolled back.
@@ -60,7 +60,7 @@ public sealed class Settlement
     public bool IsFinal(ContentHash entry) => _space.Scope.Log.TryIndex(entry, out int number) && IsFinal(number);
 
     /// <summary>Returns the state of the object with the given id in the space, or null if there is no such object.</summary>
-    public MemberState? Member(ContentHash id) => _space.Format.NumberOfMember(id) is { } number ? _state.Members.GetValueOrDefault(number) : null;
+    internal MemberState? Member(ContentHash id) => _space.Format.NumberOfMember(id) is { } number ? _state.Members.GetValueOrDefault(number) : null;
 
     /// <summary>Returns an entry's outcome and the reasons for it, or null if the entry is not in this version.</summary>
     public Explanation? Explain(ContentHash entry) => Find(entry) is { } node ? _explainer.Explain(node) : Given?.ExplainForgotten(entry);
@@ -144,5 +144,5 @@ public sealed class Settlement
     }
 
     /// <summary>The default maximum number of transactions that <see cref="Review"/> returns.</summary>
-    public const int ReviewedMax = 1000;
+    internal const int ReviewedMax = 1000;
 }

@@ -54,10 +54,10 @@ public sealed class SpaceCreate
     internal static SpaceCreate WithRules(string firstSealer) => new(Literal.Map.Of(("sealAuthority", firstSealer)), hasCapabilities: false);
 
     /// <summary>Returns true if the key id belongs to a creator.</summary>
-    public bool IsCreator(string keyId) => _creators.Contains(keyId);
+    internal bool IsCreator(string keyId) => _creators.Contains(keyId);
 
     /// <summary>Parses a create payload. Returns null and sets the reason if it is invalid.</summary>
-    public static SpaceCreate? TryRead(Literal literal, out Reject why)
+    internal static SpaceCreate? TryRead(Literal literal, out Reject why)
     {
         why = Check(literal) is { } detail ? new(RejectCode.InvalidOperation, detail) : default;
         return why.Detail is null ? new((Literal.Map)literal, ((Literal.Map)literal).Has("capabilities")) : null;
@@ -111,5 +111,5 @@ public sealed class SpaceCreate
         ("limits", false, LimitsFormat.Accepts));
 
     /// <summary>The value of <c>sealAuthority</c> for a space in which nothing ever becomes final.</summary>
-    public const string NoSealAuthority = "none";
+    internal const string NoSealAuthority = "none";
 }

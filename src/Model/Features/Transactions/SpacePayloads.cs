@@ -4,7 +4,7 @@ namespace Hhs.Model.Types.Space;
 
 /// <summary>Builds the unsigned payloads of a space.</summary>
 /// <remarks>Source: docs/protocol/spaces.md#payloads.</remarks>
-[EditorBrowsable(Never)] public static class SpacePayloads
+internal static class SpacePayloads
 {
     /// <summary>The reserved name that an operation uses in place of an object's id to address the space's permissions.</summary>
     public const string Capabilities = "capabilities";

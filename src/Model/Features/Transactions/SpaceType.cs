@@ -4,7 +4,7 @@ namespace Hhs.Model.Types.Space;
 /// The type of spaces, <c>hhs-actors/space_v1</c>. A space holds several objects in one log, so that transactions can change them together.
 /// </summary>
 /// <remarks>Source: docs/protocol/spaces.md.</remarks>
-[EditorBrowsable(Never)] public sealed class SpaceType : IReplicatedType
+internal sealed class SpaceType : IReplicatedType
 {
     /// <summary>The type id.</summary>
     public const string Id = "hhs-actors/space_v1";

@@ -38,7 +38,7 @@ public sealed class ExactNumberConverter : JsonConverter<BigInteger>
 }
 
 /// <summary>Converts a dictionary of <see cref="BigInteger"/> values to and from a JSON object of numbers with all their digits.</summary>
-[EditorBrowsable(Never)] public sealed class ExactNumbersConverter : JsonConverter<IReadOnlyDictionary<string, BigInteger>>
+public sealed class ExactNumbersConverter : JsonConverter<IReadOnlyDictionary<string, BigInteger>>
 {
     /// <inheritdoc/>
     public override IReadOnlyDictionary<string, BigInteger> Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)

@@ -8,7 +8,7 @@ namespace Hhs.Model.Json.Converters;
 /// <summary>Base class of JSON converters for ids and addresses. They are written as strings, both as values and as dictionary keys.</summary>
 /// <remarks>Invalid input causes a <see cref="JsonException"/> that describes the expected format.</remarks>
 /// <typeparam name="T">A type whose <see cref="object.ToString"/> result can be parsed by <see cref="TryRead"/>.</typeparam>
-[EditorBrowsable(Never)] public abstract class TextConverter<T> : JsonConverter<T> where T : notnull
+public abstract class TextConverter<T> : JsonConverter<T> where T : notnull
 {
     /// <summary>Parses the text. Returns false and the reason if the text is invalid.</summary>
     protected abstract bool TryRead(string text, [MaybeNullWhen(false)] out T value, out string why);

@@ -9,7 +9,7 @@ namespace Hhs.Model.States;
 /// <param name="Entries">The number of entries in the version's history.</param>
 /// <param name="Collections">The root hash of the tree that maps each collection's name to its root hash.</param>
 /// <remarks>Source: docs/protocol/states.md#the-root-of-a-state.</remarks>
-[EditorBrowsable(Never)] public sealed record StateHead(ContentHash Object, string TypeId, Position Tips, int Entries, ContentHash Collections)
+internal sealed record StateHead(ContentHash Object, string TypeId, Position Tips, int Entries, ContentHash Collections)
 {
     /// <summary>The root hash of the snapshot, which is the hash of this header.</summary>
     public ContentHash Root => CanonicalJson.Hash(ToLiteral());

@@ -36,7 +36,7 @@ public sealed class Condition
     /// <remarks>
     /// All replicas that have the needed data get the same result. If data is missing, the result is <see cref="ConditionOutcome.Waiting"/>.
     /// </remarks>
-    public ConditionOutcome Evaluate(DagVersion at, DagVersion from) => _evaluate(at, from);
+    internal ConditionOutcome Evaluate(DagVersion at, DagVersion from) => _evaluate(at, from);
 
     /// <summary>
     /// Returns true if an operation could turn the condition from true to false. A result of true may be a false alarm, but a result of false is reliable.
@@ -45,7 +45,7 @@ public sealed class Condition
     /// Suppose that this method returns false. If <c>Evaluate(v, v)</c> holds, it still holds after the operation is added to the version
     /// <c>v</c>, even as a concurrent entry. If <c>Evaluate(at, from)</c> holds, it still holds after the operation is added to <c>from</c> alone.
     /// </remarks>
-    public bool CanFalsify(Literal.Map operation) => _isFalsifiedBy(operation);
+    internal bool CanFalsify(Literal.Map operation) => _isFalsifiedBy(operation);
 
     /// <summary>Combines conditions, so that either all or at least one must hold. The parts are evaluated in order until the result is decided.</summary>
     internal static Condition Compose(Condition[] parts, bool needsAll) => new((at, from) =>

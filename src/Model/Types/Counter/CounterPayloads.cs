@@ -45,7 +45,7 @@ public static class CounterPayloads
     }
 
     /// <summary>The maximum length of the bound in an <c>atLeast</c> or <c>atMost</c> condition, in UTF-16 code units.</summary>
-    public const int BoundUnitsMax = 40;
+    internal const int BoundUnitsMax = 40;
 
     private static readonly PayloadFormat AddFormat = new(
         ("action", true, PayloadFormat.Constant("add")),

@@ -4,7 +4,7 @@ namespace Hhs.Model.Types.GrowSet;
 public static class GrowSetPayloads
 {
     /// <summary>The maximum number of elements in one add operation or create payload.</summary>
-    public const int ElementsMax = 1024;
+    internal const int ElementsMax = 1024;
 
     /// <summary>Returns the payload that creates a grow-only set.</summary>
     public static Literal.Map Create(string seed, params ReadOnlySpan<Literal> initial) =>

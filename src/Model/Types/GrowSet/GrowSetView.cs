@@ -13,10 +13,10 @@ public sealed class GrowSetView
     public bool Has(Literal element) => HasByHash(CanonicalJson.Hash(element));
 
     /// <summary>Returns true if the set contains the element with the given hash.</summary>
-    public bool HasByHash(ContentHash element) => AddsOf(element).Count > 0;
+    internal bool HasByHash(ContentHash element) => AddsOf(element).Count > 0;
 
     /// <summary>Returns the hashes of the elements, in ordinal order.</summary>
-    public IReadOnlyList<ContentHash> ElementHashes() =>
+    internal IReadOnlyList<ContentHash> ElementHashes() =>
         [.. _set.Scope.TagsWithKey(ReplicatedGrowSet.ElementsKey).Select(tag => tag.ValueAsHash!.Value).Where(HasByHash).Order()];
 
     /// <summary>Returns the elements, in ordinal order of their hashes.</summary>

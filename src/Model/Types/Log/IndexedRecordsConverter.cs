@@ -3,7 +3,7 @@ using Hhs.Model.Types.Log;
 namespace Hhs.Model.Json.Converters;
 
 /// <summary>JSON converter for a list of log records with their indices.</summary>
-[EditorBrowsable(Never)] public sealed class IndexedRecordsConverter : TuplesConverter<(int Index, LogRecord Record)>
+public sealed class IndexedRecordsConverter : TuplesConverter<(int Index, LogRecord Record)>
 {
     /// <inheritdoc/>
     protected override Literal.Map ToMap((int Index, LogRecord Record) tuple, FieldNames names)

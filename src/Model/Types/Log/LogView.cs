@@ -19,7 +19,7 @@ public sealed class LogView
     public IEnumerable<LogRecord> All() => Page(0, int.MaxValue);
 
     /// <summary>Returns up to <paramref name="take"/> records in order, starting at the index <paramref name="skip"/>.</summary>
-    public IEnumerable<LogRecord> Page(int skip, int take)
+    internal IEnumerable<LogRecord> Page(int skip, int take)
     {
         var records = Records;
         if (skip < MissingCount && take > 0) throw _log.Scope.PartialData!.NotHeldError($"record {skip}");

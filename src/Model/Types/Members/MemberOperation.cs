@@ -13,5 +13,5 @@ public readonly record struct MemberOperation(ContentHash Id, Literal.Map Payloa
 {
     /// <summary>Returns true if this operation overwrites the value that an earlier operation wrote.</summary>
     /// <param name="earlier">The number of the entry that contains the earlier operation.</param>
-    public bool Supersedes(int earlier) => IsBelow is null || earlier == Entry || IsBelow(earlier);
+    internal bool Supersedes(int earlier) => IsBelow is null || earlier == Entry || IsBelow(earlier);
 }

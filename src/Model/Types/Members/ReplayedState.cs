@@ -14,7 +14,7 @@ namespace Hhs.Model.Types.Members;
 /// If a state only adds operations to the state that was read last, only those are replayed. Otherwise the replay starts from the beginning.</para>
 /// <para>Appending to an append-only log needs no replay, so its cost does not depend on the number of records.</para>
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class ReplayedState : MemberState
+internal sealed class ReplayedState : MemberState
 {
     private readonly ReplayedState? _previous;
     private readonly MemberOperation _lastOperation;

@@ -2,7 +2,7 @@ namespace Hhs.Model.Types.Opaque;
 
 /// <summary>An object of an unknown type. The hashes and predecessors of its entries are checked, but its payloads are not interpreted.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
-[EditorBrowsable(Never)] public sealed class OpaqueObject : ReplicatedObject
+internal sealed class OpaqueObject : ReplicatedObject
 {
     internal OpaqueObject(ObjectScope scope, string typeId)
         : base(scope) => TypeId = typeId;
@@ -37,7 +37,7 @@ namespace Hhs.Model.Types.Opaque;
 /// <param name="Added">The number of entries that only the end version has.</param>
 /// <param name="Removed">The number of entries that only the start version has.</param>
 /// <param name="RevisionBound">An earlier version that the start and the end share. Only later entries can differ.</param>
-[EditorBrowsable(Never)] public sealed record OpaqueDelta(int Added, int Removed, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
+internal sealed record OpaqueDelta(int Added, int Removed, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
 {
     /// <inheritdoc/>
     public override bool IsEmpty => Added + Removed == 0;

@@ -9,7 +9,7 @@ namespace Hhs.Model.Types.Record;
 public sealed record FieldRule(string Type, bool IsRequired = false, double? Min = null, double? Max = null, string? ContentType = null)
 {
     /// <summary>Returns the rule in the JSON form that a schema uses.</summary>
-    public Literal.Map ToLiteral()
+    internal Literal.Map ToLiteral()
     {
         var rule = Literal.Map.Of(("type", Type));
         if (IsRequired) rule = rule.With("required", true);

@@ -5,10 +5,10 @@ namespace Hhs.Model.Types.Record;
 public static class RecordPayloads
 {
     /// <summary>The maximum length of a field name, in UTF-16 code units. A name cannot be empty.</summary>
-    public const int NameUnitsMax = 128;
+    internal const int NameUnitsMax = 128;
 
     /// <summary>The maximum number of fields that one operation writes or removes.</summary>
-    public const int FieldsMax = 64;
+    internal const int FieldsMax = 64;
 
     /// <summary>Returns the payload that creates a record.</summary>
     /// <param name="seed">Any text of at most 1024 UTF-16 code units. It gives otherwise equal records different ids.</param>

@@ -23,7 +23,7 @@ public sealed class RecordSchema
     public IReadOnlyDictionary<string, FieldRule> Fields => _fields;
 
     /// <summary>Reads the <c>schema</c> of a create payload. Returns null if it is malformed.</summary>
-    public static RecordSchema? TryRead(Literal literal) =>
+    internal static RecordSchema? TryRead(Literal literal) =>
         Format.Accepts(literal) && ((Literal.Map)((Literal.Map)literal)["fields"]!).Entries.ToArray().All(e => FieldRule.IsValid(e.Key, (Literal.Map)e.Value))
             ? new((Literal.Map)literal) : null;
 
@@ -69,7 +69,7 @@ public sealed class RecordSchema
     }
 
     /// <summary>The maximum number of fields in a schema, and of initial fields in a record.</summary>
-    public const int FieldsMax = 256;
+    internal const int FieldsMax = 256;
 
     private static readonly PayloadFormat Format = new(
         ("fields", true, PayloadFormat.MapOf(FieldRule.Format.Accepts, FieldsMax, 1, RecordPayloads.NameUnitsMax)),

@@ -7,7 +7,7 @@ namespace Hhs.Model.Types.Record;
 /// <summary>
 /// The immutable state of a record that belongs to a space (a group of objects that transactions change together). Such a record has no nested objects.
 /// </summary>
-[EditorBrowsable(Never)] public sealed class RecordState : MemberState
+internal sealed class RecordState : MemberState
 {
     private readonly RecordSchema? _schema;
     private readonly ImmutableSortedDictionary<string, CandidateList> _fields;

@@ -22,7 +22,7 @@ public sealed class RecordView
     public Literal? Value(string field) => Winner(field)?.Value;
 
     /// <summary>Returns the nested object in a field, or null if the field holds none.</summary>
-    public ReplicatedObject? Child(string field) =>
+    internal ReplicatedObject? Child(string field) =>
         Winner(field)?.Child is not { } id ? null
         : _record.Scope.PartialData is { } partialCopy ? throw partialCopy.NotHeldError($"the nested object in '{field}'")
         : _record.TryGetChild(id, out var child) ? child : null;

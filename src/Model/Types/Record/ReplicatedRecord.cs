@@ -110,7 +110,7 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
     }
 
     /// <summary>Gets the nested object with the given id. Returns false if no entry of this record created it.</summary>
-    public bool TryGetChild(ContentHash id, [NotNullWhen(true)] out ReplicatedObject? child)
+    internal bool TryGetChild(ContentHash id, [NotNullWhen(true)] out ReplicatedObject? child)
     {
         if (_children.TryGetValue(id, out child)) return true;
         if (!Scope.Log.TryIndex(id, out int entry) || !Scope.TagsOf(entry, CreatedKey).Any()) return false;

@@ -11,10 +11,10 @@ namespace Hhs.Model.Types.Sequence;
 public readonly record struct ElementId(ContentHash Entry, int Offset)
 {
     /// <summary>Returns the id in the form that payloads use: an array of the hash and the offset.</summary>
-    public Literal.Array ToLiteral() => new(Entry.ToString(), (double)Offset);
+    internal Literal.Array ToLiteral() => new(Entry.ToString(), (double)Offset);
 
     /// <summary>Reads an id from a payload. Returns false unless the value is an array of a hash and a non-negative integer.</summary>
-    public static bool TryRead(Literal? literal, out ElementId id)
+    internal static bool TryRead(Literal? literal, out ElementId id)
     {
         id = default;
         if (literal is not Literal.Array { Items.Length: 2 } pair || pair.Items[0] is not Literal.String text) return false;

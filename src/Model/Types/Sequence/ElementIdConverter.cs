@@ -3,7 +3,7 @@ using Hhs.Model.Types.Sequence;
 namespace Hhs.Model.Json.Converters;
 
 /// <summary>JSON converter that writes an element id as the string <c>HASH.OFFSET</c>.</summary>
-[EditorBrowsable(Never)] public sealed class ElementIdConverter : TextConverter<ElementId>
+public sealed class ElementIdConverter : TextConverter<ElementId>
 {
     /// <inheritdoc/>
     protected override bool TryRead(string text, out ElementId value, out string why)

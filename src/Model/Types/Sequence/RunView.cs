@@ -40,7 +40,7 @@ public abstract class RunView
     public ElementId ElementAt(int index) => _state.IdOf(_state.ElementAt(PlaceAt(index)));
 
     /// <summary>Finds the index of an element. Returns false if the element is not visible in this view.</summary>
-    public bool TryIndexOf(ElementId element, out int index)
+    internal bool TryIndexOf(ElementId element, out int index)
     {
         index = -1;
         if (!TryFindSpot(element, out int spot) || !IsVisible(spot)) return false;
@@ -53,7 +53,7 @@ public abstract class RunView
     /// <param name="stickToNext">
     /// True to stay before the next element, so that text inserted at the index appears before the cursor. False to stay after the previous element.
     /// </param>
-    public SequenceCursor CursorAt(int index, bool stickToNext = false)
+    internal SequenceCursor CursorAt(int index, bool stickToNext = false)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(index);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(index, Count);
@@ -72,7 +72,7 @@ public abstract class RunView
 
     /// <summary>Returns where in the list's tree a new element must be attached, so that it appears at <paramref name="index"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException">There is no such index.</exception>
-    public TreeAnchor AnchorAt(int index)
+    internal TreeAnchor AnchorAt(int index)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(index);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(index, Count);

@@ -5,7 +5,7 @@ namespace Hhs.Model.Types.Sequence;
 public static class SequencePayloads
 {
     /// <summary>The maximum number of items in one insert.</summary>
-    public const int ItemsMax = 1024;
+    internal const int ItemsMax = 1024;
 
     /// <summary>Returns the payload that creates an empty list.</summary>
     public static Literal.Map Create(string seed) => NativeCreate.Of(SequenceType.Id, seed);
@@ -23,7 +23,7 @@ public static class SequencePayloads
     /// If the element was inserted together with others, it must be the last of them. Otherwise the returned operation is rejected when it is written.
     /// </remarks>
     /// <exception cref="ArgumentException">There are no items or too many.</exception>
-    public static Literal.Map InsertBehind(ElementId element, params ReadOnlySpan<Literal> items)
+    internal static Literal.Map InsertBehind(ElementId element, params ReadOnlySpan<Literal> items)
     {
         if (items.Length is 0 or > ItemsMax) throw new ArgumentException($"1 to {ItemsMax} items at a time", nameof(items));
         return Insert(new TreeAnchor(element, TreeSide.Right), "items", new Literal.Array(items.ToArray()));

@@ -24,7 +24,7 @@ public sealed class SequenceView : RunView
     /// <summary>
     /// Returns the splices that turn the list of <paramref name="start"/> into this list, in ascending order of their indices in <paramref name="start"/>.
     /// </summary>
-    public SequenceDelta DeltaFrom(SequenceView start)
+    internal SequenceDelta DeltaFrom(SequenceView start)
     {
         var bound = _sequence.BoundOf(start.At, At);
         return new(RunDelta.Between(start, this, bound).Select(s => new SequenceSplice(s.Index, s.Removed, s.Places.Select(ItemOf).ToArray())).ToArray(),

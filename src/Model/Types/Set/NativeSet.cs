@@ -10,7 +10,7 @@ namespace Hhs.Model.Types.Set;
 /// Signatures and permissions work as in the other types of this library.
 /// </summary>
 /// <remarks>Source: docs/protocol/sets.md.</remarks>
-[EditorBrowsable(Never)] public sealed class NativeSet : GuardedObject, IConflictView
+internal sealed class NativeSet : GuardedObject, IConflictView
 {
     internal NativeSet(ObjectScope scope, Literal.Map create)
         : base(scope, create) => Elements = new(scope.GovernedBy(this), SetCreate.ReadNative(create), this);

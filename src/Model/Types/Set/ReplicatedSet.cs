@@ -12,7 +12,7 @@ namespace Hhs.Model.Types.Set;
 /// A barrier delete cancels every concurrent add.
 /// A barrier add makes its element present even in versions that are concurrent with the add. Source: docs/protocol/sets.md.
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class ReplicatedSet : ReplicatedObject, IConflictView
+internal sealed class ReplicatedSet : ReplicatedObject, IConflictView
 {
     private readonly Dictionary<ContentHash, ReplicatedObject> _children = [];
     private readonly NativeSet? _owner;

@@ -4,7 +4,7 @@ namespace Hhs.Model.Types.Set;
 
 /// <summary>The parsed create payload of a set, for both <c>hhs/set_v1</c> and <c>hhs-actors/set_v1</c>.</summary>
 /// <remarks>Source: docs/protocol/sets.md#create-payloads.</remarks>
-[EditorBrowsable(Never)] public sealed class SetCreate
+internal sealed class SetCreate
 {
     private SetCreate(Literal.Map payload, AuthorityRules? authority)
     {

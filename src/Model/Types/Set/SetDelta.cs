@@ -6,7 +6,7 @@ namespace Hhs.Model.Types.Set;
 /// <param name="Voided">The entries in both versions that apply at the start but are ignored at the end, because their author lost a permission.</param>
 /// <param name="Revived">The entries in both versions that are ignored at the start but apply at the end.</param>
 /// <param name="RevisionBound">The point in the history where the comparison began. Entries up to this point have the same effect in both versions.</param>
-[EditorBrowsable(Never)] public sealed record SetDelta(
+internal sealed record SetDelta(
     IReadOnlyList<ContentHash> Added, IReadOnlyList<ContentHash> Removed,
     IReadOnlyList<ContentHash> Voided, IReadOnlyList<ContentHash> Revived, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
 {

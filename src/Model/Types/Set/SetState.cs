@@ -8,7 +8,7 @@ namespace Hhs.Model.Types.Set;
 /// The immutable state of a set that belongs to a space (a group of objects that change together in transactions).
 /// If an add and a delete of an element are concurrent, the add wins.
 /// </summary>
-[EditorBrowsable(Never)] public sealed class SetState : MemberState
+internal sealed class SetState : MemberState
 {
     private readonly SetCreate _create;
     private readonly ImmutableDictionary<ContentHash, CandidateList> _elements;

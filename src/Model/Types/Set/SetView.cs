@@ -8,7 +8,7 @@ namespace Hhs.Model.Types.Set;
 /// An add wins over a concurrent delete, unless the delete is marked as a barrier. Membership tests use only the log's index and read no payloads.
 /// Source: docs/protocol/sets.md#what-is-in-a-set.
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class SetView(ReplicatedSet set, DagVersion at, DagVersion from)
+internal sealed class SetView(ReplicatedSet set, DagVersion at, DagVersion from)
 {
     private readonly ObjectScope _scope = set.Scope;
     private readonly Lazy<Func<int, bool>?> _isEffective = new(() => set.Scope.EffectiveEntries(set.Authority, from), isThreadSafe: false);

@@ -7,7 +7,7 @@ namespace Hhs.Model.Types.Text;
 public static class TextPayloads
 {
     /// <summary>The maximum number of UTF-16 code units in one insert.</summary>
-    public const int UnitsMax = RunOperation.RunLengthMax;
+    internal const int UnitsMax = RunOperation.RunLengthMax;
 
     /// <summary>Returns the payload that creates an empty text.</summary>
     public static Literal.Map Create(string seed) => NativeCreate.Of(TextType.Id, seed);
@@ -28,7 +28,7 @@ public static class TextPayloads
     /// That character must be the last one of the insert operation that added it. Otherwise the new operation is rejected when it is written.
     /// </remarks>
     /// <exception cref="ArgumentException">The text is empty or too long.</exception>
-    public static Literal.Map InsertBehind(ElementId element, string text)
+    internal static Literal.Map InsertBehind(ElementId element, string text)
     {
         if (text.Length is 0 or > UnitsMax) throw new ArgumentException($"1 to {UnitsMax} UTF-16 units at a time", nameof(text));
         return SequencePayloads.Insert(new TreeAnchor(element, TreeSide.Right), "text", text);

@@ -26,7 +26,7 @@ public sealed class TextView : RunView
 
     /// <summary>Returns <paramref name="length"/> UTF-16 code units, starting at <paramref name="index"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The range is outside the text.</exception>
-    public string Substring(int index, int length)
+    internal string Substring(int index, int length)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(length);
         return string.Create(length, (View: this, Index: index), static (units, from) =>
@@ -36,7 +36,7 @@ public sealed class TextView : RunView
     }
 
     /// <summary>Returns the splices that turn the text of <paramref name="start"/> into this text.</summary>
-    public TextDelta DeltaFrom(TextView start)
+    internal TextDelta DeltaFrom(TextView start)
     {
         var bound = _text.BoundOf(start.At, At);
         return new(RunDelta.Between(start, this, bound).Select(s => new TextSplice(s.Index, s.Removed, string.Concat(s.Places.Select(UnitAt)))).ToArray(),

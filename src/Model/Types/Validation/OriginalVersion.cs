@@ -7,13 +7,13 @@ namespace Hhs.Model.Types;
 public static class OriginalVersion
 {
     /// <summary>An alias for the newest release that this library supports.</summary>
-    public const string Newest = "newest";
+    internal const string Newest = "newest";
 
     /// <summary>The release of the TypeScript implementation from before autumn 2026.</summary>
-    public const string D3c0937 = "d3c0937";
+    internal const string D3c0937 = "d3c0937";
 
     /// <summary>The names of all supported releases, oldest first.</summary>
-    public static IReadOnlyList<string> Known { get; } = [.. RuleSet.TypeScriptVersions.Select(rules => rules.Name)];
+    internal static IReadOnlyList<string> Known { get; } = [.. RuleSet.TypeScriptVersions.Select(rules => rules.Name)];
 
     /// <summary>
     /// Finds the protocol rules of a release of the TypeScript implementation. Returns false and a message if the release is not supported.

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Hhs.Model.Types;
 
 /// <summary>Limits and checks for the values in the payloads of this library's own data types.</summary>
-[EditorBrowsable(Never)] public static class PayloadValue
+internal static class PayloadValue
 {
     /// <summary>The maximum length of one value's canonical JSON, in bytes. An operation with a longer value is refused.</summary>
     public const int BytesMax = 65_536;

@@ -3,6 +3,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
+using Hhs.Actors.Settings;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 

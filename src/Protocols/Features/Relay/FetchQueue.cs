@@ -5,7 +5,7 @@ namespace Hhs.Protocols.Relay;
 /// <summary>Queue of the objects that a relay must fetch. It serves key ids round-robin, so that a key with many objects does not delay others.</summary>
 /// <param name="max">The maximum number of concurrent fetches.</param>
 /// <param name="perKeyMax">The maximum number of concurrent fetches for one key id.</param>
-[EditorBrowsable(Never)] public sealed class FetchQueue(int max, int perKeyMax)
+internal sealed class FetchQueue(int max, int perKeyMax)
 {
     private readonly Dictionary<KeyId, Queue<ContentHash>> _waiting = [];
     private readonly Queue<KeyId> _roundRobin = new();

@@ -4,7 +4,7 @@ namespace Hhs.Protocols.Relay;
 /// <param name="Key">The refused key id.</param>
 /// <param name="Limit">The limit that caused the last refusal.</param>
 /// <param name="At">The time of the last refusal.</param>
-[EditorBrowsable(Never)] public sealed record RefusedKey(KeyId Key, RelayLimit Limit, DateTimeOffset At);
+internal sealed record RefusedKey(KeyId Key, RelayLimit Limit, DateTimeOffset At);
 
 /// <summary>
 /// The keys that a relay has refused most recently, listed for its operator.

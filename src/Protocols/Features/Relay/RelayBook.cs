@@ -12,7 +12,7 @@ namespace Hhs.Protocols.Relay;
 /// </remarks>
 /// <param name="allowed">The key ids that may have objects hosted, or null to allow all keys.</param>
 /// <param name="quotas">The quotas.</param>
-[EditorBrowsable(Never)] public sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings quotas)
+internal sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings quotas)
 {
     private readonly Dictionary<ContentHash, HostedObject> _hosted = [];
     private readonly Dictionary<KeyId, QuotaUsage> _usageByKey = [];

@@ -42,7 +42,7 @@ public static class RelayLimitText
     };
 
     /// <summary>Returns the option of <c>hhs relay</c> that raises a limit on new objects.</summary>
-    public static string Option(this RelayLimit limit) => limit switch
+    internal static string Option(this RelayLimit limit) => limit switch
     {
         RelayLimit.ObjectsPerKey => "--objects-per-key-max",
         RelayLimit.BytesPerKey => "--bytes-per-key-max",

@@ -2,7 +2,7 @@ namespace Hhs.Protocols.Relay;
 
 /// <summary>A relay's decision about a request to host an object.</summary>
 /// <param name="Dropped">The expired objects that were dropped to free capacity, oldest first.</param>
-[EditorBrowsable(Never)] public abstract record RelayVerdict(IReadOnlyList<ContentHash> Dropped)
+internal abstract record RelayVerdict(IReadOnlyList<ContentHash> Dropped)
 {
     /// <summary>The request is accepted. The relay must fetch the object, and hosts it from now on.</summary>
     public sealed record Accepted(IReadOnlyList<ContentHash> Dropped) : RelayVerdict(Dropped);

@@ -4,7 +4,7 @@ using Hhs.Model.Json.Converters;
 namespace Hhs.Actors.Attachments;
 
 /// <summary>JSON converter for <see cref="Attachment"/>. The field names are the same under every naming policy.</summary>
-[EditorBrowsable(Never)] public sealed class AttachmentConverter : FormConverter<Attachment>
+public sealed class AttachmentConverter : FormConverter<Attachment>
 {
     /// <inheritdoc/>
     protected override Literal ToLiteral(Attachment value, FieldNames names) => value.ToLiteral();

@@ -12,12 +12,12 @@ namespace Hhs.Actors.Spaces;
 public sealed class EquivocationList : ReadOnlyCollection<(ContentHash One, ContentHash Other)>
 {
     /// <summary>Copies a list. Newtonsoft.Json, the default serializer of Akka.NET, needs a public constructor to read one.</summary>
-    [EditorBrowsable(Never)] public EquivocationList(IList<(ContentHash One, ContentHash Other)> pairs) : base([.. pairs])
+    public EquivocationList(IList<(ContentHash One, ContentHash Other)> pairs) : base([.. pairs])
     {
     }
 
     /// <summary>The JSON converter of the list. It is public only so that source-generated JSON code can use it.</summary>
-    [EditorBrowsable(Never)] public sealed class Converter : FormConverter<EquivocationList>
+    public sealed class Converter : FormConverter<EquivocationList>
     {
         /// <inheritdoc/>
         protected override Literal ToLiteral(EquivocationList value, FieldNames names) =>

@@ -6,7 +6,7 @@ using Hhs.Model.Json.Converters;
 namespace Hhs.Actors.Spaces;
 
 /// <summary>The JSON converter for a member of a space. Reading returns the subclass that matches the member's type id.</summary>
-[EditorBrowsable(Never)] public sealed class SpaceMemberConverter : FormConverter<SpaceMember>
+public sealed class SpaceMemberConverter : FormConverter<SpaceMember>
 {
     /// <inheritdoc/>
     protected override Literal ToLiteral(SpaceMember value, FieldNames names) => Literal.Map.Of(
@@ -21,7 +21,7 @@ namespace Hhs.Actors.Spaces;
 /// <summary>
 /// The JSON converter for a <see cref="SpaceSnapshot"/>. It writes each member with its value. It cannot read, because a snapshot is a view of a local space.
 /// </summary>
-[EditorBrowsable(Never)] public sealed class SpaceSnapshotConverter : JsonConverter<SpaceSnapshot>
+public sealed class SpaceSnapshotConverter : JsonConverter<SpaceSnapshot>
 {
     /// <summary>Always throws, because a snapshot cannot be read from JSON.</summary>
     /// <exception cref="NotSupportedException">Always.</exception>

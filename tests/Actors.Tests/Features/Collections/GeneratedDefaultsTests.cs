@@ -13,8 +13,8 @@ public sealed partial class GeneratedDefaultsTests : TwoNodes
     public async Task Reads_and_queries_give_old_items_the_defaults_of_added_init_properties()
     {
         var node = await StartAsync();
-        await (await node.MapAsync("items", DefaultsJson.Default.Before)).PutAsync("old", new("bread"));
-        var items = await node.MapAsync("items", DefaultsJson.Default.After);
+        await (await node.MapAsync("items", type: DefaultsJson.Default.Before)).PutAsync("old", new("bread"));
+        var items = await node.MapAsync("items", type: DefaultsJson.Default.After);
         await items.PutAsync("new", new("milk") { Remind = false, Amount = 0, Tags = null });
 
         Assert.True(await items.GetAsync("old") is { Text: "bread", Size: 3, Remind: true, Amount: 1, Tags: [], Title: "BREAD" });

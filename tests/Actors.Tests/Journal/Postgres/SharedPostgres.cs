@@ -22,7 +22,7 @@ public sealed class SharedPostgres : IDisposable
 
     public PostgresSettings Settings(string schema) => new() { ConnectionString = Server.ConnectionString, Schema = schema, GiveUpAfter = Hang.Wait, LockPatience = TimeSpan.FromMilliseconds(300) };
 
-    public PostgresJournal Open(string schema) => PostgresJournal.Open(Settings(schema));
+    internal PostgresJournal Open(string schema) => PostgresJournal.Open(Settings(schema));
 
     public void Dispose()
     {

@@ -17,7 +17,7 @@ public sealed class SqliteScrubTests : ScrubContract, IDisposable
     [Fact]
     public void A_drop_removes_the_traces_of_an_object_whose_entries_were_compressed()
     {
-        using var journal = Open();
+        using var journal = OpenSqlite();
         journal.Append(ObjectId(1), [.. Chain(1_024, Secret)]);
         while (journal.CompactOneBlock()) continue;
         Assert.Contains($"{Secret} in table \"block\", compressed", Search());
@@ -40,7 +40,7 @@ public sealed class SqliteScrubTests : ScrubContract, IDisposable
         }
         if (between == "earlier release") other.Harm($"{Unmark}; CREATE TABLE old AS SELECT * FROM payload; DROP TABLE old");
         if (!File.Exists(StorePath)) File.Copy(other.Path, StorePath);
-        using var journal = Open();
+        using var journal = OpenSqlite();
         Assert.NotEmpty(Search());
 
         // Later deletions would rebuild the pages, so the files are searched after each.
@@ -60,11 +60,11 @@ public sealed class SqliteScrubTests : ScrubContract, IDisposable
     [Fact]
     public void The_first_opening_erases_what_an_earlier_release_has_deleted()
     {
-        Open().Dispose();
+        OpenSqlite().Dispose();
         ScratchStore.Harm(StorePath, $"{Unmark}; INSERT INTO payload VALUES (1, '{Secret}', 0), (2, 'kept', 0); DELETE FROM payload WHERE place = 1");
         Assert.NotEmpty(Search());
 
-        using var journal = Open();
+        using var journal = OpenSqlite();
 
         Assert.Empty(Search());
     }
@@ -72,14 +72,14 @@ public sealed class SqliteScrubTests : ScrubContract, IDisposable
     [Fact]
     public void A_drop_and_a_scrub_change_only_a_few_pages_beside_much_other_data()
     {
-        using (var first = Open())
+        using (var first = OpenSqlite())
         {
             // The free pages of this object would make a rewrite move all others.
             first.Append(ObjectId(1), [.. Chain(50, Secret)]);
             first.Append(ObjectId(2), [.. LargeChain("kept")]);
         }
         byte[] before = File.ReadAllBytes(StorePath);
-        using (var journal = Open())
+        using (var journal = OpenSqlite())
         {
             journal.Drop(ObjectId(1));
             ((IDatabaseJournal)journal).Scrub();
@@ -92,7 +92,7 @@ public sealed class SqliteScrubTests : ScrubContract, IDisposable
     [Fact]
     public void A_drop_does_not_fail_beside_a_backup_and_the_next_health_check_erases_its_remains()
     {
-        using var journal = Open();
+        using var journal = OpenSqlite();
         journal.Append(ObjectId(1), [.. Chain(50, Secret)]);
         using (var backup = new SqliteSession(StorePath, SessionMode.ReadWrite, cacheKibibytes: 64))
         {
@@ -109,7 +109,7 @@ public sealed class SqliteScrubTests : ScrubContract, IDisposable
     [Fact]
     public async Task The_store_actor_answers_the_drop_of_a_large_object_when_its_blocks_are_gone()
     {
-        using var journal = Open();
+        using var journal = OpenSqlite();
         journal.Append(ObjectId(1), [.. LargeChain(Secret)]);
         Assert.True(ScratchStore.Ask(StorePath, "SELECT SUM(bytes) FROM block") > 1 << 20);
         using var system = ActorSystem.Create("drop", ConfigurationFactory.ParseString("akka.loglevel = OFF").WithFallback(JournalActorTests.Reference()));
@@ -155,7 +155,9 @@ public sealed class SqliteScrubTests : ScrubContract, IDisposable
 
     private string StorePath => Path.Combine(_folder.FullName, "journal.db");
 
-    protected override SqliteJournal Open() => SqliteJournal.Open(StorePath);
+    protected override IJournal Open() => OpenSqlite();
+
+    private SqliteJournal OpenSqlite() => SqliteJournal.Open(StorePath);
 
     protected override string[] Search() => Traces.InFolder(_folder.FullName);
 

@@ -5,7 +5,7 @@ using Hhs.Protocols.Tracker;
 namespace Hhs.Actors.Tracker;
 
 /// <summary>Computes the addresses that a node announces to trackers.</summary>
-[EditorBrowsable(Never)] public static class AnnouncedAddresses
+internal static class AnnouncedAddresses
 {
     /// <summary>
     /// Returns the configured addresses, or else the listening addresses. Omits addresses that cannot be dialled, such as wildcard addresses and port 0.

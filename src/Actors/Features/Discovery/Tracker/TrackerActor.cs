@@ -16,7 +16,7 @@ namespace Hhs.Actors.Tracker;
 /// A protocol violation closes only the offending connection. <see cref="TrackerServerSettings"/> holds the limits.
 /// Source: docs/protocol/trackers.md.
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class TrackerActor : HandlerActor, IWithTimers, IWithUnboundedStash
+internal sealed class TrackerActor : HandlerActor, IWithTimers, IWithUnboundedStash
 {
     private readonly ActorNote _note = ActorNote.Begin(Context, "tells peers of an object where others are");
     private readonly TrackerSetup _setup;
@@ -288,6 +288,6 @@ namespace Hhs.Actors.Tracker;
 /// <param name="DataDirectory">The folder in which announcements are saved across restarts. Null keeps them only in memory.</param>
 /// <param name="Settings">The limits and intervals of the tracker.</param>
 /// <param name="Clock">The clock, which a test can replace.</param>
-[EditorBrowsable(Never)] public sealed record TrackerSetup(
+internal sealed record TrackerSetup(
     HandshakeSettings Handshake, IRandomSource Random, IReadOnlyDictionary<string, ITransport> Transports, IReadOnlyList<Uri> Listen,
     string? DataDirectory, TrackerServerSettings Settings, TimeProvider Clock);

@@ -5,7 +5,7 @@ using Hhs.Model.Json.Converters;
 namespace Hhs.Actors.Mesh;
 
 /// <summary>JSON converter that represents a tracker's address as a string.</summary>
-[EditorBrowsable(Never)] public sealed class TrackerAddressConverter : TextConverter<TrackerAddress>
+public sealed class TrackerAddressConverter : TextConverter<TrackerAddress>
 {
     /// <inheritdoc/>
     protected override bool TryRead(string text, [MaybeNullWhen(false)] out TrackerAddress value, out string why) =>

@@ -19,7 +19,7 @@ namespace Hhs.Actors.Tracker;
 /// The peers that a tracker returns are unverified until this node has connected to them.
 /// When the actor stops, it withdraws its announcements, and waits up to <see cref="TrackerClientSettings.LeaveTimeout"/> for that.
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class TrackerClientActor : HandlerActor, IWithTimers
+internal sealed class TrackerClientActor : HandlerActor, IWithTimers
 {
     private readonly TrackerClientSetup _setup;
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -167,7 +167,7 @@ namespace Hhs.Actors.Tracker;
 /// <param name="Journal">The store, which saves the pinned key of a tracker whose address has no key.</param>
 /// <param name="Announce">The dialable addresses to announce: see <see cref="AnnouncedAddresses"/>. If the list is empty, nothing is announced.</param>
 /// <param name="Settings">The intervals and limits of the client.</param>
-[EditorBrowsable(Never)] public sealed record TrackerClientSetup(
+internal sealed record TrackerClientSetup(
     TrackerAddress Tracker, HandshakeSettings Handshake, IRandomSource Random, IReadOnlyDictionary<string, ITransport> Transports, IJournal Journal,
     IReadOnlyList<string> Announce, TrackerClientSettings Settings)
 {

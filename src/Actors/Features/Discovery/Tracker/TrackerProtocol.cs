@@ -3,7 +3,7 @@ using Akka.Actor;
 namespace Hhs.Actors.Tracker;
 
 /// <summary>Messages and events of trackers and tracker clients. Clients also handle the messages of <see cref="Discovery.DiscoveryProtocol"/>.</summary>
-[EditorBrowsable(Never)] public static class TrackerProtocol
+internal static class TrackerProtocol
 {
     /// <summary>Waits for a tracker to start. The reply is <see cref="Ready"/> once the tracker is listening, or a <see cref="Status.Failure"/>.</summary>
     public sealed record GetReady

@@ -11,7 +11,7 @@ namespace Hhs.Model.States;
 /// A signed snapshot is sent separately and is never part of the log. Any replica with the full log can check it.
 /// A wrong snapshot, together with the log, proves that its author lied. Source: docs/protocol/states.md#claims.
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class StateClaim
+internal sealed class StateClaim
 {
     private readonly string _signature;
 

@@ -4,7 +4,7 @@ namespace Hhs.Model.Settling;
 /// The rules with which <c>Settler</c> puts a log's entries into a total order and applies them. The implementation defines what the entries mean.
 /// </summary>
 /// <typeparam name="TState">The immutable state that entries are applied to.</typeparam>
-[EditorBrowsable(Never)] public interface ISettlingRules<TState> where TState : class
+internal interface ISettlingRules<TState> where TState : class
 {
     /// <summary>Returns the entry's rank, which breaks ties between concurrent entries.</summary>
     Rank RankOf(int entry);

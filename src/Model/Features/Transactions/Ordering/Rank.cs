@@ -12,7 +12,7 @@ namespace Hhs.Model.Settling;
 /// <param name="Seniority">How early the author was granted a capability: 0 for creators, and <see cref="NoSeniority"/> for an author without one.</param>
 /// <param name="High">The first 16 bytes of the hash that breaks ties between equal seniorities.</param>
 /// <param name="Low">The last 16 bytes of that hash.</param>
-[EditorBrowsable(Never)] public readonly record struct Rank(long Seniority, UInt128 High, UInt128 Low) : IComparable<Rank>
+internal readonly record struct Rank(long Seniority, UInt128 High, UInt128 Low) : IComparable<Rank>
 {
     /// <summary>Computes the rank of an entry.</summary>
     /// <param name="seniority">The author's seniority in the entry's history.</param>

@@ -6,7 +6,7 @@ namespace Hhs.Model.Settling;
 /// </summary>
 /// <remarks>Nodes are immutable, and orders with a common prefix share them.</remarks>
 /// <typeparam name="TState">The state that entries are applied to.</typeparam>
-[EditorBrowsable(Never)] public sealed class Settled<TState> where TState : class
+internal sealed class Settled<TState> where TState : class
 {
     internal Settled(Settled<TState>? before, int entry, bool isSeal, DagVersion authority, SettledVerdict verdict, TState? state)
     {

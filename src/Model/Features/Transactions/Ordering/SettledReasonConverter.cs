@@ -9,7 +9,7 @@ namespace Hhs.Model.Json.Converters;
 /// It is written by hand because the JSON source generator cannot handle two types with the same simple name.
 /// Both this hierarchy and that of transaction outcomes have a case named <c>Revived</c>.
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class SettledReasonConverter : FormConverter<SettledReason>
+public sealed class SettledReasonConverter : FormConverter<SettledReason>
 {
     /// <inheritdoc/>
     protected override Literal ToLiteral(SettledReason value, FieldNames names) => value switch

@@ -14,7 +14,7 @@ namespace Hhs.Model.Settling;
 /// <para>Not thread-safe. Source: docs/protocol/spaces.md.</para>
 /// </remarks>
 /// <typeparam name="TState">The immutable state that entries are applied to.</typeparam>
-[EditorBrowsable(Never)] public sealed class Settler<TState>(DagLog log, ISettlingRules<TState> rules) where TState : class
+internal sealed class Settler<TState>(DagLog log, ISettlingRules<TState> rules) where TState : class
 {
     // For each entry number, the cached total order of the version that consists of that entry and its history. Null if it is not computed yet.
     private readonly List<Settled<TState>?> _orderByEntry = [];

@@ -1,7 +1,7 @@
 namespace Hhs.Protocols.Swarm;
 
 /// <summary>An action that a <c>TopicSwarm</c>, the state machine that finds peers for one object, asks its owner to perform.</summary>
-[EditorBrowsable(Never)] public abstract record SwarmEffect
+internal abstract record SwarmEffect
 {
     private SwarmEffect() { }   // The private constructor limits the effects to the nested types.
 

@@ -11,7 +11,7 @@ namespace Hhs.Protocols.Swarm;
 /// </remarks>
 /// <param name="self">The key id of this node, which is never dialled.</param>
 /// <param name="settings">The limits and intervals.</param>
-[EditorBrowsable(Never)] public sealed class TopicSwarm(KeyId self, SwarmSettings settings)
+internal sealed class TopicSwarm(KeyId self, SwarmSettings settings)
 {
     private readonly Dictionary<SwarmCandidate, Attempts> _candidates = [];
     private readonly SortedDictionary<PeerId, Connection> _peers = [];

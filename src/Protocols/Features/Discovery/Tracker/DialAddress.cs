@@ -5,7 +5,7 @@ namespace Hhs.Protocols.Tracker;
 /// An address has a lower-case RFC 3986 scheme, and at least one printable ASCII character after the separator.
 /// These checks do not test whether the address is reachable. Source: docs/protocol/trackers.md.
 /// </remarks>
-[EditorBrowsable(Never)] public static class DialAddress
+internal static class DialAddress
 {
     /// <summary>Returns true if the text is a well-formed address that may be stored, forwarded or dialled.</summary>
     public static bool IsValid(string text)

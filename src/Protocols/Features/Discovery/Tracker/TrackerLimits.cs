@@ -5,7 +5,7 @@ namespace Hhs.Protocols.Tracker;
 /// A message over a limit is rejected with <see cref="RejectCode.OverLimit"/>, unless the limit's description says otherwise.
 /// The limits are generous, because the TypeScript version has none and its client sends all topics in one message.
 /// </remarks>
-[EditorBrowsable(Never)] public static class TrackerLimits
+internal static class TrackerLimits
 {
     /// <summary>The maximum size of a request, in bytes. This is ample for <see cref="TopicsMax"/> topics with their times to live.</summary>
     public const int RequestBytesMax = 256 << 10;

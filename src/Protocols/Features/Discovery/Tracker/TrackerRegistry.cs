@@ -5,14 +5,14 @@ namespace Hhs.Protocols.Tracker;
 /// <summary>The client that sent a request to a tracker.</summary>
 /// <param name="KeyId">The key id that the client proved in the handshake.</param>
 /// <param name="Network">The client's source network. A full registry shares its capacity between networks.</param>
-[EditorBrowsable(Never)] public readonly record struct TrackerAsker(KeyId KeyId, string Network);
+internal readonly record struct TrackerAsker(KeyId KeyId, string Network);
 
 /// <summary>A tracker announcement in a form that can be saved and restored after a restart.</summary>
 /// <param name="Topic">The announced topic.</param>
 /// <param name="Peer">The peer that announced the topic.</param>
 /// <param name="Network">The source network of the announcement.</param>
 /// <param name="Expires">The expiry time, on the registry's clock.</param>
-[EditorBrowsable(Never)] public sealed record TrackerRegistration(string Topic, TrackerPeer Peer, string Network, TimeSpan Expires)
+internal sealed record TrackerRegistration(string Topic, TrackerPeer Peer, string Network, TimeSpan Expires)
 {
     /// <summary>The name that distinguishes running programs with the same key, or null if the peer sent none.</summary>
     public string? Instance { get; init; }
@@ -32,7 +32,7 @@ namespace Hhs.Protocols.Tracker;
 /// </remarks>
 /// <param name="settings">The limits.</param>
 /// <param name="random">The random source for sampling peers.</param>
-[EditorBrowsable(Never)] public sealed class TrackerRegistry(TrackerSettings settings, IRandomSource random)
+internal sealed class TrackerRegistry(TrackerSettings settings, IRandomSource random)
 {
     private readonly Dictionary<string, NetworkShares> _topics = new(StringComparer.Ordinal);
     // The stored announcements, by key id and then by topic. Each list has one announcement for each running program (instance) that uses the key.

@@ -8,7 +8,7 @@ namespace Hhs.Protocols.Tracker;
 /// The parameters of the nested records have the names of the JSON fields, in the order that the TypeScript implementation writes them.
 /// Source: docs/protocol/trackers.md.
 /// </remarks>
-[EditorBrowsable(Never)] public abstract record TrackerRequest
+internal abstract record TrackerRequest
 {
     private TrackerRequest() { }   // The private constructor limits the requests to the nested types.
 
@@ -56,9 +56,9 @@ namespace Hhs.Protocols.Tracker;
 /// <summary>A topic in an announcement, with its requested time to live.</summary>
 /// <param name="Topic">The topic, which is an object's id.</param>
 /// <param name="Ttl">The time to live, in seconds. The tracker clamps it to its own limits.</param>
-[EditorBrowsable(Never)] public readonly record struct AnnouncedTopic(string Topic, double Ttl);
+internal readonly record struct AnnouncedTopic(string Topic, double Ttl);
 
 /// <summary>A peer that has announced a topic, with the addresses at which to dial it.</summary>
 /// <param name="KeyId">The peer's key id.</param>
 /// <param name="Addresses">The peer's addresses, each valid according to <see cref="DialAddress"/>.</param>
-[EditorBrowsable(Never)] public sealed record TrackerPeer(KeyId KeyId, IReadOnlyList<string> Addresses);
+internal sealed record TrackerPeer(KeyId KeyId, IReadOnlyList<string> Addresses);

@@ -4,7 +4,7 @@ namespace Hhs.Protocols.Tracker;
 
 /// <summary>A tracker's response to a request. It is the last message that the tracker sends on a connection.</summary>
 /// <remarks>The encoding is the same as for <see cref="TrackerRequest"/>. Source: docs/protocol/trackers.md.</remarks>
-[EditorBrowsable(Never)] public abstract record TrackerResponse
+internal abstract record TrackerResponse
 {
     private TrackerResponse() { }   // The private constructor limits the responses to the nested types.
 
@@ -41,4 +41,4 @@ namespace Hhs.Protocols.Tracker;
 }
 
 /// <summary>A topic and the peers that have announced it.</summary>
-[EditorBrowsable(Never)] public sealed record TopicPeers(string Topic, IReadOnlyList<TrackerPeer> Peers);
+internal sealed record TopicPeers(string Topic, IReadOnlyList<TrackerPeer> Peers);

@@ -19,7 +19,7 @@ namespace Hhs.Protocols.Tracker;
 /// <param name="self">This node's key id and the addresses to announce. Without an address, nothing is announced.</param>
 /// <param name="settings">The limits and intervals.</param>
 /// <param name="random">The random source for jitter and for choosing candidates.</param>
-[EditorBrowsable(Never)] public sealed class TrackerSchedule(TrackerPeer self, TrackerClientSettings settings, IRandomSource random)
+internal sealed class TrackerSchedule(TrackerPeer self, TrackerClientSettings settings, IRandomSource random)
 {
     // The topics to announce (_carried) and to withdraw (_leaving). Both are sorted, so that requests are deterministic instead of depending on hash order.
     private readonly SortedDictionary<string, AnnouncementState> _carried = new(StringComparer.Ordinal);

@@ -3,7 +3,7 @@ using Hhs.Protocols.Swarm;
 namespace Hhs.Protocols.Tracker;
 
 /// <summary>An action that a <see cref="TrackerSchedule"/> asks its driver to perform.</summary>
-[EditorBrowsable(Never)] public abstract record TrackerScheduleEffect
+internal abstract record TrackerScheduleEffect
 {
     private TrackerScheduleEffect() { }   // The private constructor limits the effects to the nested types.
 
