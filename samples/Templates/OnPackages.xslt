@@ -9,6 +9,10 @@
     <xsl:copy><xsl:apply-templates select="@*|node()" /></xsl:copy>
   </xsl:template>
 
+  <xsl:template match="Project/PropertyGroup[1]">
+    <xsl:copy><xsl:apply-templates select="@*|node()" /><HhsUsings>true</HhsUsings></xsl:copy>
+  </xsl:template>
+
   <xsl:template match="ProjectReference">
     <PackageReference Include="Hhs.{substring-before(substring-after(@Include, '/Hhs.'), '.csproj')}" Version="{$ours}" />
   </xsl:template>

@@ -66,7 +66,7 @@ public sealed class Packed : IAsyncLifetime
         return Outside.DotnetAsync(name, "run");
     }
 
-    internal void WriteProject(string name, string package, string program, string sdk = "Microsoft.NET.Sdk")
+    internal void WriteProject(string name, string package, string program, string sdk = "Microsoft.NET.Sdk", string property = "")
     {
         Outside.Write($"{name}/{name}.csproj", $"""
             <Project Sdk="{sdk}">
@@ -77,6 +77,7 @@ public sealed class Packed : IAsyncLifetime
                 <Nullable>enable</Nullable>
                 <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
                 <NuGetAudit>false</NuGetAudit>
+                {property}
               </PropertyGroup>
               <ItemGroup>
                 <PackageReference Include="{package}" Version="{Packages[package].Text("version")}" />

@@ -45,6 +45,16 @@ public sealed partial class SampleTests(Packed packed)
     }
 
     [Fact]
+    public async Task The_program_of_the_README_runs_with_the_one_property_that_the_README_names()
+    {
+        const string Property = "<HhsUsings>true</HhsUsings>";
+        string readme = Repository.Tests.Repository.Read("README.md");
+        Assert.Contains(Property, readme, StringComparison.Ordinal);
+        packed.WriteProject("Readme", "Hhs.Actors", Code().Match(readme).Groups["code"].Value, property: Property);
+        Assert.Contains("Post in your own name.", await packed.Outside.DotnetAsync("Readme", "run"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_readme_of_the_main_package_contains_a_sample_program() => Assert.NotEmpty(ProgramsOf("src/Actors/README.md"));
 
     [Fact]
@@ -52,7 +62,8 @@ public sealed partial class SampleTests(Packed packed)
     {
         string sample = Code().Match(Repository.Tests.Repository.Read("src/Cluster/README.md")).Groups["code"].Value;
         // In place of a database server.
-        string program = sample.Replace("FromConfig(config)", "FromConfig(config) with { Store = new Hhs.Actors.Journal.MemoryJournal() }", StringComparison.Ordinal);
+        const string Store = """(Hhs.Actors.Journal.IJournal)Activator.CreateInstance(Type.GetType("Hhs.Actors.Journal.MemoryJournal, Hhs.Replicas")!)!""";
+        string program = sample.Replace("FromConfig(config)", $"FromConfig(config) with {{ Store = {Store} }}", StringComparison.Ordinal);
         Assert.NotEqual(sample, program);
         packed.Outside.Write("ClusterApp/hhs.conf", """
             hhs { identity-file = "identity.json", listen = ["ws://127.0.0.1:0"] }

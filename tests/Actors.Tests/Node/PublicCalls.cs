@@ -1,6 +1,5 @@
 using System.Linq.Expressions;
 using System.Reflection;
-using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Collections;
@@ -55,7 +54,7 @@ internal sealed class PublicCalls
         from each in _targets
         from found in each.Type.GetMethods(BindingFlags.Public | (each.Target is null ? BindingFlags.Static : BindingFlags.Instance))
         where found.DeclaringType != typeof(object) && !found.IsSpecialName && found.Name != nameof(Equals)
-        where !IsWithoutToken(found) && !found.GetParameters().Any(parameter => parameter.IsOut)
+        where !found.GetParameters().Any(parameter => parameter.IsOut)
         let method = found.IsGenericMethod ? found.MakeGenericMethod([.. found.GetGenericArguments().Select(open => TypeFor(found, open))]) : found
         select new Call(each.Target, method, [.. method.GetParameters().Select(ArgumentFor)]);
 
@@ -123,10 +122,6 @@ internal sealed class PublicCalls
         _byName["part"] = "all";
         _byName["rules"] = Rules;
     }
-
-    // An overload for programs that were built before calls took a token.
-    private static bool IsWithoutToken(MethodInfo method) =>
-        method.IsDefined(typeof(OverloadResolutionPriorityAttribute)) && method.GetParameters().All(one => one.ParameterType != typeof(CancellationToken));
 
     private static Type TypeFor(MethodInfo method, Type open) => (method.Name, open.Name) switch
     {
