@@ -18,8 +18,8 @@ public sealed class SpellingTests : TwoNodes
     public async Task App_versions_with_PascalCase_and_camelCase_property_names_see_the_writes_of_each_other(bool webFirst)
     {
         var node = await StartAsync();
-        var first = await node.MapAsync("todos", webFirst ? Web : null);
-        var second = await node.MapAsync("todos", webFirst ? null : Web);
+        var first = await node.MapAsync("todos", type: webFirst ? Web : null);
+        var second = await node.MapAsync("todos", type: webFirst ? null : Web);
         await first.PutAsync("1", new("bread", 1, new("rye")));
         Assert.Equal(new("bread", 1, new("rye")), await second.GetAsync("1"));
         await second.UpdateAsync("1", todo => todo with { N = 2 });
