@@ -38,11 +38,11 @@ public sealed class SpaceTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_space_with_rules_is_refused_by_name_and_does_not_disturb_other_tables()
+    public async Task A_group_is_refused_by_name_and_does_not_disturb_other_tables()
     {
-        await _node.RuledSpaceAsync<Town>("town", """{ "maps": { "Plays": { "fields": { "title": "string", "hour": "int" } } } }""");
+        await _node.Groups.OpenAsync<Town>("town", """{ "maps": { "Plays": { "fields": { "title": "string", "hour": "int" } } } }""");
         var refused = await Assert.ThrowsAsync<HhsException>(() => _node.TablesAsync(File, ["town"]));
-        Assert.Contains("a space with rules has no SQL tables", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("has no SQL tables", refused.Message, StringComparison.Ordinal);
         await _theatre.AddCounterAsync("stock", initial: 3);
         await using var values = await _node.QueryAsync($"select group_concat(name) from hhs_values");
         Assert.True(await values.ReadAsync());

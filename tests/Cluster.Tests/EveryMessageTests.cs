@@ -63,9 +63,6 @@ public sealed class EveryMessageTests : IAsyncLifetime
 
         var diary = await ElsewhereAsync(() => Here.Objects.CreateAsync(new ObjectsProtocol.Create(CounterPayloads.Create("private")) { IsPrivate = true }));
         _targets.Add(Of(diary));
-        const string Rules = """{ "amend": {}, "maps": { "x": { "fields": {}, "add": {} } } }""";
-        var ruled = new ObjectsProtocol.Create(RuledPayloads.Create("ruled", Rules)) { IsPrivate = true };
-        _targets.Add(Of(await ElsewhereAsync(() => Here.Objects.CreateAsync(ruled))));
 
         void Say<T>(T value) where T : notnull => _values.Add(typeof(T), value);
         Say<Conflict>(new("", [new(space.Id, null, "x")]));
@@ -205,7 +202,7 @@ public sealed class EveryMessageTests : IAsyncLifetime
         type = Nullable.GetUnderlyingType(type) ?? type;
         if (type == typeof(ContentHash)) return target.Hash;
         if (type == typeof(Position)) return Position.Of(target.Object.Id);
-        // A space with rules has other members than the first space, and takes only operations on them.
+        // A group has other members than the space, and takes only operations on them.
         if (target.Object.TypeId == RuledSpaceType.Id && Array.Find(RuledValues, type.IsInstanceOfType) is { } ruled) return ruled;
         if (type == typeof(int)) return name is "Count" or "Most" or "Take" ? 1 : 0;
         if (type.IsEnum) return Enum.GetValues(type).GetValue(0)!;

@@ -19,7 +19,7 @@ public sealed class InstallTests(Packed packed)
 
         Assert.Contains(feed, await DotnetAsync("nuget", "list", "source"), StringComparison.Ordinal);
         Assert.Contains("hhs-group", await DotnetAsync("new", "list", "hhs"), StringComparison.Ordinal);
-        Assert.Contains("hhs sealer", await home.RunAsync(home.At(".dotnet/tools/hhs"), home.Path, "sealer", "--help"), StringComparison.Ordinal);
+        Assert.Contains("hhs relay", await home.RunAsync(home.At(".dotnet/tools/hhs"), home.Path, "relay", "--help"), StringComparison.Ordinal);
 
         Task<string> DotnetAsync(params string[] arguments) => home.RunAsync("env", home.Path,
             [$"HOME={home.Path}", "DOTNET_GENERATE_ASPNET_CERTIFICATE=false", "DOTNET_ADD_GLOBAL_TOOLS_TO_PATH=false", Outside.Dotnet, .. arguments]);

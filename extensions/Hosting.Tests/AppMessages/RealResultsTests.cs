@@ -117,20 +117,20 @@ public sealed class RealResultsTests(AppSerializers serializers) : IClassFixture
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_results_of_a_space_with_rules_arrive_unchanged()
+    public async Task The_results_of_a_group_arrive_unchanged()
     {
         const string Rules = """{ "amend": {}, "maps": { "Notes": { "fields": { "text": "string" }, "add": { "No.": "key == 'a' || old.Notes[key].text == ''" } } } }""";
         await using var node = await HhsNode.StartAsync(new());
-        var books = await node.RuledSpaceAsync<Book>("book", Rules);
+        var books = await node.Groups.OpenAsync<Book>("book", Rules);
 
         Check("outcome", await books.TransactAsync((book, tx) => tx.Put(book.Notes, "a", new("first"))));
         Check("amendment", await books.SetRulesAsync(Rules + " "));
-        await (await books.SpaceAsync()).SealAsync();
+        await books.WatchStatusAsync().FirstAsync(status => status.Unsealed == 0);
         Check("final", await books.ReadFinalAsync(book => book.Notes));
         var refused = await Assert.ThrowsAsync<TransactionRefusedException>(() => books.TransactAsync((book, tx) => tx.Put(book.Notes, "b", new("second"))));
         Check("refusal", new Status.Failure(refused));
         Check("reason", refused.Reason);
-        await CheckCallsAsync(await books.SpaceAsync());
+        await CheckCallsAsync(await node.OpenAsync<SpaceHandle>(books.Id));
         MessageTypesTests.AssertNone(_faults);
     }
 

@@ -72,16 +72,6 @@ internal sealed partial class PeerWorkload(HhsPeer app, PeerWorkload.Friend frie
             async (next, key) => (await (await next.SpaceAsync("space")).MembersAsync()).Any(member => member.Name == key)),
         Write(async key => await (await app.SpaceAsync<Shop>("shop")).TransactAsync((shop, transaction) => transaction.Increment(shop.Stock, key)),
             async (next, key) => (await (await next.SpaceAsync<Shop>("shop")).ReadAsync(shop => shop.Stock)).GetValueOrDefault(key) == 1),
-        Write(async key => await Notes(await app.RuledSpaceAsync<Town>("town", TownRules)).PutAsync(key, new(key)),
-            async (next, key) => await Notes(await next.RuledSpaceAsync<Town>("town")).GetAsync(key) is not null),
-        Write(async key => await Notes(await app.RuledSpaceAsync<Town>("town", TownRules, WorkloadJson.Default)).PutAsync(key, new(key)),
-            async (next, key) => await Notes(await next.RuledSpaceAsync<Town>("town")).GetAsync(key) is not null),
-        Write(async key => await Notes(await app.RuledSpaceAsync<Town>("town", TownRules, ownerCards: [])).PutAsync(key, new(key)),
-            async (next, key) => await Notes(await next.RuledSpaceAsync<Town>("town")).GetAsync(key) is not null),
-        Write(async key => await Notes(await app.RuledSpaceAsync<Town>("town", TownRules, ownerCards: [], WorkloadJson.Default)).PutAsync(key, new(key)),
-            async (next, key) => await Notes(await next.RuledSpaceAsync<Town>("town")).GetAsync(key) is not null),
-        Of(() => app.JoinSpaceAsync<Town>("other town", friend.Invitation)) with { Refusal = "not to a space with rules" },
-        Of(() => app.JoinSpaceAsync<Town>("other town", friend.Invitation, WorkloadJson.Default)) with { Refusal = "not to a space with rules" },
         Write(async key => await Notes(await app.Groups.OpenAsync<Town>("group", TownRules, sealer: $"{app.KeyId}")).PutAsync(key, new(key)),
             async (next, key) => await Notes(await next.Groups.OpenAsync<Town>("group")).GetAsync(key) is not null),
         Of(() => app.Groups.JoinAsync<Town>("other group", friend.Invitation, WorkloadJson.Default)) with { Refusal = "not a group" },
@@ -217,8 +207,6 @@ internal sealed partial class PeerWorkload(HhsPeer app, PeerWorkload.Friend frie
     private static IReplicatedList<Card> List(HhsPeer peer) => peer.List("list", WorkloadJson.Default.Card, isPrivate: true);
 
     private static IReplicatedLog<Card> Log(HhsPeer peer) => peer.Log("log", WorkloadJson.Default.Card, isPrivate: true);
-
-    private static IReplicatedMap<Note> Notes(IRuledSpace<Town> town) => town.Map(maps => maps.Notes);
 
     private static IReplicatedMap<Note> Notes(IGroup<Town> town) => town.Map(maps => maps.Notes);
 

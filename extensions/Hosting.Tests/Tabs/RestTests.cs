@@ -1,4 +1,5 @@
 using Hhs.Actors.Collections;
+using Hhs.Groups;
 using Hhs.Hosting.Tests.Login;
 
 namespace Hhs.Hosting.Tests.Tabs;
@@ -10,7 +11,7 @@ public sealed class RestTests : TabTest
     public async Task Reads_in_reaction_to_a_pause_wait_for_the_user()
     {
         var hidden = Open();
-        var town = await hidden.App.RuledSpaceAsync<Town>("town", Rules);
+        var town = await hidden.App.Groups.OpenAsync<Town>("town", Rules);
         var reads = new TaskCompletionSource<Task>();
         hidden.App.PausedChanged += async (_, _) =>
         {
@@ -46,9 +47,10 @@ public sealed class RestTests : TabTest
     {
         Timings = Timings with { ReadDelay = TimeSpan.FromDays(1), ReadDelayMax = TimeSpan.FromDays(1) };
         var hidden = Open();
-        var (town, text) = (await hidden.App.RuledSpaceAsync<Town>("town", Rules), await hidden.App.TextAsync("text"));
+        var (town, text) = (await hidden.App.Groups.OpenAsync<Town>("town", Rules), await hidden.App.TextAsync("text"));
         var (list, log) = (hidden.App.List<int>("list"), hidden.App.Log<int>("log"));
         string key = await list.AddAsync(1);
+        await town.ReadAsync(t => t.Posts);
         await UseAnotherTabAsync();
         Func<Task>[] writes =
         [
@@ -86,7 +88,7 @@ public sealed class RestTests : TabTest
     {
         Timings = Timings with { RefreshInterval = TimeSpan.Zero, InputPause = TimeSpan.Zero };
         var beside = Open();
-        await beside.App.RuledSpaceAsync<Town>("town", Rules);
+        await beside.App.Groups.OpenAsync<Town>("town", Rules);
         using var rows = beside.Board.Live();
         await rows.Loaded;
         beside.Use();
@@ -118,14 +120,13 @@ public sealed class RestTests : TabTest
         }, "the tab rests");
     }
 
-    private static Task ReadAllAsync(OpenTab tab, IRuledSpace<Town> town) => Task.WhenAll(
+    private static Task ReadAllAsync(OpenTab tab, IGroup<Town> town) => Task.WhenAll(
         tab.Board.CountAsync(),
         tab.Board.OrderBy(card => card.Title).ToListAsync(),
         tab.App.List<int>("list").ToListAsync(),
-        tab.App.RuledSpaceAsync<Town>("town", Rules),
-        town.AuthorAsync(),
+        tab.App.Groups.OpenAsync<Town>("town", Rules),
         town.ReviewAsync(),
-        town.SealerAsync(),
+        town.StatusAsync(),
         town.IsFinalAsync(t => t.Posts, "a"),
         town.WhyRefusedAsync((t, tx) => tx.Put(t.Posts, "a", new("post"))));
 

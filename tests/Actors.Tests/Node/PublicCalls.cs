@@ -87,8 +87,6 @@ internal sealed class PublicCalls
         calls._targets.AddRange([(null, typeof(HhsNode)), (null, typeof(Requirement))]);
         calls._targets.Add((await node.LogAsync<Item>("log"), typeof(IReplicatedLog<Item>)));
         calls._targets.Add((await node.SpaceAsync<Shop>("shop"), typeof(IReplicatedSpace<Shop>)));
-        // This space is not opened, because a new private object starts background writes. A call that wrongly goes ahead creates it.
-        calls._targets.Add((new TypedRuledSpace<Town>("town", Rules, node.Device, new(typeof(Town), null)), typeof(IRuledSpace<Town>)));
         calls._values.AddRange([.. members, .. handles, (await space.TransactAsync(tx => tx.Increment(counter))).Account, counter.AtLeast(0)]);
         await set.AddAsync("changed");
         calls._values.Add((await set.Object.HistoryAsync())[0]);

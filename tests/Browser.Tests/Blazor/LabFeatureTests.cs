@@ -81,7 +81,7 @@ public sealed class LabFeatureTests(LabFixture lab) : IClassFixture<LabFixture>,
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Invitations_a_space_with_rules_and_a_custom_type_work_through_a_relay()
+    public async Task Invitations_a_group_and_a_custom_type_work_through_a_relay()
     {
         await using var files = await Chromium.Site.StartAsync(folder: LabFixture.Folder);
         await using var relay = await HhsNode.StartAsync(new()
@@ -102,12 +102,12 @@ public sealed class LabFeatureTests(LabFixture lab) : IClassFixture<LabFixture>,
         await todos.PutAsync("milk", new("milk"));
         await page.ReturnsAsync("bread,milk", "Texts", "private");
 
-        var forum = await bob.RuledSpaceAsync<Forum>("forum", Rules);
-        await forum.Map(all => all.Posts).PutAsync("hello", new(await forum.AuthorAsync(), "hello"));
+        var forum = await bob.Groups.OpenAsync<Forum>("forum", Rules);
+        await forum.Map(all => all.Posts).PutAsync("hello", new(forum.Me, "hello"));
         await page.CallAsync("JoinForum", await forum.InviteAsync(MemberRight.Write));
         await page.ReturnsAsync("hello", "Posts");
         await page.CallAsync("AddPost", null, "reply");
-        Assert.Contains("Post in your own name.", await page.FailureOfAsync("AddPost", await forum.AuthorAsync(), "forged"), StringComparison.Ordinal);
+        Assert.Contains("Post in your own name.", await page.FailureOfAsync("AddPost", forum.Me, "forged"), StringComparison.Ordinal);
         await Eventually.Holds(async () => await forum.Map(all => all.Posts).GetAsync("reply") is not null, "Bob has the reply");
 
         string[] ids = await page.CallAsync<string[]>("Vote", "soup");

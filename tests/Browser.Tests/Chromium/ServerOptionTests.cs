@@ -36,6 +36,6 @@ public sealed class ServerOptionTests(ChromiumFixture chromium) : IClassFixture<
           if (!options.local) same(await failureOf(h.map('boards/a', options)), 'done');
         }
         same((await failureOf(h.maps('boards', { private: true }))).includes('local'), false);
-        same((await failureOf(h.space('club', { rules: Promise.resolve('{}') }))).includes("'rules' is to be"), true);
+        same((await failureOf(h.group('club', { rules: Promise.resolve('{}') }))).includes("'rules' is to be"), true);
         """);
 }

@@ -13,8 +13,7 @@ public sealed class SharedComputerTests(ChromiumFixture chromium) : IClassFixtur
             async () => {
               window.h = await hhs.open();
               window.signedOut = new Promise(told => h.onSignedOut(told));
-              await h.space('town');
-              const town = await h.space('town', { rules: { maps: { Posts: { fields: {}, add: {} } } } });
+              const town = await h.group('town', { rules: { maps: { Posts: { fields: {}, add: {} } } } });
               await town.map('Posts').add({});
               await (await navigator.storage.getDirectory()).getFileHandle('hhs.v2.hhs', { create: true });
               localStorage.setItem('hhs theme', 'dark');
@@ -31,7 +30,7 @@ public sealed class SharedComputerTests(ChromiumFixture chromium) : IClassFixtur
               const files = await Array.fromAsync((await navigator.storage.getDirectory()).keys());
               same([files.filter(file => file.startsWith('hhs')), Object.keys(localStorage)], [['hhs.v2.hhs'], ['hhs theme']]);
               const next = await hhs.open();
-              same([next.keyId === h.keyId, await next.space('town', { create: false }).catch(({ code }) => code)], [false, 'Declined']);
+              same([next.keyId === h.keyId, await next.group('town').catch(({ code }) => code)], [false, 'Declined']);
             }
             """);
 

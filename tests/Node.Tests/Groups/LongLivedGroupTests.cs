@@ -42,29 +42,28 @@ public sealed class LongLivedGroupTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_space_is_upgraded_its_member_follows_at_a_sync_and_a_manager_copies_the_group()
+    public async Task A_stored_space_is_upgraded_its_member_follows_at_a_sync_with_the_unsent_post_and_a_manager_copies_the_group()
     {
         using DataFolder server = new(), ann = new(), bob = new();
         await using var relay = server.StartHere("relay", "--listen", "ws://127.0.0.1:0", "--json");
         string address = Club.AddressIn(await relay.LineWithAsync("listening"));
-        await ann.JsonAsync("create", "space", "club", "--rules", ann.Write("rules.json", Club.Rules));
-        await ann.BookAsync("a1", "Ann");
-        await bob.JoinAsync(await ann.InviteAsync("--peer", address));
-        await bob.BookAsync("a2", "Bob");
-        Assert.Contains("upgrade", await ann.SaysAsync(ExitCode.Refused, "group", "forget", "club"), StringComparison.Ordinal);
-        await bob.SaysAsync(ExitCode.Refused, "group", "upgrade", "club");
+        await StoreArchive.ExtractAsync(StoreArchive.TownOnNodes, "ann", ann.Path);
+        await StoreArchive.ExtractAsync(StoreArchive.TownOnNodes, "bob", bob.Path);
+        await ann.JsonAsync("sync", "--peer", address);
+        Assert.Contains("upgrade", await ann.SaysAsync(ExitCode.Refused, "group", "forget", "town"), StringComparison.Ordinal);
+        await bob.SaysAsync(ExitCode.Refused, "group", "upgrade", "town");
 
-        var upgraded = (await ann.JsonAsync("group", "upgrade", "club", "--sealer", address))[0];
-        Assert.Equal(upgraded.Text("id"), (await ann.JsonAsync("group", "upgrade", "club"))[0].Text("id"));
-        await bob.JsonAsync("sync");
-        var status = await bob.StatusAsync();
+        var upgraded = (await ann.JsonAsync("group", "upgrade", "town", "--sealer", address))[0];
+        Assert.Equal(upgraded.Text("id"), (await ann.JsonAsync("group", "upgrade", "town"))[0].Text("id"));
+        Assert.Contains("1 write is rolled back", await bob.SaysAsync(ExitCode.Refused, "sync", "--peer", address), StringComparison.Ordinal);
+        var status = (await bob.JsonAsync("group", "status", "town"))[0];
         Assert.Equal((upgraded.Text("id"), "write", 0), (status.Text("id"), status.Text("right"), status.GetProperty("unsealed").GetInt32()));
 
-        await bob.SaysAsync(ExitCode.Refused, "group", "copy", "club", "new-club");
-        await ann.JsonAsync("members", "club", "role", status.Text("person"), "manage");
-        Assert.StartsWith((await bob.JsonAsync("group", "copy", "club", "new-club"))[0].Text("sealer"), address, StringComparison.Ordinal);
-        Assert.Equal("own", (await bob.JsonAsync("group", "status", "new-club"))[0].Text("right"));
-        Assert.Matches("(?s)Ann.*Bob", await bob.SaysAsync(0, "show", "new-club"));
+        await bob.SaysAsync(ExitCode.Refused, "group", "copy", "town", "new-town");
+        await ann.JsonAsync("members", "town", "role", status.Text("person"), "manage");
+        Assert.StartsWith((await bob.JsonAsync("group", "copy", "town", "new-town"))[0].Text("sealer"), address, StringComparison.Ordinal);
+        Assert.Equal("own", (await bob.JsonAsync("group", "status", "new-town"))[0].Text("right"));
+        Assert.Matches("(?s)first.*taken.*unsent", await bob.SaysAsync(0, "show", "new-town"));
     }
 
     [Fact(Timeout = Hang.Test)]

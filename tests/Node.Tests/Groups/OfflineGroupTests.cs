@@ -38,8 +38,6 @@ public sealed class OfflineGroupTests
         (string[] Command, string Advice)[] cases =
         [
             (["seal", "club"], "'hhs sync GROUP'"),
-            (["seal", "club", "--appoint"], "'hhs sync GROUP'"),
-            (["sealer", "--status"], "'hhs relay'"),
             (["members", "club", "undo"], "'hhs members GROUP remove KEYID'"),
             (["history", "club"], "'hhs log GROUP'"),
             (["undo", "club", entry], "'hhs tx'"),

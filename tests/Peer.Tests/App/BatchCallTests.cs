@@ -1,5 +1,9 @@
+using System.Security.Cryptography;
 using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Actors.Settings;
+using Hhs.Model.Identity;
 
 namespace Hhs.Peer.Tests.App;
 
@@ -33,21 +37,16 @@ public sealed class BatchCallTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_call_that_is_refused_halfway_lists_exactly_the_written_items_and_names_the_refused_one()
+    public async Task A_call_that_fills_the_store_halfway_lists_exactly_the_written_items_and_names_a_refused_one()
     {
-        // Unlike a group, a space with rules judges each item only when it writes it.
-        const string Rules = """{ "maps": { "Rows": { "fields": { "n": "int" }, "add": { "No sevens.": "after.n != 77" } } } }""";
-        var rows = (await Start("ann").RuledSpaceAsync<Ledger>("ledger", Rules, cancel: Cancel)).Map(ledger => ledger.Rows);
-        var items = Enumerable.Range(0, 300).Select(n => KeyValuePair.Create($"{n}", new Row(n)));
+        using var store = SqliteJournal.Open(FolderOf("store.db"), bytesMax: 8 << 20);
+        await using var node = await HhsNode.StartAsync(new() { Store = store, Identity = SecretKey.Generate(SystemRandom.Instance), IsOffline = true });
+        var map = node.Map<string>("map");
+        var items = Enumerable.Range(0, 600).Select(n => KeyValuePair.Create($"{n}", RandomNumberGenerator.GetHexString(50_000)));
 
-        var failure = await Assert.ThrowsAsync<PartlyWrittenException>(() => rows.PutAsync(items, Cancel));
+        var failure = await Assert.ThrowsAsync<PartlyWrittenException>(() => map.PutAsync(items, Cancel));
 
-        Assert.Equal((await rows.ToDictionaryAsync(Cancel)).Values.Select(row => row.N).Order(), failure.WrittenIndexes);
-        Assert.Equal(Enumerable.Range(0, 77), failure.WrittenIndexes.Take(77));
-        Assert.EndsWith("The call stopped at the item '77': No sevens.", failure.Message, StringComparison.Ordinal);
+        Assert.Equal((await map.ToDictionaryAsync(Cancel)).Keys.Select(int.Parse).Order(), failure.WrittenIndexes);
+        Assert.Contains($"The call stopped at the item '{Enumerable.Range(0, 600).Except(failure.WrittenIndexes).First()}'", failure.Message);
     }
-
-    private sealed record Row(int N);
-
-    private sealed record Ledger(MapMember<Row> Rows);
 }

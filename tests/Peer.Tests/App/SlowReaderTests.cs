@@ -26,12 +26,12 @@ public sealed class SlowReaderTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_stream_in_a_space_with_rules_merges_the_changes_beyond_its_bound()
+    public async Task A_stream_in_a_group_merges_the_changes_beyond_its_bound()
     {
         const string rules = """
             { "maps": { "Scores": { "fields": { "points": "int" }, "add": { "Anybody adds.": "true" }, "edit": { "Anybody edits.": "true" } } } }
             """;
-        var space = await Start("ann").RuledSpaceAsync<Game>("game", rules);
+        var space = await Start("ann").Groups.OpenAsync<Game>("game", rules);
 
         await AssertMergesAsync(space.Map(game => game.Scores), points => space.TransactAsync((game, tx) => tx.Put(game.Scores, "ann", new(points))));
     }

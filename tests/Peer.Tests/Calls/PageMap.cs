@@ -2,7 +2,11 @@ using System.Text;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
 using Hhs.Actors.Tests;
+using Hhs.Groups;
+using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Peer;
 using Hhs.Peer.Calls;
@@ -14,6 +18,7 @@ internal sealed class PageMap : IAsyncDisposable
 {
     private readonly MemoryJournal _store = new();
     private Literal.Map _about = Literal.Map.Empty;
+    private bool _isGroup;
 
     private PageMap() => Tab = new(_store, WebSocketFrames.ConnectAsync);
 
@@ -27,12 +32,12 @@ internal sealed class PageMap : IAsyncDisposable
         return page;
     }
 
-    /// <summary>A page that has founded a space with rules, under the name <c>town</c>.</summary>
+    /// <summary>A page that has founded a group, which it seals, under the name <c>town</c>.</summary>
     public static async Task<PageMap> FoundAsync(string rules)
     {
         var page = new PageMap();
-        var options = Literal.Map.Of(("name", "town"), ("type", "space"), ("private", true), ("rules", rules));
-        var made = (Literal.Map)await CallTable.InvokeAsync(page.Tab, "peer.named", options);
+        var made = (Literal.Map)await CallTable.InvokeAsync(page.Tab, "group.named", Literal.Map.Of(("name", "town"), ("rules", rules)));
+        page._isGroup = true;
         page._about = Literal.Map.Of(("id", made["id"]!), ("private", true));
         return page;
     }
@@ -53,7 +58,7 @@ internal sealed class PageMap : IAsyncDisposable
     /// <summary>Somebody else's page, which has all that this one has, and is apart from it.</summary>
     public async Task<PageMap> GuestAsync()
     {
-        var guest = new PageMap { _about = _about };
+        var guest = new PageMap { _about = _about, _isGroup = _isGroup };
         if (_about["private"] is Literal.Boolean { Value: true })
             await DoAsync("members.add", $"{{'card':{Text(await CallTable.InvokeAsync(guest.Tab, "person.card", Literal.Map.Empty))}}}");
         await MeetAsync(guest);
@@ -63,15 +68,30 @@ internal sealed class PageMap : IAsyncDisposable
     /// <summary>Syncs with another page, and parts from it again.</summary>
     public async Task MeetAsync(PageMap other)
     {
+        if (_isGroup && (await GroupStatusAsync()).IsSealer) await WhenSealedAsync();
         var (here, there) = MemoryFrames.Pair();
         Tab.Accept(here, other.Tab.Identity.KeyId);
         other.Tab.Accept(there, expectedKey: null);
         await Task.WhenAll(DoAsync("object.whenHere"), other.DoAsync("object.whenHere"));
-        await Eventually.Holds(async () => (await FrontierAsync()).Equals(await other.FrontierAsync()), "both have the same entries");
+        if (_isGroup) await Eventually.Holds(() => HasSameItemsAsync(other), "both have the same items");
+        else await Eventually.Holds(async () => (await FrontierAsync()).Equals(await other.FrontierAsync()), "both have the same entries");
         here.Close("they part");
         there.Close("they part");
         await Eventually.Holds(async () => await IsAloneAsync() && await other.IsAloneAsync(), "they have parted");
     }
+
+    public Task WhenSealedAsync() => Eventually.Holds(async () => (await GroupStatusAsync()).Unsealed == 0, "the own writes are final");
+
+    /// <summary>Returns the ids of the group's writes, once all are final.</summary>
+    public async Task<ContentHash[]> WritesAsync()
+    {
+        await WhenSealedAsync();
+        return [.. (await new GroupHandle(await ObjectAsync()).LogAsync()).Writes.Select(write => write.Id)];
+    }
+
+    /// <summary>Opens the page's group as an app would.</summary>
+    public async Task<IGroup<T>> TypedAsync<T>() where T : class =>
+        await TypedGroup<T>.OpenAsync("town", await ObjectAsync(), new(typeof(T), null), rules: null, CancellationToken.None);
 
     public async Task RestartAsync()
     {
@@ -96,6 +116,21 @@ internal sealed class PageMap : IAsyncDisposable
     public static string Text(Literal answer) => Encoding.UTF8.GetString(ItemJson.Write(JsonText.Write(answer))).Replace('"', '\'');
 
     private async Task<Literal> FrontierAsync() => ((Literal.Map)await AskAsync("object.status"))["frontier"]!;
+
+    private async Task<GroupStatus> GroupStatusAsync() => await new GroupHandle(await ObjectAsync()).StatusAsync();
+
+    private async Task<bool> HasSameItemsAsync(PageMap other)
+    {
+        GroupStatus[] both = [await GroupStatusAsync(), await other.GroupStatusAsync()];
+        if (both.Any(status => !status.IsReady || status.Unsent > 0)) return false;
+        if (both.Any(status => status.IsSealer) && both.Any(status => status.Unsealed > 0)) return false;
+        foreach (var map in await new SpaceHandle(await ObjectAsync(), null).MembersAsync())
+        {
+            string member = $"{{'member':'{map.Name}'}}";
+            if (await DoAsync("space.items", member) != await other.DoAsync("space.items", member)) return false;
+        }
+        return true;
+    }
 
     private Task<bool> IsAloneAsync() => Tab.RunAndCommitAsync(() => Task.FromResult(Tab.Sessions.Count == 0));
 

@@ -2,7 +2,7 @@ namespace Hhs.Peer.Tests.Calls;
 
 /// <summary>The rules of a forum and a time bank.</summary>
 /// <remarks>
-/// The tests cause a rollback in one way: Ann removes a post and seals that, while Bob replies to it. The seal decides the order, not a hash.
+/// The tests cause a rollback in one way: Ann, who seals, removes a post while Bob replies to it.
 /// </remarks>
 internal static class TownRules
 {

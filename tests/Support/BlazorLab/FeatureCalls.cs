@@ -3,6 +3,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Tests.Samples;
+using Hhs.Groups;
 using Hhs.Model.Types.Authority;
 using Hhs.Peer;
 using Microsoft.JSInterop;
@@ -12,7 +13,7 @@ namespace Hhs.BlazorLab;
 /// <summary>The calls of the tests of the peer's features.</summary>
 public static class FeatureCalls
 {
-    private static IRuledSpace<Forum>? _forum;
+    private static IGroup<Forum>? _forum;
 
     [JSInvokable]
     public static Task Finish(string name, string key) => Lab.Map(name).UpdateAsync(key, todo => todo with { Done = true });
@@ -61,12 +62,12 @@ public static class FeatureCalls
     public static Task Join(string name, string invitation) => Lab.Map(name).JoinAsync(invitation);
 
     [JSInvokable]
-    public static async Task JoinForum(string invitation) => _forum = await Lab.Peer.JoinSpaceAsync<Forum>("forum", invitation, LabJson.Default);
+    public static async Task JoinForum(string invitation) => _forum = await Lab.Peer.Groups.JoinAsync<Forum>("forum", invitation, LabJson.Default);
 
     /// <summary>Posts in a name, or in the user's own if it is null.</summary>
     [JSInvokable]
     public static async Task AddPost(string? by, string text) =>
-        await _forum!.Map(forum => forum.Posts).PutAsync(text, new(by ?? await _forum.AuthorAsync(), text));
+        await _forum!.Map(forum => forum.Posts).PutAsync(text, new(by ?? _forum.Me, text));
 
     [JSInvokable]
     public static async Task<string> Posts() =>

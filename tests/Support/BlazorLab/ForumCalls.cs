@@ -1,4 +1,5 @@
 using Hhs.Actors.Collections;
+using Hhs.Groups;
 using Microsoft.JSInterop;
 
 namespace Hhs.BlazorLab;
@@ -6,7 +7,7 @@ namespace Hhs.BlazorLab;
 /// <summary>The calls of the benchmark <c>blazor-forum</c>. Each returns the text of the top row of a live list.</summary>
 public static class ForumCalls
 {
-    private static IRuledSpace<Forum> _forum = null!;
+    private static IGroup<Forum> _forum = null!;
     private static LiveList<Post> _rows = null!;
 
     /// <summary>Joins the forum, or opens the stored one if the invitation is null.</summary>
@@ -14,8 +15,8 @@ public static class ForumCalls
     public static async Task<string> ShowForum(string? invitation)
     {
         _forum = invitation is null
-            ? await Lab.Peer.RuledSpaceAsync<Forum>("forum", null, LabJson.Default)
-            : await Lab.Peer.JoinSpaceAsync<Forum>("forum", invitation, LabJson.Default);
+            ? await Lab.Peer.Groups.OpenAsync<Forum>("forum", null, LabJson.Default)
+            : await Lab.Peer.Groups.JoinAsync<Forum>("forum", invitation, LabJson.Default);
         _rows = _forum.Map(forum => forum.Posts).OrderByDescending(post => post.Text).Take(50).Live();
         await _rows.Loaded;
         return _rows[0].Item.Text;
@@ -24,7 +25,7 @@ public static class ForumCalls
     [JSInvokable]
     public static async Task<string> PostInForum(string text)
     {
-        await _forum.Map(forum => forum.Posts).AddAsync(new(await _forum.AuthorAsync(), text));
+        await _forum.Map(forum => forum.Posts).AddAsync(new(_forum.Me, text));
         await _rows.WhenCurrentAsync();
         return _rows[0].Item.Text;
     }

@@ -5,14 +5,14 @@ using Hhs.Peer;
 
 namespace Hhs.CipherProgram;
 
-/// <summary>The commands that use a space with rules.</summary>
+/// <summary>The commands that use the group "town".</summary>
 internal sealed class TownCommands(HhsPeer peer)
 {
-    /// <summary>Posts in a space that this device seals, and waits for the verdict.</summary>
+    /// <summary>Posts in a group that this device seals, and waits for the verdict.</summary>
     public async Task<string> PostAsync(string key)
     {
-        var space = await peer.RuledSpaceAsync<Town>("town", Rules);
-        string author = await space.AuthorAsync();
+        var space = await peer.Groups.OpenAsync<Town>("town", Rules);
+        string author = space.Me;
         var outcome = await space.TransactAsync((town, tx) => tx.Put(town.Posts, key, new(author, "text")));
         return await outcome.WhenFinalAsync() ? "final" : "rolled back";
     }

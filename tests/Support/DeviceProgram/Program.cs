@@ -7,7 +7,7 @@ using Hhs.DeviceProgram;
 using Hhs.Model.Identity;
 using Hhs.Peer;
 
-// An app with one map and a space with rules. Arguments: its folder, then its relays. It reads a command from each line, and answers with one line.
+// An app with one map and a group. Arguments: its folder, then its relays. It reads a command from each line, and answers with one line.
 var pause = new MigrationPause();
 await using var hhs = new HhsPeer { Folder = args[0], Peers = args[1..], MigrationProgress = pause };
 var todos = hhs.Map("todos", AppJson.Default.Todo);
@@ -87,12 +87,12 @@ async Task<string> RulesAsync()
               "add": { "Keep calm.": "after.urgency != 'High'" } },
             "Scores": { "fields": { "points": "int", "price": "number" }, "add": { "Use your own key.": "key == author" }, "edit": {} } } }
         """;
-    var board = await hhs.RuledSpaceAsync<Board>("board", Rules, AppJson.Default);
-    string me = await board.AuthorAsync();
+    var board = await hhs.Groups.OpenAsync<Board>("board", Rules, AppJson.Default);
+    string me = board.Me;
     var todo = new Todo("tea", false, Urgency.Normal, DateTime.UnixEpoch);
-    await board.TransactAsync((maps, tx) => tx
+    var outcome = await board.TransactAsync((maps, tx) => tx
         .Put(maps.Todos, "tea", todo).Put(maps.Scores, me, new(1, 1.10m)).Increment(maps.Scores, me, score => score.Points, 2));
-    await (await board.SpaceAsync()).SealAsync();
+    await outcome.WhenFinalAsync();
     string? refusal = await board.WhyRefusedAsync((maps, tx) => tx.Put(maps.Todos, "now", todo with { Urgency = Urgency.High }));
     var (points, price) = (await board.ReadFinalAsync(maps => maps.Scores))[me];
     using var calm = board.Map(maps => maps.Todos).Where(each => each.Urgency == Urgency.Normal).OrderBy(each => each.Due).Live();

@@ -5,8 +5,6 @@ using Hhs.Actors.Spaces;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Space;
 using static Hhs.Actors.Tests.Private.Devices;
 
 namespace Hhs.Actors.Tests.Private;
@@ -21,43 +19,24 @@ public sealed class LateWriteTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _devices.DisposeAsync();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task In_a_space_with_rules_only_the_device_of_the_author_reviews_the_post()
-    {
-        var ann = await _devices.NewAsync();
-        var forum = await ann.RuledSpaceAsync<Forum>("forum", Rules, cancel: Cancel);
-        var space = await forum.SpaceAsync();
-        var eve = await _devices.MemberAsync(ann, space.Id);
-        await new MembershipEditor(space.Object).SetRightAsync(PersonOf(eve), MemberRight.Read, Cancel);
-        var before = await ScanAsync(space.Object);
-        var hers = await PostAsync(eve, space);
-        await CarryAsync(eve, ann, space.Id);
-
-        Assert.Empty((await ScanAsync(space.Object, before.Version)).Ids);
-        await AssertHiddenAsync(space);
-        await space.SealAsync();
-        await AssertHiddenAsync(space);
-        Assert.Empty(await forum.ReviewAsync());
-        await CarryAsync(ann, eve, space.Id);
-        await AssertShownAsync(hers);
-    }
-
-    [Fact(Timeout = Hang.Test)]
     public async Task The_file_is_wanted_once_an_owner_restores_the_post()
     {
         var ann = await _devices.NewAsync();
-        var space = await (await ann.RuledSpaceAsync<Forum>("forum", Rules, cancel: Cancel)).SpaceAsync();
-        var eve = await _devices.MemberAsync(ann, space.Id);
-        var removal = await space.Object.RemoveMemberAsync(PersonOf(eve), Cancel);
-        var hers = await PostAsync(eve, space);
-        await CarryAsync(eve, ann, space.Id);
-        await CarryAsync(ann, eve, space.Id);
+        var forum = await ann.Objects.CreateAsync<RecordHandle>(isPrivate: true, cancel: Cancel);
+        var id = forum.Object.Id;
+        var eve = await _devices.MemberAsync(ann, id);
+        var removal = await forum.Object.RemoveMemberAsync(PersonOf(eve), Cancel);
+        var hers = await eve.OpenAsync<RecordHandle>(id, Cancel);
+        await hers.SetAsync("p", await PhotoAsync(eve));
+        await CarryAsync(eve, ann, id);
+        await CarryAsync(ann, eve, id);
         Assert.Equal(1, (await hers.Object.StatusAsync(Cancel)).OnlyHere);
-        var before = await ScanAsync(space.Object);
+        var before = await ScanAsync(forum.Object);
         Assert.Empty(before.Ids);
 
-        await ann.Members.RestoreTextsAsync(space.Id, removal, Cancel);
+        await ann.Members.RestoreTextsAsync(id, removal, Cancel);
 
-        Assert.NotEmpty((await ScanAsync(space.Object, before.Version)).Ids);
+        Assert.NotEmpty((await ScanAsync(forum.Object, before.Version)).Ids);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -86,7 +65,7 @@ public sealed class LateWriteTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task In_other_private_objects_nobody_wants_the_file()
+    public async Task In_private_objects_nobody_wants_the_file()
     {
         HhsNode ann = await _devices.NewAsync(), eve = await _devices.NewAsync();
         var photo = await PhotoAsync(eve);
@@ -114,14 +93,6 @@ public sealed class LateWriteTests : IAsyncDisposable
         }
     }
 
-    private static async Task<SpaceHandle> PostAsync(HhsNode author, SpaceHandle space)
-    {
-        var hers = await author.OpenAsync<SpaceHandle>(space.Id, Cancel);
-        var put = RuledPayloads.Put("p", Literal.Map.Of(("photo", await PhotoAsync(author))));
-        await hers.Object.ApplyAsync(new SpaceMessages.Write(SpacePayloads.Transact([], [("Posts", put)], isReviewed: true)), Cancel);
-        return hers;
-    }
-
     private static async Task AssertHiddenAsync(SpaceHandle space)
     {
         Assert.Empty(await space.ReviewAsync());
@@ -139,10 +110,4 @@ public sealed class LateWriteTests : IAsyncDisposable
 
     private static Task<NamingMessages.Naming> ScanAsync(ObjectHandle obj, Position? since = null) =>
         obj.AskAsync<NamingMessages.Naming>(new NamingMessages.GetNamed(since, [], InFull: false));
-
-    public sealed record Post(Actors.Attachments.Attachment Photo);
-
-    public sealed record Forum(MapMember<Post> Posts);
-
-    private const string Rules = """{ "maps": { "Posts": { "fields": { "photo": "map" }, "add": {} } } }""";
 }

@@ -105,17 +105,16 @@ public sealed class RemovedMemberRelayTests : IDisposable
     public async Task Without_a_relay_a_demoted_writers_sync_gives_up_the_file_of_her_rolled_back_post()
     {
         await using var ann = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Introduce = false });
-        var album = await ann.RuledSpaceAsync<Album>("album", """{ "maps": { "Files": { "fields": { "file": "map" }, "add": {} } } }""");
-        var group = (await album.SpaceAsync()).Object;
+        var album = await ann.Groups.OpenAsync<Album>("album", """{ "maps": { "Files": { "fields": { "file": "map" }, "add": {} } } }""");
         await using (var joining = new HhsPeer { Folder = _eve.Path })
         {
-            await joining.JoinSpaceAsync<Album>("album", await album.InviteAsync(MemberRight.Write));
-            await Eventually.Holds(async () => (await group.MembersAsync()).Count == 2, "Eve has joined");
+            await joining.Groups.JoinAsync<Album>("album", await album.InviteAsync(MemberRight.Write));
+            await Eventually.Holds(async () => (await album.MembersAsync()).Count == 2, "Eve has joined");
         }
-        await group.SetMemberRightAsync((await group.MembersAsync()).Single(member => member.Right == MemberRight.Write).Person, MemberRight.Read);
+        await album.SetRightAsync((await album.MembersAsync()).Single(member => member.Right == MemberRight.Write).Person, MemberRight.Read);
 
         await using var eve = new HhsPeer { Folder = _eve.Path, Warn = _warnings.Enqueue, Connect = ConnectAsync };
-        var files = (await eve.RuledSpaceAsync<Album>("album")).Map(space => space.Files);
+        var files = (await eve.Groups.OpenAsync<Album>("album")).Map(group => group.Files);
         await files.PutAsync("late", new(await eve.Attachments.AddAsync(new MemoryStream([1]), "late")));
         _network.SetResult();
         _ = eve.SyncAsync(Hang.Wait, TestContext.Current.CancellationToken);

@@ -4,7 +4,7 @@ using Hhs.Actors.Tests;
 using Hhs.Groups;
 using Hhs.Hosting.Tests.Tabs;
 using Hhs.Peer.App;
-using Hhs.Peer.Tests.RuledSpaces;
+using Hhs.Peer.Tests.Rules;
 
 namespace Hhs.Peer.Tests.App;
 

@@ -10,11 +10,10 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Types.Sealed;
 using Hhs.Peer.App;
 using Hhs.Peer.Objects;
-using Hhs.Peer.Tests.RuledSpaces;
 
 namespace Hhs.Peer.Tests.App;
 
-/// <summary>A long space with rules in the turns of several tabs.</summary>
+/// <summary>A long private map in the turns of several tabs.</summary>
 [Trait("Category", "Long")]
 public sealed class PrivateTurnTests : Apps
 {
@@ -26,16 +25,14 @@ public sealed class PrivateTurnTests : Apps
     public async Task A_tab_continues_from_the_snapshot_of_the_previous_turn()
     {
         var (first, second) = (await FoundAsync(hasSnapshot: true), NewTab());
-        var town = await second.RuledSpaceAsync<Town>("town");
-        await PostAsync(town, 40);   // Too few for a snapshot before the turn ends.
-        await (await town.SpaceAsync()).SealAsync();
+        await PostAsync(second, 40);   // Too few for a snapshot before the turn ends.
 
         await Eventually.Holds(async () =>
         {
             await first.OpenAsync(Cancel);
             return second.IsPaused;
         }, "the first tab has the store again");
-        Assert.Equal(_posts, await (await first.RuledSpaceAsync<Town>("town")).Map(t => t.Posts).CountAsync());
+        Assert.Equal(_posts, await PostsOf(first).CountAsync());
         Assert.InRange(await WithDriverAsync(first, driver => driver.Local.Members!.Outer.Decryptions), 1, 19);
     }
 
@@ -57,7 +54,7 @@ public sealed class PrivateTurnTests : Apps
         Assert.NotEqual(0, unread);
 
         var next = NewTab();
-        Assert.Equal(_posts, await (await next.RuledSpaceAsync<Town>("town")).Map(t => t.Posts).CountAsync());
+        Assert.Equal(_posts, await PostsOf(next).CountAsync());
         Assert.InRange(await WithDriverAsync(next, driver => driver.Local.Members!.Outer.Decryptions), unread, unread + 19);
     }
 
@@ -72,7 +69,7 @@ public sealed class PrivateTurnTests : Apps
             var (objects, response) = (app.Opened.Replicas, new TaskCompletionSource<object>(TaskCreationOptions.RunContinuationsAsynchronously));
             await WithDriverAsync(app, driver =>
             {
-                objects.Unload(driver);   // Background work may have loaded the space.
+                objects.Unload(driver);   // Background work may have loaded the map.
                 RequestRouter.Route(objects, _id, new ObjectProtocol.Ask(new NamingMessages.GetNamed(null, [], InFull: false)), response);
                 Assert.Equal(decrypts, objects.FindOpen(_id) is not null);
                 return true;
@@ -127,18 +124,16 @@ public sealed class PrivateTurnTests : Apps
     private async Task<HhsPeer> FoundAsync(bool hasSnapshot)
     {
         var app = NewTab();
-        var town = await app.RuledSpaceAsync<Town>("town", Town.Rules);
-        var space = await town.SpaceAsync();
-        _id = space.Object.Id;
-        await PostAsync(town, hasSnapshot ? SnapshotPolicy.Default.IdleEntriesMin : SteppedDecryption.StepEntries + 16);
-        await space.SealAsync();
+        _id = (await PostsOf(app).RecordAsync()).Object.Id;
+        await PostAsync(app, hasSnapshot ? SnapshotPolicy.Default.IdleEntriesMin : SteppedDecryption.StepEntries + 16);
         return app;
     }
 
-    private async Task PostAsync(IRuledSpace<Town> town, int count)
+    private static IReplicatedMap<string> PostsOf(HhsPeer app) => app.Map<string>("posts", isPrivate: true);
+
+    private async Task PostAsync(HhsPeer app, int count)
     {
-        var post = new Post(await town.AuthorAsync(), "hello");
-        for (int i = 0; i < count; i++) await town.Map(t => t.Posts).PutAsync($"{_posts++}", post);
+        for (int i = 0; i < count; i++) await PostsOf(app).PutAsync($"{_posts++}", "hello");
     }
 
     private async Task<T> WithDriverAsync<T>(HhsPeer app, Func<FullCopyDriver, T> use)

@@ -1,18 +1,15 @@
-using System.Runtime.CompilerServices;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Hosting.Tests.Tabs;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 using Hhs.Peer.App;
 using Hhs.Peer.Objects;
-using Hhs.Peer.Tests.RuledSpaces;
 
 namespace Hhs.Peer.Tests.App;
 
-/// <summary>Counts the work that a tab does in a space with rules between two chances of the browser to paint.</summary>
+/// <summary>Counts the work that a tab does in a private map between two chances of the browser to paint.</summary>
 [Trait("Category", "Long")]
 public sealed class SteppedDecryptionTests : Apps
 {
@@ -22,18 +19,17 @@ public sealed class SteppedDecryptionTests : Apps
     public async Task A_first_sync_and_a_start_without_a_snapshot_work_in_short_steps()
     {
         var founder = Ended(await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Introduce = false }));
-        var town = await founder.RuledSpaceAsync<Town>("town", Town.Rules);
-        string author = await town.AuthorAsync();
-        for (int i = 0; i < Posts; i++) await town.Map(t => t.Posts).PutAsync($"{i}", new(author, "hello"));
-        var id = (await town.SpaceAsync()).Object.Id;
+        var founded = founder.Map<string>("posts", isPrivate: true);
+        for (int i = 0; i < Posts; i++) await founded.PutAsync($"{i}", "hello");
+        var id = (await founded.RecordAsync()).Object.Id;
 
         var (first, joining) = await OpenTabAsync(id);
         var peer = first.Opened;
         await peer.Loop.InvokeAsync(() => ((FullCopyDriver)peer.Replicas.Follow(id)).Machine.Snapshots.Stop());
-        var joined = await first.JoinSpaceAsync<Town>("town", await town.InviteAsync(MemberRight.Write));
-        Assert.Equal(Posts, await joined.Map(t => t.Posts).CountAsync());
-        var post = new Post(await joined.AuthorAsync(), "mine");
-        Assert.False(await peer.Loop.GetAsync(() => ReferenceMarkers.Has(peer.Journal, id)), "each turn would open the space to scan it");
+        var joined = first.Map<string>("posts", isPrivate: true);
+        await joined.JoinAsync(await founded.InviteAsync(MemberRight.Write));
+        Assert.Equal(Posts, await joined.CountAsync());
+        Assert.False(await peer.Loop.GetAsync(() => ReferenceMarkers.Has(peer.Journal, id)), "each turn would open the map to scan it");
         await first.DisposeAsync();
         await founder.DisposeAsync();
         Assert.InRange(joining.Admitted.Most, 1, StepMax);
@@ -43,8 +39,8 @@ public sealed class SteppedDecryptionTests : Apps
         var handle = await second.FollowAsync(id);
         await using var changes = handle.Host.ChangesAsync(id, new ObjectMessages.Something(), null, Cancel).GetAsyncEnumerator(Cancel);
         var changed = changes.MoveNextAsync();
-        var posts = (await second.RuledSpaceAsync<Town>("town")).Map(t => t.Posts);
-        await posts.PutAsync("mine", post);
+        var posts = second.Map<string>("posts", isPrivate: true);
+        await posts.PutAsync("mine", "hello");
         Assert.True(await changed);
         Assert.Equal(Posts + 1, await posts.CountAsync());
         AssertReadInSteps(starting);
@@ -55,12 +51,11 @@ public sealed class SteppedDecryptionTests : Apps
     {
         Assert.InRange(work.Decrypted.Total, Posts, 2 * Posts);
         Assert.InRange(work.Decrypted.Most, 1, StepMax);
-        Assert.InRange(work.Judged.Most, 1, StepMax);
     }
 
     private async Task<(HhsPeer App, Work Work)> OpenTabAsync(ContentHash id)
     {
-        var (app, tab, work) = (Start("tab"), _browser.NewTab(), new Work(new(), new(), new()));
+        var (app, tab, work) = (Start("tab"), _browser.NewTab(), new Work(new(), new()));
         TabLifetime.Attach(app, tab, new());
         await app.OpenAsync(Cancel);
         var objects = app.Opened.Replicas;
@@ -69,18 +64,13 @@ public sealed class SteppedDecryptionTests : Apps
 
         void Count()
         {
-            if (objects.FindOpen(id) is not { Object: PrivateObject obj, Local.Members: { } members }) return;
+            if (objects.FindOpen(id) is not { Object: PrivateObject obj, Local.Members: not null }) return;
             work.Admitted.Reach(obj.Scope.Log.Count);
             work.Decrypted.Reach(obj.Decryptions);
-            var space = members.Snapshot.Lengths.Inner > 0 ? RuledSpace.Of(members.ReadSome(0).Object) : null;
-            work.Judged.Reach(space is null ? 0 : (int)OrderOf(space).JudgedCount);
         }
     }
 
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_order")]
-    private static extern ref RuledOrder OrderOf(RuledSpace space);
-
-    private sealed record Work(Counter Admitted, Counter Decrypted, Counter Judged);
+    private sealed record Work(Counter Admitted, Counter Decrypted);
 
     private sealed class Counter
     {

@@ -1,4 +1,3 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
@@ -14,23 +13,20 @@ public sealed class FalseUpgradeTests : Towns
     [Fact(Timeout = Hang.Test)]
     public async Task An_invitation_replaces_no_space_by_the_group_of_a_device_that_the_space_has_revoked()
     {
-        var (stolen, bob) = (await NodeAsync("stolen"), Start("bob"));
-        var town = await stolen.RuledSpaceAsync<Town>("town", TownRules, cancel: Cancel);
-        var (space, ofBob) = ((await ObjectOfAsync(town)).Id, await InviteAsync(town, bob));
-        await FinalAsync(PostAsync(ofBob, "first"));
-        bob.Opened.SetOnline(false);
+        await ExtractNodesAsync();
+        var (stolen, bob) = (await NodeAsync("ann"), await NodeAsync("bob"));
+        var space = (await bob.IdOfAsync("town", Cancel))!.Value;
 
         // This stands for the entry that the owner's new device would send to Bob.
         var identity = stolen.Device.Host.Identity;
         var phrase = new MemberSecret(new DeviceUser(stolen.Journal, identity).Secret!);
         var revocation = new AccessChange.Strikes(DeviceRevocation.Create(phrase, $"{identity.KeyId}"));
-        await (await ObjectOfAsync(ofBob)).ApplyAsync(new MemberMessages.Decide(revocation) { By = phrase }, Cancel);
+        await (await bob.OpenAsync(space, Cancel)).ApplyAsync(new MemberMessages.Decide(revocation) { By = phrase }, Cancel);
 
         await new DeviceGroups(stolen.Device).UpgradeAsync("town", null, Cancel);
         (UpgradeRecord.Of(stolen.Journal, space)! with { DeleteAt = 1 }).Save(stolen.Journal);
         await Eventually.Holds(() => Task.FromResult(UpgradeRecord.Of(stolen.Journal, space)!.IsDeleted), "the notice is gone");
         string invitation = await (await GroupAsync(stolen.Groups)).InviteAsync(MemberRight.Write, cancel: Cancel);
-        bob.Opened.SetOnline(true);
 
         await RefusedAsync("is a space with rules", () => bob.Groups.JoinAsync<Town>("town", invitation, Cancel));
         Assert.Equal(space, await bob.IdOfAsync("town", Cancel));

@@ -82,24 +82,17 @@ public sealed class GroupOpeningTests : Clubs
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_calls_for_groups_and_those_for_spaces_refuse_each_others_names_and_invitations()
+    public async Task The_calls_for_groups_and_those_for_other_objects_refuse_each_others_names_and_invitations()
     {
         var (ann, bob) = (await NodeAsync("ann"), Start("bob"));
         var club = await OpenAsync(ann.Groups);
-        var space = await ann.RuledSpaceAsync<Club>("space", await club.RulesAsync(Cancel), cancel: Cancel);
-        string toClub = await club.InviteAsync(MemberRight.Write, cancel: Cancel), toSpace = await space.InviteAsync(MemberRight.Write, cancel: Cancel);
+        string toClub = await club.InviteAsync(MemberRight.Write, cancel: Cancel);
 
-        await RefusedAsync("Groups.OpenAsync", () => ann.RuledSpaceAsync<Club>("club", cancel: Cancel));
         await RefusedAsync("Groups.OpenAsync", () => ann.MapAsync<Post>("club", cancel: Cancel));
         await RefusedAsync("Groups.OpenAsync", () => ann.SpaceAsync("club", cancel: Cancel));
-        await RefusedAsync("Groups.OpenAsync", () => ann.JoinSpaceAsync<Club>("club", toSpace, cancel: Cancel));
-        await RefusedAsync("Groups.JoinAsync", () => bob.JoinSpaceAsync<Club>("club", toClub, Cancel));
         await RefusedAsync("Groups.JoinAsync", () => bob.Map<Post>("posts").JoinAsync(toClub, Cancel));
-        await RefusedAsync("RuledSpaceAsync", () => ann.Groups.OpenAsync<Club>("space", Rules, cancel: Cancel));
-        await RefusedAsync("JoinSpaceAsync", () => JoinAsync(bob.Groups, toSpace));
         await bob.TextAsync("notes", cancel: Cancel);
         await RefusedAsync("not a group", () => bob.Groups.OpenAsync<Club>("notes", Rules, cancel: Cancel));
-        Assert.False(await GroupHandle.IsGroupAsync(await space.ObjectAsync(Cancel), Cancel));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -109,7 +102,6 @@ public sealed class GroupOpeningTests : Clubs
         var club = await OpenAsync(ann.Groups);
         var space = await ann.OpenAsync<SpaceHandle>(club.Id, Cancel);
         await RefusedAsync("by itself", () => space.SealAsync(Cancel));
-        await RefusedAsync("calls TakeOverAsync", () => space.Object.AppointSealerAsync(words: null, cancel: Cancel));
         await RefusedAsync("are final", () => ann.Members.UndoAsync(club.Id, KeyId.Parse(club.Me), Cancel));
         await RefusedAsync("a group cannot be copied", () => space.Object.AskAsync<object>(new ObjectCopy.Get(null)));
         await RefusedAsync("not a key id", () => club.RemoveAsync("Bob", cancel: Cancel));

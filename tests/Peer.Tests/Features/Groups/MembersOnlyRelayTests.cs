@@ -3,11 +3,18 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Tests;
-using Hhs.Actors.Tests.Relay;
 using Hhs.Groups;
+using Hhs.Model;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Space;
 using Hhs.Peer.Tests.Attachments;
 
 namespace Hhs.Peer.Tests.Groups;
@@ -15,7 +22,6 @@ namespace Hhs.Peer.Tests.Groups;
 /// <summary>A relay that carries only its operator's groups. Ann has the operator's link, Bob is a member, and Eve is a stranger or is removed.</summary>
 public sealed class MembersOnlyRelayTests : Towns
 {
-    private readonly RelayClock _clock = new();
     private HhsNode _relay = null!;
 
     [Fact(Timeout = Hang.Test)]
@@ -65,8 +71,8 @@ public sealed class MembersOnlyRelayTests : Towns
         var own = await OpenAsync(eve.Groups);
         await PostAsync(own, "spam");
         await eve.Opened.SetAllowListAsync((await eve.TextAsync("public", cancel: Cancel)).Id, null);
-        var space = await eve.RuledSpaceAsync<Town>("town", TownRules, cancel: Cancel);
-        await (await ObjectOfAsync(space)).AddMemberAsync(await ann.Devices.CardAsync(Cancel), MemberRight.Write, cancel: Cancel);
+        var notes = await eve.TextAsync("notes", isPrivate: true, Cancel);
+        await notes.Object.AddMemberAsync(await ann.Devices.CardAsync(Cancel), MemberRight.Write, cancel: Cancel);
 
         await RefusalAsync(eve, objects: 4);
         await FileIsRefusedAsync(eve);
@@ -147,7 +153,7 @@ public sealed class MembersOnlyRelayTests : Towns
         await StartRelayAsync();
         var (late, replaced) = (await ConnectAsync("late"), await ConnectAsync("replaced"));
         await _relay.Peers.AdmitGroupsOfAsync(late.KeyId, Cancel);
-        _clock.Jump(days: 1);
+        Clock.Jump(days: 1);
         var club = await OpenAsync(late.Groups);
         await RefusalAsync(late);
 
@@ -191,48 +197,37 @@ public sealed class MembersOnlyRelayTests : Towns
     [Fact(Timeout = Hang.Test)]
     public async Task An_earlier_space_takes_new_members_and_upgrades_without_the_link_and_then_lets_nobody_in()
     {
-        await StartRelayAsync(isMembersOnly: false);
-        var (ann, eve) = (await ConnectAsync("ann"), await ConnectAsync("eve"));
-        var town = await ann.RuledSpaceAsync<Town>("town", TownRules, cancel: Cancel);
-        var space = (await ObjectOfAsync(town)).Id;
-        await InviteAsync(town, eve);
-        await SyncAllAsync(ann, eve);
-        foreach (var stopped in new IAsyncDisposable[] { ann, eve, _relay }) await stopped.DisposeAsync();
-
+        await ExtractAppsAsync();
         await StartRelayAsync();
-        (ann, eve, var bob) = (await ConnectAsync("ann"), await ConnectAsync("eve"), await ConnectAsync("bob"));
-        var (file, outcome) = await OfferFileAsync(eve);
-        Assert.Equal(TransferOutcome.Whole, outcome);
-        town = await ann.RuledSpaceAsync<Town>("town", cancel: Cancel);
-        await FinalAsync(PostAsync(await InviteAsync(town, bob), "new member"));
-        await StoresAsync(space, file, HomeOf(ann), HomeOf(eve), HomeOf(bob));
+        var (ann, bob, cy) = (await ConnectAsync("ann"), await ConnectAsync("bob"), await ConnectAsync("cy"));
+        Assert.Equal(TransferOutcome.Whole, (await OfferFileAsync(bob)).Outcome);
+        await InviteAsync(ann, cy);
+        await Eventually.Holds(async () => (await HostedAsync()).Contains(HomeOf(cy)), "the relay stores the new member's home");
 
         await UpgradeAsync(ann);
         var group = await GroupAsync(ann.Groups);
-        await HasFinalAsync(group, "new member");
-        await group.RemoveAsync((await group.MembersAsync(Cancel)).Single(member => member.Devices.Contains($"{eve.KeyId}")).Person, cancel: Cancel);
+        await HasFinalAsync(group, "first", "beach", "unsent of bob");
+        await group.RemoveAsync(await PersonOfAsync(bob), cancel: Cancel);
 
-        await StoresAsync(space, group.Id, file, HomeOf(ann), HomeOf(bob));
-        await FileIsRefusedAsync(eve);
-        Assert.Equal([("group", 2), ("upgraded space", 0)], (await _relay.Peers.AdmittedAsync(Cancel)).Select(one => (one.Kind, one.Members)).Order());
+        await Eventually.Holds(async () => !(await HostedAsync()).Contains(HomeOf(bob)), "the relay has dropped Bob's home");
+        await FileIsRefusedAsync(bob);
+        Assert.Equal([("group", 4), ("upgraded space", 0)], (await _relay.Peers.AdmittedAsync(Cancel)).Select(one => (one.Kind, one.Members)).Order());
     }
 
     [Fact(Timeout = Hang.Test)]
     public async Task An_upgraded_space_takes_only_a_few_more_writes()
     {
+        await ExtractAppsAsync();
         await StartRelayAsync();
-        var (ann, eve) = (await ConnectAsync("ann"), await ConnectAsync("eve"));
-        await _relay.Peers.AdmitGroupsOfAsync(ann.KeyId, Cancel);
-        var ofEve = await InviteAsync(await ann.RuledSpaceAsync<Town>("town", TownRules, cancel: Cancel), eve);
-        var (me, space) = (await ofEve.AuthorAsync(Cancel), (await ObjectOfAsync(ofEve)).Id);
-        await SyncAllAsync(eve);
-        eve.Opened.SetOnline(false);
-        for (int number = 0; number < 70; number++)
-            await ofEve.TransactAsync((all, tx) => tx.Put(all.Posts, $"{number}", new(me, new('x', RelayAdmission.MemberBytesMax / 70))), Cancel);
-        await UpgradeAsync(ann);
+        await using (var offline = StartStored("bob", relay: null))
+        {
+            var copy = await SpaceOfAsync(offline);
+            for (int number = 0; number < 70; number++) await copy.ApplyAsync(new EarlierWrite($"{number}", RelayAdmission.MemberBytesMax / 70), Cancel);
+        }
+        await UpgradeAsync(await ConnectAsync("ann"));
         await Eventually.Holds(async () => (await _relay.Peers.AdmittedAsync(Cancel)).Any(one => one.Kind == "upgraded space"), "the relay has noticed");
 
-        eve.Opened.SetOnline(true);
+        var space = (await SpaceOfAsync(await ConnectAsync("bob"))).Id;
 
         await Eventually.Holds(async () => (await _relay.Peers.HostedAsync(Cancel)).Any(one => one.Id == space && one.Stopped is not null), "it is stopped");
     }
@@ -240,16 +235,11 @@ public sealed class MembersOnlyRelayTests : Towns
     [Fact(Timeout = Hang.Test)]
     public async Task A_strangers_earlier_space_brings_few_groups_and_nothing_of_her_stays_once_the_operator_drops_them()
     {
-        await StartRelayAsync(isMembersOnly: false);
-        var eve = await ConnectAsync("eve");
-        await eve.RuledSpaceAsync<Town>("town", TownRules, cancel: Cancel);
-        await OfferFileAsync(eve);
-        await SyncAllAsync(eve);
-        foreach (var stopped in new IAsyncDisposable[] { eve, _relay }) await stopped.DisposeAsync();
-
+        await ExtractAppsAsync();
+        Directory.Move(FolderOf("ann"), FolderOf("eve"));
         await StartRelayAsync();
         var (ann, ofAnn) = await FoundAsync();
-        eve = await ConnectAsync("eve");
+        var eve = await ConnectAsync("eve");
         for (int number = 0; number < SpaceUpgrades.GroupsMax; number++)
             await FinalAsync(PostAsync(await eve.Groups.OpenAsync<Club>($"club-{number}", Rules, cancel: Cancel), "spam"));
         await OpenAsync(eve.Groups);
@@ -266,14 +256,14 @@ public sealed class MembersOnlyRelayTests : Towns
         await StoresAsync(ofAnn.Id, HomeOf(ann));
     }
 
-    private async Task StartRelayAsync(string folder = "relay", bool isMembersOnly = true) => _relay = Ended(await HhsNode.StartAsync(new()
+    private async Task StartRelayAsync(string folder = "relay") => _relay = Ended(await HhsNode.StartAsync(new()
     {
-        DataDirectory = FolderOf(folder), Listen = [new("ws://127.0.0.1:0")], Clock = _clock, Relay = new() { Enabled = true, MembersOnly = isMembersOnly },
+        DataDirectory = FolderOf(folder), Listen = [new("ws://127.0.0.1:0")], Clock = Clock, Relay = new() { Enabled = true, MembersOnly = true },
     }));
 
     private async Task<HhsPeer> ConnectAsync(string name)
     {
-        var device = Start(name, _relay);
+        var device = StartStored(name, _relay);
         await device.OpenAsync(Cancel);
         return device;
     }
@@ -312,5 +302,15 @@ public sealed class MembersOnlyRelayTests : Towns
         await Eventually.Holds(() => device.Connections.Any(peer => peer.IsConnected), "the device is connected");
         var file = await Unkept.FilesOf(device.Opened).AddAsync(new MemoryStream(Guid.NewGuid().ToByteArray()), "photo.jpg", cancel: Cancel);
         return (file.Id, (await device.Opened.AttachmentPeers.OfferAsync(file.Id, _relay.KeyId, Cancel)).Outcome);
+    }
+
+    /// <summary>A write of an earlier release. An archive with enough of them would be too large.</summary>
+    private sealed record EarlierWrite(string Key, int Bytes) : IObjectCommand
+    {
+        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
+        {
+            why = default;
+            return SpacePayloads.Transact([], [("Posts", RuledPayloads.Put(Key, Literal.Map.Of(("text", new string('x', Bytes)))))], isReviewed: false);
+        }
     }
 }

@@ -15,18 +15,15 @@ public sealed class UpgradeSecrecyTests : Towns
     [Fact(Timeout = Hang.Test)]
     public async Task A_member_who_has_seen_a_persons_removal_in_the_space_shares_nothing_until_she_is_removed_from_the_group()
     {
-        var relay = await RelayAsync();
-        var (ann, bob, mia) = (Start("ann", relay), Start("bob", relay), Start("mia", relay));
-        var ofAnn = await ann.RuledSpaceAsync<Town>("town", TownRules, Cancel);
-        await InviteAsync(ofAnn, bob);
-        var ofMia = await InviteAsync(ofAnn, mia);
-        string eve = await (await InviteAsync(ofAnn, Start("eve", relay))).AuthorAsync(Cancel);
-        await (await ObjectOfAsync(ofAnn)).ApplyAsync(new MemberMessages.LetInKnown(await ofMia.AuthorAsync(Cancel), Right.Manage), Cancel);
+        var relay = await OpenTownAsync();
+        var (ann, bob, mia) = (StartStored("ann", relay), StartStored("bob", relay), StartStored("mia", relay));
+        string manager = await InviteAsync(ann, mia), eve = await InviteAsync(ann, StartStored("eve", relay));
+        await (await SpaceOfAsync(ann)).ApplyAsync(new MemberMessages.LetInKnown(manager, Right.Manage), Cancel);
         await SyncAllAsync(ann, mia, bob);
         foreach (var member in new[] { bob, mia }) member.Opened.SetOnline(false);
 
-        await (await ObjectOfAsync(ofMia)).RemoveMemberAsync(KeyId.Parse(eve), Cancel);
-        var group = await FollowWithEntriesOfAsync(ofMia, ann, bob);
+        await (await SpaceOfAsync(mia)).RemoveMemberAsync(KeyId.Parse(eve), Cancel);
+        var group = await FollowWithEntriesOfAsync(mia, ann, bob);
 
         var doubts = Assert.Single((await group.StatusAsync(Cancel)).Troubles, trouble => trouble.Kind == GroupTroubleKind.Doubts);
         Assert.Equal([eve], doubts.People);
@@ -38,11 +35,9 @@ public sealed class UpgradeSecrecyTests : Towns
     [Fact(Timeout = Hang.Test)]
     public async Task A_member_who_has_seen_a_devices_removal_in_the_space_removes_it_from_the_group_before_she_writes()
     {
-        var relay = await RelayAsync();
-        var (ann, bob, mia, tablet) = (Start("ann", relay), Start("bob", relay), Start("mia", relay), Start("tablet", relay));
-        var ofAnn = await ann.RuledSpaceAsync<Town>("town", TownRules, Cancel);
-        await InviteAsync(ofAnn, bob);
-        var ofMia = await InviteAsync(ofAnn, mia);
+        var relay = await OpenTownAsync();
+        var (ann, bob, mia, tablet) = (StartStored("ann", relay), StartStored("bob", relay), StartStored("mia", relay), StartStored("tablet", relay));
+        await InviteAsync(ann, mia);
         string words = (await mia.Devices.WordsAsync(Cancel))!;
         await mia.Opened.PrivateIndex.Home.UpdateAsync();
         await SyncAllAsync(mia);
@@ -51,7 +46,7 @@ public sealed class UpgradeSecrecyTests : Towns
         foreach (var member in new[] { bob, mia, tablet }) member.Opened.SetOnline(false);
 
         await mia.Devices.RemoveAsync(words, tablet.KeyId, Cancel);
-        var group = await FollowWithEntriesOfAsync(ofMia, ann, bob);
+        var group = await FollowWithEntriesOfAsync(mia, ann, bob);
         await FinalAsync(PostAsync(group, "secret"));
 
         var devices = (await group.MembersAsync(Cancel)).SelectMany(member => member.Devices).ToList();
@@ -59,9 +54,9 @@ public sealed class UpgradeSecrecyTests : Towns
         Assert.DoesNotContain($"{tablet.KeyId}", devices);
     }
 
-    private static async Task<IGroup<Town>> FollowWithEntriesOfAsync(IRuledSpace<Town> remover, HhsPeer owner, HhsPeer member)
+    private async Task<IGroup<Town>> FollowWithEntriesOfAsync(HhsPeer remover, HhsPeer owner, HhsPeer member)
     {
-        var space = await ObjectOfAsync(remover);
+        var space = await SpaceOfAsync(remover);
         await ((IPersonHost)member.Opened).ImportAsync(space.Id, await space.LogAsync(Cancel).ToListAsync(Cancel));
         var id = await UpgradeAsync(owner);
         member.Opened.SetOnline(true);

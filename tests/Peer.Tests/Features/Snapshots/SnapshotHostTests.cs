@@ -8,9 +8,8 @@ using Hhs.Actors.Tests;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sealed;
-using Hhs.Model.Types.Space;
 using Hhs.Peer.Store;
 using Hhs.Peer.Tests.App;
 using Hhs.Peer.Tests.Store;
@@ -27,7 +26,7 @@ public sealed class SnapshotHostTests : Apps
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(true), InlineData(false)]
-    public async Task An_idle_space_is_saved_and_its_next_start_decrypts_almost_nothing(bool isPage)
+    public async Task An_idle_record_is_saved_and_its_next_start_decrypts_almost_nothing(bool isPage)
     {
         await using (var peer = await CreateAsync(isPage))
         {
@@ -184,10 +183,10 @@ public sealed class SnapshotHostTests : Apps
     {
         await using (var node = await HhsNode.StartAsync(new() { DataDirectory = FolderOf("ann"), Identity = _identity }, null, Cancel))
         {
-            var space = await node.Objects.CreateAsync(new ObjectsProtocol.Create(Create) { IsPrivate = true }, Cancel);
-            await WriteAsync(space, SnapshotPolicy.Default.IdleEntriesMin);
+            var record = await node.Objects.CreateAsync(new ObjectsProtocol.Create(Create) { IsPrivate = true }, Cancel);
+            await WriteAsync(record, SnapshotPolicy.Default.IdleEntriesMin);
             await Eventually.Holds(() => Task.FromResult(Files.Length == 1), "the snapshot is saved");
-            await WriteAsync(space, 30);
+            await WriteAsync(record, 30);
         }
         await using var command = StartPeer(isPage: false);
         Assert.InRange(await CountDecryptionsAsync(command), 1, 19);
@@ -236,24 +235,23 @@ public sealed class SnapshotHostTests : Apps
         return peer;
     }
 
-    private async Task WriteAsync(ObjectHandle space, int count)
+    private async Task WriteAsync(ObjectHandle record, int count)
     {
-        _id = space.Id;
-        await Task.WhenAll(Enumerable.Range(0, count).Select(_ => space.ApplyAsync(NextNote(), Cancel)));
+        _id = record.Id;
+        await Task.WhenAll(Enumerable.Range(0, count).Select(_ => record.ApplyAsync(NextNote(), Cancel)));
     }
 
-    private SpaceMessages.Write NextNote() =>
-        new(SpacePayloads.Transact([], [("Notes", RuledPayloads.Put($"{_notes++}", Literal.Map.Empty))], isReviewed: false));
+    private RecordMessages.Set NextNote() => new(($"{_notes++}", "note"));
 
     // Reads all notes, and returns the number of decryptions that it took.
     private Task<long> CountDecryptionsAsync(LoopPeer peer) => peer.Loop.GetAsync(() =>
     {
         var local = peer.Replicas.Follow(_id).Local!;
-        var (space, at) = local.ContentsAt(local.Durable.Version)!.Value;
-        Assert.Equal(_notes, RuledSpace.Of((ReplicatedSpace)space)!.MapAt("Notes", at)!.Items.Count());
+        var (record, at) = local.ContentsAt(local.Durable.Version)!.Value;
+        Assert.Equal(_notes, ((ReplicatedRecord)record).View(at).Fields().Count);
         return (long)((PrivateObject)local.Replica.Object!).Decryptions;
     });
 
     private const int FirstNotes = 40;
-    private static readonly Literal.Map Create = RuledPayloads.Create("seed", """{ "maps": { "Notes": { "fields": {}, "add": {} } } }""");
+    private static readonly Literal.Map Create = RecordPayloads.Create("seed");
 }

@@ -13,13 +13,10 @@ public sealed class ReleasedGroupStoreTests : StoredClubs
 {
     [Theory(Timeout = Hang.Test)]
     [InlineData("club-format-1.zip", 1), InlineData("club-format-1.zip", 3_650)]
+    [InlineData("club-3fb3bdd93.zip", 1), InlineData("club-3fb3bdd93.zip", 3_650)]
     public async Task The_stores_of_a_release_open_whole_and_sync_on_the_next_day_and_after_ten_years(string archive, int days)
     {
-        await ZipFile.ExtractToDirectoryAsync(Checkout.At($"tests/Peer.Tests/Features/Groups/Released/{archive}"), FolderOf(""), Cancel);
-        foreach (string path in Directory.GetFiles(FolderOf(""), "*", SearchOption.AllDirectories))
-        {
-            if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        }
+        await StoreArchive.ExtractAsync($"tests/Peer.Tests/Features/Groups/Released/{archive}", FolderOf(""));
         PassDays(days);
 
         await RequireWholeAsync();
