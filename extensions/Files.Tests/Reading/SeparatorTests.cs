@@ -8,7 +8,8 @@ public sealed class SeparatorTests
     [Fact]
     public void The_sep_line_of_a_CSV_file_can_declare_any_valid_character_as_the_separator()
     {
-        for (char mark = '\0'; mark < 0x100; mark++)
+        Assert.StartsWith("line 1 has NUL characters", Refused(File("sep=\0\nid;name\n"u8.ToArray())).Cause, StringComparison.Ordinal);
+        for (char mark = '\u0001'; mark < 0x100; mark++)
         {
             // No letter of the table.
             if (char.IsAsciiLetterOrDigit(mark) || mark is ' ') continue;

@@ -33,7 +33,7 @@ public sealed class TableTests
         Assert.Equal(Expected, Rows(text));
         Assert.Equal(Expected, Rows(File([.. Encoding.UTF8.Preamble, .. Encoding.UTF8.GetBytes(text)])));
         Assert.Equal(Expected, Rows(File([.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes(text)])));
-        Assert.Equal(Expected, Rows(File(Encoding.Unicode.GetBytes(text))));
+        Assert.Equal(Expected, Rows(File(Encoding.Unicode.GetBytes(text)), new() { Encoding = "utf-16" }));
         Assert.Equal(Expected, Rows(text.ReplaceLineEndings("\r\n")));
     }
 
@@ -45,6 +45,18 @@ public sealed class TableTests
         Assert.Equal("line 3 is not UTF-8. As windows-1252 it reads: 2,Jörg Müller", cause);
         Assert.Equal(nameof(ImportOptions.Encoding), option);
         Assert.Equal("""{"id":2,"name":"Jörg Müller"}""", Rows(File(western), new() { Encoding = "windows-1252" })[1]);
+    }
+
+    [Theory]
+    [InlineData("a.csv", "id,name\n1,Jörg\n")]
+    [InlineData("a.json", "[\n{\"name\":\"Jörg\"}]\n")]
+    public void UTF_16_that_has_no_mark_or_is_damaged_is_refused_with_the_cause(string name, string text)
+    {
+        byte[] sound = Encoding.Unicode.GetBytes(text), loneSurrogate = [0x00, 0xdc];
+        const string Unmarked = "line 1 has NUL characters, so it is UTF-16 without a byte order mark, or no text";
+        Assert.Equal((Unmarked, nameof(ImportOptions.Encoding)), Refused(File(sound, name)));
+        Assert.Equal("line 2 is not UTF-16", Refused(File([.. Encoding.Unicode.Preamble, .. sound[..^8], .. loneSurrogate, .. sound[^8..]], name)).Cause);
+        Assert.Equal("line 3 is not UTF-16", Refused(File([.. Encoding.Unicode.Preamble, .. sound, 0x41], name)).Cause);
     }
 
     [Theory]

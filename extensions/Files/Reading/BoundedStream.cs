@@ -3,7 +3,7 @@ namespace Hhs.Files.Reading;
 /// <summary>Stream that checks size limits before a parser sees the bytes, because the parser would buffer an oversized value completely.</summary>
 /// <param name="bytes">The source stream.</param>
 /// <param name="check">Inspects each block that is read, and throws if a limit is exceeded.</param>
-internal sealed class BoundedStream(Stream bytes, Action<ReadOnlySpan<byte>> check) : InspectingStream(bytes)
+internal sealed class BoundedStream(Stream bytes, Action<ReadOnlySpan<byte>> check) : Stream
 {
     /// <summary>Wraps an XML stream, and throws if a text or tag is too long for a cell.</summary>
     public static BoundedStream Xml(Stream xml)
@@ -40,5 +40,36 @@ internal sealed class BoundedStream(Stream bytes, Action<ReadOnlySpan<byte>> che
         });
     }
 
-    protected override void Inspect(ReadOnlySpan<byte> read) => check(read);
+    public override int Read(Span<byte> buffer)
+    {
+        int count = bytes.Read(buffer);
+        check(buffer[..count]);
+        return count;
+    }
+
+    public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
+
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing) bytes.Dispose();
+        base.Dispose(disposing);
+    }
+
+    public override bool CanRead => true;
+
+    public override bool CanSeek => false;
+
+    public override bool CanWrite => false;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
+
+    public override void Flush() { }
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 }

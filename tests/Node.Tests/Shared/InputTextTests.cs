@@ -26,13 +26,25 @@ public sealed class InputTextTests
         Assert.Equal(("Käse", "milk", null), (text.ReadLine(), text.ReadLine(), text.ReadLine()));
     }
 
+    [Theory]
+    [MemberData(nameof(Files))]
+    public void A_pipe_that_delivers_one_byte_at_a_time_gives_the_same_lines(string _, byte[] bytes)
+    {
+        using var text = new InputText(() => new Trickle(bytes), "it");
+        Assert.Equal(("Käse", "milk", null), (text.ReadLine(), text.ReadLine(), text.ReadLine()));
+    }
+
     public static TheoryData<string, byte[]> Foreign => new()
     {
-        { "not UTF-8: it has the byte 0xE4 in line 1, as Latin-1", Encoding.Latin1.GetBytes("Käse\n") },
-        { "not UTF-8: it has the byte 0xE4 in line 1, as Latin-1", [.. Encoding.UTF8.Preamble, .. Encoding.Latin1.GetBytes("Käse\n")] },
-        { "not UTF-8: it has the byte 0xE4 in line 50001, as Latin-1", [.. Enumerable.Repeat("milk\n"u8.ToArray(), 50_000).SelectMany(line => line), .. Encoding.Latin1.GetBytes("Käse\n")] },
-        { "not UTF-8", "milk ä"u8.ToArray()[..^1] },
-        { "NUL characters", Encoding.Unicode.GetBytes("milk\n") },
+        { "line 1 is not UTF-8. Save it as UTF-8. If it is Latin-1", Encoding.Latin1.GetBytes("Käse\n") },
+        { "line 1 is not UTF-8", [.. Encoding.UTF8.Preamble, .. Encoding.Latin1.GetBytes("Käse\n")] },
+        { "line 50001 is not UTF-8", Encoding.Latin1.GetBytes(string.Concat(Enumerable.Repeat("milk\n", 50_000)) + "Käse\n") },
+        { "line 1 is not UTF-8", "milk ä"u8.ToArray()[..^1] },
+        { "line 1 has NUL characters, so it is UTF-16 without a byte order mark", Encoding.Unicode.GetBytes("milk\n") },
+        { "line 1 has NUL characters, so it is UTF-16 without a byte order mark", Encoding.BigEndianUnicode.GetBytes("Käse\n") },
+        { "line 2 has NUL characters", "milk\na\0b\n"u8.ToArray() },
+        { "line 2 is not UTF-16", [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes("milk\n"), 0x3d, 0xd8, (byte)'a', 0] },
+        { "line 2 is not UTF-16", [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes("milk\n"), (byte)'a'] },
     };
 
     [Theory]
@@ -40,7 +52,7 @@ public sealed class InputTextTests
     public void Text_in_an_unsupported_encoding_is_refused_with_the_reason(string says, byte[] bytes)
     {
         using InputText lines = new(() => new MemoryStream(bytes), "it"), whole = new(() => new MemoryStream(bytes), "it");
-        Assert.Contains($"it {(says[0] == 'N' ? "has" : "is")} {says}", Assert.Throws<CommandException>(() => ReadAll(lines)).Message, StringComparison.Ordinal);
+        Assert.Contains($"it: {says}", Assert.Throws<CommandException>(() => ReadAll(lines)).Message, StringComparison.Ordinal);
         Assert.Contains(says, Assert.Throws<CommandException>(whole.ReadToEnd).Message, StringComparison.Ordinal);
     }
 
@@ -64,7 +76,7 @@ public sealed class InputTextTests
             Assert.Equal(element, Assert.Single(added.Json).GetProperty("added").GetString());
             var refused = await PipeAsync(Encoding.Latin1.GetBytes("honey\nKäse\n"));
             Assert.Equal((ExitCode.BadInput, ""), (refused.Code, refused.Output));
-            Assert.Contains("standard input is not UTF-8", refused.Errors, StringComparison.Ordinal);
+            Assert.Contains("standard input: line 2 is not UTF-8", refused.Errors, StringComparison.Ordinal);
         }
 
         async Task<HhsProcess.Outcome> PipeAsync(byte[] bytes)
@@ -92,7 +104,7 @@ public sealed class InputTextTests
         if (serving is not null) await serving.LineWithAsync("listening");
         var (output, errors) = await ShellAsync("exec \"$0\" add s --stdin --data \"$1\" <\"$2\"");
         Assert.Equal("", output);
-        Assert.Contains("0xE4 in line 10001", errors, StringComparison.Ordinal);
+        Assert.Contains("line 10001 is not UTF-8", errors, StringComparison.Ordinal);
         (output, errors) = await ShellAsync("cat \"$2\" | \"$0\" add s --stdin --data \"$1\"");
         string[] added = output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.InRange(added.Length, 1, 10_000);
@@ -132,7 +144,7 @@ public sealed class InputTextTests
         {
             var refused = await data.HhsAsync(command);
             Assert.Equal(ExitCode.BadInput, refused.Code);
-            Assert.Contains($"{latin} is not UTF-8", refused.Errors, StringComparison.Ordinal);
+            Assert.Contains($"{latin}: line 1 is not UTF-8", refused.Errors, StringComparison.Ordinal);
         }
     }
 
@@ -169,6 +181,11 @@ public sealed class InputTextTests
         await shell.WaitForExitAsync(TestContext.Current.CancellationToken);
         Assert.Equal(ExitCode.BadInput, shell.ExitCode);
         Assert.Equal(0, (await data.HhsAsync("add", "s", "M\ufffdller")).Code);   // typed so
+    }
+
+    private sealed class Trickle(byte[] bytes) : MemoryStream(bytes)
+    {
+        public override int Read(Span<byte> buffer) => base.Read(buffer[..1]);
     }
 
     private static void ReadAll(InputText text)

@@ -36,7 +36,7 @@ internal sealed record DemoNodeConfig(string Folder, int ClusterPort, int PeerPo
     {
         Directory.CreateDirectory(Folder);
         File.WriteAllText(ConfigFile, $$"""
-            {{(userConfigFile is null ? "" : File.ReadAllText(userConfigFile))}}
+            {{(userConfigFile is null ? "" : Commands.InputText.ReadFile(userConfigFile))}}
             hhs {
               data-directory = "{{Folder}}"
               identity-file = "{{Path.Combine(Path.GetDirectoryName(Folder)!, "identity.json")}}"

@@ -1,5 +1,4 @@
-using System.Text;
-using System.Text.Unicode;
+using Hhs.Files.Reading;
 using Microsoft.Win32.SafeHandles;
 
 namespace Hhs.Node.Commands;
@@ -9,18 +8,10 @@ namespace Hhs.Node.Commands;
 /// It accepts UTF-8 with or without a byte order mark, and UTF-16 with one. Lines may end with LF, CR LF or CR.
 /// Any other input is refused with a specific error, because garbled text can never be removed from an object's log.
 /// </remarks>
-internal sealed class InputText : TextReader
+/// <param name="open">Opens the stream. It is called on the first read.</param>
+/// <param name="sourceName">The name of the input in error messages.</param>
+internal sealed class InputText(Func<Stream> open, string sourceName) : StrictReader(open, Utf8, BlockBytes)
 {
-    private readonly Lazy<StreamReader> _reader;
-    private readonly string _sourceName;
-    private LineCountingStream? _bytes;
-
-    /// <summary>Creates a reader that decodes a stream as text.</summary>
-    /// <param name="open">Opens the stream. It is called on the first read.</param>
-    /// <param name="sourceName">The name of the input in error messages.</param>
-    public InputText(Func<Stream> open, string sourceName) =>
-        (_reader, _sourceName) = (new(() => new(_bytes = new(open()), StrictUtf8, detectEncodingFromByteOrderMarks: true, BufferBytes)), sourceName);
-
     /// <summary>Makes <c>Console.In</c> use this reader if standard input is redirected. Input from a terminal is already decoded.</summary>
     public static void InstallOnConsole()
     {
@@ -67,66 +58,43 @@ internal sealed class InputText : TextReader
     public static void RequireUtf8(string[] arguments)
     {
         // The runtime replaces invalid bytes with U+FFFD. The user may also have typed that character, so check the raw command line.
-        if (arguments.Any(argument => argument.Contains('\ufffd')) && File.Exists(CommandLineFile) && !Utf8.IsValid(File.ReadAllBytes(CommandLineFile)))
+        if (arguments.Any(argument => argument.Contains('\ufffd')) && File.Exists(CommandLineFile) && !IsUtf8(CommandLineFile))
             throw CommandException.BadInput("an argument is not UTF-8: set the terminal, or the script's file, to UTF-8");
     }
 
-    public override int Peek() => Read(_reader.Value.Peek);
-
-    public override int Read() => Read(_reader.Value.Read);
+    private static bool IsUtf8(string path) => System.Text.Unicode.Utf8.IsValid(File.ReadAllBytes(path));
 
     // Trim a byte order mark from every line, because each of several concatenated files can begin with one.
-    public override string? ReadLine() => ReadText(_reader.Value.ReadLine)?.TrimStart(ByteOrderMark);
+    public override string? ReadLine() => base.ReadLine()?.TrimStart(ByteOrderMark);
 
-    public override string ReadToEnd() => NormalizeLineEndings(ReadText(_reader.Value.ReadToEnd)!);
+    public override string ReadToEnd() => NormalizeLineEndings(base.ReadToEnd());
 
-    protected override void Dispose(bool disposing)
-    {
-        if (disposing && _reader.IsValueCreated) _reader.Value.Dispose();
-        base.Dispose(disposing);
-    }
-
-    private string? ReadText(Func<string?> read)
-    {
-        string? text = Decode(read);
-        return text is null || !text.Contains('\0') ? text : throw BinaryInputError();
-    }
-
-    private int Read(Func<int> read) => Decode(read) is not 0 and var unit ? unit : throw BinaryInputError();
-
-    private T Decode<T>(Func<T> read)
+    protected override int ReadBytes(Span<byte> buffer, int countMin)
     {
         try
         {
-            return read();
+            return base.ReadBytes(buffer, countMin);
         }
-        catch (Exception failure) when (_sourceName == StandardInput && failure is IOException or UnauthorizedAccessException)
+        catch (Exception failure) when (sourceName == StandardInput && failure is IOException or UnauthorizedAccessException)
         {
-            throw CommandException.BadInput($"{_sourceName} cannot be read: {failure.Message}");
-        }
-        catch (DecoderFallbackException invalid)
-        {
-            throw CommandException.BadInput(
-                $"{_sourceName} is not UTF-8: it has the byte 0x{invalid.BytesUnknown![0]:X2} in line {_bytes!.LineAt(invalid.Index)}, "
-                + "as Latin-1 and Windows-1252 do. "
-                + "Save it as UTF-8, or convert it with 'iconv -f WINDOWS-1252 -t UTF-8'");
+            throw CommandException.BadInput($"{sourceName} cannot be read: {failure.Message}");
         }
     }
 
-    private CommandException BinaryInputError() =>
-        CommandException.BadInput($"{_sourceName} has NUL characters: it is UTF-16 without a byte order mark, or no text. Save it as UTF-8");
+    // The message shows none of the text, which may be a passphrase.
+    protected override Exception Error(string cause, ReadOnlySpan<byte> invalidUtf8)
+    {
+        string conversion = invalidUtf8.IsEmpty ? "" : ". If it is Latin-1 or Windows-1252, convert it with 'iconv -f WINDOWS-1252 -t UTF-8'";
+        return CommandException.BadInput($"{sourceName}: {cause}. Save it as UTF-8{conversion}");
+    }
 
     private static string NormalizeLineEndings(string text) =>
         text.Contains('\r') ? text.Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n') : text;
 
-    // The first argument must be true. Otherwise, when the input begins with a byte order mark, StreamReader replaces this encoding with
-    // one that accepts invalid bytes.
-    private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
-
     private const string StandardInput = "standard input";
     private const char ByteOrderMark = '\ufeff';
     private const string CommandLineFile = "/proc/self/cmdline";
-    // The buffer is large, so that an input of a few pages is decoded in one step.
+    // A block is large, so that an input of a few pages is decoded in one step.
     // An encoding error is then found before the command has stored any of the input.
-    private const int BufferBytes = 64 * 1024;
+    private const int BlockBytes = 64 * 1024;
 }
