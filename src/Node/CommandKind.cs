@@ -32,7 +32,6 @@ internal enum HelpGroup
     Edit,
     Files,
     Private,
-    Permissions,
     Spaces,
     Network,
     Servers,

@@ -58,13 +58,6 @@ internal static class CommandTable
         ["members"] = new(MembersCommand.Make, StoreUse.Served, HelpGroup.Private),
         ["device"] = new(DeviceCommand.Make, StoreUse.Served, HelpGroup.Private),
 
-        ["enroll"] = new(PermissionCommands.Enroll, StoreUse.Served, HelpGroup.Permissions),
-        ["define"] = new(PermissionCommands.Define, StoreUse.Served, HelpGroup.Permissions),
-        ["abolish"] = new(PermissionCommands.Abolish, StoreUse.Served, HelpGroup.Permissions),
-        ["grant"] = new(PermissionCommands.Grant, StoreUse.Served, HelpGroup.Permissions),
-        ["revoke"] = new(PermissionCommands.Revoke, StoreUse.Served, HelpGroup.Permissions),
-        ["advance"] = new(PermissionCommands.Advance, StoreUse.Served, HelpGroup.Permissions),
-
         ["group"] = new(GroupCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Spaces),
         ["member"] = new(MemberCommand.Make, StoreUse.Served, HelpGroup.Spaces),
         ["rules"] = new(RulesCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Spaces) { CanForward = RulesCommand.NeedsStore, Writes = RulesCommand.Writes },
@@ -73,6 +66,7 @@ internal static class CommandTable
         ["seal"] = new(SealCommand.Make, StoreUse.Served, HelpGroup.Spaces),
         ["sealer"] = new(() => SealerCommand.Make(Program.ResolveForwarded), StoreUse.Served, HelpGroup.Spaces) { CanForward = SealerCommand.AsksForStatus },
 
+        ["permissions"] = new(PermissionCommands.Make, StoreUse.Served, HelpGroup.Network),
         ["offer"] = new(OfferCommand.Make, StoreUse.Served, HelpGroup.Network),
         ["block"] = new(BlockCommands.Block, StoreUse.Served, HelpGroup.Network),
         ["unblock"] = new(BlockCommands.Unblock, StoreUse.Served, HelpGroup.Network),

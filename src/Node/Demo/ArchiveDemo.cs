@@ -5,7 +5,7 @@ using static Hhs.Node.Demo.Nodes.DemoScreen;
 
 namespace Hhs.Node.Demo;
 
-/// <c>hhs demo --scenario archive</c>: a phone syncs a partial copy of a large archive and edits it offline. Another node takes a full copy.
+/// <c>hhs demo archive</c>: a phone syncs a partial copy of a large archive and edits it offline. Another node takes a full copy.
 internal sealed class ArchiveDemo(DemoStage stage, int count)
 {
     private readonly DemoNode _archive = stage.Add("archive"), _phone = stage.Add("phone"), _copy = stage.Add("copy");

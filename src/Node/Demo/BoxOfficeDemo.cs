@@ -4,7 +4,7 @@ using Hhs.Node.Demo.Nodes;
 namespace Hhs.Node.Demo;
 
 /// <summary>
-/// <c>hhs demo --scenario box-office</c>: offices sell the same seats offline, as transactions in a space.
+/// <c>hhs demo box-office</c>: offices sell the same seats offline, as transactions in a space.
 /// The space rolls back the conflicting sales, and names the winner for each.
 /// </summary>
 /// <param name="stage">Provides the nodes and the output.</param>
@@ -64,8 +64,8 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         // So the first office wins its conflicts.
         foreach (var office in _offices)
         {
-            await _theatre.WriteAsync($"enroll house {office.PublicKey}");
-            await _theatre.WriteAsync($"grant house {office.KeyId} sell");
+            await _theatre.WriteAsync($"permissions enroll house {office.PublicKey}");
+            await _theatre.WriteAsync($"permissions grant house {office.KeyId} sell");
         }
         await All.ConnectAllAsync($"{created.Last.Text("id")} --name house");
         await AgreeAsync(All);
@@ -229,7 +229,7 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         var office = _offices[^1];
         await All.DisconnectAsync([office]);
         string sale = await office.WriteAsync(Sale(LastSeat, $"{office.Name}, without right"));
-        string revocation = await _theatre.WriteAsync($"revoke house {office.KeyId} sell");
+        string revocation = await _theatre.WriteAsync($"permissions revoke house {office.KeyId} sell");
         await All.ConnectAllAsync("house");
         await AgreeAsync(All);
         var explanation = (await office.DoAsync($"explain house {sale}")).Last;

@@ -10,9 +10,7 @@ internal static class DemoCommand
 {
     public static Command Make()
     {
-        var scenario = new Option<string>("--scenario") { Description = Scenarios, DefaultValueFactory = _ => "sync", HelpName = "NAME" };
-        var name = new Argument<string?>("NAME") { Description = "The same as --scenario NAME", Arity = ArgumentArity.ZeroOrOne, HelpName = "NAME" };
-        scenario.AcceptOnlyFromAmong(Names);
+        var name = new Argument<string>("NAME") { Description = Scenarios, DefaultValueFactory = _ => "sync", HelpName = "NAME" };
         name.AcceptOnlyFromAmong(Names);
         var entries = Options.Number("--entries", "N",
             "Entries that each node writes offline (2000), or cards of the archive (1000000)", "2000", 10, 1_000_000);
@@ -24,7 +22,7 @@ internal static class DemoCommand
         var keep = new Option<bool>("--keep") { Description = "Leave the stores in place, and say where they are" };
         var command = new Command("demo", "Watch nodes edit offline and sync; --verbose shows the commands that they run")
         {
-            name, scenario, entries, nodes, objects, seats, seed, keep,
+            name, entries, nodes, objects, seats, seed, keep,
         };
         command.SetAction(async (parsed, cancel) =>
         {
@@ -37,15 +35,13 @@ internal static class DemoCommand
             int chosenSeed = parsed.GetValue(seed) ?? Random.Shared.Next(1, 100_000);
             try
             {
-                return await ((parsed.GetValue(name) ?? parsed.GetValue(scenario)) switch
+                return await (parsed.GetValue(name) switch
                 {
                     "archive" => new ArchiveDemo(stage, parsed.GetValue(entries) ?? 1_000_000).RunAsync(),
                     "box-office" => new BoxOfficeDemo(stage, parsed.GetValue(seats) ?? 100, chosenSeed).RunAsync(),
                     "cluster" => ClusterDemo.RunAsync(stage, parsed.GetValue(objects) ?? 1000, chosenSeed),
-                    "diary" => new DiaryDemo(stage).RunAsync(),
                     "group" => new GroupDemo(stage).RunAsync(),
                     "permissions" => new PermissionsDemo(stage).RunAsync(),
-                    "photos" => new PhotosDemo(stage).RunAsync(),
                     "rules" => new RulesDemo(stage).RunAsync(),
                     "swarm" => SwarmDemo.RunAsync(stage, parsed.GetValue(nodes) ?? 25, parsed.GetValue(objects) ?? 200),
                     _ => new SyncDemo(stage, parsed.GetValue(nodes) ?? 3, parsed.GetValue(entries) ?? 2000).RunAsync(),
@@ -61,18 +57,16 @@ internal static class DemoCommand
         return command;
     }
 
-    private static readonly string[] Names = ["sync", "permissions", "diary", "rules", "group", "swarm", "box-office", "cluster", "archive", "photos"];
+    private static readonly string[] Names = ["sync", "permissions", "rules", "group", "swarm", "box-office", "cluster", "archive"];
 
     private const string Scenarios = """
         sync: nodes edit one set offline and meet; one is killed and restarted.
         permissions: an editor writes while the permission is being revoked.
-        diary: an end-to-end encrypted diary on four devices, of which one is lost.
         rules: a forum and a time bank hold against a member with a modified app.
         group: a relay decides a double booking without reading it; a cheat fails; a member is removed.
         swarm: 25 nodes with 200 objects find each other by a tracker, crash, and are split.
         box-office: three offices sell the same seats offline; each seat gets one owner.
         cluster: three nodes on one PostgreSQL act as one peer; one is killed, one leaves.
         archive: a phone syncs 1 % of a million cards, and edits them offline.
-        photos: files go from a phone to a laptop, by a relay that cannot read them.
         """;
 }

@@ -3,7 +3,7 @@ using Hhs.Node.Demo.Nodes;
 
 namespace Hhs.Node.Demo;
 
-/// <c>hhs demo --scenario permissions</c>: an editor writes offline while the owner revokes the permission. The result shows which writes are ignored.
+/// <c>hhs demo permissions</c>: an editor writes offline while the owner revokes the permission. The result shows which writes are ignored.
 internal sealed class PermissionsDemo(DemoStage stage)
 {
     private readonly DemoNode _owner = stage.Add("owner"), _editor = stage.Add("editor"), _reader = stage.Add("reader");
@@ -21,10 +21,10 @@ internal sealed class PermissionsDemo(DemoStage stage)
 
         stage.Announce("The owner grants the permission 'write' to the editor, and creates a log that requires it. The others join.");
         await _owner.DoAsync("create caps team --cap write");
-        await _owner.DoAsync($"enroll team {_editor.PublicKey}");
-        await _owner.DoAsync($"grant team {_editor.KeyId} write");
+        await _owner.DoAsync($"permissions enroll team {_editor.PublicKey}");
+        await _owner.DoAsync($"permissions grant team {_editor.KeyId} write");
         string id = (await _owner.DoAsync("create log diary --caps team --require append=write")).Last.Text("id");
-        await _owner.DoAsync("advance diary");
+        await _owner.DoAsync("permissions advance diary");
         await all.Skip(1).EachAsync(node => node.DoAsync($"join {id} --name diary --peer {_owner.Address} --until-synced"));
         await all.AgreeAsync("diary");
 
@@ -40,8 +40,8 @@ internal sealed class PermissionsDemo(DemoStage stage)
         await _editor.DoAsync("add diary '4 by the editor, offline'");
 
         stage.Announce("Meanwhile the owner revokes 'write', applies that to the log, and appends a record.");
-        await _owner.DoAsync($"revoke team {_editor.KeyId} write");
-        await _owner.DoAsync("advance diary");
+        await _owner.DoAsync($"permissions revoke team {_editor.KeyId} write");
+        await _owner.DoAsync("permissions advance diary");
         await _owner.DoAsync("add diary '5 by the owner, after the revocation'");
 
         stage.Announce("They meet and sync. The editor tries to append once more.");

@@ -5,7 +5,7 @@ using static Hhs.Node.Demo.Nodes.DemoScreen;
 
 namespace Hhs.Node.Demo;
 
-/// <c>hhs demo --scenario swarm</c>: nodes find each other through a tracker and share objects, despite late joins, crashes and a network partition.
+/// <c>hhs demo swarm</c>: nodes find each other through a tracker and share objects, despite late joins, crashes and a network partition.
 internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCount)
 {
     private readonly Random _random = new(1);

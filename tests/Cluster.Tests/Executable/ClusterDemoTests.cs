@@ -15,7 +15,7 @@ public sealed class ClusterDemoTests
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");
 
-        var demo = await HhsProcess.RunAsync("demo", "--scenario", "cluster", "--objects", "60", "--seed", "1", "--json");
+        var demo = await HhsProcess.RunAsync("demo", "cluster", "--objects", "60", "--seed", "1", "--json");
 
         Assert.True(demo.Code == 0, demo.Errors + demo.Output);
         var result = demo.Json[0];

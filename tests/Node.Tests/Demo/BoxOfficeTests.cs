@@ -10,7 +10,7 @@ public sealed class BoxOfficeTests
     public async Task The_box_office_demo_accounts_for_every_lost_sale_when_offline_offices_sell_the_same_seats()
     {
         int seed = Random.Shared.Next(1_000_000);
-        var demo = await HhsProcess.RunAsync("demo", "--scenario", "box-office", "--seats", "12", "--seed", $"{seed}", "--json");
+        var demo = await HhsProcess.RunAsync("demo", "box-office", "--seats", "12", "--seed", $"{seed}", "--json");
         Assert.True(demo.Code == 0, $"seed {seed}: {demo.Errors}{demo.Output}");
         var result = demo.Json[0];
         Assert.Equal(seed, result.GetProperty("seed").GetInt32());

@@ -47,7 +47,7 @@ public sealed class DemoTests
     [Trait("Category", "Release")]
     public async Task In_the_permissions_demo_writes_concurrent_with_a_revocation_are_ignored_on_every_node()
     {
-        var demo = await HhsProcess.RunAsync("demo", "--scenario", "permissions", "--json");
+        var demo = await HhsProcess.RunAsync("demo", "permissions", "--json");
         Assert.True(demo.Code == 0, demo.Errors + demo.Output);
         var result = demo.Json[0];
         Assert.Contains("capability 'write'", result.GetProperty("refused").GetString(), StringComparison.Ordinal);
@@ -63,7 +63,7 @@ public sealed class DemoTests
     [Trait("Category", "Release")]
     public async Task In_the_swarm_demo_no_change_is_missing_after_a_partition_and_a_killed_node()
     {
-        var demo = await HhsProcess.RunAsync("demo", "--scenario", "swarm", "--nodes", "6", "--objects", "6", "--json");
+        var demo = await HhsProcess.RunAsync("demo", "swarm", "--nodes", "6", "--objects", "6", "--json");
         Assert.True(demo.Code == 0, demo.Errors + demo.Output);
         var result = demo.Json[0];
         Assert.Equal(0, result.GetProperty("missing").GetInt32());
@@ -75,7 +75,7 @@ public sealed class DemoTests
     [Trait("Category", "Release")]
     public async Task In_the_archive_demo_a_partial_copy_that_was_edited_offline_converges_with_the_full_copies()
     {
-        var demo = await HhsProcess.RunAsync("demo", "--scenario", "archive", "--entries", "3000", "--json");
+        var demo = await HhsProcess.RunAsync("demo", "archive", "--entries", "3000", "--json");
         Assert.True(demo.Code == 0, demo.Errors + demo.Output);
         var result = demo.Json[0];
         var taken = result.GetProperty("taken").EnumerateArray().ToList();

@@ -52,7 +52,7 @@ public sealed class SpaceScenarioTests : IAsyncLifetime
         {
             _step = $"writing apart, part {part}";
             await Task.WhenAll(Enum.GetValues<Person>().Select(who => WriteApartAsync(who, part)));
-            if (part == 0) _revoke.Revoke = await Of(Person.Ann).WriteAsync($"revoke shop {Of(Person.Cyd).KeyId} {RevokeDuringPurchase.Capability}");
+            if (part == 0) _revoke.Revoke = await Of(Person.Ann).WriteAsync($"permissions revoke shop {Of(Person.Cyd).KeyId} {RevokeDuringPurchase.Capability}");
             await KillOneAsync(areConnected: false);
         }
 
@@ -82,10 +82,10 @@ public sealed class SpaceScenarioTests : IAsyncLifetime
         foreach (string member in _scenarios.SelectMany(s => s.Members)) await ann.WriteAsync($"member shop {member}");
         foreach (var person in _people.Except([ann]))
         {
-            await ann.WriteAsync($"enroll shop {person.PublicKey}");
-            await ann.WriteAsync($"grant shop {person.KeyId} write");
+            await ann.WriteAsync($"permissions enroll shop {person.PublicKey}");
+            await ann.WriteAsync($"permissions grant shop {person.KeyId} write");
         }
-        await ann.WriteAsync($"grant shop {Of(Person.Cyd).KeyId} {RevokeDuringPurchase.Capability}");
+        await ann.WriteAsync($"permissions grant shop {Of(Person.Cyd).KeyId} {RevokeDuringPurchase.Capability}");
         await _people.ConnectAllAsync($"{created.Last.Text("id")} --name shop");
         await AgreeAsync(_people);
     }

@@ -14,15 +14,15 @@ public sealed class WrongKeyResultTests
         string bobs = await OfAsync(bob, "keyId", "id");
         await Done(ann, "create", "caps", "team", "--cap", "write");
         await Done(ann, "create", "set", "notes", "--caps", "team", "--require", "add=write");
-        await Done(ann, "enroll", "team", await OfAsync(bob, "publicKey", "id"));
-        await Done(ann, "grant", "team", bobs, "write");
-        await FailsAsync(ann, 1, "is not enrolled", "revoke", "team", Nobody, "write");
-        await FailsAsync(ann, 1, "is a creator", "revoke", "team", await OfAsync(ann, "keyId", "id"), "write");
+        await Done(ann, "permissions", "enroll", "team", await OfAsync(bob, "publicKey", "id"));
+        await Done(ann, "permissions", "grant", "team", bobs, "write");
+        await FailsAsync(ann, 1, "is not enrolled", "permissions", "revoke", "team", Nobody, "write");
+        await FailsAsync(ann, 1, "is a creator", "permissions", "revoke", "team", await OfAsync(ann, "keyId", "id"), "write");
 
-        var revoked = await Done(ann, "revoke", "team", bobs, "write");
+        var revoked = await Done(ann, "permissions", "revoke", "team", bobs, "write");
         Assert.StartsWith($"revoked write: {bobs}", revoked.Output, StringComparison.Ordinal);
-        Assert.Contains("'hhs advance': run it for 'notes'", revoked.Errors, StringComparison.Ordinal);
-        Assert.Contains("did not hold write", (await Done(ann, "revoke", "team", bobs, "write")).Output, StringComparison.Ordinal);
+        Assert.Contains("'hhs permissions advance': run it for 'notes'", revoked.Errors, StringComparison.Ordinal);
+        Assert.Contains("did not hold write", (await Done(ann, "permissions", "revoke", "team", bobs, "write")).Output, StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]

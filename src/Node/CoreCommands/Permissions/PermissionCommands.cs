@@ -5,10 +5,15 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <summary>The commands that manage permissions: <c>hhs enroll</c>, <c>define</c>, <c>abolish</c>, <c>grant</c>, <c>revoke</c> and <c>advance</c>.</summary>
+/// <summary><c>hhs permissions</c>: the commands that change a permissions object, and apply it to other objects.</summary>
 internal static class PermissionCommands
 {
-    public static Command Enroll()
+    public static Command Make() => new("permissions", "Choose who may write, with a permissions object ('hhs create caps')")
+    {
+        Enroll(), Define(), Abolish(), Grant(), Revoke(), Advance(),
+    };
+
+    private static Command Enroll()
     {
         var keys = new Argument<string[]>("PUBLICKEY")
         {
@@ -25,16 +30,16 @@ internal static class PermissionCommands
         });
     }
 
-    public static Command Grant() => WithHolderArguments(new Command("grant", "Give a permission to a user"), GrantAsync);
+    private static Command Grant() => WithHolderArguments(new Command("grant", "Give a permission to a user"), GrantAsync);
 
-    public static Command Revoke() =>
+    private static Command Revoke() =>
         WithHolderArguments(new Command("revoke", "Take a permission from a user. Earlier changes stay, concurrent ones are ignored"), RevokeAsync);
 
-    public static Command Advance() => ObjectCommand.WithWriteAction(
+    private static Command Advance() => ObjectCommand.WithWriteAction(
         new Command("advance", "Apply the current permissions to an object"),
         async (_, _, handle) => (await handle.AdvanceReferenceAsync(), "advanced"));
 
-    public static Command Define()
+    private static Command Define()
     {
         var name = new Argument<string>("PERMISSION") { Description = "Name of the new permission" };
         var managers = new Option<string[]>("--managed-by")
@@ -51,7 +56,7 @@ internal static class PermissionCommands
         });
     }
 
-    public static Command Abolish()
+    private static Command Abolish()
     {
         var name = new Argument<string>("PERMISSION") { Description = "Name of the permission" };
         return ObjectCommand.WithWriteAction(new Command("abolish", "Delete a permission, for all users") { name }, async (parsed, store, handle) =>
@@ -73,7 +78,7 @@ internal static class PermissionCommands
         else await caps.GrantNowAsync(grantee, cap);
         if (wasLost)
         {
-            string effect = change.IsNow ? "from now on" : "after 'hhs advance': to prevent that, sync with its device first";
+            string effect = change.IsNow ? "from now on" : "after 'hhs permissions advance': to prevent that, sync with its device first";
             Failure.Warn(Console.Error, parsed.GetValue(GlobalOptions.Json),
                 $"this key had lost '{cap}'. Its changes since then count if they arrive {effect}");
         }
@@ -97,7 +102,7 @@ internal static class PermissionCommands
         if (Dependents.FirstOf(caps, store.Journal) is not { } dependent) return;
         string name = new ObjectNames(store.Journal).All.FirstOrDefault(named => named.Id == dependent).Name ?? dependent.ToString();
         Failure.Warn(Console.Error, parsed.GetValue(GlobalOptions.Json),
-            $"this applies to an object only after 'hhs advance': run it for '{name}', and for each other object with these permissions");
+            $"this applies to an object only after 'hhs permissions advance': run it for '{name}', and for each other object with these permissions");
     }
 
     private static Command WithHolderArguments(Command command, Func<ParseResult, StoredObjects, Change, Task<(ContentHash?, string)>> write)
@@ -123,7 +128,8 @@ internal static class PermissionCommands
     private static CapabilitiesHandle AsPermissions(ObjectHandle handle, string command)
     {
         bool hasCapabilities = TypeNames.Of(handle.TypeId) == TypeNames.Caps || handle.TypeId == SpaceType.Id;
-        return hasCapabilities ? new(handle) : throw TypeNames.WrongTypeError(handle, command, "permissions object, or a space with permissions");
+        if (hasCapabilities) return new(handle);
+        throw TypeNames.WrongTypeError(handle, $"permissions {command}", "permissions object, or a space with permissions");
     }
 
     // The arguments of a grant or a revocation. Key is null if the command got a key id.

@@ -6,7 +6,7 @@ using Hhs.Node.Demo.Nodes;
 
 namespace Hhs.Node.Demo.Clusters;
 
-/// <c>hhs demo --scenario cluster</c>: three nodes on one database act as one peer. Under load, one node is killed and another leaves gracefully.
+/// <c>hhs demo cluster</c>: three nodes on one database act as one peer. Under load, one node is killed and another leaves gracefully.
 internal sealed class ClusterDemo
 {
     private readonly DemoStage _stage;

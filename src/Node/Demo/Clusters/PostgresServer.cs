@@ -9,7 +9,7 @@ namespace Hhs.Node.Demo.Clusters;
 /// <summary>
 /// A temporary PostgreSQL server on 127.0.0.1, which runs as an unprivileged user in a temporary folder. It flushes to disk like a production server.
 /// </summary>
-/// <remarks>It is part of <c>hhs</c> because <c>hhs demo --scenario cluster</c> needs a database. Tests and benchmarks use it, too.</remarks>
+/// <remarks>It is part of <c>hhs</c> because <c>hhs demo cluster</c> needs a database. Tests and benchmarks use it, too.</remarks>
 internal sealed class PostgresServer : IDisposable
 {
     private readonly string _folder;

@@ -112,9 +112,6 @@ internal sealed class DemoNode(string name, string folder, string start, Cancell
     /// <summary>Echoes and runs a command that must succeed.</summary>
     public async Task<CommandReply> DoAsync(string command, string? input = null) => (await TryAsync(command, input)).EnsureSuccess();
 
-    /// <summary>Echoes and runs a command that must succeed, and resolves its relative paths against the node's folder.</summary>
-    public Task<CommandReply> DoInFolderAsync(string command) => DoWithArgumentAsync(command, CallerContext.FolderArgument(folder));
-
     /// <summary>Echoes and runs a command that must succeed. It gets one more argument, which is neither split nor echoed.</summary>
     public async Task<CommandReply> DoWithArgumentAsync(string command, string argument)
     {

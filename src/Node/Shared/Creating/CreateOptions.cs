@@ -27,7 +27,7 @@ internal sealed class CreateOptions
     private readonly Option<string[]> _require = Options.Repeated("--require", "OPERATION=PERMISSION",
         "An operation and the permission that it needs; repeat for more. With all=PERMISSION, every write needs it");
     private readonly Option<string[]> _advance = Options.Repeated("--ref-advance", "PERMISSION",
-        "A permission whose holders may run 'hhs advance' on the object, as the creators may; repeat for more");
+        "A permission whose holders may run 'hhs permissions advance' on the object, as the creators may; repeat for more");
 
     private readonly Option<bool> _private = new("--private")
     {

@@ -22,7 +22,7 @@ internal static class Keys
     public static PublicKey ParseKey(string text)
     {
         if (KeyId.TryParse(NameNormalizer.Clean(text), out _))
-            throw CommandException.BadInput($"'{text}' is a key id: 'hhs enroll' needs the public key, which 'hhs id' shows below it");
+            throw CommandException.BadInput($"'{text}' is a key id: 'hhs permissions enroll' needs the public key, which 'hhs id' shows below it");
         return TryReadKey(text, out var key) ? key : throw InvalidKeyError(text, "a public key: expected what 'hhs id' shows on its owner's machine");
     }
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace Hhs.Node.Tests.Demo;
+namespace Hhs.Node.Tests.Commands;
 
 /// <summary>A way to a port that passes only so many bytes towards the caller as the test allows. So a transfer is under way on any machine.</summary>
 internal sealed class MeteredLink : IDisposable

@@ -45,9 +45,9 @@ public sealed class TypeCommandsTests
         await Do(data, "clear", "title");
         await Fails(data, ExitCode.BadInput, "is for a register", "clear", "todo");
         await Do(data, "create", "caps", "team");
-        await Do(data, "define", "team", "edit");
-        await Do(data, "abolish", "team", "edit");
-        await Fails(data, ExitCode.Refused, "edit", "abolish", "team", "edit");
+        await Do(data, "permissions", "define", "team", "edit");
+        await Do(data, "permissions", "abolish", "team", "edit");
+        await Fails(data, ExitCode.Refused, "edit", "permissions", "abolish", "team", "edit");
     }
 
     [Fact]
@@ -134,9 +134,9 @@ public sealed class TypeCommandsTests
     {
         using var data = new DataFolder();
         await Do(data, "create", "text", "notes");
-        foreach (string[] command in (string[][])[["inc", "notes"], ["set", "notes", "x"], ["add", "notes", "x"], ["enroll", "notes", await PublicKey(data)], ["grant", "notes", await KeyId(data), "write"]])
+        foreach (string[] command in (string[][])[["inc", "notes"], ["set", "notes", "x"], ["add", "notes", "x"], ["permissions", "enroll", "notes", await PublicKey(data)], ["permissions", "grant", "notes", await KeyId(data), "write"]])
             await Fails(data, ExitCode.BadInput, "is a text: 'hhs ", command);
-        await Fails(data, ExitCode.Refused, "no capability object", "advance", "notes");
+        await Fails(data, ExitCode.Refused, "no capability object", "permissions", "advance", "notes");
     }
 
     [Fact]

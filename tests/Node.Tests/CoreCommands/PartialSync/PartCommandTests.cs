@@ -165,7 +165,7 @@ public sealed class PartCommandTests
         var own = (await bob.HhsAsync("id", "--json")).Json[0];
         Assert.Equal(0, (await alice.HhsAsync("create", "caps", "team", "--cap", "write")).Code);
         string id = (await alice.HhsAsync("create", "record", "notes", "--caps", "team", "--require", "set=write", "--json")).Json[0].GetProperty("id").GetString()!;
-        foreach (string[] step in (string[][])[["enroll", "team", own.GetProperty("publicKey").GetString()!], ["grant", "team", own.GetProperty("keyId").GetString()!, "write"], ["advance", "notes"]])
+        foreach (string[] step in (string[][])[["permissions", "enroll", "team", own.GetProperty("publicKey").GetString()!], ["permissions", "grant", "team", own.GetProperty("keyId").GetString()!, "write"], ["permissions", "advance", "notes"]])
             Assert.Equal(0, (await alice.HhsAsync(step)).Code);
         await using (var serving = alice.StartHere("serve", "--listen", "ws://127.0.0.1:0", "--json"))
         {

@@ -26,13 +26,13 @@ public sealed class PermissionCommandsTests
         await Do(alice, "create", "caps", "team", "--cap", "write", "--cap", "lead", "--cap", "tag=lead,creator");
         string set = await alice.CreateSetAsync("notes", "--caps", "team", "--require", "add=write", "--require", "delete=write");
         await Do(alice, "add", "notes", "by alice");
-        await Do(alice, "enroll", "team", bobKey);
-        await Do(alice, "advance", "notes");
+        await Do(alice, "permissions", "enroll", "team", bobKey);
+        await Do(alice, "permissions", "advance", "notes");
         await Sync(alice, bob, set);
         await Fails(bob, ExitCode.Refused, $"author '{bobId}' does not have capability 'write'", "add", set, "too early");
 
-        await Do(alice, "grant", "team", bobId, "write");
-        await Do(alice, "advance", "notes");
+        await Do(alice, "permissions", "grant", "team", bobId, "write");
+        await Do(alice, "permissions", "advance", "notes");
         await Sync(alice, bob, set);
         await Do(bob, "add", set, "by bob");
 
@@ -45,8 +45,8 @@ public sealed class PermissionCommandsTests
         Assert.Contains(bobId[..8], (await bob.HhsAsync("log", set)).Output, StringComparison.Ordinal);
 
         // Concurrent with what bob added, which alice has not seen.
-        await Do(alice, "revoke", "team", bobId, "write");
-        await Do(alice, "advance", "notes");
+        await Do(alice, "permissions", "revoke", "team", bobId, "write");
+        await Do(alice, "permissions", "advance", "notes");
         await Sync(alice, bob, set);
         Assert.Equal(["by alice"], (await Show(bob, set)).GetProperty("elements").EnumerateArray().Select(e => e.GetProperty("element").GetString()));
         Assert.Contains("VOID", (await bob.HhsAsync("log", set)).Output, StringComparison.Ordinal);
@@ -62,22 +62,22 @@ public sealed class PermissionCommandsTests
         string bobId = await KeyId(bob);
         await Do(alice, "create", "caps", "team", "--cap", "write", "--cap", "read");
         string set = await alice.CreateSetAsync("notes", "--caps", "team", "--require", "all=write");
-        await Do(alice, "enroll", "team", await PublicKey(bob));
+        await Do(alice, "permissions", "enroll", "team", await PublicKey(bob));
         Assert.Equal(("", ""), (await GrantAsync("write"), await GrantAsync("write")));
-        await Do(alice, "advance", "notes");
+        await Do(alice, "permissions", "advance", "notes");
         await Sync(alice, bob, set);
-        await Do(alice, "revoke", "team", bobId, "write");
-        await Do(alice, "advance", "notes");
+        await Do(alice, "permissions", "revoke", "team", bobId, "write");
+        await Do(alice, "permissions", "advance", "notes");
         await Do(bob, "add", set, "while revoked");
 
         if (arrivesFirst) await Sync(bob, alice, set);
         Assert.Equal("", await GrantAsync("read"));
         Assert.Contains("had lost 'write'", await GrantAsync("write"), StringComparison.Ordinal);
-        await Do(alice, "advance", "notes");
+        await Do(alice, "permissions", "advance", "notes");
         await Sync(bob, alice, set);
         Assert.Equal(arrivesFirst ? 0 : 1, (await Show(alice, "notes")).GetProperty("elements").GetArrayLength());
 
-        async Task<string> GrantAsync(string permission) => (await alice.HhsAsync("grant", "team", bobId, permission)).Errors;
+        async Task<string> GrantAsync(string permission) => (await alice.HhsAsync("permissions", "grant", "team", bobId, permission)).Errors;
     }
 
     [Fact]
@@ -104,10 +104,10 @@ public sealed class PermissionCommandsTests
         await Fails(data, ExitCode.Refused, "does not have: 'paint'. Its operations are insert, delete",
             "create", "text", "t", "--caps", "team", "--require", "paint=write");
         await Fails(data, ExitCode.NotFound, "no object here has the name 'nobody'", "create", "text", "t", "--caps", "nobody", "--require", "insert=write");
-        await Fails(data, ExitCode.BadInput, "'hhs enroll' needs the public key", "enroll", "team", key);
-        await Fails(data, ExitCode.BadInput, "is not a key id", "grant", "team", "bob", "write");
-        await Fails(data, ExitCode.Refused, "cap", "grant", "team", key, "fly");
-        await Fails(data, ExitCode.BadInput, "'creator' is reserved", "define", "team", "creator");
+        await Fails(data, ExitCode.BadInput, "'hhs permissions enroll' needs the public key", "permissions", "enroll", "team", key);
+        await Fails(data, ExitCode.BadInput, "is not a key id", "permissions", "grant", "team", "bob", "write");
+        await Fails(data, ExitCode.Refused, "cap", "permissions", "grant", "team", key, "fly");
+        await Fails(data, ExitCode.BadInput, "'creator' is reserved", "permissions", "define", "team", "creator");
         await Fails(data, ExitCode.BadInput, "'creator' is reserved", "create", "caps", "others", "--cap", "creator=write", "--cap", "write");
     }
 

@@ -95,8 +95,8 @@ public sealed class SpaceCommandsTests
         string bobId = await KeyId(bob);
         await Sync(alice, bob, id);
         await Fails(bob, ExitCode.Refused, $"author '{bobId}' does not have capability 'sell'", "tx", id, "--do", "stock add -1");
-        await Do(alice, "enroll", "theatre", await PublicKey(bob));
-        await Do(alice, "grant", "theatre", bobId, "sell");
+        await Do(alice, "permissions", "enroll", "theatre", await PublicKey(bob));
+        await Do(alice, "permissions", "grant", "theatre", bobId, "sell");
         await Sync(alice, bob, id);
         await Tx(bob, id, "--require", $"capabilities holds {bobId}=sell", "--do", "stock add -1");
         await Fails(bob, ExitCode.Refused, "holds", "tx", id, "--require", $"capabilities holds {bobId}=help", "--do", "stock add -1");

@@ -1,40 +1,14 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using Hhs.Actors.Tests;
-using Hhs.Node.Demo;
 using Hhs.Node.Output;
 using static Hhs.Node.Tests.Commands.TypeCommandsTests;
 
-namespace Hhs.Node.Tests.Demo;
+namespace Hhs.Node.Tests.Commands;
 
 /// <summary>Attachments between real processes.</summary>
-public sealed class PhotosTests
+public sealed class InterruptedDownloadTests
 {
-    [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
-    [Trait("Category", "Release")]
-    public async Task In_the_photos_demo_the_laptop_gets_every_file_through_a_relay_that_stores_no_plain_bytes()
-    {
-        var demo = await HhsProcess.RunAsync("demo", "--scenario", "photos", "--json");
-        Assert.True(demo.Code == 0, demo.Errors + demo.Output);
-        Assert.Equal([true, true, true, false], demo.Json[0].GetProperty("files").EnumerateArray().Select(file => file.GetProperty("cameByItself").GetBoolean()));
-    }
-
-    [Fact]
-    public void The_byte_search_finds_any_16_consecutive_bytes_of_a_file_but_not_15()
-    {
-        byte[] file = RandomNumberGenerator.GetBytes(43);
-        foreach (int length in (int[])[15, 16])
-        {
-            for (int at = 0; at + length <= file.Length; at++)
-            {
-                var search = new ByteSearch([file]);
-                search.Scan(file.AsSpan(at, length));
-                Assert.Equal(length == 16, search.HasFound(file));
-            }
-        }
-    }
-
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
     [Trait("Category", "Release")]
