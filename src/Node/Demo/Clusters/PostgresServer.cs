@@ -45,7 +45,7 @@ internal sealed class PostgresServer : IDisposable
         var server = new PostgresServer(Found.Programs!, Environment.UserName == "root" ? "postgres" : null);
         try
         {
-            if (server._user is not null) Run("chown", server._user, server._folder);
+            if (server._user is not null) Process.Run("chown", [server._user, server._folder]);
             server.Run("initdb", "-D", server.Data, "-U", "postgres", "--auth=trust", "--no-sync", "-E", "UTF8", "--locale=C");
             server.Resume();
             return server;
@@ -139,12 +139,6 @@ internal sealed class PostgresServer : IDisposable
         process.WaitForExit();
         if (process.ExitCode != 0)
             throw new InvalidOperationException($"{program} ended with {process.ExitCode}: {File.ReadAllText(Path.Combine(_folder, "log"))}");
-    }
-
-    private static void Run(string program, string first, string second)
-    {
-        using var process = Process.Start(program, [first, second]);
-        process.WaitForExit();
     }
 
     // Starts a PostgreSQL program with its output redirected to the log file.

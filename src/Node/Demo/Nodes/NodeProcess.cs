@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 
 namespace Hhs.Node.Demo.Nodes;
 
@@ -41,7 +42,7 @@ internal sealed class NodeProcess : IAsyncDisposable
     /// <summary>Sends SIGTERM, waits for the process to end, and returns its exit code.</summary>
     public async Task<int> TerminateAsync()
     {
-        using var kill = Process.Start("kill", ["-TERM", $"{Id}"]);
+        _process.Signal(PosixSignal.SIGTERM);
         await Task.WhenAll(_process.WaitForExitAsync(), _reading);
         return _process.ExitCode;
     }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Hhs.Node.Output;
 using static Hhs.Node.Tests.Commands.TypeCommandsTests;
 
@@ -44,11 +43,7 @@ public sealed class GuardedFileTests
         // By its text, this one leads one folder too high.
         Directory.CreateSymbolicLink(At("short"), deep);
         File.CreateSymbolicLink(Path.Combine(deep, "up"), "../../folder/store.db-journal");
-        foreach (string name in (string[])["store.db", "identity.json"])
-        {
-            using var ln = Process.Start("ln", [Path.Combine(ann.Path, name), At($"hard-{name}")]);
-            await ln.WaitForExitAsync(TestContext.Current.CancellationToken);
-        }
+        foreach (string name in (string[])["store.db", "identity.json"]) File.CreateHardLink(At($"hard-{name}"), Path.Combine(ann.Path, name));
         foreach (string name in (string[])["soft", "dangling", "folder/store.db-wal", "short/up", "hard-store.db", "hard-identity.json"])
             await RefusedAsync(ann, At(name));
 
