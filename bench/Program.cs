@@ -9,7 +9,6 @@ using Hhs.Bench.Mutations;
 using Hhs.Bench.Parts;
 using Hhs.Bench.Peers;
 using Hhs.Bench.ReturnVisit;
-using Hhs.Bench.RuledSpaces;
 using Hhs.Bench.Runner;
 using Hhs.Bench.Soak;
 using Hhs.Bench.Tab;
@@ -88,15 +87,9 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
     [
         new("signed ENTRIES=50000", "Receiving signed entries.",
             a => SignedScenario.RunAsync(output, a.Int("ENTRIES"))),
-        new("rules TRANSACTIONS=20000 ROUNDS=3", "A space with rules beside a private map, in an app and in a page.",
-            a => RuledSpaceScenario.RunAsync(output, a.Int("TRANSACTIONS"), a.Int("ROUNDS"))),
-        new("rules-log TRANSACTIONS=20000 MEMBERS=5 PER-SEAL=10", "Loading a space with rules, without a store or network.",
-            a => RuledLogScenario.Run(output, a.Int("TRANSACTIONS"), a.Int("MEMBERS"), a.Int("PER-SEAL"))),
-        new("group POSTS=20000 VISITS=3 ROW-OR-OPTION...", "Opening a group's space, beside ten posts, the previous release and Jazz.",
-            a => GroupScenario.RunAsync(output, a.Int("POSTS"), a.Int("VISITS"), a.Rest)),
-        new("group-aims POSTS=20000 MEMBERS=1000 ONLINE=50 WRITES=200 ROUNDS=3 ROW-OR-OPTION...", "A group beside a space with rules.",
+        new("group-aims POSTS=20000 MEMBERS=1000 ONLINE=50 WRITES=200 ROUNDS=3 ROW-OR-OPTION...", "A group's writes, queries and visits.",
             a => GroupAimsScenario.RunAsync(output, new(a.Int("POSTS"), a.Int("MEMBERS"), a.Int("ONLINE"), a.Int("WRITES"), a.Int("ROUNDS"), a.Rest))),
-        new("group-newcomer POSTS=20000 MEMBERS=60 SINCE=500 ROUNDS=3 ROW-OR-OPTION...", "A group's first sync, beside ten posts, Jazz and a space.",
+        new("group-newcomer POSTS=20000 MEMBERS=60 SINCE=500 ROUNDS=3 ROW-OR-OPTION...", "A group's first sync, beside ten posts and Jazz.",
             a => NewcomerScenario.RunAsync(output, new(a.Int("POSTS"), a.Int("MEMBERS"), a.Int("SINCE"), a.Int("ROUNDS"), a.Rest))),
         new("group-relay DEVICES=50 WRITES=20 LONE-WRITES=500 ROUNDS=3 OPTION...", "A write's cost on a group's relay, beside Hocuspocus and the floor.",
             a => RelayCostScenario.RunAsync(output, new(a.Int("DEVICES"), a.Int("WRITES"), a.Int("LONE-WRITES"), a.Int("ROUNDS"), a.Rest))),
@@ -104,8 +97,6 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
             a => ReturnVisitScenario.RunAsync(output, a.Int("POSTS"), a.Int("ROUNDS"), a.Rest)),
         new("group-years MEMBERS=200 DEPARTURES=1000 TRANSACTIONS=100000 ITEMS=5000", "A group after ten years, beside a fresh one.",
             a => TenYearsScenario.RunAsync(output, a.Int("MEMBERS"), a.Int("DEPARTURES"), a.Int("TRANSACTIONS"), a.Int("ITEMS"))),
-        new("crowd MEMBERS=60 FOUNDER=away PEERS-MAX=0", "The bytes of a group whose guests join by one link. The founder is 'away' or 'online'.",
-            a => CrowdScenario.RunAsync(output, a.Int("MEMBERS"), a["FOUNDER"], a.Int("PEERS-MAX"))),
     ],
     ["Tools"] =
     [
@@ -143,12 +134,8 @@ Scenario[] helpers =
         a => DeviceCrowd.ServeAsync(a.Int("FIRST"), a.Int("COUNT"), a.Int("JOBS"), [.. a.Rest.Select(server => new Uri(server))])),
     new("device-app KIND FOLDER LIST IS-FIRST-PAGE", "Shows one list.",
         a => DeviceScenario.ShowAsync(output, a["KIND"], a["FOLDER"], a["LIST"], bool.Parse(a["IS-FIRST-PAGE"]))),
-    new("rules-app KIND FOLDER COUNT INVITATION", "Shows the newest posts.",
-        a => RuledSpaceScenario.ShowAsync(output, a["KIND"], a["FOLDER"], a.Int("COUNT"), a["INVITATION"])),
-    new("group-app FOLDER KIND=Next SECRET=", "Shows a group's first screen.",
-        a => GroupApp.RunAsync(output, a["FOLDER"], Enum.Parse<VisitKind>(a["KIND"]), a["SECRET"])),
-    new("group-aims-app FORMAT FOLDER POSTS INVITATION", "Writes and queries on request.",
-        a => AppRows.ServeAsync(output, Enum.Parse<Format>(a["FORMAT"]), a["FOLDER"], a.Int("POSTS"), a["INVITATION"])),
+    new("group-aims-app FOLDER POSTS INVITATION", "Writes and queries on request.",
+        a => AppRows.ServeAsync(output, a["FOLDER"], a.Int("POSTS"), a["INVITATION"])),
     new("group-newcomer-app FOLDER INVITATION", "Joins a group, and shows its first screen.", a => NewcomerApp.RunAsync(output, a["FOLDER"], a["INVITATION"])),
     new("group-years-app FOLDER INVITATION=", "Reads and writes an old group.", a => TenYearsApp.RunAsync(output, a["FOLDER"], a["INVITATION"])),
     new("fuzz-node FOLDER PARSER MINUTES", "Runs instrumented parsers.", a => FuzzNode.Run(output, a["FOLDER"], a["PARSER"], a.Double("MINUTES"))),

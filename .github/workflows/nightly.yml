@@ -52,7 +52,6 @@ jobs:
           - { kind: a server that erases, first: 710000000, count: 1000 }
           - { kind: users with several devices, first: 810000000, count: 1000 }
           - { kind: a copy of the server, first: 910000000, count: 1000 }
-          - { kind: ruled spaces, first: 1010000000, count: 10000 }
           - { kind: groups, first: 1110000000, count: 10000 }
     runs-on: ubuntu-latest
     timeout-minutes: 240

@@ -19,12 +19,9 @@ internal static class OwnProcess
     }
 
     /// <summary>This program with an app's default runtime settings, instead of those in its project file.</summary>
-    public static ProcessStartInfo WithDefaultSettings(params string[] arguments) => CopyWithDefaultSettings(AppContext.BaseDirectory, arguments);
-
-    /// <summary>Like <see cref="WithDefaultSettings"/>, for the copy of this program in a folder.</summary>
-    public static ProcessStartInfo CopyWithDefaultSettings(string folder, params string[] arguments)
+    public static ProcessStartInfo WithDefaultSettings(params string[] arguments)
     {
-        string program = Path.Combine(folder, "Hhs.Bench");
+        string program = Path.Combine(AppContext.BaseDirectory, "Hhs.Bench");
         var config = JsonNode.Parse(File.ReadAllText($"{program}.runtimeconfig.json"))!;
         var settings = config["runtimeOptions"]!["configProperties"]!.AsObject();
         foreach (string name in Conditions.Switches) settings.Remove(name);

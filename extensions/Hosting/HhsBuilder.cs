@@ -86,7 +86,7 @@ public sealed class HhsBuilder
 
     /// <summary>Registers a space, which is a group of objects that transactions change together, injected as <see cref="IReplicatedSpace{T}"/>.</summary>
     /// <remarks>
-    /// For an encrypted space, use <see cref="AddRuledSpace"/>.
+    /// For encrypted maps with rules, use <see cref="HhsNode.Groups"/>.
     /// The host does not start if the stored space has an object of another type under one of the declared names.
     /// </remarks>
     /// <typeparam name="T">A class whose constructor takes the objects of the space. See <see cref="IReplicatedSpace{T}"/>.</typeparam>
@@ -111,25 +111,6 @@ public sealed class HhsBuilder
             var objects = services.GetRequiredService<INamedObjects>();
             return new(name, objects, async cancel => (await node.NodeAsync(cancel).ConfigureAwait(false)).PublicKey, shape);
         }
-    }
-
-    /// <summary>Registers an end-to-end encrypted space whose rules every member enforces, injected as <see cref="IRuledSpace{T}"/>.</summary>
-    /// <typeparam name="T">A class whose constructor takes the maps of the space. See <see cref="IRuledSpace{T}"/>.</typeparam>
-    /// <param name="name">The space's name on this node, which the <c>hhs</c> tool also uses.</param>
-    /// <param name="rules">
-    /// The rules of a new space. An existing space keeps its own. Pass null to create no space, and call <c>JoinAsync</c> on the injected one.
-    /// </param>
-    /// <param name="types">The source-generated JSON metadata of the item types, such as <c>AppJson.Default</c>, or null to use reflection.</param>
-    /// <exception cref="ArgumentException">The name is not valid, or another collection has it, or the class declares something that is not a map.</exception>
-    /// <exception cref="HhsException">The rules have a mistake, or a class does not fit them.</exception>
-    public HhsBuilder AddRuledSpace<T>(string name, string? rules, JsonSerializerContext? types = null) where T : class
-    {
-        var shape = new RuledShape<T>(typeof(T), types);
-        rules = shape.RequireFit(rules);
-        return Add<IRuledSpace<T>>(name, objects => new NodeRuledSpace<T>(name, rules, objects, shape), OpenAsync, isPrivate: true);
-
-        // Does nothing if a test has registered its own implementation of the interface.
-        static Task OpenAsync(IRuledSpace<T> space, CancellationToken cancel) => (space as TypedRuledSpace<T>)?.OpenIfAnyAsync(cancel) ?? Task.CompletedTask;
     }
 
     // Families: groups of collections whose names share a prefix. Logged-in users open one as PREFIX/KEY. Source: docs/server/login.md.
@@ -318,15 +299,13 @@ public sealed class HhsBuilder
 
     private static string Describe(Type collection)
     {
-        string kind = collection.GetGenericTypeDefinition() == typeof(IRuledSpace<>)
-            ? "ruled space"
-            : collection.Name["IReplicated".Length..collection.Name.IndexOf('`', StringComparison.Ordinal)];
+        string kind = collection.Name["IReplicated".Length..collection.Name.IndexOf('`', StringComparison.Ordinal)];
         return $"{kind.ToLowerInvariant()} of {collection.GenericTypeArguments[0].Name}";
     }
 
     private const int KeptFamiliesLengthMax = 1200;
     private static readonly Type[] Collections =
-        [typeof(IReplicatedMap<>), typeof(IReplicatedList<>), typeof(IReplicatedLog<>), typeof(IReplicatedSpace<>), typeof(IRuledSpace<>)];
+        [typeof(IReplicatedMap<>), typeof(IReplicatedList<>), typeof(IReplicatedLog<>), typeof(IReplicatedSpace<>)];
 }
 
 /// <summary>Records whether a registered collection is private, so that one name cannot be registered as both private and not private.</summary>

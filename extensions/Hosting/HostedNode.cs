@@ -49,9 +49,6 @@ internal sealed partial class HostedNode(IServiceProvider services, HostedSettin
     public async Task<NameBinding> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel) =>
         await (await NodeAsync(cancel).ConfigureAwait(false)).Device.OpenAsync(name, create, isPrivate, cancel).ConfigureAwait(false);
 
-    public async Task<NameBinding> OpenRuledAsync(string name, Literal.Map? create, IReadOnlyCollection<string> ownerCards, CancellationToken cancel) =>
-        await (await NodeAsync(cancel).ConfigureAwait(false)).Device.OpenRuledAsync(name, create, ownerCards, cancel).ConfigureAwait(false);
-
     public async Task<ObjectHandle> JoinAsync(ObjectInvitation invitation, string? name, string? part, CancellationToken cancel) =>
         await (await NodeAsync(cancel).ConfigureAwait(false)).Device.JoinAsync(invitation, name, part, cancel).ConfigureAwait(false);
 

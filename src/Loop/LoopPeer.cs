@@ -77,7 +77,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
         bool hasLogin = !environment.IsOffline && journal.Settings(StoreKeys.Login).Count > 0;
         if (hasLogin && createLogin is null)
             throw new ArgumentException("the store has a login, so the peer needs a login client to choose the key of its writes", nameof(createLogin));
-        (Journal, Types, _wakeUp) = (journal, types ?? TypeRegistry.BuiltIn, environment.WakeUp);
+        (Journal, Types, _wakeUp) = (journal, (types ?? TypeRegistry.BuiltIn).WithRetired(RuledSpaceType.Instance), environment.WakeUp);
         Identity = environment.Identity ?? LoadOrCreateIdentity(journal, environment.Random);
         Loop = new(() => _objects!.Commit(), failure => Logged?.Invoke($"a step failed: {failure}"), environment);
         _objects = new(

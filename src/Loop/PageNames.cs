@@ -3,7 +3,6 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Peer;
 
@@ -59,7 +58,6 @@ internal sealed class PageNames(LoopPeer peer)
         // Suppose that the user has joined Ann's list, and then opens a link from Bob. Copying would send Ann's items to Bob.
         if (withItems && _names.TryFind(name, out var ownId) && new StoredInviters(peer.Journal).Of(ownId) is null)
             await peer.Device.TakeNameWithItemsAsync(name, handle, CancellationToken.None).ConfigureAwait(false);
-        if (await GivesWayAsync(name, handle).ConfigureAwait(false)) await peer.Device.MoveNameAsync(name, handle.Id).ConfigureAwait(false);
         await peer.Loop.InvokeAsync(() => name = AssignFreeName(name, handle.Id)).ConfigureAwait(false);
         return (handle, name);
     }
@@ -107,18 +105,6 @@ internal sealed class PageNames(LoopPeer peer)
             if (PeerAddress.TryParse(key[StoreKeys.Peer.Length..], out var address, out _)) all.Add(address);
         }
         return all;
-    }
-
-    // An own space with rules can have entries without any write, such as the card of a second device.
-    private async Task<bool> GivesWayAsync(string name, ObjectHandle joined)
-    {
-        if (joined.TypeId != RuledSpaceType.Id || !_names.TryFind(name, out var id)) return false;
-        if (All.Any(named => named.Id == joined.Id) || new StoredInviters(peer.Journal).Of(id) is not null) return false;
-        var own = await peer.FollowAsync(id).ConfigureAwait(false);
-        if (own.TypeId != RuledSpaceType.Id || await own.AskAsync<int>(new NamedMemberMessages.CountWrites()).ConfigureAwait(false) > 0) return false;
-        // A space that its owners have shared is in use, even while it is empty.
-        if ((await own.LinksAsync().ConfigureAwait(false)).Count > 0) return false;
-        return (await own.MembersAsync().ConfigureAwait(false)).All(member => member.Right == MemberRight.Own);
     }
 
     private static void ValidateName(string name)

@@ -64,7 +64,6 @@ internal static class CommandTable
         ["review"] = new(ReviewCommand.Make, StoreUse.Served, HelpGroup.Spaces),
         ["explain"] = new(ExplainCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Spaces),
         ["seal"] = new(SealCommand.Make, StoreUse.Served, HelpGroup.Spaces),
-        ["sealer"] = new(() => SealerCommand.Make(Program.ResolveForwarded), StoreUse.Served, HelpGroup.Spaces) { CanForward = SealerCommand.AsksForStatus },
 
         ["permissions"] = new(PermissionCommands.Make, StoreUse.Served, HelpGroup.Network),
         ["offer"] = new(OfferCommand.Make, StoreUse.Served, HelpGroup.Network),

@@ -1,7 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 using Hhs.Peer.Login;
 
@@ -82,10 +81,6 @@ internal sealed class LocalSignOut(LoopPeer peer)
         // Only a takeover could replace the sealer of a group, even for the user's own next device.
         if (group is not null && IsThisDevice(group.Sealer))
             throw DataLossCheck.Refusal($"this device makes the changes of '{name}' final, and no other device could go on with that");
-        if (group is not null || handle.TypeId != RuledSpaceType.Id) return;
-        bool isShared = people.Length > 1 || (await handle.LinksAsync().ConfigureAwait(false)).Count > 0;
-        if (isShared && (await handle.SealerAsync().ConfigureAwait(false)).IsThisDevice)
-            throw DataLossCheck.Refusal($"this device makes the changes of '{name}' final: have an owner appoint another sealer first");
 
         bool IsThisDevice(string device) => keys.Has(KeyId.Parse(device));
     }

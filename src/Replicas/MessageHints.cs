@@ -16,8 +16,6 @@ internal static class MessageHints
     public const string MoveToNewPhrase = "move your objects to a new recovery phrase";
     public const string OwnerRemovesDevice = "Its owner can remove it with the recovery phrase";
     public const string CreatePrivate = "Only a private object is encrypted";
-    public const string AppointSealer = "an owner must appoint another sealer, with the recovery phrase";
-    public const string ForceAppointment = "force the appointment";
     public const string NetworkAddress = "use an address of the network instead";
 
     /// <summary>Advice in an error message, which is followed by the id of the object to join.</summary>
@@ -27,6 +25,9 @@ internal static class MessageHints
     public const string RemoveUser = "Remove this user there instead:";
 
     public const string OpenGroup = "Open its name with Groups.OpenAsync, or with hhs.group in a page";
+
+    public const string UpgradeSpace =
+        "an owner turns it into a group with Groups.UpgradeAsync, or hhs.upgrade in a page. Without an owner, copy it with Groups.CopyAsync, or hhs.copyGroup";
 
     public const string CopyGroup = "a manager calls Groups.CopyAsync, or hhs.copyGroup in a page";
 

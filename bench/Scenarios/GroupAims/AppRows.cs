@@ -1,46 +1,36 @@
 using Hhs.Bench.Peers;
-using Hhs.Bench.RuledSpaces;
 using Hhs.Peer;
 
 namespace Hhs.Bench.GroupAims;
 
-/// <summary>Measures a write and a query in a member's app that is online. Each app has a process of its own, and the two take turns.</summary>
+/// <summary>Measures a write and a query in a member's app that is online. The app has a process of its own.</summary>
 internal static class AppRows
 {
     public static async Task<Comparison[]> MeasureAsync(GroupAimsOptions options, ClubHistories histories, string folder)
     {
         var shape = new GroupShape(options.Posts, options.UsualGuests);
         await using var club = await Club.StartAsync(histories.Of(shape));
-        await using var relay = await GroupRelay.StartAsync(new(shape));
-        using var group = Start(Format.Group, await club.InviteAsync());
-        using var space = Start(Format.Space, await relay.FillAsync());
+        using var app = new ColdProcess("group-aims-app", Path.Combine(folder, "app"), $"{options.Posts}", await club.InviteAsync());
 
         Comparison[] lines =
         [
-            new($"a write at {options.Posts:N0} posts, ms", "1.2 x", new(), ("space", new())),
-            new("the same with the work after the call, ms", "", new(), ("space without a sealer", new())),
-            new($"a query at {options.Posts:N0} posts, ms", "1.2 x", new(), ("space", new())),
+            new($"a write at {options.Posts:N0} posts, ms", "", new()),
+            new("the same with the work after the call, ms", "", new()),
+            new($"a query at {options.Posts:N0} posts, ms", "", new()),
         ];
         for (int round = -1; round < options.Rounds; round++)
         {
-            double[] ours = await group.AskAsync($"{options.Writes}"), theirs = await space.AskAsync($"{options.Writes}");
+            double[] figures = await app.AskAsync($"{options.Writes}");
             if (round < 0) continue;   // The first round warms up.
-            foreach (var (line, our, their) in lines.Zip(ours, theirs))
-            {
-                line.Ours.Add(our);
-                line.Theirs[0].Figures.Add(their);
-            }
+            foreach (var (line, figure) in lines.Zip(figures)) line.Ours.Add(figure);
         }
         return lines;
-
-        ColdProcess Start(Format format, string invitation) =>
-            new("group-aims-app", $"{format}", Path.Combine(folder, $"app-{format}"), $"{options.Posts}", invitation);
     }
 
     /// <summary>The measured app. For each line of its input it makes so many writes and queries, and prints the figures of the three lines.</summary>
-    public static async Task ServeAsync(TextWriter output, Format format, string folder, int posts, string invitation)
+    public static async Task ServeAsync(TextWriter output, string folder, int posts, string invitation)
     {
-        await using var app = await MemberApp.OpenAsync(format, new HhsPeer { Folder = folder }, invitation);
+        await using var app = await MemberApp.OpenAsync(new HhsPeer { Folder = folder }, invitation);
         await app.WhenShownAsync(posts - 1);
         while (await Console.In.ReadLineAsync() is { } line)
         {

@@ -1,6 +1,5 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Bench.RuledSpaces;
 using Hhs.Groups;
 using Hhs.Groups.Tests;
 

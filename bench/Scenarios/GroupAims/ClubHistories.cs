@@ -1,4 +1,3 @@
-using Hhs.Bench.RuledSpaces;
 using Hhs.Groups.Tests;
 
 namespace Hhs.Bench.GroupAims;

@@ -1,6 +1,5 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Bench.RuledSpaces;
 using Hhs.Groups;
 using Hhs.Groups.Tests;
 using Hhs.Model.Dag;
@@ -13,7 +12,7 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Bench.GroupAims;
 
-/// <summary>Writes the logs of a group with the history of a <see cref="GroupLog"/>, and a seal for each entry.</summary>
+/// <summary>Writes the logs of a group under the rules of samples/Coop, with a seal for each entry.</summary>
 /// <remarks>Only the founder's replica runs. The guests' entries are signed here, with her copy of the key.</remarks>
 internal sealed class ClubHistory
 {
@@ -30,7 +29,7 @@ internal sealed class ClubHistory
         var environment = new GroupEnvironment(
             () => [Founder], () => DateTimeOffset.UtcNow, () => TimeSpan.FromSeconds(_writes), SystemRandom.Instance, (_, _) => { });
         _replica = GroupReplica.TryOpen(Create, _store, new GroupView(Create.Hash, SystemRandom.Instance), environment, snapshot: null, out _)!;
-        Decide(_replica.Actions.Found(GroupLog.Rules));
+        Decide(_replica.Actions.Found(Town.Rules));
     }
 
     public static MemberSecret Founder { get; } = SecretOf("device 0");

@@ -1,6 +1,6 @@
 namespace Hhs.Bench.GroupAims;
 
-/// <summary>Guests who are online at one relay. Their founder has left, so nobody seals a space, and the relay only stores its writes.</summary>
+/// <summary>Guests who are online at one relay. Their founder has left.</summary>
 internal sealed class Forum : IAsyncDisposable
 {
     private readonly List<MemberApp> _guests = [];
@@ -8,7 +8,7 @@ internal sealed class Forum : IAsyncDisposable
 
     public IReadOnlyList<MemberApp> Guests => _guests;
 
-    public static async Task<Forum> StartAsync(Format format, string relay, int guests, string folder)
+    public static async Task<Forum> StartAsync(string relay, int guests, string folder)
     {
         var forum = new Forum();
         string invitation;
@@ -17,7 +17,7 @@ internal sealed class Forum : IAsyncDisposable
         return forum;
 
         Task<MemberApp> OpenAsync(int number, string? link) =>
-            MemberApp.OpenAsync(format, new() { Folder = Path.Combine(folder, $"{format}-{number}"), Peers = [relay] }, link);
+            MemberApp.OpenAsync(new() { Folder = Path.Combine(folder, $"member-{number}"), Peers = [relay] }, link);
     }
 
     public int NextNumber() => _posts++;

@@ -3,7 +3,7 @@ using Hhs.Bench.Peers;
 
 namespace Hhs.Bench.GroupAims;
 
-/// <summary>Compares a group with a space with rules, and prints each ratio beside its aim. See bench/README.md#a-group.</summary>
+/// <summary>Measures a group's writes, queries and visits. See bench/README.md#a-group.</summary>
 internal static class GroupAimsScenario
 {
     public static async Task<int> RunAsync(TextWriter output, GroupAimsOptions options)
@@ -24,7 +24,7 @@ internal static class GroupAimsScenario
         var temporary = Directory.CreateTempSubdirectory("hhs-bench-");
         var (folder, lines) = (temporary.FullName, new List<Comparison>());
         var histories = new ClubHistories(output, options.Histories ?? folder);
-        var pages = new PageRows(output, options, histories, folder);
+        var pages = new PageRows(output, options, histories);
         try
         {
             foreach (string row in options.Rows)

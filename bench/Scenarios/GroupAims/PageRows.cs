@@ -1,22 +1,21 @@
 using Hhs.Bench.Peers;
-using Hhs.Bench.RuledSpaces;
 
 namespace Hhs.Bench.GroupAims;
 
-/// <summary>Measures pages with the visits of <see cref="GroupScenario"/>: the next visit, a removal, and the first sync's cost of each member.</summary>
-internal sealed class PageRows(TextWriter output, GroupAimsOptions options, ClubHistories histories, string folder) : IAsyncDisposable
+/// <summary>Measures pages: the next visit, a removal, and the first sync's cost of each member.</summary>
+internal sealed class PageRows(TextWriter output, GroupAimsOptions options, ClubHistories histories) : IAsyncDisposable
 {
-    private readonly GroupDevices _devices = new(output, folder);
+    private readonly GroupDevices _devices = new(output);
 
     public async Task<Comparison[]> MeasureVisitsAsync()
     {
         var page = (await JoinAsync(new(options.Posts, options.Members))).Page;
-        var space = await SpaceAsync(guests: 0);
+        var tenPosts = (await JoinAsync(new(TenPosts, Guests: 0))).Page;
         Figures visits = new(), untilIdle = new(), theirVisits = new(), theirsUntilIdle = new();
         for (int round = 0; round < options.Rounds; round++)
         {
             Add(await page.VisitAgainAsync(), visits, untilIdle);
-            Add(await space.VisitAgainAsync(), theirVisits, theirsUntilIdle);
+            Add(await tenPosts.VisitAgainAsync(), theirVisits, theirsUntilIdle);
         }
         return
         [
@@ -48,21 +47,15 @@ internal sealed class PageRows(TextWriter output, GroupAimsOptions options, Club
         return [new($"a page's work for one removal among {2 * shape.Guests:N0} readers, s", "0.25 x", removals, ("its next visit", visits))];
     }
 
-    /// <summary>Compares first syncs of ten posts with and without guests. The space has fewer guests, because each costs it more.</summary>
+    /// <summary>Compares first syncs of ten posts with and without guests.</summary>
     public async Task<Comparison[]> MeasureFirstSyncsAsync()
     {
         var (crowded, empty) = ((await JoinAsync(new(TenPosts, options.Members))).Page, (await JoinAsync(new(TenPosts, Guests: 0))).Page);
-        int guests = Math.Max(options.Members / 5, options.UsualGuests);
-        var (ours, theirs) = (CostOfOne(crowded, empty, options.Members), CostOfOne(await SpaceAsync(guests), await SpaceAsync(guests: 0), guests));
-        return [new("a page's first sync, for each earlier member, ms", "0.2 x", ours, ("space", theirs))];
-
-        static Figures CostOfOne(GroupDevice with, GroupDevice without, int guests) =>
-            Figures.Of(1000 * (with.FirstSync.Seconds - without.FirstSync.Seconds) / guests);
+        var cost = Figures.Of(1000 * (crowded.FirstSync.Seconds - empty.FirstSync.Seconds) / options.Members);
+        return [new("a page's first sync, for each earlier member, ms", "", cost)];
     }
 
     public ValueTask DisposeAsync() => _devices.DisposeAsync();
-
-    private Task<GroupDevice> SpaceAsync(int guests) => _devices.PageAsync($"space of ten posts and {guests} guests", new(TenPosts, guests));
 
     private async Task<(GroupDevice Page, GroupBrowser Browser, Club Club)> JoinAsync(GroupShape shape)
     {

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
+using Hhs.Bench.GroupAims;
 using Hhs.Bench.Peers;
-using Hhs.Bench.RuledSpaces;
 using Hhs.Browser.Tests;
 
 namespace Hhs.Bench.ReturnVisit;
@@ -8,15 +8,15 @@ namespace Hhs.Bench.ReturnVisit;
 /// <summary>Measures a member's later visit to the template. See bench/README.md#a-return-visit.</summary>
 internal sealed class ReturnVisitScenario(TextWriter output, string folder, VisitTimer timer, JsonObject posts, int rounds)
 {
-    private readonly Side _online = new(), _offline = new(), _released = new();
+    private readonly Side _online = new(), _offline = new();
     private readonly Figures _plain = new(), _jazz = new();
 
     public static async Task<int> RunAsync(TextWriter output, int posts, int rounds, string[] options)
     {
         bool isAlone = options is ["--alone"];
-        if (FindError(options, isAlone) is { } error)
+        if (!isAlone && options.Length > 0)
         {
-            Console.Error.WriteLine(error);
+            Console.Error.WriteLine("the only option is --alone");
             return 2;
         }
         var folder = Directory.CreateTempSubdirectory("hhs-bench-");
@@ -35,12 +35,6 @@ internal sealed class ReturnVisitScenario(TextWriter output, string folder, Visi
         }
     }
 
-    private static string? FindError(string[] options, bool isAlone)
-    {
-        if (!isAlone && options.Length > 0) return "the only option is --alone";
-        return isAlone || Directory.Exists(PreviousRelease.PageFiles) ? null : "the previous release is missing: run .ci/released, or pass --alone";
-    }
-
     private static JsonObject MakePosts(int count)
     {
         var random = new Random(1);
@@ -56,7 +50,6 @@ internal sealed class ReturnVisitScenario(TextWriter output, string folder, Visi
         await using var online = await JoinOursAsync(new("ours", folder, timer));
         await using var offline = await JoinOursAsync(new("ours-stopped", folder, timer));
         await offline.DisposeAsync();
-        await using var released = isAlone ? null : await JoinReleasedAsync(new("released", folder, timer));
         using var jazz = isAlone ? null : new Library("jazz");
         string? jazzPage = jazz is null ? null : await JoinJazzAsync(jazz);
         string plainPage = await WritePlainPageAsync();
@@ -66,7 +59,6 @@ internal sealed class ReturnVisitScenario(TextWriter output, string folder, Visi
         {
             _plain.Add((await timer.VisitAsync("plain", plainPage, "content"))["content"].Milliseconds);
             await ReturnAsync(online, _online);
-            if (released is not null) await ReturnAsync(released, _released);
             await ReturnAsync(offline, _offline, isOnline: false);
             if (jazzPage is not null) _jazz.Add((await timer.VisitAsync("Jazz", jazzPage, "done"))["content"].Milliseconds);
         }
@@ -75,12 +67,6 @@ internal sealed class ReturnVisitScenario(TextWriter output, string folder, Visi
     private async Task<TemplateSite> JoinOursAsync(TemplateSite site)
     {
         await site.StartAsync(posts.ToJsonString());
-        return await JoinAsync(site);
-    }
-
-    private async Task<TemplateSite> JoinReleasedAsync(TemplateSite site)
-    {
-        await site.StartReleasedAsync(posts.ToJsonString());
         return await JoinAsync(site);
     }
 
@@ -136,14 +122,14 @@ internal sealed class ReturnVisitScenario(TextWriter output, string folder, Visi
     [
         .. LinesOf("online", _online),
         .. LinesOf("offline", _offline),
-        new("requests of a visit", "5", _online.Requests, ("released", _released.Requests)),
+        new("requests of a visit", "5", _online.Requests),
     ]);
 
     private Comparison[] LinesOf(string network, Side side) =>
     [
-        new($"first content, {network}, ms", "2 x", side.Content, ("plain HTML", _plain), ("released", _released.Content)),
+        new($"first content, {network}, ms", "2 x", side.Content, ("plain HTML", _plain)),
         new("the same beside Jazz, ms", "0.5 x", side.Content, ("Jazz", _jazz)),
-        new($"first write, {network}, ms", "0.75 x", side.Write, ("released", _released.Write)),
+        new($"first write, {network}, ms", "", side.Write),
     ];
 
     private const int WebSockets = 1;

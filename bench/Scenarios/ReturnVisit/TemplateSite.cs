@@ -1,8 +1,5 @@
-using System.Diagnostics;
-using System.Formats.Tar;
 using System.Net;
 using System.Net.Sockets;
-using Hhs.Bench.RuledSpaces;
 using Hhs.Browser.Tests;
 using Hhs.Browser.Tests.Chromium;
 using Microsoft.AspNetCore.Builder;
@@ -27,19 +24,7 @@ internal sealed class TemplateSite(string name, string folder, VisitTimer timer)
     {
         CopyToWebRoot(Checkout.At(TemplateFiles));
         File.Copy(Path.Combine(Site.Folder!, Loader), Path.Combine(WebRoot, Loader));
-        return ServeAsync(Site.Folder!, Loader, posts);
-    }
-
-    /// <summary>Serves the previous release's template and runtime. Its screens were files of the co-op.</summary>
-    public async Task StartReleasedAsync(string posts)
-    {
-        string sources = Directory.CreateDirectory(Path.Combine(folder, "sources")).FullName;
-        string[] arguments = ["-C", Checkout.At(""), "archive", ReleasedCommit, CoopFiles, TemplateFiles];
-        var archive = new ProcessStartInfo("git", arguments) { RedirectStandardOutput = true };
-        using (var git = Process.Start(archive)!) await TarFile.ExtractToDirectoryAsync(git.StandardOutput.BaseStream, sources, overwriteFiles: true);
-        CopyToWebRoot(Path.Combine(sources, CoopFiles));
-        CopyToWebRoot(Path.Combine(sources, TemplateFiles));
-        await ServeAsync(PreviousRelease.PageFiles, "app/main.js", posts);
+        return ServeAsync(posts);
     }
 
     /// <summary>Returns the number of requests since the last call.</summary>
@@ -52,9 +37,9 @@ internal sealed class TemplateSite(string name, string folder, VisitTimer timer)
         await app.DisposeAsync();
     }
 
-    private async Task ServeAsync(string library, string script, string posts)
+    private async Task ServeAsync(string posts)
     {
-        string probed = Path.Combine(WebRoot, script);
+        string probed = Path.Combine(WebRoot, Loader);
         await File.WriteAllTextAsync(probed, $"{{ {timer.Script("visit-probe.mjs")} }}\n{await File.ReadAllTextAsync(probed)}");
         await File.WriteAllTextAsync(Path.Combine(WebRoot, "found.js"), timer.Script("visit-founder.mjs"));
         await File.WriteAllTextAsync(Path.Combine(WebRoot, "found.html"), """<!DOCTYPE html><script type="module" src="found.js"></script>""");
@@ -62,7 +47,7 @@ internal sealed class TemplateSite(string name, string folder, VisitTimer timer)
 
         var builder = WebApplication.CreateBuilder(new WebApplicationOptions { EnvironmentName = "Production", WebRootPath = WebRoot });
         builder.Logging.ClearProviders();
-        builder.Configuration.AddInMemoryCollection(SettingsFor(library));
+        builder.Configuration.AddInMemoryCollection(SettingsFor(Site.Folder!));
         builder.Services.AddHhsGroupApp(builder.Configuration);
         _app = builder.Build();
         _app.Urls.Add(Address);
@@ -104,5 +89,5 @@ internal sealed class TemplateSite(string name, string folder, VisitTimer timer)
     }
 
     private const string Loader = "group-app-loader.js";
-    private const string CoopFiles = "samples/Coop/wwwroot", TemplateFiles = "samples/Templates/Group/wwwroot", ReleasedCommit = "07391fb28";
+    private const string TemplateFiles = "samples/Templates/Group/wwwroot";
 }

@@ -1,4 +1,4 @@
-// The founder's page: it writes each post as a transaction, and reports an invitation. The previous release has only a space with rules.
+// The founder's page: it writes each post as a transaction, and reports an invitation.
 import { open } from './hhs.js'
 import relay from './relay.js'
 
@@ -7,12 +7,12 @@ const BatchSize = 100
 async function found () {
   const hhs = await open({ peers: [relay] })
   const rules = await (await fetch('rules.json')).text(), posts = await (await fetch('posts.json')).json()
-  const group = hhs.group ? await hhs.group('group', { rules, sealer: relay }) : await hhs.space('group', { rules })
-  const by = group.me ?? await group.author(), invitation = await group.invite({ right: 'write' })
+  const group = await hhs.group('group', { rules, sealer: relay })
+  const by = group.me, invitation = await group.invite({ right: 'write' })
   const write = ([key, post]) => group.map('Posts').put(`${key}:${by}`, { ...post, by })
   const entries = Object.entries(posts)
   while (entries.length > 0) await Promise.all(entries.splice(0, BatchSize).map(write))
-  while ((await (hhs.group ? group.status() : group.sealing())).unsealed > 0) await new Promise(resolve => setTimeout(resolve, 500))
+  while ((await group.status()).unsealed > 0) await new Promise(resolve => setTimeout(resolve, 500))
   await group.whenSynced()
   return invitation
 }

@@ -274,49 +274,6 @@ public sealed class HhsNode : IAsyncDisposable, INoSerializationVerificationNeed
         return space;
     }
 
-    /// <summary>Opens or creates an end-to-end encrypted space whose rules every member's device enforces. Source: docs/reference/rules.md.</summary>
-    /// <typeparam name="T">The class that declares the maps: see <see cref="IRuledSpace{T}"/>.</typeparam>
-    /// <param name="name">The space's name on this node. The <c>hhs</c> tool uses the same name.</param>
-    /// <param name="rules">
-    /// The rules of a new space. An existing space keeps its own, and the node logs a warning if they differ.
-    /// Pass null to create no space, as for a guest who has joined earlier.
-    /// </param>
-    /// <param name="types">Source-generated JSON metadata of the item types (<c>AppJson.Default</c>), or null to use reflection.</param>
-    /// <param name="cancel">Cancels the wait.</param>
-    /// <exception cref="ArgumentException">The class declares something that is not a map.</exception>
-    /// <exception cref="HhsException">The rules have a mistake, a class does not fit them, or there is neither such a space nor a text.</exception>
-    public async Task<IRuledSpace<T>> RuledSpaceAsync<T>(
-        string name, string? rules = null, JsonSerializerContext? types = null, CancellationToken cancel = default) where T : class =>
-        await new NodeRuledSpace<T>(name, rules, Device, new(typeof(T), types)).OpenedAsync(cancel).ConfigureAwait(false);
-
-    /// <summary>Opens a space with rules, or creates it with further owners. Each owner can appoint a sealer.</summary>
-    /// <remarks>The other owners join by an invitation. Owners cannot change later: a space in use keeps its own, with a warning if one is missing.</remarks>
-    /// <typeparam name="T">The class that declares the maps: see <see cref="IRuledSpace{T}"/>.</typeparam>
-    /// <param name="name">The local name of the space.</param>
-    /// <param name="rules">The rules of a new space.</param>
-    /// <param name="ownerCards">The results of <see cref="UserDevices.OwnerCardAsync"/> on the devices of up to seven other people.</param>
-    /// <param name="types">The source-generated JSON metadata of the item types, such as <c>AppJson.Default</c>.</param>
-    /// <param name="cancel">Cancels the wait.</param>
-    /// <exception cref="HhsException">The rules have a mistake, a class does not fit them, a card is invalid, or there are too many owners.</exception>
-    [OverloadResolutionPriority(-1)]
-    public async Task<IRuledSpace<T>> RuledSpaceAsync<T>(
-        string name, string rules, IReadOnlyCollection<string> ownerCards, JsonSerializerContext? types = null, CancellationToken cancel = default)
-        where T : class =>
-        await new NodeRuledSpace<T>(name, ArgumentChecks.NotNull(rules), Device, new(typeof(T), types)) { OwnerCards = ArgumentChecks.CopyNotNull(ownerCards) }
-            .OpenedAsync(cancel).ConfigureAwait(false);
-
-    /// <summary>Joins a space with rules by an invitation, and gives it a local name. Repeating the call changes nothing.</summary>
-    /// <remarks>If no peer can be reached, the call returns with a warning, and the join continues in the background, also after a restart.</remarks>
-    /// <typeparam name="T">The class that declares the maps: see <see cref="IRuledSpace{T}"/>.</typeparam>
-    /// <param name="name">The space's name on this node. The <c>hhs</c> tool uses the same name.</param>
-    /// <param name="invitation">The invitation.</param>
-    /// <param name="types">Source-generated JSON metadata of the item types (<c>AppJson.Default</c>), or null to use reflection.</param>
-    /// <param name="cancel">Cancels the wait.</param>
-    /// <exception cref="HhsException">The invitation is invalid or admits nobody, or the name belongs to another space with transactions.</exception>
-    public async Task<IRuledSpace<T>> JoinSpaceAsync<T>(
-        string name, string invitation, JsonSerializerContext? types = null, CancellationToken cancel = default) where T : class =>
-        await new NodeRuledSpace<T>(name, null, Device, new(typeof(T), types)).JoinedAsync(invitation, cancel).ConfigureAwait(false);
-
     // Objects of each built-in type, by their local names. Source: docs/types/README.md.
 
     /// <summary>Opens the shared text with the given local name, or creates it if the name is new.</summary>

@@ -16,6 +16,3 @@ internal sealed class NodeLog<T>(string name, INamedObjects objects, ItemSeriali
 
 internal sealed class NodeSpace<T>(string name, INamedObjects objects, Func<CancellationToken, Task<PublicKey>> ownKey, SpaceShape<T> shape)
     : ReplicatedSpace<T>(name, objects, ownKey, shape), INoSerializationVerificationNeeded where T : class;
-
-internal sealed class NodeRuledSpace<T>(string name, string? rules, INamedObjects objects, RuledShape<T> shape)
-    : TypedRuledSpace<T>(name, rules, objects, shape), INoSerializationVerificationNeeded where T : class;

@@ -12,7 +12,6 @@ using Hhs.Actors.Relay;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tracker;
 using Hhs.Model.Types.Groups;
-using Hhs.Model.Types.Ruled;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.Node;
@@ -90,7 +89,11 @@ internal sealed class NodeDeviceHost(NodeRuntime node) : IDeviceHost
 
     public async Task<ObjectHandle> CreateAsync(string name, Func<string, Literal.Map> create, RuleSet? rules, bool isPrivate, CancellationToken cancel)
     {
-        if (isPrivate && node.IsShared) return await CreatePrivateInClusterAsync(name, create(SystemRandom.NewSeed())).ConfigureAwait(false);
+        if (isPrivate && node.IsShared)
+        {
+            throw HhsException.Invalid(
+                $"'{name}' does not exist, and a cluster cannot create a private object on demand: create it once with 'hhs create ... {name} --private'");
+        }
         // The seed determines the new object's id. In a cluster, derive the seed from the name, so that two nodes that get the same request
         // at once create the same object.
         string seed = node.IsShared
@@ -116,16 +119,6 @@ internal sealed class NodeDeviceHost(NodeRuntime node) : IDeviceHost
         // Delete the object's allow list too. The way to do that is to set it to Everyone.
         // This step comes last, because the list must keep other peers out until the object is gone.
         await node.Peers.OfferToAsync(id, new Audience.Everyone()).ConfigureAwait(false);
-    }
-
-    private async Task<ObjectHandle> CreatePrivateInClusterAsync(string name, Literal.Map payload)
-    {
-        // The hhs tool creates every other private object, but an app has its rules in its own code.
-        if (payload.Text("type") != RuledSpaceType.Id)
-            throw HhsException.Invalid(
-                $"'{name}' does not exist, and a cluster cannot create a private object on demand: create it once with 'hhs create ... {name} --private'");
-        var created = await node.Objects.CreateAsync(new ObjectsProtocol.Create(payload) { IsPrivate = true }, CancellationToken.None).ConfigureAwait(false);
-        return await AgreeOnAsync(name, created).ConfigureAwait(false);
     }
 
     // The id of an encrypted object cannot be derived from its name, so nodes that get the same request at once create different objects.

@@ -390,7 +390,7 @@ internal sealed class ObjectActor : HandlerActor, IWithTimers, IWithUnboundedSta
     private void ReportContradictingSeals()
     {
         if (!_seals.TryFindNewContradiction(out string? authority, out var seals)) return;
-        Context.Parent.Tell(new ObjectsProtocol.Contradicted(_id, authority, seals) { HasRules = _machine.Upkeep.SpaceWithRules is not null });
+        Context.Parent.Tell(new ObjectsProtocol.Contradicted(_id, authority, seals));
     }
 
     private void CountPartFollowers(int count)
@@ -509,8 +509,6 @@ internal sealed class ObjectActor : HandlerActor, IWithTimers, IWithUnboundedSta
         _storing = null;
         _machine.Stored(entries);
         _machine.Local.Deliveries.SaveIfDue();
-        // Only now is it known whether the entries have made a space with rules readable.
-        if (_machine.Upkeep.SpaceWithRules is not null) ReportContradictingSeals();
         StopIfReleased();
         ReloadIfStored();
     }

@@ -79,9 +79,6 @@ public sealed record ObjectServices(
     /// <summary>The passivation actor, which talks to peers on behalf of passivated objects. The registry sets this property.</summary>
     internal IActorRef Passivation { get; init; } = ActorRefs.Nobody;
 
-    /// <inheritdoc cref="ObjectMachineSetup.SyncedSpaces"/>
-    internal ConcurrentDictionary<ContentHash, ContentHash> SyncedSpaces { get; } = [];
-
     internal NodeGroups Groups { get; init; } = new();
 
     /// <inheritdoc cref="ObjectMachineSetup.Push"/>
@@ -107,7 +104,6 @@ public sealed record ObjectServices(
         {
             IsOffline = IsOffline,
             IsChosenPeer = key => ConfiguredPeers.Contains(key) || AddedPeers.ContainsKey(key),
-            SyncedSpaces = SyncedSpaces,
             Snapshots = IsShared ? null : SnapshotPolicy.Default,   // Another node could delete the object, and leave this node's file.
             StampFor = StampFor,
             NewGroup = NewGroup ?? (host => new GroupMachine(host)),

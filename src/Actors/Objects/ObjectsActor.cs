@@ -62,7 +62,7 @@ internal sealed class ObjectsActor : HandlerActor, IWithTimers, IObjectRegistry
         Receive<ObjectsProtocol.ToObject>(OnToObject);
         Receive<ObjectsProtocol.GetObjects>(_ => ListStored(_services.Journal));
         Receive<ObjectsProtocol.OfferStored>(OnOfferStored);
-        Receive<ObjectsProtocol.Contradicted>(space => _contradictions.Report(space.Id, space.SealAuthority, space.Seals, space.HasRules));
+        Receive<ObjectsProtocol.Contradicted>(space => _contradictions.Report(space.Id, space.SealAuthority, space.Seals));
         Receive<ChildStopped>(gone => OnChildStopped(gone.Id));
         ReceivePassivation();
         ReceiveParts();

@@ -112,11 +112,7 @@ public static class ObjectsProtocol
     /// Reports that a space (a group of objects with transactions) has stored two conflicting seals.
     /// A seal is an entry that makes the order of earlier transactions final.
     /// </summary>
-    internal sealed record Contradicted(ContentHash Id, string SealAuthority, IReadOnlyList<ContentHash> Seals)
-    {
-        /// <summary>True for a space with rules, whose sealer can be replaced.</summary>
-        public bool HasRules { get; init; }
-    }
+    internal sealed record Contradicted(ContentHash Id, string SealAuthority, IReadOnlyList<ContentHash> Seals);
 
     /// <summary>Sent by an object's actor that was asked to passivate and is about to stop. It carries the object's final entry count and frontier.</summary>
     internal sealed record FellAsleep(ObjectSummary Summary);

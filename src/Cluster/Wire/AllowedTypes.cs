@@ -40,7 +40,7 @@ internal sealed class AllowedTypes(IEnumerable<string> assemblies) : ITypeFilter
         ["Hhs.Model"] = ["Hhs.Model."],
         ["Hhs.Protocols"] = ["Hhs.Protocols.Login.BacklogBounds", "Hhs.Protocols.Sync."],
         ["Hhs.Replicas"] =
-            ["Hhs.Actors.Collections.", "Hhs.Actors.Node.MemberAccess", "Hhs.Actors.Node.SealerStatus", "Hhs.Actors.Objects.", "Hhs.Actors.Spaces."],
+            ["Hhs.Actors.Collections.", "Hhs.Actors.Node.MemberAccess", "Hhs.Actors.Objects.", "Hhs.Actors.Spaces."],
     };
 
     private static readonly HashSet<string> Denied = new(StringComparer.Ordinal) { "Hhs.Model.Identity.SecretKey" };

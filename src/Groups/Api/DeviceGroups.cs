@@ -65,7 +65,7 @@ internal sealed class DeviceGroups(Device device)
     public async Task<ObjectHandle> JoinAsync(string name, string invitation, CancellationToken cancel = default)
     {
         var parsed = ObjectInvitations.Read(invitation);
-        if (parsed.TypeName is { Length: > 0 } type and not GroupType.Id) throw NotAGroup("the invitation is to", type, "join it with JoinSpaceAsync");
+        if (parsed.TypeName is { Length: > 0 } type and not (GroupType.Id or RuledSpace.Id)) throw NotAGroup("the invitation is to", type);
         var former = await FindAsync(name, foundAsync: null, cancel).ConfigureAwait(false);
         var group = former is null || former.Id == parsed.Object
             ? await JoinUnderNameAsync(name, parsed, cancel).ConfigureAwait(false)
@@ -82,9 +82,10 @@ internal sealed class DeviceGroups(Device device)
     public async Task<ObjectHandle> UpgradeAsync(string name, string? sealer = null, CancellationToken cancel = default)
     {
         var choice = sealer is null ? null : SealerChoice.Parse(sealer);
-        var found = await FindAsync(name, foundAsync: null, cancel).ConfigureAwait(false) ?? throw RuledCalls.NoSpaceError(name);
+        var found = await FindAsync(name, foundAsync: null, cancel).ConfigureAwait(false)
+            ?? throw new HhsException(NoGroup, $"this device has no space '{name}'");
         RequireNoCluster(found);
-        if (!await IsSpaceAsync(found, cancel).ConfigureAwait(false))
+        if (!await RetiredSpaceCalls.IsRetiredAsync(found, cancel).ConfigureAwait(false))
         {
             // An interrupted call may have moved the name, and not have sent the notice.
             var record = UpgradeRecord.All(Host.Journal).Find(each => each.Group == found.Id && Host.Journal.Contains(each.Space, each.Space));
@@ -117,7 +118,9 @@ internal sealed class DeviceGroups(Device device)
         var source = await OpenAsync(name, cancel).ConfigureAwait(false);
         RequireNoCluster(source);
         await device.PrivateIndex.Home.Fetch.CatchUpAsync([source.Id]).WaitAsync(cancel).ConfigureAwait(false);
-        byte[] items = await source.AskAsync<byte[]>(new UpgradeMessages.GetCopy(), null, cancel).ConfigureAwait(false);
+        byte[] items = await RetiredSpaceCalls.IsRetiredAsync(source, cancel).ConfigureAwait(false)
+            ? await RetiredSpaceCalls.BaseOfCopyAsync(source, cancel).ConfigureAwait(false)
+            : await source.AskAsync<byte[]>(new UpgradeMessages.GetCopy(), null, cancel).ConfigureAwait(false);
         choice ??= await FindSealerAsync(cancel).ConfigureAwait(false);
         var copy = await device.OpenGroupAsync(newName, replacesRefused: true, () => NewPayload(choice.Key), FinishAsync, cancel).ConfigureAwait(false);
         device.PrivateIndex.RequestUpdate();
@@ -148,35 +151,6 @@ internal sealed class DeviceGroups(Device device)
     private static void RequireNoCluster(ObjectHandle handle)
     {
         if (handle.Host.Runtime.IsCluster) throw HhsException.Invalid("a cluster cannot upgrade a space or copy a group: do that on a device");
-    }
-
-    // Returns true for a space with rules that this device can read.
-    private static async Task<bool> IsSpaceAsync(ObjectHandle found, CancellationToken cancel) =>
-        found.TypeId is not ("" or GroupType.Id) && await found.StatusAsync(cancel).ConfigureAwait(false) is { IsGroup: false, TypeId: RuledSpaceType.Id };
-
-    // Returns null if no owner has upgraded the space, as far as the connected peers know.
-    private async Task<ObjectHandle?> FollowUpgradeAsync(ObjectHandle space, CancellationToken cancel)
-    {
-        if (space.Host.Runtime.IsCluster || !await IsSpaceAsync(space, cancel).ConfigureAwait(false)) return null;
-        var follower = new SpaceFollower(device, space);
-        if (!await follower.HasNoticeAsync(cancel).ConfigureAwait(false))
-            await device.PrivateIndex.Home.Fetch.CatchUpAsync([space.Id]).WaitAsync(cancel).ConfigureAwait(false);
-        if (!await follower.HasNoticeAsync(cancel).ConfigureAwait(false)) return null;
-        return await follower.FollowAsync(GroupWait.DefaultTimeout, cancel).ConfigureAwait(false);
-    }
-
-    // Returns null unless the invitation is to the group that has replaced the space. Its members need no link, so none is used up.
-    private async Task<ObjectHandle?> JoinUpgradeAsync(ObjectHandle space, ObjectInvitation invitation, CancellationToken cancel)
-    {
-        if (space.Host.Runtime.IsCluster || !await IsSpaceAsync(space, cancel).ConfigureAwait(false)) return null;
-        var group = await device.JoinAsync(invitation with { Link = null }, null, null, cancel).ConfigureAwait(false);
-        if (!await device.PrivateIndex.Home.WaitForObjectAsync(group, Host.PeerTimeout).WaitAsync(cancel).ConfigureAwait(false)) return null;
-        var follower = new SpaceFollower(device, space);
-        // A member who was left out needs the link, and the notice shows that it is the right group.
-        if ((await follower.NoticesAsync(cancel).ConfigureAwait(false)).All.Any(notice => notice.Group == group.Id))
-            await device.JoinAsMemberAsync(invitation, cancel).ConfigureAwait(false);
-        if (!await follower.TryChooseAsync(group, cancel).ConfigureAwait(false)) return null;
-        return await follower.FollowAsync(GroupWait.DefaultTimeout, cancel).ConfigureAwait(false);
     }
 
     private async Task<ObjectHandle?> FindAsync(string name, Func<ObjectHandle, Task>? foundAsync, CancellationToken cancel)
@@ -211,7 +185,8 @@ internal sealed class DeviceGroups(Device device)
                 // The download goes on.
             }
         }
-        return await RequireGroupAsync(name, await FollowUpgradeAsync(found, cancel).ConfigureAwait(false) ?? found, cancel).ConfigureAwait(false);
+        var upgraded = await RetiredSpaceCalls.FollowUpgradeAsync(device, found, cancel).ConfigureAwait(false);
+        return await RequireGroupAsync(name, upgraded ?? found, cancel).ConfigureAwait(false);
     }
 
     private async Task<ObjectHandle> JoinUnderNameAsync(string name, ObjectInvitation invitation, CancellationToken cancel)
@@ -225,7 +200,7 @@ internal sealed class DeviceGroups(Device device)
     // An app may found its own group at the first start, before the user opens an invitation. The name moves last, so that a refusal costs nothing.
     private async Task<ObjectHandle> ReplaceAsync(string name, ObjectHandle former, ObjectInvitation invitation, CancellationToken cancel)
     {
-        if (await JoinUpgradeAsync(former, invitation, cancel).ConfigureAwait(false) is { } upgraded) return upgraded;
+        if (await RetiredSpaceCalls.JoinUpgradeAsync(device, former, invitation, cancel).ConfigureAwait(false) is { } upgraded) return upgraded;
         await RequireGroupAsync(name, former, cancel).ConfigureAwait(false);
         if (await CollectionObject.OrDefaultAsync(new GroupHandle(former).SelfAsync(cancel)).ConfigureAwait(false) is { HasNothing: false })
             throw HhsException.Invalid($"'{name}' is another group, which joining would hide. Two groups never merge: join under another name");
@@ -284,14 +259,12 @@ internal sealed class DeviceGroups(Device device)
     {
         if (found.TypeId.Length == 0) return found;
         var status = await found.StatusAsync(cancel).ConfigureAwait(false);
-        if (!status.IsGroup) throw NotAGroup($"'{name}' is", status.TypeId, "open it with RuledSpaceAsync, or take another name. An owner can upgrade it");
+        if (!status.IsGroup && status.TypeId != RuledSpace.Id) throw NotAGroup($"'{name}' is", status.TypeId);
         found.TypeId = status.TypeId;   // It changes when the items arrive.
         return found;
     }
 
-    private static HhsException NotAGroup(string subject, string type, string adviceForSpace) => HhsException.Invalid(type == RuledSpaceType.Id
-        ? $"{subject} a space with rules, not a group: {adviceForSpace}"
-        : $"{subject} {TypeTitles.Of(type)}, not a group");
+    private static HhsException NotAGroup(string subject, string type) => HhsException.Invalid($"{subject} {TypeTitles.Of(type)}, not a group");
 
     private const int SecretBytes = 32;
 }

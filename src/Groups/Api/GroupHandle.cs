@@ -20,7 +20,7 @@ internal sealed class GroupHandle(ObjectHandle handle)
     /// <summary>Returns the status. Its troubles call people by the user's names for them, if she has given any.</summary>
     public async Task<GroupStatus> StatusAsync(CancellationToken cancel = default)
     {
-        var status = await handle.AskAsync<GroupStatus>(new GroupMessages.GetStatus(), null, cancel).ConfigureAwait(false);
+        var status = await AskAsync(new GroupMessages.GetStatus(), RetiredSpaceCalls.StatusAsync, cancel).ConfigureAwait(false);
         if (status.Troubles.All(trouble => trouble.People.Count == 0)) return status;
         var nameOf = await handle.WithNotesAsync(notes => notes.NamesAsync(handle)).ConfigureAwait(false);
         return status with { Troubles = status.Troubles.Select(trouble => trouble with { Text = trouble.People.Aggregate(trouble.Text, AddName) }).ToArray() };
@@ -57,7 +57,7 @@ internal sealed class GroupHandle(ObjectHandle handle)
         static Task<string> PersonOf(IPersonHost host) => Task.FromResult($"{new DeviceUser(host.Journal, host.Identity).GetOrCreate().Card.Person.KeyId}");
     }
 
-    public Task<GroupSelf> SelfAsync(CancellationToken cancel = default) => handle.AskAsync<GroupSelf>(new GroupMessages.GetSelf(), null, cancel);
+    public Task<GroupSelf> SelfAsync(CancellationToken cancel = default) => AskAsync(new GroupMessages.GetSelf(), RetiredSpaceCalls.SelfAsync, cancel);
 
     /// <summary>Raises or lowers a member's right, and returns the seal.</summary>
     /// <param name="person">The key id of the person, or of one of her devices.</param>
@@ -93,8 +93,23 @@ internal sealed class GroupHandle(ObjectHandle handle)
 
     private async Task<ContentHash> ChangeAsync(string person, Right right, string? words, CancellationToken cancel)
     {
+        if (await RetiredSpaceCalls.IsRetiredAsync(handle, cancel).ConfigureAwait(false))
+            return await RetiredSpaceCalls.SetRightAsync(handle, ParseKey(person), right, cancel).ConfigureAwait(false);
         var command = new GroupMessages.SetRight($"{ParseKey(person)}", right) { By = words is null ? null : ReadPhrase(words) };
         return await new GroupWait(handle, command).RunAsync(ticket: null, cancel).ConfigureAwait(false);
+    }
+
+    // A group answers with one message, so only a refusal leads to the question whether the object is a retired space.
+    private async Task<T> AskAsync<T>(GroupMessages.Query query, Func<ObjectHandle, CancellationToken, Task<T>> askRetired, CancellationToken cancel)
+    {
+        try
+        {
+            return await handle.AskAsync<T>(query, null, cancel).ConfigureAwait(false);
+        }
+        catch (HhsException refused) when (refused.Why == GroupMessages.NoGroup)
+        {
+            return await askRetired(handle, cancel).ConfigureAwait(false);
+        }
     }
 
     // Returns null if the store has refused a commit.

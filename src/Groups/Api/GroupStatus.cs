@@ -95,4 +95,10 @@ public enum GroupTroubleKind
 
     /// <summary>This owner's device has final writes that a takeover would lose. Take the group over on it, or give them up by reloading.</summary>
     Ahead,
+
+    /// <summary>This is a space with rules, the predecessor of groups. It is read-only until an owner calls <see cref="UserGroups.UpgradeAsync"/>.</summary>
+    NeedsUpgrade,
+
+    /// <summary>An owner has upgraded this space with rules. Open its name again. A cluster must join the group by an invitation.</summary>
+    Upgraded,
 }

@@ -33,7 +33,11 @@ public interface IGroup<T> where T : class
 
     // Items and rules.
 
-    /// <inheritdoc cref="IRuledSpace{T}.Map"/>
+    /// <summary>Returns one map for single items, queries, live lists and change streams, which all follow rollbacks: <c>Map(t => t.Posts)</c>.</summary>
+    /// <remarks>
+    /// Each write of an item is a transaction of its own, which waits in the review if it is rolled back. A map has no conflicts.
+    /// Its calls for invitations, joining, permissions, authors and its record throw <see cref="NotSupportedException"/>.
+    /// </remarks>
     IReplicatedMap<TItem> Map<TItem>(Func<T, MapMember<TItem>> map) where TItem : notnull;
 
     /// <summary>Applies several operations atomically if all conditions and rules hold, and returns once the transaction is stored here.</summary>
@@ -47,7 +51,8 @@ public interface IGroup<T> where T : class
     /// <inheritdoc cref="IReplicatedSpace{T}.TransactAsync(Action{T, Transaction}, CancellationToken)"/>
     Task<TransactionOutcome> TransactAsync(Action<T, Transaction> build, CancellationToken cancel);
 
-    /// <inheritdoc cref="IRuledSpace{T}.WhyRefusedAsync"/>
+    /// <summary>Returns the reason why a transaction would be refused now, or null if it is allowed. It writes nothing, so use it to hide a button.</summary>
+    /// <exception cref="HhsException">The transaction is empty or malformed.</exception>
     Task<string?> WhyRefusedAsync(Action<T, Transaction> build, CancellationToken cancel = default);
 
     /// <summary>Reads all maps at one version: <c>(club, now) => now.ItemOf(club.Seats, "12")</c>.</summary>
@@ -62,7 +67,8 @@ public interface IGroup<T> where T : class
     /// <summary>Returns the items of one map with only the final transactions. Items that cannot be deserialized are omitted.</summary>
     Task<IReadOnlyDictionary<string, TItem>> ReadFinalAsync<TItem>(Func<T, MapMember<TItem>> map, CancellationToken cancel = default) where TItem : notnull;
 
-    /// <inheritdoc cref="IRuledSpace{T}.IsFinalAsync"/>
+    /// <summary>Returns true if an item, or its absence, is the same with only the final transactions.</summary>
+    /// <remarks>It is false if your last write of the item was rolled back, unless you have dismissed that write and the item exists.</remarks>
     Task<bool> IsFinalAsync<TItem>(Func<T, MapMember<TItem>> map, string key, CancellationToken cancel = default) where TItem : notnull;
 
     /// <summary>Returns this device's rolled-back transactions that are neither retried nor dismissed. Both work once the rollback is final.</summary>
@@ -74,10 +80,15 @@ public interface IGroup<T> where T : class
     /// <summary>Streams the first 100 results of <see cref="ReviewAsync"/>, now and after each change.</summary>
     IAsyncEnumerable<IReadOnlyList<LostTransaction<T>>> WatchReviewAsync(CancellationToken cancel = default);
 
-    /// <inheritdoc cref="IRuledSpace{T}.RulesAsync"/>
+    /// <summary>Returns the present text of the rules.</summary>
     Task<string> RulesAsync(CancellationToken cancel = default);
 
-    /// <inheritdoc cref="IRuledSpace{T}.SetRulesAsync"/>
+    /// <summary>Replaces the rules, if their present <c>amend</c> allows it. Existing items are not judged again.</summary>
+    /// <param name="rules">The new text.</param>
+    /// <param name="key">The value that <c>amend</c> sees as <c>key</c>, such as the key of a proposal.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="TransactionRefusedException">The present rules do not allow it.</exception>
+    /// <exception cref="HhsException">The new text has a mistake.</exception>
     Task<TransactionOutcome> SetRulesAsync(string rules, string? key = null, CancellationToken cancel = default);
 
     // People.

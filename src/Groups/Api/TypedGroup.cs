@@ -2,19 +2,18 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Ruled;
-using Hhs.Protocols.Invitation;
 
 namespace Hhs.Groups;
 
-/// <summary>Implements <see cref="IGroup{T}"/>. A group answers the messages of a space with rules, so that class reads and writes the items.</summary>
+/// <summary>Implements <see cref="IGroup{T}"/>. <see cref="TypedMaps{T}"/> reads and writes the items, and <see cref="GroupHandle"/> does the rest.</summary>
 internal sealed class TypedGroup<T> : IGroup<T> where T : class
 {
     private readonly GroupHandle _group;
     private readonly RuledShape<T> _shape;
-    private readonly TypedRuledSpace<T> _items;
+    private readonly TypedMaps<T> _items;
 
     private TypedGroup(string name, GroupHandle group, RuledShape<T> shape, string me) =>
-        (_group, _shape, _items, Me) = (group, shape, new(name, rules: null, new FixedName(group.Object), shape), me);
+        (_group, _shape, _items, Me) = (group, shape, new(name, group.Object, shape), me);
 
     /// <summary>Returns the typed group, and warns if the app's rules or classes differ from the group's.</summary>
     public static async Task<IGroup<T>> OpenAsync(string name, ObjectHandle handle, RuledShape<T> shape, string? rules, CancellationToken cancel)
@@ -105,21 +104,4 @@ internal sealed class TypedGroup<T> : IGroup<T> where T : class
     public IAsyncEnumerable<GroupStatus> WatchStatusAsync(CancellationToken cancel = default) => _group.WatchStatus(cancel);
 
     public Task WhenSyncedAsync(CancellationToken cancel = default) => _group.Object.WhenSyncedAsync(cancel);
-
-    // Resolves the name to one group for ever, so that Id and Me stay true.
-    private sealed class FixedName(ObjectHandle group) : INamedObjects
-    {
-        private readonly Task<NameBinding> _binding = Task.FromResult(new NameBinding(group));
-
-        public CallScope Scope => group.Host.Scope;
-
-        public Task<NameBinding> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel) => _binding;
-
-        public Task<NameBinding> OpenRuledAsync(string name, Literal.Map? create, IReadOnlyCollection<string> ownerCards, CancellationToken cancel) => _binding;
-
-        public Task<ObjectHandle> JoinAsync(ObjectInvitation invitation, string? name, string? part, CancellationToken cancel) =>
-            throw new NotSupportedException();
-
-        public Task JoinWithItemsAsync(ObjectInvitation invitation, string name, CancellationToken cancel) => throw new NotSupportedException();
-    }
 }

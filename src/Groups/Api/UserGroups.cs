@@ -16,6 +16,7 @@ public sealed class UserGroups
     internal UserGroups(Func<CancellationToken, Task<DeviceGroups>> openDevice, CallScope scope) => (_openDevice, _scope) = (openDevice, scope);
 
     /// <summary>Opens the group that has a name on this or another of your devices. If there is none, it founds a group that you own.</summary>
+    /// <remarks>A space with rules opens read-only, with the trouble <see cref="GroupTroubleKind.NeedsUpgrade"/>.</remarks>
     /// <typeparam name="T">The class that declares the maps: see <see cref="IGroup{T}"/>.</typeparam>
     /// <param name="name">The group's name on your devices.</param>
     /// <param name="rules">
@@ -77,7 +78,7 @@ public sealed class UserGroups
     }
 
     /// <summary>Founds a group that you own, with the rules and the final items of a group that you manage. Use it if all owners are gone.</summary>
-    /// <remarks>The old group stays as it is. Invite its members to the new one.</remarks>
+    /// <remarks>The old group stays as it is. Invite its members to the new one. Any member may copy a space with rules, with all its items.</remarks>
     /// <param name="name">The name of the old group.</param>
     /// <param name="newName">The name of the new group.</param>
     /// <param name="sealer">The address or key id of its sealer. The default is that of a new group.</param>

@@ -2,7 +2,7 @@ using Hhs.Actors.Objects;
 
 namespace Hhs.Groups;
 
-/// <summary>Refuses the requests of a space with rules that mean nothing in a group. It comes after the handlers that take member commands.</summary>
+/// <summary>Refuses the requests of spaces and private objects that mean nothing in a group. It comes after the handlers that take member commands.</summary>
 internal sealed class InapplicableRequests(GroupContext context) : IGroupRequests
 {
     public bool TryHandle(object request, object caller)
@@ -20,8 +20,6 @@ internal sealed class InapplicableRequests(GroupContext context) : IGroupRequest
 
     private static Reject? WhyNot(object request) => request switch
     {
-        ObjectProtocol.Apply { Command: SealMessages.Appoint } =>
-            Ruling.No("a group gets another sealer by a takeover: an owner calls TakeOverAsync, or takeOver in a page"),
         ObjectProtocol.Apply { Command: SpaceMessages.Write(var payload) } when payload.Text("action") == "seal" =>
             Ruling.No("a group's sealer seals each write by itself: wait until your write is final"),
         ObjectProtocol.Apply { Command: IMemberCommand } => Ruling.No("a group has no such change of members: invite, set a right, or remove a member"),

@@ -33,8 +33,6 @@ internal sealed class MemberQueries(GroupContext context) : IGroupRequests
         GroupMessages.HasItems => context.View.IsReady,
         LinkMessages.GetLinks => ListLinks(),
         MemberMessages.GetMembers { Only: var only } => ListMembers(only),
-        SealMessages.GetSealer => new SealerStatus(Roster.Sealer, Roster.PersonOf(Roster.Sealer), Replica.Own.IsSealer, true, Replica.Condition.Unsealed),
-        SealMessages.HasBacklog => false,
         _ => null,
     };
 

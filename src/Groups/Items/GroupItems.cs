@@ -40,7 +40,7 @@ internal sealed class GroupItems
     public (SettledVerdict Verdict, GroupItems After) Judge(Literal.Map transaction, RuleAuthor? author)
     {
         var entry = GroupTransactions.Parse(transaction, name => _names.Find(name) ?? MapNames.Unknown(name));
-        var names = entry is RuledEntry.Amendment amendment ? NamesFor(amendment.Rules) : _names;
+        var names = entry is Amendment amendment ? NamesFor(amendment.Rules) : _names;
         var (verdict, after) = EntryJudge.JudgeChange(entry, author, names, _state);
         return (verdict, verdict.IsLive ? new(names, after) : this);
     }

@@ -14,7 +14,7 @@ internal static class GroupTransactions
     public static Reject? CheckForm(Literal.Map transaction)
     {
         if (ReferenceEquals(transaction, _lastChecked.Transaction)) return null;
-        if (transaction.Text("action") is not ("transact" or "rules")) return OtherAction;
+        if (transaction.Text("action") is not ("transact" or "rules")) return RuledFormats.OtherAction;
         if ((PayloadBounds.Check(transaction) ?? RuledFormats.CheckEntry(transaction)) is { } malformed) return malformed;
         RuleBook? rules = null;
         Reject why;
@@ -30,7 +30,7 @@ internal static class GroupTransactions
     {
         if (!IsAmendment(transaction)) return RuledTransactionReader.ReadChecked(transaction, mapNamed);
         var rules = ReferenceEquals(transaction, _lastChecked.Transaction) ? _lastChecked.Rules : RuleBook.TryRead(transaction.Text("text")!, out _);
-        return new RuledEntry.Amendment(rules!, transaction.Text("key"));
+        return new Amendment(rules!, transaction.Text("key"));
     }
 
     /// <summary>Returns true if a transaction only gives a missing number its first value. Its refusal loses nothing, so no review shows it.</summary>
@@ -47,6 +47,4 @@ internal static class GroupTransactions
     }
 
     private static bool IsAmendment(Literal.Map transaction) => transaction.Text("action") == "rules";
-
-    private static readonly Reject OtherAction = new(RejectCode.InvalidOperation, "a write to a group has the action transact or rules");
 }

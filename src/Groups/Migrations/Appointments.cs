@@ -1,15 +1,14 @@
-using Hhs.Model.Packing;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Groups;
 
 /// <summary>Decides which device is the sealer of a space with rules, and which seals count.</summary>
 /// <remarks>
 /// The first entry appoints the device that wrote it. A later appointment is a seal that names a device, written with an owner's own key.
 /// No removal voids a seal, or a manager could undo finality by back-dating a removal. Source: docs/protocol/ruled-spaces.md#seals.
 /// </remarks>
-internal sealed class Appointments(ObjectScope scope, IEntryAuthors authors, Func<int, Rank> rankOf)
+internal sealed class Appointments(ObjectScope scope, EntryAuthors authors, Func<int, Rank> rankOf)
 {
     private readonly DagLog _log = scope.Log;
     private readonly Dictionary<int, string> _appointed = new() { [0] = authors.Founder };
@@ -37,30 +36,6 @@ internal sealed class Appointments(ObjectScope scope, IEntryAuthors authors, Fun
         if (!_plainSeals.Contains(entry)) return false;
         // An appointment ends the seals that it does not know, or a replaced sealer could go on sealing on an old version.
         return appointments.All(other => _log.Precedes(other, entry) || _log.Precedes(entry, other));
-    }
-
-    /// <summary>Returns true if an entry counts as a seal in its own history. An appointment may have passed over it since.</summary>
-    public bool WasSeal(int entry)
-    {
-        CatchUp();
-        return IsSeal(entry, []);
-    }
-
-    public void Save(SnapshotWriter writer)
-    {
-        CatchUp();
-        writer.WriteInts([.. _plainSeals]);
-        writer.WriteInts([.. _appointed.Keys]);
-        foreach (string device in _appointed.Values) writer.WriteString(device);
-    }
-
-    public void Restore(SnapshotReader reader)
-    {
-        var seals = reader.ReadInts();
-        _plainSeals.EnsureCapacity(seals.Length);
-        foreach (int entry in seals) _plainSeals.Add(entry);
-        foreach (int entry in reader.ReadInts()) _appointed[entry] = reader.ReadString();
-        _indexed = _log.Count;
     }
 
     private void CatchUp()

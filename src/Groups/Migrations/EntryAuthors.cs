@@ -1,30 +1,23 @@
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Groups;
 
 /// <summary>Tells which device and person wrote an entry of a space with rules, and with which right. It asks the private object around the space.</summary>
 /// <remarks>The numbers and versions that callers pass are those of the decrypted log. Source: docs/protocol/ruled-spaces.md#authors.</remarks>
-internal sealed class EntryAuthors(DecryptedContents contents) : IEntryAuthors
+internal sealed class EntryAuthors(DecryptedContents contents)
 {
     private readonly PrivateObject _outer = contents.Outer;
     private readonly Dictionary<string, RuleAuthor?> _byDevice = new(StringComparer.Ordinal);   // For entries that know all of _cachedJudge's version.
-    private readonly Dictionary<DeviceHistory, RuleAuthor?> _byHistory = [];   // For judges with the revocations of _historyJudge.
+    private readonly Dictionary<Model.Types.Sealed.DeviceHistory, RuleAuthor?> _byHistory = [];   // For judges with the revocations of _historyJudge.
     private RightsJudge? _cachedJudge, _historyJudge;
     private (DagVersion? From, RightsJudge Judge) _latest;   // All entries under one seal are judged from the same version.
 
     public string Founder => _outer.AuthorOf(0);
 
-    public string? WritingDevice => contents.WritingDevice?.Invoke();
-
-    public RuleAuthor? Own
-    {
-        get
-        {
-            var latest = _outer.Scope.Log.FrontierVersion;
-            return WritingDevice is { } device ? Find(device, latest, _outer.JudgeFrom(latest)) : null;
-        }
-    }
-
+    /// <summary>Returns an entry's author as the rules see her, or null if her device may not write.</summary>
+    /// <param name="entry">The entry.</param>
+    /// <param name="from">The version whose revocations count. They can be concurrent with the entry.</param>
     public RuleAuthor? Of(int entry, DagVersion from)
     {
         var at = _outer.Scope.Log.VersionOf(contents.OuterNumberOf(entry));
@@ -48,8 +41,9 @@ internal sealed class EntryAuthors(DecryptedContents contents) : IEntryAuthors
     {
         get
         {
-            string device = WritingDevice!;
-            return _outer.CardsOf(device, _outer.Scope.Log.FrontierVersion).FirstOrDefault()?.Person.KeyId.ToString() ?? device;
+            var (device, latest) = (contents.WritingDevice!(), _outer.Scope.Log.FrontierVersion);
+            if (Find(device, latest, _outer.JudgeFrom(latest)) is { } writer) return writer.Person;
+            return _outer.CardsOf(device, latest).FirstOrDefault()?.Person.KeyId.ToString() ?? device;
         }
     }
 

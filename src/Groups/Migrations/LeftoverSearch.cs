@@ -13,7 +13,7 @@ namespace Hhs.Groups;
 /// <param name="ruled">The space.</param>
 /// <param name="contents">Its decrypted log.</param>
 /// <param name="devices">The member keys of the device.</param>
-internal sealed class LeftoverSearch(RuledSpace ruled, DecryptedContents contents, string[] devices)
+internal sealed class LeftoverSearch(RetiredSpace ruled, DecryptedContents contents, string[] devices)
 {
     private readonly Settlement _now = ruled.Space.Settle(contents.Log.FrontierVersion);
 
@@ -21,7 +21,7 @@ internal sealed class LeftoverSearch(RuledSpace ruled, DecryptedContents content
     public Leftover[] Run(DagVersion? cut)
     {
         var start = cut is { } known ? ruled.Space.Settle(contents.At(known)) : ruled.Space.Settle(_now.FinalVersion);
-        int[] later = [.. ruled.ChangesBetween(start.Version, _now.Version).Where(IsOwn).Order()];
+        int[] later = [.. contents.Log.EntriesBetween(start.Version, _now.Version).Where(ruled.IsWrite).Where(IsOwn).Order()];
         var review = OpenIn(start, start.State.Open.Keys).Concat(OpenIn(_now, later));
         var live = later.Where(entry => _now.Find(entry)!.Verdict.IsLive).Select(entry => Repeat(entry, start)).OfType<Leftover.Unsent>();
         if (cut is { } notice) return [.. review, .. live, .. RemovalsAfter(notice), .. Outsiders()];

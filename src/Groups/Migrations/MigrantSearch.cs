@@ -12,7 +12,7 @@ namespace Hhs.Groups;
 internal sealed record Migrant(KeyId Person, Right Right, KeyId[] Links, ReaderCard[] Cards);
 
 /// <summary>Finds the members of a space with rules who belong in its group. It leaves out who is shut out, and the always-on sealer.</summary>
-internal sealed class MigrantSearch(RuledSpace ruled, DecryptedContents contents)
+internal sealed class MigrantSearch(RetiredSpace ruled, DecryptedContents contents)
 {
     private readonly PrivateObject _outer = contents.Outer;
     private readonly DagVersion _now = contents.Outer.Scope.Log.FrontierVersion;

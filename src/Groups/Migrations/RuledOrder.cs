@@ -1,7 +1,8 @@
 using Hhs.Model.Settling;
+using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Groups;
 
 /// <summary>Connects a space with rules to <see cref="Settler{TState}"/>, which orders the entries as in any other space.</summary>
 /// <remarks>
@@ -12,22 +13,20 @@ internal sealed class RuledOrder
 {
     private readonly ObjectScope _scope;
     private readonly RuledEntryReader _reader;
-    private readonly IEntryAuthors _authors;
-    private readonly EntryJudge _judge;
+    private readonly EntryAuthors _authors;
+    private readonly RuledVerdicts _verdicts;
     private readonly RuledState _first;
     private readonly List<(int[] Appointments, Settler<SpaceState> Settler)> _settlers = [];   // The most recently used is last.
 
-    public RuledOrder(ObjectScope scope, RuledEntryReader reader, IEntryAuthors authors, EntryJudge judge, RuleBook firstRules)
+    public RuledOrder(ObjectScope scope, RuledEntryReader reader, EntryAuthors authors, MapNames maps, RuleBook firstRules)
     {
-        (_scope, _reader, _authors, _judge) = (scope, reader, authors, judge);
-        _first = judge.WithRules(new(firstRules), firstRules);
+        (_scope, _reader, _authors) = (scope, reader, authors);
+        _verdicts = new(reader, maps, authors);
+        _first = _verdicts.FirstState(firstRules);
         Appointments = new(scope, authors, RankOf);
     }
 
     public Appointments Appointments { get; }
-
-    /// <summary>The number of times that an entry was judged, as a measure of work.</summary>
-    public long JudgedCount { get; private set; }
 
     public Settler<SpaceState> SettlerAt(DagVersion at)
     {
@@ -40,32 +39,16 @@ internal sealed class RuledOrder
         return settler;
     }
 
-    /// <summary>Drops the settlers of other sets of appointments, with their states.</summary>
-    public void KeepOnly(Settler<SpaceState> settler) => _settlers.RemoveAll(known => known.Settler != settler);
-
-    /// <summary>Judges entries in the given order, from a state, and returns those that do not count.</summary>
-    public HashSet<int> LosersInOrder(SpaceState state, IEnumerable<int> entries, DagVersion from)
-    {
-        HashSet<int> losers = [];
-        foreach (int entry in entries)
-        {
-            (var verdict, state) = Settle(entry, int.MaxValue, state, from);
-            if (!verdict.IsLive) losers.Add(entry);
-        }
-        return losers;
-    }
-
     // Revocations come first, so that an entry which knows one is not delayed by it.
     private Rank RankOf(int entry) => Rank.Of(_reader.IsRevocation(entry) ? 0 : 1, _scope.Id, _scope.Log.HashOf(entry));
 
     private (SettledVerdict Verdict, SpaceState After) Settle(int number, int place, SpaceState? before, DagVersion from)
     {
-        JudgedCount++;
         if (before is null) return (SettledVerdict.Live, _first);
         if (!HasContents(number)) return (SettledVerdict.Live, before);
         var author = _authors.Of(number, from);
         if (author is null) before = before.WithUnauthorized(number, _authors.DeviceOf(number));
-        return _judge.Judge(_reader.EntryAt(number), author, number, place, (RuledState)before);
+        return _verdicts.Judge(number, author, place, (RuledVerdicts.State)before);
     }
 
     /// <summary>Returns true if an entry can change the state. Seals, revocations and the first entry cannot.</summary>

@@ -1,25 +1,31 @@
-namespace Hhs.Model.Types.Ruled;
+using Hhs.Model.Types.Ruled;
 
-/// <summary>The type of spaces with rules, <c>hhs-actors/space_v2</c>. It exists only as the contents of a private object.</summary>
+namespace Hhs.Groups;
+
+/// <summary>The type of spaces with rules, <c>hhs-actors/space_v2</c>. It exists only as the contents of a stored private object.</summary>
 /// <remarks>Source: docs/protocol/ruled-spaces.md.</remarks>
 internal sealed class RuledSpaceType : IReplicatedType
 {
-    public const string Id = RuledPayloads.TypeId;
-
     public static readonly RuledSpaceType Instance = new();
 
-    public string TypeId => Id;
+    public string TypeId => RuledSpace.Id;
 
     public bool CanBeNested => false;
 
     public Reject? CheckCreate(Literal create, TypeRegistry types, ObjectScope? parent)
     {
-        if (!RuledFormats.Create.Accepts(create)) return new(RejectCode.InvalidOperation, "a space with rules is created with a seed and its rules");
+        if (!Create.Accepts(create)) return new(RejectCode.InvalidOperation, "a space with rules is created with a seed and its rules");
         return RulesOf((Literal.Map)create, out var why) is null ? why : null;
     }
 
     public ReplicatedObject Open(ObjectScope scope, Literal.Map create) =>
-        new RuledSpace(scope, RulesOf(create, out var why) ?? throw new ArgumentException(why.ToString(), nameof(create))).Space;
+        RetiredSpace.Open(scope, RulesOf(create, out var why) ?? throw new ArgumentException(why.ToString(), nameof(create))).Space;
 
     private static RuleBook? RulesOf(Literal.Map create, out Reject why) => RuleBook.TryRead(create.Text("rules")!, out why);
+
+    private static readonly PayloadFormat Create = new(
+        ("action", true, PayloadFormat.Constant("create")),
+        ("type", true, PayloadFormat.Constant(RuledSpace.Id)),
+        ("seed", true, PayloadFormat.Text(NativeType.SeedUnitsMax)),
+        ("rules", true, literal => literal is Literal.String));
 }

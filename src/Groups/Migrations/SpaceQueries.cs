@@ -11,7 +11,7 @@ internal static class SpaceQueries
     /// <summary>A query for the space's owners and their notices. It returns <see cref="Notices"/>.</summary>
     public sealed record GetNotices : Query
     {
-        protected override object Answer(RuledSpace ruled, DecryptedContents contents)
+        protected override object Answer(RetiredSpace ruled, DecryptedContents contents)
         {
             var notices = contents.Moves.Select(move => (move.To, KeyId.Parse(contents.Outer.PersonOf(contents.NoticeOf(move.To, move.Author)))));
             return new Notices([.. contents.Outer.Owners.Keys.Select(owner => KeyId.Parse(owner))], [.. notices]);
@@ -21,13 +21,13 @@ internal static class SpaceQueries
     /// <summary>A query for the present members who belong in the group. It returns an array of <see cref="Migrant"/>.</summary>
     public sealed record GetMembers : Query
     {
-        protected override object Answer(RuledSpace ruled, DecryptedContents contents) => new MigrantSearch(ruled, contents).Run();
+        protected override object Answer(RetiredSpace ruled, DecryptedContents contents) => new MigrantSearch(ruled, contents).Run();
     }
 
     /// <summary>A query for the text of the group's first base, as bytes. Without the group's notice, it has the present items.</summary>
     public sealed record GetBase(ContentHash Group) : Query
     {
-        protected override object Answer(RuledSpace ruled, DecryptedContents contents)
+        protected override object Answer(RetiredSpace ruled, DecryptedContents contents)
         {
             var at = CutOf(contents, Group) is { } cut ? contents.At(cut) : contents.Log.FrontierVersion;
             var rules = ruled.RulesAt(at);
@@ -39,7 +39,7 @@ internal static class SpaceQueries
     /// <summary>A query for all that these devices have written, and that the group lacks. It returns an array of <see cref="Leftover"/>.</summary>
     public sealed record GetLeftovers(ContentHash Group, string[] Devices) : Query
     {
-        protected override object Answer(RuledSpace ruled, DecryptedContents contents) =>
+        protected override object Answer(RetiredSpace ruled, DecryptedContents contents) =>
             new LeftoverSearch(ruled, contents, Devices).Run(CutOf(contents, Group));
     }
 
@@ -50,9 +50,9 @@ internal static class SpaceQueries
     public abstract record Query : RuledMessages.Query
     {
         protected sealed override object AnswerFor(ReplicatedSpace space, RuledSpace ruled, DagVersion at) =>
-            space.Scope.ExternalPermissions is DecryptedContents contents ? Answer(ruled, contents) : Ruling.No("the object is a group already");
+            ruled is RetiredSpace retired ? Answer(retired, (DecryptedContents)space.Scope.ExternalPermissions!) : Ruling.No("the object is a group already");
 
-        protected abstract object Answer(RuledSpace ruled, DecryptedContents contents);
+        protected abstract object Answer(RetiredSpace ruled, DecryptedContents contents);
     }
 
     // Returns a version of the encrypted log, or null if this device lacks the notice.

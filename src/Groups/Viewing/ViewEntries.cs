@@ -13,13 +13,11 @@ internal sealed class ViewEntries : IPayloadSource
 {
     private readonly List<LoggedWrite?> _writes = [null];
     private readonly byte[] _salt = new byte[ContentHash.SizeBytes];
-    private readonly Literal.Map _create;
     private int _lastOwn, _lastOther, _lastMarker;
 
-    public ViewEntries(ContentHash groupId, RuleBook rules, IRandomSource random)
+    public ViewEntries(ContentHash groupId, IRandomSource random)
     {
         random.Fill(_salt);
-        _create = RuledPayloads.Create("", rules.Text);
         Log.AppendOnLinks(groupId, [], []);
     }
 
@@ -58,9 +56,10 @@ internal sealed class ViewEntries : IPayloadSource
         return hasWrites && _lastOwn + _lastOther > 0 ? Log.VersionOf([.. WriteHeads(), _lastMarker]) : Log.VersionOf(_lastMarker);
     }
 
-    public Literal.Map PayloadOf(ContentHash entry) => entry == Log.HashOf(0) ? _create : Find(entry)?.Known.Write.Transaction ?? SpacePayloads.Seal;
+    public Literal.Map PayloadOf(ContentHash entry) => entry == Log.HashOf(0) ? Create : Find(entry)?.Known.Write.Transaction ?? SpacePayloads.Seal;
 
     private int[] WriteHeads() => _lastOwn == 0 ? [_lastOther] : _lastOwn > _lastOther ? [_lastOwn] : [_lastOwn, _lastOther];
 
+    private static readonly Literal.Map Create = NativeCreate.Of(RuledSpace.Id, seed: "");
     private static readonly Tag[] MarkerTags = [ReplicatedSpace.SealTag];
 }

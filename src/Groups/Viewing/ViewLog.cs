@@ -5,8 +5,8 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Groups;
 
-/// <summary>A stretch of a view's life, as a space with rules. It takes the view's changes, makes frames, and tells the space their order.</summary>
-internal sealed class ViewLog : IGivenRuledOrder
+/// <summary>A stretch of a view's life. It takes the view's changes, makes frames, and tells its <see cref="ViewSpace"/> their order.</summary>
+internal sealed class ViewLog
 {
     private readonly GroupView _view;
     private readonly ViewEntries _entries;
@@ -20,8 +20,8 @@ internal sealed class ViewLog : IGivenRuledOrder
     public ViewLog(GroupView view, IRandomSource random)
     {
         _view = view;
-        _entries = new(view.Id, view.Final.Rules, random);
-        Space = new(new(view.Id, _entries.Log, _entries, TypeRegistry.BuiltIn, NoForeignObjects.Instance), view.Final.Rules, this);
+        _entries = new(view.Id, random);
+        Space = new ViewSpace(view, this, _entries);
         foreach (var known in view.Writes.Final) AddFinal(known);
         foreach (var known in view.Writes.Pending) AddPending(known);
         Weight = 0;
@@ -116,29 +116,6 @@ internal sealed class ViewLog : IGivenRuledOrder
 
     /// <summary>Explains a write in a frame of this log. An old write of this device comes without its contents, which spares searching the group.</summary>
     public Explanation? ExplainVerdict(ViewFrame frame, ContentHash id) => (_entries.Find(id) is null ? ExplainOwn(id) : null) ?? frame.Settlement.Explain(id);
-
-    // The members of IGivenRuledOrder. The group has told each write's author, and its sealer is no device of the space.
-
-    public string Founder => _view.Id.ToString();
-
-    public string? WritingDevice => _view.OwnDevice;
-
-    public RuleAuthor? Own => _view.OwnAuthor;
-
-    public string OwnPerson => _view.OwnPerson;
-
-    public RuleAuthor? Of(int entry, DagVersion from) => _entries[entry]?.Known.Write.Author;
-
-    public string DeviceOf(int entry) => _entries[entry]?.Known.Write.Device.ToString() ?? "";
-
-    public string PersonOf(int entry) => _entries[entry]?.Known.Write.Person ?? "";
-
-    public bool IsOwnerKey(string key) => false;
-
-    public SpaceEntry EntryAt(int number) => _entries[number]?.Entry ?? (number == 0 ? new SpaceEntry.Create() : new SpaceEntry.Seal(""));
-
-    // A write from before the start was never shown here, so the present items stand in.
-    public ItemMap ItemsSeenBy(int entry, string map) => _entries[entry]!.Known.Seen?.GetValueOrDefault(map) ?? _view.Final[map] ?? ItemMap.Empty;
 
     public Settlement Settle(DagVersion at)
     {

@@ -30,7 +30,7 @@ internal sealed class FullCopyDriver : ObjectDriver
         _sync = new(id);
         _syncedLog = new(local.Durable);
         _intake = new(() => Object, () => Loop.Post(AdmitNext), objects.Verify, VerifyBatchMin) { BatchEntriesMax = objects.BatchEntriesMax };
-        _timers = new(Loop, timer => RunInBackground(() => Machine.TimerFired(timer), maySeal: timer == ObjectTimer.Seal));
+        _timers = new(Loop, timer => RunInBackground(() => Machine.TimerFired(timer)));
         if (objects.IsOnUiThread)
         {
             Decryption = new(local, objects, _intake);
@@ -39,7 +39,7 @@ internal sealed class FullCopyDriver : ObjectDriver
         objects.RegisterIfAttachment(this);
         if (IsStored) StartSyncing();
         else Seek();
-        if (Machine.MayNeedUpkeep) Loop.Post(() => RunInBackground(Machine.CheckUpkeep, maySeal: false));
+        if (Machine.MayNeedUpkeep) Loop.Post(() => RunInBackground(Machine.CheckUpkeep));
         Machine.StartGroup();
     }
 
@@ -106,8 +106,7 @@ internal sealed class FullCopyDriver : ObjectDriver
         if (Group is not null) return base.CountUndelivered();
         Local.Deliveries.Start();
         ReportHeads();
-        var entries = Local.Deliveries.Undelivered();
-        return entries.Count - Machine.Upkeep.CountKnownSeals(entries);
+        return Local.Deliveries.Undelivered().Count;
     }
 
     public override void RemoveCaller(object caller)
@@ -287,9 +286,9 @@ internal sealed class FullCopyDriver : ObjectDriver
         if (!Objects.Setup.HasStoppedWaiting!(sender)) Objects.Recovery.Submit(this, request, sender);
     });
 
-    private void RunInBackground(Action work, bool maySeal)
+    private void RunInBackground(Action work)
     {
-        if (Decryption?.TryDefer(work, readsContents: maySeal && Machine.Upkeep.SealsNeedContents) != true) work();
+        if (Decryption?.TryDefer(work, readsContents: false) != true) work();
     }
 
     private void AdmitNext()

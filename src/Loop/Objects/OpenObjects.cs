@@ -94,7 +94,6 @@ internal sealed class OpenObjects(
     public ObjectMachineSetup Setup => field ??= new(this, identity, Random, () => loop.Now)
     {
         IsOffline = IsOffline,
-        WarnsOfContradictions = true,
         IsChosenPeer = key => IsChosenPeer(key),
         Checks = environment.Checks,
         NewGroup = environment.NewGroup ?? (host => new GroupMachine(host)),

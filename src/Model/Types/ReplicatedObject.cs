@@ -214,17 +214,6 @@ public abstract class ReplicatedObject(ObjectScope scope)
     {
     }
 
-    /// <summary>Adds the state that this object has computed from a decrypted log to the local snapshot of its private object.</summary>
-    internal virtual void SaveSnapshot(SnapshotWriter writer)
-    {
-    }
-
-    /// <summary>Restores the state that <see cref="SaveSnapshot"/> wrote. The object is newly opened, on the decrypted log as it was then.</summary>
-    /// <exception cref="InvalidDataException">The snapshot must be discarded.</exception>
-    internal virtual void RestoreSnapshot(SnapshotReader reader)
-    {
-    }
-
     /// <summary>True if the type supports snapshots, so that <see cref="StateAt"/> describes the object's data.</summary>
     /// <remarks>False for unknown types and for an app's own types. A snapshot of such an object would wrongly state that the object is empty.</remarks>
     internal virtual bool SupportsSnapshots => GetType().Assembly == typeof(ReplicatedObject).Assembly;

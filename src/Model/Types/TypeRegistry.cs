@@ -17,10 +17,17 @@ public sealed partial class TypeRegistry
     /// <summary>Returns a new registry with this registry's types and the given types.</summary>
     /// <exception cref="ArgumentException">Two types have the same id.</exception>
     public TypeRegistry With(params ReadOnlySpan<IReplicatedType> types) =>
-        new([.. _types.Values, .. types]) { RelaysUnknown = RelaysUnknown, AssumedRules = AssumedRules };
+        new([.. _types.Values, .. types]) { RelaysUnknown = RelaysUnknown, AssumedRules = AssumedRules, Retired = Retired };
 
     /// <summary>Returns a copy of this registry with a different <see cref="AssumedRules"/>.</summary>
-    internal TypeRegistry WithAssumedRules(RuleSet rules) => new([.. _types.Values]) { RelaysUnknown = RelaysUnknown, AssumedRules = rules };
+    internal TypeRegistry WithAssumedRules(RuleSet rules) => new([.. _types.Values]) { RelaysUnknown = RelaysUnknown, AssumedRules = rules, Retired = Retired };
+
+    /// <summary>Returns a copy of this registry with a <see cref="Retired"/> type.</summary>
+    internal TypeRegistry WithRetired(IReplicatedType type) =>
+        new([.. _types.Values]) { RelaysUnknown = RelaysUnknown, AssumedRules = AssumedRules, Retired = type };
+
+    /// <summary>A type that stored private objects may contain, but no new one. Null if those cannot be read.</summary>
+    internal IReplicatedType? Retired { get; private init; }
 
     /// <summary>True (the default) if objects of unknown types are stored and relayed without being interpreted. False if they are refused.</summary>
     /// <remarks>Source: docs/protocol/types.md.</remarks>

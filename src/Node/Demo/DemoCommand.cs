@@ -42,7 +42,6 @@ internal static class DemoCommand
                     "cluster" => ClusterDemo.RunAsync(stage, parsed.GetValue(objects) ?? 1000, chosenSeed),
                     "group" => new GroupDemo(stage).RunAsync(),
                     "permissions" => new PermissionsDemo(stage).RunAsync(),
-                    "rules" => new RulesDemo(stage).RunAsync(),
                     "swarm" => SwarmDemo.RunAsync(stage, parsed.GetValue(nodes) ?? 25, parsed.GetValue(objects) ?? 200),
                     _ => new SyncDemo(stage, parsed.GetValue(nodes) ?? 3, parsed.GetValue(entries) ?? 2000).RunAsync(),
                 });
@@ -57,12 +56,11 @@ internal static class DemoCommand
         return command;
     }
 
-    private static readonly string[] Names = ["sync", "permissions", "rules", "group", "swarm", "box-office", "cluster", "archive"];
+    private static readonly string[] Names = ["sync", "permissions", "group", "swarm", "box-office", "cluster", "archive"];
 
     private const string Scenarios = """
         sync: nodes edit one set offline and meet; one is killed and restarted.
         permissions: an editor writes while the permission is being revoked.
-        rules: a forum and a time bank hold against a member with a modified app.
         group: a relay decides a double booking without reading it; a cheat fails; a member is removed.
         swarm: 25 nodes with 200 objects find each other by a tracker, crash, and are split.
         box-office: three offices sell the same seats offline; each seat gets one owner.

@@ -26,13 +26,13 @@ internal static class CommandAdvice
         (MessageHints.MoveToNewPhrase, "run 'hhs id --new-words --move'"),
         (MessageHints.OwnerRemovesDevice, "Its owner removes it with the recovery phrase, by 'hhs device remove'"),
         (MessageHints.CreatePrivate, "'hhs create ... --private' makes an encrypted one"),
-        (MessageHints.AppointSealer, "an owner must appoint another sealer, with 'hhs seal SPACE --appoint'"),
-        (MessageHints.ForceAppointment, "repeat the command with --force"),
         (MessageHints.NetworkAddress, "give --peer with an address of the network"),
         (MessageHints.JoinById, "If it is yours, fetch it with: hhs join"),
         (MessageHints.RemoveUser, "'hhs members OBJECT remove KEYID' removes this user there:"),
         (MessageHints.OpenGroup, "Run 'hhs sync' to follow it"),
         (MessageHints.KeepMetadata, "To store it unchanged, add --keep-metadata"),
+        (MessageHints.UpgradeSpace,
+            "an owner turns it into a group with 'hhs group upgrade NAME'. Without an owner, copy it with 'hhs group copy NAME NEW-NAME'"),
         (MessageHints.CopyGroup, "a manager runs 'hhs group copy'"),
 
         // The following messages come from the projects Model and Protocols. Those projects cannot use MessageHints, so their wording is repeated here.

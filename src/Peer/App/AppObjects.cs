@@ -28,12 +28,6 @@ internal sealed class AppObjects(HhsPeer app) : INamedObjects
         }
     }
 
-    public async Task<NameBinding> OpenRuledAsync(string name, Literal.Map? create, IReadOnlyCollection<string> ownerCards, CancellationToken cancel)
-    {
-        var peer = await app.Lifetime.OpenForUserAsync(cancel);
-        return await peer.Device.OpenRuledAsync(name, create, ownerCards, cancel).ConfigureAwait(false);
-    }
-
     public async Task<ObjectHandle> JoinAsync(ObjectInvitation invitation, string? name, string? part, CancellationToken cancel)
     {
         app.ServerCollections.RequireLocal(name);

@@ -234,69 +234,6 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
         return space;
     }
 
-    /// <summary>Opens or creates an end-to-end encrypted space whose rules every member's device enforces. Source: docs/reference/rules.md.</summary>
-    /// <typeparam name="T">The class that declares the maps: see <see cref="IRuledSpace{T}"/>.</typeparam>
-    /// <param name="name">The name of the space on this device. Your other devices find it by this name.</param>
-    /// <param name="rules">
-    /// The rules of a new space. An existing space keeps its own, and the app gets a warning if they differ.
-    /// Pass null to create no space, as for a guest who has joined earlier.
-    /// </param>
-    /// <param name="types">The source-generated JSON metadata of the item types, such as <c>AppJson.Default</c>.</param>
-    /// <param name="cancel">Cancels the wait.</param>
-    /// <exception cref="ArgumentException">The class declares something that is not a map.</exception>
-    /// <exception cref="HhsException">The rules have a mistake, a class does not fit them, or there is neither such a space nor a text.</exception>
-    public async Task<IRuledSpace<T>> RuledSpaceAsync<[DynamicallyAccessedMembers(RuledShape.Constructors)] T>(
-        string name, string? rules, JsonSerializerContext types, CancellationToken cancel = default) where T : class =>
-        await new TypedRuledSpace<T>(name, rules, Objects, await ShapeAsync<T>(ArgumentChecks.NotNull(types)).ConfigureAwait(false))
-            .OpenedAsync(cancel).ConfigureAwait(false);
-
-    /// <summary>Opens or creates a space with rules, and serializes its items by reflection.</summary>
-    /// <inheritdoc cref="RuledSpaceAsync{T}(string, string?, JsonSerializerContext, CancellationToken)"/>
-    [RequiresUnreferencedCode(NeedsReflection), RequiresDynamicCode(NeedsReflection)]
-    public async Task<IRuledSpace<T>> RuledSpaceAsync<T>(string name, string? rules = null, CancellationToken cancel = default) where T : class =>
-        await new TypedRuledSpace<T>(name, rules, Objects, await ShapeAsync<T>(null).ConfigureAwait(false))
-            .OpenedAsync(cancel).ConfigureAwait(false);
-
-    /// <summary>Opens a space with rules, or creates it with further owners. Each owner can appoint a sealer.</summary>
-    /// <remarks>The other owners join by an invitation. Owners cannot change later: a space in use keeps its own, with a warning if one is missing.</remarks>
-    /// <typeparam name="T">The class that declares the maps: see <see cref="IRuledSpace{T}"/>.</typeparam>
-    /// <param name="name">The local name of the space.</param>
-    /// <param name="rules">The rules of a new space.</param>
-    /// <param name="ownerCards">The results of <see cref="UserDevices.OwnerCardAsync"/> on the devices of up to seven other people.</param>
-    /// <param name="types">The source-generated JSON metadata of the item types, such as <c>AppJson.Default</c>.</param>
-    /// <param name="cancel">Cancels the wait.</param>
-    /// <exception cref="HhsException">The rules have a mistake, a class does not fit them, a card is invalid, or there are too many owners.</exception>
-    [OverloadResolutionPriority(-1)]
-    public Task<IRuledSpace<T>> RuledSpaceAsync<[DynamicallyAccessedMembers(RuledShape.Constructors)] T>(
-        string name, string rules, IReadOnlyCollection<string> ownerCards, JsonSerializerContext types, CancellationToken cancel = default)
-        where T : class => FoundAsync<T>(name, rules, ownerCards, ArgumentChecks.NotNull(types), cancel);
-
-    /// <summary>Opens a space with rules, or creates it with further owners. It serializes the items by reflection.</summary>
-    /// <inheritdoc cref="RuledSpaceAsync{T}(string, string, IReadOnlyCollection{string}, JsonSerializerContext, CancellationToken)"/>
-    [OverloadResolutionPriority(-1), RequiresUnreferencedCode(NeedsReflection), RequiresDynamicCode(NeedsReflection)]
-    public Task<IRuledSpace<T>> RuledSpaceAsync<T>(string name, string rules, IReadOnlyCollection<string> ownerCards, CancellationToken cancel = default)
-        where T : class => FoundAsync<T>(name, rules, ownerCards, null, cancel);
-
-    /// <summary>Joins a space with rules by an invitation, and gives it a name. Repeating the call changes nothing.</summary>
-    /// <remarks>If no peer can be reached, the call returns with a warning, and the join continues in the background, also after a restart.</remarks>
-    /// <typeparam name="T">The class that declares the maps: see <see cref="IRuledSpace{T}"/>.</typeparam>
-    /// <param name="name">The name of the space on this device.</param>
-    /// <param name="invitation">The invitation.</param>
-    /// <param name="types">The source-generated JSON metadata of the item types, such as <c>AppJson.Default</c>.</param>
-    /// <param name="cancel">Cancels the wait.</param>
-    /// <exception cref="HhsException">The invitation is invalid or admits nobody, or the name belongs to another space with transactions.</exception>
-    public async Task<IRuledSpace<T>> JoinSpaceAsync<[DynamicallyAccessedMembers(RuledShape.Constructors)] T>(
-        string name, string invitation, JsonSerializerContext types, CancellationToken cancel = default) where T : class =>
-        await new TypedRuledSpace<T>(name, null, Objects, await ShapeAsync<T>(ArgumentChecks.NotNull(types)).ConfigureAwait(false))
-            .JoinedAsync(invitation, cancel).ConfigureAwait(false);
-
-    /// <summary>Joins a space with rules by an invitation, and serializes its items by reflection.</summary>
-    /// <inheritdoc cref="JoinSpaceAsync{T}(string, string, JsonSerializerContext, CancellationToken)"/>
-    [RequiresUnreferencedCode(NeedsReflection), RequiresDynamicCode(NeedsReflection)]
-    public async Task<IRuledSpace<T>> JoinSpaceAsync<T>(string name, string invitation, CancellationToken cancel = default) where T : class =>
-        await new TypedRuledSpace<T>(name, null, Objects, await ShapeAsync<T>(null).ConfigureAwait(false))
-            .JoinedAsync(invitation, cancel).ConfigureAwait(false);
-
     // Methods that return handles for the other data types. The methods have the same names as in HhsNode. Source: docs/types/README.md.
 
     /// <summary>
@@ -654,24 +591,6 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     private AppObjects Objects => new(this);
 
     private AppSyncStates SyncStates => new(this);
-
-    // Building the JSON metadata takes about as long as Blazor's first rendering, which usually makes this call. So it gets a task of its own.
-    private static async Task<RuledShape<T>> ShapeAsync<[DynamicallyAccessedMembers(RuledShape.Constructors)] T>(JsonSerializerContext? types) where T : class
-    {
-        if (OperatingSystem.IsBrowser()) await Task.Yield();
-        return new(typeof(T), types);
-    }
-
-    private async Task<IRuledSpace<T>> FoundAsync<[DynamicallyAccessedMembers(RuledShape.Constructors)] T>(
-        string name, string rules, IReadOnlyCollection<string> ownerCards, JsonSerializerContext? types, CancellationToken cancel) where T : class
-    {
-        var cards = ArgumentChecks.CopyNotNull(ownerCards);
-        var space = new TypedRuledSpace<T>(name, ArgumentChecks.NotNull(rules), Objects, await ShapeAsync<T>(types).ConfigureAwait(false))
-        {
-            OwnerCards = cards,
-        };
-        return await space.OpenedAsync(cancel).ConfigureAwait(false);
-    }
 
     private ReplicatedMap<T> CreateMap<T>(string name, JsonTypeInfo<T>? type, bool isPrivate) where T : notnull =>
         new(name, ServerCollections.Find(name, "map", isPrivate) ?? Objects, CreateSerializer(type, isPrivate), isPrivate);

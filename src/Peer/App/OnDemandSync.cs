@@ -73,7 +73,7 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
         await peer.PrivateIndex.UpdateAsync().ConfigureAwait(false);
         for (int pass = 0; pass < MaintenancePassesMax; pass++)
         {
-            if (await peer.KeyUpkeep.MaintainAsync(sealsNow: true, cancel).ConfigureAwait(false)) break;
+            if (await peer.KeyUpkeep.MaintainAsync(isAfterSync: true, cancel).ConfigureAwait(false)) break;
         }
         await SyncAsync([.. own.Concat(needed).Where(id => PrivateObjects.HasMembers(peer.Journal, id))]).ConfigureAwait(false);
 

@@ -37,7 +37,7 @@ internal sealed class CallArguments(LoopPeer peer, Literal.Map arguments)
     public string TypeNameOf(string typeId) => typeId switch
     {
         PrivateType.Id => "",
-        RuledSpaceType.Id => "space",
+        RuledSpace.Id => "group",
         _ => peer.Types.Describe(typeId)?.Name ?? typeId,
     };
 

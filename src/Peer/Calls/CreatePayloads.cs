@@ -1,9 +1,7 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Peer.Calls;
@@ -21,7 +19,6 @@ internal static class CreatePayloads
         if (call.Flag("private")) Warn(call, "seed", "cannot fix the id of a private object, which has new keys: create it once, and invite the others");
         var type = ParseType(call);
         var request = ParseRequest(call);
-        if (call.Has("rules")) return CreateRuledSpace(call, type, request);
         var create = type.Name switch
         {
             "capabilities" => CreatePermissions(call, request),
@@ -110,16 +107,6 @@ internal static class CreatePayloads
         if (!call.Has("capabilities")) return SpacePayloads.Create(options);
         var capabilities = ParseCapabilities(call, "capabilities").ToDictionary(each => each.Key, each => (IReadOnlyList<string>)each.Value);
         return SpacePayloads.Create(options with { Capabilities = capabilities });
-    }
-
-    private static Literal.Map CreateRuledSpace(CallArguments call, TypeDescription type, NewObject request)
-    {
-        if (type.Name != "space") Refuse(call, "rules", $"is for a space, not for {type.Title}");
-        if (!call.Flag("private")) Refuse(call, "rules", "needs a private space, whose members are the authors that the rules judge");
-        foreach (string option in (string[])["capabilities", "governedBy", "initial", "requires"]) Refuse(call, option, "does not apply to a space with rules");
-        var create = CheckOriginalType(call, type, RuledPayloads.Create(request.Seed, RuledCalls.ReadRules(call.Text("rules")).Text));
-        RefuseWarnings(call);
-        return create;
     }
 
     private static Literal.Map CheckOriginalType(CallArguments call, TypeDescription type, Literal.Map create)

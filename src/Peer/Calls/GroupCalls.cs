@@ -4,11 +4,12 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Groups;
+using Hhs.Model.Types.Ruled;
 using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Handles the calls of a page that only a group has. Its items, rules, members and invitations use the calls of a space with rules.</summary>
+/// <summary>Handles the calls of a page that only a group has. <see cref="RuledSpaceCalls"/> has those of its rules.</summary>
 internal static class GroupCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
@@ -35,7 +36,7 @@ internal static class GroupCalls
 
     /// <summary>Describes an object that may be a group.</summary>
     public static async Task<Literal> DescribeAnyAsync(CallArguments call, ObjectHandle found, string? name = null) =>
-        await GroupWait.IsKnownGroupAsync(found, default).ConfigureAwait(false)
+        found.TypeId == RuledSpace.Id || await GroupWait.IsKnownGroupAsync(found, default).ConfigureAwait(false)
             ? await DescribeAsync(found, name).ConfigureAwait(false)
             : call.Describe(found, name);
 

@@ -5,7 +5,6 @@ using Hhs.Actors.Objects;
 using Hhs.Groups;
 using Hhs.Model.Types.Groups;
 using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Space;
 using Hhs.Peer.Sessions;
 using static Hhs.Peer.Calls.PageCall;
 
@@ -39,7 +38,7 @@ internal static class PeerCalls
     private static async Task<Literal> CreateAsync(CallArguments call)
     {
         string? name = call.TextOrNull("name");
-        var create = await WithManagersAsync(call, CreatePayloads.Create(call, "local", "rules")).ConfigureAwait(false);
+        var create = await WithManagersAsync(call, CreatePayloads.Create(call, "local")).ConfigureAwait(false);
         var created = await call.Peer.Names.CreateAsync(create, name, CreatePayloads.ParseRuleSet(call), call.Flag("private")).ConfigureAwait(false);
         return Describe(call, created, name);
     }
@@ -49,7 +48,7 @@ internal static class PeerCalls
         string invitation = call.Text("invitation");
         string? name = call.TextOrNull("name");
         var joined = await call.Peer.Names.JoinAsync(invitation, name, call.TextOrNull("part")).ConfigureAwait(false);
-        if (ObjectInvitations.Read(invitation).TypeName != GroupType.Id) return call.Describe(joined, name);
+        if (ObjectInvitations.Read(invitation).TypeName is not (GroupType.Id or RuledSpace.Id)) return call.Describe(joined, name);
         return await GroupCalls.DescribeAsync(joined, name).ConfigureAwait(false);
     }
 
@@ -70,8 +69,6 @@ internal static class PeerCalls
         var (wanted, refusal) = ParseNamedOptions(call);
         if (wanted is not null) wanted = await WithManagersAsync(call, wanted).ConfigureAwait(false);
         var found = (await ResolveAsync(call, wanted, refusal).ConfigureAwait(false)).Current.Object;
-        // The mistake in the rules says more than that the space which has the name is not private.
-        if (refusal is not null && isPrivate && call.Has("rules") && found.TypeId == SpaceType.Id) throw refusal;
         if (isPrivate && found.TypeId.Length > 0) await found.RequirePrivate().CheckPrivateAsync(default).ConfigureAwait(false);
         if (wanted is not null && ExistingPermissions.HasPermissions(wanted))
         {
@@ -81,21 +78,12 @@ internal static class PeerCalls
         return await DescribeWithWarningAsync(call, found, name, refusal).ConfigureAwait(false);
     }
 
-    private static async Task<NameBinding> ResolveAsync(CallArguments call, Literal.Map? wanted, HhsException? refusal)
+    private static Task<NameBinding> ResolveAsync(CallArguments call, Literal.Map? wanted, HhsException? refusal)
     {
-        var (device, name) = (call.Peer.Device, call.Text("name"));
+        string name = call.Text("name");
         bool onlyOpens = IsSpace(call) && call.Has("create") && call.Value("create") is Literal.Boolean { Value: false };
-        if (onlyOpens) return await device.OpenRuledAsync(name, null, [], default).ConfigureAwait(false);
-        if (wanted?.Text("type") != RuledSpaceType.Id)
-        {
-            return await device.OpenAsync(name, _ => wanted ?? throw refusal!, CreatePayloads.ParseRuleSet(call), call.Flag("private"), default)
-                .ConfigureAwait(false);
-        }
-        string[] owners = call.Has("owners") ? [.. call.Texts("owners")] : [];
-        var named = await device.OpenRuledAsync(name, wanted, owners, default).ConfigureAwait(false);
-        if (named.Current.Object is not { TypeId: RuledSpaceType.Id } space) return named;
-        if (await SharedOwnership.FindMissingOwnerAsync(name, space, owners).ConfigureAwait(false) is { } missing) call.Warnings.Add(missing);
-        return named;
+        if (onlyOpens) (wanted, refusal) = (null, new(new(RejectCode.Declined, $"this device has no space '{name}'")));
+        return call.Peer.Device.OpenAsync(name, _ => wanted ?? throw refusal!, CreatePayloads.ParseRuleSet(call), call.Flag("private"), default);
     }
 
     private static bool IsSpace(CallArguments call) => call.TextOrNull("type") == "space";
@@ -123,9 +111,8 @@ internal static class PeerCalls
     {
         try
         {
-            List<string> options = ["invitation", "local", "rules", "withItems"];
+            List<string> options = ["invitation", "local", "withItems"];
             if (IsSpace(call)) options.Add("create");
-            if (call.Has("rules")) options.Add("owners");
             return (CreatePayloads.Create(call, options), null);
         }
         catch (HhsException refusal)
@@ -137,7 +124,6 @@ internal static class PeerCalls
     private static async Task<Literal> DescribeWithWarningAsync(CallArguments call, ObjectHandle found, string name, HhsException? refusal)
     {
         if (IsSpace(call)) call.Peer.Names.OnSpaceOpened(found.Id, name);
-        await RuledSpaceCalls.WarnIfRulesDifferAsync(call, found, name).ConfigureAwait(false);
         if (refusal is not null)
         {
             call.Warnings.Add($"'{name}' exists already, and is opened as it is. It may lack the protection that you ask for, "

@@ -21,8 +21,6 @@ internal static class RuledSpaceCalls
         Idempotent("ruled.checkMap", CheckMapAsync),
         Idempotent("ruled.isFinal", async call =>
             await call.AskAsync<bool>(new RuledMessages.IsFinal(call.Text("member"), call.Text("key"))).ConfigureAwait(false)),
-        Idempotent("ruled.sealing", SealingAsync),
-        Once("ruled.appoint", AppointAsync),
     ];
 
     /// <summary>Returns the payload of an item of <c>do</c> in a transaction, or null if the item has no such form.</summary>
@@ -46,11 +44,6 @@ internal static class RuledSpaceCalls
         string message = RuledReasons.Of(rule);
         return message == rule.Reason ? json : json.With("message", message);
     }
-
-    /// <summary>Warns the developer if a space that the call has opened has other rules than its argument <c>rules</c>.</summary>
-    public static Task WarnIfRulesDifferAsync(CallArguments call, ObjectHandle found, string name) => call.Has("rules") && found.TypeId == RuledSpaceType.Id
-        ? new SpaceHandle(found, null).WarnIfRulesDifferAsync(name, call.Text("rules"), default)
-        : Task.CompletedTask;
 
     private static async Task<Literal> HasRulesAsync(CallArguments call)
     {
@@ -83,21 +76,6 @@ internal static class RuledSpaceCalls
         string[] maps = [.. (await space.MembersAsync().ConfigureAwait(false)).Select(member => member.Name)];
         string name = call.Text("member");
         return maps.Contains(name) ? "" : $"the rules have no map '{Reject.Excerpt(name)}', only {string.Join(", ", maps)}";
-    }
-
-    private static async Task<Literal> SealingAsync(CallArguments call)
-    {
-        var sealer = await (await call.GetObjectAsync().ConfigureAwait(false)).SealerAsync().ConfigureAwait(false);
-        return Literal.Map.Of(
-            ("device", sealer.Device.ToString()), ("person", sealer.Person.ToString()),
-            ("isThisDevice", sealer.IsThisDevice), ("isMember", sealer.MayWrite), ("unsealed", sealer.Unsealed));
-    }
-
-    private static async Task<Literal> AppointAsync(CallArguments call)
-    {
-        var appointment = new SealerAppointment(await call.GetObjectAsync().ConfigureAwait(false)) { IsForced = call.Flag("force") };
-        KeyId? device = call.Has("key") ? call.Key("key") : null;
-        return await CallResults.EntryAsync(appointment.RunAsync(call.Text("words"), device, CancellationToken.None)).ConfigureAwait(false);
     }
 
     private static string ParseKey(Literal.String key) =>

@@ -140,8 +140,7 @@ internal static class SpaceCalls
         var space = await GetSpaceAsync(call).ConfigureAwait(false);
         var members = await space.MembersAsync().ConfigureAwait(false);
         var map = FindMember(members, call.Text("member")) as RecordMember ?? throw CallArguments.InvalidArgument("member", "is not a map");
-        IObjectQuery read = call.Flag("final") ? new RuledMessages.ReadFinal([map]) : new SpaceMessages.Read([map]);
-        var snapshot = await space.Object.AskAsync<SpaceSnapshot>(read).ConfigureAwait(false);
+        var snapshot = await space.Object.AskAsync<SpaceSnapshot>(new SpaceMessages.Read([map])).ConfigureAwait(false);
         return Literal.Map.FromPairs([.. ItemsOf(call, snapshot.FieldsOf(map))]);
     }
 

@@ -13,9 +13,6 @@ namespace Hhs.Actors.Node;
 /// </remarks>
 internal sealed class MembershipEditor(ObjectHandle handle)
 {
-    /// <summary>Receives warnings about the consequences of a change. With null, they go to the app.</summary>
-    public Action<string>? Warn { get; init; }
-
     /// <summary>The time for which a change of a group waits for its seal.</summary>
     public TimeSpan SealTimeout { get; init; } = GroupWait.DefaultTimeout;
 
@@ -74,7 +71,6 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         var lowering = new MemberMessages.Decide(new AccessChange.Takes(member.Person, (Right)right + 1));
         var entry = await WriteAsync(lowering, cancel).ConfigureAwait(false);
         var after = (await handle.AllPeopleAsync(cancel).ConfigureAwait(false)).Member(member.Person);
-        await Sealing.WarnIfSealerIsGoneAsync(handle, Warn).ConfigureAwait(false);
         return after?.Right == (Right)right ? new(entry, after) : throw ConflictError($"{key} has another role");
     }
 
@@ -140,7 +136,7 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         if (right == MemberRight.Own)
         {
             throw new ArgumentOutOfRangeException(
-                nameof(right), right, "owners are fixed when an object is created: pass their owner cards to RuledSpaceAsync or Members.CreateAsync");
+                nameof(right), right, "owners are fixed when an object is created: pass their owner cards to Members.CreateAsync");
         }
         if (right is < MemberRight.Read or > MemberRight.Manage)
             throw new ArgumentOutOfRangeException(nameof(right), right, "a user can be added as a reader, a writer or a manager");
@@ -163,7 +159,6 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         var remaining = people.Member(key.ToString());
         if (remaining is not null && !await IsOwnAsync(remaining).ConfigureAwait(false))
             throw ConflictError($"{key} can still read as the member {remaining.Person}");
-        await Sealing.WarnIfSealerIsGoneAsync(handle, Warn, leaving: remaining?.Person).ConfigureAwait(false);
         if (remaining is not null) return new(entry, remaining) { IsLeaving = true };
         return new(entry, people.AnyKnown(key.ToString()) ?? new(key.ToString(), Right.None, []));
     }

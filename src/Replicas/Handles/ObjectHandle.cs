@@ -699,17 +699,16 @@ public sealed class ObjectHandle
         // Skip the check for a private object that this device cannot decrypt yet. Its real type becomes visible only when the device is a member.
         if (typeId == PrivateType.Id) return;
         if (expected.Length == 0) return;
-        if (typeId is RuledSpaceType.Id or GroupType.Id && expected == SpaceType.Id) return;   // Spaces and groups have the same handle.
+        if (typeId is RuledSpace.Id or GroupType.Id && expected == SpaceType.Id) return;   // Spaces and groups have the same handle.
         if (TypeRegistry.BuiltIn.Describe(expected) is not { } type) return;
         if (TypeRegistry.BuiltIn.Describe(typeId) == type) return;
 
         // A group that has its items gives this id too.
-        string actual = typeId == RuledSpaceType.Id ? "has maps with rules, and is not" : $"is {TypeTitles.Of(typeId)}, not";
+        string actual = typeId == RuledSpace.Id ? "has maps with rules, and is not" : $"is {TypeTitles.Of(typeId)}, not";
         throw new HhsException(new(RejectCode.InvalidOperation, $"object {id} {actual} {type.Title}"));
     }
 
-    /// <inheritdoc cref="Sealing.SealAsync"/>
-    internal Task<ContentHash> SealAsync(CancellationToken cancel) => Sealing.SealAsync(this, cancel);
+    internal Task<ContentHash> SealAsync(CancellationToken cancel) => ApplyAsync(new SpaceMessages.Write(SpacePayloads.Seal), cancel);
 
     /// <summary>Throws if the caller asked for a private object and the object is not private. A successful check is cached.</summary>
     internal async Task CheckPrivateAsync(CancellationToken cancel)

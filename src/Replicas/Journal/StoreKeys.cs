@@ -79,7 +79,7 @@ internal static class StoreKeys
     /// <summary>Key prefix, followed by an object's id. The setting says up to which entry peers have stored this device's writes.</summary>
     public const string Delivered = "delivered/";
 
-    /// <summary>Key prefix, followed by a space's id. The setting says up to which seal the rollbacks of final changes were reported.</summary>
+    /// <summary>Key prefix, followed by a space's id. Only stored spaces with rules have this setting, which is deleted with them.</summary>
     public const string FinalityChecked = "finality-checked/";
 
     /// <summary>Key prefix, followed by a space's id. The setting lists the transactions that the user gave up before their rollback was final.</summary>
@@ -176,7 +176,7 @@ internal static class StoreKeys
     /// <summary>Followed by an object's id. It marks that the app's joining call has thrown the reason in <see cref="LinkRefused"/>.</summary>
     public const string LinkRefusalReported = "link-refusal-reported/";
 
-    /// <summary>Followed by a space's id. The value is the last invitation for which a join has thrown that it gives no role to a member.</summary>
+    /// <summary>Followed by a space's id. Only stored spaces with rules have this setting, which is deleted with them.</summary>
     public const string MissedRole = "missed-role/";
 
     /// <summary>
@@ -296,9 +296,6 @@ internal static class StoreKeys
 
     /// <summary>Key prefix, followed by a space's id. During an upgrade, the setting holds the create payload of the group that this device founds.</summary>
     public const string UpgradeDraft = "upgrade-draft/";
-
-    /// <summary>Key prefix, followed by a space's id. The setting marks that <c>hhs sealer</c> has seen its own appointment.</summary>
-    public const string WasSealer = "was-sealer/";
 
     /// <summary>Returns the settings whose keys are the prefix followed by a hash, such as an object's id. Other keys with that prefix are skipped.</summary>
     public static IEnumerable<(ContentHash Id, ReadOnlyMemory<byte> Text)> SettingsById(this IJournal journal, string prefix)

@@ -8,6 +8,7 @@ using Hhs.Actors.Parts;
 using Hhs.Actors.PeerExchange;
 using Hhs.Actors.Private;
 using Hhs.Model.Types.Groups;
+using Hhs.Model.Types.Ruled;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.LocalDevice;
@@ -136,18 +137,6 @@ internal sealed class Device : INamedObjects
             return own ?? await _host.CreateAsync(name, create, rules, isPrivate, cancel).ConfigureAwait(false);
         }, cancel);
 
-    /// <inheritdoc/>
-    public Task<NameBinding> OpenRuledAsync(string name, Literal.Map? create, IReadOnlyCollection<string> ownerCards, CancellationToken cancel) =>
-        ResolveNonGroupAsync(name, async () =>
-        {
-            var spaces = new RuledSpaceNames(_host, PrivateIndex.Home, Entrance);
-            if (await spaces.FindStoredAsync(name, isFounding: create is not null, ownerCards).ConfigureAwait(false) is { } id)
-                return await ResumeAsync(id, cancel).ConfigureAwait(false);
-            var space = await spaces.FetchOrFoundAsync(name, create, ownerCards, cancel).ConfigureAwait(false);
-            PrivateIndex.RequestUpdate();
-            return space;
-        }, cancel);
-
     /// <summary>Opens the object that has a name here or on another of the user's devices, or else creates a group. The caller checks the type.</summary>
     /// <param name="name">The local name.</param>
     /// <param name="replacesRefused">True if a group whose join was refused gives up the name.</param>
@@ -163,10 +152,10 @@ internal sealed class Device : INamedObjects
 
         async Task<ObjectHandle> FindAsync()
         {
-            var names = new RuledSpaceNames(_host, PrivateIndex.Home, Entrance);
-            if (await names.FindStoredAsync(name, replacesRefused, ownerCards: []).ConfigureAwait(false) is { } id)
+            var names = new GroupNames(_host, PrivateIndex.Home, Entrance);
+            if (await names.FindStoredAsync(name, replacesRefused).ConfigureAwait(false) is { } id)
                 return await ResumeAsync(id, cancel).ConfigureAwait(false);
-            return await names.FetchOrFoundGroupAsync(name, create, cancel).ConfigureAwait(false);
+            return await names.FetchOrFoundAsync(name, create, cancel).ConfigureAwait(false);
         }
     }
 
@@ -375,12 +364,15 @@ internal sealed class Device : INamedObjects
     private Task<bool> IsUpgradedAsync(ContentHash id) =>
         _host.EnterStoreAsync(() => Task.FromResult(UpgradeRecord.Of(Journal, id)?.Group is { } group && Journal.Contains(group, group)));
 
-    // A group answers the messages of a space with rules, but the calls for spaces would promise what it cannot do.
+    // A group answers the messages of a space, but the calls for spaces would promise what it cannot do.
     private async Task<NameBinding> ResolveNonGroupAsync(string name, Func<Task<ObjectHandle>> find, CancellationToken cancel)
     {
         var named = await ResolveNameAsync(name, find, cancel).ConfigureAwait(false);
-        bool isGroup = await GroupWait.IsKnownGroupAsync(named.Current.Object, cancel).ConfigureAwait(false);
-        return isGroup ? throw HhsException.Invalid($"'{name}' is a group: open it with {GroupMessages.OpenAdvice}") : named;
+        var found = named.Current.Object;
+        if (await GroupWait.IsKnownGroupAsync(found, cancel).ConfigureAwait(false)) throw OpenAsGroup("a group");
+        return found.TypeId == RuledSpace.Id ? throw OpenAsGroup(TypeTitles.Of(found.TypeId)) : named;
+
+        HhsException OpenAsGroup(string title) => HhsException.Invalid($"'{name}' is {title}: open it with {GroupMessages.OpenAdvice}");
     }
 
     // Assigns the name to the object that find returns. Collections that were opened by this name switch to that object.

@@ -455,7 +455,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         failure is ArgumentException or MissingDependencyException or NotHeldException;
 
     // Null unless the object is private.
-    private EncryptedObject? Encrypted => replica.Object is PrivateObject ? field ??= new(this, new SealRequests(this)) : null;
+    private EncryptedObject? Encrypted => replica.Object is PrivateObject ? field ??= new(this) : null;
 
     private Func<Entry, Judgement> Admit => field ??= replica.Admit;
 

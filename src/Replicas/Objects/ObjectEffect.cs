@@ -152,10 +152,10 @@ internal enum ObjectTimer
     /// <summary>Fires regularly while the object waits for the rest of a transaction. See <see cref="PartialTransactions"/>.</summary>
     Parts,
 
-    /// <summary>Fires when it is time to seal a space with rules. See <see cref="SealUpkeep"/>.</summary>
-    Seal,
+    /// <summary>Fires when it is time to look for the notice of an upgrade. See <see cref="UpgradeWatch"/>.</summary>
+    Upgrade,
 
-    /// <summary>Fires regularly while a space with rules catches up with its peers for the first time.</summary>
+    /// <summary>Fires regularly while a private object catches up with its peers for the first time.</summary>
     SyncPoll,
 
     /// <summary>Fires regularly while a private object's snapshot is due. See <see cref="SnapshotSaver"/>.</summary>

@@ -152,7 +152,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         int count = Replica.Log.Count;
         Admission.Judge(ready, from, admit, sender);
         if (Replica.Log.Count == count) return;
-        Upkeep.OnReceived(count);
+        Upkeep.OnReceived();
         local.Deliveries.OnReceived(count);
     }
 
@@ -186,7 +186,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         if (HasSubscribers && TryDeferRead?.Invoke(TellSubscribers) != true) TellSubscribers();
         bool isMember = Upkeep.ScheduleAfterCommit();
         _references.OnStored(isMember);
-        Rollbacks.AfterCommit(isMember, HasSubscribers);
+        Rollbacks.AfterCommit(HasSubscribers);
         Snapshots.Schedule();
         local.Deliveries.Advance();
         Admission.Checks?.OnStored(HandleNow);
@@ -275,7 +275,6 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     private bool HandleNow(Request request)
     {
         if (Admission.TryHandle(request.Unwrapped, request.Caller)) return true;
-        if (request.Unwrapped is ObjectProtocol.Ask asked) Upkeep.BeforeQuery(asked.Query);
         switch (request.Unwrapped)
         {
             case ObjectProtocol.Ask { Query: DeliveryTracker.Query(var entry) }:
@@ -299,11 +298,9 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         if (Replica.Object is not null && TryRefuseAsReadOnly(request.Caller)) return;
         var writer = Setup.WriterOf is null ? Setup.Identity : Setup.WriterOf(Replica.Id);
         if (writer is not null && Setup.BeforeWrite is { } prepare) commands = prepare(local, commands);
-        Upkeep.BeforeWrite(commands, Admit);
         var result = writer is not null
             ? local.Write(commands, writer, Admit, StampOf(by, request.Caller))
             : new([], default, new(new(RejectCode.InvalidOperation, "the server gives you no right to write here")));
-        if (commands is [SealMessages.Appoint]) Upkeep.OnAdded(Replica.Log.Count - result.Admitted.Count);
         if (result.Admitted.Count > 0) Upkeep.AfterWrite();
         if (result.Admitted.Count > 0) Do(new ObjectEffect.Wrote(result.Admitted, request.Caller));
         if (result is { Admitted.Count: > 0, Refused: null }) Rollbacks.AfterWrite(commands[^1], result.Last);
@@ -359,9 +356,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     {
         if (TryRefuseAsReadOnly(request.Caller)) return;
         if (Replica.Log.Count == 0) Replica.ImportRules(take.Rules);
-        int count = Replica.Log.Count;
         var (last, verdict) = local.Import(take.Entries);
-        Upkeep.OnAdded(count);
         Admission.OnImported(take.Entries);
         // The last imported entry may be an old one, which is stored before the others are.
         if (last is { } taken) Acknowledge(request.Caller, new(taken), awaited: take.Entries.Select(entry => entry.Hash).MaxBy(NumberOf));

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Hhs.Actors.Journal;
 
 namespace Hhs.Actors.Objects;
@@ -12,12 +11,6 @@ internal sealed record ObjectMachineSetup(IForeignObjects Foreign, SecretKey Ide
 {
     /// <summary>True if no peer will ever connect, so that missing data cannot arrive.</summary>
     public bool IsOffline { get; init; }
-
-    /// <summary>True if the machine warns of contradicting seals in a space with rules. A node reports those itself, with a metric.</summary>
-    public bool WarnsOfContradictions { get; init; }
-
-    /// <summary>The spaces with rules that have synced since the device started, each with its latest entry. It outlives a loaded object.</summary>
-    public ConcurrentDictionary<ContentHash, ContentHash> SyncedSpaces { get => field ??= []; init; }
 
     /// <summary>Decides when a private object's snapshot is saved. Null to save none.</summary>
     public SnapshotPolicy? Snapshots { get; init; }

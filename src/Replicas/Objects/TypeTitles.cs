@@ -14,9 +14,9 @@ internal static class TypeTitles
         GroupType.Id => "a group",
         PrivateType.Id => "a private object",
         RecordType.Id => "a map or record",
-        RuledSpaceType.Id => "a space with rules",
+        RuledSpace.Id => "a space with rules",
         _ => TypeRegistry.BuiltIn.Describe(typeId)?.Title ?? $"a {Reject.Excerpt(typeId)}",
     };
 
-    public static string Of(ReplicatedObject target) => Of(RuledSpace.Of(target)?.Given is null ? target.TypeId : GroupType.Id);
+    public static string Of(ReplicatedObject target) => Of(RuledSpace.Of(target) is null ? target.TypeId : GroupType.Id);
 }

@@ -21,10 +21,9 @@ export function checkedOptions(options, own) {
     if (given[name] !== undefined && given[name] !== own[name]) report(`'${name}' is not an option of this call`, false);
     delete given[name];
   }
-  if (own.type !== 'space' && !canBeRules(given.rules)) {
-    if (given.rules) report("'rules' is not an option of this call", false);
-    delete given.rules;
-  }
+  if (canBeRules(given.rules)) report("'rules' is for a group: call hhs.group", true);
+  if (given.rules) report("'rules' is not an option of this call", false);
+  delete given.rules;
   return given;
 }
 

@@ -1,8 +1,9 @@
-// Groups: encrypted maps with rules, whose sealer makes writes final. The peer's side is GroupCalls.cs. Types: group.d.ts.
+// Groups: encrypted maps with rules, whose sealer makes writes final. The peer's side is GroupCalls.cs and RuledSpaceCalls.cs. Types: group.d.ts.
 
-import { HhsError } from './link.js';
+import { copyOf, HhsError } from './link.js';
+import { ReplicatedMap, versionProperty } from './map.js';
+import { Space, transactionArguments } from './objects.js';
 import { pushOf } from './push.js';
-import { RuledSpace, textOf } from './ruled.js';
 import { storeScreen } from './stored-screen.js';
 
 /**
@@ -10,7 +11,6 @@ import { storeScreen } from './stored-screen.js';
  * @typedef {{ signal?: AbortSignal }} WatchOptions
  */
 
-/** The peer presents a group's items as a space with rules. This class offers those calls of that space which a group has. */
 export class Group {
   #link;
   #space;
@@ -40,7 +40,7 @@ export class Group {
   transact(transaction) { return this.#space.transact(transaction); }
 
   /** @param {SpaceTransaction} transaction */
-  async whyRefused(transaction) { return (await this.#space.check(transaction)).reason; }
+  async whyRefused(transaction) { return (await this.#space.ask('ruled.check', transactionArguments(transaction))).reason; }
 
   read() { return this.#space.values(); }
   readFinal() { return this.#space.ask('group.readFinal'); }
@@ -68,16 +68,16 @@ export class Group {
   /** @param {string} entry */
   async dismiss(entry) { await this.#space.dismiss(entry); }
 
-  rules() { return this.#space.rules(); }
+  rules() { return this.#space.ask('ruled.rules'); }
 
   /** @param {unknown} rules */
-  hasRules(rules) { return this.#space.hasRules(rules); }
+  async hasRules(rules) { return this.#space.ask('ruled.hasRules', { rules: textOf(rules) }); }
 
   /**
    * @param {unknown} rules
    * @param {{ key?: string }} [options]
    */
-  setRules(rules, options) { return this.#space.setRules(rules, options); }
+  async setRules(rules, options) { return this.#space.ask('ruled.setRules', { rules: textOf(rules), key: options?.key }); }
 
   /** @param {{ names?: boolean }} [options] */
   async members(options) { return this.#space.ask('members.all', { withoutNames: knownOptions(options, ['names']).names === false }); }
@@ -151,6 +151,13 @@ export class Group {
     return this;
   }
 
+  // The package's screens follow the upgrade of a space with rules by the next two members.
+
+  /** @returns {Promise<string[]>} The ids of the groups that replace this one. */
+  async successors() { return (await this.#space.status()).movedTo; }
+
+  drop() { return this.#space.drop(); }
+
   // The hooks follow a group by the next two members, as they do any object.
 
   get place() { return this.#space.place; }
@@ -180,6 +187,106 @@ export class Group {
   }
 }
 
+/** The peer presents a group's items as a space, which this class extends by the maps. */
+class RuledSpace extends Space {
+  /** @type {Map<string, RuledMap>} */
+  #maps = new Map();
+
+  /**
+   * Equal names return the same object, so that a component can call it at each render.
+   * @param {string} name
+   * @param {{ version?: string }} [options]
+   */
+  map(name, options) {
+    if (typeof name !== 'string' || name === '') throw new HhsError('InvalidOperation', "map takes the name of a map in the rules, such as 'Posts'");
+    const versionIn = versionProperty(options?.version), id = JSON.stringify([name, versionIn]);
+    if (!this.#maps.has(id)) {
+      this.#maps.set(id, this.viewAs(RuledMap, { space: this, ruledMap: name, versionIn }));
+      this.#warnIfUnknown(name);
+    }
+    return this.#maps.get(id);
+  }
+
+  /**
+   * The map's own calls report a failure.
+   * @param {string} member
+   */
+  async #warnIfUnknown(member) {
+    const warning = await this.ask('ruled.checkMap', { member }).catch(() => '');
+    if (warning) console.warn(`hhs: '${this.name ?? this.id}': ${warning}`);
+  }
+}
+
+/** One map of a group. The peer applies the argument `ruledMap` to the calls of an ordinary map. */
+class RuledMap extends ReplicatedMap {
+  #map;
+  #space;
+
+  /**
+   * @param {import('./link.js').Link} link
+   * @param {{ space: RuledSpace, ruledMap: string }} told
+   * @param {string[]} [path]
+   */
+  constructor(link, told, path) {
+    super(link, told, path);
+    this.#map = told.ruledMap;
+    this.#space = told.space;
+  }
+
+  // The hooks tell the maps of one group apart as they do the tables of a map.
+  get place() { return { ...super.place, table: this.#map, space: this.#space }; }
+
+  /**
+   * The plain key comes first, because rules that accept it may refuse a longer one. Apps do the same in RuledMap.cs.
+   * @param {unknown} item
+   */
+  async add(item) {
+    const copy = copyOf({ item }).item;   // The caller may change its object before the second attempt.
+    try {
+      return await super.add(copy);
+    } catch (failure) {
+      const isRefused = failure instanceof HhsError && failure.code === 'RuleFails';
+      if (!isRefused || !(await super.ask('ruled.rules')).includes(OwnKeyRule)) throw failure;
+    }
+    const [random] = crypto.getRandomValues(new BigUint64Array(1));
+    const key = `${random.toString(16).padStart(16, '0')}:${await super.ask('ruled.author')}`;
+    await this.put(key, copy);
+    return key;
+  }
+
+  /** @param {string} key */
+  delete(key) { return this.remove(key); }
+
+  /** @param {string} key */
+  isFinal(key) { return super.ask('ruled.isFinal', { member: this.#map, key }); }
+
+  /** @returns {never} */
+  table() { throw this.#refusal('table'); }
+
+  /** @returns {Promise<never>} */
+  async transact() { throw this.#refusal('transact'); }
+
+  /**
+   * @param {string} call
+   * @param {object} [args]
+   */
+  ask(call, args) {
+    return MapCalls.test(call) ? super.ask(call, { ...args, ruledMap: this.#map }) : Promise.reject(this.#refusal(call));
+  }
+
+  /**
+   * @param {object} from
+   * @param {AbortSignal} [signal]
+   * @param {string} [as]
+   */
+  told(from, signal, as) { return super.told({ ...from, ruledMap: this.#map }, signal, as); }
+
+  /** @param {string} call */
+  #refusal(call) {
+    return new HhsError('InvalidOperation', `${call} does not apply to ${this.#map}, a map with rules: call it on the whole of '${this.name ?? this.id}'`);
+  }
+}
+
 /**
  * Returns the options of `hhs.group` as the peer takes them.
  * @param {unknown} options
@@ -204,3 +311,13 @@ export function knownOptions(options, names) {
   const known = new Intl.ListFormat('en-GB').format(names.map(name => `'${name}'`));
   throw new HhsError('InvalidOperation', `'${unknown}' is not an option of a group, which has ${known}`);
 }
+
+/** @param {unknown} rules */
+function textOf(rules) {
+  if (typeof rules === 'string') return rules;
+  if (Object.prototype.toString.call(rules) === '[object Object]') return JSON.stringify(rules, null, 2);
+  throw new HhsError('InvalidOperation', "'rules' is to be a JSON text, or the object that it stands for");
+}
+
+const OwnKeyRule = 'key.endsWith(author)';
+const MapCalls = /^(map\.(add|all|count|find|get|increment|put|remove|save|update)|object\.(compare|conflicts|status|whenHere|whenSynced))$/;

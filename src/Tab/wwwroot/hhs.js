@@ -2,7 +2,7 @@
 
 import { Attachments, setFetchMax } from './attachments.js';
 import { isReleaseCached, keepRelease } from './cached-release.js';
-import { checkedOptions, checkForFamily, checkForServer } from './create-options.js';
+import { checkedOptions, checkedOptions, checkForFamily, checkForServer } from './create-options.js';
 import { MapFamily } from './family.js';
 import { Group, groupArguments, knownOptions } from './group.js';
 import { HhsError, OwnLink } from './link.js';
@@ -11,7 +11,6 @@ import { LocalUser } from './local-user.js';
 import { Login } from './login.js';
 import { ItemList, ReplicatedMap, versionProperty } from './map.js';
 import { kinds, ReplicatedObject } from './objects.js';
-import { RuledSpace, withRulesText } from './ruled.js';
 import { guardWaitingWrites, readResults, StoredResults } from './stored-results.js';
 import { defaultStore, noStorage, SharedLink } from './tabs.js';
 import { stepsOf } from './undo.js';
@@ -35,7 +34,6 @@ export { storedScreen } from './stored-screen.js';
 export { HhsError, ReplicatedObject };
 
 // objects.js cannot import these classes, because they need map.js, which imports objects.js.
-kinds.space = RuledSpace;
 kinds.group = Group;
 
 /** Opens the store of this site, and starts a peer, or joins the one that another tab has started. */
@@ -213,7 +211,7 @@ class Hhs {
   }
 
   async create(type, options) {
-    const given = withRulesText(options, { name: options?.name, type });
+    const given = checkedOptions(options, { name: options?.name, type });
     const told = await this.#link.call('peer.create', { ...given, name: normal(options?.name), type });
     if (told.warning) console.warn(`hhs: ${told.warning}`);
     return this.#object(told);
@@ -308,7 +306,7 @@ class Hhs {
   }
 
   async #named(name, type, options, kind = kinds[type], more) {
-    const given = withRulesText(options, { name, type });
+    const given = checkedOptions(options, { name, type });
     if (this.#login && !(given.local || given.private || given.invitation)) {
       checkForServer(name, given);
       return this.#ofServer(normal(name), type, kind, more);

@@ -373,7 +373,7 @@ export class Space extends ReplicatedObject {
     const sumOf = text => Number.isSafeInteger(Number(text)) ? Number(text) : BigInt(text);
     return Object.fromEntries(members.map(({ name, isCounter, value }) => [name, isCounter ? sumOf(value) : value]));
   }
-  items(member, options) { return this.ask('space.items', { member, final: options?.final }); }
+  items(member) { return this.ask('space.items', { member }); }
   nothing() { return { members: [], fates: 0 }; }
   review() { return this.ask('space.review'); }
   explain(entry) { return this.ask('space.explain', { entry }); }

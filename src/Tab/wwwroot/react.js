@@ -79,7 +79,7 @@ export function useReview(space) {
  * @param {string} key
  */
 export function useIsFinal(map, key) {
-  if (map && !map.place?.space) throw new TypeError("useIsFinal takes a map of a space with rules, such as space.map('Posts')");
+  if (map && !map.place?.space) throw new TypeError("useIsFinal takes a map of a group, such as group.map('Posts')");
   return useLive(useMemo(() => map && liveResult(map.place.space, () => map.isFinal(key)), [map, key]));
 }
 

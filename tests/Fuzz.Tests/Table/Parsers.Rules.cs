@@ -62,7 +62,7 @@ internal static partial class Parsers
         return
         [
             .. operations.Select(operation => SpacePayloads.Transact([], [("Things", operation)], isReviewed: true)),
-            RuledPayloads.Rules("""{"maps":{}}""", "k"), RuledPayloads.Appoint($"{Alice.KeyId}"), SpacePayloads.Seal,
+            RuledPayloads.Rules("""{"maps":{}}""", "k"),
         ];
     }
 

@@ -1,5 +1,4 @@
 using Hhs.Simulation.Tests.Peers.Groups;
-using Hhs.Simulation.Tests.Peers.Ruled;
 
 namespace Hhs.Simulation.Tests.Peers;
 
@@ -36,14 +35,14 @@ public class GroupTests
     [Fact, Trait("Category", "Long")]
     public void An_owners_device_that_only_one_branch_has_leaves_the_repair_to_an_older_one()
     {
-        var (plan, counters) = (Plan.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Once", $"{NewOwnerDevice}.txt"))), new RuledCounters());
+        var (plan, counters) = (Plan.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Once", $"{NewOwnerDevice}.txt"))), new SituationCounters());
         Assert.Null(GroupRun.Of(plan, out _, counters));
         Assert.DoesNotContain("takeovers by phrase", counters.ToString(), StringComparison.Ordinal);
     }
 
-    private static RuledCounters RunSeeds(int first, int count)
+    private static SituationCounters RunSeeds(int first, int count)
     {
-        var counters = new RuledCounters();
+        var counters = new SituationCounters();
         foreach (int seed in Enumerable.Range(first, count))
         {
             var found = GroupRun.Of(Plan.Draw(seed), out string history, counters);

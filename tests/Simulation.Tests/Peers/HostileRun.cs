@@ -3,7 +3,6 @@ using Hhs.Model.Identity;
 using Hhs.Protocols.Tests.Sync;
 using Hhs.Simulation.Tests.Peers.Groups;
 using Hhs.Simulation.Tests.Peers.Login;
-using Hhs.Simulation.Tests.Peers.Ruled;
 
 namespace Hhs.Simulation.Tests.Peers;
 
@@ -23,10 +22,9 @@ internal sealed class HostileRun
         (_plan, _world) = (plan, new(plan.Seed) { Attachments = Album.RulesOf(plan), HasHub = plan.HasHub, HasFullDisk = plan.HasFullDisk });
 
     /// <summary>Runs a plan; null if nothing is wrong.</summary>
-    public static Violation? Of(Plan plan, out string history, RuledCounters? counters = null)
+    public static Violation? Of(Plan plan, out string history, SituationCounters? counters = null)
     {
         if (plan.Seed >= Plan.FirstWithGroup) return GroupRun.Of(plan, out history, counters ?? new());
-        if (plan.Seed >= Plan.FirstWithRuledSpace) return RuledRun.Of(plan, out history, counters ?? new());
         if (plan.Seed >= Plan.FirstWithServer) return ServerRun.Of(plan, out history);
         var found = Once(plan, out history);
         // All else is the same each time. How long something takes is not: three runs have to agree.

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Hhs.Simulation.Tests.Peers.Login;
-using Hhs.Simulation.Tests.Peers.Ruled;
 
 namespace Hhs.Simulation.Tests.Peers;
 
@@ -25,7 +24,7 @@ public static class HostileScenario
     private static int Run(TextWriter to, int count, int first, Func<int, Plan> draw)
     {
         int done = 0, failed = 0;
-        var counters = new RuledCounters();
+        var counters = new SituationCounters();
         Parallel.For(first, first + count, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, seed =>
         {
             var plan = draw(seed);
@@ -94,7 +93,6 @@ public static class HostileScenario
         if (words.Contains(ServerPlan.WithRules)) first = Plan.FirstWithServer;
         if (words.Intersect([ServerSteps.Delete, ServerSteps.Forget, ServerSteps.MissedGenerations]).Any()) first = Plan.FirstWithGenerations;
         if (words.Intersect(RightsSteps.OfSeveralDevices).Any()) first = Plan.FirstWithSeveralDevices;
-        if (words.Contains(RuledPlan.Kind)) first = Plan.FirstWithRuledSpace;
         var plans = Enumerable.Range(first, count).Except(without ?? []).Select(Plan.Draw);
         return First([.. plans.OrderBy(Lacking).ThenBy(plan => plan.Honest).Take(tried)]);
 

@@ -2,7 +2,6 @@ using System.Globalization;
 using Hhs.Model.Types.Log;
 using Hhs.Simulation.Tests.Peers.Groups;
 using Hhs.Simulation.Tests.Peers.Login;
-using Hhs.Simulation.Tests.Peers.Ruled;
 
 namespace Hhs.Simulation.Tests.Peers;
 
@@ -58,9 +57,6 @@ internal sealed record Plan(int Seed, int Honest, string Guarded, string Open, I
     /// <summary>The first seed in which a device also visits a copy of the server: see <see cref="ServerCopy"/>.</summary>
     public const int FirstWithCopy = 900_000_000;
 
-    /// <summary>The first seed whose runs have a ruled space with cheating members, and nothing else: see <see cref="RuledRun"/>.</summary>
-    public const int FirstWithRuledSpace = 1_000_000_000;
-
     /// <summary>The first seed whose runs have a group, and nothing else: see <see cref="GroupRun"/>.</summary>
     public const int FirstWithGroup = 1_100_000_000;
 
@@ -68,7 +64,6 @@ internal sealed record Plan(int Seed, int Honest, string Guarded, string Open, I
     public static Plan Draw(int seed)
     {
         if (seed >= FirstWithGroup) return GroupPlan.Draw(seed);
-        if (seed >= FirstWithRuledSpace) return RuledPlan.Draw(seed);
         if (seed >= FirstWithServer) return ServerPlan.Draw(seed);
         if (seed >= FirstWithHub) return DrawWithHub(seed);
         if (seed >= FirstWithAlbum) return DrawWithAlbum(seed);

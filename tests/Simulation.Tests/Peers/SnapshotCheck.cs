@@ -2,10 +2,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
-using Hhs.Model.Types.Space;
-using Hhs.Simulation.Tests.Peers.Ruled;
 using Hhs.Model.States;
 
 namespace Hhs.Simulation.Tests.Peers;
@@ -79,8 +76,7 @@ internal sealed class SnapshotCheck(int seed)
         {
             var at = view.At(version)!.Value.At;
             lines.Add($"heads: {string.Join(' ', inner.PositionOf(at))}");
-            if (contents is ReplicatedSpace space && RuledSpace.Of(space) is not null) lines.AddRange(new ShownSpace(space, at).Describe());
-            else lines.Add($"state: {ObjectState.Of(contents, at).Head.Root}");
+            lines.Add($"state: {ObjectState.Of(contents, at).Head.Root}");
         }
         return lines;
     }

@@ -6,7 +6,7 @@ using PuppeteerSharp;
 
 namespace Hhs.Bench.Company;
 
-/// <summary>The tasks of a Blazor app's UI thread in an encrypted forum, beside those of the app's own start. Each post has a seal.</summary>
+/// <summary>The tasks of a Blazor app's UI thread in an encrypted forum, beside those of the app's own start.</summary>
 internal static class BlazorForumScenario
 {
     /// <param name="output">Receives the table.</param>
@@ -48,13 +48,9 @@ internal static class BlazorForumScenario
 
     private static async Task<string> FoundAsync(HhsNode founder, int posts)
     {
-        var forum = await founder.RuledSpaceAsync<Forum>("forum", Rules);
-        var (map, space, author) = (forum.Map(all => all.Posts), await forum.SpaceAsync(), await forum.AuthorAsync());
-        for (int i = 1; i <= posts; i++)
-        {
-            await map.AddAsync(new(author, TextOf(i)));
-            await space.SealAsync();
-        }
+        var forum = await founder.Groups.OpenAsync<Forum>("forum", Rules);
+        var map = forum.Map(all => all.Posts);
+        for (int i = 1; i <= posts; i++) await map.AddAsync(new(forum.Me, TextOf(i)));
         return await forum.InviteAsync(MemberRight.Write);
     }
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Hhs.Actors.Collections;
-using Hhs.Bench.RuledSpaces;
 using Hhs.Groups;
 using Hhs.Peer;
 

@@ -1,4 +1,3 @@
-using Hhs.Bench.RuledSpaces;
 using Hhs.Browser.Tests.Chromium;
 
 namespace Hhs.Bench.GroupAims;

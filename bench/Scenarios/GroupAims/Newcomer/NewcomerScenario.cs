@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Hhs.Bench.Peers;
-using Hhs.Bench.RuledSpaces;
 
 namespace Hhs.Bench.GroupAims;
 
@@ -19,11 +18,11 @@ internal sealed class NewcomerScenario(TextWriter output, NewcomerOptions option
             return 2;
         }
         var folder = Directory.CreateTempSubdirectory("hhs-bench-");
-        var (scenario, baselines) = (new NewcomerScenario(output, options, folder.FullName), new GroupDevices(output, folder.FullName));
+        var (scenario, baselines) = (new NewcomerScenario(output, options, folder.FullName), new GroupDevices(output));
         try
         {
             if (options.Has("page")) await scenario.MeasurePagesAsync(baselines);
-            if (options.Has("app")) await scenario.MeasureAppsAsync(baselines);
+            if (options.Has("app")) await scenario.MeasureAppsAsync();
             return 0;
         }
         finally
@@ -53,19 +52,18 @@ internal sealed class NewcomerScenario(TextWriter output, NewcomerOptions option
         }
     }
 
-    private async Task MeasureAppsAsync(GroupDevices baselines)
+    private async Task MeasureAppsAsync()
     {
-        Side usual = new(), worst = new(), space = new();
+        Side usual = new(), worst = new();
         for (int round = 0; round < options.Rounds; round++)
         {
             usual.Add(await AppAsync(options.Since));
             worst.Add(await AppAsync(options.SinceMax));
-            space.Add(await baselines.AppAsync($"app {round + 1} of a space", _shape, AppContext.BaseDirectory));
         }
         foreach (var (work, side) in CasesOf("an app's", usual, worst))
         {
-            _lines.Add(new($"{work}, s", "0.25 x", side.Shown, ("space", space.Shown)));
-            _lines.Add(new("the same until idle, s", "", side.UntilIdle, ("space", space.UntilIdle)));
+            _lines.Add(new($"{work}, s", "", side.Shown));
+            _lines.Add(new("the same until idle, s", "", side.UntilIdle));
         }
     }
 
@@ -77,7 +75,7 @@ internal sealed class NewcomerScenario(TextWriter output, NewcomerOptions option
 
     private async Task<GroupDevice> PageAsync(GroupShape shape, int? since)
     {
-        await using var devices = new GroupDevices(output, folder);
+        await using var devices = new GroupDevices(output);
         var (browser, origin) = await devices.BrowserAsync("visitGroup");
         await using var club = await Club.StartAsync(_histories.Of(shape, since), origin);
         return await JoinAsync(club, new(output, NameOf("page", shape, since), Club.ScreenOf(shape), browser.VisitAsync));

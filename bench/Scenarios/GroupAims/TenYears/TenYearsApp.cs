@@ -1,5 +1,4 @@
 using Hhs.Actors.Collections;
-using Hhs.Bench.RuledSpaces;
 using Hhs.Peer;
 
 namespace Hhs.Bench.GroupAims;

@@ -76,9 +76,6 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
         return router.Binding;
     }
 
-    public Task<NameBinding> OpenRuledAsync(string name, Literal.Map? create, IReadOnlyCollection<string> ownerCards, CancellationToken cancel) =>
-        host.OpenRuledAsync(name, create, ownerCards, cancel);
-
     public GenerationSteps StepsOn(HhsNode node) => LazyInitializer.EnsureInitialized(ref _steps,
         () => new(new NodeGenerationHost(node, names, name => Changed?.Invoke(name)) { Recovery = () => host.Users.RecoveryOn(node) }));
 

@@ -1,5 +1,4 @@
 using Akka.Event;
-using Hhs.Actors.Node;
 using Hhs.Actors.Telemetry;
 
 namespace Hhs.Actors.Spaces;
@@ -16,11 +15,11 @@ internal sealed class ContradictionReporter(ILoggingAdapter log)
     /// Logs a warning and increments the metric for a space with conflicting final transaction orders.
     /// Does nothing if the space was already reported, or if the maximum number of spaces has been reported.
     /// </summary>
-    public void Report(ContentHash space, string sealAuthority, IReadOnlyList<ContentHash> seals, bool hasRules = false)
+    public void Report(ContentHash space, string sealAuthority, IReadOnlyList<ContentHash> seals)
     {
         if (_reported.Count >= ReportedMax || !_reported.Add(space)) return;
         SpaceMetrics.Contradicted();
-        log.Warning("Space {0}: {1}", space, hasRules ? Sealing.Contradiction(sealAuthority, seals) : SpaceText.Contradiction(sealAuthority, seals));
+        log.Warning("Space {0}: {1}", space, SpaceText.Contradiction(sealAuthority, seals));
     }
 
     // The maximum number of spaces that are reported.

@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Objects;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;
@@ -11,7 +10,6 @@ namespace Hhs.Actors.Spaces;
 /// </summary>
 /// <remarks>
 /// Contradictions that exist when the watcher is created are not new, because they were reported when they were stored.
-/// A space with rules is decrypted later, so its contradictions count as new once after each load.
 /// For an object that is not a space, the watcher finds nothing.
 /// </remarks>
 internal sealed class SealWatcher(ObjectMachine machine)
@@ -28,20 +26,12 @@ internal sealed class SealWatcher(ObjectMachine machine)
         seals = ContradictingSealsOf(machine);
         bool isNew = seals.Count > 0 && !seals.SequenceEqual(_known);
         _known = seals;
-        authority = isNew ? AuthorityOf(SpaceOf(machine)!.Value) : null;
+        authority = isNew ? SpaceOf(machine)!.Create.SealAuthority! : null;
         return isNew;
     }
 
     private static IReadOnlyList<ContentHash> ContradictingSealsOf(ObjectMachine machine) =>
-        SpaceOf(machine) is var (space, at) ? space.ContradictingSeals(at) : [];
+        SpaceOf(machine)?.ContradictingSeals(machine.Local.Durable.Version) ?? [];
 
-    private static string AuthorityOf((ReplicatedSpace Space, DagVersion At) found) =>
-        RuledSpace.Of(found.Space)?.SealerAt(found.At) ?? found.Space.Create.SealAuthority!;
-
-    private static (ReplicatedSpace Space, DagVersion At)? SpaceOf(ObjectMachine machine)
-    {
-        var local = machine.Local;
-        var space = machine.Upkeep.SpaceWithRules?.Space ?? local.Replica.Object as ReplicatedSpace;
-        return space is null ? null : (space, local.ContentsAt(local.Durable.Version)!.Value.At);
-    }
+    private static ReplicatedSpace? SpaceOf(ObjectMachine machine) => machine.Local.Replica.Object as ReplicatedSpace;
 }

@@ -96,7 +96,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
         if (!_builder.CanSave) return null;
         var writer = new SnapshotWriter();
         SnapshotHeader.Write(writer, _sealed, _keys);
-        // A space saves its verdicts instead.
+        // A space judges its entries itself.
         _effective.Save(writer, JudgeFrom(Log.FrontierVersion), Object!.HasFinality ? 0 : Log.Count);
         _builder.Save(writer);
         return writer.ToArray();

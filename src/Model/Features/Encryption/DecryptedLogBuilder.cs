@@ -78,7 +78,6 @@ internal sealed class DecryptedLogBuilder
         writer.WriteInts(AttachmentMentions);
         Operations.Save(writer);
         writer.WriteBytes(Object!.SaveIndex(newEntriesMin: 0));
-        Object.SaveSnapshot(writer);
     }
 
     /// <summary>Fills a builder that has read nothing.</summary>
@@ -97,7 +96,6 @@ internal sealed class DecryptedLogBuilder
         OpenInnerObject(_reader.PayloadOf(_sealed.Id));
         if (Object is null) throw new InvalidDataException("the first entry is unreadable");
         Object.RestoreIndex(reader.ReadBytes().Span);
-        Object.RestoreSnapshot(reader);
     }
 
     public bool InheritsTooManyHeads(int[] links, int predecessors) =>

@@ -3,52 +3,28 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Model.Types.Ruled;
 
-/// <summary>Decides whether an entry of a space with rules takes effect at its place in the settled order.</summary>
+/// <summary>Decides whether a write takes effect at its place in the order.</summary>
 /// <remarks>
 /// Every verdict starts here. A transaction is live if its author may write, its conditions hold, its operations apply,
 /// and <see cref="RuleJudge"/> accepts each changed item. Source: docs/protocol/ruled-spaces.md#verdicts.
 /// </remarks>
-internal sealed class EntryJudge(RuledEntryReader reader, MapNames maps, IEntryAuthors authors)
+internal static class EntryJudge
 {
-    /// <summary>Returns the verdict on an entry, and the state after it.</summary>
-    /// <param name="entry">The entry.</param>
-    /// <param name="author">Its author, or null if her device may not write.</param>
-    /// <param name="number">The entry's number in the log.</param>
-    /// <param name="place">The number of entries before it in the settled order.</param>
-    /// <param name="before">The state after those entries.</param>
-    public (SettledVerdict Verdict, RuledState After) Judge(SpaceEntry entry, RuleAuthor? author, int number, int place, RuledState before)
-    {
-        var after = before;
-        var reason = author is null ? MayNotWrite : entry switch
-        {
-            SpaceEntry.Transact transaction => Transact(transaction, author, maps, ref after),
-            SpaceEntry.Resolve resolve => Resolve(resolve, author, ref after),
-            RuledEntry.Amendment amendment => Amend(amendment, author, maps, ref after),
-            _ => null,
-        };
-        if (reason is null) return (SettledVerdict.Live, after);
-        if (entry is SpaceEntry.Resolve { IsRetried: true } retry && IsOwnTransaction(retry, author)) before = before.WithFailedRetry(retry.Transaction);
-        if (entry is not SpaceEntry.Transact lost) return (new(Fate.Void, reason), before with { Others = before.Others.Add(number) });
-        return (new(lost.IsReviewed ? Fate.Pending : Fate.Void, reason), before with { Open = before.Open.SetItem(number, place) });
-    }
-
-    /// <summary>Judges a transaction or an amendment that belongs to no log. A refusal leaves the state as it was.</summary>
+    /// <summary>Judges a transaction or an amendment. A refusal leaves the state as it was.</summary>
     public static (SettledVerdict Verdict, RuledState After) JudgeChange(SpaceEntry entry, RuleAuthor? author, MapNames maps, RuledState before)
     {
         var after = before;
         var reason = author is null ? MayNotWrite : entry switch
         {
             SpaceEntry.Transact transaction => Transact(transaction, author, maps, ref after),
-            _ => Amend((RuledEntry.Amendment)entry, author, maps, ref after),
+            _ => Amend((Amendment)entry, author, maps, ref after),
         };
         if (reason is null) return (SettledVerdict.Live, after);
         return (new(entry is SpaceEntry.Transact { IsReviewed: true } ? Fate.Pending : Fate.Void, reason), before);
     }
 
     /// <summary>Returns the state in which the given rules count, and all their maps exist.</summary>
-    public RuledState WithRules(RuledState state, RuleBook rules) => WithRules(state, rules, maps);
-
-    private static RuledState WithRules(RuledState state, RuleBook rules, MapNames maps) =>
+    public static RuledState WithRules(RuledState state, RuleBook rules, MapNames maps) =>
         (state with { Rules = rules }).WithMaps(rules.Maps.Keys.Select(name => maps[name]));
 
     private static SettledReason? Transact(SpaceEntry.Transact transaction, RuleAuthor author, MapNames maps, ref RuledState state)
@@ -61,21 +37,7 @@ internal sealed class EntryJudge(RuledEntryReader reader, MapNames maps, IEntryA
         return RuleJudge.JudgeTransaction(before.Rules, author, MapsOf(before, maps), MapsOf(state, maps), touched);
     }
 
-    // A dismissal only clears the review. Until it is final, the transaction can still come back to life, and the dismissal is then void.
-    private SettledReason? Resolve(SpaceEntry.Resolve resolve, RuleAuthor author, ref RuledState state)
-    {
-        if (!IsOwnTransaction(resolve, author)) return NotOwnTransaction;
-        if (state.Closed.Contains(resolve.Transaction)) return new SettledReason.Resolved();
-        if (!state.Open.ContainsKey(resolve.Transaction)) return new SettledReason.Revived();
-        if (resolve.IsRetried && state.FailedRetries.GetValueOrDefault(resolve.Transaction) >= FailedRetriesMax) return TooManyRetries;
-        if (resolve.IsRetried && Transact((SpaceEntry.Transact)reader.EntryAt(resolve.Transaction), author, maps, ref state) is { } reason) return reason;
-        state = state with { Open = state.Open.Remove(resolve.Transaction), Closed = state.Closed.Add(resolve.Transaction) };
-        return null;
-    }
-
-    private bool IsOwnTransaction(SpaceEntry.Resolve resolve, RuleAuthor? author) => authors.PersonOf(resolve.Transaction) == author?.Person;
-
-    private static SettledReason.RuleFails? Amend(RuledEntry.Amendment amendment, RuleAuthor author, MapNames maps, ref RuledState state)
+    private static SettledReason.RuleFails? Amend(Amendment amendment, RuleAuthor author, MapNames maps, ref RuledState state)
     {
         if (RuleJudge.JudgeAmendment(state.Rules, author, MapsOf(state, maps), amendment.Key, amendment.Rules.Text) is { } reason) return reason;
         state = WithRules(state, amendment.Rules, maps);
@@ -110,19 +72,14 @@ internal sealed class EntryJudge(RuledEntryReader reader, MapNames maps, IEntryA
 
     private static Func<string, ItemMap> MapsOf(RuledState state, MapNames maps) => name => state.ItemsOf(maps[name]);
 
-    /// <summary>The maximum number of maps of a space, including those that the rules no longer declare. An amendment beyond it is void.</summary>
+    /// <summary>The maximum number of maps of a group, including those that the rules no longer declare. An amendment beyond it is void.</summary>
     public const int MapsEverMax = 256;
-
-    /// <summary>The void retries of one transaction that are judged. A retry is small, but costs as much as its transaction.</summary>
-    public const int FailedRetriesMax = 4;
 
     /// <summary>The reason for an entry whose author was removed, or has only the right to read.</summary>
     public static readonly SettledReason MayNotWrite = Refusal("The author may not write.");
 
-    private static readonly SettledReason NotOwnTransaction = Refusal("Only its author may retry or dismiss a transaction.");
-    private static readonly SettledReason TooManyRetries = Refusal($"{FailedRetriesMax} retries of this transaction have failed. Write a new one.");
     private static readonly SettledReason.RuleFails TooManyMaps = Refusal($"There can be at most {MapsEverMax} maps, including those of earlier rules.");
 
-    /// <summary>Returns the reason for breaking a rule that every space has.</summary>
+    /// <summary>Returns the reason for breaking a rule that every group has.</summary>
     public static SettledReason.RuleFails Refusal(string reason) => new("", "", reason);
 }

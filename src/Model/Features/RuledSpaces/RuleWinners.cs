@@ -1,4 +1,3 @@
-using Hhs.Model.Packing;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Space;
 
@@ -8,51 +7,14 @@ namespace Hhs.Model.Types.Ruled;
 /// <remarks>
 /// The winners are the writes of the refused item. If there are none, the rule has read something else. The winners are then the amendments,
 /// and the writes of items that the transaction names, such as a reply's post. No verdict depends on them.
-/// The search decrypts entries, so it is bounded, and its results are saved with the local snapshot.
+/// The search reads entries, so it is bounded.
 /// </remarks>
-internal sealed class RuleWinners(RuledSpace space, RuledOrder order)
+internal sealed class RuleWinners(RuledSpace space)
 {
     private readonly DagLog _log = space.Space.Scope.Log;
 
-    public EntryBytesCache Cache { get; } = new();
-
-    public static bool Explains(Settled<SpaceState> lost) =>
-        lost.Verdict.Reason is SettledReason.RuleFails { Map.Length: > 0 } or SettledReason.Inapplicable;
-
-    public int[] Of(Settled<SpaceState> lost)
-    {
-        if (!Explains(lost)) return [];
-        int[] rivals = [.. RivalsOf(lost)];
-        return Cached(lost, rivals) ?? Search(lost, rivals);
-    }
-
-    /// <summary>Caches the winners against these entries.</summary>
-    public void Prepare(IEnumerable<Settled<SpaceState>> lost)
-    {
-        var byEntry = lost.Where(Explains).Take(PreparedCount).ToDictionary(node => node.Entry);
-        foreach (var node in byEntry.Values.Where(each => Cached(each, RivalsOf(each)) is null)) Cache.Remove(node.Entry);
-        Cache.Keep(byEntry.Keys, entry => Encode(byEntry[entry]));
-    }
-
-    private int[]? Cached(Settled<SpaceState> lost, IEnumerable<int> rivals)
-    {
-        if (Cache.Find(lost.Entry) is not { } bytes) return null;
-        var reader = new SnapshotReader(bytes);
-        // Later entries can change the order, and with it the winners.
-        return reader.ReadString() == Fingerprint(lost, [.. rivals]) ? reader.ReadInts().ToArray() : null;
-    }
-
-    private byte[] Encode(Settled<SpaceState> lost)
-    {
-        int[] rivals = [.. RivalsOf(lost)];
-        var writer = new SnapshotWriter();
-        writer.WriteString(Fingerprint(lost, rivals));
-        writer.WriteInts(Search(lost, rivals));
-        return writer.ToArray();
-    }
-
-    private string Fingerprint(Settled<SpaceState> lost, int[] rivals) =>
-        $"{RefusedItemOf(lost)} {rivals.Aggregate(0UL, (sum, rival) => unchecked((sum * 1_000_003) + (ulong)rival))}";
+    public int[] Of(Settled<SpaceState> lost) =>
+        lost.Verdict.Reason is SettledReason.RuleFails { Map.Length: > 0 } or SettledReason.Inapplicable ? Search(lost, [.. RivalsOf(lost)]) : [];
 
     // Returns the live entries before this one that its author had not received, the nearest first.
     private IEnumerable<int> RivalsOf(Settled<SpaceState> lost)
@@ -61,7 +23,7 @@ internal sealed class RuleWinners(RuledSpace space, RuledOrder order)
         {
             bool wasReceived = _log.Precedes(other.Entry, lost.Entry);
             if (wasReceived && other.Seal == other) yield break;
-            if (!wasReceived && other.Verdict.IsLive && order.HasContents(other.Entry)) yield return other.Entry;
+            if (!wasReceived && other.Verdict.IsLive && space.IsWrite(other.Entry)) yield return other.Entry;
         }
     }
 
@@ -74,7 +36,7 @@ internal sealed class RuleWinners(RuledSpace space, RuledOrder order)
         if (writers.Length > 0) return writers;
 
         HashSet<string> named = [key, space.AuthorOf(lost.Entry), .. StringsIn(lost.Entry)];
-        return [.. rivals.Take(ReadRivals).Where(rival => space.EntryAt(rival) is RuledEntry.Amendment || WritesNamedItem(rival))];
+        return [.. rivals.Take(ReadRivals).Where(rival => space.EntryAt(rival) is Amendment || WritesNamedItem(rival))];
 
         bool WritesNamedItem(int rival) => space.OperationsOf(rival).Any(operation => named.Contains(RuledPayloads.KeyOf(operation.Payload)));
     }
@@ -91,5 +53,5 @@ internal sealed class RuleWinners(RuledSpace space, RuledOrder order)
         .Select(property => (property.Value as Literal.String)?.Value)
         .OfType<string>();
 
-    private const int SearchedPlaces = 4096, ReadRivals = 256, PreparedCount = 200;
+    private const int SearchedPlaces = 4096, ReadRivals = 256;
 }

@@ -14,12 +14,6 @@ internal static class RuledFormats
     private static readonly Func<Literal, bool> Key = PayloadFormat.Text(1, RecordPayloads.NameUnitsMax - 1);
     private static readonly Func<Literal, bool> IsText = literal => literal is Literal.String;
 
-    public static readonly PayloadFormat Create = new(
-        ("action", true, PayloadFormat.Constant("create")),
-        ("type", true, PayloadFormat.Constant(RuledPayloads.TypeId)),
-        ("seed", true, PayloadFormat.Text(NativeType.SeedUnitsMax)),
-        ("rules", true, IsText));
-
     private static readonly PayloadFormat Operation = new(("member", true, MapName), ("payload", true, literal => literal is Literal.Map));
 
     private static readonly PayloadFormat Rules = Entry(("text", true, IsText), ("key", false, Key));
@@ -33,20 +27,19 @@ internal static class RuledFormats
         ("transaction", true, PayloadFormat.Hash),
         ("how", true, literal => literal is Literal.String { Value: "retry" or "dismiss" }));
 
-    private static readonly PayloadFormat Seal = Entry(("sealer", false, PayloadFormat.Hash));
-
     private static readonly PayloadFormat Delete = new(("action", true, IsText), ("key", true, Key));
     private static readonly PayloadFormat Write = WithValue(PayloadFormat.Anything), Increment = WithValue(ItemMap.IsWhole);
 
-    /// <summary>Returns the reason why a payload is not an entry of a ruled space, or null. Operations and conditions are checked separately.</summary>
+    public static readonly Reject OtherAction = new(RejectCode.InvalidOperation, "a write to a group has the action transact or rules");
+
+    /// <summary>Returns the reason why a payload is not a write, or null. Operations and conditions are checked separately.</summary>
     public static Reject? CheckEntry(Literal.Map payload) => CheckCounts(payload) ?? Check(payload, payload.Text("action") switch
     {
         "rules" => Rules,
         "transact" => Transact,
         "resolve" => Resolve,
-        "seal" => Seal,
         _ => null,
-    }, "a write is transact, resolve, rules or seal, with no field missing, unknown or out of bounds");
+    }, "a write is transact, resolve or rules, with no field missing, unknown or out of bounds");
 
     public static Reject? CheckOperation(Literal.Map operation) => Check(operation, operation.Text("action") switch
     {
@@ -70,7 +63,8 @@ internal static class RuledFormats
     private static Reject? Check(Literal.Map payload, PayloadFormat? format, string expected) =>
         format?.Accepts(payload) == true ? null : new(RejectCode.InvalidOperation, format?.ErrorMessage(payload, expected) ?? expected);
 
-    private static PayloadFormat Entry(params (string, bool, Func<Literal, bool>)[] fields) =>
+    /// <summary>Returns the format of a write with these fields.</summary>
+    public static PayloadFormat Entry(params (string, bool, Func<Literal, bool>)[] fields) =>
         new([("action", true, IsText), .. fields, (GuardedObject.Nonce, false, PayloadFormat.Text(GuardedObject.NonceUnitsMax))]);
 
     private static PayloadFormat WithValue(Func<Literal, bool> property) =>

@@ -7,16 +7,9 @@ namespace Hhs.Model.Types.Ruled;
 /// <remarks>Source: docs/protocol/ruled-spaces.md#payloads.</remarks>
 internal static class RuledPayloads
 {
-    public const string TypeId = "hhs-actors/space_v2";
-
-    public static Literal.Map Create(string seed, string rules) => NativeCreate.Of(TypeId, seed).With("rules", rules);
-
     /// <summary>Builds an amendment. The present rules see <paramref name="key"/>, which can name the item of a vote.</summary>
     public static Literal.Map Rules(string text, string? key = null) =>
         Literal.Map.Of(("action", "rules"), ("text", text)).WithIf("key", key is null ? null : (Literal)key);
-
-    /// <summary>Builds a seal that names the next sealer. It counts only if an owner's own key writes it.</summary>
-    public static Literal.Map Appoint(string device) => SpacePayloads.Seal.With("sealer", device);
 
     public static Literal.Map Put(string key, Literal.Map item) => Operation("put", key).With("value", item);
 

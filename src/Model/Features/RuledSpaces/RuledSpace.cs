@@ -1,55 +1,30 @@
-using Hhs.Model.Packing;
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Model.Types.Ruled;
 
-/// <summary>The format <c>space_v2</c>: a space inside a private object, whose rules are data in its own log, and are enforced by every member.</summary>
-/// <remarks>
-/// <para>
-/// Admission checks only the form of an entry. Relays store the ciphertext anyway, so an entry that breaks a rule stays in the log without effect.
-/// <see cref="RuledOrder"/> puts the entries into the order on which all members agree, and <see cref="EntryJudge"/> judges each at its place.
-/// </para>
-/// <para>All versions are those of the decrypted log. Not thread-safe. Source: docs/protocol/ruled-spaces.md.</para>
-/// </remarks>
-internal sealed class RuledSpace : ISpaceFormat
+/// <summary>Presents the rules and maps of a group as a <see cref="ReplicatedSpace"/>, on which transactions, queries and subscriptions work.</summary>
+/// <remarks>A derived class tells the order, the verdicts and the authors. Not thread-safe. Source: docs/protocol/groups.md.</remarks>
+internal abstract class RuledSpace : ISpaceFormat
 {
-    private readonly ObjectScope _scope;
     private readonly RuleBook _firstRules;
-    private readonly MapNames _maps = new();
-    private readonly RuledEntryReader _reader;
-    private readonly IEntryAuthors _authors;
-    private readonly EntryJudge _judge;
-    private readonly RuledOrder _order;
-    private readonly RuledSnapshot _snapshot;
-    private (Literal.Map? Payload, SpaceEntry? Entry) _lastChecked;
-    private int _backlogCount;   // The entries that were appended since SettleSealedBacklog last judged any.
 
-    public RuledSpace(ObjectScope scope, RuleBook firstRules, IGivenRuledOrder? given = null)
+    /// <param name="scope">The log, whose entries are the writes.</param>
+    /// <param name="firstRules">The rules of the empty version.</param>
+    /// <param name="founder">The creator that the space reports.</param>
+    protected RuledSpace(ObjectScope scope, RuleBook firstRules, string founder)
     {
-        (_scope, _firstRules, Given) = (scope, firstRules, given);
-        _reader = new(scope, _maps);
-        _authors = (IEntryAuthors?)given ?? new EntryAuthors((DecryptedContents)scope.ExternalPermissions!);
-        _judge = new(_reader, _maps, _authors);
-        _order = new(scope, _reader, _authors, _judge, firstRules);
-        Create = SpaceCreate.WithRules(_authors.Founder);
+        _firstRules = firstRules;
+        Create = SpaceCreate.WithRules(founder);
         Space = new(scope, this);
-        Review = new(this, _order);
-        _snapshot = new(this, _order, _reader, new(_maps, firstRules));
     }
 
-    /// <summary>Returns null if the object is no space with rules.</summary>
+    /// <summary>Returns null if the object has no maps with rules.</summary>
     public static RuledSpace? Of(ReplicatedObject? target) => (target as ReplicatedSpace)?.Format as RuledSpace;
 
     public ReplicatedSpace Space { get; }
 
-    public ReviewCache Review { get; }
-
-    /// <summary>The order and the authors, if the space only presents the state of a group. Otherwise null.</summary>
-    public IGivenRuledOrder? Given { get; }
-
-    public MapNames Maps => _maps;
+    public MapNames Maps { get; } = new();
 
     /// <summary>The indexes that the next snapshot includes. The code that answers queries sets them.</summary>
     public IMapIndexSource? Indexes { get; set; }
@@ -57,11 +32,11 @@ internal sealed class RuledSpace : ISpaceFormat
     /// <summary>Called with the number of rows that the first query of an index has sorted. A new snapshot would spare the next start that work.</summary>
     public Action<long>? OnIndexSorted { get; set; }
 
-    /// <inheritdoc cref="IEntryAuthors.Own"/>
-    public RuleAuthor? OwnAuthor => _authors.Own;
+    /// <summary>The author of a write that this device would make now. Null if the device may not write.</summary>
+    public abstract RuleAuthor? OwnAuthor { get; }
 
-    /// <inheritdoc cref="IEntryAuthors.OwnPerson"/>
-    public string OwnPerson => OwnAuthor?.Person ?? _authors.OwnPerson;
+    /// <summary>The key id of this device's person, even if she only reads or was removed.</summary>
+    public abstract string OwnPerson { get; }
 
     public RuleBook RulesAt(DagVersion at) => (Space.Settle(at).State as RuledState)?.Rules ?? _firstRules;
 
@@ -77,33 +52,20 @@ internal sealed class RuledSpace : ISpaceFormat
         var (old, now) = (ItemsOf(name, start) ?? ItemMap.Empty, ItemsOf(name, end) ?? ItemMap.Empty);
         if (old == now) return [];
         if (start.Given is { HasOnlyState: true } || end.Given is { HasOnlyState: true }) return now.KeysDifferingFrom(old);
-        // Entries that have left the cache would have to be decrypted again, which costs more than comparing all items.
-        if (old.Count == 0 || now.Count == 0 || Math.Abs(end.Last!.Place - start.Last!.Place) > RetainedEntries) return now.KeysDifferingFrom(old);
-        var written = end.DivergingOperations(start)[_maps[name].Entry].Select(RuledPayloads.KeyOf);
+        // Reading many entries costs more than comparing all items.
+        if (old.Count == 0 || now.Count == 0 || Math.Abs(end.Last!.Place - start.Last!.Place) > ReadEntriesMax) return now.KeysDifferingFrom(old);
+        var written = end.DivergingOperations(start)[Maps[name].Entry].Select(RuledPayloads.KeyOf);
         return [.. written.Distinct().Where(key => !RuledItem.AreEqual(old.Find(key), now.Find(key))).Order(StringComparer.Ordinal)];
     }
 
     /// <summary>Returns the part of a version whose verdicts are final.</summary>
     public DagVersion FinalVersionAt(DagVersion at) => Space.Settle(at).FinalVersion;
 
-    /// <summary>Returns the key id of the device that may seal on top of a version.</summary>
-    public string SealerAt(DagVersion at) => _order.Appointments.SealerAt(at);
+    /// <summary>Returns true if an entry is a write. The first entry and the markers of versions are none.</summary>
+    public virtual bool IsWrite(int entry) => entry != 0 && !Space.Scope.Log.TagsOf(entry).Contains(ReplicatedSpace.SealTag);
 
-    /// <summary>Returns the number of transactions, amendments, retries and dismissals of a version that are not final.</summary>
-    public int UnsealedAt(DagVersion at) => ChangesBetween(FinalVersionAt(at), at).Count();
-
-    /// <summary>Returns the transactions, amendments, retries and dismissals that only the second version has.</summary>
-    public IEnumerable<int> ChangesBetween(DagVersion start, DagVersion end) => _scope.Log.EntriesBetween(start, end).Where(_order.HasContents);
-
-    /// <summary>Returns the seals that only the second version has, including those that an appointment has passed over.</summary>
-    public IEnumerable<int> SealsBetween(DagVersion start, DagVersion end) =>
-        _scope.Log.EntriesBetween(start, end, ReplicatedSpace.Seals).Where(_order.Appointments.WasSeal);
-
-    /// <summary>Returns the changes between two versions that would be rolled back in the given order.</summary>
-    public HashSet<int> LosersInOrder(DagVersion start, int[] changes, DagVersion end) => _order.LosersInOrder(Space.Settle(start).State, changes, end);
-
-    /// <summary>Returns the JSON of an entry's payload, if possible without decrypting it.</summary>
-    public ReadOnlyMemory<byte> TextOf(int entry) => _reader.TextOf(entry);
+    /// <summary>Returns a map that has at least the items which a transaction updates or increments, as its author saw them.</summary>
+    public abstract ItemMap ItemsSeenBy(int entry, string map);
 
     /// <summary>Returns the operations of a transaction or a retry. Other entries have none.</summary>
     public (MemberDefinition Target, Literal.Map Payload)[] OperationsOf(int entry) => EntryAt(entry) switch
@@ -120,117 +82,87 @@ internal sealed class RuledSpace : ISpaceFormat
     /// <summary>Returns the tag of the entries that name a map.</summary>
     public static Tag TagOfMap(string name) => new(ReplicatedSpace.MemberKey, RuledPayloads.MapId(name));
 
-    // The members of ISpaceFormat.
-
-    public string TypeId => RuledPayloads.TypeId;
-
-    public SpaceCreate Create { get; }
-
-    public SpaceAuthority? Authority => null;
-
-    public IGivenOrder? GivenOrder => Given;
-
-    public SpaceEntry EntryAt(int number) => Given?.EntryAt(number) ?? _reader.EntryAt(number);
-
-    public Literal.Map PayloadOf(int entry) => _reader.PayloadOf(entry);
-
-    public IEnumerable<int> NotLiveAt(int entry) => Given is null ? Review.NotLiveAt(entry) : [];
-
-    public IEnumerable<int> WinnersAgainst(Settled<SpaceState> lost) => Review.Winners.Of(lost);
-
-    public void SaveSnapshot(SnapshotWriter writer) => _snapshot.Save(writer);
-
-    public void RestoreSnapshot(SnapshotReader reader) => _snapshot.Restore(reader);
-
-    public string AuthorOf(int entry) => _authors.PersonOf(entry);
+    /// <summary>Returns the index tags of a well-formed transaction or amendment.</summary>
+    public IEnumerable<Tag> TagsOf(Literal.Map payload) => payload.Text("action") == "transact"
+        ? [TransactionTag, .. SpacePayloads.MembersIn(payload).Distinct().Select(CachedTagOf), .. StartTagOf(payload)]
+        : [];
 
     /// <summary>Moves the entries of this device's person to the front, and keeps the order otherwise.</summary>
     /// <remarks>Only its author can clear a transaction. So a member who writes many void ones must not push a user's own off a review's first page.</remarks>
     public IEnumerable<int> OwnFirst(IEnumerable<int> entries)
     {
-        string? own = OwnAuthor?.Person;
+        string own = OwnPerson;
         return entries.OrderBy(entry => AuthorOf(entry) != own);
     }
 
-    public MemberDefinition MemberAt(int number) => _maps.At(number);
+    // The members of ISpaceFormat.
 
-    public int? NumberOfMember(ContentHash id) => _maps.Find(id)?.Entry;
+    public string TypeId => Id;
 
-    public Settler<SpaceState> SettlerAt(DagVersion at) => _order.SettlerAt(at);
+    public SpaceCreate Create { get; }
 
-    public IReadOnlyList<int> LatestSeals(DagVersion at)
+    public SpaceAuthority? Authority => null;
+
+    public abstract Settlement Settle(ReplicatedSpace space, DagVersion at);
+
+    public virtual SpaceDelta? GivenDelta(DagVersion start, DagVersion end) => null;
+
+    public abstract SpaceEntry EntryAt(int number);
+
+    public abstract string AuthorOf(int entry);
+
+    public virtual Literal.Map PayloadOf(int entry) => Space.Scope.PayloadOf(entry);
+
+    public virtual IEnumerable<int> NotLiveAt(int entry) => [];
+
+    public IEnumerable<int> WinnersAgainst(Settled<SpaceState> lost) => new RuleWinners(this).Of(lost);
+
+    public MemberDefinition MemberAt(int number) => Maps.At(number);
+
+    public int? NumberOfMember(ContentHash id) => Maps.Find(id)?.Entry;
+
+    public IReadOnlyList<int> LatestSeals(DagVersion at) => [];
+
+    public virtual Verdict Check(Literal.Map payload, DagVersion at) => Read(payload, at, out var why) is null ? why : Verdict.Valid;
+
+    /// <summary>Parses a transaction or an amendment.</summary>
+    public virtual SpaceEntry? Read(Literal.Map payload, DagVersion at, out Reject why)
     {
-        if (Given is not null) return [];
-        int[] appointments = _order.Appointments.In(at);
-        return _scope.Log.Cover(at, ReplicatedSpace.Seals, entry => _order.Appointments.IsSeal(entry, appointments));
+        why = RuledFormats.CheckEntry(payload) ?? default;
+        if (why != default) return null;
+        switch (payload.Text("action"))
+        {
+            case "transact": return RuledTransactionReader.Read(payload, name => Maps[name], out why);
+            case "rules": return RuleBook.TryRead(payload.Text("text")!, out why) is { } rules ? new Amendment(rules, payload.Text("key")) : null;
+        }
+        why = RuledFormats.OtherAction;
+        return null;
     }
-
-    public Verdict Check(Literal.Map payload, DagVersion at)
-    {
-        _lastChecked = (payload, Read(payload, at, out var why));
-        return _lastChecked.Entry is null ? why : Verdict.Valid;
-    }
-
-    public SpaceEntry? Read(Literal.Map payload, DagVersion at, out Reject why) => _reader.Read(payload, at, out why);
 
     /// <summary>Judges an entry as if this device wrote it now.</summary>
-    public (SettledVerdict Verdict, SpaceState After) Preview(SpaceEntry entry, ContentHash hash, DagVersion at, SpaceState before)
-    {
-        if (WhySealIsIgnored(entry, at) is { } reason) return (new(Fate.Void, EntryJudge.Refusal(reason)), before);
-        return _judge.Judge(entry, OwnAuthor, _scope.Log.Count, int.MaxValue, (RuledState)before);
-    }
+    public virtual (SettledVerdict Verdict, SpaceState After) Preview(SpaceEntry entry, ContentHash hash, DagVersion at, SpaceState before) =>
+        EntryJudge.JudgeChange(entry, OwnAuthor, Maps, (RuledState)before);
 
-    public IEnumerable<Tag> Describe(Literal.Map payload, ContentHash entry)
-    {
-        SettleSealedBacklog();
-        // The entry is appended next. Its parsed form is kept, because decrypting it again costs more than judging it.
-        if (ReferenceEquals(_lastChecked.Payload, payload)) _reader.Cache(_scope.Log.Count, payload, _lastChecked.Entry!);
-        return TagsOf(payload);
-    }
+    public virtual IEnumerable<Tag> Describe(Literal.Map payload, ContentHash entry) => TagsOf(payload);
 
-    /// <summary>Returns the payload unchanged. The encrypted entry around it has the signature, and a salt in place of a nonce.</summary>
+    /// <summary>Returns the payload unchanged. The encrypted write around it has the signature.</summary>
     public Literal.Map Sign(Literal.Map payload, DagVersion at, SecretKey author) => payload;
-
-    /// <summary>Returns the index tags of a well-formed payload.</summary>
-    public IEnumerable<Tag> TagsOf(Literal.Map payload) => payload.Text("action") switch
-    {
-        "transact" => [RuledEntryReader.TransactionTag, .. SpacePayloads.MembersIn(payload).Distinct().Select(CachedTagOf), .. StartTagOf(payload)],
-        "resolve" when payload.Text("how") == "retry" && _scope.Log.TryIndex(ContentHash.Parse(payload.Text("transaction")!), out int retried) =>
-            [.. _scope.TagsOf(retried, ReplicatedSpace.MemberKey).Take(EntryJudge.MapsEverMax)],
-        "seal" when payload.Text("sealer") is { } device => [ReplicatedSpace.SealTag, new(Appointments.SealerKey, device)],
-        "seal" => [ReplicatedSpace.SealTag],
-        _ => [],
-    };
-
-    // While a long log is loaded, this judges its sealed entries before they leave the cache. No later entry makes that work useless.
-    private void SettleSealedBacklog()
-    {
-        int last = _scope.Log.Count - 1;
-        if (_backlogCount++ < BacklogEntriesMin || _order.HasContents(last)) return;
-        if (!_order.Appointments.IsSeal(last, _order.Appointments.In(_scope.Log.FrontierVersion))) return;
-        var settled = Space.Settle(_scope.Log.VersionOf(last));
-        _reader.KeepTexts(Review.Prepare(settled));
-        _reader.Evict(entry => entry < last - RetainedEntries && _scope.Log.Precedes(entry, last));
-        _backlogCount = 0;
-    }
 
     private static Tag[] StartTagOf(Literal.Map payload) => payload.Text("nonce") == StartTag.Key ? [StartTag] : [];
 
-    private Tag CachedTagOf(string name) => new(ReplicatedSpace.MemberKey, _maps[name].Id);
+    private Tag CachedTagOf(string name) => new(ReplicatedSpace.MemberKey, Maps[name].Id);
 
     private ItemMap? ItemsOf(string name, Settlement settled) =>
-        _maps.Find(name) is { } map ? (ItemMap?)settled.State.Members.GetValueOrDefault(map.Entry) : null;
+        Maps.Find(name) is { } map ? (ItemMap?)settled.State.Members.GetValueOrDefault(map.Entry) : null;
 
-    private string? WhySealIsIgnored(SpaceEntry entry, DagVersion at) => entry switch
-    {
-        SpaceEntry.Seal when _authors.WritingDevice != SealerAt(at) => "Only the appointed device may seal.",
-        RuledEntry.Appointment when !_authors.IsOwnerKey(_authors.WritingDevice ?? "") => "Only an owner's recovery phrase appoints a sealer.",
-        _ => null,
-    };
+    /// <summary>The type id of an object whose maps with rules are readable. Stored data has it too, so it cannot change.</summary>
+    public const string Id = "hhs-actors/space_v2";
+
+    /// <summary>The index tag of each transaction.</summary>
+    public static readonly Tag TransactionTag = new("transact", "t");
 
     /// <summary>The index tag of a transaction that only gives a missing number its first value. Its key is that transaction's nonce.</summary>
     public static readonly Tag StartTag = new("start", "t");
 
-    private const int BacklogEntriesMin = 1024;
-    private const int RetainedEntries = 512;   // The latest entries stay cached, because concurrent ones are based on them.
+    private const int ReadEntriesMax = 512;
 }

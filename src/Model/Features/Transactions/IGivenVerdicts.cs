@@ -2,17 +2,7 @@ using Hhs.Model.Settling;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>The order of a space whose log only names writes that were ordered elsewhere, as in a group. It replaces the settler.</summary>
-internal interface IGivenOrder
-{
-    /// <inheritdoc cref="ReplicatedSpace.Settle"/>
-    Settlement Settle(DagVersion at);
-
-    /// <summary>Returns the difference between two versions.</summary>
-    SpaceDelta Delta(DagVersion start, DagVersion end);
-}
-
-/// <summary>The verdicts of one version of an <see cref="IGivenOrder"/>. They do not follow from the predecessors in the log.</summary>
+/// <summary>The verdicts of one version of a space whose writes were ordered elsewhere, as in a group. They do not follow from its log.</summary>
 internal interface IGivenVerdicts
 {
     /// <summary>The version that has only the final entries.</summary>

@@ -1,9 +1,8 @@
-using Hhs.Model.Packing;
 using Hhs.Model.Settling;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>The parts in which a space with signed entries and a space with rules differ. <see cref="ReplicatedSpace"/> has the rest.</summary>
+/// <summary>The parts in which a space with signed entries and a group's maps differ. <see cref="ReplicatedSpace"/> has the rest.</summary>
 internal interface ISpaceFormat
 {
     string TypeId { get; }
@@ -12,9 +11,6 @@ internal interface ISpaceFormat
 
     /// <summary>The permissions in the space's own log, or null.</summary>
     SpaceAuthority? Authority { get; }
-
-    /// <summary>The order, if it does not follow from the log. Otherwise null.</summary>
-    IGivenOrder? GivenOrder => null;
 
     /// <summary>Returns the parsed entry with the given number.</summary>
     SpaceEntry EntryAt(int number);
@@ -28,8 +24,11 @@ internal interface ISpaceFormat
     /// <summary>Returns the number of the member with an id, or null if the id is unknown.</summary>
     int? NumberOfMember(ContentHash id);
 
-    /// <summary>Returns the settler that orders a version.</summary>
-    Settler<SpaceState> SettlerAt(DagVersion at);
+    /// <inheritdoc cref="ReplicatedSpace.Settle"/>
+    Settlement Settle(ReplicatedSpace space, DagVersion at);
+
+    /// <summary>Returns the difference between two versions if it does not follow from the log, and otherwise null.</summary>
+    SpaceDelta? GivenDelta(DagVersion start, DagVersion end) => null;
 
     /// <summary>Returns the latest seals that count at a version.</summary>
     IReadOnlyList<int> LatestSeals(DagVersion at);
@@ -56,14 +55,4 @@ internal interface ISpaceFormat
 
     /// <summary>Returns the entries that may have made an entry break a rule, or have made its operation impossible.</summary>
     IEnumerable<int> WinnersAgainst(Settled<SpaceState> lost) => [];
-
-    /// <inheritdoc cref="ReplicatedObject.SaveSnapshot"/>
-    void SaveSnapshot(SnapshotWriter writer)
-    {
-    }
-
-    /// <inheritdoc cref="ReplicatedObject.RestoreSnapshot"/>
-    void RestoreSnapshot(SnapshotReader reader)
-    {
-    }
 }

@@ -1,4 +1,3 @@
-using Hhs.Model.Packing;
 using Hhs.Model.Settling;
 using Hhs.Model.States;
 using Hhs.Model.Types.Authority;
@@ -30,13 +29,7 @@ public sealed class ReplicatedSpace : ReplicatedObject
     /// Puts the entries of a version into the total order that all replicas agree on, and applies them.
     /// The result tells which entries were rolled back, and holds the state of each object in the space.
     /// </summary>
-    internal Settlement Settle(DagVersion at)
-    {
-        if (Format.GivenOrder is { } given) return given.Settle(at);
-        var settler = Format.SettlerAt(at);
-        var last = settler.At(at);
-        return new(this, at, last, last is null ? SpaceState.Empty : settler.StateOf(last));
-    }
+    internal Settlement Settle(DagVersion at) => Format.Settle(this, at);
 
     /// <summary>Returns the latest seals if they are concurrent with each other. A seal is an entry that makes all entries in its history final.</summary>
     /// <remarks>
@@ -153,17 +146,13 @@ public sealed class ReplicatedSpace : ReplicatedObject
 
     /// <inheritdoc/>
     public override SpaceDelta Delta(DagVersion start, DagVersion end) =>
-        Format.GivenOrder?.Delta(start, end) ?? SpaceDelta.Between(Settle(start), Settle(end), this, ObjectDelta.BoundOf(Scope.Log, start, end));
+        Format.GivenDelta(start, end) ?? SpaceDelta.Between(Settle(start), Settle(end), this, ObjectDelta.BoundOf(Scope.Log, start, end));
 
     internal override IEnumerable<StateCollection> StateAt(DagVersion at)
     {
         var settled = Settle(at);
         return SpaceStateCollections.Of(this, settled, before => settled.DivergingOperations(Settle(before)));
     }
-
-    internal override void SaveSnapshot(SnapshotWriter writer) => Format.SaveSnapshot(writer);
-
-    internal override void RestoreSnapshot(SnapshotReader reader) => Format.RestoreSnapshot(reader);
 
     /// <summary>Adds a nonce and a signature, and returns the payload to append on top of a version.</summary>
     public Literal.Map Sign(Literal.Map payload, DagVersion at, SecretKey author) => Format.Sign(payload, at, author);

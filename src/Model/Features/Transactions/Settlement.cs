@@ -26,6 +26,12 @@ public sealed class Settlement
         _explainer = new(space, this);
     }
 
+    internal static Settlement By(Settler<SpaceState> settler, ReplicatedSpace space, DagVersion at)
+    {
+        var last = settler.At(at);
+        return new(space, at, last, last is null ? SpaceState.Empty : settler.StateOf(last));
+    }
+
     /// <summary>The version whose entries were ordered and applied.</summary>
     public DagVersion Version { get; }
 
@@ -80,7 +86,7 @@ public sealed class Settlement
 
     internal ReplicatedSpace Space => _space;
 
-    /// <summary>The verdicts, if the space has an <see cref="IGivenOrder"/>. Otherwise null.</summary>
+    /// <summary>The verdicts, if the writes were ordered elsewhere. Otherwise null.</summary>
     internal IGivenVerdicts? Given { get; init; }
 
     internal SpaceState State => _state;

@@ -41,10 +41,10 @@ internal sealed class SignedSpace : ISpaceFormat
 
     public int? NumberOfMember(ContentHash id) => _scope.Log.TryIndex(id, out int number) ? number : null;
 
-    public Settler<SpaceState> SettlerAt(DagVersion at)
+    public Settlement Settle(ReplicatedSpace space, DagVersion at)
     {
         _rules.CatchUp();
-        return _settler;
+        return Settlement.By(_settler, space, at);
     }
 
     public IReadOnlyList<int> LatestSeals(DagVersion at) => _scope.Log.Cover(at, ReplicatedSpace.Seals);

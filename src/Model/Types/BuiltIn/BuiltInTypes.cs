@@ -8,7 +8,6 @@ using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Opaque;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;
@@ -28,10 +27,9 @@ public sealed partial class TypeRegistry
             new SpaceType(), new TextType(), new AttachmentType(), new GroupType());
 
     /// <summary>Returns the type with an id if a private object can contain it, and otherwise null.</summary>
-    /// <remarks>A space with rules is in no registry, because it cannot exist outside a private object.</remarks>
     internal IReplicatedType? FindPrivate(string typeId)
     {
-        if (typeId == RuledSpaceType.Id) return RuledSpaceType.Instance;
+        if (typeId == Retired?.TypeId) return Retired;
         return !RuleSet.IsTypeScriptType(typeId) && TryGet(typeId, out var type) && type.CanBeNested ? type : null;
     }
 }

@@ -23,7 +23,7 @@ internal sealed class RemovalSync : IAsyncDisposable
     public ObjectHandle Object { get; }
 
     /// <summary>Gets the editor of the object's members. In a group, it waits for a seal only as long as one can be expected.</summary>
-    public MembershipEditor Editor => new(Object) { Warn = _report.Warn, SealTimeout = SealTimeout ?? default, IsUnsynced = !_wasSynced };
+    public MembershipEditor Editor => new(Object) { SealTimeout = SealTimeout ?? default, IsUnsynced = !_wasSynced };
 
     public HhsNode Node => _node;
 

@@ -20,7 +20,8 @@ internal static class GroupStatusCommand
     {
         await using var store = await context.OpenStoredAsync();
         var handle = await ObjectCommand.OpenAsync(store, target, null);
-        if (!await GroupHandle.IsGroupAsync(handle, cancel)) throw TypeNames.WrongTypeError(handle, "group status", "group");
+        bool isGroup = await GroupHandle.IsGroupAsync(handle, cancel) || await RetiredSpaceCalls.IsRetiredAsync(handle, cancel);
+        if (!isGroup) throw TypeNames.WrongTypeError(handle, "group status", "group");
         var group = new GroupHandle(handle);
         var status = await group.StatusAsync(cancel);
         string? person = (await group.SelfAsync(cancel)).Person;
@@ -50,7 +51,8 @@ internal static class GroupStatusCommand
             MemberAccess.Ended => "none: this device was removed",
             _ => $"{RightOf(status)}, as {person}",
         });
-        yield return Line("sealer", status.IsSealer ? "this device: others' writes become final while 'hhs serve' runs here" : status.Sealer);
+        if (status.IsSealer) yield return Line("sealer", "this device: others' writes become final while 'hhs serve' runs here");
+        else yield return Line("sealer", status.Sealer is "" ? "none" : status.Sealer);
         if (!status.IsReady) yield return Line("items", GroupText.WhyNotReady(status, target));
         yield return Line("unsent", status.Unsent == 0 ? "none" : $"{GroupText.WritesAre(status.Unsent)} only on this device: run 'hhs sync {target}'");
         yield return Line("unsealed", status.Unsealed == 0 ? "none" : $"{GroupText.WritesAre(status.Unsealed)} not final yet");

@@ -24,7 +24,7 @@ internal static class GroupUpgradeCommands
 
     public static Command Copy()
     {
-        var name = new Argument<string>("NAME") { Description = "Name of a group that you manage" };
+        var name = new Argument<string>("NAME") { Description = "Name of a group that you manage, or of a space with rules" };
         var newName = new Argument<string>("NEW-NAME") { Description = "Name of the new group" };
         var (sealer, peer) = (GroupOptions.Sealer(SealerByDefault), KnownPeers.Option());
         var command = new Command("copy", "Found a group with the rules and items of one whose owners are gone") { name, newName, sealer, peer };

@@ -11,7 +11,7 @@ internal static class RuledMapChoice
     /// <summary>Returns a handle that reads the chosen map like an ordinary one. The handle of another type of object is returned unchanged.</summary>
     public static async Task<ObjectHandle> SelectAsync(ObjectHandle handle, string? name)
     {
-        if (handle.TypeId != RuledSpaceType.Id) return name is null ? handle : throw TypeNames.WrongTypeError(handle, "export --map", "group");
+        if (handle.TypeId != RuledSpace.Id) return name is null ? handle : throw TypeNames.WrongTypeError(handle, "export --map", "group");
 
         string[] names = [.. (await (await SpaceCommand.OpenAsync(handle)).MembersAsync()).Select(map => map.Name)];
         if (name is null) throw CommandException.BadInput($"choose a map with --map: the rules have {string.Join(", ", names)}");

@@ -9,24 +9,15 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Node.Commands.Spaces;
 
-/// <summary>Formats the items of a space with rules, or of a group, as a table and as JSON, for <c>hhs show</c>.</summary>
+/// <summary>Formats the items of a group as a table and as JSON, for <c>hhs show</c>.</summary>
 internal static class RuledSpaceDisplay
 {
-    public static async Task<ObjectDisplay> ReadAsync(ObjectHandle handle, Position? at)
-    {
-        var contradiction = await SealContradiction.FindAsync(handle, at);
-        var sealer = await handle.AskAsync<SealerStatus>(new SealMessages.GetSealer(), at);
-        var display = await ReadItemsAsync(handle, at, sealer.Device.ToString(), sealer.IsThisDevice, sealer.Unsealed);
-        display.Json["contradiction"] = contradiction?.Json;
-        return display with { Warning = contradiction?.Text ?? (sealer.MayWrite ? null : NoSealer) };
-    }
-
     /// <summary>Reads a group. <paramref name="target"/> is its name or id, as the user typed it.</summary>
-    public static async Task<ObjectDisplay> ReadGroupAsync(ObjectHandle handle, string target)
+    public static async Task<ObjectDisplay> ReadAsync(ObjectHandle handle, string target, Position? at)
     {
         var status = await new GroupHandle(handle).StatusAsync();
         var display = status.IsReady
-            ? await ReadItemsAsync(handle, null, status.Sealer, status.IsSealer, status.Unsealed)
+            ? await ReadItemsAsync(handle, at, status.Sealer, status.IsSealer, status.Unsealed)
             : new(new(), [], [], GroupText.WhyNotReady(status, target));
         return display with { Warning = GroupText.WarningsOf(status) is [_, ..] warnings ? string.Join('\n', warnings) : null };
     }
@@ -69,6 +60,4 @@ internal static class RuledSpaceDisplay
         Report.Visible(Encoding.UTF8.GetString(ItemJson.Write(JsonText.Write(AttachmentNames.RedactReferences(item)))));
 
     private sealed record Item(string Map, string Key, Literal.Map Properties);
-
-    private const string NoSealer = "the sealer may no longer write, so nothing becomes final: an owner appoints another with 'hhs seal --appoint'";
 }

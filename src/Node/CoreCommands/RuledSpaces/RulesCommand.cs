@@ -6,7 +6,7 @@ using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Node.Commands.Spaces;
 
-/// <summary><c>hhs rules</c>: shows or replaces the rules of a space.</summary>
+/// <summary><c>hhs rules</c>: shows or replaces the rules of a group.</summary>
 internal static class RulesCommand
 {
     private static readonly Option<string?> File = Options.Path("--set", "FILE", "Replace the rules by those in this file, if their \"amend\" allows it");
@@ -18,7 +18,7 @@ internal static class RulesCommand
         var target = SpaceCommand.Target();
         target.Arity = ArgumentArity.ZeroOrOne;   // The subcommand has no space.
         var key = new Option<string?>("--key") { Description = "With --set: the key that \"amend\" sees, such as that of a motion", HelpName = "KEY" };
-        var command = new PreparedCommand("rules", "Show, replace or test the rules of a space ('hhs create space --rules')", RulesFile.Pass(File, Content))
+        var command = new PreparedCommand("rules", "Show, replace or test the rules of a group", RulesFile.Pass(File, Content))
         {
             target, File, Content, key, RulesTestCommand.Make(),
         };
@@ -29,8 +29,8 @@ internal static class RulesCommand
             if (text is null && parsed.GetValue(key) is not null) throw CommandException.BadInput("--key needs --set");
             return SpaceCommand.RunAsync(parsed, name, command.Name, (context, space) =>
             {
-                if (space.Object.TypeId != RuledSpaceType.Id)
-                    throw CommandException.BadInput($"the space '{name}' has no rules: a space gets them at its creation, with 'hhs create space --rules'");
+                if (space.Object.TypeId != RuledSpace.Id)
+                    throw CommandException.BadInput($"the space '{name}' has no rules: only a group has them, see 'hhs create group'");
                 return text is null ? ShowAsync(context.Report, space) : SetAsync(context.Report, space, text, parsed.GetValue(key), cancel);
             });
         });

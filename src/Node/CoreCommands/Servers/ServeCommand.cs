@@ -91,7 +91,6 @@ internal static class ServeCommand
             ["lan"] = settings.Lan, ["lanPort"] = lanPort, ["health"] = health?.Address,
         }, () => string.Join('\n', StartupLines(node, settings, health?.Address, lanPort)));
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        if (isDevice && hasGivenPeers) await SealerPeers.WarnIfMissingAsync(node, settings, context.Report.Warn, cancel);
         var watching = WatchAsync(context.Report, node, cancellation.Token, context.IsInCluster);
         if (await Task.WhenAny(watching, Membership.RemovedAsync(node)) != watching) await cancellation.CancelAsync();
         await watching;

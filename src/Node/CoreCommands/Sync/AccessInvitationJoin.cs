@@ -66,7 +66,7 @@ internal static class AccessInvitationJoin
 
     /// <summary>
     /// Does the maintenance of a private object: shares encryption keys with members who lack them, and revokes invitations that are used
-    /// up or expired. The sealer of a space with rules also seals. Returns true if the object has gained entries.
+    /// up or expired. Returns true if the object has gained entries.
     /// </summary>
     /// <exception cref="HhsException">This device joined with an invitation that was revoked before any member learned of the join.</exception>
     public static async Task<bool> RunUpkeepAsync(HhsNode node, ObjectHandle handle, SecretKey? accessKey)
@@ -76,21 +76,7 @@ internal static class AccessInvitationJoin
         if (!before.IsGroup && accessKey is not null) await node.Device.Entrance.JoinAsync(handle, accessKey, CancellationToken.None);
         if (!before.IsGroup) await handle.TendAsync(isAfterSync: true);
         await node.RunUpkeepAsync();
-        await SealIfDueAsync(handle);
         return (await handle.StatusAsync()).Entries > before.Entries;
-    }
-
-    // A store may have lost earlier seals, so it seals only if it has all entries of its peers.
-    private static async Task SealIfDueAsync(ObjectHandle handle)
-    {
-        try
-        {
-            if (await handle.HasSealBacklogAsync(CancellationToken.None)) await handle.SealIfSyncedAsync(CancellationToken.None);
-        }
-        catch (HhsException refused)   // The sync itself has succeeded.
-        {
-            handle.Host.Runtime.Warn($"the space {handle.Id} was not sealed: {refused.Message}");
-        }
     }
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);

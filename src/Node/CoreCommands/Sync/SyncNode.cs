@@ -121,10 +121,9 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         foreach (string rollback in context.Report.Json ? [] : rollbacks.Describe(LocalName())) Warn(rollback);
         if (status is { IsPrivate: true, Access: MemberAccess.None })
             Warn("this device stores the object, but cannot read it: it is end-to-end encrypted, and you have no access");
-        if (status.Access >= MemberAccess.Read) await Sealing.WarnIfSealerIsGoneAsync(handle, Warn);
         if (group is not null) GroupFinality.Warn(group, Warn);
         if (status.MissingEntries > 0) DamageCheck.Warn(context.Report, node.Journal, id);
-        if (status is { TypeId: RuledSpaceType.Id, Moves.Count: > 0 }) await FollowUpgradeAsync(handle, name, cancel);
+        if (status is { TypeId: RuledSpace.Id, Moves.Count: > 0 }) await FollowUpgradeAsync(handle, name, cancel);
         else await MovedObject.WarnAsync(context.Report, node.PrivateIndex.Home, status);
         if (problems.Count > 0) throw new CommandException(ExitCode.Failed, string.Join(". ", problems));
 

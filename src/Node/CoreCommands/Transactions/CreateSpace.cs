@@ -1,5 +1,4 @@
 using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Node.Commands.Spaces;
@@ -26,17 +25,9 @@ internal static class CreateSpace
             Description = "The user who may make transactions final: a key id, or 'none'. Default: you",
             HelpName = "KEYID|none",
         };
-        var rules = Options.Path("--rules", "FILE", "A JSON file of maps, and of rules that every member's device enforces. The space is then private");
-        var text = new Option<string?>("--rules-content") { Hidden = true };
-        var command = new PreparedCommand("space", Description, RulesFile.Pass(rules, text)) { caps, requires, seals, rules, text };
+        var command = new Command("space", Description) { caps, requires, seals };
         return CreateOptions.BuildCommand(command, parsed =>
         {
-            if (parsed.GetValue(text) is { } given)
-            {
-                if (((Option[])[caps, requires, seals]).FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } other)
-                    throw CommandException.BadInput($"--rules and {other.Name} exclude each other: the rules say who may write, and this device seals");
-                return made => RuledPayloads.Create(made.Seed, given);
-            }
             var capabilities = CreateOptions.ParseCapabilities(parsed, parsed.GetValue(caps)!, "--capability")
                 .ToDictionary(cap => cap.Key, cap => (IReadOnlyList<string>)cap.Value, StringComparer.Ordinal);
             var required = CreateOptions.ParseRequirements(parsed.GetValue(requires)!, "--requires", "action");
@@ -54,7 +45,7 @@ internal static class CreateSpace
                 Seed = made.Seed, Creators = [made.Creator!], SealAuthority = sealer, HasNoSealAuthority = authority == SpaceCreate.NoSealAuthority,
                 Capabilities = capabilities.Count == 0 ? null : capabilities, Requires = required,
             });
-        }, supportsPermissions: false, privateWith: rules);
+        }, supportsPermissions: false);
     }
 
     private const string Description = "Create a space: objects that change together in transactions. You are its creator";

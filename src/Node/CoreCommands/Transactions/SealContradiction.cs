@@ -11,9 +11,9 @@ namespace Hhs.Node.Commands.Spaces;
 /// A seal is an entry that makes earlier transactions final, and only one key, the seal authority, may write seals.
 /// Commands that report whether transactions are final print this warning.
 /// </summary>
-internal sealed record SealContradiction(string SealAuthority, IReadOnlyList<ContentHash> Seals, bool HasRules = false)
+internal sealed record SealContradiction(string SealAuthority, IReadOnlyList<ContentHash> Seals)
 {
-    private string Advice => HasRules ? Sealing.Contradiction(SealAuthority, Seals) : SpaceText.Contradiction(SealAuthority, Seals);
+    private string Advice => SpaceText.Contradiction(SealAuthority, Seals);
 
     /// <summary>The warning as text, which explains the consequence and what to do.</summary>
     public string Text => $"NOT FINAL: {Advice}";
@@ -33,7 +33,6 @@ internal sealed record SealContradiction(string SealAuthority, IReadOnlyList<Con
     public static async Task<SealContradiction?> FindAsync(ObjectHandle space, Position? at = null)
     {
         if (await space.AskAsync<IReadOnlyList<ContentHash>>(new SpaceMessages.ContradictingSeals(), at) is not { Count: > 0 } seals) return null;
-        if (await space.FindSealerAsync() is { } sealer) return new(sealer.Device.ToString(), seals, HasRules: true);
         return new((await space.AskAsync<SpaceCreate>(new SpaceMessages.GetCreate())).SealAuthority!, seals);
     }
 }

@@ -1,6 +1,5 @@
 using Hhs.Actors.Node;
 using Hhs.Groups;
-using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Node.Commands.Spaces;
 
@@ -32,7 +31,6 @@ internal static class SpaceCommand
         await using var store = await context.OpenStoredAsync();
         var handle = await ObjectCommand.OpenAsync(store, target, null);
         if (!TypeNames.IsSpace(handle.TypeId)) throw TypeNames.WrongTypeError(handle, command, "space");
-        if (handle.TypeId == RuledSpaceType.Id) await Sealing.WarnIfSealerIsGoneAsync(handle, context.Report.Warn);
         return await EndedAccess.WriteAsync(store, handle, async () => await run(context, await OpenAsync(handle)));
     }
 

@@ -75,7 +75,7 @@ internal static class DemoHelperCommand
         Print(io, new() { ["entries"] = JsonLine.Array(await handle.AskAsync<List<Explanation>>(new Settled()), text.Json) });
     }
 
-    // Writes to a space with rules as a modified app would, without asking the rules first.
+    // Writes to a group as a modified app would, without asking the rules first.
     private static async Task WriteUncheckedAsync(CommandIo io, ObjectHandle space, string json) =>
         Print(io, new() { ["entry"] = (await space.ApplyAsync(new Unchecked(Values.ParseJson(json, "the payload")))).ToString() });
 

@@ -24,7 +24,7 @@ internal static class ExportCommand
         format.HelpName = format.HelpName!.Replace("|xlsx", "", StringComparison.Ordinal);   // Workbooks can be imported, but not exported.
         var separator = ImportCommand.SeparatorOption("Separator between cells");
         var mark = ImportCommand.Choice<DecimalMark>("--decimal", "Decimal mark of numbers. Some spreadsheets need a comma");
-        var map = new Option<string?>("--map") { Description = "The map to export from a space with rules", HelpName = "NAME" };
+        var map = new Option<string?>("--map") { Description = "The map to export from a group", HelpName = "NAME" };
         var accept = DamageCheck.AcceptOption();
         var command = new PreparedCommand("export", "Export an object as CSV, TSV, JSON or text, or objects as an archive", CallerContext.Prepare)
         {

@@ -60,17 +60,15 @@ internal sealed class CreateOptions
     public string ReadSeed(ParseResult parsed) =>
         parsed.GetValue(_seed) ?? $"{parsed.GetValue(Name)} {SystemRandom.NewSeed()}";
 
-    private bool IsPrivate(ParseResult parsed, Option<string?>? privateWith)
+    private bool IsPrivate(ParseResult parsed)
     {
-        bool isPrivate = privateWith is null ? parsed.GetValue(_private) : parsed.GetValue(privateWith) is not null;
-        string option = privateWith?.Name ?? _private.Name;
+        bool isPrivate = parsed.GetValue(_private);
         if (isPrivate && parsed.GetValue(_seed) is not null)
         {
-            throw CommandException.BadInput($"{option} and --seed exclude each other: each private object has new keys, so no seed fixes its id. "
+            throw CommandException.BadInput("--private and --seed exclude each other: each private object has new keys, so no seed fixes its id. "
                 + "Create it once, and invite others with 'hhs share'");
         }
-        if (!isPrivate && parsed.GetValue(_private)) throw CommandException.BadInput($"--private needs {option}");
-        if (!isPrivate && parsed.GetValue(_owner) is { Length: > 0 }) throw CommandException.BadInput($"--owner needs {option}");
+        if (!isPrivate && parsed.GetValue(_owner) is { Length: > 0 }) throw CommandException.BadInput("--owner needs --private");
         return isPrivate;
     }
 
@@ -148,22 +146,18 @@ internal sealed class CreateOptions
     /// <param name="original">
     /// Returns the release of the TypeScript implementation that the object must be compatible with. Null if the type has no such option.
     /// </param>
-    /// <param name="privateWith">For a type without permissions: an option that makes the object private, and that <c>--private</c> then needs.</param>
     public static Command BuildCommand(
-        Command command, Func<ParseResult, Func<NewObject, Literal.Map>> read, bool supportsPermissions = true, Func<ParseResult, RuleSet?>? original = null,
-        Option<string?>? privateWith = null)
+        Command command, Func<ParseResult, Func<NewObject, Literal.Map>> read, bool supportsPermissions = true, Func<ParseResult, RuleSet?>? original = null)
     {
         var options = new CreateOptions();
         options.AddTo(command, supportsPermissions);
-        foreach (var option in privateWith is null ? [] : (Option[])[options._private, options._owner]) command.Options.Add(option);
-        bool canBePrivate = supportsPermissions || privateWith is not null;
         command.SetAction((parsed, _) => RunAsync(
             parsed,
             parsed.GetValue(options.Name)!,
             read(parsed),
             original?.Invoke(parsed),
-            isPrivate: canBePrivate && options.IsPrivate(parsed, privateWith),
-            owners: canBePrivate ? parsed.GetValue(options._owner)! : [],
+            isPrivate: supportsPermissions && options.IsPrivate(parsed),
+            owners: supportsPermissions ? parsed.GetValue(options._owner)! : [],
             from: supportsPermissions ? parsed.GetValue(options._from) : null,
             acceptsLoss: supportsPermissions && parsed.GetValue(options._acceptLoss),
             (store, names) => new(

@@ -74,8 +74,7 @@ internal sealed class CommandContext
     {
         if (parsed.GetValue(GlobalOptions.Data) is { Length: > 0 } option) return ExpandHome(option);
         if (Environment.GetEnvironmentVariable("HHS_DATA") is { Length: > 0 } variable) return ExpandHome(variable);
-        bool isSealer = parsed.CommandResult.Command.Name == "sealer";
-        return settings.DataDirectory ?? ExpandHome(isSealer ? SealerFolder : "~/.hhs");
+        return settings.DataDirectory ?? ExpandHome("~/.hhs");
     }
 
     // Expands a leading ~ to the home folder. Never falls back to the current directory, because each directory would then get its own identity.
@@ -287,9 +286,6 @@ internal sealed class CommandContext
 
     private static bool IsConversionError(Exception failure) =>
         failure is FormatException or OverflowException or InvalidCastException or InvalidOperationException or ArgumentException;
-
-    /// <summary>The default folder of <c>hhs sealer</c>, which must not join with the identity of its operator.</summary>
-    public const string SealerFolder = "~/.hhs-sealer";
 
     private const int IncludesMax = 16;
 }

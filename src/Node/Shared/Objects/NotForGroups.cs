@@ -22,9 +22,6 @@ internal sealed record NotForGroups(string Command, string Advice)
     public static readonly NotForGroups Seal =
         new("seal", "its sealer makes writes final by itself. 'hhs sync GROUP' sends yours, and 'hhs group status GROUP' shows what waits");
 
-    public static readonly NotForGroups Sealer =
-        new("sealer", "the node that it names seals it, with 'hhs relay' or 'hhs serve'. To become a member, use 'hhs join INVITATION'");
-
     public static readonly NotForGroups ShowAt = new("show --at", "a group keeps no earlier versions. Leave out --at");
 
     public static readonly NotForGroups Tables = new("tables", "its maps cannot be SQL tables. 'hhs export GROUP --map NAME' writes one as a file");

@@ -7,7 +7,6 @@ using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Sealed;
@@ -29,7 +28,6 @@ internal sealed record ObjectDisplay(StreamingJsonObject Json, IReadOnlyList<str
         LogType.Id => LogAsync(new(handle), at),
         RecordType.Id => RecordAsync(new(handle), at),
         RegisterType.Id => RegisterAsync(new(handle), at),
-        RuledSpaceType.Id => Spaces.RuledSpaceDisplay.ReadAsync(handle, at),
         SequenceType.Id => ListAsync(new(handle), at),
         SetType.Id or NativeSetType.Id => SetAsync(handle, at),
         SpaceType.Id => Spaces.SpaceDisplay.ReadAsync(handle, at),

@@ -228,12 +228,12 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
         var target = await Scope.RunAsync(stop => objects.OpenAsync(name, create, isPrivate, stop), cancel).ConfigureAwait(false);
         if (target.Current.Object.TypeId.Length > 0) await RestrictToPrivate(target.Current.Object).CheckPrivateAsync(cancel).ConfigureAwait(false);
         // Check the object's type, but accept any encrypted object. Its real type is hidden until this device has become a member and can decrypt it.
-        // Likewise, a group has the type of a space with rules only once this device has its items.
+        // Likewise, a group has the type of its maps only once this device has its items.
         if (target.Current.Object.TypeId is { Length: > 0 } type and not (PrivateType.Id or GroupType.Id) && type != typeId)
         {
             if (await GroupWait.IsKnownGroupAsync(target.Current.Object, cancel).ConfigureAwait(false))
                 throw HhsException.Invalid($"'{name}' is a group: open it with Groups.OpenAsync, and take the map from the group");
-            if (type == RuledSpaceType.Id) throw HhsException.Invalid($"'{name}' is a space that has rules: open it with RuledSpaceAsync");
+            if (type == RuledSpace.Id) throw HhsException.Invalid($"'{name}' is {TypeTitles.Of(type)}: open it with {GroupMessages.OpenAdvice}");
             string wanted = typeId[(typeId.IndexOf('/', StringComparison.Ordinal) + 1)..typeId.LastIndexOf('_')];
             throw HhsException.Invalid($"'{name}' is {TypeTitles.Of(type)}, not a {wanted}: take another name");
         }

@@ -16,14 +16,6 @@ internal interface INamedObjects
     /// <param name="cancel">Cancels the wait.</param>
     Task<NameBinding> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel);
 
-    /// <summary>Returns the space with rules that has a name, or founds it.</summary>
-    /// <param name="name">The local name.</param>
-    /// <param name="create">The create payload of a new space, or null to found none.</param>
-    /// <param name="ownerCards">The owner cards of a new space's other owners.</param>
-    /// <param name="cancel">Cancels the wait.</param>
-    Task<NameBinding> OpenRuledAsync(string name, Literal.Map? create, IReadOnlyCollection<string> ownerCards, CancellationToken cancel) =>
-        throw new NotSupportedException("these names cannot stand for a space with rules");
-
     /// <summary>Throws if the object that has a name lacks the permissions that the app has asked for.</summary>
     Task CheckAsync(string name, ObjectHandle found, CancellationToken cancel) => Task.CompletedTask;
 

@@ -6,7 +6,6 @@ using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;
@@ -37,7 +36,6 @@ internal static class TypedHandles
         var target = await objects.Scope.RunAsync(stop => objects.OpenAsync(name, create, isPrivate, stop), cancel).ConfigureAwait(false);
         var found = target.Current.Object;
         var (wanted, actual) = (TypeIdOf<THandle>(), found.TypeId);
-        if (wanted == SpaceType.Id && actual == RuledSpaceType.Id) wanted = actual;
         bool hasArrived = actual.Length > 0;
         // Check the object's type. Skip the check while the type is PrivateType, the placeholder that an encrypted object shows until this
         // device becomes a member.

@@ -1,5 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Private;
@@ -10,9 +9,8 @@ internal sealed class ContentsSnapshot(ISnapshotStore? store)
 {
     private (PrivateObject Outer, DecryptedContents Contents)? _opened;
     private (int Outer, int Inner) _saved;
-    private int _unsavedRows;   // The most rows that a new index has sorted since the last snapshot.
 
-    /// <summary>Raised when the contents or one of their indexes have been opened. The handler must not read them.</summary>
+    /// <summary>Raised when the contents have been opened. The handler must not read them.</summary>
     public event Action? Opened;
 
     public ISnapshotStore? Store => store;
@@ -27,8 +25,7 @@ internal sealed class ContentsSnapshot(ISnapshotStore? store)
     public (int Outer, int Inner) Lengths => _opened is var (outer, contents) ? (outer.Scope.Log.Count, contents.Log.Count) : default;
 
     /// <summary>The number of entries that the next start would have to decrypt. After a late key, only the decrypted log has grown.</summary>
-    /// <remarks>The rows that it would have to sort count instead, if they are more.</remarks>
-    public int UnsavedEntries => Math.Max(_unsavedRows, Math.Max(Lengths.Outer - _saved.Outer, Lengths.Inner - _saved.Inner));
+    public int UnsavedEntries => Math.Max(Lengths.Outer - _saved.Outer, Lengths.Inner - _saved.Inner);
 
     /// <summary>Returns the contents from the stored snapshot, or unread contents if there is no valid one.</summary>
     public DecryptedContents Open(PrivateObject obj, Keyring keyring, IReadOnlyList<MemberSecret> keys, Func<string> writingDevice)
@@ -38,7 +35,6 @@ internal sealed class ContentsSnapshot(ISnapshotStore? store)
         IsRestored = restored is not null;
         _opened = (obj, contents);
         _saved = (Lengths.Outer - contents.Backlog, Lengths.Inner);
-        WatchIndexes(contents);
         Opened?.Invoke();
         return contents;
     }
@@ -48,7 +44,6 @@ internal sealed class ContentsSnapshot(ISnapshotStore? store)
     {
         var (obj, contents) = _opened!.Value;
         _saved = Lengths;
-        WatchIndexes(contents);
         if (contents.Save() is not { } plain) return null;
         byte[] encrypted = new SnapshotCipher(obj.Id, keys).Encrypt(plain);
         SavedBytes = encrypted.Length;
@@ -61,18 +56,6 @@ internal sealed class ContentsSnapshot(ISnapshotStore? store)
         var contents = _opened!.Value.Contents;
         contents.CatchUp(entriesMax);
         return contents.Backlog == 0;
-    }
-
-    private void WatchIndexes(DecryptedContents contents)
-    {
-        _unsavedRows = 0;
-        if (RuledSpace.Of(contents.Object) is { } space) space.OnIndexSorted = OnSorted;
-    }
-
-    private void OnSorted(long rows)
-    {
-        _unsavedRows = Math.Max(_unsavedRows, int.CreateSaturating(rows));
-        Opened?.Invoke();
     }
 
     private DecryptedContents? TryRestore(PrivateObject obj, Keyring keyring, IReadOnlyList<MemberSecret> keys, Func<string> writingDevice)

@@ -2,7 +2,6 @@ using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Private;
@@ -79,9 +78,8 @@ internal static class PrivateObjects
     public static Reject? WhyNotPrivate(Literal.Map create, TypeRegistry types)
     {
         string type = create.Text("type") ?? "";
-        if (types.FindPrivate(type) is not { } known)
+        if (types.FindPrivate(type) is not { } known || known == types.Retired)
             return new(RejectCode.Unsupported, $"an object of the type '{Reject.Excerpt(type)}' cannot be private");
-        if (known is RuledSpaceType) return known.CheckCreate(create, types, null);
         return AuthorityRules.Read(create) is null ? null
             : new(RejectCode.InvalidOperation, "a private object has members with roles, and cannot use a permissions object");
     }

@@ -1,4 +1,3 @@
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;
@@ -16,8 +15,7 @@ internal sealed class Attempts(Settlement now)
         if (!now.State.Closed.Contains(transaction)) return now.Find(transaction) is { Verdict.IsLive: true };
         for (var node = now.Last; node is not null; node = node.Before)
         {
-            // These checks spare most decryptions.
-            if (!node.Verdict.IsLive || node.Seal == node || now.Space.Scope.Log.TagsOf(node.Entry).Contains(RuledEntryReader.TransactionTag)) continue;
+            if (!node.Verdict.IsLive || node.Seal == node) continue;
             if (now.Space.Format.EntryAt(node.Entry) is SpaceEntry.Resolve resolve && resolve.Transaction == transaction) return resolve.IsRetried;
         }
         return false;

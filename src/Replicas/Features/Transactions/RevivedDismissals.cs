@@ -1,5 +1,4 @@
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;
@@ -12,7 +11,7 @@ internal static class RevivedDismissals
     {
         if (now.State.Others.IsEmpty) return [];
         var space = now.Space;
-        string? own = RuledSpace.Of(space) is { } ruled ? ruled.OwnAuthor?.Person : space.Scope.Reader?.ToString();
+        string? own = space.Scope.Reader?.ToString();
         return now.State.Others.OrderDescending()
             .Where(entry => space.Format.AuthorOf(entry) == own && now.Find(entry)!.Verdict.Reason is SettledReason.Revived or SettledReason.Resolved)
             .Select(entry => (SpaceEntry.Resolve)space.Format.EntryAt(entry))

@@ -1,5 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;
@@ -17,7 +16,7 @@ internal sealed class RollbackWarnings(LocalObject local, ObjectMachineSetup set
 
     public void AfterWrite(IObjectCommand command, ContentHash written)
     {
-        if (command is ObjectMessages.At || LocalObject.ChangesMembers(command) || !IsSpace(mayDecrypt: true) || Settle() is not { } now) return;
+        if (command is ObjectMessages.At || LocalObject.ChangesMembers(command) || !IsSpace || Settle() is not { } now) return;
         Watch.OnWritten(now, written);
     }
 
@@ -26,13 +25,13 @@ internal sealed class RollbackWarnings(LocalObject local, ObjectMachineSetup set
     /// <summary>Call it after a query for which <see cref="ReadsSpace"/> is true.</summary>
     public void AfterRead()
     {
-        _wasRead = IsSpace(mayDecrypt: true);
+        _wasRead = IsSpace;
         if (_wasRead) ReportReturns();
     }
 
-    public void AfterCommit(bool isMember, bool hasSubscribers)
+    public void AfterCommit(bool hasSubscribers)
     {
-        if (!IsSpace(mayDecrypt: isMember)) return;
+        if (!IsSpace) return;
         if ((_wasRead && hasSubscribers) || GivenUp.Watched.Count > 0) ReportReturns();
     }
 
@@ -66,11 +65,7 @@ internal sealed class RollbackWarnings(LocalObject local, ObjectMachineSetup set
         }
     }
 
-    private bool IsSpace(bool mayDecrypt)
-    {
-        if (local.Replica.Object is ReplicatedSpace space) return !ServedSpace.IsServed(space.Create);
-        return mayDecrypt && local.Members?.TypeId == RuledSpaceType.Id;
-    }
+    private bool IsSpace => local.Replica.Object is ReplicatedSpace space && !ServedSpace.IsServed(space.Create);
 
     private Settlement? Settle() => local.ContentsAt(local.Replica.Log.FrontierVersion) is (ReplicatedSpace space, var at) ? space.Settle(at) : null;
 }

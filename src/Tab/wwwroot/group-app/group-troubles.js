@@ -26,6 +26,7 @@ const notices = {
   holdingBack: group => !has(group, 'doubts') && notice('Your changes wait',
     h('p', {}, 'Somebody is being removed. Your changes are sent once the server has confirmed that, so that the person cannot read them.')),
   linksClosed: () => null,   // closedLinkNotice has it
+  needsUpgrade: () => null,   // upgradeNotice has it
   notAdmitted: () => notice('The group has lost your admission',
     h('p', {}, 'That can happen when it moves to a new server. The app asks again by itself. If this stays, ask a manager for a new link.')),
   paused: group => notice('The group is paused',
@@ -39,6 +40,7 @@ const notices = {
   unknownFormat: () => notice('This app needs an update',
     h('p', {}, 'Other members use a newer version. Reload the page. If this stays, tell the person who runs the site.'),
     button('Reload', reloadNewest, 'button')),
+  upgraded: () => null,   // upgradeNotice has it
 };
 
 /** @param {Group} group */

@@ -3,11 +3,12 @@ import { h } from './dom.js';
 import { transact, watchedMap } from './edits.js';
 import { latest, list } from './list.js';
 import { displayNames, Nameless } from './names.js';
-import { OldSpace } from './old-space.js';
 import { changesAnything, isEqual } from './operations.js';
+import { isOldFormat, whenFollowed } from './upgrade.js';
 
-/** @import { Access, Group as LibraryGroup, GroupStatus, Hhs, Query, RuledMap, SpaceTransaction } from '../hhs.js' */
+/** @import { Access, Group as LibraryGroup, GroupStatus, Query, RuledMap, SpaceTransaction } from '../hhs.js' */
 /** @import { Child } from './dom.js' */
+/** @import { StoredGroups } from './stored-groups.js' */
 /** @typedef {Awaited<ReturnType<LibraryGroup['members']>>[number]} Member */
 /** @typedef {[map: string, action: 'put' | 'update' | 'increment' | 'delete', key: string, ...value: object[]]} Operation */
 
@@ -42,34 +43,34 @@ export class Group {
   #cache = {};
 
   /**
-   * @param {Hhs} hhs
+   * @param {StoredGroups} stored All groups in this browser.
    * @param {LibraryGroup} space An upgrade replaces it.
    */
-  constructor(hhs, space) {
-    this.hhs = hhs;
+  constructor(stored, space) {
+    this.stored = stored;
+    this.hhs = stored.hhs;
     this.space = space;
     this.me = space.me;
   }
 
   get isOwner() { return this.access === 'own'; }
   get canManage() { return this.isOwner || this.access === 'manage'; }
-  get canWrite() { return this.canManage || this.access === 'write'; }
+  get canWrite() { return !this.isOldFormat && (this.canManage || this.access === 'write'); }
 
-  /** Whether this is a space with rules that no owner has upgraded yet. It lacks the calls that only groups have. */
-  get isOldFormat() { return this.space instanceof OldSpace; }
+  /** Whether this is a space with rules that this device has not left for its group yet. It is read-only. */
+  get isOldFormat() { return isOldFormat(this.status); }
 
   /** Reads the state that all screens need. */
   async refresh() {
     const { hhs, space } = this;
     const [status, people, members, rules, peers, roster] = await Promise.all([
       space.status(), this.map('People').all(), space.members({ names: false }), space.rules(), hhs.peers(),
-      this.isOldFormat ? null : space.roster().catch(() => null),   // the screens also work without it
+      space.roster().catch(() => null),   // the screens also work without it
     ]);
     Object.assign(this, { me: space.me, status, people, members, rules, roster, access: status.access, unsent: status.unsent });
     this.isOnline = peers.some(peer => peer.isConnected);
     if (peers.some(peer => peer.isConnected || peer.trouble)) this.isConnecting = false;
-    const isRefused = this.isOldFormat ? this.unsent > 0 && peers.every(peer => !peer.isConnected || peer.trouble) : status.troubles.some(isFull);
-    this.canSend = this.isOnline && !isRefused;
+    this.canSend = this.isOnline && !status.troubles.some(isFull);
     this.#cache = {};
     this.#names = displayNames(this);
     this.members.sort((one, other) => this.nameOf(one.person).localeCompare(this.nameOf(other.person)));
@@ -80,13 +81,22 @@ export class Group {
    * @param {() => void} onChange
    */
   async follow(onChange) {
-    if (this.space instanceof OldSpace) this.space = await this.space.follow(onChange);
-    // The status goes on after a removal. The hooks' stream `any` reports all other changes without reading them.
-    const streams = [this.space.watchStatus(), /** @type {any} */ (this.space).told({ all: true }, undefined, 'any')];
-    await Promise.all(streams.map(async stream => {
-      const changes = stream[Symbol.asyncIterator]();
-      while (!(await changes.next()).done) onChange();
-    }));
+    if (isOldFormat(await this.space.status())) await this.#followUpgrade(onChange);
+    await reportChanges(this.space, onChange);
+  }
+
+  /** @param {() => void} onChange */
+  async #followUpgrade(onChange) {
+    const ending = new AbortController();
+    const stopSync = this.space.onSync(onChange);
+    reportChanges(this.space, onChange, ending.signal).catch(console.warn);   // the wait below reports a closed store
+    try {
+      this.space = await whenFollowed(this.stored, this.space, onChange);
+      this.stored.remember(this.space);
+    } finally {
+      stopSync();
+      ending.abort();
+    }
   }
 
   /**
@@ -245,6 +255,20 @@ export class Group {
     const [final, item] = await Promise.all([this.#cache.final ??= space.readFinal(), this.map(map).get(key)]);
     return isEqual(item, Object.hasOwn(final[map] ?? {}, key) ? final[map][key] : null);
   }
+}
+
+/**
+ * @param {LibraryGroup} space
+ * @param {() => void} onChange
+ * @param {AbortSignal} [signal]
+ */
+async function reportChanges(space, onChange, signal) {
+  // The status goes on after a removal. The hooks' stream `any` reports all other changes without reading them.
+  const streams = [space.watchStatus({ signal }), /** @type {any} */ (space).told({ all: true }, signal, 'any')];
+  await Promise.all(streams.map(async stream => {
+    const changes = stream[Symbol.asyncIterator]();
+    while (!(await changes.next()).done) onChange();
+  }));
 }
 
 /** @param {import('../hhs.js').GroupTrouble} trouble */

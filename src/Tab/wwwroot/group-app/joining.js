@@ -1,10 +1,11 @@
 // Joins a group by an invitation, which can also be one to a space of the old format.
 import { messageOf } from './errors.js';
 import { groupIdOf } from './invitations.js';
-import { OldSpace } from './old-space.js';
+import { isOldFormat, isUpgraded } from './upgrade.js';
 
 /** @import { Group, HhsError } from '../hhs.js' */
 /** @import { StoredGroups } from './stored-groups.js' */
+/** @import { RetiredSpace } from './upgrade.js' */
 
 export const Incomplete = 'A part of it is missing. Copy all of it, or ask a manager for a new one.';
 const Outdated = 'The group was upgraded after this link was made. Ask a manager for a new one.';
@@ -43,9 +44,9 @@ function isToGroup(invitation) {
  * @param {string} invitation
  */
 async function joinGroup(groups, invitation) {
-  const spaces = (await groups.all()).filter(one => one instanceof OldSpace);
-  for (const { name } of spaces) {
-    const upgraded = name && await groups.hhs.group(name, { invitation }).catch(() => null);   // the link is to another group
+  for (const space of await groups.all()) {
+    if (space.name === null || !isOldFormat(await space.status())) continue;
+    const upgraded = await groups.hhs.group(space.name, { invitation }).catch(() => null);   // the link is to another group
     if (upgraded) return upgraded;
   }
   return groups.hhs.group(await groups.nameFor(groupIdOf(invitation)), { invitation });
@@ -58,11 +59,10 @@ async function joinGroup(groups, invitation) {
  */
 async function joinOldSpace(groups, invitation) {
   const id = groupIdOf(invitation);
-  const space = await groups.hhs.space(await groups.nameFor(id), { invitation, private: true });
+  const space = await groups.hhs.group(await groups.nameFor(id), { invitation });
   const group = await groups.open(id);
-  const isLeftBehind = group instanceof OldSpace && (await space.status()).movedTo.length > 0;
   if (!group) throw new Error('The group has not arrived yet. Try again.');
-  if (!isLeftBehind) return group;
-  await space.drop();
+  if (!isUpgraded(await group.status())) return group;
+  await /** @type {RetiredSpace} */ (space).drop();
   throw new LinkRefusal(Outdated);
 }

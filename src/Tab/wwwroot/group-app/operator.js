@@ -76,7 +76,7 @@ export function isRefusal(trouble) {
  * @param {Group} group
  */
 export async function refusalNotice(group) {
-  const isWaiting = group.isOldFormat ? group.unsent > 0 : group.status.troubles.some(trouble => trouble.kind === 'sealerAway');
+  const isWaiting = group.status.troubles.some(trouble => trouble.kind === 'sealerAway');
   if (group.access === 'ended' || !isWaiting) return null;
   if (!(await group.hhs.peers()).some(peer => peer.isConnected && isRefusal(peer.trouble))) return null;
   return notice('The server does not carry this group',

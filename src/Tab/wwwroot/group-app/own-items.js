@@ -50,7 +50,7 @@ export async function deleteItems(group, app, person, maps) {
     }
     if (written.length === 0) break;
     for (const [id, entry] of written) {
-      if (group.isOldFormat || await group.space.whenFinal(entry)) done.add(id);   // an old space may take days to make it final
+      if (await group.space.whenFinal(entry)) done.add(id);
     }
     items = await remaining();
   }

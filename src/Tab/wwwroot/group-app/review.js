@@ -41,7 +41,7 @@ async function card(group, app, work) {
   const { title = summary.title, reason = await reasonOf(group, work, first), canRetry = !isOvertaken } = description ?? {};
   const isAllowed = canRetry && await group.allows(operations).catch(() => false);   // new rules may lack its map
   const sent = isOvertaken && await exists(group, first) && loadSentDraft(group.space.id, work.entry);
-  const canDismiss = group.canWrite || !group.isOldFormat;   // in a space of the old format, a dismissal is a write
+  const canDismiss = !group.isOldFormat;   // in a space of the old format, a dismissal is a write
   return h('article.notice', { 'data-key': work.entry },
     h('div.row', { role: 'status' }, h('b.grow', {}, title), h('span.badge.void', {}, UnknownOutcome.test(work.reason) ? 'unconfirmed' : 'not saved')),
     h('p', {}, reason),

@@ -12,6 +12,7 @@ import { page } from './page.js';
 import { keepRelease } from './release.js';
 import { relay, title } from './site.js';
 import { askForPersistence } from './storage.js';
+import { StoredGroups } from './stored-groups.js';
 import { addWarning } from './troubles.js';
 import { enter, expectedGroupId, isWelcomeAddress } from './welcome.js';
 
@@ -58,7 +59,7 @@ async function run(app) {
   const opening = openStore(app.name, whenLive);
   const space = await enter(opening, app);
   const hhs = await opening;
-  const group = new Group(hhs, space);
+  const group = new Group(new StoredGroups(hhs, app.name), space);
   const view = () => drawAndStore(group, app, () => group.refresh().then(() => page(group, app)));
   show(view);
   addEventListener('hashchange', () => {

@@ -1,6 +1,7 @@
-import { OldSpace } from './old-space.js';
+import { isOldFormat } from './upgrade.js';
 
-/** @import { Group, Hhs, Space } from '../hhs.js' */
+/** @import { Group, Hhs } from '../hhs.js' */
+/** @import { RetiredSpace } from './upgrade.js' */
 /** @typedef {Awaited<ReturnType<Hhs['objects']>>} Objects */
 
 /**
@@ -75,29 +76,15 @@ export class StoredGroups {
   async #open(id, objects) {
     const stored = objects.find(object => object.id === id);
     if (!stored) return null;
-    const object = /** @type {unknown} */ (await this.hhs.open(id));
-    const { type } = /** @type {Group | Space} */ (object);
-    if (type === 'group') return readable(/** @type {Group} */ (object));
-    return type === 'space' ? this.#openSpace(/** @type {Space} */ (object), stored.name, objects) : null;
-  }
+    const group = /** @type {Group} */ (/** @type {unknown} */ (await this.hhs.open(id)));
+    if (group.type !== 'group') return null;
+    const status = await group.status();
+    if (!isOldFormat(status)) return status.isReady ? group : null;
 
-  /**
-   * A space has no name after a refused join, and after an interrupted one, which the library finishes by itself.
-   * @param {Space} space
-   * @param {string | null} name
-   * @param {Objects} objects
-   */
-  async #openSpace(space, name, objects) {
-    const { access, movedTo } = await space.status();
-    if (name === null && access === 'none') return null;
-    const group = await this.#successor(movedTo, name, objects);
-    if (group) return group;
-    const findGroup = async () => {
-      const found = await this.#successor((await space.status()).movedTo, name, await this.hhs.objects());
-      if (found) this.remember(found);
-      return found;
-    };
-    return /** @type {Group} */ (/** @type {unknown} */ (new OldSpace(space, { name, me: await space.author() }, findGroup)));
+    // A space has no name after a refused join, and after an interrupted one, which the library finishes by itself.
+    if (stored.name === null && status.access === 'none') return null;
+    const successors = await /** @type {RetiredSpace} */ (group).successors();
+    return await this.#successor(successors, stored.name, objects) ?? Object.assign(group, { name: stored.name });
   }
 
   /**

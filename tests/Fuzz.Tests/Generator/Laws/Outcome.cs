@@ -3,7 +3,6 @@ using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.States;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
 
@@ -17,12 +16,7 @@ internal static class Outcome
     /// <summary>Reads all items, and returns their hash.</summary>
     public static string ItemsOf(Device device) => ContentsOf(device) is var (contents, at) ? ItemsOf(contents, at) : "unreadable";
 
-    public static string ItemsOf(ReplicatedObject contents, DagVersion at)
-    {
-        if (RuledSpace.Of(contents) is not { } space) return ObjectState.Of(contents, at).Head.Root.Short;
-        var items = space.Space.Settle(at).Members.SelectMany(map => space.MapAt(map.Name, at)!.Items);
-        return CanonicalJson.Hash(string.Concat(items.Select(item => $"{item.Key} {CanonicalJson.Hash(item.Value)}"))).Short;
-    }
+    public static string ItemsOf(ReplicatedObject contents, DagVersion at) => ObjectState.Of(contents, at).Head.Root.Short;
 
     public static void RequireSame(string[] expected, string[] actual, Law law, string situation)
     {

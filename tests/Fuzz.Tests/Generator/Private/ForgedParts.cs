@@ -1,5 +1,6 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
+using Hhs.Model.Tests.States.Oracle;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Fuzz.Tests.Generator;
@@ -46,7 +47,7 @@ internal static class ForgedParts
     {
         var version = named is { } step ? history.VersionAfter([step]) : history.VersionOf(on);
         var (contents, at) = history.Source.Local.Members!.At(version)!.Value;
-        var text = Literal.Map.Of(("do", InnerOperations.Next(contents, at, dice)));
+        var text = Literal.Map.Of(("do", RandomOperations.Next(contents, at, dice)));
         if (named is null) return text;
         var heads = dice.OneIn(4) ? history.Log.PositionOf(version) : contents.Scope.Log.PositionOf(at);
         return text.With("on", heads.ToLiteral());

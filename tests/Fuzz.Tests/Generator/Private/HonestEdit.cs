@@ -5,13 +5,11 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Space;
 using Hhs.Model.Types.Text;
 
 namespace Hhs.Fuzz.Tests.Generator;
 
-/// <summary>A write that is valid in every state of a private record, text or space with rules.</summary>
+/// <summary>A write that is valid in every state of a private record or text.</summary>
 internal sealed record HonestEdit : IObjectCommand
 {
     public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
@@ -19,7 +17,6 @@ internal sealed record HonestEdit : IObjectCommand
         why = default;
         return target switch
         {
-            ReplicatedSpace => InnerOperations.Transaction(RuledPayloads.Put($"honest {target.Scope.Log.Count}", Literal.Map.Of(("n", 1)))),
             ReplicatedText text => TextPayloads.Insert(text.View(at), 0, "honest"),
             _ => RecordPayloads.Set(("honest", 1)),
         };

@@ -1,7 +1,6 @@
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types.Sealed;
-using Hhs.Model.Types.Space;
 
 namespace Hhs.Fuzz.Tests.Generator;
 
@@ -15,13 +14,9 @@ internal sealed class PrivateEnding(PrivateHistory history)
     public static IObjectCommand RevokeTablet =>
         new MemberMessages.Decide(new AccessChange.Strikes(DeviceRevocation.Create(Cast.Ann.Person, Cast.Tablet.Device.Id))) { By = Cast.Ann.Person };
 
-    public static IObjectCommand AppointmentOf(MemberSecret sealer) => new SealMessages.Appoint(sealer.Id) { By = Cast.Ann.Person };
-
     public void RemoveHostileUsers()
     {
-        if (HasRules) CheckEarlierAppointments();
         int firstHonest = history.Log.Count;
-        Appoint(Cast.Ann);
         if (!new MemberRoster(history.Outer, history.Log.FrontierVersion).IsDeviceRevoked(Cast.Tablet.Card)) Run(Cast.Ann, RevokeTablet);
         CheckEarlierRemovals(firstHonest);
         foreach (string person in HostileMembers()) Run(Cast.Ann, new LinkMessages.SendAway(person));
@@ -56,18 +51,6 @@ internal sealed class PrivateEnding(PrivateHistory history)
             .Intersect(history.Forger.Keys.Select(key => key.Id)),
     ];
 
-    // Later entries often repair a state by chance. So copies of the owner's device also act right after some hostile entries.
-    private void CheckEarlierAppointments()
-    {
-        var hostile = Enumerable.Range(0, history.Log.Count).Where(entry => history.Forger.Keys.Any(key => key.Id == history.Outer.AuthorOf(entry)));
-        foreach (int last in hostile.Take(EarlierVersionsMax))
-        {
-            var copy = new Device(history.Accepted[0], Cast.Ann.Device);
-            copy.ReceiveAll(history.EntriesIn(history.Log.VersionOf(last)));
-            Succeeded(copy.Run(AppointmentOf(Cast.Ann.Device)), nameof(SealMessages.Appoint));
-        }
-    }
-
     private void CheckAdmission()
     {
         Run(Cast.Ann, new MemberMessages.LetIn(Cast.Bob.Card, Right.Write));
@@ -77,22 +60,19 @@ internal sealed class PrivateEnding(PrivateHistory history)
 
     private void CheckWritesArrive()
     {
-        Appoint(Cast.Bob);
         FinishUpkeep(Everybody);
         Write(Cast.Ann);
         int count = history.Log.Count;
         Write(Cast.Ann);
         Violation.Require(history.Accepted[count..].All(entry => history.EntryOf(entry.Hash).Keys is null), Law.Progress, "a second write sends keys again");
         Write(Cast.Bob);
-        if (HasRules) Run(Cast.Bob, new SpaceMessages.Write(SpacePayloads.Seal));
         FinishUpkeep(Everybody);
         foreach (var user in Everybody)
         {
             var (contents, at) = Outcome.ContentsOf(Online(user))!.Value;
-            var shown = contents is ReplicatedSpace space ? space.Settle(at).FinalVersion : at;
             var log = contents.Scope.Log;
-            bool hasAll = _laterWrites.All(write => log.TryIndex(write, out int entry) && log.Includes(shown, entry));
-            Violation.Require(hasAll, Law.Progress, $"an honest write is missing or not final: on {user.Device.Name()}");
+            bool hasAll = _laterWrites.All(write => log.TryIndex(write, out int entry) && log.Includes(at, entry));
+            Violation.Require(hasAll, Law.Progress, $"an honest write is missing: on {user.Device.Name()}");
         }
     }
 
@@ -143,11 +123,6 @@ internal sealed class PrivateEnding(PrivateHistory history)
         throw new Violation(Law.Progress, "the upkeep does not end");
     }
 
-    private void Appoint(Cast.User sealer)
-    {
-        if (HasRules) Run(Cast.Ann, AppointmentOf(sealer.Device));
-    }
-
     private ContentHash Write(Cast.User user)
     {
         _laterWrites.Add(Run(user, new HonestEdit()));
@@ -161,12 +136,9 @@ internal sealed class PrivateEnding(PrivateHistory history)
 
     private Device Online(Cast.User user) => history.DeviceAt(user.Device, history.Log.Frontier);
 
-    private bool HasRules => Online(Cast.Ann).Local.Members!.Contents is ReplicatedSpace;
-
     private static readonly Cast.User[] Everybody = [Cast.Ann, Cast.Bob, Cast.Newcomer];
 
     // A round asks for at most 16 epochs, and an enlarged history can name a thousand.
     private const int UpkeepRoundsMax = 100;
-    private const int EarlierVersionsMax = 8;
     private const long FreeWork = 100_000;
 }

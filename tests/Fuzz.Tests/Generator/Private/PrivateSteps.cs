@@ -1,12 +1,13 @@
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
+using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sealed;
-using Hhs.Model.Types.Space;
+using Hhs.Model.Types.Text;
 
 namespace Hhs.Fuzz.Tests.Generator;
 
-/// <summary>Draws the steps of a private object, which can be a space with rules: forged entries, and the product's real commands.</summary>
+/// <summary>Draws the steps of a private object: forged entries, and the product's real commands.</summary>
 internal sealed class PrivateSteps : IStepSource
 {
     private readonly Dice _dice;
@@ -19,7 +20,7 @@ internal sealed class PrivateSteps : IStepSource
     public PrivateSteps(Dice dice, bool isOwnerHonest)
     {
         (_dice, IsOwnerHonest) = (dice, isOwnerHonest);
-        _inner = InnerOperations.Create(dice);
+        _inner = dice.OneIn(3) ? TextPayloads.Create("text") : RecordPayloads.Create("record");
         _create = PrivateWriter.Create(_inner, Cast.Ann.Device, [Owner.Create(Cast.Ann.Person)], Cast.Ann.Card, dice.Hash().ToBytes());
         _users = Cast.Hostile[..dice.Next(2, 4)];
         _rights = dice.Next(4) < (isOwnerHonest ? 1 : 3) ? [Right.Manage] : dice.Weighted(Right.Read, Right.Write, Right.Manage);
@@ -58,11 +59,10 @@ internal sealed class PrivateSteps : IStepSource
     public Step DrawHonest(History history)
     {
         if (_dice.OneIn(4)) return Command(Cast.Bob.Device, history);
-        var (ann, sealer) = (Cast.Ann.Device, _dice.Pick([Cast.Ann, Cast.Bob, .. _users]).Device);
+        var ann = Cast.Ann.Device;
         return _dice.Next(10) switch
         {
             0 => AppSteps.Run(ann, "revokes the tablet", PrivateEnding.RevokeTablet),
-            1 => AppSteps.Run(ann, $"appoints {sealer.Name()}", PrivateEnding.AppointmentOf(sealer)),
             _ => Command(ann, history),
         };
     }
@@ -86,7 +86,6 @@ internal sealed class PrivateSteps : IStepSource
             1 or 2 => AppSteps.Remove(by, person),
             3 => AppSteps.Lower(by, person, right),
             4 => AppSteps.Run(by, "does its upkeep", new LinkMessages.Tend()),
-            5 when _inner.Has("rules") => AppSteps.Run(by, "seals", new SpaceMessages.Write(SpacePayloads.Seal)),
             6 when by == Cast.Bob.Device => AppSteps.Invite(by, Cast.Links[^1], history, _dice),
             _ => AppSteps.Run(by, "edits", new HonestEdit()),
         };

@@ -1,14 +1,13 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
+using Hhs.Model.Tests.States.Oracle;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
-using Hhs.Model.Types.Space;
 
 namespace Hhs.Fuzz.Tests.Generator;
 
-/// <summary>Writes the entries that a snapshot must cover, and that are rare among the steps: late keys, wide merges, moves, rollbacks and retries.</summary>
+/// <summary>Writes the entries that a snapshot must cover, and that are rare among the steps: late keys, wide merges, moves and removals.</summary>
 internal sealed class ExtraContents
 {
     private readonly PrivateHistory _history;
@@ -77,22 +76,9 @@ internal sealed class ExtraContents
         WriteContent(author, on, text);
     }
 
-    private Literal.Map OperationAt(DagVersion at) => (_contents.Object!, _dice.Next(12)) switch
-    {
-        (ReplicatedRecord, 0) => RecordPayloads.Set(("attachment", _dice.Next())),
-        (ReplicatedSpace, 0) => SpacePayloads.Seal,
-        (ReplicatedSpace, 1) => _dice.OneIn(2) ? RuledPayloads.Rules(RulesWithSecondMap) : ConditionalPut(SecondMap),
-        (ReplicatedSpace, < 4) => ConditionalPut(InnerOperations.Map),
-        (ReplicatedSpace space, < 6) when space.Settle(at).Review(most: 3) is [_, ..] open => SpacePayloads.Resolve(_dice.Pick(open).Entry, !_dice.OneIn(3)),
-        var (contents, _) => InnerOperations.Next(contents, at, _dice),
-    };
-
-    private Literal.Map ConditionalPut(string map)
-    {
-        string key = _dice.Pick("p", "q", $"item {Log.Count}");
-        var isNew = SpacePayloads.Condition(map, "absent", ItemLayout.Field(key, ""));
-        return SpacePayloads.Transact([isNew], [(map, RuledPayloads.Put(key, Literal.Map.Of(("n", _dice.Next(3)))))], isReviewed: _dice.OneIn(2));
-    }
+    private Literal.Map OperationAt(DagVersion at) => _contents.Object is ReplicatedRecord && _dice.OneIn(12)
+        ? RecordPayloads.Set(("attachment", _dice.Next()))
+        : RandomOperations.Next(_contents.Object!, at, _dice);
 
     private void WriteContent(MemberSecret author, DagVersion on, Literal.Map text)
     {
@@ -111,10 +97,4 @@ internal sealed class ExtraContents
     }
 
     private const int WideMergeHeads = 22;
-    private const string SecondMap = "Orders";
-    private const string RulesWithSecondMap = $$"""
-        { "amend": {}, "maps": {
-            "{{SecondMap}}": { "fields": { "n": "int" }, "add": {} },
-            "{{InnerOperations.Map}}": { "fields": { "n": "int" }, "add": {}, "edit": { "Out of range.": "6 / after.n > 2" }, "remove": {} } } }
-        """;
 }

@@ -1,4 +1,3 @@
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Fuzz.Tests.Generator;
@@ -36,13 +35,12 @@ internal sealed class SnapshotLaw
             _restored.CatchUp(_dice.OneIn(3) ? _dice.Next(1, 2 + _restored.Backlog) : int.MaxValue);
             _saved.Write(_sealed.Id, _restored.Save()!);
             for (int left = _dice.Next(EntriesPerRound); left > 0; left--) writer.Write();
-            // Saving compacts a space's state, so the reader also goes on without a restart.
+            // The reader also goes on without a restart.
             if (!_dice.OneIn(4)) Restore(_saved.Read(_sealed.Id)!);
             if (_dice.OneIn(3)) Compare();
         }
         CheckDecryptions();
         Compare();
-        CheckIndexes();
     }
 
     private void Restore(byte[] snapshot) =>
@@ -64,20 +62,8 @@ internal sealed class SnapshotLaw
         Restore(snapshot);
         _restored.CatchUp();
         Outcome.ItemsOf(_restored.Object!, _restored.Log.FrontierVersion);
-        RuledSpace.Of(_restored.Object)?.Space.Settle(_restored.Log.FrontierVersion).Review();
         int count = _sealed.Decryptions - before;
         Violation.Require(count <= DecryptionsMax, Law.Snapshot, $"a start decrypts old entries: {count}");
-    }
-
-    // No query comes between the two restarts, so the second snapshot must take over the indexes of the first.
-    private void CheckIndexes()
-    {
-        if (RuledSpace.Of(_restored.Object) is not { } space) return;
-        IndexOutcome.Of(space, _restored.Log.FrontierVersion);
-        Restore(_restored.Save()!);
-        Restore(_restored.Save()!);
-        long count = IndexOutcome.CountSortedRows(RuledSpace.Of(_restored.Object)!);
-        Violation.Require(count == 0, Law.Snapshot, $"a start sorts old items: {count}");
     }
 
     private const int Rounds = 8;

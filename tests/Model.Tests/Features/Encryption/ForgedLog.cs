@@ -1,5 +1,6 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
@@ -11,14 +12,14 @@ namespace Hhs.Model.Tests.Types.Sealed;
 internal sealed class ForgedLog
 {
     /// <summary>The owners. The first has made the object's first key. Each other one has also made a key that nobody else gets.</summary>
-    public static readonly MemberSecret[] Owners = [.. Enumerable.Range(0, 3).Select(i => Member.SecretOf($"owner {i}"))];
+    public static readonly MemberSecret[] Owners = [.. Enumerable.Range(0, 3).Select(i => new MemberSecret(SecretKey.FromSeed(SeedOf($"owner {i}"))))];
 
     private readonly MemoryReplica _replica;
     private readonly List<(ContentHash Name, byte[] Seed)> _epochs = [];
 
-    public ForgedLog(Literal.Map inner)
+    public ForgedLog(Literal.Map inner, TypeRegistry? types = null)
     {
-        _replica = MemoryReplica.Of(PrivateWriter.Create(inner, Owners[0], [.. Owners.Select(Owner.Create)], null, new byte[32]));
+        _replica = MemoryReplica.Of(PrivateWriter.Create(inner, Owners[0], [.. Owners.Select(Owner.Create)], null, new byte[32]), types);
         _epochs.Add(EpochOf(Owners[0], Outer.EntryAt(0).Salt));
         foreach (var owner in Owners[1..])
         {
@@ -32,6 +33,8 @@ internal sealed class ForgedLog
     public DagLog Log => _replica.Log;
 
     public DecryptedContents Read() => new(Outer, new(Outer, Owners[0]));
+
+    private static byte[] SeedOf(string name) => ContentHash.Of(System.Text.Encoding.UTF8.GetBytes(name)).ToBytes();
 
     public int Merge(params int[] predecessors) => Add(Owners[0], predecessors);
 

@@ -1,10 +1,8 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Log;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Set;
-using Hhs.Model.Types.Space;
 
 namespace Hhs.Model.Tests.Types.Sealed;
 
@@ -12,7 +10,6 @@ namespace Hhs.Model.Tests.Types.Sealed;
 public sealed class PrivateMergeTests
 {
     private static readonly Literal.Map Append = LogPayloads.Append("x");
-    private static readonly Literal.Map Seal = Literal.Map.Of(("action", "seal"));
 
     [Fact]
     public void All_writes_on_a_wide_merge_are_shown_whenever_they_arrive()
@@ -41,21 +38,6 @@ public sealed class PrivateMergeTests
             log.Write(Append, [merge]);
         }
         return Allocations.Of(() => Assert.Equal(count * (hasMergeForEach ? 3 : 2), CountRecords(log.Read())));
-    });
-
-    [Theory, InlineData("revocations"), InlineData("named heads"), InlineData("inherited heads")]
-    public void Entries_on_many_revocations_are_settled_in_proportion_to_their_number(string kind) => Allocations.AssertProportional(60, count =>
-    {
-        var log = new ForgedLog(RuledPayloads.Create("town", """{ "maps": { "Posts": { "fields": { "text": "string" } } } }"""));
-        int merge = log.Merge(Repeat(count, () => log.Revoke(0)));
-        if (kind == "revocations") Repeat(count, () => log.Revoke(merge));
-        else Repeat(count, () => log.Write(Seal, [merge], on: kind == "named heads" ? [0] : null));
-        return Allocations.Of(() =>
-        {
-            var contents = log.Read();
-            Assert.Equal(1 + (count * (kind == "inherited heads" ? 1 : 2)), contents.Log.Count);
-            if (kind == "revocations") ((ReplicatedSpace)contents.Object!).Settle(contents.At(log.Log.FrontierVersion));
-        });
     });
 
     [Fact]

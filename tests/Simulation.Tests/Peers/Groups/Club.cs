@@ -2,7 +2,6 @@ using Hhs.Actors.Objects;
 using Hhs.Groups;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types.Sealed;
-using Hhs.Simulation.Tests.Peers.Ruled;
 
 namespace Hhs.Simulation.Tests.Peers.Groups;
 
@@ -60,7 +59,7 @@ internal sealed class Club
 
     public event Action<ClubPeer>? Added;
 
-    public RuledCounters Counters { get; } = new();
+    public SituationCounters Counters { get; } = new();
 
     /// <summary>The number of actions that <see cref="After"/> still has to run.</summary>
     public int PendingSteps { get; private set; }

@@ -1,5 +1,3 @@
-using Hhs.Simulation.Tests.Peers.Ruled;
-
 namespace Hhs.Simulation.Tests.Peers.Groups;
 
 /// <summary>Draws the plans of the seeds from <see cref="Plan.FirstWithGroup"/> on.</summary>

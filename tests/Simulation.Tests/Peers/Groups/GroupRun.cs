@@ -1,6 +1,5 @@
 using Hhs.Groups;
 using Hhs.Model.Types.Sealed;
-using Hhs.Simulation.Tests.Peers.Ruled;
 
 namespace Hhs.Simulation.Tests.Peers.Groups;
 
@@ -26,8 +25,11 @@ internal sealed class GroupRun
         world.Stepped = OnStepped;
     }
 
-    /// <inheritdoc cref="RuledRun.Of"/>
-    public static Violation? Of(Plan plan, out string history, RuledCounters counters)
+    /// <summary>Runs a plan, and returns the first broken law, or null.</summary>
+    /// <param name="plan">The plan.</param>
+    /// <param name="history">Receives the last events.</param>
+    /// <param name="counters">The run adds the situations that it has reached. Runs on several threads may share it.</param>
+    public static Violation? Of(Plan plan, out string history, SituationCounters counters)
     {
         var world = new PeerWorld(plan.Seed) { ChecksBudgets = false, HasSnapshotsOnDisk = plan.Seed % 3 != 0 };
         var found = HostileRun.OnOwnThread(() =>

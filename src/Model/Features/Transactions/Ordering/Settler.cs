@@ -1,6 +1,3 @@
-using System.Runtime.InteropServices;
-using Hhs.Model.Packing;
-
 namespace Hhs.Model.Settling;
 
 /// <summary>Settles a version of a log: puts its entries into one total order, and decides for each whether it is applied or rolled back.</summary>
@@ -62,52 +59,7 @@ internal sealed class Settler<TState>(DagLog log, ISettlingRules<TState> rules) 
         return state!;
     }
 
-    /// <summary>Writes the order of the whole log, which ends with <paramref name="last"/>. Later orders build on its nodes.</summary>
-    internal void Save(SnapshotWriter writer, Settled<TState> last)
-    {
-        writer.WriteInts(CollectionsMarshal.AsSpan(_historySizes));
-        SavedOrder.Write(writer, last);
-        writer.WriteInts(PlacesThatEndOwnHistory(last));
-        KeepOnlyPrefixesOf(last);
-        ContinueFrom(last);
-    }
-
-    /// <summary>Gives a new settler the order that <see cref="Save"/> wrote, and returns its nodes by place.</summary>
-    internal Settled<TState>[] Restore(SnapshotReader reader)
-    {
-        var historySizes = reader.ReadInts();
-        var nodes = SavedOrder.Read<TState>(reader, log, historySizes);
-        // Without some room, the first new entry would double both lists.
-        _historySizes.Capacity = _orderByEntry.Capacity = nodes.Length + (nodes.Length / 16);
-        _historySizes.AddRange(historySizes);
-        CollectionsMarshal.SetCount(_orderByEntry, nodes.Length);
-        foreach (int place in reader.ReadInts()) _orderByEntry[nodes[place].Entry] = nodes[place];
-        ContinueFrom(nodes[^1]);
-        return nodes;
-    }
-
-    // Finds the nodes that a replay would put into _orderByEntry. A node's authority then reaches to the next seal.
-    private int[] PlacesThatEndOwnHistory(Settled<TState> last)
-    {
-        var barriers = rules.BarriersBetween(DagVersion.Empty, log.FrontierVersion).ToHashSet();
-        List<int> places = [];
-        bool isBeforeBarrier = false;
-        for (var node = last; node is not null; node = node.Before)
-        {
-            if (node.Seal == node) isBeforeBarrier = false;
-            if (!isBeforeBarrier && HasOnlyOwnHistory(node)) places.Add(node.Place);
-            isBeforeBarrier |= barriers.Contains(node.Entry);
-        }
-        return [.. places];
-    }
-
     private bool HasOnlyOwnHistory(Settled<TState> node) => _historySizes[node.Entry] == node.Place + 1;
-
-    private void ContinueFrom(Settled<TState> last)
-    {
-        if (last.Seal is { } seal && seal != last) AddRecent(seal.Authority, seal);
-        AddRecent(log.FrontierVersion, last);
-    }
 
     private void AddRecent(DagVersion version, Settled<TState> last)
     {

@@ -1,23 +1,22 @@
 namespace Hhs.Model.Settling;
 
 /// <summary>Decides which nodes of a <see cref="Settler{TState}"/> keep their states. Any other state is replayed from an earlier one.</summary>
-/// <remarks>The first node, recent nodes, checkpoints, the furthest seal and the nodes of the last snapshot have states.</remarks>
+/// <remarks>The first node, recent nodes, checkpoints and the furthest seal have states.</remarks>
 internal sealed class StateCache<TState> where TState : class
 {
     private readonly Queue<Settled<TState>> _recent = new();
     private readonly Dictionary<int, Settled<TState>> _checkpoints = [];   // By place. Empty if checkpoints stay forever.
-    private Dictionary<Settled<TState>, Func<TState>> _saved = [];
     private (Settled<TState>? Node, TState? State) _seal;
 
     /// <summary>True if the gaps between checkpoints double with their age. That suits a space that admits entries without reading old states.</summary>
     public bool ThinsCheckpoints { get; set; }
 
-    public bool Has(Settled<TState> node) => node.CachedState is not null || node == _seal.Node || _saved.ContainsKey(node);
+    public bool Has(Settled<TState> node) => node.CachedState is not null || node == _seal.Node;
 
     public TState? Find(Settled<TState> node)
     {
         if (node.CachedState is { } state) return state;
-        return node == _seal.Node ? _seal.State : _saved.GetValueOrDefault(node)?.Invoke();
+        return node == _seal.Node ? _seal.State : null;
     }
 
     /// <summary>Registers a new node, which has its state.</summary>
@@ -34,15 +33,6 @@ internal sealed class StateCache<TState> where TState : class
         node.CachedState = state;
         _recent.Enqueue(node);
         if (_recent.Count > RecentMax) _recent.Dequeue().CachedState = null;
-    }
-
-    /// <summary>Replaces the cached states by those of a snapshot.</summary>
-    public void Reset(Dictionary<Settled<TState>, Func<TState>> saved)
-    {
-        foreach (var node in _recent.Concat(_checkpoints.Values)) node.CachedState = null;
-        _recent.Clear();
-        _checkpoints.Clear();
-        (_saved, _seal) = (saved, default);
     }
 
     private void AddCheckpoint(Settled<TState> node)

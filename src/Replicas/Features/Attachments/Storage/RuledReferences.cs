@@ -54,7 +54,7 @@ internal static class RuledReferences
     }
 
     private static bool IsTransactionWithoutReference(ReplicatedSpace space, int entry) =>
-        space.Scope.Log.TagsOf(entry).Contains(RuledEntryReader.TransactionTag)
+        space.Scope.Log.TagsOf(entry).Contains(RuledSpace.TransactionTag)
         && ContentsOf(space)?.MayMentionAttachment(entry) == false;
 
     // Null for the view of a group, which does not count the mentions.
@@ -65,10 +65,11 @@ internal static class RuledReferences
     {
         if (!searched.Add(entry)) return;
         if (!finder.SearchesIds && IsTransactionWithoutReference(ruled.Space, entry)) return;
-        var text = ruled.TextOf(entry).Span;
+        var text = ruled.Space.Scope.TextOf(entry).Span;
         finder.SearchPayload(text);
         if (text.IndexOf("\"action\":\"resolve\""u8) < 0) return;
         if (!ContentHash.TryParse(ruled.PayloadOf(entry).Text("transaction"), out var hash)) return;
-        if (ruled.Space.Scope.Log.TryIndex(hash, out int resolved) && searched.Add(resolved)) finder.SearchPayload(ruled.TextOf(resolved).Span);
+        if (ruled.Space.Scope.Log.TryIndex(hash, out int resolved) && searched.Add(resolved))
+            finder.SearchPayload(ruled.Space.Scope.TextOf(resolved).Span);
     }
 }

@@ -15,7 +15,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
     private readonly MemberSecret _person = new(phraseKey);
     private readonly HomeFetch _fetch = home.Fetch;
 
-    /// <inheritdoc cref="MembershipEditor.Warn"/>
+    /// <summary>Receives warnings about the consequences of the removal. With null, they go to the app.</summary>
     public Action<string>? Warn { get; init; }
 
     /// <summary>Revokes a device in the local objects. The user's other devices then copy the revocation into the objects that they have.</summary>
@@ -157,7 +157,6 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         foreach (var guest in members.Where(one => one.Person != phraseKey.KeyId && one.Devices.Count > 0 && one.Devices.All(keys.Contains)))
             await OwnDevices.TryApplyAsync(obj, new LinkMessages.SendAway(guest.Person.ToString()) { IsUnsynced = !isSynced }).ConfigureAwait(false);
         await RevokeAsync(obj, revokedKeys, mayLackJoins: !isSynced).ConfigureAwait(false);
-        await Sealing.WarnIfSealerIsGoneAsync(obj, Warn).ConfigureAwait(false);
 
         var open = await obj.LinksAsync().ConfigureAwait(false);
         var remainingMember = (await obj.MembersAsync().ConfigureAwait(false)).FirstOrDefault(one => one.Devices.Any(keys.Contains));

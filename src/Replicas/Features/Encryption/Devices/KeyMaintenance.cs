@@ -6,7 +6,7 @@ namespace Hhs.Actors.Node;
 
 /// <summary>
 /// Background maintenance of all private objects, including those that are not loaded.
-/// It distributes encryption keys to members who requested them, and closes expired or used-up invitations. It also loads the spaces that must be sealed.
+/// It distributes encryption keys to members who requested them, and closes expired or used-up invitations.
 /// </summary>
 /// <remarks>
 /// A loaded object does this itself a few seconds after new entries arrive, but the node may stop before then. So whenever an object has no work left,
@@ -47,12 +47,12 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
     /// Distributes missing keys and closes used-up invitations in each private object that has new entries since the last check.
     /// Returns false if an object must be checked again.
     /// </summary>
-    public Task<bool> MaintainAsync(CancellationToken cancel = default) => MaintainAsync(sealsNow: false, cancel);
+    public Task<bool> MaintainAsync(CancellationToken cancel = default) => MaintainAsync(isAfterSync: false, cancel);
 
     /// <summary>Works like <see cref="MaintainAsync(CancellationToken)"/>.</summary>
-    /// <param name="sealsNow">True to seal each synced space at once, because the app may end before the space does so itself.</param>
+    /// <param name="isAfterSync">True if the objects have just synced, so that no work needs to wait for that.</param>
     /// <param name="cancel">Cancels the maintenance.</param>
-    public async Task<bool> MaintainAsync(bool sealsNow, CancellationToken cancel)
+    public async Task<bool> MaintainAsync(bool isAfterSync, CancellationToken cancel)
     {
         var marks = host.Journal.Settings(StoreKeys.UpkeepDone).ToDictionary(setting => setting.Key, setting => setting.Value);
         var named = new LocalNames(host.Journal).All.Select(name => name.Id).ToHashSet();
@@ -64,7 +64,7 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
             if (marks.Remove(StoreKeys.UpkeepDone + one.ObjectId, out var mark) && mark.Span.SequenceEqual(count)) continue;
             // Skip an object that this node only stores as a relay for other people.
             if (!named.Contains(one.ObjectId) && host.Journal.TryGetSetting(StoreKeys.Relay + one.ObjectId, out _)) continue;
-            bool isFinished = await MaintainObjectAsync(one.ObjectId, sealsNow, cancel).ConfigureAwait(false);
+            bool isFinished = await MaintainObjectAsync(one.ObjectId, isAfterSync, cancel).ConfigureAwait(false);
             if (isFinished) host.Journal.PutSetting(StoreKeys.UpkeepDone + one.ObjectId, count);
             else isDone = false;
         }
@@ -74,17 +74,12 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
 
     // Distributes an object's missing keys and closes its used-up invitations. Returns true if there was nothing to write.
     // One write can make another necessary, so the object is finished only after a pass that writes nothing.
-    private async Task<bool> MaintainObjectAsync(ContentHash id, bool sealsNow, CancellationToken cancel)
+    private async Task<bool> MaintainObjectAsync(ContentHash id, bool isAfterSync, CancellationToken cancel)
     {
         try
         {
             var handle = new ObjectHandle(objects, id);
-            bool isTended = await handle.TendAsync(isAfterSync: sealsNow, cancel).ConfigureAwait(false);
-            if (!isTended) return false;
-            if (!await handle.HasSealBacklogAsync(cancel).ConfigureAwait(false)) return true;
-            if (sealsNow) await handle.SealIfSyncedAsync(cancel).ConfigureAwait(false);
-            // A loaded space seals by itself. Until it has, the next start must load it again.
-            return false;
+            return await handle.TendAsync(isAfterSync, cancel).ConfigureAwait(false);
         }
         catch (HhsException)   // The store is full, or the object is moving to another node.
         {

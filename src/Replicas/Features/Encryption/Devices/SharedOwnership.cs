@@ -29,9 +29,8 @@ internal sealed class SharedOwnership(IPersonHost host)
         return handle;
     }
 
-    /// <summary>Works like <see cref="CreateAsync"/>, but leaves the name to the caller.</summary>
-    public async Task<ObjectHandle> CreateUnnamedAsync(
-        Literal.Map create, IEnumerable<string> ownerCards, CancellationToken cancel, StrongBox<ContentHash>? begun = null)
+    private async Task<ObjectHandle> CreateUnnamedAsync(
+        Literal.Map create, IEnumerable<string> ownerCards, CancellationToken cancel, StrongBox<ContentHash>? begun)
     {
         if (PrivateObjects.WhyNotPrivate(create, TypeRegistry.BuiltIn) is { } why) throw new HhsException(why);
         OwnerCard[] cards = [.. ownerCards.Select(Parse)];
@@ -48,17 +47,6 @@ internal sealed class SharedOwnership(IPersonHost host)
         var handle = new ObjectHandle(objects, first.Hash) { TypeId = create.Text("type") ?? "" };
         foreach (var one in cards) await handle.AddAsync(one.Card, MemberRight.Read, CancellationToken.None).ConfigureAwait(false);
         return handle;
-    }
-
-    /// <summary>Returns a warning if the person on one of the cards does not own an object that has arrived. Otherwise it returns null.</summary>
-    /// <exception cref="HhsException">A card is invalid.</exception>
-    public static async Task<string?> FindMissingOwnerAsync(string name, ObjectHandle found, IReadOnlyCollection<string> ownerCards)
-    {
-        if (ownerCards.Count == 0) return null;
-        var members = await found.MembersAsync().ConfigureAwait(false);
-        var owners = members.Where(member => member.Right == MemberRight.Own).Select(member => member.Person);
-        if (ownerCards.Select(card => Parse(card).Card.Person.KeyId).Except(owners).ToList() is not [var missing, ..]) return null;
-        return $"'{name}' exists already, and {missing} is no owner of it. Owners are fixed when a space is created: choose another name";
     }
 
     private static OwnerCard Parse(string text) => OwnerCard.Read(text)

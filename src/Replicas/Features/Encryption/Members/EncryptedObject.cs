@@ -13,8 +13,7 @@ namespace Hhs.Actors.Objects;
 /// The versions that callers pass always refer to the outer log.
 /// </remarks>
 /// <param name="local">The object, whose type must be <see cref="PrivateObject"/>.</param>
-/// <param name="seals">Handles the requests about seals.</param>
-internal sealed class EncryptedObject(LocalObject local, ISealRequests seals)
+internal sealed class EncryptedObject(LocalObject local)
 {
     /// <summary>This device's keys and decrypted contents. Null if the object is not private, or if no key for reading was given.</summary>
     public MemberView? Members =>
@@ -51,7 +50,6 @@ internal sealed class EncryptedObject(LocalObject local, ISealRequests seals)
     {
         if (command is ObjectMessages.At at) command = at.Command;
         if (Members is not { } members) return LocalObject.NoReadAccess;
-        if (seals.TryWrite(command, on, batch, out var sealRefused)) return sealRefused;
         if (command is FormerMemberRevocation revocation) on = revocation.VersionIn(Outer);
         if (command is not IMemberCommand && AddMissingRevocations(members, ref on, batch) is { } refusal) return refusal;
         if (command is LinkMessages.Tend { Scope: UpkeepScope.All }) on = RepeatRemovalsBesideRevocations(members, on, batch);
@@ -64,7 +62,7 @@ internal sealed class EncryptedObject(LocalObject local, ISealRequests seals)
     /// <summary>Returns the details of a refusal by <see cref="Write"/>, such as the rule that a transaction breaks, or null.</summary>
     public object? Explain(IObjectCommand command, DagVersion on, SecretKey author)
     {
-        if (seals.IsSeal(command)) return null;   // The refusal of a seal already has its details.
+        if (Members?.TypeId == RuledSpace.Id) return null;   // It takes no write, whatever its rules say.
         try
         {
             return ContentsAt(on) is var (contents, at) ? command.Explain(contents, at, author) : null;
@@ -82,7 +80,6 @@ internal sealed class EncryptedObject(LocalObject local, ISealRequests seals)
     {
         if (query is ObjectMessages.Counting counting) return new ObjectProtocol.Answered(Counts(counting, version));
         if (NeedsNoKey(query)) return new ObjectProtocol.Answered(query.Answer(Outer, version));
-        if (seals.Answer(query, version) is { } sealer) return new ObjectProtocol.Answered(sealer);
 
         var readable = query is AccessMessages.AsMembersSee ? Members?.At(version) : ContentsAt(version);
         if (readable is not var (contents, at))
@@ -177,7 +174,8 @@ internal sealed class EncryptedObject(LocalObject local, ISealRequests seals)
     {
         if (members.AccessAt(Log.FrontierVersion).End is { } removed) return removed.Refusal;
         if (ContentsAt(on) is not var (contents, at)) return LocalObject.NoReadAccess;
-        if (members.Moves is [var move, ..]) return members.TypeId == RuledSpaceType.Id ? MoveMessages.Upgraded : MoveMessages.Refusal(move.To);
+        if (members.TypeId == RuledSpace.Id) return members.Moves.Count > 0 ? MoveMessages.Upgraded : MoveMessages.NotUpgraded;
+        if (members.Moves is [var move, ..]) return MoveMessages.Refusal(move.To);
         // Check the write permission at the latest version, not at the edit's own version.
         // If the permission was lost in between, the log would accept the edit, but every member would ignore it.
         if (!members.MayWrite) return NoWriter;

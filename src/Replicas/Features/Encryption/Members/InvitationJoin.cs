@@ -102,9 +102,7 @@ internal sealed class InvitationJoin(IDeviceHost host, ObjectHandle handle, Secr
     {
         // A guest whose role was lowered since may still open the same invitation, as a page does at each visit.
         if (opened.Guests.Contains(_user.GetOrCreate().Card.Person.KeyId.ToString())) return status.Access >= MemberAccess.Read;
-        if (status.Access < (MemberAccess)opened.Right) return false;
-        await MissedRole.WarnAsync(_root, link.KeyId, cancel).ConfigureAwait(false);
-        return true;
+        return status.Access >= (MemberAccess)opened.Right;
     }
 
     // Returns null if the invitation is unknown, but this device is a member anyway.

@@ -26,6 +26,9 @@ internal static class MoveMessages
     /// <summary>The error for a write to a space with rules that has a notice. A change of the phrase never moves such a space.</summary>
     public static readonly Reject Upgraded = new(RejectCode.InvalidOperation, $"the space is read-only: {UpgradeRecord.Advice}");
 
+    /// <summary>The error for a write to a space with rules that has no notice.</summary>
+    public static readonly Reject NotUpgraded = new(RejectCode.InvalidOperation, $"a space with rules is read-only: {MessageHints.UpgradeSpace}");
+
     /// <summary>Command that adds a member to the copy, together with her <see cref="PaperDevice"/>.</summary>
     /// <param name="Changes">The changes that add the member and her real devices, in their payload form.</param>
     /// <param name="Paper">The paper device's card. It needs an entry of its own, or lists would show it as a device that nobody knows.</param>

@@ -54,11 +54,6 @@ internal sealed class RuledMap<T>(CollectionObject space, string map, ItemSerial
     private protected override async Task WriteManyAsync(List<StoredItem> items, Dictionary<string, int> indexes, BatchCall call, CancellationToken cancel)
     {
         var group = await space.OpenAsync(cancel).ConfigureAwait(false);
-        if (!await GroupWait.IsKnownGroupAsync(group, cancel).ConfigureAwait(false))
-        {
-            await base.WriteManyAsync(items, indexes, call, cancel).ConfigureAwait(false);
-            return;
-        }
         // A message in a cluster must fit into one frame.
         foreach (var (number, round) in items.Chunk(group.Host.Runtime.IsCluster ? ItemsPerChunk : ItemsPerCommand).Index())
         {

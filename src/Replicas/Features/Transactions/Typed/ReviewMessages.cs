@@ -31,7 +31,7 @@ internal static class ReviewMessages
             var written = new List<Written>();
             foreach (var map in account.Operations.GroupBy(done => done.Member.Name, done => done.Payload))
             {
-                var seen = ruled.Review.ItemsSeenBy(entry, map.Key);
+                var seen = ruled.ItemsSeenBy(entry, map.Key);
                 var items = map.Aggregate(seen, (before, operation) => before.Apply(operation, out _) ?? before);
                 var keys = map.Select(RuledPayloads.KeyOf).Distinct().Where(key => items[key] is not null);
                 var fields = keys.Select(key => new RecordField(StoredItem.Field(key, ""), [new(default, null, items[key])]));

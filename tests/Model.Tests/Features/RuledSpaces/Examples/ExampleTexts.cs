@@ -16,7 +16,7 @@ internal static partial class ExampleTexts
             .Select(path => Path.GetRelativePath(Root, path).Replace('\\', '/'));
         string[] known =
         [
-            "README.md", "docs/peer-to-peer/rules.md", "src/Node/Demo/RulesDemo.cs", "src/Node/HelpScreens.cs",
+            "README.md", "docs/peer-to-peer/rules.md", "src/Node/HelpScreens.cs",
             "samples/Coop/wwwroot/rules.json", "samples/Templates/Group/wwwroot/rules.json",
         ];
         return known.Union(pages.Where(page => In(page).Length > 0));

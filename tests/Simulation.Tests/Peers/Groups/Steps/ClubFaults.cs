@@ -1,5 +1,3 @@
-using Hhs.Simulation.Tests.Peers.Ruled;
-
 namespace Hhs.Simulation.Tests.Peers.Groups;
 
 /// <summary>The steps in which a network, a process, a disk or a clock fails. Each fault ends by itself.</summary>

@@ -1,5 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Simulation.Tests.Peers.Ruled;
 
 namespace Hhs.Simulation.Tests.Peers.Groups;
 

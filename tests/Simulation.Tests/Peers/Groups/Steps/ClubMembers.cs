@@ -1,7 +1,6 @@
 using Hhs.Actors.Objects;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
-using Hhs.Simulation.Tests.Peers.Ruled;
 
 namespace Hhs.Simulation.Tests.Peers.Groups;
 

@@ -2,7 +2,6 @@ using Hhs.Actors.Objects;
 using Hhs.Groups;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Sealed;
-using Hhs.Simulation.Tests.Peers.Ruled;
 
 namespace Hhs.Simulation.Tests.Peers.Groups;
 
