@@ -144,7 +144,7 @@ public static class ObjectProtocol
         /// <summary>The reason why the access ended. Meaningful only if <see cref="EndedBy"/> is set.</summary>
         internal AccessEnd.Causes EndCause { get; init; }
 
-        /// <summary>True if the object is a group. Once it is readable, its <see cref="TypeId"/> is that of a space with rules.</summary>
+        /// <summary>True if the object is a group. Once it is readable, its <see cref="TypeId"/> is <c>GroupSpace.Id</c>.</summary>
         internal bool IsGroup { get; init; }
 
         /// <summary>The type that an invitation names.</summary>

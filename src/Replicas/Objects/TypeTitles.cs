@@ -8,7 +8,7 @@ namespace Hhs.Actors.Objects;
 /// <summary>Names the type of an object for a message, with its article. Only an app's own type is named by its id.</summary>
 internal static class TypeTitles
 {
-    /// <summary>Names a type. A group that has its items gives the id of a space with rules, so pass <see cref="GroupType.Id"/> for it.</summary>
+    /// <summary>Names a type. A group that has its items gives <see cref="RuledSpace.Id"/>, as a retired space does, so pass <see cref="GroupType.Id"/> for it.</summary>
     public static string Of(string typeId) => typeId switch
     {
         GroupType.Id => "a group",

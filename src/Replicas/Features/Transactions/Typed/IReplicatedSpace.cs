@@ -51,7 +51,6 @@ public interface IReplicatedSpace<T> where T : class
     /// <summary>
     /// Returns the rolled-back transactions that have been neither retried nor dismissed, whichever node wrote them.
     /// Only transactions that were written with <see cref="OnConflict.Review"/> are listed, in the order on which all replicas agree.
-    /// In a space with rules, your own come first.
     /// </summary>
     /// <param name="skip">The number of results to skip.</param>
     /// <param name="most">The maximum number of results.</param>
@@ -67,9 +66,8 @@ public interface IReplicatedSpace<T> where T : class
     /// </remarks>
     IAsyncEnumerable<IReadOnlyList<LostTransaction<T>>> WatchReviewAsync(CancellationToken cancel = default);
 
-    /// <summary>Creates an invitation for another node's <see cref="JoinAsync"/>. It gives no access to a space with rules.</summary>
+    /// <summary>Creates an invitation for another node's <see cref="JoinAsync"/>.</summary>
     /// <remarks>
-    /// To let somebody into a space with rules, pass a right: <c>InviteAsync(MemberRight.Write)</c>.
     /// In any other space, anyone who has the invitation can read. Without permissions, that person can also write.
     /// </remarks>
     /// <exception cref="HhsException">No guest could reach the space by the invitation.</exception>

@@ -115,7 +115,7 @@ public static class SpaceCollections
     {
         ArgumentNullException.ThrowIfNull(key);
         if (!ArgumentChecks.NotNull(map).Format.IsExact)
-            throw new ArgumentException("only a space with rules increments an item: take CountersMember", nameof(map));
+            throw new ArgumentException("only a group increments an item: take CountersMember", nameof(map));
         if (!ItemMap.IsWhole(amount)) throw new ArgumentOutOfRangeException(nameof(amount), amount, "an amount has at most 15 digits");
         // The compiler wraps the property in conversions to the lambda's type.
         var selected = ArgumentChecks.NotNull(property).Body;
