@@ -34,7 +34,7 @@ public sealed class EveryMessageTests : IAsyncLifetime
 
     private static readonly object[] RuledValues =
     [
-        SpaceOperation.Of(RuledPayloads.MapId("x"), RuledPayloads.Put("x", Literal.Map.Empty)), Requirement.On(RuledPayloads.MapId("x"), "absent", "y/"),
+        SpaceOperation.Of(GroupPayloads.MapId("x"), GroupPayloads.Put("x", Literal.Map.Empty)), Requirement.On(GroupPayloads.MapId("x"), "absent", "y/"),
     ];
 
     private HhsNode Here => _cluster[0];
@@ -203,7 +203,7 @@ public sealed class EveryMessageTests : IAsyncLifetime
         if (type == typeof(ContentHash)) return target.Hash;
         if (type == typeof(Position)) return Position.Of(target.Object.Id);
         // A group has other members than the space, and takes only operations on them.
-        if (target.Object.TypeId == RuledSpaceType.Id && Array.Find(RuledValues, type.IsInstanceOfType) is { } ruled) return ruled;
+        if (target.Object.TypeId == GroupSpace.Id && Array.Find(RuledValues, type.IsInstanceOfType) is { } ruled) return ruled;
         if (type == typeof(int)) return name is "Count" or "Most" or "Take" ? 1 : 0;
         if (type.IsEnum) return Enum.GetValues(type).GetValue(0)!;
         if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IReadOnlyList<>))

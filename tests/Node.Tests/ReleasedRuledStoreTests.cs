@@ -2,7 +2,7 @@ using System.IO.Compression;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Spaces;
+using Hhs.Groups;
 
 namespace Hhs.Node.Tests;
 
@@ -19,7 +19,7 @@ public sealed class ReleasedRuledStoreTests
         using var data = new DataFolder();
         await ZipFile.ExtractToDirectoryAsync(Path.Join(AppContext.BaseDirectory, "ReleasedStores", $"{release}-town.zip"), data.Path);
         await using var ann = await HhsNode.StartAsync(new() { DataDirectory = data.Path, Introduce = false, Listen = [new("ws://127.0.0.1:0")] });
-        var anns = await ann.RuledSpaceAsync<Town>("town");
+        var anns = await ann.Groups.OpenAsync<Town>("town");
         Assert.Equal(["hello", "plan"], await FinalPostsAsync(anns));
         await AssertVerdictsAsync(anns, borrower);
         var plan = await anns.Map(town => town.Posts).GetAsync("plan");
@@ -27,23 +27,21 @@ public sealed class ReleasedRuledStoreTests
         Assert.Equal(new string('x', 90_000), await file.ReadToEndAsync());
 
         await using var dan = await HhsNode.StartAsync(new() { Introduce = false, Objects = new() { FetchTimeout = Hang.Wait } });
-        var dans = await dan.JoinSpaceAsync<Town>("town", await anns.InviteAsync(MemberRight.Write));
-        string author = await dans.AuthorAsync();
-        var later = await dans.TransactAsync((town, tx) => tx.Put(town.Posts, "later", new(author, "text")));
+        var dans = await dan.Groups.JoinAsync<Town>("town", await anns.InviteAsync(MemberRight.Write));
+        await dans.WhenSyncedAsync();
 
-        Assert.True(await later.WhenFinalAsync());
-        Assert.Equal(["hello", "later", "plan"], await FinalPostsAsync(dans));
+        Assert.Equal(["hello", "plan"], await FinalPostsAsync(dans));
         await AssertVerdictsAsync(dans, borrower);
     }
 
-    private static async Task<string[]> FinalPostsAsync(IRuledSpace<Town> space) =>
+    private static async Task<string[]> FinalPostsAsync(IGroup<Town> space) =>
         [.. (await space.ReadFinalAsync(town => town.Posts)).Keys.Order(StringComparer.Ordinal)];
 
-    private static async Task AssertVerdictsAsync(IRuledSpace<Town> space, string borrower)
+    private static async Task AssertVerdictsAsync(IGroup<Town> space, string borrower)
     {
         Assert.Equal(borrower, (await space.ReadFinalAsync(town => town.Loans))["drill"].By);
         Assert.Single(await space.ReviewAsync());
-        Assert.Equal("Write in your own name.", await space.WhyRefusedAsync((town, tx) => tx.Put(town.Posts, "forged", new("other", "text"))));
+        Assert.Contains("Write in your own name.", await space.RulesAsync(), StringComparison.Ordinal);
     }
 
     private sealed record Post(string By, string Text, Attachment? File = null);

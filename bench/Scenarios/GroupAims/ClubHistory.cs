@@ -94,7 +94,7 @@ internal sealed class ClubHistory
     private void Put(Author author, string map, string key, Literal.Map item)
     {
         var (device, chapter) = (author.Device.KeyId, _replica.PresentChapter);
-        byte[] json = JsonText.Write(SpacePayloads.Transact([], [(map, RuledPayloads.Put(key, item))], isReviewed: true));
+        byte[] json = JsonText.Write(SpacePayloads.Transact([], [(map, GroupPayloads.Put(key, item))], isReviewed: true));
         var write = new PlainWrite(device, ++_writes, new byte[PlainWrite.NonceBytes], json);
         Seal(TransactionCipher.Encrypt(write, chapter, _replica.Parts.Logs.Entries.Claims.TipOf(device) ?? chapter, _replica.PresentKey!), author.Device);
     }

@@ -28,9 +28,9 @@ internal sealed class ObjectRows : IObjectRows
         RecordType.Id => new ObjectRows(source, await source.AskAsync<bool>(new ListMessages.HasOrder(), null, cancel).ConfigureAwait(false) ? RowKind.List
             : await source.AskAsync<bool>(new MapMessages.HasFields(), null, cancel).ConfigureAwait(false) ? RowKind.Record : RowKind.Map),
         LogType.Id => new ObjectRows(source, RowKind.Log),
-        RuledSpace.Id when await GroupWait.IsKnownGroupAsync(source, cancel).ConfigureAwait(false) =>
+        GroupSpace.Id when await GroupWait.IsKnownGroupAsync(source, cancel).ConfigureAwait(false) =>
             throw HhsException.Invalid("a group has no SQL tables: query its maps instead"),
-        RuledSpace.Id => throw HhsException.Invalid("a space with rules has no SQL tables: query its maps instead"),
+        GroupSpace.Id => throw HhsException.Invalid("a space with rules has no SQL tables: query its maps instead"),
         SequenceType.Id => new ObjectRows(source, RowKind.List),
         _ => await GetValueAsync(source, null, cancel).ConfigureAwait(false) is { Row: not null } ? new ObjectRows(source, RowKind.Set) : null,
     };

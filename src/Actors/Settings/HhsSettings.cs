@@ -10,6 +10,7 @@ using Hhs.Actors.Relay;
 using Hhs.Actors.Singletons;
 using Hhs.Actors.Tracker;
 using Hhs.Actors.Transport;
+using Hhs.Groups;
 using Hhs.Protocols.Sync;
 using Hhs.Protocols.Tracker;
 
@@ -135,7 +136,7 @@ public sealed record HhsSettings
     /// <summary>
     /// The data types in <see cref="Types"/>, with default validation rules. The defaults are the rules of the TypeScript version in <see cref="Original"/>.
     /// </summary>
-    internal TypeRegistry TypesWithRules => Types.WithAssumedRules(OriginalVersion.Find(Original)).WithRetired(Hhs.Groups.RuledSpaceType.Instance);
+    internal TypeRegistry TypesWithRules => Types.WithAssumedRules(OriginalVersion.Find(Original)).WithRetired(RuledSpaceType.Instance);
 
     /// <summary>
     /// Whether to refuse peers that do not support this library's own key agreement in the handshake.

@@ -34,7 +34,7 @@ internal sealed class DeviceGroups(Device device)
     /// <exception cref="HhsException">The rules have a mistake, the name belongs to another type, or no sealer can be chosen.</exception>
     public async Task<ObjectHandle> FoundOrOpenAsync(string name, string rules, string? sealer = null, CancellationToken cancel = default)
     {
-        string text = RuledCalls.ReadRules(rules).Text;
+        string text = RuleCalls.ReadRules(rules).Text;
         var choice = sealer is null ? null : SealerChoice.Parse(sealer);
         if (await FindAsync(name, FinishAsync, cancel).ConfigureAwait(false) is { } found)
             return await OpenFoundAsync(name, found, cancel).ConfigureAwait(false);
@@ -65,7 +65,7 @@ internal sealed class DeviceGroups(Device device)
     public async Task<ObjectHandle> JoinAsync(string name, string invitation, CancellationToken cancel = default)
     {
         var parsed = ObjectInvitations.Read(invitation);
-        if (parsed.TypeName is { Length: > 0 } type and not (GroupType.Id or RuledSpace.Id)) throw NotAGroup("the invitation is to", type);
+        if (parsed.TypeName is { Length: > 0 } type and not (GroupType.Id or GroupSpace.Id)) throw NotAGroup("the invitation is to", type);
         var former = await FindAsync(name, foundAsync: null, cancel).ConfigureAwait(false);
         var group = former is null || former.Id == parsed.Object
             ? await JoinUnderNameAsync(name, parsed, cancel).ConfigureAwait(false)
@@ -259,7 +259,7 @@ internal sealed class DeviceGroups(Device device)
     {
         if (found.TypeId.Length == 0) return found;
         var status = await found.StatusAsync(cancel).ConfigureAwait(false);
-        if (!status.IsGroup && status.TypeId != RuledSpace.Id) throw NotAGroup($"'{name}' is", status.TypeId);
+        if (!status.IsGroup && status.TypeId != GroupSpace.Id) throw NotAGroup($"'{name}' is", status.TypeId);
         found.TypeId = status.TypeId;   // It changes when the items arrive.
         return found;
     }

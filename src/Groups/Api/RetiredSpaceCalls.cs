@@ -13,20 +13,20 @@ internal static class RetiredSpaceCalls
 {
     /// <summary>Returns true for a space with rules that this device can read.</summary>
     public static async Task<bool> IsRetiredAsync(ObjectHandle found, CancellationToken cancel) =>
-        found.TypeId is not ("" or GroupType.Id) && await found.StatusAsync(cancel).ConfigureAwait(false) is { IsGroup: false, TypeId: RuledSpace.Id };
+        found.TypeId is not ("" or GroupType.Id) && await found.StatusAsync(cancel).ConfigureAwait(false) is { IsGroup: false, TypeId: GroupSpace.Id };
 
     /// <summary>Returns the status of a space. It has no sealer, so no write waits for one.</summary>
     /// <exception cref="HhsException">The object is no such space.</exception>
     public static async Task<GroupStatus> StatusAsync(ObjectHandle space, CancellationToken cancel)
     {
         var status = await space.StatusAsync(cancel).ConfigureAwait(false);
-        if (status.TypeId != RuledSpace.Id) throw new HhsException(GroupMessages.NoGroup);
+        if (status.TypeId != GroupSpace.Id) throw new HhsException(GroupMessages.NoGroup);
         return new(status.Access, Sealer: "", IsSealer: false, IsReady: true, Unsent: 0, Unsealed: 0, [status.Moves.Count > 0 ? Upgraded : NeedsUpgrade]);
     }
 
     /// <inheritdoc cref="StatusAsync"/>
     public static async Task<GroupSelf> SelfAsync(ObjectHandle space, CancellationToken cancel) => await IsRetiredAsync(space, cancel).ConfigureAwait(false)
-        ? new(await space.AskAsync<string>(new RuledMessages.GetAuthor(), null, cancel).ConfigureAwait(false), HasNothing: false)
+        ? new(await space.AskAsync<string>(new RuleMessages.GetAuthor(), null, cancel).ConfigureAwait(false), HasNothing: false)
         : throw new HhsException(GroupMessages.NoGroup);
 
     /// <summary>Changes a member's right as in any private object, whose owners are fixed. <c>Right.None</c> removes her.</summary>
@@ -67,7 +67,7 @@ internal static class RetiredSpaceCalls
     /// <summary>Returns null unless the invitation is to the group that has replaced the space. Its members need no link, so none is used up.</summary>
     public static async Task<ObjectHandle?> JoinUpgradeAsync(Device device, ObjectHandle space, ObjectInvitation invitation, CancellationToken cancel)
     {
-        if (space.Host.Runtime.IsCluster || invitation.TypeName == RuledSpace.Id || !await IsRetiredAsync(space, cancel).ConfigureAwait(false)) return null;
+        if (space.Host.Runtime.IsCluster || invitation.TypeName == GroupSpace.Id || !await IsRetiredAsync(space, cancel).ConfigureAwait(false)) return null;
         var group = await device.JoinAsync(invitation with { Link = null }, null, null, cancel).ConfigureAwait(false);
         if (!await device.PrivateIndex.Home.WaitForObjectAsync(group, device.Host.PeerTimeout).WaitAsync(cancel).ConfigureAwait(false)) return null;
         var follower = new SpaceFollower(device, space);

@@ -9,19 +9,19 @@ namespace Hhs.Groups;
 internal sealed class TypedGroup<T> : IGroup<T> where T : class
 {
     private readonly GroupHandle _group;
-    private readonly RuledShape<T> _shape;
+    private readonly DeclaredMaps<T> _shape;
     private readonly TypedMaps<T> _items;
 
-    private TypedGroup(string name, GroupHandle group, RuledShape<T> shape, string me) =>
+    private TypedGroup(string name, GroupHandle group, DeclaredMaps<T> shape, string me) =>
         (_group, _shape, _items, Me) = (group, shape, new(name, group.Object, shape), me);
 
     /// <summary>Returns the typed group, and warns if the app's rules or classes differ from the group's.</summary>
-    public static async Task<IGroup<T>> OpenAsync(string name, ObjectHandle handle, RuledShape<T> shape, string? rules, CancellationToken cancel)
+    public static async Task<IGroup<T>> OpenAsync(string name, ObjectHandle handle, DeclaredMaps<T> shape, string? rules, CancellationToken cancel)
     {
         var untyped = new GroupHandle(handle);
         var group = new TypedGroup<T>(name, untyped, shape, await untyped.MeAsync(cancel).ConfigureAwait(false));
         if (await CollectionObject.OrDefaultAsync(group.RulesAsync(cancel)).ConfigureAwait(false) is not { } stored || stored == rules) return group;
-        if (rules is not null && !RuledCalls.AreSameJson(rules, stored))
+        if (rules is not null && !RuleCalls.AreSameJson(rules, stored))
             handle.Host.Runtime.Warn($"the app's rules differ from those of the group '{name}', which count. To change them, call SetRulesAsync");
         if (shape.FindMisfit(RuleBook.TryRead(stored, out _)!) is { } misfit)
             handle.Host.Runtime.Warn($"the app's classes do not fit the rules of the group '{name}': {misfit}");

@@ -12,9 +12,9 @@ namespace Hhs.Groups;
 /// <param name="name">The local name of the group.</param>
 /// <param name="group">The group's object.</param>
 /// <param name="shape">The maps that the app's class declares.</param>
-internal sealed class TypedMaps<T>(string name, ObjectHandle group, RuledShape<T> shape) : TypedSpace<T> where T : class
+internal sealed class TypedMaps<T>(string name, ObjectHandle group, DeclaredMaps<T> shape) : TypedSpace<T> where T : class
 {
-    private readonly CollectionObject _named = new(name, RuledSpace.Id, _ => throw new NotSupportedException(), new FixedName(group), isPrivate: true);
+    private readonly CollectionObject _named = new(name, GroupSpace.Id, _ => throw new NotSupportedException(), new FixedName(group), isPrivate: true);
     // One instance for each map, because it keeps the calls on an item in order.
     private readonly ConcurrentDictionary<string, object> _maps = new(StringComparer.Ordinal);
 
@@ -25,10 +25,10 @@ internal sealed class TypedMaps<T>(string name, ObjectHandle group, RuledShape<T
     public IReplicatedMap<TItem> Map<TItem>(Func<T, MapMember<TItem>> map) where TItem : notnull
     {
         var member = Select(map);
-        return (IReplicatedMap<TItem>)_maps.GetOrAdd(member.Record.Name, mapName => new RuledMap<TItem>(_named, mapName, member.Format));
+        return (IReplicatedMap<TItem>)_maps.GetOrAdd(member.Record.Name, mapName => new GroupMap<TItem>(_named, mapName, member.Format));
     }
 
-    public Task<string> RulesAsync(CancellationToken cancel = default) => _named.AskAsync<string>(new RuledMessages.GetRules(), cancel);
+    public Task<string> RulesAsync(CancellationToken cancel = default) => _named.AskAsync<string>(new RuleMessages.GetRules(), cancel);
 
     public async Task<TransactionOutcome> SetRulesAsync(string rules, string? key = null, CancellationToken cancel = default)
     {
@@ -63,7 +63,7 @@ internal sealed class TypedMaps<T>(string name, ObjectHandle group, RuledShape<T
     }
 
     public Task<bool> IsFinalAsync<TItem>(Func<T, MapMember<TItem>> map, string key, CancellationToken cancel = default) where TItem : notnull =>
-        _named.AskAsync<bool>(new RuledMessages.IsFinal(Select(map).Record.Name, ArgumentChecks.NotNull(key)), cancel);
+        _named.AskAsync<bool>(new RuleMessages.IsFinal(Select(map).Record.Name, ArgumentChecks.NotNull(key)), cancel);
 
     protected override Task<CollectionObject> GetNamedObjectAsync(CancellationToken cancel) => Task.FromResult(_named);
 
@@ -76,11 +76,11 @@ internal sealed class TypedMaps<T>(string name, ObjectHandle group, RuledShape<T
     protected override T Make(NamedMembers members) => shape.Maps;
 
     protected override Task<string> OwnAuthorAsync(SpaceHandle space, CancellationToken cancel) =>
-        _named.AskAsync<string>(new RuledMessages.GetAuthor(), cancel);
+        _named.AskAsync<string>(new RuleMessages.GetAuthor(), cancel);
 
     private async Task<SpaceSnapshot> FinalSnapshotAsync(SpaceMember[] maps, CancellationToken cancel)
     {
-        var snapshot = await _named.AskAsync<SpaceSnapshot>(new RuledMessages.ReadFinal(maps), cancel).ConfigureAwait(false);
+        var snapshot = await _named.AskAsync<SpaceSnapshot>(new RuleMessages.ReadFinal(maps), cancel).ConfigureAwait(false);
         snapshot.Host = _named.Host;
         return snapshot;
     }

@@ -34,7 +34,7 @@ public sealed class UserGroups
     /// The rules have a mistake or do not fit a class, the name is not a group's, or a configured peer that may be the sealer is unreachable.
     /// </exception>
     [OverloadResolutionPriority(-1)]
-    public Task<IGroup<T>> OpenAsync<[DynamicallyAccessedMembers(RuledShape.Constructors)] T>(
+    public Task<IGroup<T>> OpenAsync<[DynamicallyAccessedMembers(DeclaredMaps.Constructors)] T>(
         string name, string? rules, JsonSerializerContext types, string? sealer = null, CancellationToken cancel = default) where T : class =>
         FoundOrOpenAsync<T>(ArgumentChecks.NotNull(name), rules, ArgumentChecks.NotNull(types), sealer, cancel);
 
@@ -54,7 +54,7 @@ public sealed class UserGroups
     /// <exception cref="HhsException">
     /// The invitation is invalid, used up, closed, expired or older than your removal, or the name belongs to another object that is in use.
     /// </exception>
-    public Task<IGroup<T>> JoinAsync<[DynamicallyAccessedMembers(RuledShape.Constructors)] T>(
+    public Task<IGroup<T>> JoinAsync<[DynamicallyAccessedMembers(DeclaredMaps.Constructors)] T>(
         string name, string invitation, JsonSerializerContext types, CancellationToken cancel = default) where T : class =>
         JoinWithAsync<T>(ArgumentChecks.NotNull(name), ArgumentChecks.NotNull(invitation), ArgumentChecks.NotNull(types), cancel);
 
@@ -94,7 +94,7 @@ public sealed class UserGroups
 
     private static async Task<ContentHash> IdOfAsync(Task<ObjectHandle> opening) => (await opening.ConfigureAwait(false)).Id;
 
-    private async Task<IGroup<T>> FoundOrOpenAsync<[DynamicallyAccessedMembers(RuledShape.Constructors)] T>(
+    private async Task<IGroup<T>> FoundOrOpenAsync<[DynamicallyAccessedMembers(DeclaredMaps.Constructors)] T>(
         string name, string? rules, JsonSerializerContext? types, string? sealer, CancellationToken cancel) where T : class
     {
         var shape = await ShapeAsync<T>(types).ConfigureAwait(false);
@@ -106,7 +106,7 @@ public sealed class UserGroups
             text is null ? groups.OpenAsync(name, stop) : groups.FoundOrOpenAsync(name, text, sealer, stop);
     }
 
-    private async Task<IGroup<T>> JoinWithAsync<[DynamicallyAccessedMembers(RuledShape.Constructors)] T>(
+    private async Task<IGroup<T>> JoinWithAsync<[DynamicallyAccessedMembers(DeclaredMaps.Constructors)] T>(
         string name, string invitation, JsonSerializerContext? types, CancellationToken cancel) where T : class
     {
         var shape = await ShapeAsync<T>(types).ConfigureAwait(false);
@@ -118,7 +118,8 @@ public sealed class UserGroups
         async stop => _scope.ForApp(await open(await _openDevice(stop).ConfigureAwait(false), stop).ConfigureAwait(false)), cancel);
 
     // Building the JSON metadata takes about as long as Blazor's first rendering, which usually makes this call. So it gets a task of its own.
-    private static async Task<RuledShape<T>> ShapeAsync<[DynamicallyAccessedMembers(RuledShape.Constructors)] T>(JsonSerializerContext? types) where T : class
+    private static async Task<DeclaredMaps<T>> ShapeAsync<[DynamicallyAccessedMembers(DeclaredMaps.Constructors)] T>(JsonSerializerContext? types)
+        where T : class
     {
         if (OperatingSystem.IsBrowser()) await Task.Yield();
         return new(typeof(T), types);

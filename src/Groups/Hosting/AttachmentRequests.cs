@@ -113,7 +113,7 @@ internal sealed class AttachmentRequests : IGroupRequests
     private NamingMessages.Naming ScanAll(NamingMessages.GetNamed scan)
     {
         var (view, finder) = (_context.View, new ReferenceFinder(scan.Sought));
-        foreach (var map in view.Final.Maps) RuledReferences.SearchItems(view.Final[map.Name]!, finder);
+        foreach (var map in view.Final.Maps) GroupReferences.SearchItems(view.Final[map.Name]!, finder);
         foreach (var write in view.Writes.Pending.Concat(view.Writes.InReview).Select(known => known.Write))
         {
             if (write.IsOwn || write.Author is not null) finder.SearchPayload(JsonText.Write(write.Transaction));

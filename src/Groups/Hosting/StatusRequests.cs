@@ -30,7 +30,7 @@ internal sealed class StatusRequests : IGroupRequests
             var (replica, view) = (_context.Replica, _context.View);
             int entries = replica.Roster.Line.Count + (replica.Parts.Reader.Final?.Place.Count ?? 0) + replica.Parts.Outbox.Count;
             var removal = OwnRemoval.Of(replica.Roster, replica.Own.Reader);
-            return new(replica.Id, view.IsReady ? RuledSpace.Id : GroupType.Id, entries, view.IsReady ? view.Version : Position.Of([replica.Id]))
+            return new(replica.Id, view.IsReady ? GroupSpace.Id : GroupType.Id, entries, view.IsReady ? view.Version : Position.Of([replica.Id]))
             {
                 IsPrivate = true,
                 IsGroup = true,

@@ -8,9 +8,9 @@ namespace Hhs.Groups;
 internal sealed class GroupItems
 {
     private readonly MapNames _names;   // Exactly the maps of the state. States share it, so it never changes.
-    private readonly RuledState _state;
+    private readonly GroupSpaceState _state;
 
-    private GroupItems(MapNames names, RuledState state) => (_names, _state) = (names, state);
+    private GroupItems(MapNames names, GroupSpaceState state) => (_names, _state) = (names, state);
 
     /// <summary>The rules that judge the next transaction.</summary>
     public RuleBook Rules => _state.Rules;
@@ -26,7 +26,7 @@ internal sealed class GroupItems
     /// <summary>Builds a state from distinct maps, which include all that the rules declare.</summary>
     public static GroupItems Of(RuleBook rules, IEnumerable<(string Name, ItemMap Items)> maps)
     {
-        var (names, state) = (new MapNames(), new RuledState(rules));
+        var (names, state) = (new MapNames(), new GroupSpaceState(rules));
         foreach (var (name, items) in maps) state = state with { Members = state.Members.Add(names[name].Entry, items) };
         return new(names, state);
     }

@@ -14,12 +14,12 @@ internal static class GroupTransactions
     public static Reject? CheckForm(Literal.Map transaction)
     {
         if (ReferenceEquals(transaction, _lastChecked.Transaction)) return null;
-        if (transaction.Text("action") is not ("transact" or "rules")) return RuledFormats.OtherAction;
-        if ((PayloadBounds.Check(transaction) ?? RuledFormats.CheckEntry(transaction)) is { } malformed) return malformed;
+        if (transaction.Text("action") is not ("transact" or "rules")) return WriteFormats.OtherAction;
+        if ((PayloadBounds.Check(transaction) ?? WriteFormats.CheckEntry(transaction)) is { } malformed) return malformed;
         RuleBook? rules = null;
         Reject why;
         if (IsAmendment(transaction)) rules = RuleBook.TryRead(transaction.Text("text")!, out why);
-        else RuledTransactionReader.Read(transaction, MapNames.Unknown, out why);
+        else TransactionReader.Read(transaction, MapNames.Unknown, out why);
         if (why != default) return why;
         _lastChecked = (transaction, rules);
         return null;
@@ -28,13 +28,13 @@ internal static class GroupTransactions
     /// <summary>Parses a transaction that has passed <see cref="CheckForm"/>.</summary>
     public static SpaceEntry Parse(Literal.Map transaction, Func<string, MemberDefinition> mapNamed)
     {
-        if (!IsAmendment(transaction)) return RuledTransactionReader.ReadChecked(transaction, mapNamed);
+        if (!IsAmendment(transaction)) return TransactionReader.ReadChecked(transaction, mapNamed);
         var rules = ReferenceEquals(transaction, _lastChecked.Transaction) ? _lastChecked.Rules : RuleBook.TryRead(transaction.Text("text")!, out _);
         return new Amendment(rules!, transaction.Text("key"));
     }
 
     /// <summary>Returns true if a transaction only gives a missing number its first value. Its refusal loses nothing, so no review shows it.</summary>
-    public static bool IsCounterStart(Literal.Map transaction) => transaction.Text(GuardedObject.Nonce) == RuledSpace.StartTag.Key;
+    public static bool IsCounterStart(Literal.Map transaction) => transaction.Text(GuardedObject.Nonce) == GroupSpace.StartTag.Key;
 
     /// <summary>Returns true if a transaction that has passed <see cref="CheckForm"/> deletes an item.</summary>
     public static bool Deletes(Literal.Map transaction)

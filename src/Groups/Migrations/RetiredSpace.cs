@@ -14,7 +14,7 @@ namespace Hhs.Groups;
 /// </para>
 /// <para>All versions are those of the decrypted log. Not thread-safe. Source: docs/protocol/ruled-spaces.md.</para>
 /// </remarks>
-internal sealed class RetiredSpace : RuledSpace
+internal sealed class RetiredSpace : GroupSpace
 {
     private readonly EntryAuthors _authors;
     private readonly RuledEntryReader _reader;

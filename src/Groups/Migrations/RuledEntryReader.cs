@@ -40,11 +40,11 @@ internal sealed class RuledEntryReader(ObjectScope scope, MapNames maps)
     public SpaceEntry? Read(Literal.Map payload, DagVersion at, out Reject why)
     {
         if (payload.Text("action") == "seal") why = Seal.Accepts(payload) ? default : MalformedSeal;
-        else why = RuledFormats.CheckEntry(payload) ?? default;
+        else why = WriteFormats.CheckEntry(payload) ?? default;
         if (why != default) return null;
         return payload.Text("action") switch
         {
-            "transact" => RuledTransactionReader.Read(payload, _mapNamed, out why),
+            "transact" => TransactionReader.Read(payload, _mapNamed, out why),
             "resolve" => ReadResolve(payload, at, out why),
             "rules" => RuleBook.TryRead(payload.Text("text")!, out why) is { } rules ? new Amendment(rules, payload.Text("key")) : null,
             _ => new SpaceEntry.Seal(""),
@@ -56,7 +56,7 @@ internal sealed class RuledEntryReader(ObjectScope scope, MapNames maps)
         why = default;
         bool isInHistory = scope.Log.TryIndex(ContentHash.Parse(payload.Text("transaction")!), out int number) && scope.Log.Includes(at, number);
         // Only transactions are indexed by this tag, so a large transaction need not be decrypted for each small entry that names it.
-        if (isInHistory && scope.Log.TagsOf(number).Contains(RuledSpace.TransactionTag)) return new("", number, payload.Text("how") == "retry");
+        if (isInHistory && scope.Log.TagsOf(number).Contains(GroupSpace.TransactionTag)) return new("", number, payload.Text("how") == "retry");
         why = new(RejectCode.InvalidOperation, "there is no such transaction in the history of the resolve");
         return null;
     }
@@ -64,7 +64,7 @@ internal sealed class RuledEntryReader(ObjectScope scope, MapNames maps)
     public static readonly Tag RevocationTag = new(ObjectScope.ExternalPermissionsKey, "t");
 
     // A seal that names a sealer is an appointment.
-    private static readonly PayloadFormat Seal = RuledFormats.Entry(("sealer", false, PayloadFormat.Hash));
+    private static readonly PayloadFormat Seal = WriteFormats.Entry(("sealer", false, PayloadFormat.Hash));
 
     private static readonly Reject MalformedSeal = new(RejectCode.InvalidOperation, "a seal names at most the key id of a sealer");
 

@@ -15,7 +15,7 @@ internal sealed class RuledOrder
     private readonly RuledEntryReader _reader;
     private readonly EntryAuthors _authors;
     private readonly RuledVerdicts _verdicts;
-    private readonly RuledState _first;
+    private readonly GroupSpaceState _first;
     private readonly List<(int[] Appointments, Settler<SpaceState> Settler)> _settlers = [];   // The most recently used is last.
 
     public RuledOrder(ObjectScope scope, RuledEntryReader reader, EntryAuthors authors, MapNames maps, RuleBook firstRules)

@@ -8,7 +8,7 @@ internal sealed class RuledSpaceType : IReplicatedType
 {
     public static readonly RuledSpaceType Instance = new();
 
-    public string TypeId => RuledSpace.Id;
+    public string TypeId => GroupSpace.Id;
 
     public bool CanBeNested => false;
 
@@ -25,7 +25,7 @@ internal sealed class RuledSpaceType : IReplicatedType
 
     private static readonly PayloadFormat Create = new(
         ("action", true, PayloadFormat.Constant("create")),
-        ("type", true, PayloadFormat.Constant(RuledSpace.Id)),
+        ("type", true, PayloadFormat.Constant(GroupSpace.Id)),
         ("seed", true, PayloadFormat.Text(NativeType.SeedUnitsMax)),
         ("rules", true, literal => literal is Literal.String));
 }

@@ -9,7 +9,7 @@ namespace Hhs.Groups;
 /// <remarks>Source: docs/protocol/ruled-spaces.md.</remarks>
 internal sealed class RuledVerdicts(RuledEntryReader reader, MapNames maps, EntryAuthors authors)
 {
-    public RuledState FirstState(RuleBook rules) => EntryJudge.WithRules(new State(rules), rules, maps);
+    public GroupSpaceState FirstState(RuleBook rules) => EntryJudge.WithRules(new State(rules), rules, maps);
 
     /// <summary>Returns the verdict on a transaction, amendment, retry or dismissal, and the state after it.</summary>
     /// <param name="number">The entry's number in the log.</param>
@@ -26,12 +26,12 @@ internal sealed class RuledVerdicts(RuledEntryReader reader, MapNames maps, Entr
     }
 
     // A dismissal only clears the review. Until it is final, the transaction can still come back to life, and the dismissal is then void.
-    private (SettledVerdict Verdict, RuledState After) Resolve(SpaceEntry.Resolve resolve, RuleAuthor? author, State before)
+    private (SettledVerdict Verdict, GroupSpaceState After) Resolve(SpaceEntry.Resolve resolve, RuleAuthor? author, State before)
     {
         int transaction = resolve.Transaction;
         if (author is null) return (new(Fate.Void, EntryJudge.MayNotWrite), before);
         if (authors.PersonOf(transaction) != author.Person) return (new(Fate.Void, NotOwnTransaction), before);
-        RuledState after = before;
+        GroupSpaceState after = before;
         var reason = WhyNotResolvable(resolve, before);
         if (reason is null && resolve.IsRetried)
         {
@@ -57,7 +57,7 @@ internal sealed class RuledVerdicts(RuledEntryReader reader, MapNames maps, Entr
     private static readonly SettledReason TooManyRetries =
         EntryJudge.Refusal($"{FailedRetriesMax} retries of this transaction have failed. Write a new one.");
 
-    public sealed record State(RuleBook Rules) : RuledState(Rules)
+    public sealed record State(RuleBook Rules) : GroupSpaceState(Rules)
     {
         /// <summary>The number of each transaction's retries that its author wrote, and that were void.</summary>
         public ImmutableDictionary<int, int> FailedRetries { get; init; } = ImmutableDictionary<int, int>.Empty;

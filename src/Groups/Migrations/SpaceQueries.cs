@@ -47,9 +47,9 @@ internal static class SpaceQueries
     /// <param name="All">Each notice's group, and the person who has written it.</param>
     public sealed record Notices(KeyId[] Owners, (ContentHash Group, KeyId Owner)[] All);
 
-    public abstract record Query : RuledMessages.Query
+    public abstract record Query : RuleMessages.Query
     {
-        protected sealed override object AnswerFor(ReplicatedSpace space, RuledSpace ruled, DagVersion at) =>
+        protected sealed override object AnswerFor(ReplicatedSpace space, GroupSpace ruled, DagVersion at) =>
             ruled is RetiredSpace retired ? Answer(retired, (DecryptedContents)space.Scope.ExternalPermissions!) : Ruling.No("the object is a group already");
 
         protected abstract object Answer(RetiredSpace ruled, DecryptedContents contents);

@@ -4,7 +4,7 @@ using Hhs.Actors.Objects;
 
 namespace Hhs.Groups;
 
-/// <summary>Answers the writes, queries and subscriptions of a group's items, as <see cref="LocalObject"/> does for a space with rules.</summary>
+/// <summary>Answers the writes, queries and subscriptions of a group's items, as <see cref="LocalObject"/> does for other objects.</summary>
 /// <remarks>
 /// It answers at once, from all that the view knows. Its owner must delay the effects until that is durable, and must handle the requests
 /// about members, seals and presence first. Not thread-safe.

@@ -5,7 +5,7 @@ using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Groups;
 
-/// <summary>Turns the commands of a space with rules into the writes of a group. A write that would be refused now never enters the outbox.</summary>
+/// <summary>Turns commands into the writes of a group. A write that would be refused now never enters the outbox.</summary>
 /// <param name="view">The view, on which commands build their transactions.</param>
 /// <param name="outbox">Takes the transactions.</param>
 /// <param name="identity">The key that commands are given. Nothing is signed with it.</param>
@@ -23,7 +23,7 @@ internal sealed class ContentWriter(GroupView view, IOutbox outbox, SecretKey id
     public ObjectProtocol.Refused? Write(IReadOnlyList<IObjectCommand> commands, List<ContentHash> written)
     {
         if (!view.IsReady) return new(LocalObject.NoReadAccess);
-        if (commands is [RuledMapMessages.PutAll put]) return PutAll(put, written);
+        if (commands is [GroupMapMessages.PutAll put]) return PutAll(put, written);
         if (Plan(ref commands) is { } why) return new(why);
         foreach (var command in commands)
         {
@@ -32,7 +32,7 @@ internal sealed class ContentWriter(GroupView view, IOutbox outbox, SecretKey id
         return null;
     }
 
-    private ObjectProtocol.Refused? PutAll(RuledMapMessages.PutAll put, List<ContentHash> written)
+    private ObjectProtocol.Refused? PutAll(GroupMapMessages.PutAll put, List<ContentHash> written)
     {
         if (outbox.WhyNotWritable is { } unwritable) return new(unwritable);
         var planner = new PutPlanner(view, put);
@@ -88,7 +88,7 @@ internal sealed class ContentWriter(GroupView view, IOutbox outbox, SecretKey id
 
     private ObjectProtocol.Refused? Resolve(Literal.Map resolve, ViewFrame now, List<ContentHash> written)
     {
-        if (RuledFormats.CheckEntry(resolve) is { } malformed) return new(malformed);
+        if (WriteFormats.CheckEntry(resolve) is { } malformed) return new(malformed);
         var id = ContentHash.Parse(resolve.Text("transaction")!);
         if (view.Writes.FindInReview(id) is not { Write.Transaction: var transaction }) return WhyNotResolvable(id, now);
         if (resolve.Text("how") == "dismiss")

@@ -7,7 +7,7 @@ namespace Hhs.Groups;
 /// <summary>Computes the <see cref="SpaceDelta"/> between two versions of a view.</summary>
 internal static class FrameDelta
 {
-    public static SpaceDelta Between(RuledSpace space, Settlement start, Settlement end)
+    public static SpaceDelta Between(GroupSpace space, Settlement start, Settlement end)
     {
         var (first, last) = (start.Given as ViewFrame, end.Given as ViewFrame);
         if (first?.Source is not { } source) return Between(space, start, end, FatesBetween(first, last), first?.VerdictCount != last?.VerdictCount);
@@ -48,7 +48,7 @@ internal static class FrameDelta
         return fates;
     }
 
-    private static SpaceDelta Between(RuledSpace space, Settlement start, Settlement end, List<ChangedFate> fates, bool isSealed)
+    private static SpaceDelta Between(GroupSpace space, Settlement start, Settlement end, List<ChangedFate> fates, bool isSealed)
     {
         var maps = start.State.Members.Keys.Union(end.State.Members.Keys).Order().Select(space.MemberAt);
         return new(fates, [.. maps.Where(Differs).Select(map => map.Id)], isSealed, DagVersion.Empty);

@@ -4,7 +4,7 @@ using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Groups;
 
-/// <summary>Presents a group as a <see cref="RuledSpace"/> in memory, so that the messages of a space with rules work on it.</summary>
+/// <summary>Presents a group as a <see cref="GroupSpace"/> in memory, so that queries, transactions and subscriptions work on it.</summary>
 /// <remarks>
 /// <para>
 /// Inputs: the calls of <see cref="IWriteObserver"/>. They judge nothing. Output: <see cref="Show"/> returns a <see cref="ViewFrame"/>,
@@ -23,7 +23,7 @@ internal sealed class GroupView(ContentHash groupId, IRandomSource random, Shown
 {
     private GroupItems? _final;
     private ViewLog? _log, _previousLog;
-    private RuledIndexes? _indexes;
+    private GroupIndexes? _indexes;
 
     public ContentHash Id => groupId;
 
@@ -44,7 +44,7 @@ internal sealed class GroupView(ContentHash groupId, IRandomSource random, Shown
     /// <summary>Gets each write that becomes pending or final, or leaves the pending writes or the review. Null stands for all writes.</summary>
     public Action<ContentHash?>? OnFateChanged { get; set; }
 
-    /// <inheritdoc cref="RuledSpace.OnIndexSorted"/>
+    /// <inheritdoc cref="GroupSpace.OnIndexSorted"/>
     public Action<long>? OnIndexSorted { get; set; }
 
     /// <summary>Gets each write that becomes pending or final.</summary>

@@ -22,7 +22,7 @@ internal sealed class KnownWrite(GroupWrite write)
     /// <summary>The items that the write names in its operations.</summary>
     public IEnumerable<(string Map, string Key)> Items =>
         ((Write.Transaction["ops"] as Literal.Array)?.Items.ToArray() ?? []).Cast<Literal.Map>()
-            .Select(operation => (operation.Text("member")!, RuledPayloads.KeyOf((Literal.Map)operation["payload"]!)))
+            .Select(operation => (operation.Text("member")!, GroupPayloads.KeyOf((Literal.Map)operation["payload"]!)))
             .Distinct();
 
     /// <summary>Removes the conditions and values of a final transaction, and keeps its <see cref="Items"/>.</summary>

@@ -5,12 +5,12 @@ using Hhs.Model.Settling;
 
 namespace Hhs.Groups;
 
-/// <summary>Packs the items of one <see cref="RuledMapMessages.PutAll"/> into transactions, and judges each in turn. It writes nothing.</summary>
+/// <summary>Packs the items of one <see cref="GroupMapMessages.PutAll"/> into transactions, and judges each in turn. It writes nothing.</summary>
 /// <remarks>
 /// A refused transaction is halved, because its items may pass separately: the rules may need too many steps, or look for an earlier item in
 /// <c>old</c>. So only an item that is refused alone refuses the call.
 /// </remarks>
-internal sealed class PutPlanner(GroupView view, RuledMapMessages.PutAll put)
+internal sealed class PutPlanner(GroupView view, GroupMapMessages.PutAll put)
 {
     private readonly ViewFrame _now = view.Show();
     private readonly int[] _bytes = Array.ConvertAll(put.Items, item => item.Key.Length + item.Text.Length + OperationBytes);
@@ -51,13 +51,13 @@ internal sealed class PutPlanner(GroupView view, RuledMapMessages.PutAll put)
     // Each draft begins at the present items, because the earlier transactions have other keys.
     private ObjectProtocol.Refused? TryAdd(ReadOnlySpan<StoredItem> items)
     {
-        var (draft, isEmpty) = (new RuledDraft(_now.Settlement, [], isReviewed: true), true);
+        var (draft, isEmpty) = (new TransactionDraft(_now.Settlement, [], isReviewed: true), true);
         foreach (var item in items)
         {
             var one = new MapMessages.Put([item]);
-            var operations = RuledItemWrites.OperationsOf(one, draft.ItemsOf(put.Map), out var why);
+            var operations = GroupItemWrites.OperationsOf(one, draft.ItemsOf(put.Map), out var why);
             if (operations is null && why != MapMessages.NothingToDo) return new(why);
-            foreach (var operation in operations ?? []) draft.Add(put.Map, operation, RuledItemWrites.CountersOf(one));
+            foreach (var operation in operations ?? []) draft.Add(put.Map, operation, GroupItemWrites.CountersOf(one));
             isEmpty &= operations is null;
         }
         if (isEmpty) return null;
@@ -75,8 +75,8 @@ internal sealed class PutPlanner(GroupView view, RuledMapMessages.PutAll put)
     {
         string text = reason switch
         {
-            SettledReason.RuleFails rule => RuledReasons.Of(rule),
-            SettledReason.Inapplicable impossible => RuledReasons.Of(impossible, put.Map),
+            SettledReason.RuleFails rule => GroupReasons.Of(rule),
+            SettledReason.Inapplicable impossible => GroupReasons.Of(impossible, put.Map),
             _ => "a precondition does not hold",
         };
         return new(new(RejectCode.InvalidOperation, text)) { More = new SpaceRefusal(reason, null, text) };

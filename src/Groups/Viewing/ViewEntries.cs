@@ -29,7 +29,7 @@ internal sealed class ViewEntries : IPayloadSource
     public LoggedWrite? Find(ContentHash id) => Log.TryIndex(id, out int entry) ? _writes[entry] : null;
 
     /// <summary>Returns a write's entry, after appending it if necessary.</summary>
-    public LoggedWrite Add(KnownWrite known, RuledSpace space)
+    public LoggedWrite Add(KnownWrite known, GroupSpace space)
     {
         var write = known.Write;
         if (Find(write.Id) is { } logged)
@@ -60,6 +60,6 @@ internal sealed class ViewEntries : IPayloadSource
 
     private int[] WriteHeads() => _lastOwn == 0 ? [_lastOther] : _lastOwn > _lastOther ? [_lastOwn] : [_lastOwn, _lastOther];
 
-    private static readonly Literal.Map Create = NativeCreate.Of(RuledSpace.Id, seed: "");
+    private static readonly Literal.Map Create = NativeCreate.Of(GroupSpace.Id, seed: "");
     private static readonly Tag[] MarkerTags = [ReplicatedSpace.SealTag];
 }

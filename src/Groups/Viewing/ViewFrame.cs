@@ -12,7 +12,7 @@ internal sealed class ViewFrame : IGivenVerdicts
     /// <param name="last">The last node of the order.</param>
     /// <param name="state">The state after that node.</param>
     /// <param name="final">The frame that has only the final writes, or null if this is it.</param>
-    public ViewFrame(ViewLog log, DagVersion version, Settled<SpaceState> last, RuledState state, ViewFrame? final)
+    public ViewFrame(ViewLog log, DagVersion version, Settled<SpaceState> last, GroupSpaceState state, ViewFrame? final)
     {
         (Log, Version, Final) = (log, version, final ?? this);
         Settlement = new(log.Space.Space, version, last, state) { Given = this };
@@ -61,7 +61,7 @@ internal sealed class ViewFrame : IGivenVerdicts
 
     private ShownState CopyState()
     {
-        var state = (RuledState)Settlement.State;
+        var state = (GroupSpaceState)Settlement.State;
         return new(state.Rules, [.. state.Members.Select(map => (Log.Space.MemberAt(map.Key).Name, (ItemMap)map.Value))]);
     }
 }

@@ -12,7 +12,7 @@ internal sealed class ViewLog
     private readonly ViewEntries _entries;
     private readonly ViewOrder _order = new();
     private readonly RecentCache<int, ViewFrame> _frames = new(FrameCount);
-    private (GroupItems? Items, RuledState? State) _finalItems;
+    private (GroupItems? Items, GroupSpaceState? State) _finalItems;
     private ViewFrame? _latest, _final;   // Each is null after a change that affects it.
     private ViewFrame? _imported;
     private (DagVersion? Start, DagVersion? End, SpaceDelta? Delta) _lastDelta;   // Many subscribers ask for the same delta.
@@ -27,7 +27,7 @@ internal sealed class ViewLog
         Weight = 0;
     }
 
-    public RuledSpace Space { get; }
+    public GroupSpace Space { get; }
 
     /// <summary>An estimate of the bytes that a new log would not need.</summary>
     public long Weight { get; private set; }
@@ -163,22 +163,22 @@ internal sealed class ViewLog
 
     private ViewFrame Import(Baseline source)
     {
-        var state = new RuledState(source.State.Rules).WithMaps(source.State.Maps.Select(map => Space.Maps[map.Name]));
+        var state = new GroupSpaceState(source.State.Rules).WithMaps(source.State.Maps.Select(map => Space.Maps[map.Name]));
         return new(this, AddMarker(hasWrites: false), _order.Root, WithItems(state, source.State.Maps), null) { Source = source };
     }
 
     // The space numbers its maps itself. The list of maps stays the same object, because subscriptions compare it by reference.
-    private RuledState FinalItems()
+    private GroupSpaceState FinalItems()
     {
         var (items, state) = (_view.Final, _finalItems.State);
         if (items == _finalItems.Items) return state!;
-        if (items.Maps != _finalItems.Items?.Maps) state = new RuledState(items.Rules).WithMaps(items.Maps.Select(map => Space.Maps[map.Name]));
+        if (items.Maps != _finalItems.Items?.Maps) state = new GroupSpaceState(items.Rules).WithMaps(items.Maps.Select(map => Space.Maps[map.Name]));
         state = WithItems(state! with { Rules = items.Rules }, items.Maps.Select(map => (map.Name, items[map.Name]!)));
         _finalItems = (items, state);
         return state;
     }
 
-    private RuledState WithItems(RuledState state, IEnumerable<(string Name, ItemMap Items)> maps) =>
+    private GroupSpaceState WithItems(GroupSpaceState state, IEnumerable<(string Name, ItemMap Items)> maps) =>
         state with { Members = maps.Aggregate(state.Members, (members, map) => members.SetItem(Space.Maps[map.Name].Entry, map.Items)) };
 
     private static long SizeOf(Literal value)

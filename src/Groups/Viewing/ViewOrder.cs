@@ -14,7 +14,7 @@ internal sealed class ViewOrder
 {
     private readonly LinkedList<LoggedWrite> _pending = [];
     private LinkedListNode<LoggedWrite>? _unjudged;
-    private RuledState? _judged;   // The state before _unjudged, or null for the final state.
+    private GroupSpaceState? _judged;   // The state before _unjudged, or null for the final state.
     private Rollbacks _finalRollbacks = Rollbacks.None, _rollbacks = Rollbacks.None;
 
     public ViewOrder() => Last = LastFinal = Root;
@@ -61,10 +61,10 @@ internal sealed class ViewOrder
     }
 
     /// <summary>Returns the final items with the final review.</summary>
-    public RuledState FinalStateOf(RuledState final) => _finalRollbacks.In(final);
+    public GroupSpaceState FinalStateOf(GroupSpaceState final) => _finalRollbacks.In(final);
 
     /// <summary>Judges the pending writes, and returns the state after them.</summary>
-    public RuledState ShownState(RuledState final, MapNames maps)
+    public GroupSpaceState ShownState(GroupSpaceState final, MapNames maps)
     {
         while (_unjudged is { Value: var write })
         {
@@ -89,13 +89,13 @@ internal sealed class ViewOrder
     private static Settled<SpaceState> After(Settled<SpaceState> before, LoggedWrite write, SettledVerdict verdict) =>
         new(before, write.Number, isSeal: false, DagVersion.Empty, verdict, null);
 
-    private static Dictionary<string, ItemMap> ItemsReadBy(SpaceEntry entry, RuledState state)
+    private static Dictionary<string, ItemMap> ItemsReadBy(SpaceEntry entry, GroupSpaceState state)
     {
         Dictionary<string, ItemMap> seen = [];
         foreach (var (map, operation) in (entry as SpaceEntry.Transact)?.Ops ?? [])
         {
             if (operation.Text("action") is not ("update" or "increment")) continue;
-            string key = RuledPayloads.KeyOf(operation);
+            string key = GroupPayloads.KeyOf(operation);
             var item = (state.Members.GetValueOrDefault(map.Entry) as ItemMap)?[key];
             seen[map.Name] = seen.GetValueOrDefault(map.Name, ItemMap.Empty).With(key, item);
         }
@@ -116,6 +116,6 @@ internal sealed class ViewOrder
                 : this with { Open = Open.SetItem(write.Number, write.Node.Place), Closed = Closed.Remove(write.Number) };
         }
 
-        public RuledState In(RuledState state) => state with { Open = Open, Closed = Closed, Others = Others };
+        public GroupSpaceState In(GroupSpaceState state) => state with { Open = Open, Closed = Closed, Others = Others };
     }
 }

@@ -5,7 +5,7 @@ namespace Hhs.Groups;
 
 /// <summary>The space of one <see cref="ViewLog"/>. The log tells the order, and the group has told each write's author.</summary>
 internal sealed class ViewSpace(GroupView view, ViewLog log, ViewEntries entries)
-    : RuledSpace(new(view.Id, entries.Log, entries, TypeRegistry.BuiltIn, NoForeignObjects.Instance), view.Final.Rules, $"{view.Id}")
+    : GroupSpace(new(view.Id, entries.Log, entries, TypeRegistry.BuiltIn, NoForeignObjects.Instance), view.Final.Rules, $"{view.Id}")
 {
     public override RuleAuthor? OwnAuthor => view.OwnAuthor;
 

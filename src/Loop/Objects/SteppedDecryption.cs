@@ -85,7 +85,7 @@ internal sealed class SteppedDecryption(LocalObject local, OpenObjects objects, 
     private void Read(int entriesMax) => TurnOffOnFailure(() =>
     {
         var contents = local.Members!.ReadSome(entriesMax);
-        return RuledSpace.Of(contents.Object)?.Space.Settle(contents.Log.FrontierVersion);
+        return GroupSpace.Of(contents.Object)?.Space.Settle(contents.Log.FrontierVersion);
     });
 
     private T TurnOffOnFailure<T>(Func<T> read)

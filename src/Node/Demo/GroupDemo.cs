@@ -57,7 +57,7 @@ internal sealed class GroupDemo(DemoStage stage)
 
     private async Task<RuleAttempt> CheatAsync()
     {
-        var edit = RuledPayloads.Update("bicycles", Literal.Map.Of(("text", Forgery)));
+        var edit = GroupPayloads.Update("bicycles", Literal.Map.Of(("text", Forgery)));
         string? refusal = (await _eve.TryAsync($"tx club --do 'Posts {JsonOf(edit)}'")).Refusal;
         var payload = SpacePayloads.Transact([], [("Posts", edit)], isReviewed: false);
         string entry = await _eve.WriteAsync($"{DemoHelperCommand.Name} unchecked club '{JsonOf(payload)}'");

@@ -10,7 +10,7 @@ internal static class RefusalText
 {
     public static string Of(SettledReason.RuleFails refusal)
     {
-        if (refusal.Reason is RuleJudge.NoRule or RuleJudge.NoMap) return Report.Visible(RuledReasons.Of(refusal));
+        if (refusal.Reason is RuleJudge.NoRule or RuleJudge.NoMap) return Report.Visible(GroupReasons.Of(refusal));
         string item = refusal.Map.Length == 0 ? "" : $"{refusal.Map} '{refusal.Key}'";
         string details = string.Join(": ", ((string?[])[item, refusal.Error]).Where(part => !string.IsNullOrEmpty(part)));
         return Report.Visible(details.Length == 0 ? refusal.Reason : $"{refusal.Reason} ({details})");

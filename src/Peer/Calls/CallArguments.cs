@@ -18,7 +18,7 @@ internal sealed class CallArguments(LoopPeer peer, Literal.Map arguments)
     /// <summary>Returns a handle for the object that the argument <c>id</c> names, or for the nested object at <c>path</c>.</summary>
     /// <remarks>
     /// If the argument <c>private</c> is true, the handle refuses an object that is not encrypted.
-    /// If the argument <c>ruledMap</c> is given, the handle shows only that map of a space with rules.
+    /// If the argument <c>groupMap</c> is given, the handle shows only that map of a group.
     /// </remarks>
     public async Task<ObjectHandle> GetObjectAsync()
     {
@@ -29,7 +29,7 @@ internal sealed class CallArguments(LoopPeer peer, Literal.Map arguments)
         var handle = await peer.FollowAsync(Id("id")).ConfigureAwait(false);
         if (Flag("private")) handle = handle.RequirePrivate();
         if (Has("path")) foreach (string child in Texts("path")) handle = await handle.NestedAsync(ParseId(child)).ConfigureAwait(false);
-        return TextOrNull("ruledMap") is { } map ? handle.Through(new RuledMapMessages.View(map)) : handle;
+        return TextOrNull("groupMap") is { } map ? handle.Through(new GroupMapMessages.View(map)) : handle;
     }
 
     /// <summary>Returns the name that pages use for a data type, or the id of the type if it has no name.</summary>
@@ -37,7 +37,7 @@ internal sealed class CallArguments(LoopPeer peer, Literal.Map arguments)
     public string TypeNameOf(string typeId) => typeId switch
     {
         PrivateType.Id => "",
-        RuledSpace.Id => "group",
+        GroupSpace.Id => "group",
         _ => peer.Types.Describe(typeId)?.Name ?? typeId,
     };
 

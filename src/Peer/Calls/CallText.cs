@@ -27,7 +27,7 @@ internal static class CallText
         // A closed collection has its own code, because views take it as their normal end.
         HhsException refused when refused.Why == OpenViews.Closed => $"-Dropped {failure.Message}",
         // The page shows the reason to its user, and keeps the rest for the developer.
-        TransactionRefusedException { Reason: SettledReason.RuleFails rule } => $"-RuleFails {RuledSpaceCalls.FailureToJson(rule)}",
+        TransactionRefusedException { Reason: SettledReason.RuleFails rule } => $"-RuleFails {GroupRuleCalls.FailureToJson(rule)}",
         HhsException refused => $"-{refused.Why.Code} {failure.Message}",
         JournalException => $"-{RejectCode.NotStored} {failure.Message}",
         _ => $"-Failed {failure.Message}",

@@ -9,7 +9,7 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Handles the calls of a page that only a group has. <see cref="RuledSpaceCalls"/> has those of its rules.</summary>
+/// <summary>Handles the calls of a page that only a group has. <see cref="GroupRuleCalls"/> has those of its rules.</summary>
 internal static class GroupCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
@@ -36,7 +36,7 @@ internal static class GroupCalls
 
     /// <summary>Describes an object that may be a group.</summary>
     public static async Task<Literal> DescribeAnyAsync(CallArguments call, ObjectHandle found, string? name = null) =>
-        found.TypeId == RuledSpace.Id || await GroupWait.IsKnownGroupAsync(found, default).ConfigureAwait(false)
+        found.TypeId == GroupSpace.Id || await GroupWait.IsKnownGroupAsync(found, default).ConfigureAwait(false)
             ? await DescribeAsync(found, name).ConfigureAwait(false)
             : call.Describe(found, name);
 
@@ -63,8 +63,8 @@ internal static class GroupCalls
 
     private static async Task WarnIfRulesDifferAsync(ObjectHandle group, string name, string rules)
     {
-        string? stored = await CollectionObject.OrDefaultAsync(group.AskAsync<string>(new RuledMessages.GetRules())).ConfigureAwait(false);
-        if (stored is null || stored == rules || RuledCalls.AreSameJson(RuledCalls.ReadRules(rules).Text, stored)) return;
+        string? stored = await CollectionObject.OrDefaultAsync(group.AskAsync<string>(new RuleMessages.GetRules())).ConfigureAwait(false);
+        if (stored is null || stored == rules || RuleCalls.AreSameJson(RuleCalls.ReadRules(rules).Text, stored)) return;
         group.Host.Warn($"the page's rules differ from those of the group '{name}', which count. To change them, call setRules");
     }
 

@@ -8,28 +8,28 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Handles the calls of a page that only a space with rules has. <see cref="SpaceCalls"/> and <see cref="MapCalls"/> have the others.</summary>
-internal static class RuledSpaceCalls
+/// <summary>Handles the calls of a page that concern the rules of a group. <see cref="SpaceCalls"/> and <see cref="MapCalls"/> have the others.</summary>
+internal static class GroupRuleCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
     [
-        Idempotent("ruled.author", async call => await call.AskAsync<string>(new RuledMessages.GetAuthor()).ConfigureAwait(false)),
-        Idempotent("ruled.rules", async call => await call.AskAsync<string>(new RuledMessages.GetRules()).ConfigureAwait(false)),
-        Idempotent("ruled.hasRules", HasRulesAsync),
-        Once("ruled.setRules", SetRulesAsync),
-        Idempotent("ruled.check", CheckAsync),
-        Idempotent("ruled.checkMap", CheckMapAsync),
-        Idempotent("ruled.isFinal", async call =>
-            await call.AskAsync<bool>(new RuledMessages.IsFinal(call.Text("member"), call.Text("key"))).ConfigureAwait(false)),
+        Idempotent("rules.author", async call => await call.AskAsync<string>(new RuleMessages.GetAuthor()).ConfigureAwait(false)),
+        Idempotent("rules.text", async call => await call.AskAsync<string>(new RuleMessages.GetRules()).ConfigureAwait(false)),
+        Idempotent("rules.hasRules", HasRulesAsync),
+        Once("rules.setRules", SetRulesAsync),
+        Idempotent("rules.check", CheckAsync),
+        Idempotent("rules.checkMap", CheckMapAsync),
+        Idempotent("rules.isFinal", async call =>
+            await call.AskAsync<bool>(new RuleMessages.IsFinal(call.Text("member"), call.Text("key"))).ConfigureAwait(false)),
     ];
 
     /// <summary>Returns the payload of an item of <c>do</c> in a transaction, or null if the item has no such form.</summary>
     public static Literal.Map? ParseOperation(CallArguments call, string action, Literal[] arguments) => (action, arguments) switch
     {
-        ("delete", [Literal.String key]) => RuledPayloads.Delete(ParseKey(key)),
-        ("increment", [Literal.String key, Literal.Map amounts]) => RuledPayloads.Increment(ParseKey(key), amounts),
-        ("put", [Literal.String key, var item]) => RuledPayloads.Put(ParseKey(key), ParseItem(call, key, item)),
-        ("update", [Literal.String key, var item]) => RuledPayloads.Update(ParseKey(key), ParseItem(call, key, item)),
+        ("delete", [Literal.String key]) => GroupPayloads.Delete(ParseKey(key)),
+        ("increment", [Literal.String key, Literal.Map amounts]) => GroupPayloads.Increment(ParseKey(key), amounts),
+        ("put", [Literal.String key, var item]) => GroupPayloads.Put(ParseKey(key), ParseItem(call, key, item)),
+        ("update", [Literal.String key, var item]) => GroupPayloads.Update(ParseKey(key), ParseItem(call, key, item)),
         _ => null,
     };
 
@@ -41,15 +41,15 @@ internal static class RuledSpaceCalls
     public static Literal.Map FailureToJson(SettledReason.RuleFails rule)
     {
         var json = Literal.Map.Of(("map", rule.Map), ("key", rule.Key), ("reason", rule.Reason), ("error", CallResults.OrNull(rule.Error)));
-        string message = RuledReasons.Of(rule);
+        string message = GroupReasons.Of(rule);
         return message == rule.Reason ? json : json.With("message", message);
     }
 
     private static async Task<Literal> HasRulesAsync(CallArguments call)
     {
-        string stored = await call.AskAsync<string>(new RuledMessages.GetRules()).ConfigureAwait(false);
+        string stored = await call.AskAsync<string>(new RuleMessages.GetRules()).ConfigureAwait(false);
         string given = call.Text("rules");
-        return given == stored || RuledCalls.AreSameJson(RuledCalls.ReadRules(given).Text, stored);
+        return given == stored || RuleCalls.AreSameJson(RuleCalls.ReadRules(given).Text, stored);
     }
 
     private static async Task<Literal> SetRulesAsync(CallArguments call)
@@ -84,6 +84,6 @@ internal static class RuledSpaceCalls
     private static Literal.Map ParseItem(CallArguments call, Literal.String key, Literal json)
     {
         var item = new PageItems(call).ParseItem(key.Value, json);
-        return RuledItemWrites.IsObject(item) ? item.Properties : throw new HhsException(RuledItemWrites.NoObject);
+        return GroupItemWrites.IsObject(item) ? item.Properties : throw new HhsException(GroupItemWrites.NoObject);
     }
 }

@@ -22,8 +22,8 @@ internal static class MapCalls
         {
             if (await ReadStoredItemAsync(call).ConfigureAwait(false) is not { } old) return false;
             var changes = ParseItem(call, call.Text("key"));
-            // In a ruled space, another spelling is another property.
-            var written = call.Has("ruledMap") ? changes : changes.InOwnSpelling(old);
+            // In a group, another spelling is another property.
+            var written = call.Has("groupMap") ? changes : changes.InOwnSpelling(old);
             await WriteAsync(call, written, replacesItem: IsNull(old) || IsNull(changes)).ConfigureAwait(false);
             return true;
         }),
@@ -102,15 +102,15 @@ internal static class MapCalls
             throw CallArguments.InvalidArgument("save", $"needs the versions of items: open the map by {owner}.map(name, {{ version: '_rev' }})");
         var form = items.ParseItem(items.ParseKey());
         if (items.ParseVersion() is not { Length: > 0 } version) await WriteAsync(call, form, replacesItem: true).ConfigureAwait(false);
-        else if (items.HasRules) await SaveWithRulesAsync(call, RuledForms.Parse(form.Key, version), form).ConfigureAwait(false);
+        else if (items.HasRules) await SaveWithRulesAsync(call, GroupForms.Parse(form.Key, version), form).ConfigureAwait(false);
         else return items.ToJson(await ItemForms.SaveAsync(await call.GetObjectAsync().ConfigureAwait(false), form, version).ConfigureAwait(false));
         return await GetAsync(call).ConfigureAwait(false);
     }
 
     private static async Task SaveWithRulesAsync(CallArguments call, Literal.Map opened, StoredItem form)
     {
-        var now = await ReadStoredItemAsync(call).ConfigureAwait(false) ?? throw RuledForms.Removed(form.Key);
-        await WriteAsync(call, RuledForms.Edits(opened, form, null, now.Properties), replacesItem: false).ConfigureAwait(false);
+        var now = await ReadStoredItemAsync(call).ConfigureAwait(false) ?? throw GroupForms.Removed(form.Key);
+        await WriteAsync(call, GroupForms.Edits(opened, form, null, now.Properties), replacesItem: false).ConfigureAwait(false);
     }
 
     // Edits a list, like JavaScript's splice: removes 'count' items at 'index', and inserts 'items'.

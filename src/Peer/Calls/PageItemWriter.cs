@@ -15,7 +15,7 @@ internal static class PageItemWriter
         foreach (var part in ItemBatches.For(map.View, changed)) await map.ApplyAsync(new MapMessages.Put(part)).ConfigureAwait(false);
     }
 
-    /// <summary>Returns true if <see cref="TryAddAsync"/> can write an item. A map of a ruled space takes each item as a transaction of its own.</summary>
+    /// <summary>Returns true if <see cref="TryAddAsync"/> can write an item. A map of a group takes each item as a transaction of its own.</summary>
     public static bool CanAdd(ObjectHandle map, StoredItem item) => map.View is null && ItemFields.FitsMainField(item);
 
     /// <summary>Writes items with new random keys in one entry. Such items need no comparison, which is a large part of a write's cost.</summary>

@@ -11,8 +11,8 @@ internal sealed class PageItems(CallArguments call)
     /// <summary>The name of the property that carries an item's version; null if the map was opened without versions.</summary>
     public string? VersionProperty { get; } = call.TextOrNull("versionIn");
 
-    /// <summary>True if the map belongs to a space with rules.</summary>
-    public bool HasRules => call.Has("ruledMap");
+    /// <summary>True if the map belongs to a group.</summary>
+    public bool HasRules => call.Has("groupMap");
 
     /// <summary>The table in the argument <c>table</c>; null if the call is about the whole map.</summary>
     public MapTable? Table => call.TextOrNull("table") is { } name ? ParseTable(name) : null;
@@ -86,7 +86,7 @@ internal sealed class PageItems(CallArguments call)
         if (item?.Itself is not Literal.Boolean { Value: true }) return CallResults.OrNull(item?.Itself);
         var properties = item.Properties;
         if (VersionProperty is null || properties.Equals(ItemJson.Null)) return properties;
-        return properties.With(VersionProperty, HasRules ? RuledForms.VersionOf(item.Key, properties.Without(VersionProperty)) : item.Version!);
+        return properties.With(VersionProperty, HasRules ? GroupForms.VersionOf(item.Key, properties.Without(VersionProperty)) : item.Version!);
     }
 
     /// <summary>Throws if a property name is empty or contains a slash.</summary>

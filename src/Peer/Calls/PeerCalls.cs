@@ -48,7 +48,7 @@ internal static class PeerCalls
         string invitation = call.Text("invitation");
         string? name = call.TextOrNull("name");
         var joined = await call.Peer.Names.JoinAsync(invitation, name, call.TextOrNull("part")).ConfigureAwait(false);
-        if (ObjectInvitations.Read(invitation).TypeName is not (GroupType.Id or RuledSpace.Id)) return call.Describe(joined, name);
+        if (ObjectInvitations.Read(invitation).TypeName is not (GroupType.Id or GroupSpace.Id)) return call.Describe(joined, name);
         return await GroupCalls.DescribeAsync(joined, name).ConfigureAwait(false);
     }
 

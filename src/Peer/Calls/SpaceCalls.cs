@@ -66,7 +66,7 @@ internal static class SpaceCalls
         var space = await GetSpaceAsync(call).ConfigureAwait(false);
         var members = await space.MembersAsync().ConfigureAwait(false);
         // An author who loses against a rule must learn of it, so the review is the default there.
-        bool isReviewed = call.Has("review") ? call.Flag("review") : members.Any(IsRuled);
+        bool isReviewed = call.Has("review") ? call.Flag("review") : members.Any(IsOfGroup);
         var outcome = await space.TransactAsync(ParseTransaction(call, members), isReviewed ? OnConflict.Review : OnConflict.Void).ConfigureAwait(false);
         return ExplanationToJson(outcome.Account, members);
     }
@@ -96,10 +96,10 @@ internal static class SpaceCalls
         return transaction;
     }
 
-    private static bool IsRuled(SpaceMember member) => IsRuled(member.Id, member.Name);
+    private static bool IsOfGroup(SpaceMember member) => IsOfGroup(member.Id, member.Name);
 
-    // Only a map of a ruled space has an id that its name gives. Other members have the hash of an entry.
-    private static bool IsRuled(ContentHash id, string name) => id == RuledPayloads.MapId(name);
+    // Only a map of a group has an id that its name gives. Other members have the hash of an entry.
+    private static bool IsOfGroup(ContentHash id, string name) => id == GroupPayloads.MapId(name);
 
     private static SpaceMember FindMember(IReadOnlyList<SpaceMember> members, string name) =>
         members.Where(member => member.Name == name || member.Id.ToString() == name).ToArray() is [var only]
@@ -118,8 +118,8 @@ internal static class SpaceCalls
     {
         switch (member, operationName, arguments)
         {
-            case var _ when IsRuled(member):
-                if (RuledSpaceCalls.ParseOperation(call, operationName, arguments) is not { } payload) return false;
+            case var _ when IsOfGroup(member):
+                if (GroupRuleCalls.ParseOperation(call, operationName, arguments) is not { } payload) return false;
                 transaction.Do(member, payload);
                 return true;
             case (RecordMember map, "put", [Literal.String key, var item]):
@@ -147,7 +147,7 @@ internal static class SpaceCalls
     /// <summary>Returns the final items of all maps of a group, at one version.</summary>
     public static async Task<Literal> ReadFinalMapsAsync(CallArguments call)
     {
-        var snapshot = await call.AskAsync<SpaceSnapshot>(new RuledMessages.ReadFinal([])).ConfigureAwait(false);
+        var snapshot = await call.AskAsync<SpaceSnapshot>(new RuleMessages.ReadFinal([])).ConfigureAwait(false);
         var maps = snapshot.Members.OfType<RecordMember>();
         return Literal.Map.FromPairs([.. maps.Select(map => KeyValuePair.Create(map.Name, (Literal)RecordToJson(call, snapshot.FieldsOf(map))))]);
     }
@@ -188,8 +188,8 @@ internal static class SpaceCalls
     public static Literal ExplanationToJson(Explanation explanation, IReadOnlyList<SpaceMember> members)
     {
         var account = AccountToJson(explanation, members);
-        if (!explanation.Operations.Any(one => IsRuled(one.Member.Id, one.Member.Name))) return account;
-        return account.With("do", CallResults.List(explanation.Operations.Select(one => RuledSpaceCalls.OperationToJson(one.Member.Name, one.Payload))));
+        if (!explanation.Operations.Any(one => IsOfGroup(one.Member.Id, one.Member.Name))) return account;
+        return account.With("do", CallResults.List(explanation.Operations.Select(one => GroupRuleCalls.OperationToJson(one.Member.Name, one.Payload))));
     }
 
     private static Literal.Map AccountToJson(Explanation explanation, IReadOnlyList<SpaceMember> members) => Literal.Map.Of(

@@ -24,7 +24,7 @@ internal sealed class GroupWait(ObjectHandle group, IObjectCommand command)
 
     /// <summary>Returns true for a group that has arrived. It sends a message only if the handle's type could be a group's.</summary>
     public static async Task<bool> IsKnownGroupAsync(ObjectHandle handle, CancellationToken cancel) =>
-        handle.TypeId is GroupType.Id or RuledSpace.Id && (await handle.StatusAsync(cancel).ConfigureAwait(false)).IsGroup;
+        handle.TypeId is GroupType.Id or GroupSpace.Id && (await handle.StatusAsync(cancel).ConfigureAwait(false)).IsGroup;
 
     /// <summary>Returns true if this device can read a group's items.</summary>
     public static Task<bool> HasItemsAsync(ObjectHandle group, CancellationToken cancel) =>

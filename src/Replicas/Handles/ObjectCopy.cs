@@ -19,7 +19,7 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at)
         {
-            if (RuledSpace.Of(target) is not null) return new Reject(RejectCode.Unsupported, $"{TypeTitles.Of(target)} cannot be copied");
+            if (GroupSpace.Of(target) is not null) return new Reject(RejectCode.Unsupported, $"{TypeTitles.Of(target)} cannot be copied");
             var type = target.Description;
             if (type?.Value is null) return new Reject(RejectCode.Unsupported, $"{type?.Title ?? "that"} cannot be copied");
             var empty = Empty ?? target.Scope.PayloadOf(0).Without("initial").Without("initialElements");

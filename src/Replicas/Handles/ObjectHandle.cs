@@ -699,12 +699,12 @@ public sealed class ObjectHandle
         // Skip the check for a private object that this device cannot decrypt yet. Its real type becomes visible only when the device is a member.
         if (typeId == PrivateType.Id) return;
         if (expected.Length == 0) return;
-        if (typeId is RuledSpace.Id or GroupType.Id && expected == SpaceType.Id) return;   // Spaces and groups have the same handle.
+        if (typeId is GroupSpace.Id or GroupType.Id && expected == SpaceType.Id) return;   // Spaces and groups have the same handle.
         if (TypeRegistry.BuiltIn.Describe(expected) is not { } type) return;
         if (TypeRegistry.BuiltIn.Describe(typeId) == type) return;
 
         // A group that has its items gives this id too.
-        string actual = typeId == RuledSpace.Id ? "has maps with rules, and is not" : $"is {TypeTitles.Of(typeId)}, not";
+        string actual = typeId == GroupSpace.Id ? "has maps with rules, and is not" : $"is {TypeTitles.Of(typeId)}, not";
         throw new HhsException(new(RejectCode.InvalidOperation, $"object {id} {actual} {type.Title}"));
     }
 

@@ -370,7 +370,7 @@ internal sealed class Device : INamedObjects
         var named = await ResolveNameAsync(name, find, cancel).ConfigureAwait(false);
         var found = named.Current.Object;
         if (await GroupWait.IsKnownGroupAsync(found, cancel).ConfigureAwait(false)) throw OpenAsGroup("a group");
-        return found.TypeId == RuledSpace.Id ? throw OpenAsGroup(TypeTitles.Of(found.TypeId)) : named;
+        return found.TypeId == GroupSpace.Id ? throw OpenAsGroup(TypeTitles.Of(found.TypeId)) : named;
 
         HhsException OpenAsGroup(string title) => HhsException.Invalid($"'{name}' is {title}: open it with {GroupMessages.OpenAdvice}");
     }

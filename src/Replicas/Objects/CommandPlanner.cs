@@ -20,7 +20,7 @@ internal static class CommandPlanner
         if (local.Replica.Object!.Scope.PartialData is not null) return NeedsFullCopy;
         if (local.WhyNoBaseVersion(outerCommand, default, out var on) is { } unknown) return unknown;
         if (local.ContentsAt(on) is not var (root, now)) return LocalObject.NoReadAccess;
-        if (RuledSpace.Of(root) is not null) return NoUndoWithRules;
+        if (GroupSpace.Of(root) is not null) return NoUndoWithRules;
         try
         {
             var patch = BuildPatch(local, request, root.Scope.Log, on, now);

@@ -1,4 +1,4 @@
-// Groups: encrypted maps with rules, whose sealer makes writes final. The peer's side is GroupCalls.cs and RuledSpaceCalls.cs. Types: group.d.ts.
+// Groups: encrypted maps with rules, whose sealer makes writes final. The peer's side is GroupCalls.cs and GroupRuleCalls.cs. Types: group.d.ts.
 
 import { copyOf, HhsError } from './link.js';
 import { ReplicatedMap, versionProperty } from './map.js';
@@ -22,7 +22,7 @@ export class Group {
    */
   constructor(link, { id, name, me }) {
     this.#link = link;
-    this.#space = new RuledSpace(link, /** @type {any} */ ({ id, name, type: 'group' }));
+    this.#space = new GroupSpace(link, /** @type {any} */ ({ id, name, type: 'group' }));
     this.id = id;
     this.name = name ?? null;
     this.type = 'group';
@@ -40,7 +40,7 @@ export class Group {
   transact(transaction) { return this.#space.transact(transaction); }
 
   /** @param {SpaceTransaction} transaction */
-  async whyRefused(transaction) { return (await this.#space.ask('ruled.check', transactionArguments(transaction))).reason; }
+  async whyRefused(transaction) { return (await this.#space.ask('rules.check', transactionArguments(transaction))).reason; }
 
   read() { return this.#space.values(); }
   readFinal() { return this.#space.ask('group.readFinal'); }
@@ -49,7 +49,7 @@ export class Group {
    * @param {string} map
    * @param {string} key
    */
-  isFinal(map, key) { return this.#space.ask('ruled.isFinal', { member: map, key }); }
+  isFinal(map, key) { return this.#space.ask('rules.isFinal', { member: map, key }); }
 
   /** @param {string} entry */
   whenFinal(entry) { return this.#space.whenFinal(entry); }
@@ -68,16 +68,16 @@ export class Group {
   /** @param {string} entry */
   async dismiss(entry) { await this.#space.dismiss(entry); }
 
-  rules() { return this.#space.ask('ruled.rules'); }
+  rules() { return this.#space.ask('rules.text'); }
 
   /** @param {unknown} rules */
-  async hasRules(rules) { return this.#space.ask('ruled.hasRules', { rules: textOf(rules) }); }
+  async hasRules(rules) { return this.#space.ask('rules.hasRules', { rules: textOf(rules) }); }
 
   /**
    * @param {unknown} rules
    * @param {{ key?: string }} [options]
    */
-  async setRules(rules, options) { return this.#space.ask('ruled.setRules', { rules: textOf(rules), key: options?.key }); }
+  async setRules(rules, options) { return this.#space.ask('rules.setRules', { rules: textOf(rules), key: options?.key }); }
 
   /** @param {{ names?: boolean }} [options] */
   async members(options) { return this.#space.ask('members.all', { withoutNames: knownOptions(options, ['names']).names === false }); }
@@ -188,8 +188,8 @@ export class Group {
 }
 
 /** The peer presents a group's items as a space, which this class extends by the maps. */
-class RuledSpace extends Space {
-  /** @type {Map<string, RuledMap>} */
+class GroupSpace extends Space {
+  /** @type {Map<string, GroupMap>} */
   #maps = new Map();
 
   /**
@@ -201,7 +201,7 @@ class RuledSpace extends Space {
     if (typeof name !== 'string' || name === '') throw new HhsError('InvalidOperation', "map takes the name of a map in the rules, such as 'Posts'");
     const versionIn = versionProperty(options?.version), id = JSON.stringify([name, versionIn]);
     if (!this.#maps.has(id)) {
-      this.#maps.set(id, this.viewAs(RuledMap, { space: this, ruledMap: name, versionIn }));
+      this.#maps.set(id, this.viewAs(GroupMap, { space: this, groupMap: name, versionIn }));
       this.#warnIfUnknown(name);
     }
     return this.#maps.get(id);
@@ -212,24 +212,24 @@ class RuledSpace extends Space {
    * @param {string} member
    */
   async #warnIfUnknown(member) {
-    const warning = await this.ask('ruled.checkMap', { member }).catch(() => '');
+    const warning = await this.ask('rules.checkMap', { member }).catch(() => '');
     if (warning) console.warn(`hhs: '${this.name ?? this.id}': ${warning}`);
   }
 }
 
-/** One map of a group. The peer applies the argument `ruledMap` to the calls of an ordinary map. */
-class RuledMap extends ReplicatedMap {
+/** One map of a group. The peer applies the argument `groupMap` to the calls of an ordinary map. */
+class GroupMap extends ReplicatedMap {
   #map;
   #space;
 
   /**
    * @param {import('./link.js').Link} link
-   * @param {{ space: RuledSpace, ruledMap: string }} told
+   * @param {{ space: GroupSpace, groupMap: string }} told
    * @param {string[]} [path]
    */
   constructor(link, told, path) {
     super(link, told, path);
-    this.#map = told.ruledMap;
+    this.#map = told.groupMap;
     this.#space = told.space;
   }
 
@@ -237,7 +237,7 @@ class RuledMap extends ReplicatedMap {
   get place() { return { ...super.place, table: this.#map, space: this.#space }; }
 
   /**
-   * The plain key comes first, because rules that accept it may refuse a longer one. Apps do the same in RuledMap.cs.
+   * The plain key comes first, because rules that accept it may refuse a longer one. Apps do the same in GroupMap.cs.
    * @param {unknown} item
    */
   async add(item) {
@@ -246,10 +246,10 @@ class RuledMap extends ReplicatedMap {
       return await super.add(copy);
     } catch (failure) {
       const isRefused = failure instanceof HhsError && failure.code === 'RuleFails';
-      if (!isRefused || !(await super.ask('ruled.rules')).includes(OwnKeyRule)) throw failure;
+      if (!isRefused || !(await super.ask('rules.text')).includes(OwnKeyRule)) throw failure;
     }
     const [random] = crypto.getRandomValues(new BigUint64Array(1));
-    const key = `${random.toString(16).padStart(16, '0')}:${await super.ask('ruled.author')}`;
+    const key = `${random.toString(16).padStart(16, '0')}:${await super.ask('rules.author')}`;
     await this.put(key, copy);
     return key;
   }
@@ -258,7 +258,7 @@ class RuledMap extends ReplicatedMap {
   delete(key) { return this.remove(key); }
 
   /** @param {string} key */
-  isFinal(key) { return super.ask('ruled.isFinal', { member: this.#map, key }); }
+  isFinal(key) { return super.ask('rules.isFinal', { member: this.#map, key }); }
 
   /** @returns {never} */
   table() { throw this.#refusal('table'); }
@@ -271,7 +271,7 @@ class RuledMap extends ReplicatedMap {
    * @param {object} [args]
    */
   ask(call, args) {
-    return MapCalls.test(call) ? super.ask(call, { ...args, ruledMap: this.#map }) : Promise.reject(this.#refusal(call));
+    return MapCalls.test(call) ? super.ask(call, { ...args, groupMap: this.#map }) : Promise.reject(this.#refusal(call));
   }
 
   /**
@@ -279,7 +279,7 @@ class RuledMap extends ReplicatedMap {
    * @param {AbortSignal} [signal]
    * @param {string} [as]
    */
-  told(from, signal, as) { return super.told({ ...from, ruledMap: this.#map }, signal, as); }
+  told(from, signal, as) { return super.told({ ...from, groupMap: this.#map }, signal, as); }
 
   /** @param {string} call */
   #refusal(call) {

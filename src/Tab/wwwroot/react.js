@@ -75,7 +75,7 @@ export function useReview(space) {
 
 /**
  * Follows the whole space, because a seal does not change the map.
- * @param {import('./hhs.js').RuledMap<unknown> | null | undefined} map
+ * @param {import('./hhs.js').GroupMap<unknown> | null | undefined} map
  * @param {string} key
  */
 export function useIsFinal(map, key) {

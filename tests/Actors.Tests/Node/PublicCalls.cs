@@ -33,8 +33,6 @@ internal sealed class PublicCalls
 
     public sealed record Shop(MapMember<Item> Items, ListMember<Item> Queue, LogMember<Item> Sales, CountersMember Stock);
 
-    public sealed record Town(MapMember<Item> Items);
-
     public sealed record Call(object? Target, MethodInfo Method, object?[] Arguments)
     {
         public Call With(int position, object? argument) => this with { Arguments = [.. Arguments[..position], argument, .. Arguments[(position + 1)..]] };
@@ -109,8 +107,6 @@ internal sealed class PublicCalls
             (Func<Shop, MapMember<Item>>)(shop => shop.Items), (Func<Shop, ListMember<Item>>)(shop => shop.Queue),
             (Func<Shop, LogMember<Item>>)(shop => shop.Sales), (Func<Shop, CountersMember>)(shop => shop.Stock),
             (Func<Shop, SpaceSnapshot, Item>)((_, _) => new(1)), (Action<Shop, Transaction>)((shop, tx) => tx.Increment(shop.Stock, "x")),
-            (Func<Town, MapMember<Item>>)(town => town.Items), (Func<Town, SpaceSnapshot, Item>)((_, _) => new(1)),
-            (Action<Town, Transaction>)((town, tx) => tx.Put(town.Items, "x", new(1))),
             (Action<Transaction>)(tx => tx.Increment(_values.OfType<CounterMember>().First())), (Func<SpaceOptions, SpaceOptions>)(options => options),
         ]);
         Assert.True(ObjectInvitations.TryWrite(some.Id, "", node.KeyId.Hash, [], [], out byte[] invitation, out _));
@@ -118,7 +114,6 @@ internal sealed class PublicCalls
         _byName["card"] = CardText.Write(Card.Create(new MemberSecret(SecretKey.Generate(SystemRandom.Instance)), new(node.Identity)));
         _byName["original"] = RuleSet.Newest.Name;
         _byName["part"] = "all";
-        _byName["rules"] = Rules;
     }
 
     private static Type TypeFor(MethodInfo method, Type open) => (method.Name, open.Name) switch
@@ -127,7 +122,6 @@ internal sealed class PublicCalls
         (_, "TValue") => typeof(int),
         (nameof(SpaceHandle.MemberAsync), _) => typeof(CounterMember),
         (nameof(HhsNode.SpaceAsync), _) => typeof(Shop),
-        (nameof(HhsNode.RuledSpaceAsync) or nameof(HhsNode.JoinSpaceAsync), _) => typeof(Town),
         _ => typeof(Item),
     };
 
@@ -152,5 +146,4 @@ internal sealed class PublicCalls
     public static Type? ItemTypeOf(Type type) =>
         type.GetElementType() ?? (type.GenericTypeArguments is [var item] && type.IsAssignableFrom(item.MakeArrayType()) ? item : null);
 
-    private const string Rules = """{ "amend": {}, "maps": { "Items": { "fields": { "n": "int" }, "add": {} } } }""";
 }

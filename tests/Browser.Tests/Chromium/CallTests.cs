@@ -348,7 +348,7 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             await h.close();
             return told;
             """, "[true,true]"),
-        ("RuledMap", """
+        ("GroupMap", """
             const a = await hhs.open({ keep: false });
             const space = await a.space('notes with rules', { rules: { maps: { Notes: { fields: { text: 'string' }, add: {}, edit: {}, remove: {} } } } });
             const it = space.map('Notes'), [one, two] = await Promise.all([it.add({ text: 'one' }), it.add({ text: 'two' })]);

@@ -48,7 +48,7 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
     {
         await using var app = new CoopApp();
         app.Start();
-        app.Edits["/rules.json"] = File.ReadAllText(Checkout.At("tests/Model.Tests/Features/RuledSpaces/Examples/Unsafe/coop.json"));
+        app.Edits["/rules.json"] = File.ReadAllText(Checkout.At("tests/Model.Tests/Features/Rules/Examples/Unsafe/coop.json"));
         var ann = await Neighbour.VisitAsync(await chromium.StartAsync(), app.Address);
         await ann.FoundAsync("Ann");
         await ann.OpenAsync("Tools");

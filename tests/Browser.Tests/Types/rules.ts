@@ -1,5 +1,5 @@
 // The types that follow from the rules of a space.
-import { live, open, type Attachment, type ItemOf, type OperationOf, type RuledSpace, type Space } from '../../../src/Tab/wwwroot/hhs.js';
+import { live, open, type Attachment, type ItemOf, type OperationOf, type GroupSpace, type Space } from '../../../src/Tab/wwwroot/hhs.js';
 import { useAll, useIsFinal, useMembers, useReview } from '../../../src/Tab/wwwroot/react.js';
 import file from './bookings.json';
 
@@ -21,11 +21,11 @@ const hhs = await open();
 const club = await hhs.space<typeof rules>('club', { rules }), bookings = club.map('Bookings');
 const booking: ItemOf<typeof rules, 'Bookings'> = { by: 'ann', hours: 1 };
 
-typeOf(club).is<RuledSpace<typeof rules>>();
+typeOf(club).is<GroupSpace<typeof rules>>();
 typeOf(await hhs.space<typeof rules>('club', { invitation: '' })).is<typeof club>();
 typeOf(await hhs.space<typeof rules>('club', { create: false })).is<typeof club>();
 typeOf(await hhs.space<typeof rules>('club')).is<typeof club>();
-typeOf(await hhs.create('space', { rules }) as RuledSpace<typeof rules>).is<typeof club>();
+typeOf(await hhs.create('space', { rules }) as GroupSpace<typeof rules>).is<typeof club>();
 typeOf(await club.whenHere()).is<typeof club>();
 
 typeOf(await bookings.get('a')).is<Booking | null>();

@@ -22,10 +22,10 @@ internal static partial class Parsers
         new("rule-source", ["RuleSource.TryRead"], () => Texts("// a\n" + RulesWith("true"), """{"$schema":"a", /* b */ "maps":{},}"""), bytes =>
             RuleSource.TryRead(Text(bytes), out var why) is { } book ? Judged(book) : Reading.Refused(why))
         { BytesPerByte = 2_000, BytesFree = RuleStepBytes, Pace = 5_000 },
-        new("ruled-entry", ["RuledFormats.CheckEntry", "RuledFormats.CheckOperation"], () => RuledEntries().Select(JsonText.Write), Json(literal =>
+        new("ruled-entry", ["WriteFormats.CheckEntry", "WriteFormats.CheckOperation"], () => GroupWrites().Select(JsonText.Write), Json(literal =>
         {
             if (literal is not Literal.Map payload) return Reading.No;
-            if (RuledFormats.CheckEntry(payload) is { } malformed) return Reading.Refused(malformed);
+            if (WriteFormats.CheckEntry(payload) is { } malformed) return Reading.Refused(malformed);
             var (items, keys) = (Things.Value.Before, new List<(string, string)>());
             foreach (var each in (payload["ops"] as Literal.Array ?? new()).Items)
             {
@@ -33,7 +33,7 @@ internal static partial class Parsers
                 if (items.Check(operation) is { } wrong) return Reading.Refused(wrong);
                 if (items.Apply(operation, out var why) is not { } next) return Reading.Refused(why);
                 items = next;
-                keys.Add(("Things", RuledPayloads.KeyOf(operation)));
+                keys.Add(("Things", GroupPayloads.KeyOf(operation)));
             }
             var refusal = RuleJudge.JudgeTransaction(Things.Value.Rules, RuleWriter, _ => Things.Value.Before, _ => items, keys, out int steps);
             return Reading.Taken(null, $"{payload.Text("action")} {refusal?.Reason} {steps}");
@@ -52,17 +52,17 @@ internal static partial class Parsers
     private static IEnumerable<byte[]> RuleExpressions() => RuleVectors().GetProperty("cases").EnumerateArray()
         .Where(row => row[2].GetInt32() < 1_000).Select(row => Utf8(row[0].GetString()!));
 
-    private static IEnumerable<Literal.Map> RuledEntries()
+    private static IEnumerable<Literal.Map> GroupWrites()
     {
         Literal.Map[] operations =
         [
-            RuledPayloads.Increment("t", Literal.Map.Of(("count", 2))), RuledPayloads.Update("t", Literal.Map.Of(("gone", ItemMap.Null), ("by", "bob"))),
-            RuledPayloads.Put("u", Things.Value.After["t"]!.With("hundred", new Literal.Array())), RuledPayloads.Delete("t"),
+            GroupPayloads.Increment("t", Literal.Map.Of(("count", 2))), GroupPayloads.Update("t", Literal.Map.Of(("gone", ItemMap.Null), ("by", "bob"))),
+            GroupPayloads.Put("u", Things.Value.After["t"]!.With("hundred", new Literal.Array())), GroupPayloads.Delete("t"),
         ];
         return
         [
             .. operations.Select(operation => SpacePayloads.Transact([], [("Things", operation)], isReviewed: true)),
-            RuledPayloads.Rules("""{"maps":{}}""", "k"),
+            GroupPayloads.Rules("""{"maps":{}}""", "k"),
         ];
     }
 

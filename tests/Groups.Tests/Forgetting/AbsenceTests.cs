@@ -35,7 +35,7 @@ public sealed class AbsenceTests
         Ann.Do(actions => actions.EndChapter());
         _network.Connect(_bob, Relay);
         _network.Settle();
-        _bob.Write([SpacePayloads.Condition("Seats", "absent", "1/note")], RuledPayloads.Delete("1"));
+        _bob.Write([SpacePayloads.Condition("Seats", "absent", "1/note")], GroupPayloads.Delete("1"));
         while (Relay.Replica.Parts.Logs.Chapters.Of(Relay.Roster.Present).Transactions == 0) _network.DeliverOne();
         _network.Disconnect(_bob);
         Ann.Do(actions => actions.EndChapter());

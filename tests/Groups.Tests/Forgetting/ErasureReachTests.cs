@@ -69,7 +69,7 @@ public sealed class ErasureReachTests
     [InlineData(false), InlineData(true)]
     public void A_call_erases_the_attachment_of_an_item_that_the_owners_device_knows_only_from_a_base(bool isFounder)
     {
-        var put = SpacePayloads.Transact([], [("Seats", RuledPayloads.Put("a", Literal.Map.Of(("photo", Photo.ToLiteral()))))], isReviewed: true);
+        var put = SpacePayloads.Transact([], [("Seats", GroupPayloads.Put("a", Literal.Map.Of(("photo", Photo.ToLiteral()))))], isReviewed: true);
         var empty = GroupItems.Empty(RuleBook.TryRead("""{ "maps": { "Seats": { "fields": { "photo": "map" }, "add": {}, "remove": {} } } }""", out _)!);
         Ann.Restart(new());
         Ann.Do(actions => actions.Found(new GroupState(empty.Judge(put, new($"{Ann.Person!.Id}", "own", [])).After, [])));

@@ -51,7 +51,7 @@ public sealed class ForgetRequestTests
     {
         if (hasWrites) Ann.Take("a");
         if (!isAdoptedFirst) Forget();
-        var transaction = SpacePayloads.Transact([], [("Seats", RuledPayloads.Delete("b"))], isReviewed: true);
+        var transaction = SpacePayloads.Transact([], [("Seats", GroupPayloads.Delete("b"))], isReviewed: true);
         var plain = PlainWrite.Create(Ann.Secret, Ann.Replica.Id, 1, JsonText.Write(transaction));
         var (id, reason) = (plain.IdIn(Ann.Replica.Id), (SettledReason.RuleFails)EntryJudge.Refusal("A rule fails."));
         Ann.Replica.Parts.Review.Adopt(new(id, plain, transaction), reason with { Error = "'secret' is no number" }, isShown: true);

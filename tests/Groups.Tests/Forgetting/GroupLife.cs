@@ -69,17 +69,17 @@ internal sealed class GroupLife
         if (_items < DueOf(_shape.Items))
         {
             _items++;
-            Write(author, RuledPayloads.Put(key, item));
+            Write(author, GroupPayloads.Put(key, item));
         }
         else if (_shortLived is var (holder, held))
         {
             _shortLived = null;
-            Write(holder, RuledPayloads.Delete(held));
+            Write(holder, GroupPayloads.Delete(held));
         }
         else
         {
             _shortLived = (author, key);
-            Write(author, RuledPayloads.Put(key, item));
+            Write(author, GroupPayloads.Put(key, item));
         }
     }
 

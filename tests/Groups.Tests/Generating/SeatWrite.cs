@@ -11,8 +11,8 @@ namespace Hhs.Groups.Tests;
 internal sealed record SeatWrite(string Seat, KeyId? By, string Note)
 {
     public Literal.Map Transaction => By is { } person
-        ? Transact([SpacePayloads.Condition("Seats", "absent", Seat + "/note")], RuledPayloads.Put(Seat, Literal.Map.Of(("by", person.ToString()), ("note", Note))))
-        : Transact([], RuledPayloads.Delete(Seat));
+        ? Transact([SpacePayloads.Condition("Seats", "absent", Seat + "/note")], GroupPayloads.Put(Seat, Literal.Map.Of(("by", person.ToString()), ("note", Note))))
+        : Transact([], GroupPayloads.Delete(Seat));
 
     private static Literal.Map Transact(Literal[] require, Literal.Map operation) => SpacePayloads.Transact(require, [("Seats", operation)], isReviewed: true);
 }

@@ -15,7 +15,7 @@ public sealed class BaseCodecTests
     {
         // The two ids sort the other way round as Base64, and the two keys as UTF-8.
         var numbers = ImmutableDictionary<KeyId, long>.Empty.Add(DeviceOf(0xFF), 258).Add(DeviceOf(1), 1);
-        var items = Empty.After(Put("\uE000", 1), Put("😀", 2), RuledPayloads.Rules(RulesWith("A")));
+        var items = Empty.After(Put("\uE000", 1), Put("😀", 2), GroupPayloads.Rules(RulesWith("A")));
         byte[] expected =
         [
             .. Text(RulesWith("A")),
@@ -66,7 +66,7 @@ public sealed class BaseCodecTests
     [Fact]
     public void A_damaged_base_is_refused_or_is_the_canonical_form_of_a_usable_state()
     {
-        var tagged = Transact(Stock, RuledPayloads.Put("ink", Literal.Map.Of(("n", 10), ("tags", new Literal.Array("é\"", 1.5, true)))));
+        var tagged = Transact(Stock, GroupPayloads.Put("ink", Literal.Map.Of(("n", 10), ("tags", new Literal.Array("é\"", 1.5, true)))));
         var numbers = ImmutableDictionary<KeyId, long>.Empty.Add(DeviceOf(1), 1).Add(DeviceOf(2), 2);
         byte[] whole = BaseCodec.Write(new(Empty.After(Put("pen", 1), tagged), numbers));
         var random = new Random(1);

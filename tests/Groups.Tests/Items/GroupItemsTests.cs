@@ -20,7 +20,7 @@ public sealed class GroupItemsTests
         Assert.IsType<SettledReason.ConditionFails>(ReasonOf(Claim("pen", 5), Bob));
         Assert.IsType<SettledReason.Inapplicable>(ReasonOf(Add("ink", 1), Bob));
         Assert.Equal(new SettledReason.RuleFails("Other", "", RuleJudge.NoMap), ReasonOf(Put("pen", 1, "Other"), Bob));
-        Assert.Equal(new SettledReason.RuleFails("", "", "Only owners amend."), ReasonOf(RuledPayloads.Rules(RulesWith("Other")), Bob));
+        Assert.Equal(new SettledReason.RuleFails("", "", "Only owners amend."), ReasonOf(GroupPayloads.Rules(RulesWith("Other")), Bob));
         Assert.Equal(EntryJudge.MayNotWrite, ReasonOf(Put("ink", 1), null));
         Assert.Equal([Stock], items.Maps.Select(map => map.Name));
 
@@ -39,7 +39,7 @@ public sealed class GroupItemsTests
     {
         var before = Empty.After(Put("pen", 1));
 
-        var after = before.After(RuledPayloads.Rules(RulesWith("Other")), Put("ink", 2, "Other"));
+        var after = before.After(GroupPayloads.Rules(RulesWith("Other")), Put("ink", 2, "Other"));
 
         Assert.Equal(("""pen{"n":1}""", """ink{"n":2}"""), (after.Describe(), after.Describe("Other")));
         Assert.False(after.Judge(Put("pen", 2), Ann).Verdict.IsLive);
@@ -52,9 +52,9 @@ public sealed class GroupItemsTests
         var deep = Enumerable.Range(0, Limits.JsonDepthMax).Aggregate((Literal)1, (inner, _) => new Literal.Array(inner));
         Literal.Map[] malformed =
         [
-            Literal.Map.Empty, SpacePayloads.Seal, SpacePayloads.Resolve(ContentHash.Of([]), isRetried: true), RuledPayloads.Rules("{"),
+            Literal.Map.Empty, SpacePayloads.Seal, SpacePayloads.Resolve(ContentHash.Of([]), isRetried: true), GroupPayloads.Rules("{"),
             Transact(Stock), Transact(Stock, Literal.Map.Empty), Put("pen", 1).Without("onConflict"), Put("", 1),
-            Put("pen", 1).With("require", new Literal.Array(1)), Transact(Stock, RuledPayloads.Put("pen", Literal.Map.Of(("tags", deep)))),
+            Put("pen", 1).With("require", new Literal.Array(1)), Transact(Stock, GroupPayloads.Put("pen", Literal.Map.Of(("tags", deep)))),
         ];
 
         Assert.All(malformed, transaction => Assert.NotNull(GroupItems.CheckForm(transaction)));
@@ -67,7 +67,7 @@ public sealed class GroupItemsTests
         var first = Empty.After(Put("pen", 1), Put("ink", 2));
         GroupItems[] states =
         [
-            first.After(Delete("pen"), RuledPayloads.Rules(RulesWith("A", Stock)), Put("a", 1, "A")), first, first.After(RuledPayloads.Rules(RulesWith("B"))),
+            first.After(Delete("pen"), GroupPayloads.Rules(RulesWith("A", Stock)), Put("a", 1, "A")), first, first.After(GroupPayloads.Rules(RulesWith("B"))),
         ];
         var writer = new SnapshotWriter();
 

@@ -19,11 +19,11 @@ internal static class Shop
     public static Literal.Map Transact(string map, params Literal.Map[] operations) =>
         SpacePayloads.Transact([], operations.Select(operation => (map, operation)), isReviewed: true);
 
-    public static Literal.Map Put(string key, int n, string map = Stock) => Transact(map, RuledPayloads.Put(key, Literal.Map.Of(("n", n))));
+    public static Literal.Map Put(string key, int n, string map = Stock) => Transact(map, GroupPayloads.Put(key, Literal.Map.Of(("n", n))));
 
-    public static Literal.Map Add(string key, int n) => Transact(Stock, RuledPayloads.Increment(key, Literal.Map.Of(("n", n))));
+    public static Literal.Map Add(string key, int n) => Transact(Stock, GroupPayloads.Increment(key, Literal.Map.Of(("n", n))));
 
-    public static Literal.Map Delete(string key) => Transact(Stock, RuledPayloads.Delete(key));
+    public static Literal.Map Delete(string key) => Transact(Stock, GroupPayloads.Delete(key));
 
     /// <summary>A put that requires its key to be free.</summary>
     public static Literal.Map Claim(string key, int n) =>

@@ -33,8 +33,8 @@ public sealed class VerdictTests
         Assert.Equal(RuleJudge.NoRule, Write(Eve, Delete("Accounts", "eve")));
         Assert.Equal(RuleJudge.NoMap, Write(Eve, Put("Secrets", "s")));
         Assert.Equal(nameof(SettledReason.Inapplicable), Write(Eve, Update("missing", ("text", ""))));
-        Assert.Equal(nameof(SettledReason.Inapplicable), Write(Eve, ("Posts", RuledPayloads.Increment("p", Literal.Map.Of(("text", 1))))));
-        Assert.Equal("Only an owner changes the rules.", Write(Eve, RuledPayloads.Rules("""{ "maps": {} }""")));
+        Assert.Equal(nameof(SettledReason.Inapplicable), Write(Eve, ("Posts", GroupPayloads.Increment("p", Literal.Map.Of(("text", 1))))));
+        Assert.Equal("Only an owner changes the rules.", Write(Eve, GroupPayloads.Rules("""{ "maps": {} }""")));
         Assert.Equal("The author may not write.", Write(null, Add("eve", -1), Add("ann", 1)));
         Assert.Same(before, _items);
     }
@@ -55,12 +55,12 @@ public sealed class VerdictTests
             Transaction(Post(new string('k', 128), "eve")),
             Transaction(Put(new string('m', 65), "p")),
             Transaction(Put("Posts", "p", [.. Enumerable.Range(0, 65).Select(i => ($"p{i}", (Literal)i))])),
-            Transaction(("Posts", RuledPayloads.Delete("p").With("action", "put").With("value", "text"))),
-            Transaction(("Accounts", RuledPayloads.Increment("eve", Literal.Map.Of(("minutes", 0.5))))),
+            Transaction(("Posts", GroupPayloads.Delete("p").With("action", "put").With("value", "text"))),
+            Transaction(("Accounts", GroupPayloads.Increment("eve", Literal.Map.Of(("minutes", 0.5))))),
             Transaction(Add("eve", 1_000_000_000_000_000)),
             SpacePayloads.Op("Posts", Post("p", "eve").Item2),
             SpacePayloads.Seal,
-            RuledPayloads.Rules("not JSON"),
+            GroupPayloads.Rules("not JSON"),
         ];
         Assert.All(malformed, write => Assert.NotNull(GroupItems.CheckForm(write)));
         Assert.Equal("live", Write(Eve, Post(new string('k', 127), "eve")));
@@ -102,11 +102,11 @@ public sealed class VerdictTests
     [Fact]
     public void An_amendment_judges_later_writes_and_a_map_that_it_leaves_out_can_only_be_read()
     {
-        Assert.Equal("live", Write(Olga, RuledPayloads.Rules("""{ "maps": { "Notes": { "fields": {}, "add": {} } } }""")));
+        Assert.Equal("live", Write(Olga, GroupPayloads.Rules("""{ "maps": { "Notes": { "fields": {}, "add": {} } } }""")));
         Assert.Equal("live", Write(Ann, Put("Notes", "n")));
         Assert.Equal(RuleJudge.NoMap, Write(Ann, Delete("Posts", "p")));
         Assert.NotNull(_items["Posts"]!["p"]);
-        Assert.Equal(RuleJudge.NoRule, Write(Olga, RuledPayloads.Rules(Rules)));
+        Assert.Equal(RuleJudge.NoRule, Write(Olga, GroupPayloads.Rules(Rules)));
     }
 
     [Fact]
@@ -118,7 +118,7 @@ public sealed class VerdictTests
         Assert.StartsWith("There can be at most 256 maps", Write(Olga, RulesWith(4, 1)), StringComparison.Ordinal);
         Assert.Equal(EntryJudge.MapsEverMax, _items.Maps.Count);
 
-        static Literal.Map RulesWith(int round, int maps) => RuledPayloads.Rules(
+        static Literal.Map RulesWith(int round, int maps) => GroupPayloads.Rules(
             """{ "amend": {}, "maps": {""" + string.Join(',', Enumerable.Range(0, maps).Select(i => $"\"M{round}x{i}\": {{ \"fields\": {{}} }}")) + "} }");
     }
 
@@ -134,17 +134,17 @@ public sealed class VerdictTests
 
     private static Literal.Map Transaction(params (string, Literal.Map)[] operations) => SpacePayloads.Transact([], operations, isReviewed: true);
 
-    private static (string, Literal.Map) Put(string map, string key, params (string, Literal)[] item) => (map, RuledPayloads.Put(key, Literal.Map.Of(item)));
+    private static (string, Literal.Map) Put(string map, string key, params (string, Literal)[] item) => (map, GroupPayloads.Put(key, Literal.Map.Of(item)));
 
     private static (string, Literal.Map) Post(string key, string by) => Put("Posts", key, ("by", by), ("text", "hello"));
 
     private static (string, Literal.Map) Update(string post, params (string, Literal)[] properties) =>
-        ("Posts", RuledPayloads.Update(post, Literal.Map.Of(properties)));
+        ("Posts", GroupPayloads.Update(post, Literal.Map.Of(properties)));
 
     private static (string, Literal.Map) Add(string account, double minutes) =>
-        ("Accounts", RuledPayloads.Increment(account, Literal.Map.Of(("minutes", minutes))));
+        ("Accounts", GroupPayloads.Increment(account, Literal.Map.Of(("minutes", minutes))));
 
-    private static (string, Literal.Map) Delete(string map, string key) => (map, RuledPayloads.Delete(key));
+    private static (string, Literal.Map) Delete(string map, string key) => (map, GroupPayloads.Delete(key));
 
     private const string Rules = """
         { "amend": { "Only an owner changes the rules.": "right == 'own'" },

@@ -47,7 +47,7 @@ internal sealed class RuledDevice
         get
         {
             _contents.CatchUp();
-            return (RetiredSpace)RuledSpace.Of(_contents.Object)!;
+            return (RetiredSpace)GroupSpace.Of(_contents.Object)!;
         }
     }
 

@@ -36,7 +36,7 @@ internal sealed class RuledHistory(int seed)
                 olga.Write(SpacePayloads.Seal, Pick(_oldHeads));
                 break;
             case 2 or 3:
-                Pick([olga, device]).Write(RuledPayloads.Rules(RulesWithMap($"Extra{Random.Next(3)}")));
+                Pick([olga, device]).Write(GroupPayloads.Rules(RulesWithMap($"Extra{Random.Next(3)}")));
                 break;
             case < 9:
                 Pick([olga, device]).Seal();

@@ -162,14 +162,14 @@ public sealed class RuledSealTests
         }
         var loaded = Eve.Reload();
         Assert.Equal((false, true), (loaded.VerdictOf(overdrawn)!.IsLive, loaded.IsFinal(overdrawn)));
-        Assert.Equal(1_100, ((ItemMap)loaded.Member(RuledPayloads.MapId("Posts"))!).Count);
+        Assert.Equal(1_100, ((ItemMap)loaded.Member(GroupPayloads.MapId("Posts"))!).Count);
 
         Olga.Decide(new AccessChange.Takes(Eve.Me, Right.Write));
         _town.Appoint(Olga);
         Eve.Hear(Olga);
         loaded = Eve.Reload();
         Assert.False(loaded.IsFinal(overdrawn));
-        Assert.Equal(0, ((ItemMap)loaded.Member(RuledPayloads.MapId("Posts"))!).Count);
+        Assert.Equal(0, ((ItemMap)loaded.Member(GroupPayloads.MapId("Posts"))!).Count);
     }
 
     private Position AfterAPost()

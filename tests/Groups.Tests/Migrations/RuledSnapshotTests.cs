@@ -53,7 +53,7 @@ public sealed class RuledSnapshotTests
 
     private static List<string> Describe(DecryptedContents contents, int[] tips)
     {
-        var (space, at) = ((RetiredSpace)RuledSpace.Of(contents.Object)!, contents.Log.VersionOf(tips));
+        var (space, at) = ((RetiredSpace)GroupSpace.Of(contents.Object)!, contents.Log.VersionOf(tips));
         var settled = space.Space.Settle(at);
         var state = (RuledVerdicts.State)settled.State;
         return
@@ -67,16 +67,16 @@ public sealed class RuledSnapshotTests
         ];
     }
 
-    private static IEnumerable<string> ItemsAt(RuledSpace space, DagVersion at) =>
+    private static IEnumerable<string> ItemsAt(GroupSpace space, DagVersion at) =>
         space.Space.Settle(at).Members.Select(map => $"{map.Name}: {string.Join(' ', space.MapAt(map.Name, at)!.Items)}");
 
-    private static IEnumerable<string> ReviewOf(RuledSpace space, Settlement settled, int entry)
+    private static IEnumerable<string> ReviewOf(GroupSpace space, Settlement settled, int entry)
     {
         var account = settled.Explain(space.Space.Scope.Log.HashOf(entry))!;
         yield return $"{Sorted(account.Require)}; {Sorted(account.Winners.First)}; {Sorted(account.Lost.First)}";
         if (account.Verdict.Reason is SettledReason.ConditionFails) yield return Sorted(space.NotLiveAt(entry));
         foreach (var (map, operation) in account.Operations)
-            yield return $"{operation} on {space.ItemsSeenBy(entry, map.Name)[RuledPayloads.KeyOf(operation)]}";
+            yield return $"{operation} on {space.ItemsSeenBy(entry, map.Name)[GroupPayloads.KeyOf(operation)]}";
     }
 
     private static string Sorted<T>(IEnumerable<T> values) => string.Join(' ', values.Select(value => $"{value}").Order(StringComparer.Ordinal));

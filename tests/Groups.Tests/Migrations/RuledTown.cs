@@ -69,20 +69,20 @@ internal sealed class RuledTown
 
     public static TypeRegistry Types { get; } = TypeRegistry.BuiltIn.WithRetired(RuledSpaceType.Instance);
 
-    public static Literal.Map Create(string seed, string rules) => NativeCreate.Of(RuledSpace.Id, seed).With("rules", rules);
+    public static Literal.Map Create(string seed, string rules) => NativeCreate.Of(GroupSpace.Id, seed).With("rules", rules);
 
     /// <summary>Builds a seal that names the next sealer. It counts only if an owner's own key writes it.</summary>
     public static Literal.Map Appointment(string device) => SpacePayloads.Seal.With("sealer", device);
 
-    public static (string, Literal.Map) Put(string map, string key, params (string, Literal)[] item) => (map, RuledPayloads.Put(key, Literal.Map.Of(item)));
+    public static (string, Literal.Map) Put(string map, string key, params (string, Literal)[] item) => (map, GroupPayloads.Put(key, Literal.Map.Of(item)));
 
     public static (string, Literal.Map) Update(string map, string key, params (string, Literal)[] properties) =>
-        (map, RuledPayloads.Update(key, Literal.Map.Of(properties)));
+        (map, GroupPayloads.Update(key, Literal.Map.Of(properties)));
 
     public static (string, Literal.Map) Add(string account, long minutes) =>
-        ("Accounts", RuledPayloads.Increment(account, Literal.Map.Of(("minutes", (double)minutes))));
+        ("Accounts", GroupPayloads.Increment(account, Literal.Map.Of(("minutes", (double)minutes))));
 
-    public static (string, Literal.Map) Delete(string map, string key) => (map, RuledPayloads.Delete(key));
+    public static (string, Literal.Map) Delete(string map, string key) => (map, GroupPayloads.Delete(key));
 
     public static (string, Literal.Map) Post(string key, RuledDevice by) => Put("Posts", key, ("by", by.Me), ("text", "hello"));
 

@@ -36,8 +36,8 @@ public sealed class RuledVerdictTests
             (Eve.Transact(Delete("Accounts", Eve.Me)), RuleJudge.NoRule),
             (Eve.Transact(Put("Secrets", "s")), "The rules have no such map."),
             (Eve.Transact(Update("Posts", "missing", ("text", ""))), nameof(SettledReason.Inapplicable)),
-            (Eve.Transact(("Posts", RuledPayloads.Increment("p", Literal.Map.Of(("text", 1))))), nameof(SettledReason.Inapplicable)),
-            (Eve.Write(RuledPayloads.Rules("""{ "maps": {} }""")), "Only an owner changes the rules."),
+            (Eve.Transact(("Posts", GroupPayloads.Increment("p", Literal.Map.Of(("text", 1))))), nameof(SettledReason.Inapplicable)),
+            (Eve.Write(GroupPayloads.Rules("""{ "maps": {} }""")), "Only an owner changes the rules."),
         ];
         _town.Sync();
         Assert.Equal(cheats.Select(cheat => cheat.Reason), cheats.Select(cheat => Olga.VerdictOf(cheat.Entry)));
@@ -61,12 +61,12 @@ public sealed class RuledVerdictTests
             Transaction(Post(new string('k', 128), Eve)),
             Transaction(Put(new string('m', 65), "p")),
             Transaction(Put("Posts", "p", [.. Enumerable.Range(0, 65).Select(i => ($"p{i}", (Literal)i))])),
-            Transaction(("Posts", RuledPayloads.Delete("p").With("action", "put").With("value", "text"))),
-            Transaction(("Accounts", RuledPayloads.Increment(Eve.Me, Literal.Map.Of(("minutes", 0.5))))),
+            Transaction(("Posts", GroupPayloads.Delete("p").With("action", "put").With("value", "text"))),
+            Transaction(("Accounts", GroupPayloads.Increment(Eve.Me, Literal.Map.Of(("minutes", 0.5))))),
             Transaction(Add(Eve.Me, 1_000_000_000_000_000)),
             SpacePayloads.Op("Posts", Post("p", Eve).Item2),
             SpacePayloads.Resolve(Eve.Outer.Id, isRetried: true),
-            RuledPayloads.Rules("not JSON"),
+            GroupPayloads.Rules("not JSON"),
             Create("again", Rules),
             Appointment("no key id"),
         ];
@@ -154,13 +154,13 @@ public sealed class RuledVerdictTests
         const string Next = """{ "maps": { "Notes": { "fields": {}, "add": {} } } }""";
         Ann.Transact(Post("p", Ann));
         _town.Sync();
-        Olga.Write(RuledPayloads.Rules(Next));
+        Olga.Write(GroupPayloads.Rules(Next));
         _town.Sync();
         Assert.Equal(Next, Ann.Space.RulesAt(Ann.Version).Text);
         Assert.Equal("live", Ann.VerdictOf(Ann.Transact(Put("Notes", "n"))));
         Assert.Equal("The rules have no such map.", Ann.VerdictOf(Ann.Transact(Delete("Posts", "p"))));
         Assert.NotNull(Ann.Item("Posts", "p"));
-        Assert.Equal(RuleJudge.NoRule, Olga.VerdictOf(Olga.Write(RuledPayloads.Rules(Rules))));
+        Assert.Equal(RuleJudge.NoRule, Olga.VerdictOf(Olga.Write(GroupPayloads.Rules(Rules))));
     }
 
     [Fact]

@@ -104,9 +104,9 @@ internal sealed class TestNode : IWriteObserver
     }
 
     public ContentHash Take(string seat, string note = "") =>
-        Write([SpacePayloads.Condition("Seats", "absent", seat + "/")], RuledPayloads.Put(seat, Literal.Map.Of(("by", Person!.Id.ToString()), ("note", note))));
+        Write([SpacePayloads.Condition("Seats", "absent", seat + "/")], GroupPayloads.Put(seat, Literal.Map.Of(("by", Person!.Id.ToString()), ("note", note))));
 
-    public ContentHash Free(string seat) => Write([], RuledPayloads.Delete(seat));
+    public ContentHash Free(string seat) => Write([], GroupPayloads.Delete(seat));
 
     public ContentHash Write(Literal[] require, Literal.Map operation)
     {

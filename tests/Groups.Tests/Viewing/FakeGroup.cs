@@ -122,7 +122,7 @@ internal sealed class FakeGroup : IOutbox
         return (T)((ObjectProtocol.Answered)answer).Value;
     }
 
-    public string Stock(Position? at = null) => Describe(Ask<StoredItem[]>(new RuledMapMessages.Read(Shop.Stock, new MapMessages.Get()), at));
+    public string Stock(Position? at = null) => Describe(Ask<StoredItem[]>(new GroupMapMessages.Read(Shop.Stock, new MapMessages.Get()), at));
 
     public static string Describe(IEnumerable<StoredItem> items) =>
         string.Join(' ', items.Select(item => item.Itself is null ? $"-{item.Key}" : $"{item.Key}{item.Properties}"));

@@ -16,8 +16,8 @@ namespace Hhs.Groups.Tests.Viewing;
 
 public sealed class GroupViewTests
 {
-    private static readonly RuledMapMessages.Changes StockChanges = new(Stock, new MapMessages.Changes());
-    private static readonly RuledMapMessages.Read Sorted = new(Stock, new QueryMessages.Find(new([], [new(new(["n"]))], Take: 1)));
+    private static readonly GroupMapMessages.Changes StockChanges = new(Stock, new MapMessages.Changes());
+    private static readonly GroupMapMessages.Read Sorted = new(Stock, new QueryMessages.Find(new([], [new(new(["n"]))], Take: 1)));
     private readonly FakeGroup _group = new();
 
     [Fact]
@@ -27,7 +27,7 @@ public sealed class GroupViewTests
         var fates = _group.Subscribe(new SpaceMessages.FateOf(id));
         var (changes, review) = (_group.Subscribe(new ObjectMessages.Changes()), _group.Subscribe(new ReviewMessages.Touched()));
         Assert.Equal(("""pen{"n":1}""", false, false), (_group.Stock(), Explain(id).IsFinal, IsFinal("pen")));
-        Assert.Equal("", _group.Stock(_group.Ask<SpaceSnapshot>(new RuledMessages.ReadFinal([])).Version));
+        Assert.Equal("", _group.Stock(_group.Ask<SpaceSnapshot>(new RuleMessages.ReadFinal([])).Version));
 
         _group.SealPending();
         _group.Requests.NotifySubscribers();
@@ -42,7 +42,7 @@ public sealed class GroupViewTests
     [Fact]
     public void A_write_that_would_be_refused_does_not_enter_the_outbox()
     {
-        var large = Transact(Stock, RuledPayloads.Put("pen", Literal.Map.Of(("n", 1), ("tags", new Literal.Array(new string('x', 700_000))))));
+        var large = Transact(Stock, GroupPayloads.Put("pen", Literal.Map.Of(("n", 1), ("tags", new Literal.Array(new string('x', 700_000))))));
 
         Assert.IsType<SettledReason.RuleFails>(Assert.IsType<SpaceRefusal>(_group.RefusalOf(Put("pen", -1)).More).Reason);
         Assert.Equal(RejectCode.OverLimit, _group.RefusalOf(large).Why.Code);
@@ -59,7 +59,7 @@ public sealed class GroupViewTests
     public void A_property_beyond_the_limit_of_typed_maps_is_refused_in_any_transaction()
     {
         static Literal.Map PutText(int length) =>
-            Transact(Stock, RuledPayloads.Put("pen", Literal.Map.Of(("n", 1), ("tags", new Literal.Array(new string('x', length))))));
+            Transact(Stock, GroupPayloads.Put("pen", Literal.Map.Of(("n", 1), ("tags", new Literal.Array(new string('x', length))))));
 
         Assert.Contains("the property 'tags' of 'pen' has more than 65,536 bytes", _group.RefusalOf(PutText(65_533)).Why.Detail);
         _group.Write(PutText(65_532));
@@ -131,7 +131,7 @@ public sealed class GroupViewTests
 
         Assert.Single(touched);
         Assert.Empty(Review());
-        Assert.Equal("ann", _group.Ask<string>(new RuledMessages.GetAuthor()));
+        Assert.Equal("ann", _group.Ask<string>(new RuleMessages.GetAuthor()));
     }
 
     [Fact]
@@ -184,7 +184,7 @@ public sealed class GroupViewTests
         var group = new FakeGroup(isReady: false);
         var (changes, signals) = (group.Subscribe(StockChanges), group.Subscribe(new ObjectMessages.Something()));
         Assert.Equal(LocalObject.NoReadAccess, group.RefusalOf(Put("pen", 1)).Why);
-        Assert.Equal([new ObjectProtocol.Refused(LocalObject.NoReadAccess)], group.Send(new ObjectProtocol.Ask(new RuledMessages.GetRules())));
+        Assert.Equal([new ObjectProtocol.Refused(LocalObject.NoReadAccess)], group.Send(new ObjectProtocol.Ask(new RuleMessages.GetRules())));
         group.Requests.NotifyChanged();
         Assert.Equal((0, 1), (changes.Count, signals.Count));
 
@@ -209,7 +209,7 @@ public sealed class GroupViewTests
         Assert.Equal("""ink{"n":299} -pen""", FakeGroup.Describe((StoredItem[])change!));
         Assert.Contains("Read all of it again", _group.Ask<Reject>(new ObjectMessages.Since(StockChanges, other)).Detail);
         Assert.IsType<ObjectProtocol.Refused>(Assert.Single(_group.Send(new ObjectProtocol.Subscribe(StockChanges) { From = other })));
-        Assert.IsType<ObjectProtocol.Refused>(Assert.Single(_group.Send(new ObjectProtocol.Ask(new RuledMessages.GetRules(), other))));
+        Assert.IsType<ObjectProtocol.Refused>(Assert.Single(_group.Send(new ObjectProtocol.Ask(new RuleMessages.GetRules(), other))));
     }
 
     [Fact]
@@ -228,10 +228,10 @@ public sealed class GroupViewTests
     public void The_start_of_a_missing_counter_is_a_write_of_its_own_that_no_review_shows()
     {
         _group.Seal(Put("pen", 1));
-        var sale = new RuledMapMessages.Write(Stock, new AdditionMessages.Add("pen", [("sold", 2)]));
+        var sale = new GroupMapMessages.Write(Stock, new AdditionMessages.Add("pen", [("sold", 2)]));
 
         var applied = (ObjectProtocol.Applied)_group.Apply(sale);
-        _group.Seal(Transact(Stock, RuledPayloads.Update("pen", Literal.Map.Of(("sold", 5)))));
+        _group.Seal(Transact(Stock, GroupPayloads.Update("pen", Literal.Map.Of(("sold", 5)))));
 
         Assert.Equal([true, false], _group.Pending.Select(write => GroupTransactions.IsCounterStart(write.Transaction)));
         Assert.Equal([false, true, false], _group.Ask<bool[]>(new ObjectMessages.Counting([_group.Pending[0].Id, applied.Entry, ContentHash.Of([])])));
@@ -244,10 +244,10 @@ public sealed class GroupViewTests
     {
         _group.Write(Put("pen", 1));
         _group.Seal(Put("ink", 1));
-        Assert.IsType<ObjectProtocol.Applied>(_group.Apply(new RuledMessages.SetRules(RulesWith("Other", Stock), null)));
+        Assert.IsType<ObjectProtocol.Applied>(_group.Apply(new RuleMessages.SetRules(RulesWith("Other", Stock), null)));
 
         Assert.Equal([Stock, "Other"], _group.Ask<IReadOnlyList<SpaceMember>>(new SpaceMessages.GetMembers()).Select(map => map.Name));
-        Assert.Equal(RulesWith("Other", Stock), _group.Ask<string>(new RuledMessages.GetRules()));
+        Assert.Equal(RulesWith("Other", Stock), _group.Ask<string>(new RuleMessages.GetRules()));
         Assert.Equal(_group.View.Version, _group.Ask<SpaceSnapshot>(new SpaceMessages.Read([])).Version);
         Assert.Empty(_group.Ask<IReadOnlyList<ContentHash>>(new SpaceMessages.ContradictingSeals()));
         Assert.Empty(_group.Ask<string[]>(new RollbackMessages.GetNotices()));
@@ -316,7 +316,7 @@ public sealed class GroupViewTests
     public void The_log_stays_small_and_a_reader_misses_no_verdict(bool hasReader)
     {
         var changes = _group.Subscribe(new ObjectMessages.Changes());
-        var large = Transact(Stock, RuledPayloads.Put("pen", Literal.Map.Of(("n", 1), ("tags", new Literal.Array(new string('x', 100_000))))));
+        var large = Transact(Stock, GroupPayloads.Put("pen", Literal.Map.Of(("n", 1), ("tags", new Literal.Array(new string('x', 100_000))))));
 
         for (int i = 0; i < 200; i++)
         {
@@ -328,13 +328,13 @@ public sealed class GroupViewTests
         Assert.Equal(_group.Verdicts.Keys.Where(_ => hasReader), changes.Cast<SpaceDelta>().SelectMany(delta => delta.Fates).Select(fate => fate.Entry));
     }
 
-    private static RuledMapMessages.Write PutItem(string key, int n) => new(Stock, new MapMessages.Put([new(key, true, Literal.Map.Of(("n", n)))]));
+    private static GroupMapMessages.Write PutItem(string key, int n) => new(Stock, new MapMessages.Put([new(key, true, Literal.Map.Of(("n", n)))]));
 
     private Explanation Explain(ContentHash id) => _group.Ask<Explanation>(new SpaceMessages.Explain(id));
 
     private Explanation[] Review() => _group.Ask<Explanation[]>(new SpaceMessages.Review(0, 100));
 
-    private bool IsFinal(string key) => _group.Ask<bool>(new RuledMessages.IsFinal(Stock, key));
+    private bool IsFinal(string key) => _group.Ask<bool>(new RuleMessages.IsFinal(Stock, key));
 
     private sealed record Failing : IObjectDelta
     {

@@ -14,7 +14,7 @@ namespace Hhs.Groups.Tests.Viewing;
 /// <summary>Compares a view under random changes with the result of judging all pending writes anew.</summary>
 public sealed class RandomViewTests
 {
-    private static readonly RuledMapMessages.Changes StockChanges = new(Stock, new MapMessages.Changes());
+    private static readonly GroupMapMessages.Changes StockChanges = new(Stock, new MapMessages.Changes());
     private readonly FakeGroup _group = new();
     private readonly List<GroupWrite> _dropped = [];
     private readonly Dictionary<string, StoredItem> _subscribed = [], _polled = [];
@@ -71,7 +71,7 @@ public sealed class RandomViewTests
             < 9 => Add(key, _random.Next(-3, 3)),
             < 11 => Delete(key),
             11 => Put(key, 1, $"M{_random.Next(3)}"),
-            _ => RuledPayloads.Rules(RulesWith($"M{_random.Next(3)}", Stock)),
+            _ => GroupPayloads.Rules(RulesWith($"M{_random.Next(3)}", Stock)),
         };
     }
 
@@ -136,10 +136,10 @@ public sealed class RandomViewTests
     {
         ReadChanges();
         Assert.Equal(expected, Describe(_subscribed.Values));
-        var sorted = _group.Ask<FoundItems>(new RuledMapMessages.Read(Stock, new QueryMessages.Find(new([], [new(new(["n"]))]))));
+        var sorted = _group.Ask<FoundItems>(new GroupMapMessages.Read(Stock, new QueryMessages.Find(new([], [new(new(["n"]))]))));
         Assert.Equal(expected, Describe(sorted.Items));
         string key = $"k{_random.Next(6)}";
-        if (_group.Ask<bool>(new RuledMessages.IsFinal(Stock, key))) Assert.Equal(_group.Final[Stock]![key], _group.View.Shown[Stock]![key]);
+        if (_group.Ask<bool>(new RuleMessages.IsFinal(Stock, key))) Assert.Equal(_group.Final[Stock]![key], _group.View.Shown[Stock]![key]);
         if (_random.Next(10) > 0) return;
         (object? change, _polledAt) = _group.Ask<ObjectMessages.Changed>(new ObjectMessages.Since(StockChanges, _polledAt));
         Apply(change, _polled);

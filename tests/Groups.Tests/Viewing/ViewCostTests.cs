@@ -82,13 +82,13 @@ public sealed class ViewCostTests
     {
         ItemQuery query = new([ItemCondition.Of(new(["n"]), ItemTest.Equal, 7)], []);
         _group.Seal(Put("pen", 1));
-        _group.Ask<FoundItems>(new RuledMapMessages.Read(Stock, new QueryMessages.Find(query)));
-        var signals = _group.Subscribe(new RuledMapMessages.Changes(Stock, new QueryMessages.Concerns(query)));
+        _group.Ask<FoundItems>(new GroupMapMessages.Read(Stock, new QueryMessages.Find(query)));
+        var signals = _group.Subscribe(new GroupMapMessages.Changes(Stock, new QueryMessages.Concerns(query)));
 
         int[] counts = [.. ((int[])[2, 3, 7, 4, 5]).Select(n => SignalsAfter(Put("ink", n)))];
 
         Assert.Equal([0, 0, 1, 2, 2], counts);
-        var many = Enumerable.Range(0, 500).Select(n => RuledPayloads.Put($"k{n}", Literal.Map.Of(("n", 1))));
+        var many = Enumerable.Range(0, 500).Select(n => GroupPayloads.Put($"k{n}", Literal.Map.Of(("n", 1))));
         Assert.Equal(2, SignalsAfter(Transact(Stock, [.. many])));
 
         int SignalsAfter(Literal.Map transaction)

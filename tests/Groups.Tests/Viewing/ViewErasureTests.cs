@@ -11,7 +11,7 @@ namespace Hhs.Groups.Tests.Viewing;
 /// <summary>A view after its group has forgotten.</summary>
 public sealed class ViewErasureTests
 {
-    private static readonly RuledMapMessages.Changes StockChanges = new(Stock, new MapMessages.Changes());
+    private static readonly GroupMapMessages.Changes StockChanges = new(Stock, new MapMessages.Changes());
     private readonly FakeGroup _group = new();
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class ViewErasureTests
 
         _group.View.Forget();
 
-        var query = new ObjectProtocol.Ask(new RuledMapMessages.Read(Stock, new MapMessages.Get()), seen);
+        var query = new ObjectProtocol.Ask(new GroupMapMessages.Read(Stock, new MapMessages.Get()), seen);
         Assert.IsType<ObjectProtocol.Refused>(Assert.Single(_group.Send(query)));
     }
 
@@ -44,14 +44,14 @@ public sealed class ViewErasureTests
     private (WeakReference Secret, Position Seen) ShowAndRemoveSecret()
     {
         var secret = new Literal.Array("Eve lives at 12 Elm Street");
-        var signals = _group.Subscribe(new RuledMapMessages.Changes(Stock, new QueryMessages.Concerns(new([], []))));
+        var signals = _group.Subscribe(new GroupMapMessages.Changes(Stock, new QueryMessages.Concerns(new([], []))));
         _group.Seal(Put("cap", 1));
         _group.Seal(Put("ink", 1));
-        _group.Write(Transact(Stock, RuledPayloads.Put("pen", Literal.Map.Of(("n", 1), ("tags", secret)))));
+        _group.Write(Transact(Stock, GroupPayloads.Put("pen", Literal.Map.Of(("n", 1), ("tags", secret)))));
         _group.SealPending();
         _group.Requests.NotifySubscribers();
         Assert.Single(signals);
-        _group.Ask<FoundItems>(new RuledMapMessages.Read(Stock, new QueryMessages.Find(new([], [new(new(["n"]))]))));
+        _group.Ask<FoundItems>(new GroupMapMessages.Read(Stock, new QueryMessages.Find(new([], [new(new(["n"]))]))));
         var seen = _group.Ask<ObjectMessages.Changed>(new ObjectMessages.Since(StockChanges, Position.Empty)).At;
         _group.Write(Delete("pen"));
         _group.Write(Put("ink", 2));

@@ -171,7 +171,7 @@ public sealed class PayloadLimitTests
     [
         "EffectiveContents.CachedVersionsMax", "KeyRotation.BoxesBytesMax", "KeyRotation.UncarriedEpochsMax", "PrivateObject.CachedEntriesMax", "JudgeCache.JudgesMax", "EncryptionMaintenance.RequestsMax",
         "ChainDecomposition.IdleProbesMax", "ExactNumberConverter.DigitsMax", "SyntheticEntry.InsertBytesMax", "SyntheticEntry.SumDigitsMax", "SyntheticEntry.SumOperationsMax", "JsonBuffer.RetainedBytesMax",
-        "RuledSpace.ReadEntriesMax", "Map.InsertionSortMax", "RecentSnapshot.ElementsMax",
+        "GroupSpace.ReadEntriesMax", "Map.InsertionSortMax", "RecentSnapshot.ElementsMax",
         "NumberText.BytesMax", "NumberText.DigitsMax", "NumberText.ExactDigitsMax", "Reject.ExcerptUnitsMax", "ReplicatedCapabilities.CachedJudgesMax", "ReplicatedCapabilities.CachedKeysMax",
         "ReplicatedRecord.ChildrenOpenMax", "ReplicatedSet.ChildrenOpenMax", "Settlement.ReviewedMax", "StateCache`1.RecentMax", "Settler`1.RecentMax",
         "Settler`1.NodesPerEntryMax", "ItemTable.IndexesMax",

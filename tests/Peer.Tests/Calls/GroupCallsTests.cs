@@ -15,7 +15,7 @@ public sealed class GroupCallsTests
         await using var ann = await PageMap.FoundAsync(TownRules.Text);
         await ann.DoAsync("space.transact", "{'do':[['Accounts','put','a',{'minutes':60}],['Accounts','put','__proto__',{'minutes':0}]]}");
         await ann.DoAsync("space.transact", "{'do':[['Accounts','increment','a',{'minutes':-20}],['Accounts','increment','__proto__',{'minutes':20}]]}");
-        string me = await ann.DoAsync("ruled.author");
+        string me = await ann.DoAsync("rules.author");
         await ann.DoAsync("space.transact", $"{{'do':[['Posts','put','p',{{'by':{me},'text':'a','likes':1}}],['Posts','put','q',{{'by':{me},'text':'b'}}]]}}");
         await ann.DoAsync("space.transact", "{'require':[['Posts','has','q']],'do':[['Posts','update','p',{'text':'c','likes':null}],['Posts','delete','q']]}");
         Assert.Contains("does not hold", (await Assert.ThrowsAsync<TransactionRefusedException>(() =>
@@ -34,7 +34,7 @@ public sealed class GroupCallsTests
     public async Task A_map_of_the_group_takes_the_calls_of_an_ordinary_map_and_writes_one_transaction_for_each()
     {
         await using var ann = await PageMap.FoundAsync(TownRules.Text);
-        string me = await ann.DoAsync("ruled.author"), key = await PostsAsync(ann, "add", $"'item':{{'by':{me},'text':'a','likes':1}}");
+        string me = await ann.DoAsync("rules.author"), key = await PostsAsync(ann, "add", $"'item':{{'by':{me},'text':'a','likes':1}}");
         int before = (await ann.WritesAsync()).Length;
         await PostsAsync(ann, "put", $"'key':'~','item':{{'by':{me},'text':'b','likes':7,'replyTo':null}}");
         Assert.Equal("true", await PostsAsync(ann, "update", $"'key':{key},'item':{{'text':'c'}}"));
@@ -60,9 +60,9 @@ public sealed class GroupCallsTests
     public async Task An_item_without_properties_is_an_empty_object_in_each_read()
     {
         await using var ann = await PageMap.FoundAsync(TownRules.Text);
-        await ann.DoAsync("map.put", "{'ruledMap':'Moderators','key':'bob','item':{}}");
-        Assert.Equal("{}", await ann.DoAsync("map.get", "{'ruledMap':'Moderators','key':'bob'}"));
-        Assert.Equal("[{'item':{},'key':'bob'}]", await ann.DoAsync("map.find", "{'ruledMap':'Moderators','query':{'orderBy':'level'}}"));
+        await ann.DoAsync("map.put", "{'groupMap':'Moderators','key':'bob','item':{}}");
+        Assert.Equal("{}", await ann.DoAsync("map.get", "{'groupMap':'Moderators','key':'bob'}"));
+        Assert.Equal("[{'item':{},'key':'bob'}]", await ann.DoAsync("map.find", "{'groupMap':'Moderators','query':{'orderBy':'level'}}"));
         Assert.Equal("{'bob':{}}", await ann.DoAsync("space.items", "{'member':'Moderators'}"));
     }
 
@@ -70,30 +70,30 @@ public sealed class GroupCallsTests
     public async Task Each_add_of_a_batch_is_judged_alone()
     {
         await using var ann = await PageMap.FoundAsync(TownRules.Text);
-        var about = Literal.Map.Of(("id", (await ann.ObjectAsync()).Id.ToString()), ("ruledMap", "Accounts"));
+        var about = Literal.Map.Of(("id", (await ann.ObjectAsync()).Id.ToString()), ("groupMap", "Accounts"));
         string[] items = ["""{"item":{"minutes":1}}""", """{"item":{"minutes":-1}}""", """{"item":{"minutes":2}}"""];
         var results = (Literal.Array)await AddBatch.InvokeAsync(ann.Tab, string.Join('\n', [about.ToString(), .. items]));
         Assert.Contains("Not enough time.", ((Literal.Map)results.Items[1]).Text("error"));
-        Assert.Equal("2", await ann.DoAsync("map.count", "{'ruledMap':'Accounts','query':{}}"));
+        Assert.Equal("2", await ann.DoAsync("map.count", "{'groupMap':'Accounts','query':{}}"));
     }
 
     [Theory(Timeout = Hang.Test)]
-    [InlineData("map.put", "{'ruledMap':'Accounts','key':'a','item':5}", "must be an object")]
-    [InlineData("map.put", "{'ruledMap':'Accounts','key':'a','item':null}", "must be an object")]
-    [InlineData("map.put", "{'ruledMap':'Accounts','key':'a','item':{'minutes':1},'at':[]}", "'at' does not apply")]
-    [InlineData("map.put", "{'ruledMap':'Acounts','key':'a','item':{'minutes':1}}", "no such map")]
-    [InlineData("map.increment", "{'ruledMap':'Accounts','key':'a','amounts':{'minutes':0.5}}", "whole numbers")]
-    [InlineData("map.authors", "{'ruledMap':'Accounts'}", "MapAuthors does not apply")]
+    [InlineData("map.put", "{'groupMap':'Accounts','key':'a','item':5}", "must be an object")]
+    [InlineData("map.put", "{'groupMap':'Accounts','key':'a','item':null}", "must be an object")]
+    [InlineData("map.put", "{'groupMap':'Accounts','key':'a','item':{'minutes':1},'at':[]}", "'at' does not apply")]
+    [InlineData("map.put", "{'groupMap':'Acounts','key':'a','item':{'minutes':1}}", "no such map")]
+    [InlineData("map.increment", "{'groupMap':'Accounts','key':'a','amounts':{'minutes':0.5}}", "whole numbers")]
+    [InlineData("map.authors", "{'groupMap':'Accounts'}", "MapAuthors does not apply")]
     [InlineData("space.transact", "{'do':[['Accounts','put','a',[1]]]}", "must be an object")]
     [InlineData("space.transact", "{'do':[['Accounts','put','',{'minutes':1}]]}", "cannot be a key")]
     [InlineData("space.transact", "{'do':[['Accounts','set','a/minutes',1]]}", "'do' is to hold")]
     [InlineData("space.transact", "{'do':[['Accounts','update','b',{'minutes':1}]]}", "there is no item 'b'")]
     [InlineData("space.transact", "{'do':[['Acounts','delete','a']]}", "'Acounts' is not")]
-    [InlineData("ruled.setRules", "{'rules':'[]'}", "rules")]
+    [InlineData("rules.setRules", "{'rules':'[]'}", "rules")]
     public async Task A_call_that_does_not_fit_is_refused_and_writes_nothing(string call, string arguments, string reason)
     {
         await using var ann = await PageMap.FoundAsync(TownRules.Text);
-        await ann.DoAsync("map.put", "{'ruledMap':'Accounts','key':'a','item':{'minutes':60}}");
+        await ann.DoAsync("map.put", "{'groupMap':'Accounts','key':'a','item':{'minutes':60}}");
         int before = (await ann.WritesAsync()).Length;
         Assert.Contains(reason, (await Assert.ThrowsAnyAsync<HhsException>(() => ann.AskAsync(call, arguments))).Message);
         Assert.Equal(before, (await ann.WritesAsync()).Length);
@@ -115,13 +115,13 @@ public sealed class GroupCallsTests
         var options = Literal.Map.Of(("name", "town"), ("rules", TownRules.Text));
         await CallTable.InvokeAsync(ann.Tab, "group.named", options);
         Assert.Empty(warnings);
-        Assert.Contains("no map 'Credits'", await ann.DoAsync("ruled.checkMap", "{'member':'Credits'}"));
+        Assert.Contains("no map 'Credits'", await ann.DoAsync("rules.checkMap", "{'member':'Credits'}"));
 
         string amended = TownRules.Text.Replace("Accounts", "Credits");
-        Assert.Equal("live", ((Literal.Map)await ann.AskAsync("ruled.setRules", "rules", amended)).Text("fate"));
-        Assert.Equal(amended, await ann.AskAsync("ruled.rules"));
-        Assert.Equal("''", await ann.DoAsync("ruled.checkMap", "{'member':'Credits'}"));
-        await ann.DoAsync("map.put", "{'ruledMap':'Credits','key':'a','item':{'minutes':60}}");
+        Assert.Equal("live", ((Literal.Map)await ann.AskAsync("rules.setRules", "rules", amended)).Text("fate"));
+        Assert.Equal(amended, await ann.AskAsync("rules.text"));
+        Assert.Equal("''", await ann.DoAsync("rules.checkMap", "{'member':'Credits'}"));
+        await ann.DoAsync("map.put", "{'groupMap':'Credits','key':'a','item':{'minutes':60}}");
         await CallTable.InvokeAsync(ann.Tab, "group.named", options);
         Assert.Contains("rules differ", Assert.Single(warnings));
     }
@@ -131,8 +131,8 @@ public sealed class GroupCallsTests
     {
         await using var ann = await TownWithPostAsync();
         await using var bob = await ann.GuestAsync();
-        Assert.Equal("{'error':null,'isAllowed':true,'reason':null}", await ann.DoAsync("ruled.check", "{'do':[['Posts','delete','p']]}"));
-        var check = (Literal.Map)await bob.AskAsync("ruled.check", "{'do':[['Posts','delete','p']]}");
+        Assert.Equal("{'error':null,'isAllowed':true,'reason':null}", await ann.DoAsync("rules.check", "{'do':[['Posts','delete','p']]}"));
+        var check = (Literal.Map)await bob.AskAsync("rules.check", "{'do':[['Posts','delete','p']]}");
         Assert.Equal((false, "Ask a moderator."), (((Literal.Boolean)check["isAllowed"]!).Value, check.Text("reason")));
         Assert.NotEmpty(check.Text("error")!);
 
@@ -147,16 +147,16 @@ public sealed class GroupCallsTests
     {
         await using var ann = await PageMap.FoundAsync(TownRules.Text);
         await using var bob = await ann.GuestAsync();
-        await PostsAsync(bob, "put", $"'key':'p','item':{{'by':{await bob.DoAsync("ruled.author")},'text':'a'}}");
+        await PostsAsync(bob, "put", $"'key':'p','item':{{'by':{await bob.DoAsync("rules.author")},'text':'a'}}");
         await using var changes = bob.Listen("{'all':true}");
         Assert.True(await changes.MoveNextAsync());
         Assert.Equal("{}", await bob.DoAsync("space.items", "{'member':'Posts','final':true}"));
-        Assert.Equal("false", await bob.DoAsync("ruled.isFinal", "{'member':'Posts','key':'p'}"));
+        Assert.Equal("false", await bob.DoAsync("rules.isFinal", "{'member':'Posts','key':'p'}"));
 
         await ann.MeetAsync(bob);
         Assert.True(await changes.MoveNextAsync());
         Assert.Equal(await bob.DoAsync("space.items", "{'member':'Posts'}"), await bob.DoAsync("space.items", "{'member':'Posts','final':true}"));
-        Assert.Equal("true", await bob.DoAsync("ruled.isFinal", "{'member':'Posts','key':'p'}"));
+        Assert.Equal("true", await bob.DoAsync("rules.isFinal", "{'member':'Posts','key':'p'}"));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -164,10 +164,10 @@ public sealed class GroupCallsTests
     {
         await using var ann = await TownWithPostAsync();
         await using var bob = await ann.GuestAsync();
-        string me = await bob.DoAsync("ruled.author"), reply = $"{{'by':{me},'replyTo':'p','text':'I do.'}}";
+        string me = await bob.DoAsync("rules.author"), reply = $"{{'by':{me},'replyTo':'p','text':'I do.'}}";
         await PostsAsync(bob, "put", $"'key':'r','item':{reply}");
-        await using var all = bob.Listen("{'as':'map','ruledMap':'Posts','all':true}");
-        await using var replies = bob.Listen("{'as':'query','ruledMap':'Posts','all':true,'query':{'where':{'replyTo':'p'},'take':9}}");
+        await using var all = bob.Listen("{'as':'map','groupMap':'Posts','all':true}");
+        await using var replies = bob.Listen("{'as':'query','groupMap':'Posts','all':true,'query':{'where':{'replyTo':'p'},'take':9}}");
         Assert.Contains(reply, await NextAsync(all));
         Assert.Equal($"{{'found':[{{'item':{reply},'key':'r'}}]}}", await NextAsync(replies));
 
@@ -189,11 +189,11 @@ public sealed class GroupCallsTests
     private static async Task<PageMap> TownWithPostAsync()
     {
         var ann = await PageMap.FoundAsync(TownRules.Text);
-        await PostsAsync(ann, "put", $"'key':'p','item':{{'by':{await ann.DoAsync("ruled.author")},'text':'Who mends bicycles?'}}");
+        await PostsAsync(ann, "put", $"'key':'p','item':{{'by':{await ann.DoAsync("rules.author")},'text':'Who mends bicycles?'}}");
         return ann;
     }
 
-    private static Task<string> PostsAsync(PageMap page, string call, string arguments) => page.DoAsync($"map.{call}", $"{{'ruledMap':'Posts',{arguments}}}");
+    private static Task<string> PostsAsync(PageMap page, string call, string arguments) => page.DoAsync($"map.{call}", $"{{'groupMap':'Posts',{arguments}}}");
 
     private static async Task<string> NextAsync(IAsyncEnumerator<Literal> changes)
     {

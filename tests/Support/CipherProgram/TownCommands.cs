@@ -20,13 +20,13 @@ internal sealed class TownCommands(HhsPeer peer)
     /// <summary>Describes the space in the store of an earlier release.</summary>
     public async Task<string> DescribeAsync()
     {
-        var space = await peer.RuledSpaceAsync<Town>("town");
+        var space = await peer.Groups.OpenAsync<Town>("town");
         var posts = await space.Map(town => town.Posts).ToDictionaryAsync();
         var final = await space.ReadFinalAsync(town => town.Posts);
         using var file = new StreamReader(await peer.Attachments.OpenAsync(posts["plan"].File!));
         return string.Join(
             "; ",
-            await space.AuthorAsync(),
+            space.Me,
             $"posts: {string.Join(' ', posts.Keys.Order())}",
             $"final: {string.Join(' ', final.Keys.Order())}",
             $"drill: {(await space.ReadFinalAsync(town => town.Loans))["drill"].By}",

@@ -11,7 +11,7 @@ namespace Hhs.Model.Types.Ruled;
 internal static class EntryJudge
 {
     /// <summary>Judges a transaction or an amendment. A refusal leaves the state as it was.</summary>
-    public static (SettledVerdict Verdict, RuledState After) JudgeChange(SpaceEntry entry, RuleAuthor? author, MapNames maps, RuledState before)
+    public static (SettledVerdict Verdict, GroupSpaceState After) JudgeChange(SpaceEntry entry, RuleAuthor? author, MapNames maps, GroupSpaceState before)
     {
         var after = before;
         var reason = author is null ? MayNotWrite : entry switch
@@ -24,20 +24,20 @@ internal static class EntryJudge
     }
 
     /// <summary>Returns the state in which the given rules count, and all their maps exist.</summary>
-    public static RuledState WithRules(RuledState state, RuleBook rules, MapNames maps) =>
+    public static GroupSpaceState WithRules(GroupSpaceState state, RuleBook rules, MapNames maps) =>
         (state with { Rules = rules }).WithMaps(rules.Maps.Keys.Select(name => maps[name]));
 
-    private static SettledReason? Transact(SpaceEntry.Transact transaction, RuleAuthor author, MapNames maps, ref RuledState state)
+    private static SettledReason? Transact(SpaceEntry.Transact transaction, RuleAuthor author, MapNames maps, ref GroupSpaceState state)
     {
         var before = state;
         if (FindUndeclaredMap(transaction, before.Rules) is { } undeclared) return new SettledReason.RuleFails(undeclared, "", RuleJudge.NoMap);
         if (FindFailedCondition(transaction, before) is { } failed) return failed;
         if (Apply(transaction, ref state) is { } inapplicable) return inapplicable;
-        var touched = transaction.Ops.Select(operation => (operation.Target.Name, RuledPayloads.KeyOf(operation.Payload)));
+        var touched = transaction.Ops.Select(operation => (operation.Target.Name, GroupPayloads.KeyOf(operation.Payload)));
         return RuleJudge.JudgeTransaction(before.Rules, author, MapsOf(before, maps), MapsOf(state, maps), touched);
     }
 
-    private static SettledReason.RuleFails? Amend(Amendment amendment, RuleAuthor author, MapNames maps, ref RuledState state)
+    private static SettledReason.RuleFails? Amend(Amendment amendment, RuleAuthor author, MapNames maps, ref GroupSpaceState state)
     {
         if (RuleJudge.JudgeAmendment(state.Rules, author, MapsOf(state, maps), amendment.Key, amendment.Rules.Text) is { } reason) return reason;
         state = WithRules(state, amendment.Rules, maps);
@@ -47,7 +47,7 @@ internal static class EntryJudge
     private static string? FindUndeclaredMap(SpaceEntry.Transact transaction, RuleBook rules) =>
         transaction.Members.FirstOrDefault(map => !rules.Maps.ContainsKey(map.Name))?.Name;
 
-    private static SettledReason.ConditionFails? FindFailedCondition(SpaceEntry.Transact transaction, RuledState state)
+    private static SettledReason.ConditionFails? FindFailedCondition(SpaceEntry.Transact transaction, GroupSpaceState state)
     {
         for (int i = 0; i < transaction.Require.Length; i++)
         {
@@ -57,7 +57,7 @@ internal static class EntryJudge
         return null;
     }
 
-    private static SettledReason.Inapplicable? Apply(SpaceEntry.Transact transaction, ref RuledState state)
+    private static SettledReason.Inapplicable? Apply(SpaceEntry.Transact transaction, ref GroupSpaceState state)
     {
         var members = state.Members;
         for (int i = 0; i < transaction.Ops.Length; i++)
@@ -70,7 +70,7 @@ internal static class EntryJudge
         return null;
     }
 
-    private static Func<string, ItemMap> MapsOf(RuledState state, MapNames maps) => name => state.ItemsOf(maps[name]);
+    private static Func<string, ItemMap> MapsOf(GroupSpaceState state, MapNames maps) => name => state.ItemsOf(maps[name]);
 
     /// <summary>The maximum number of maps of a group, including those that the rules no longer declare. An amendment beyond it is void.</summary>
     public const int MapsEverMax = 256;

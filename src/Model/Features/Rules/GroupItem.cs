@@ -1,17 +1,17 @@
 namespace Hhs.Model.Types.Ruled;
 
 /// <summary>One version of an item, as a parsed value, a JSON text or both. Each form is made on demand, on any thread.</summary>
-internal sealed class RuledItem
+internal sealed class GroupItem
 {
     private readonly Range _range = ..;
     private volatile Literal.Map? _value;
     private volatile byte[]? _bytes;
     private volatile byte[]? _copy;
 
-    public RuledItem(string key, Literal.Map value) => (Key, _value) = (key, value);
+    public GroupItem(string key, Literal.Map value) => (Key, _value) = (key, value);
 
     /// <summary>Creates an item whose text is a range of an array, which other items may share.</summary>
-    public RuledItem(string key, byte[] bytes, Range range) => (Key, _bytes, _range) = (key, bytes, range);
+    public GroupItem(string key, byte[] bytes, Range range) => (Key, _bytes, _range) = (key, bytes, range);
 
     public string Key { get; }
 
@@ -30,7 +30,7 @@ internal sealed class RuledItem
         _value = null;
     }
 
-    public static bool AreEqual(RuledItem? one, RuledItem? other)
+    public static bool AreEqual(GroupItem? one, GroupItem? other)
     {
         if (one == other) return true;
         if (one is null || other is null || one.Key != other.Key) return false;

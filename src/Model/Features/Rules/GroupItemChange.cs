@@ -7,16 +7,16 @@ namespace Hhs.Model.Types.Ruled;
 /// <param name="Before">The item before the transaction.</param>
 /// <param name="After">The item after the transaction.</param>
 /// <param name="Changed">The names of the properties that differ, in ordinal order.</param>
-internal sealed record RuledItemChange(string Map, MapRules Rules, string Key, Literal.Map? Before, Literal.Map? After, List<string> Changed)
+internal sealed record GroupItemChange(string Map, MapRules Rules, string Key, Literal.Map? Before, Literal.Map? After, List<string> Changed)
 {
     /// <summary>Lists the touched items that differ, in the ordinal order of maps and keys.</summary>
-    public static List<RuledItemChange> Between(
+    public static List<GroupItemChange> Between(
         RuleBook book, Func<string, ItemMap> before, Func<string, ItemMap> after, IEnumerable<(string Map, string Key)> touched)
     {
         List<(string Map, string Key)> items = [.. touched];
         items.Sort(static (x, y) => x.Map == y.Map ? string.CompareOrdinal(x.Key, y.Key) : string.CompareOrdinal(x.Map, y.Map));
 
-        var changes = new List<RuledItemChange>(items.Count);
+        var changes = new List<GroupItemChange>(items.Count);
         for (int i = 0; i < items.Count; i++)
         {
             var (map, key) = items[i];

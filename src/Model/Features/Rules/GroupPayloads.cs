@@ -3,9 +3,9 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Model.Types.Ruled;
 
-/// <summary>Builds the payloads of a ruled space that <see cref="SpacePayloads"/> lacks.</summary>
+/// <summary>Builds the payloads of a group that <see cref="SpacePayloads"/> lacks.</summary>
 /// <remarks>Source: docs/protocol/ruled-spaces.md#payloads.</remarks>
-internal static class RuledPayloads
+internal static class GroupPayloads
 {
     /// <summary>Builds an amendment. The present rules see <paramref name="key"/>, which can name the item of a vote.</summary>
     public static Literal.Map Rules(string text, string? key = null) =>

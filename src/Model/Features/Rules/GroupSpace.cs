@@ -5,14 +5,14 @@ namespace Hhs.Model.Types.Ruled;
 
 /// <summary>Presents the rules and maps of a group as a <see cref="ReplicatedSpace"/>, on which transactions, queries and subscriptions work.</summary>
 /// <remarks>A derived class tells the order, the verdicts and the authors. Not thread-safe. Source: docs/protocol/groups.md.</remarks>
-internal abstract class RuledSpace : ISpaceFormat
+internal abstract class GroupSpace : ISpaceFormat
 {
     private readonly RuleBook _firstRules;
 
     /// <param name="scope">The log, whose entries are the writes.</param>
     /// <param name="firstRules">The rules of the empty version.</param>
     /// <param name="founder">The creator that the space reports.</param>
-    protected RuledSpace(ObjectScope scope, RuleBook firstRules, string founder)
+    protected GroupSpace(ObjectScope scope, RuleBook firstRules, string founder)
     {
         _firstRules = firstRules;
         Create = SpaceCreate.WithRules(founder);
@@ -20,7 +20,7 @@ internal abstract class RuledSpace : ISpaceFormat
     }
 
     /// <summary>Returns null if the object has no maps with rules.</summary>
-    public static RuledSpace? Of(ReplicatedObject? target) => (target as ReplicatedSpace)?.Format as RuledSpace;
+    public static GroupSpace? Of(ReplicatedObject? target) => (target as ReplicatedSpace)?.Format as GroupSpace;
 
     public ReplicatedSpace Space { get; }
 
@@ -38,7 +38,7 @@ internal abstract class RuledSpace : ISpaceFormat
     /// <summary>The key id of this device's person, even if she only reads or was removed.</summary>
     public abstract string OwnPerson { get; }
 
-    public RuleBook RulesAt(DagVersion at) => (Space.Settle(at).State as RuledState)?.Rules ?? _firstRules;
+    public RuleBook RulesAt(DagVersion at) => (Space.Settle(at).State as GroupSpaceState)?.Rules ?? _firstRules;
 
     /// <summary>Returns the items of a map, or null if no rules have declared it.</summary>
     public ItemMap? MapAt(string name, DagVersion at) => ItemsOf(name, Space.Settle(at));
@@ -54,8 +54,8 @@ internal abstract class RuledSpace : ISpaceFormat
         if (start.Given is { HasOnlyState: true } || end.Given is { HasOnlyState: true }) return now.KeysDifferingFrom(old);
         // Reading many entries costs more than comparing all items.
         if (old.Count == 0 || now.Count == 0 || Math.Abs(end.Last!.Place - start.Last!.Place) > ReadEntriesMax) return now.KeysDifferingFrom(old);
-        var written = end.DivergingOperations(start)[Maps[name].Entry].Select(RuledPayloads.KeyOf);
-        return [.. written.Distinct().Where(key => !RuledItem.AreEqual(old.Find(key), now.Find(key))).Order(StringComparer.Ordinal)];
+        var written = end.DivergingOperations(start)[Maps[name].Entry].Select(GroupPayloads.KeyOf);
+        return [.. written.Distinct().Where(key => !GroupItem.AreEqual(old.Find(key), now.Find(key))).Order(StringComparer.Ordinal)];
     }
 
     /// <summary>Returns the part of a version whose verdicts are final.</summary>
@@ -77,10 +77,10 @@ internal abstract class RuledSpace : ISpaceFormat
 
     /// <summary>Returns true if an entry has an operation on an item.</summary>
     public bool Writes(int entry, string map, string key) =>
-        OperationsOf(entry).Any(operation => operation.Target.Name == map && RuledPayloads.KeyOf(operation.Payload) == key);
+        OperationsOf(entry).Any(operation => operation.Target.Name == map && GroupPayloads.KeyOf(operation.Payload) == key);
 
     /// <summary>Returns the tag of the entries that name a map.</summary>
-    public static Tag TagOfMap(string name) => new(ReplicatedSpace.MemberKey, RuledPayloads.MapId(name));
+    public static Tag TagOfMap(string name) => new(ReplicatedSpace.MemberKey, GroupPayloads.MapId(name));
 
     /// <summary>Returns the index tags of a well-formed transaction or amendment.</summary>
     public IEnumerable<Tag> TagsOf(Literal.Map payload) => payload.Text("action") == "transact"
@@ -128,20 +128,20 @@ internal abstract class RuledSpace : ISpaceFormat
     /// <summary>Parses a transaction or an amendment.</summary>
     public virtual SpaceEntry? Read(Literal.Map payload, DagVersion at, out Reject why)
     {
-        why = RuledFormats.CheckEntry(payload) ?? default;
+        why = WriteFormats.CheckEntry(payload) ?? default;
         if (why != default) return null;
         switch (payload.Text("action"))
         {
-            case "transact": return RuledTransactionReader.Read(payload, name => Maps[name], out why);
+            case "transact": return TransactionReader.Read(payload, name => Maps[name], out why);
             case "rules": return RuleBook.TryRead(payload.Text("text")!, out why) is { } rules ? new Amendment(rules, payload.Text("key")) : null;
         }
-        why = RuledFormats.OtherAction;
+        why = WriteFormats.OtherAction;
         return null;
     }
 
     /// <summary>Judges an entry as if this device wrote it now.</summary>
     public virtual (SettledVerdict Verdict, SpaceState After) Preview(SpaceEntry entry, ContentHash hash, DagVersion at, SpaceState before) =>
-        EntryJudge.JudgeChange(entry, OwnAuthor, Maps, (RuledState)before);
+        EntryJudge.JudgeChange(entry, OwnAuthor, Maps, (GroupSpaceState)before);
 
     public virtual IEnumerable<Tag> Describe(Literal.Map payload, ContentHash entry) => TagsOf(payload);
 

@@ -3,9 +3,9 @@ using Hhs.Model.Types.Space;
 namespace Hhs.Model.Types.Ruled;
 
 /// <summary>The rules and the items of a group at one place of its order. Its members are the maps that the rules declare or once declared.</summary>
-internal record RuledState : SpaceState
+internal record GroupSpaceState : SpaceState
 {
-    public RuledState(RuleBook rules) : base(Empty) => Rules = rules;
+    public GroupSpaceState(RuleBook rules) : base(Empty) => Rules = rules;
 
     /// <summary>The rules that judge the next entry.</summary>
     public RuleBook Rules { get; init; }
@@ -13,7 +13,7 @@ internal record RuledState : SpaceState
     public ItemMap ItemsOf(MemberDefinition map) => (ItemMap)Members[map.Entry];
 
     /// <summary>Returns this state with an empty map for each of the given maps that it lacks.</summary>
-    public RuledState WithMaps(IEnumerable<MemberDefinition> maps)
+    public GroupSpaceState WithMaps(IEnumerable<MemberDefinition> maps)
     {
         var (members, places) = (Members, Places);
         foreach (var map in maps.Where(map => !Members.ContainsKey(map.Entry)))

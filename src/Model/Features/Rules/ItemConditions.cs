@@ -23,7 +23,7 @@ internal static class ItemConditions
 
     private static MemberCondition On(string[] fields, Func<ItemMap, (bool Holds, Literal Seen)> evaluate) => new(
         state => evaluate((ItemMap)state),
-        operation => fields.Any(field => ItemLayout.ParseField(field).Key == RuledPayloads.KeyOf(operation)));
+        operation => fields.Any(field => ItemLayout.ParseField(field).Key == GroupPayloads.KeyOf(operation)));
 
     private static (bool Holds, Literal Seen) AllEqual(ItemMap items, Literal.Map expected)
     {

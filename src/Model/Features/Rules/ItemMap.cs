@@ -4,7 +4,7 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Model.Types.Ruled;
 
-/// <summary>The immutable items of one map of a ruled space.</summary>
+/// <summary>The immutable items of one map of a group.</summary>
 /// <remarks>
 /// Unlike a record, it stores whole items and merges nothing, because a merge could give an item that no rule has seen.
 /// The items of the last snapshot are in an <see cref="ItemTable"/>, and a tree holds the changes since then.
@@ -12,13 +12,13 @@ namespace Hhs.Model.Types.Ruled;
 /// </remarks>
 internal sealed class ItemMap : MemberState
 {
-    private static readonly ImmutableSortedDictionary<string, RuledItem?> NoChanges =
-        ImmutableSortedDictionary.Create<string, RuledItem?>(StringComparer.Ordinal);
+    private static readonly ImmutableSortedDictionary<string, GroupItem?> NoChanges =
+        ImmutableSortedDictionary.Create<string, GroupItem?>(StringComparer.Ordinal);
 
     private readonly int _savedVersion;
-    private readonly ImmutableSortedDictionary<string, RuledItem?> _changes;   // Null hides a saved item.
+    private readonly ImmutableSortedDictionary<string, GroupItem?> _changes;   // Null hides a saved item.
 
-    public ItemMap(ItemTable saved, int savedVersion, int count, ImmutableSortedDictionary<string, RuledItem?>? changes = null) =>
+    public ItemMap(ItemTable saved, int savedVersion, int count, ImmutableSortedDictionary<string, GroupItem?>? changes = null) =>
         (Saved, _savedVersion, Count, _changes) = (saved, savedVersion, count, changes ?? NoChanges);
 
     public static readonly ItemMap Empty = new(ItemTable.Empty, 0, 0);
@@ -33,14 +33,14 @@ internal sealed class ItemMap : MemberState
     /// <summary>The items, in ordinal order of their keys.</summary>
     public IEnumerable<KeyValuePair<string, Literal.Map>> Items => ToSorted().Select(item => KeyValuePair.Create(item.Key, item.Value));
 
-    public RuledItem? Find(string key) => _changes.TryGetValue(key, out var item) ? item : Saved.Find(key, _savedVersion);
+    public GroupItem? Find(string key) => _changes.TryGetValue(key, out var item) ? item : Saved.Find(key, _savedVersion);
 
     /// <summary>Returns the items in ordinal order of their keys, without parsing them.</summary>
-    public RuledItem[] ToSorted()
+    public GroupItem[] ToSorted()
     {
         var saved = Saved.ItemsOf(_savedVersion);
         if (_changes.IsEmpty) return saved;
-        var all = new RuledItem[Count];
+        var all = new GroupItem[Count];
         int next = 0, count = 0;
         foreach (var (key, item) in _changes)
         {
@@ -64,7 +64,7 @@ internal sealed class ItemMap : MemberState
             if (isLeft[row]) sorted[count++] = row;
             isLeft[row] = false;
         }
-        List<RuledItem> unsorted = [.. _changes.Values.OfType<RuledItem>()];
+        List<GroupItem> unsorted = [.. _changes.Values.OfType<GroupItem>()];
         for (int row = Array.IndexOf(isLeft, true); row >= 0; row = Array.IndexOf(isLeft, true, row + 1)) unsorted.Add(Saved[row]);
         return new(Saved, sorted.AsMemory(0, count), unsorted);
     }
@@ -79,7 +79,7 @@ internal sealed class ItemMap : MemberState
         {
             while (next < others.Length && string.CompareOrdinal(others[next].Key, item.Key) < 0) keys.Add(others[next++].Key);
             var counterpart = next < others.Length && others[next].Key == item.Key ? others[next++] : null;
-            if (!RuledItem.AreEqual(item, counterpart)) keys.Add(item.Key);
+            if (!GroupItem.AreEqual(item, counterpart)) keys.Add(item.Key);
         }
         keys.AddRange(others.Skip(next).Select(item => item.Key));
         return keys;
@@ -95,7 +95,7 @@ internal sealed class ItemMap : MemberState
     }
 
     /// <inheritdoc/>
-    public override Reject? Check(Literal.Map operation) => RuledFormats.CheckOperation(operation);
+    public override Reject? Check(Literal.Map operation) => WriteFormats.CheckOperation(operation);
 
     /// <inheritdoc/>
     public override MemberState? Apply(in MemberOperation operation, out Reject why) => Apply(operation.Payload, out why);
@@ -104,7 +104,7 @@ internal sealed class ItemMap : MemberState
     public ItemMap? Apply(Literal.Map operation, out Reject why)
     {
         why = default;
-        var (action, key) = (operation.Text("action"), RuledPayloads.KeyOf(operation));
+        var (action, key) = (operation.Text("action"), GroupPayloads.KeyOf(operation));
         if (action == "delete") return With(key, null);
         var value = (Literal.Map)operation["value"]!;
         if (action == "put") return With(key, WithoutNulls(value));

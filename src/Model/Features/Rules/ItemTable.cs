@@ -11,7 +11,7 @@ internal sealed class ItemTable(PackedItems items, int[] masks, int[] counts, Or
 {
     public static readonly ItemTable Empty = new(PackedItems.Of([]), [], [], []);
 
-    public RuledItem this[int row] => items[row];
+    public GroupItem this[int row] => items[row];
 
     /// <summary>The saved indexes, from the most to the least recently used.</summary>
     public IEnumerable<SortedItems> Indexes => indexes.Select(index => new SortedItems(index.Key, index.Value.Select(row => items[row])));
@@ -25,7 +25,7 @@ internal sealed class ItemTable(PackedItems items, int[] masks, int[] counts, Or
     /// <summary>Returns the versions, in the order in which they were added.</summary>
     public ItemMap[] ToMaps() => [.. counts.Select((count, version) => new ItemMap(this, version, count))];
 
-    public RuledItem? Find(string key, int version) => FindRow(key, version) is >= 0 and var row ? items[row] : null;
+    public GroupItem? Find(string key, int version) => FindRow(key, version) is >= 0 and var row ? items[row] : null;
 
     /// <summary>Returns the row of a version's item, or -1.</summary>
     public int FindRow(string key, int version)
@@ -44,10 +44,10 @@ internal sealed class ItemTable(PackedItems items, int[] masks, int[] counts, Or
         return -1;
     }
 
-    public RuledItem[] ItemsOf(int version)
+    public GroupItem[] ItemsOf(int version)
     {
         if (masks.Length == 0) return [];
-        var found = new RuledItem[counts[version]];
+        var found = new GroupItem[counts[version]];
         for (int row = 0, count = 0; count < found.Length; row++)
         {
             if ((masks[row] & (1 << version)) != 0) found[count++] = items[row];

@@ -3,7 +3,7 @@ namespace Hhs.Model.Types.Ruled;
 /// <summary>Merges the versions of a map, and the orders of its indexes, into an <see cref="ItemTable"/>.</summary>
 internal sealed class ItemTableBuilder
 {
-    private RuledItem[] _items = [];
+    private GroupItem[] _items = [];
     private int[] _masks = [];
     private Dictionary<string, int>? _latestRows;
 
@@ -22,7 +22,7 @@ internal sealed class ItemTableBuilder
 
     private void Add(ItemMap map, int version)
     {
-        var merged = new RuledItem[_items.Length + map.Count];
+        var merged = new GroupItem[_items.Length + map.Count];
         int[] mergedMasks = new int[merged.Length];
         int row = 0, count = 0;
         foreach (var item in map.ToSorted())
@@ -30,7 +30,7 @@ internal sealed class ItemTableBuilder
             bool isKnown = false;
             while (!isKnown && row < _items.Length && (_items[row] == item || string.CompareOrdinal(_items[row].Key, item.Key) <= 0))
             {
-                isKnown = RuledItem.AreEqual(_items[row], item);
+                isKnown = GroupItem.AreEqual(_items[row], item);
                 merged[count] = _items[row];
                 mergedMasks[count++] = _masks[row++];
             }

@@ -27,7 +27,7 @@ internal sealed class MapNames
 
     private MemberDefinition Add(string name)
     {
-        var map = new MemberDefinition(~_all.Count, RuledPayloads.MapId(name), name, Type, Create, NoPermissions);
+        var map = new MemberDefinition(~_all.Count, GroupPayloads.MapId(name), name, Type, Create, NoPermissions);
         _byName.Add(name, map);
         _byId.Add(map.Id, map);
         _all.Add(map);

@@ -2,7 +2,7 @@ namespace Hhs.Model.Types.Ruled;
 
 /// <summary>The value of <c>net</c>: for each declared map, the transaction's total change of each <c>int</c> property.</summary>
 /// <remarks>Each map's totals are summed once, so that a rule cannot repeat that work for a few steps.</remarks>
-internal sealed class NetChanges(RuleBook book, List<RuledItemChange> changes) : RuleMap
+internal sealed class NetChanges(RuleBook book, List<GroupItemChange> changes) : RuleMap
 {
     private readonly Dictionary<string, Totals> _maps = new(StringComparer.Ordinal);
 
@@ -21,7 +21,7 @@ internal sealed class NetChanges(RuleBook book, List<RuledItemChange> changes) :
         private readonly long[] _sums;
 
         // The sums cannot overflow: a transaction changes at most 1,024 items, each by less than 2 * 10^15.
-        public Totals(MapRules rules, List<RuledItemChange> changes)
+        public Totals(MapRules rules, List<GroupItemChange> changes)
         {
             _names = rules.IntFieldNames;
             _sums = new long[_names.Length];

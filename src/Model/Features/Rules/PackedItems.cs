@@ -9,14 +9,14 @@ namespace Hhs.Model.Types.Ruled;
 /// <param name="textStarts">The offset of each text, followed by the total length.</param>
 internal sealed class PackedItems(string keys, int[] keyStarts, byte[] texts, int[] textStarts)
 {
-    private readonly RuledItem?[] _read = new RuledItem?[keyStarts.Length - 1];
+    private readonly GroupItem?[] _read = new GroupItem?[keyStarts.Length - 1];
 
-    public RuledItem this[int row] => _read[row] ??= new(KeyOf(row).ToString(), texts, textStarts[row]..textStarts[row + 1]);
+    public GroupItem this[int row] => _read[row] ??= new(KeyOf(row).ToString(), texts, textStarts[row]..textStarts[row + 1]);
 
     public ReadOnlySpan<char> KeyOf(int row) => keys.AsSpan(keyStarts[row], keyStarts[row + 1] - keyStarts[row]);
 
     /// <summary>Packs items, and drops their parsed forms.</summary>
-    public static PackedItems Of(RuledItem[] items)
+    public static PackedItems Of(GroupItem[] items)
     {
         int[] keyStarts = new int[items.Length + 1], textStarts = new int[items.Length + 1];
         var texts = new JsonBuffer();

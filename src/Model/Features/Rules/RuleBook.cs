@@ -1,6 +1,6 @@
 namespace Hhs.Model.Types.Ruled;
 
-/// <summary>The parsed rules of a ruled space. It is immutable.</summary>
+/// <summary>The parsed rules of a group. It is immutable.</summary>
 /// <remarks>A text over a limit is malformed. The limits are part of the format. Source: docs/reference/rules.md.</remarks>
 internal sealed class RuleBook(string text, IReadOnlyDictionary<string, MapRules> maps, Rule[]? amend)
 {

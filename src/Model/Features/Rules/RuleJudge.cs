@@ -33,7 +33,7 @@ internal static class RuleJudge
         out int steps)
     {
         steps = 0;
-        var changes = RuledItemChange.Between(book, before, after, touched);
+        var changes = GroupItemChange.Between(book, before, after, touched);
         if (changes.Count == 0) return null;
         foreach (var change in changes)
         {
@@ -63,7 +63,7 @@ internal static class RuleJudge
         return failure with { Error = "the rules have no amend, so they are permanent. Only a copy of the items can have other rules" };
     }
 
-    private static string MissingRule(RuledItemChange change)
+    private static string MissingRule(GroupItemChange change)
     {
         string missing = change switch
         {
@@ -74,7 +74,7 @@ internal static class RuleJudge
         return $"{change.Map} has no rule for {missing}";
     }
 
-    private static string? FindMisfit(RuledItemChange change)
+    private static string? FindMisfit(GroupItemChange change)
     {
         if (change.After is not { } item) return null;
 

@@ -2,13 +2,13 @@ namespace Hhs.Model.Types.Ruled;
 
 /// <summary>The names that the rules of a transaction read. A value is made only when a rule asks for it.</summary>
 internal sealed class TransactionScope(RuleBook book, RuleAuthor author, Func<string, ItemMap> before, Func<string, ItemMap> after,
-    List<RuledItemChange> changes)
+    List<GroupItemChange> changes)
     : IRuleScope
 {
     private NetChanges? _net;
 
     /// <summary>The item that is being judged.</summary>
-    public RuledItemChange Item { get; set; } = changes[0];
+    public GroupItemChange Item { get; set; } = changes[0];
 
     public RuleValue ValueOf(RuleName name) => name switch
     {

@@ -9,7 +9,7 @@ namespace Hhs.Model.Types.Ruled;
 /// and the writes of items that the transaction names, such as a reply's post. No verdict depends on them.
 /// The search reads entries, so it is bounded.
 /// </remarks>
-internal sealed class RuleWinners(RuledSpace space)
+internal sealed class RuleWinners(GroupSpace space)
 {
     private readonly DagLog _log = space.Space.Scope.Log;
 
@@ -30,7 +30,7 @@ internal sealed class RuleWinners(RuledSpace space)
     private int[] Search(Settled<SpaceState> lost, int[] rivals)
     {
         var (map, key) = RefusedItemOf(lost);
-        var onMap = RuledSpace.TagOfMap(map);
+        var onMap = GroupSpace.TagOfMap(map);
         var inMap = rivals.Where(rival => _log.TagsOf(rival).Contains(onMap)).Take(ReadRivals);
         int[] writers = [.. inMap.Where(rival => space.Writes(rival, map, key))];
         if (writers.Length > 0) return writers;
@@ -38,14 +38,14 @@ internal sealed class RuleWinners(RuledSpace space)
         HashSet<string> named = [key, space.AuthorOf(lost.Entry), .. StringsIn(lost.Entry)];
         return [.. rivals.Take(ReadRivals).Where(rival => space.EntryAt(rival) is Amendment || WritesNamedItem(rival))];
 
-        bool WritesNamedItem(int rival) => space.OperationsOf(rival).Any(operation => named.Contains(RuledPayloads.KeyOf(operation.Payload)));
+        bool WritesNamedItem(int rival) => space.OperationsOf(rival).Any(operation => named.Contains(GroupPayloads.KeyOf(operation.Payload)));
     }
 
     private (string Map, string Key) RefusedItemOf(Settled<SpaceState> lost)
     {
         if (lost.Verdict.Reason is SettledReason.RuleFails rule) return (rule.Map, rule.Key);
         var (map, operation) = space.OperationsOf(lost.Entry)[((SettledReason.Inapplicable)lost.Verdict.Reason!).Index];
-        return (map.Name, RuledPayloads.KeyOf(operation));
+        return (map.Name, GroupPayloads.KeyOf(operation));
     }
 
     private IEnumerable<string> StringsIn(int entry) => space.OperationsOf(entry)

@@ -4,4 +4,4 @@ namespace Hhs.Model.Types.Ruled;
 /// <param name="Table">The saved items.</param>
 /// <param name="Sorted">Rows of the table, in the order of the index.</param>
 /// <param name="Unsorted">All other items of the version.</param>
-internal sealed record SavedIndex(ItemTable Table, ReadOnlyMemory<int> Sorted, List<RuledItem> Unsorted);
+internal sealed record SavedIndex(ItemTable Table, ReadOnlyMemory<int> Sorted, List<GroupItem> Unsorted);

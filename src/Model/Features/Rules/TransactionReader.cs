@@ -3,8 +3,8 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Model.Types.Ruled;
 
-/// <summary>Parses the conditions and operations of a transaction that has passed <see cref="RuledFormats.CheckEntry"/>.</summary>
-internal static class RuledTransactionReader
+/// <summary>Parses the conditions and operations of a transaction that has passed <see cref="WriteFormats.CheckEntry"/>.</summary>
+internal static class TransactionReader
 {
     /// <summary>Returns null and sets the reason if a condition or an operation is malformed.</summary>
     public static SpaceEntry.Transact? Read(Literal.Map payload, Func<string, MemberDefinition> mapNamed, out Reject why)
@@ -25,7 +25,7 @@ internal static class RuledTransactionReader
         if (operations.IsEmpty) return new(RejectCode.InvalidOperation, "a transaction has at least one operation");
         foreach (var each in operations)
         {
-            if (RuledFormats.CheckOperation((Literal.Map)((Literal.Map)each)["payload"]!) is { } why) return why;
+            if (WriteFormats.CheckOperation((Literal.Map)((Literal.Map)each)["payload"]!) is { } why) return why;
         }
         return null;
     }
@@ -54,7 +54,7 @@ internal static class RuledTransactionReader
 
     private static SpaceCondition.OnMember? ReadCondition(Literal.Map condition, Func<string, MemberDefinition> mapNamed)
     {
-        if (condition.Count != 2 || condition["member"] is not Literal.String name || !RuledFormats.MapName(name)) return null;
+        if (condition.Count != 2 || condition["member"] is not Literal.String name || !WriteFormats.MapName(name)) return null;
         var (kind, argument) = condition.Without("member").Entries[0];
         return ItemConditions.Of(kind, argument) is null ? null : new(mapNamed(name.Value), kind, argument);
     }

@@ -5,9 +5,9 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Model.Types.Ruled;
 
-/// <summary>The payload formats of a ruled space. They have no author or signature, because the encrypted entry around them has both.</summary>
+/// <summary>The formats of a group's writes. They have no author or signature, because the encryption around them has both.</summary>
 /// <remarks>Source: docs/protocol/ruled-spaces.md#payloads.</remarks>
-internal static class RuledFormats
+internal static class WriteFormats
 {
     public static readonly Func<Literal, bool> MapName = PayloadFormat.Text(1, SpaceFormats.NameUnitsMax);
 

@@ -47,10 +47,10 @@ public sealed class SpaceCreate
     /// <summary>The create payload of the capability object. Null if the space has no permissions.</summary>
     internal Literal.Map? Capabilities { get; }
 
-    /// <summary>True for a space with rules. It has no creators, because the private object around it has owners.</summary>
+    /// <summary>True for a group. It has no creators, because its roster has owners.</summary>
     internal bool HasRules => Creators.Count == 0;
 
-    /// <summary>Returns the options of a space with rules. Its <see cref="SealAuthority"/> is only the first sealer.</summary>
+    /// <summary>Returns the options of a group. Its <see cref="SealAuthority"/> only says that writes become final.</summary>
     internal static SpaceCreate WithRules(string firstSealer) => new(Literal.Map.Of(("sealAuthority", firstSealer)), hasCapabilities: false);
 
     /// <summary>Returns true if the key id belongs to a creator.</summary>

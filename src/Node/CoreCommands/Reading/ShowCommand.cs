@@ -1,4 +1,5 @@
 using Hhs.Model.Types.Groups;
+using Hhs.Model.Types.Ruled;
 using Hhs.Node.Commands.Parts;
 using Hhs.Node.Commands.Spaces;
 
@@ -25,8 +26,8 @@ internal static class ShowCommand
         var handle = await ObjectCommand.OpenAsync(store, target, child);
         var status = await handle.StatusAsync();
         if (status.IsGroup && at is not null) throw NotForGroups.ShowAt.Error;
-        bool hasRules = status.IsGroup || status.TypeId == Hhs.Model.Types.Ruled.RuledSpace.Id;
-        var display = await (hasRules ? RuledSpaceDisplay.ReadAsync(handle, target, at) : ObjectDisplay.ReadAsync(handle, at));
+        bool hasRules = status.IsGroup || status.TypeId == GroupSpace.Id;
+        var display = await (hasRules ? GroupDisplay.ReadAsync(handle, target, at) : ObjectDisplay.ReadAsync(handle, at));
         var ended = await EndedAccess.OfAsync(store.Home, status);
         if (status.OnlyHere > 0 && at is null && child is null)
             display = LocalOnlyRows.Mark(display, await ObjectDisplay.ReadAsync(handle.AsMembersSee(), null));

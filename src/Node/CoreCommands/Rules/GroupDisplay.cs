@@ -10,7 +10,7 @@ using Hhs.Model.Types.Record;
 namespace Hhs.Node.Commands.Spaces;
 
 /// <summary>Formats the items of a group as a table and as JSON, for <c>hhs show</c>.</summary>
-internal static class RuledSpaceDisplay
+internal static class GroupDisplay
 {
     /// <summary>Reads a group. <paramref name="target"/> is its name or id, as the user typed it.</summary>
     public static async Task<ObjectDisplay> ReadAsync(ObjectHandle handle, string target, Position? at)
@@ -25,10 +25,10 @@ internal static class RuledSpaceDisplay
     private static async Task<ObjectDisplay> ReadItemsAsync(ObjectHandle handle, Position? at, string sealer, bool isSealer, int unsealedCount)
     {
         // The final items are read first. A change between both reads then looks not final, which is the safe error.
-        var final = ItemsOf(await handle.AskAsync<SpaceSnapshot>(new RuledMessages.ReadFinal([]), at)).ToHashSet();
+        var final = ItemsOf(await handle.AskAsync<SpaceSnapshot>(new RuleMessages.ReadFinal([]), at)).ToHashSet();
         var snapshot = await handle.AskAsync<SpaceSnapshot>(new SpaceMessages.Read([]), at);
         var items = ItemsOf(snapshot).ToList();
-        string author = await handle.AskAsync<string>(new RuledMessages.GetAuthor());
+        string author = await handle.AskAsync<string>(new RuleMessages.GetAuthor());
         var json = new StreamingJsonObject
         {
             ["maps"] = JsonLine.Array(snapshot.Members, map => map.Name),

@@ -30,10 +30,10 @@ internal sealed record RuleCase(
         var after = new Dictionary<string, ItemMap>(Maps, StringComparer.Ordinal);
         foreach (var (map, payload) in Operations)
         {
-            if (after[map].Apply(payload, out var why) is not { } changed) return (new(map, RuledPayloads.KeyOf(payload), why.Detail), 0);
+            if (after[map].Apply(payload, out var why) is not { } changed) return (new(map, GroupPayloads.KeyOf(payload), why.Detail), 0);
             after[map] = changed;
         }
-        var touched = Operations.Select(operation => (operation.Map, RuledPayloads.KeyOf(operation.Payload)));
+        var touched = Operations.Select(operation => (operation.Map, GroupPayloads.KeyOf(operation.Payload)));
         var refusal = RuleJudge.JudgeTransaction(Rules, Author, map => Maps[map], map => after[map], touched, out int steps);
         if (refusal is null) result = after;
         return (refusal, steps);

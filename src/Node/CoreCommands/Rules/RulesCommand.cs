@@ -29,7 +29,7 @@ internal static class RulesCommand
             if (text is null && parsed.GetValue(key) is not null) throw CommandException.BadInput("--key needs --set");
             return SpaceCommand.RunAsync(parsed, name, command.Name, (context, space) =>
             {
-                if (space.Object.TypeId != RuledSpace.Id)
+                if (space.Object.TypeId != GroupSpace.Id)
                     throw CommandException.BadInput($"the space '{name}' has no rules: only a group has them, see 'hhs create group'");
                 return text is null ? ShowAsync(context.Report, space) : SetAsync(context.Report, space, text, parsed.GetValue(key), cancel);
             });
@@ -43,7 +43,7 @@ internal static class RulesCommand
 
     private static async Task<int> ShowAsync(Report report, SpaceHandle space)
     {
-        string text = await space.Object.AskAsync<string>(new RuledMessages.GetRules());
+        string text = await space.Object.AskAsync<string>(new RuleMessages.GetRules());
 
         // The output is again a file of rules, so its white space stays. Other control characters could control the terminal.
         var lines = text.Replace("\r", "", StringComparison.Ordinal).TrimEnd('\n').Split('\n');

@@ -123,7 +123,7 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
             Warn("this device stores the object, but cannot read it: it is end-to-end encrypted, and you have no access");
         if (group is not null) GroupFinality.Warn(group, Warn);
         if (status.MissingEntries > 0) DamageCheck.Warn(context.Report, node.Journal, id);
-        if (status is { TypeId: RuledSpace.Id, Moves.Count: > 0 }) await FollowUpgradeAsync(handle, name, cancel);
+        if (status is { TypeId: GroupSpace.Id, Moves.Count: > 0 }) await FollowUpgradeAsync(handle, name, cancel);
         else await MovedObject.WarnAsync(context.Report, node.PrivateIndex.Home, status);
         if (problems.Count > 0) throw new CommandException(ExitCode.Failed, string.Join(". ", problems));
 

@@ -7,7 +7,7 @@ using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Node.Commands.Spaces;
 
-/// <summary>Parses the operations and conditions on a map of a space with rules, such as <c>put p1 {"text":"Hello"}</c>.</summary>
+/// <summary>Parses the operations and conditions on a map of a group, such as <c>put p1 {"text":"Hello"}</c>.</summary>
 /// <remarks>Items are ordinary JSON, as in an app, so they can contain null. Each method takes the name of its input for error messages.</remarks>
 internal static class ItemOperations
 {
@@ -22,13 +22,13 @@ internal static class ItemOperations
     {
         var operation = (verb, properties) switch
         {
-            ("put", { } item) => RuledPayloads.Put(key, item),
-            ("update", { } changed) => RuledPayloads.Update(key, changed),
-            ("increment", { } amounts) => RuledPayloads.Increment(key, amounts),
-            ("delete", null) => RuledPayloads.Delete(key),
+            ("put", { } item) => GroupPayloads.Put(key, item),
+            ("update", { } changed) => GroupPayloads.Update(key, changed),
+            ("increment", { } amounts) => GroupPayloads.Increment(key, amounts),
+            ("delete", null) => GroupPayloads.Delete(key),
             _ => throw CommandException.BadInput($"{source}: expected put KEY {{...}}, update KEY {{...}}, increment KEY {{...}} or delete KEY"),
         };
-        return RuledFormats.CheckOperation(operation) is { } why ? throw CommandException.BadInput($"{source}: {why.Detail}") : operation;
+        return WriteFormats.CheckOperation(operation) is { } why ? throw CommandException.BadInput($"{source}: {why.Detail}") : operation;
     }
 
     /// <summary>Parses the words that follow the map's name in <c>hhs tx --require</c>.</summary>

@@ -22,7 +22,7 @@ internal static class SealCommand
         await using var store = await context.OpenStoredAsync();
         var handle = await ObjectCommand.OpenAsync(store, target, null);
         NotForGroups.Seal.Check(store.Journal, handle.Root);
-        if (handle.TypeId == RuledSpace.Id) throw new HhsException(MoveMessages.NotUpgraded);
+        if (handle.TypeId == GroupSpace.Id) throw new HhsException(MoveMessages.NotUpgraded);
         if (handle.TypeId != SpaceType.Id) throw TypeNames.WrongTypeError(handle, "seal", "space");
         var space = await SpaceCommand.OpenAsync(handle);
         if (!space.HasFinality)

@@ -11,7 +11,7 @@ namespace Hhs.Node.Commands.Spaces;
 /// <param name="isJson">Whether values are parsed as JSON.</param>
 internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJson)
 {
-    /// <summary>True for a space with rules, whose maps take the words of <see cref="ItemOperations"/>.</summary>
+    /// <summary>True for a group, whose maps take the words of <see cref="ItemOperations"/>.</summary>
     public bool HasRules { get; init; }
 
     /// <summary>

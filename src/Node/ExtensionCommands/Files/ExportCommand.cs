@@ -72,7 +72,7 @@ internal static class ExportCommand
         if (!acceptsLoss && MissingData.MissingKeysText(status) is { } missing)
             throw new CommandException(ExitCode.Failed, $"{name}: {missing}. To make an incomplete copy, add --accept-loss");
         await MissingData.WarnAsync(context.Report, node.PrivateIndex.Home, status, name, "exported");
-        source = await RuledMapChoice.SelectAsync(source, map);
+        source = await GroupMapChoice.SelectAsync(source, map);
         if (path is null)
         {
             // The export may find new damage after it has printed some rows.

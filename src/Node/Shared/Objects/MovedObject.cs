@@ -26,7 +26,7 @@ internal static class MovedObject
         {
             string owner = record.Names.DisplayName(cards.FirstOrDefault(card => card.Device.KeyId == device)?.Person.KeyId ?? device);
             string text = home.Fetch.WithLocalName(to).Name is { } copy ? $"{name} is read-only: it has moved to {copy}"
-                : status.TypeId == RuledSpace.Id ? $"{name} is read-only: {owner} has upgraded it to a group. Run 'hhs sync {name}'"
+                : status.TypeId == GroupSpace.Id ? $"{name} is read-only: {owner} has upgraded it to a group. Run 'hhs sync {name}'"
                 : $"{name} is read-only: a device of {owner} says that it has moved to {to}. "
                     + $"Ask {owner} first: somebody with the old recovery phrase could say so, too. Then run 'hhs join {name} --moved'";
             report.Warn(Report.Visible(text));

@@ -15,14 +15,14 @@ internal static class TypeNames
     public static TypeRegistry Types { get; set; } = TypeRegistry.BuiltIn;
 
     /// <summary>Returns the short name of a type, or its id if it has no short name.</summary>
-    public static string Of(string typeId) => typeId == RuledSpace.Id ? "space with rules" : Types.Describe(typeId)?.ShortName ?? typeId;
+    public static string Of(string typeId) => typeId == GroupSpace.Id ? "space with rules" : Types.Describe(typeId)?.ShortName ?? typeId;
 
     /// <summary>Returns the short name of an object's type. A group has the type id of a space with rules, so only the store tells them apart.</summary>
     public static string Of(ObjectHandle handle) =>
-        handle.TypeId == RuledSpace.Id && StoredGroups.IsGroup(handle.Host.Notes.Host.Journal, handle.Root) ? "group" : Of(handle.TypeId);
+        handle.TypeId == GroupSpace.Id && StoredGroups.IsGroup(handle.Host.Notes.Host.Journal, handle.Root) ? "group" : Of(handle.TypeId);
 
     /// <summary>Returns true for a space, with or without rules.</summary>
-    public static bool IsSpace(string typeId) => typeId is SpaceType.Id or RuledSpace.Id;
+    public static bool IsSpace(string typeId) => typeId is SpaceType.Id or GroupSpace.Id;
 
     /// <summary>Returns the type with this name if its objects can be nested in other objects, or else null.</summary>
     public static TypeDescription? Nested(string kind) => Types.Nestable.FirstOrDefault(type => type.IsCalled(kind));
@@ -41,7 +41,7 @@ internal static class TypeNames
     /// <summary>Returns the error for a command that does not apply to the type of an object.</summary>
     public static CommandException WrongTypeError(ObjectHandle handle, string command, string supportedTypes) =>
         UnreadableError(handle) ?? CommandException.BadInput($"object {handle.Id} is a {Of(handle)}: 'hhs {command}' is for a {supportedTypes}"
-            + (handle.TypeId == RuledSpace.Id ? ". Use 'hhs tx' for its items, and 'hhs members' for its members" : ""));
+            + (handle.TypeId == GroupSpace.Id ? ". Use 'hhs tx' for its items, and 'hhs members' for its members" : ""));
 
     /// <summary>Returns the error for a private object whose type is unknown because this device cannot decrypt it, or null for other objects.</summary>
     public static CommandException? UnreadableError(ObjectHandle handle) => handle.TypeId == PrivateType.Id

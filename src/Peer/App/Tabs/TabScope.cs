@@ -32,7 +32,7 @@ internal sealed class TabScope(TabTurns turns, TabObjectHost host) : CallScope
 
     public override ObjectHandle ForApp(ObjectHandle handle) => host.Adopt(handle);
 
-    // A map of a ruled space has its items in memory, and knows only the plain queries.
+    // A map of a group has its items in memory, and knows only the plain queries.
     public override Task<T> AskAsync<T>(ObjectHandle target, IObjectQuery query, CancellationToken cancel) =>
         target.View is null && SteppedQuery.For(query) is { } stepped ? stepped.RunAsync<T>(target, cancel) : base.AskAsync<T>(target, query, cancel);
 

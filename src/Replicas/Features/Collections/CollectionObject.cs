@@ -233,7 +233,7 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
         {
             if (await GroupWait.IsKnownGroupAsync(target.Current.Object, cancel).ConfigureAwait(false))
                 throw HhsException.Invalid($"'{name}' is a group: open it with Groups.OpenAsync, and take the map from the group");
-            if (type == RuledSpace.Id) throw HhsException.Invalid($"'{name}' is {TypeTitles.Of(type)}: open it with {GroupMessages.OpenAdvice}");
+            if (type == GroupSpace.Id) throw HhsException.Invalid($"'{name}' is {TypeTitles.Of(type)}: open it with {GroupMessages.OpenAdvice}");
             string wanted = typeId[(typeId.IndexOf('/', StringComparison.Ordinal) + 1)..typeId.LastIndexOf('_')];
             throw HhsException.Invalid($"'{name}' is {TypeTitles.Of(type)}, not a {wanted}: take another name");
         }

@@ -3,12 +3,12 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>The versions and forms of the items of a space with rules.</summary>
+/// <summary>The versions and forms of the items of a group.</summary>
 /// <remarks>
 /// A version holds the values that the app has read, with a hash in place of each long text. It names no entry,
 /// because entries can be rolled back, and an old state is costly to replay. Source: docs/data/forms.md.
 /// </remarks>
-internal static class RuledForms
+internal static class GroupForms
 {
     public static string VersionOf(string key, Literal.Map shown) => Base64Url.EncodeToString(JsonText.Write(new Literal.Array(key, Shorten(shown))));
 

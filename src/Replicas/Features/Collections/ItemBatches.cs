@@ -11,7 +11,7 @@ namespace Hhs.Actors.Collections;
 /// </remarks>
 internal static class ItemBatches
 {
-    /// <summary>Returns the batches for a map. In a view of a ruled space, each whole item is a batch, because the rules judge whole items.</summary>
+    /// <summary>Returns the batches for a map. In a view of a group, each whole item is a batch, because the rules judge whole items.</summary>
     public static IEnumerable<IReadOnlyList<StoredItem>> For(IObjectView? view, IEnumerable<StoredItem> items) =>
         view is null ? Of(items) : items.Select(item => new[] { item });
 

@@ -36,7 +36,7 @@ internal sealed class ItemCounters<T> where T : notnull
 
     /// <summary>
     /// Returns <paramref name="written"/> with each new counter value replaced by an addition of the difference.
-    /// A change from or to null still sets the value, except that a space with rules counts from null as from 0.
+    /// A change from or to null still sets the value, except that a group counts from null as from 0.
     /// </summary>
     /// <param name="seen">The stored item.</param>
     /// <param name="before">The stored item after deserializing and serializing it, which is the value that the app saw.</param>
@@ -59,7 +59,7 @@ internal sealed class ItemCounters<T> where T : notnull
         return UnderStoredNames(seen, written);
     }
 
-    /// <summary>Refuses a form in a space with rules that edits a counter which has changed. That change may be the form's own first save.</summary>
+    /// <summary>Refuses a form in a group that edits a counter which has changed. That change may be the form's own first save.</summary>
     /// <param name="opened">The item as the form first showed it.</param>
     /// <param name="now">The item as the app would read it now.</param>
     /// <param name="edits">The properties that the user has edited.</param>
@@ -72,12 +72,12 @@ internal sealed class ItemCounters<T> where T : notnull
         }
     }
 
-    /// <summary>Returns an item that names its counters to a space with rules, by adding 0 to each.</summary>
+    /// <summary>Returns an item that names its counters to a group, by adding 0 to each.</summary>
     public StoredItem Marked(StoredItem item) => _format.IsExact && _names.Count > 0
         ? new(item.Key, item.Itself, item.Properties) { Additions = _names.Select(name => new AdditionMessages.Addition(name, 0)).ToArray() }
         : item;
 
-    /// <summary>Returns the warning for a put that replaces the value of a counter in a space with rules, or null.</summary>
+    /// <summary>Returns the warning for a put that replaces the value of a counter in a group, or null.</summary>
     public string? WarningFor(StoredItem stored, StoredItem written)
     {
         string? replaced = _format.IsExact ? _names.FirstOrDefault(name => !stored.Has(name, written.Properties[name] ?? ItemJson.Absent)) : null;

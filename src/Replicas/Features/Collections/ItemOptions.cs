@@ -36,7 +36,7 @@ internal static class ItemOptions
         return (JsonTypeInfo<T>)web.GetTypeInfo(typeof(T));
     }
 
-    /// <summary>Returns the JSON metadata for a space with rules, in which the app must read exactly the values that the rules have judged.</summary>
+    /// <summary>Returns the JSON metadata for a group, in which the app must read exactly the values that the rules have judged.</summary>
     /// <remarks>
     /// Names are in camelCase, and are case-sensitive at every depth. Otherwise an unchecked <c>By</c> could override a checked <c>by</c>.
     /// For the same reason, a string never reads as a number, and an enum's value has only one spelling.

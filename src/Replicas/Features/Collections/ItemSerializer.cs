@@ -55,7 +55,7 @@ internal sealed class ItemSerializer<T> where T : notnull
     public static ItemSerializer<T> ForWeb(JsonTypeInfo<T>? known) =>
         WebSerializers.GetValue((object?)known ?? typeof(T), _ => new(ItemOptions.ForWeb(known)));
 
-    /// <summary>Returns the serializer for a space with rules. See <see cref="ItemOptions.Exact"/>.</summary>
+    /// <summary>Returns the serializer for a group. See <see cref="ItemOptions.Exact"/>.</summary>
     public static ItemSerializer<T> Exact(JsonTypeInfo<T>? known) => new(ItemOptions.Exact(known), isExact: true);
 
     // The following members describe the type and its properties.
@@ -188,7 +188,7 @@ internal sealed class ItemSerializer<T> where T : notnull
         var written = ToLiteral(value);
         if (IsExact && written is not Literal.Map) throw ItemJson.CannotStore(typeof(T).Name, "an item of a map with rules is a JSON object");
         if (written is not Literal.Map map) return new(key, Write(value), Literal.Map.Empty);
-        // A space with rules stores no null property, so a null must also read back from a missing one.
+        // A group stores no null property, so a null must also read back from a missing one.
         var stored = IsExact ? Literal.Map.FromPairs([.. map.Entries.ToArray().Where(property => !property.Value.Equals(ItemJson.Null))]) : map;
         var roundTripped = RoundTrip(() => Read(new StoredItem(key, true, stored))) as Literal.Map ?? Literal.Map.Empty;
         var properties = new List<KeyValuePair<string, Literal>>(map.Count);
@@ -217,7 +217,7 @@ internal sealed class ItemSerializer<T> where T : notnull
         if (!hasProperties) return Read(subject, item.Itself!);
         if (_formerNames.Count > 0 && WithCurrentNames(item.Properties) is { } renamed)
             return Read(subject, WithVersion(JsonText.Write(renamed), item.Version));
-        return Read(subject, WithVersion(item.Text, IsExact && _version is not null ? RuledVersionOf(item) : item.Version));
+        return Read(subject, WithVersion(item.Text, IsExact && _version is not null ? GroupVersionOf(item) : item.Version));
     }
 
     /// <summary>Deserializes an item of a map. Returns false and the reason instead of throwing.</summary>
@@ -302,8 +302,8 @@ internal sealed class ItemSerializer<T> where T : notnull
     /// </summary>
     public Literal? PatternOf<TValue>(string property, TValue value, Literal written) => TypeOf(property) is null ? null : Patterns.Of(value, written);
 
-    private string RuledVersionOf(StoredItem item) =>
-        RuledForms.VersionOf(item.Key, _notStored.Aggregate(ViewOf(item.Properties) ?? Literal.Map.Empty, (view, name) => view.Without(name)));
+    private string GroupVersionOf(StoredItem item) =>
+        GroupForms.VersionOf(item.Key, _notStored.Aggregate(ViewOf(item.Properties) ?? Literal.Map.Empty, (view, name) => view.Without(name)));
 
     private ReadOnlySpan<byte> WithVersion(ReadOnlySpan<byte> item, string? version) =>
         _version is null || JsonMembers.IsNull(item) ? item : _version.AppendTo(item, version);

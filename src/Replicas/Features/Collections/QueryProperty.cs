@@ -29,7 +29,7 @@ internal sealed class QueryProperty
     /// <param name="members">The member path, starting at the item.</param>
     /// <param name="formerNames">Returns the former names of a property of the item.</param>
     /// <param name="read">Deserializes an item, or returns null if that fails.</param>
-    /// <param name="isExact">True for the items of a ruled space, whose names are case-sensitive.</param>
+    /// <param name="isExact">True for the items of a group, whose names are case-sensitive.</param>
     public static QueryProperty? Of(
         JsonTypeInfo type,
         IReadOnlyList<MemberInfo> members,

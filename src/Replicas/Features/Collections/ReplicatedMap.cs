@@ -133,7 +133,7 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
                 await PutOneAsync([form], isNew: false, cancel).ConfigureAwait(false);
                 return await FindAsync(key, cancel).ConfigureAwait(false);
             }
-            if (format.IsExact) return await SaveWithRulesAsync(RuledForms.Parse(key, version), form, pattern, cancel).ConfigureAwait(false);
+            if (format.IsExact) return await SaveWithRulesAsync(GroupForms.Parse(key, version), form, pattern, cancel).ConfigureAwait(false);
             var handle = await record.OpenAsync(cancel).ConfigureAwait(false);
             // If the type has a renamed counter property, read the current item to learn under which name the counter is stored.
             // Another release of the app may have written the counter since the user opened the edit form.
@@ -347,7 +347,7 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
     {
         try
         {
-            // A map of a ruled space refuses a write that changes nothing, which a pending write of the same item can cause.
+            // A map of a group refuses a write that changes nothing, which a pending write of the same item can cause.
             await CollectionObject.TryApplyAsync(target, new MapMessages.Put([item]), MapMessages.NothingToDo, cancel).ConfigureAwait(false);
         }
         catch (TransactionRefusedException first) when (format.Untouched.WithDefaults(item) is { } complete)
@@ -408,12 +408,12 @@ internal class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> forma
     {
         while (true)
         {
-            var seen = await FindAsync(form.Key, cancel).ConfigureAwait(false) ?? throw RuledForms.Removed(form.Key);
+            var seen = await FindAsync(form.Key, cancel).ConfigureAwait(false) ?? throw GroupForms.Removed(form.Key);
             var now = format.ViewOf(seen.Properties) ?? Literal.Map.Empty;
-            var edits = RuledForms.Edits(opened, form, pattern, now);
+            var edits = GroupForms.Edits(opened, form, pattern, now);
             format.Counters.RequireUnchangedSince(opened, now, edits);
             var written = format.Counters.Marked(format.Untouched.Restore(seen, format.Counters.RequireWithinLimits(edits)));
-            if (RuledDraft.Differences(seen.Properties, written.Properties).Count == 0) return seen;
+            if (TransactionDraft.Differences(seen.Properties, written.Properties).Count == 0) return seen;
             if (await TryChangeAsync(seen, written, cancel).ConfigureAwait(false)) return await FindAsync(form.Key, cancel).ConfigureAwait(false);
             await Task.Delay(RetryDelay, cancel).ConfigureAwait(false);
         }

@@ -114,7 +114,7 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
         return keys;
     }
 
-    // A space with rules takes a key of digits alone for one that the app has chosen, such as a time.
+    // A group takes a key of digits alone for one that the app has chosen, such as a time.
     private static string KeyFrom(Span<byte> random)
     {
         while (true)

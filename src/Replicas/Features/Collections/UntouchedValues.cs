@@ -6,7 +6,7 @@ namespace Hhs.Actors.Collections;
 /// <remarks>
 /// Reading an item into a class loses detail: the spelling of a time, an unknown nested property, the absence of a property that has a default.
 /// So a value counts as changed only if it differs from the <i>view</i>, which is the stored item as the class reads and writes it.
-/// Outside a space with rules, a changed value is written with all its defaults, because a server's check may require them.
+/// Outside a group, a changed value is written with all its defaults, because a server's check may require them.
 /// It keeps only the stored properties that the class does not know.
 /// </remarks>
 internal sealed class UntouchedValues<T>(ItemSerializer<T> format) where T : notnull

@@ -16,7 +16,7 @@ internal sealed class UpgradeWatch(LocalObject local, ObjectMachineSetup setup, 
     /// <summary>Arms the timer, if the object is a space with rules. Call it on a member's device, after loading and after each commit.</summary>
     public void Schedule()
     {
-        if (IsPending || local.Members?.TypeId != RuledSpace.Id) return;
+        if (IsPending || local.Members?.TypeId != GroupSpace.Id) return;
         IsPending = true;
         carryOut(new ObjectEffect.ArmTimer(ObjectTimer.Upgrade, Delay));
     }

@@ -125,7 +125,7 @@ internal sealed class EntryStamps
     {
         GuardedObject guarded => guarded.AuthorOf(entry),
         ReplicatedSet set => set.Authority?.AuthorOf(entry) ?? set.Scope.Container?.AuthorOf(entry),
-        ReplicatedSpace when RuledSpace.Of(_object) is { } ruled => ruled.AuthorOf(entry),
+        ReplicatedSpace when GroupSpace.Of(_object) is { } group => group.AuthorOf(entry),
         ReplicatedSpace or ReplicatedCapabilities => _object.Scope.PayloadOf(entry).Text(SignedPayload.Author),
         _ => null,
     };

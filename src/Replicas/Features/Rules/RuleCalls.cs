@@ -5,8 +5,8 @@ using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>The calls on a space with rules that apps, pages and commands share.</summary>
-internal static class RuledCalls
+/// <summary>The calls on the rules of a group that apps, pages and commands share.</summary>
+internal static class RuleCalls
 {
     /// <summary>Parses the rules that a user has written.</summary>
     /// <exception cref="HhsException">The text is malformed, or has a mistake such as an unknown property.</exception>
@@ -19,14 +19,14 @@ internal static class RuledCalls
     /// <summary>Replaces the rules, after checking the new text for mistakes.</summary>
     public static async Task<TransactionOutcome> SetRulesAsync(this SpaceHandle space, string text, string? key, CancellationToken cancel)
     {
-        var entry = await space.Object.ApplyAsync(new RuledMessages.SetRules(ReadRules(text).Text, key), cancel).ConfigureAwait(false);
+        var entry = await space.Object.ApplyAsync(new RuleMessages.SetRules(ReadRules(text).Text, key), cancel).ConfigureAwait(false);
         return await space.OutcomeOfAsync(entry).ConfigureAwait(false);
     }
 
     /// <summary>Returns the reason why a transaction would be refused now, or null. It writes nothing.</summary>
     public static async Task<SpaceRefusal?> RefusalOfAsync(this SpaceHandle space, Transaction transaction, CancellationToken cancel)
     {
-        var query = new RuledMessages.Foresee(new(transaction.Requirements.ToArray(), transaction.Operations.ToArray(), OnConflict.Review));
+        var query = new RuleMessages.Foresee(new(transaction.Requirements.ToArray(), transaction.Operations.ToArray(), OnConflict.Review));
         return await space.Object.AskAsync<object>(query, null, cancel).ConfigureAwait(false) as SpaceRefusal;
     }
 

@@ -4,8 +4,8 @@ using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>Words the refusals and rollbacks of a space with rules, in terms of maps and items.</summary>
-internal static class RuledReasons
+/// <summary>Words the refusals and rollbacks of a group, in terms of maps and items.</summary>
+internal static class GroupReasons
 {
     /// <summary>Returns a rule's own reason unchanged. A built-in reason gets its details.</summary>
     public static string Of(SettledReason.RuleFails rule) => rule switch

@@ -4,26 +4,26 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>Remembers the items of a space with rules that this device's person has added or claimed by a write that is not final.</summary>
+/// <summary>Remembers the items of a group that this device's person has added or claimed by a write that is not final.</summary>
 /// <remarks>
 /// If that write is rolled back, the key may have somebody else's item. Items have no identity in the format, so a later write recognizes
 /// its item by values. A claim is an update that stores the person's id. Each entry is read once. Only the code that owns the space uses this class.
 /// Source: docs/protocol/ruled-spaces.md#writing-transactions.
 /// </remarks>
-internal sealed class OwnUnsealedWrites(RuledSpace space)
+internal sealed class OwnUnsealedWrites(GroupSpace space)
 {
-    private static readonly ConditionalWeakTable<RuledSpace, OwnUnsealedWrites> All = [];
+    private static readonly ConditionalWeakTable<GroupSpace, OwnUnsealedWrites> All = [];
     private readonly Dictionary<(string Map, string Key, bool IsAddition), Write> _latest = [];
     private DagVersion? _read, _final;
     private string? _person;
 
-    public static OwnUnsealedWrites Of(RuledSpace space) => All.GetValue(space, ruled => new(ruled));
+    public static OwnUnsealedWrites Of(GroupSpace space) => All.GetValue(space, group => new(group));
 
     /// <summary>Returns the groups of properties by any of which an operation recognizes its item, or null if it builds on no such write.</summary>
     public KeyValuePair<string, Literal>[][]? IdentityFor(string map, Literal.Map operation, Literal.Map item, Settlement now)
     {
         CatchUp(now);
-        string key = RuledPayloads.KeyOf(operation);
+        string key = GroupPayloads.KeyOf(operation);
         bool isRemoval = operation.Text("action") == "delete";
         var (addition, claim) = (Find(isAddition: true), Find(isAddition: false));
         if (addition is null && claim is null) return null;
@@ -48,7 +48,7 @@ internal sealed class OwnUnsealedWrites(RuledSpace space)
         {
             if (!_latest.TryGetValue((map, key, isAddition), out var write) || !IsLive(write.Entry, now)) return null;
             // If anybody may edit an item, an unconditional write does not lose against another's, so later edits can merge as usual.
-            bool isFreelyEdited = ((RuledState)now.State).Rules.Maps.GetValueOrDefault(map)?.Edit is [];
+            bool isFreelyEdited = ((GroupSpaceState)now.State).Rules.Maps.GetValueOrDefault(map)?.Edit is [];
             return isRemoval || write.IsConditional || !isFreelyEdited ? write : null;
         }
     }
@@ -96,7 +96,7 @@ internal sealed class OwnUnsealedWrites(RuledSpace space)
             var values = (operation["value"] as Literal.Map)?.Entries.ToArray() ?? [];
             bool isAddition = operation.Text("action") == "put";
             if (!isAddition && !values.Any(IsOwnId)) continue;
-            _latest[(map.Name, RuledPayloads.KeyOf(operation), isAddition)] = new(entry, Array.ConvertAll(values, value => value.Key), isConditional);
+            _latest[(map.Name, GroupPayloads.KeyOf(operation), isAddition)] = new(entry, Array.ConvertAll(values, value => value.Key), isConditional);
         }
     }
 

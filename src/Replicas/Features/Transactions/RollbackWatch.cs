@@ -61,7 +61,7 @@ internal sealed class RollbackWatch(Action<ContentHash, string> onGivenUp)
             if (!space.Create.HasRules) return one.Equals(other);
             if (one.Text("action") != other.Text("action")) return false;
             // An app gives each new item, such as a receipt, a new key and a new time.
-            return one.Text("action") == "put" || RuledPayloads.KeyOf(one) == RuledPayloads.KeyOf(other);
+            return one.Text("action") == "put" || GroupPayloads.KeyOf(one) == GroupPayloads.KeyOf(other);
         }
     }
 

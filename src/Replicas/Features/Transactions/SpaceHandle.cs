@@ -243,7 +243,7 @@ public sealed class SpaceHandle : TypedHandle<SpaceDelta>
 
     /// <summary>
     /// Returns the rolled-back transactions that have been neither retried nor dismissed, in the order on which all replicas agree.
-    /// In a space with rules, the transactions of this device's person come first.
+    /// In a group, the transactions of this device's person come first.
     /// Each result has the reason, the operations, and the transactions that won the conflict.
     /// </summary>
     /// <param name="skip">The number of results to skip.</param>

@@ -21,14 +21,14 @@ public static class SpaceMessages
     {
         Reject? IConcurrentCommand.Plan(ReplicatedObject target, DagVersion now, List<IObjectCommand> operations, List<ContentHash> unseenEntries)
         {
-            operations.AddRange(RuledTransactions.StartsBefore(this, target, now).Append(this));
+            operations.AddRange(TransactionPayloads.StartsBefore(this, target, now).Append(this));
             return null;
         }
 
         internal override Literal.Map PayloadFor(ReplicatedSpace space, DagVersion at)
         {
             var now = space.Settle(at);
-            if (space.Create.HasRules) return RuledTransactions.PayloadOf(this, now);
+            if (space.Create.HasRules) return TransactionPayloads.PayloadOf(this, now);
             var (operations, written) = (new List<(string, Literal.Map)>(), new Dictionary<ContentHash, MemberState?>());
             foreach (var op in Operations)
             {
@@ -73,7 +73,7 @@ public static class SpaceMessages
     /// <summary>
     /// A query for the rolled-back transactions that are waiting to be retried or dismissed.
     /// It returns a list of <see cref="Explanation"/>, in the order on which all replicas agree.
-    /// In a space with rules, the transactions of this device's person come first.
+    /// In a group, the transactions of this device's person come first.
     /// </summary>
     public sealed record Review(int Skip, int Most) : ObjectQuery<ReplicatedSpace>
     {
@@ -179,20 +179,20 @@ public static class SpaceMessages
                 case SettledReason.ConditionFails(var index, var seen) reason:
                     var condition = ((Literal.Array)source["require"]!).Items[index];
                     string message = $"condition {index} does not hold: {SpaceText.Condition(condition, nameOf)}; seen: {SpaceText.Seen(seen)}";
-                    if (space.Create.HasRules) message = RuledReasons.Of(reason, condition) ?? message;
+                    if (space.Create.HasRules) message = GroupReasons.Of(reason, condition) ?? message;
                     return new SpaceRefusal(reason, condition, message);
                 case SettledReason.NotAllowed(var capability) reason:
                     return new SpaceRefusal(reason, null, capability.Length == 0
                         ? "only the transaction's author and creators may resolve it" : $"author '{author}' does not have capability '{capability}'");
                 case SettledReason.Inapplicable reason when space.Create.HasRules:
                     var operation = (Literal.Map)((Literal.Array)source["ops"]!).Items[reason.Index];
-                    return new SpaceRefusal(reason, null, RuledReasons.Of(reason, operation.Text("member")!));
+                    return new SpaceRefusal(reason, null, GroupReasons.Of(reason, operation.Text("member")!));
                 case SettledReason.Inapplicable(var index, var rejected) reason:
                     return new SpaceRefusal(reason, null, $"operation {index} is not possible: {rejected.Detail}");
                 case SettledReason.MemberVoid(var member) reason:
                     return new SpaceRefusal(reason, null, $"member '{nameOf(member.ToString())}' is void: its author lost the permission to add it");
                 case SettledReason.RuleFails reason:
-                    return new SpaceRefusal(reason, null, RuledReasons.Of(reason));
+                    return new SpaceRefusal(reason, null, GroupReasons.Of(reason));
                 case SettledReason.Revived reason:
                     return new SpaceRefusal(reason, null, "the transaction is live: there is nothing to resolve");
                 case SettledReason.Dismissed(var by) reason:

@@ -30,7 +30,7 @@ public sealed class SpaceOperation
 
     internal static SpaceOperation Of(ContentHash member, Literal.Map payload) => new(member, new FixedPayload(payload));
 
-    /// <summary>Creates an operation on a counter of an item in a space with rules. A missing counter has the value <paramref name="start"/>.</summary>
+    /// <summary>Creates an operation on a counter of an item in a group. A missing counter has the value <paramref name="start"/>.</summary>
     internal static SpaceOperation Of(ContentHash member, Literal.Map payload, string counter, Literal start)
     {
         var edit = new FixedPayload(payload);
@@ -38,7 +38,7 @@ public sealed class SpaceOperation
         return new(member, edit);
     }
 
-    /// <summary>Creates an operation that sets a counter of an item in a space with rules.</summary>
+    /// <summary>Creates an operation that sets a counter of an item in a group.</summary>
     /// <remarks>A record's payload is translated before it is written, so it can carry the counter's name to any node. Earlier ones ignore that.</remarks>
     internal static SpaceOperation SetCounter(ContentHash member, string key, string counter, Literal value) =>
         Of(member, RecordPayloads.Set((ItemLayout.Field(key, counter), value)).With(CountersKey, Literal.Map.Of((counter, 0))));
@@ -48,17 +48,17 @@ public sealed class SpaceOperation
 
     internal abstract record Edit
     {
-        /// <summary>Returns the counters of the item in a space with rules. See <see cref="RuledDraft.Add"/>.</summary>
+        /// <summary>Returns the counters of the item in a group. See <see cref="TransactionDraft.Add"/>.</summary>
         public virtual Literal.Map Counters() => Literal.Map.Empty;
 
-        /// <summary>Returns true if the edit adds to a number of an item in a space with rules.</summary>
+        /// <summary>Returns true if the edit adds to a number of an item in a group.</summary>
         public virtual bool IsIncrement() => false;
 
         public abstract IEnumerable<Literal.Map> Make(MemberState state);
 
-        /// <summary>Builds the operation for a map of a space with rules.</summary>
+        /// <summary>Builds the operation for a map of a group.</summary>
         /// <exception cref="ArgumentException">Such a map has no operation of this kind.</exception>
-        public virtual Literal.Map MakeRuled(ItemMap items) => throw new ArgumentException("rules declare only maps, and this is no operation on an item");
+        public virtual Literal.Map MakeForGroup(ItemMap items) => throw new ArgumentException("rules declare only maps, and this is no operation on an item");
     }
 
     private sealed record FixedPayload(Literal.Map Payload) : Edit
@@ -70,7 +70,7 @@ public sealed class SpaceOperation
 
         public override IEnumerable<Literal.Map> Make(MemberState state) => [Payload];
 
-        public override Literal.Map MakeRuled(ItemMap items) => RuledTransactions.FromRecordOperation(Payload);
+        public override Literal.Map MakeForGroup(ItemMap items) => TransactionPayloads.FromRecordOperation(Payload);
     }
 
     private sealed record InWords(string Word, Literal[] Arguments) : Edit

@@ -15,13 +15,13 @@ internal sealed class SpaceReview(Settlement settled)
 {
     private readonly ReplicatedSpace _space = settled.Space;
 
-    /// <summary>The transactions in the settled order. In a space with rules, those of this device's person come first.</summary>
+    /// <summary>The transactions in the settled order. In a group, those of this device's person come first.</summary>
     public IEnumerable<int> Entries
     {
         get
         {
             var shown = settled.State.Open.OrderBy(open => open.Value).Select(open => open.Key).Except(Hidden);
-            return RuledSpace.Of(_space)?.OwnFirst(shown) ?? shown;
+            return GroupSpace.Of(_space)?.OwnFirst(shown) ?? shown;
         }
     }
 

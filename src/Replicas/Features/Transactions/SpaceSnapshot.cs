@@ -109,8 +109,8 @@ public sealed class SpaceSnapshot
     internal static SpaceSnapshot Deferred(IReadOnlyList<SpaceMember> members, Func<ContentHash, MemberState> stateOf, Position version, int openCount) =>
         new(members, members.ToDictionary(member => member.Id, member => DeferredValueFrom(stateOf(member.Id))), version, openCount);
 
-    /// <summary>Returns the items of a map in a space with rules. Returns null for another space, and for a snapshot from another node.</summary>
-    internal ItemMap? RuledItemsOf(RecordMember map) => _values.GetValueOrDefault(map.Id) as ItemMap;
+    /// <summary>Returns the items of a map in a group. Returns null for another space, and for a snapshot from another node.</summary>
+    internal ItemMap? GroupItemsOf(RecordMember map) => _values.GetValueOrDefault(map.Id) as ItemMap;
 
     /// <summary>Returns the non-empty fields of one item of a map.</summary>
     internal IReadOnlyList<RecordField> FieldsOf(RecordMember map, string key)
@@ -132,7 +132,7 @@ public sealed class SpaceSnapshot
         var plain => plain,
     };
 
-    // Shows an item of a space with rules as the fields that it would have in any other space.
+    // Shows an item of a group as the fields that it would have in any other space.
     private static IEnumerable<RecordField> FieldsOfItem(string key, Literal.Map item) =>
         item.Entries.ToArray().Prepend(new("", true)).Select(each => new RecordField(ItemLayout.Field(key, each.Key), [new(default, null, each.Value)]));
 

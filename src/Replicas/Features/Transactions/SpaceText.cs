@@ -55,15 +55,15 @@ public static class SpaceText
     internal static string Reason(Explanation explanation, Func<string, string> nameOf) => explanation.Verdict.Reason switch
     {
         null => "",
-        SettledReason.ConditionFails failed when HasRules(explanation) && RuledReasons.Of(failed, explanation.Require[failed.Index]) is { } text => text,
-        SettledReason.Inapplicable failed when HasRules(explanation) => RuledReasons.Of(failed, explanation.Operations[failed.Index].Member.Name),
+        SettledReason.ConditionFails failed when HasRules(explanation) && GroupReasons.Of(failed, explanation.Require[failed.Index]) is { } text => text,
+        SettledReason.Inapplicable failed when HasRules(explanation) => GroupReasons.Of(failed, explanation.Operations[failed.Index].Member.Name),
         SettledReason.ConditionFails(var index, var seen) => FailedCondition(explanation.Require[index], seen, nameOf),
         SettledReason.NotAllowed("") => "only the transaction's author and creators may resolve it",
         SettledReason.NotAllowed(var capability) => $"its author does not have capability '{capability}'",
         SettledReason.MemberVoid(var member) => $"member {nameOf(member.ToString())} is void",
         SettledReason.Inapplicable(var index, var why) => $"operation {index} is not possible: {why.Detail}",
         SettledReason.Dismissed(var by) => $"it was given up by {by}",
-        SettledReason.RuleFails broken => RuledReasons.Of(broken),
+        SettledReason.RuleFails broken => GroupReasons.Of(broken),
         SettledReason.Resolved => "the transaction was already resolved by another entry",
         SettledReason.Revived => "the transaction is live again: its first attempt counts, so do not repeat it",
         var other => other.ToString()!,
@@ -91,7 +91,7 @@ public static class SpaceText
         _ => value.ToString(),
     };
 
-    private static bool HasRules(Explanation explanation) => explanation.Operations is [var (map, _), ..] && map.Id == RuledPayloads.MapId(map.Name);
+    private static bool HasRules(Explanation explanation) => explanation.Operations is [var (map, _), ..] && map.Id == GroupPayloads.MapId(map.Name);
 
     // Formats the value that a condition found. Its JSON shape depends on the member's data type.
     // Each of several concurrently written values is a map with an optional "value" field.

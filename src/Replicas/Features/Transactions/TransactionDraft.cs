@@ -5,7 +5,7 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>Builds a transaction of a space with rules that changes only what its user has changed, wherever it ends up in the order.</summary>
+/// <summary>Builds a transaction of a group that changes only what its user has changed, wherever it ends up in the order.</summary>
 /// <remarks>
 /// The writes of apps, pages and commands all pass through it. It reduces a put to the differences, starts missing numbers,
 /// and adds preconditions. Source: docs/protocol/ruled-spaces.md#writing-transactions.
@@ -13,7 +13,7 @@ namespace Hhs.Actors.Spaces;
 /// <param name="now">The version on which the transaction is written.</param>
 /// <param name="require">The user's own conditions.</param>
 /// <param name="isReviewed">True to keep the transaction in the review if it is rolled back.</param>
-internal sealed class RuledDraft(Settlement now, IReadOnlyList<Literal> require, bool isReviewed)
+internal sealed class TransactionDraft(Settlement now, IReadOnlyList<Literal> require, bool isReviewed)
 {
     private readonly List<(string Map, Literal.Map Payload)> _operations = [];
     private readonly Dictionary<string, ItemMap> _written = new(StringComparer.Ordinal);
@@ -35,12 +35,12 @@ internal sealed class RuledDraft(Settlement now, IReadOnlyList<Literal> require,
     /// <param name="counters">The properties that the app counts with, each with the number that it reads for a missing one.</param>
     public void Add(string map, Literal.Map operation, Literal.Map counters)
     {
-        if (RuledFormats.CheckOperation(operation) is not null)
+        if (WriteFormats.CheckOperation(operation) is not null)
         {
             _operations.Add((map, operation));
             return;
         }
-        string key = RuledPayloads.KeyOf(operation);
+        string key = GroupPayloads.KeyOf(operation);
         if (ItemsOf(map)[key] is { } item)
         {
             if (operation.Text("action") == "put") operation = AsUpdate(operation, item);
@@ -73,13 +73,13 @@ internal sealed class RuledDraft(Settlement now, IReadOnlyList<Literal> require,
     {
         var removals = item.Entries.ToArray().Select(property => KeyValuePair.Create(property.Key, ItemMap.Null));
         var changed = Differences(item, Literal.Map.FromPairs([.. removals, .. ValueOf(put).Entries]));
-        return changed.Count <= RecordPayloads.FieldsMax ? RuledPayloads.Update(RuledPayloads.KeyOf(put), changed) : put;
+        return changed.Count <= RecordPayloads.FieldsMax ? GroupPayloads.Update(GroupPayloads.KeyOf(put), changed) : put;
     }
 
     private void RequireSameItem(string map, string key, Literal.Map operation)
     {
         if (ItemsBefore(map)[key] is not { } item) return;
-        if (OwnUnsealedWrites.Of(RuledSpace.Of(now.Space)!).IdentityFor(map, operation, item, now) is not { } identity) return;
+        if (OwnUnsealedWrites.Of(GroupSpace.Of(now.Space)!).IdentityFor(map, operation, item, now) is not { } identity) return;
         // The removal of a missing item would count, and leave only the addition in the review. Other operations fail by themselves.
         if (operation.Text("action") == "delete") _itemConditions.Add(SpacePayloads.Condition(map, "present", ItemLayout.Field(key, "")));
         Literal[] alternatives = [.. identity.Select(group => Equal(map, key, group)).OfType<Literal>().Take(Alternatives)];
@@ -102,7 +102,7 @@ internal sealed class RuledDraft(Settlement now, IReadOnlyList<Literal> require,
         foreach (var (name, _) in amounts.Entries)
         {
             if (item.Has(name) || Equal(map, key, [new(name, ItemMap.Null)]) is not { } isMissing) continue;
-            var start = RuledPayloads.Update(key, Literal.Map.Of((name, counters[name] ?? 0)));
+            var start = GroupPayloads.Update(key, Literal.Map.Of((name, counters[name] ?? 0)));
             Append(map, start);
             if (ItemsBefore(map)[key]?.Has(name) != false) continue;
             _counterConditions.Add(isMissing);
@@ -143,7 +143,7 @@ internal sealed class RuledDraft(Settlement now, IReadOnlyList<Literal> require,
         return fields.Length == 0 ? null : SpacePayloads.Condition(map, "equals", Literal.Map.FromPairs(fields));
     }
 
-    private ItemMap ItemsBefore(string map) => now.Member(RuledPayloads.MapId(map)) as ItemMap ?? ItemMap.Empty;
+    private ItemMap ItemsBefore(string map) => now.Member(GroupPayloads.MapId(map)) as ItemMap ?? ItemMap.Empty;
 
     private static Literal.Map ValueOf(Literal.Map operation) => (Literal.Map)operation["value"]!;
 

@@ -42,7 +42,7 @@ internal static class UnchangedItemCondition
     public static Literal? WithStoredValues(Literal.Map item, Settlement state)
     {
         var map = new RecordMember(ContentHash.Parse(item.Text("member")!), "");
-        if (state.Member(map.Id) is ItemMap items) return InRuledMap(map, item, items);
+        if (state.Member(map.Id) is ItemMap items) return InGroupMap(map, item, items);
         if (state.Member(map.Id) is not RecordState stored) return null;
         string key = item.Text("key")!, itemField = ItemLayout.Field(key, "");
         var equal = new Dictionary<string, Literal>(StringComparer.Ordinal) { [itemField] = stored.Value(itemField) as Literal.Map ?? item["itself"]! };
@@ -72,8 +72,8 @@ internal static class UnchangedItemCondition
             values.ContainsKey(name) ? [name] : values.Keys.Where(other => !isDictionary && other.Equals(name, StringComparison.OrdinalIgnoreCase));
     }
 
-    // In a space with rules, a property has one spelling, and a missing property equals null.
-    private static Literal InRuledMap(RecordMember map, Literal.Map item, ItemMap items)
+    // In a group, a property has one spelling, and a missing property equals null.
+    private static Literal InGroupMap(RecordMember map, Literal.Map item, ItemMap items)
     {
         string key = item.Text("key")!;
         var stored = items[key] ?? Literal.Map.Empty;

@@ -3,7 +3,7 @@
 // and requires that those still have the shown values. If they do not, the write waits in the review.
 import { isEqual } from './operations.js';
 
-/** @import { RuledMap, SpaceTransaction } from '../hhs.js' */
+/** @import { GroupMap, SpaceTransaction } from '../hhs.js' */
 /** @import { Group, Operation } from './group.js' */
 /** @typedef {Record<string, unknown>} Item */
 /** @typedef {Map<string, Item | null>} Items By `idOf`. Null is an item that does not exist. */
@@ -65,10 +65,10 @@ export const runButton = action => run({ items: new Map() }, action);
  * The library's map, with the reads and writes that this file must see.
  * @param {Group} group
  * @param {string} name
- * @returns {RuledMap<any>}
+ * @returns {GroupMap<any>}
  */
 export function watchedMap(group, name) {
-  /** @type {RuledMap<any>} */
+  /** @type {GroupMap<any>} */
   const map = group.space.map(name);
 
   /** @param {Map<string, Item>} items */
@@ -77,7 +77,7 @@ export function watchedMap(group, name) {
     return items;
   }
 
-  /** @type {Partial<RuledMap<any>>} */
+  /** @type {Partial<GroupMap<any>>} */
   const watched = {
     all: async options => noted(await map.all(options)),
     find: async query => noted(await map.find(query)),

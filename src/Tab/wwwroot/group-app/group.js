@@ -6,7 +6,7 @@ import { displayNames, Nameless } from './names.js';
 import { changesAnything, isEqual } from './operations.js';
 import { isOldFormat, whenFollowed } from './upgrade.js';
 
-/** @import { Access, Group as LibraryGroup, GroupStatus, Query, RuledMap, SpaceTransaction } from '../hhs.js' */
+/** @import { Access, Group as LibraryGroup, GroupStatus, Query, GroupMap, SpaceTransaction } from '../hhs.js' */
 /** @import { Child } from './dom.js' */
 /** @import { StoredGroups } from './stored-groups.js' */
 /** @typedef {Awaited<ReturnType<LibraryGroup['members']>>[number]} Member */
@@ -112,7 +112,7 @@ export class Group {
 
   /**
    * @param {string} name A map of rules.json.
-   * @returns {RuledMap<any>}
+   * @returns {GroupMap<any>}
    */
   map(name) { return watchedMap(this, name); }
 

@@ -29,7 +29,7 @@ public sealed class GroupWordingTests : Clubs
         List<string> messages = [(await ofBob.WhyRefusedAsync((all, tx) => tx.Put(all.Loans, "saw", new(ofBob.Me)), Cancel))!];
         foreach (var call in calls) messages.Add((await Assert.ThrowsAnyAsync<Exception>(call)).Message);
 
-        Assert.All(messages, message => Assert.DoesNotMatch(@"(?i)\bspace|RuledSpace|hhs-actors/", message));
+        Assert.All(messages, message => Assert.DoesNotMatch(@"(?i)\bspace|GroupSpace|hhs-actors/", message));
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -310,7 +310,7 @@ public sealed class MembersOnlyRelayTests : Towns
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
             why = default;
-            return SpacePayloads.Transact([], [("Posts", RuledPayloads.Put(Key, Literal.Map.Of(("text", new string('x', Bytes)))))], isReviewed: false);
+            return SpacePayloads.Transact([], [("Posts", GroupPayloads.Put(Key, Literal.Map.Of(("text", new string('x', Bytes)))))], isReviewed: false);
         }
     }
 }

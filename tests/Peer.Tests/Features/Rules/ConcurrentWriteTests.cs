@@ -33,8 +33,8 @@ public sealed class ConcurrentWriteTests : IAsyncLifetime
         await WriteAsync(_bob, $"'put','a',{{'by':'{bob}','text':'agenda','count':0}}");
         await _bob.RestartAsync();
         await WriteAsync(_bob, "'increment','a',{'count':1}");
-        await _bob.DoAsync("map.update", "{'ruledMap':'Items','key':'a','item':{'text':'mine'}}");
-        await _bob.DoAsync("map.remove", "{'ruledMap':'Items','key':'a'}");
+        await _bob.DoAsync("map.update", "{'groupMap':'Items','key':'a','item':{'text':'mine'}}");
+        await _bob.DoAsync("map.remove", "{'groupMap':'Items','key':'a'}");
         await WriteAsync(_ann, "'put','a',{'by':'ann','text':'agenda','count':0}");
         await MeetAsync();
         Assert.Equal(Literal.Map.Of(("by", "ann"), ("text", "agenda"), ("count", 0)), await GetAsync("a"));
@@ -128,7 +128,7 @@ public sealed class ConcurrentWriteTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task The_form_of_a_page_keeps_an_edit_that_arrived_while_it_was_open()
     {
-        const string Item = "'ruledMap':'Items','versionIn':'_rev','key':'jam'";
+        const string Item = "'groupMap':'Items','versionIn':'_rev','key':'jam'";
         string? version = ((Literal.Map)await _bob.AskAsync("map.get", $"{{{Item}}}")).Text("_rev");
         await WriteAsync(_ann, "'update','jam',{'count':9}");
         await MeetAsync();
@@ -195,12 +195,12 @@ public sealed class ConcurrentWriteTests : IAsyncLifetime
 
     private Task MeetAsync() => _ann.MeetAsync(_bob);
 
-    private async Task<Literal.Map> GetAsync(string key) => (Literal.Map)await _bob.AskAsync("map.get", $"{{'ruledMap':'Items','key':'{key}'}}");
+    private async Task<Literal.Map> GetAsync(string key) => (Literal.Map)await _bob.AskAsync("map.get", $"{{'groupMap':'Items','key':'{key}'}}");
 
     private static Task<string> WriteAsync(PageMap device, params string[] operations) =>
         device.DoAsync("space.transact", $"{{'do':[{string.Join(',', operations.Select(operation => $"['Items',{operation}]"))}]}}");
 
-    private static async Task<string> IdAsync(PageMap device) => ((Literal.String)await device.AskAsync("ruled.author")).Value;
+    private static async Task<string> IdAsync(PageMap device) => ((Literal.String)await device.AskAsync("rules.author")).Value;
 
     private static async Task<SpaceHandle> HandleAsync(PageMap device) => new(await device.ObjectAsync(), null);
 

@@ -24,16 +24,16 @@ public sealed class GroupMapTests
         await using var ann = await PageMap.FoundAsync(TownRules.Text);
         var (posts, me) = await PostsAsync(ann);
         await posts.PutAsync("p", new(me, "a", Likes: 1), Cancel);
-        Assert.Equal(RuledPayloads.Put("p", Literal.Map.Of(("by", me), ("text", "a"), ("likes", 1))), await LastOperationAsync(ann));
+        Assert.Equal(GroupPayloads.Put("p", Literal.Map.Of(("by", me), ("text", "a"), ("likes", 1))), await LastOperationAsync(ann));
         Assert.Equal(new(me, "b", Likes: 1), await posts.UpdateAsync("p", post => post with { Text = "b" }, Cancel));
-        Assert.Equal(RuledPayloads.Update("p", Literal.Map.Of(("text", "b"))), await LastOperationAsync(ann));
+        Assert.Equal(GroupPayloads.Update("p", Literal.Map.Of(("text", "b"))), await LastOperationAsync(ann));
         Assert.Equal(new(me, "b"), await posts.SaveAsync("p", new(me, "b"), Cancel));
-        Assert.Equal(Literal.Map.Of(("by", me), ("text", "b")), await ann.AskAsync("map.get", "{'ruledMap':'Posts','key':'p'}"));
+        Assert.Equal(Literal.Map.Of(("by", me), ("text", "b")), await ann.AskAsync("map.get", "{'groupMap':'Posts','key':'p'}"));
         Assert.True(await posts.RemoveAsync("p", Cancel));
 
         Assert.False(await posts.RemoveAsync("p", Cancel));
         Assert.Null(await posts.UpdateAsync("p", post => post with { Text = "c" }, Cancel));
-        Assert.Equal(RuledPayloads.Delete("p"), await LastOperationAsync(ann));
+        Assert.Equal(GroupPayloads.Delete("p"), await LastOperationAsync(ann));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -68,7 +68,7 @@ public sealed class GroupMapTests
         Assert.Equal(10, (await posts.GetAsync("p", Cancel))!.Likes);
 
         var stale = new MapMessages.Change(new("p", true, Literal.Map.Of(("likes", 9))), new("p", true, Literal.Map.Of(("likes", 10))));
-        var map = (await ann.ObjectAsync()).Through(new RuledMapMessages.View("Posts"));
+        var map = (await ann.ObjectAsync()).Through(new GroupMapMessages.View("Posts"));
         Assert.Equal(MapMessages.ChangedMeanwhile, (await Assert.ThrowsAsync<HhsException>(() => map.ApplyAsync(stale))).Why);
     }
 
@@ -109,12 +109,12 @@ public sealed class GroupMapTests
         await using var ann = await PageMap.FoundAsync(TownRules.Text);
         var (posts, me) = await PostsAsync(ann);
         await posts.PutAsync("p", new(me, "a", Place: new("Graz")), Cancel);
-        await ann.DoAsync("map.put", $"{{'ruledMap':'Posts','key':'q','item':{{'by':'{me}','text':'b','place':{{'City':'Wels'}}}}}}");
-        await ann.DoAsync("map.put", $"{{'ruledMap':'Posts','key':'r','item':{{'by':'{me}','text':'c','place':{{'City':'Bonn','city':'Linz'}}}}}}");
+        await ann.DoAsync("map.put", $"{{'groupMap':'Posts','key':'q','item':{{'by':'{me}','text':'b','place':{{'City':'Wels'}}}}}}");
+        await ann.DoAsync("map.put", $"{{'groupMap':'Posts','key':'r','item':{{'by':'{me}','text':'c','place':{{'City':'Bonn','city':'Linz'}}}}}}");
         Assert.Equal(["q", "p", "r"], (await posts.OrderBy(post => post.Place!.City).ToListAsync(Cancel)).Select(post => post.Key));
 
         var city = ItemSerializer<Post>.Exact(null).FindQueryProperty([typeof(Post).GetProperty("Place")!, typeof(Place).GetProperty("City")!])!;
-        var map = (await ann.ObjectAsync()).Through(new RuledMapMessages.View("Posts"));
+        var map = (await ann.ObjectAsync()).Through(new GroupMapMessages.View("Posts"));
         Assert.Empty((await map.AskAsync<FoundItems>(new QueryMessages.Find(new([], [new(city.Field)])))).Undecided);
     }
 

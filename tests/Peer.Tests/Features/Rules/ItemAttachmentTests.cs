@@ -28,7 +28,7 @@ public sealed class ItemAttachmentTests
     {
         var added = await AttachmentCalls.AddAsync(new(page.Tab, Literal.Map.Of(("name", "fern.jpg"))), new MemoryStream([1, 2, 3]), _ => { }, default);
         var photo = (Literal.Map)((Literal.Map)added)["attachment"]!;
-        var post = Literal.Map.Of(("by", await page.AskAsync("ruled.author")), ("text", ""), ("photo", photo));
+        var post = Literal.Map.Of(("by", await page.AskAsync("rules.author")), ("text", ""), ("photo", photo));
         await page.AskAsync("space.transact", "do", new Literal.Array([new Literal.Array(["Posts", "put", key, post])]));
         return photo;
     }

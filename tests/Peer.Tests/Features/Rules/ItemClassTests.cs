@@ -121,7 +121,7 @@ public sealed class ItemClassTests : Apps
     {
         var box = await OpenAsync<LikedNote>("""{ "by": "string", "text": "string", "likes": "int?", "tag": "string?" }""");
         var (items, note) = (await box.ReadAsync((b, _) => b.Items), new LikedNote("ann", "hello", 0));
-        await box.TransactAsync((_, tx) => tx.Do(items.Record, RuledPayloads.Put("a", Literal.Map.Of(("by", "ann"), ("text", "hello")))));
+        await box.TransactAsync((_, tx) => tx.Do(items.Record, GroupPayloads.Put("a", Literal.Map.Of(("by", "ann"), ("text", "hello")))));
 
         Requirement[] hold =
             [items.Has("a"), items.Lacks("b"), items.Is("a", item => item.By, "ann"), items.Is("a", item => item.Tag, null), items.Is("a", note)];

@@ -18,15 +18,15 @@ internal static class ClubRules
               "remove": { "Only its holder frees a seat.": "before.by == author" } } } }
         """;
 
-    public static Literal.Map Opening => SpacePayloads.Transact([], [(Tally, RuledPayloads.Put("all", Count(0)))], isReviewed: true);
+    public static Literal.Map Opening => SpacePayloads.Transact([], [(Tally, GroupPayloads.Put("all", Count(0)))], isReviewed: true);
 
     /// <summary>Returns a write that the rules allow in every state.</summary>
     public static Literal.Map Note(string receipt) => Transact(receipt, []);
 
     public static Literal.Map Take(string receipt, string seat, string person) =>
-        Transact(receipt, [SpacePayloads.Condition(Seats, "absent", $"{seat}/")], (Seats, RuledPayloads.Put(seat, Literal.Map.Of(("by", person)))));
+        Transact(receipt, [SpacePayloads.Condition(Seats, "absent", $"{seat}/")], (Seats, GroupPayloads.Put(seat, Literal.Map.Of(("by", person)))));
 
-    public static Literal.Map Free(string receipt, string seat) => Transact(receipt, [], (Seats, RuledPayloads.Delete(seat)));
+    public static Literal.Map Free(string receipt, string seat) => Transact(receipt, [], (Seats, GroupPayloads.Delete(seat)));
 
     public static HashSet<string> ReceiptsIn(GroupItems items) => [.. items[Receipts]!.Items.Select(item => item.Key)];
 
@@ -42,7 +42,7 @@ internal static class ClubRules
 
     private static Literal.Map Transact(string receipt, Literal[] require, params (string, Literal.Map)[] operations) => SpacePayloads.Transact(
         require,
-        [.. operations, (Receipts, RuledPayloads.Put(receipt, Literal.Map.Of(("text", Secret)))), (Tally, RuledPayloads.Increment("all", Count(1)))],
+        [.. operations, (Receipts, GroupPayloads.Put(receipt, Literal.Map.Of(("text", Secret)))), (Tally, GroupPayloads.Increment("all", Count(1)))],
         isReviewed: true);
 
     private static Literal.Map Count(int count) => Literal.Map.Of(("count", count));

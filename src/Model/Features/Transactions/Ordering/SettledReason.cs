@@ -36,7 +36,7 @@ public abstract record SettledReason
     /// <param name="Why">The rejection from the member's type.</param>
     public sealed record Inapplicable(int Index, Reject Why) : SettledReason;
 
-    /// <summary>The entry breaks a rule of a space with rules.</summary>
+    /// <summary>The entry breaks a rule of a group.</summary>
     /// <param name="Map">The map of the refused item. Empty if the rule is about no item, such as a rule for changing the rules.</param>
     /// <param name="Key">The key of the refused item, or empty.</param>
     /// <param name="Reason">The rule's reason, which is meant for the user.</param>

@@ -27,7 +27,7 @@ internal static class NamingMessages
             bool isWhole = target.Scope is { PartialData: null, ExternalPermissions: not DecryptedContents { Waiting: > 0 } };
             try
             {
-                if (RuledSpace.Of(target) is { } ruled) RuledReferences.Search(ruled, before, at, finder);
+                if (GroupSpace.Of(target) is { } group) GroupReferences.Search(group, before, at, finder);
                 else if (target.SupportsSnapshots) SearchState(target, before, at, finder);
                 else SearchLog(target, before, at, finder);
             }

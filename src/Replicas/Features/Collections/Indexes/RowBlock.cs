@@ -11,7 +11,7 @@ internal sealed class RowBlock(List<IndexRow?> rows, RowBlock.SavedRows? saved =
     public IndexRow this[int at] => Rows[at] ??= saved!.RowOf(saved.ItemAt(at));
 
     /// <summary>Returns the item of a row, without computing its sort key.</summary>
-    public RuledItem ItemAt(int at) => saved?.Numbers[at] >= 0 ? saved.ItemAt(at) : new(this[at].Key, this[at].Text, ..);
+    public GroupItem ItemAt(int at) => saved?.Numbers[at] >= 0 ? saved.ItemAt(at) : new(this[at].Key, this[at].Text, ..);
 
     public void Insert(int at, IndexRow row)
     {
@@ -42,8 +42,8 @@ internal sealed class RowBlock(List<IndexRow?> rows, RowBlock.SavedRows? saved =
     /// <param name="Numbers">For each row, its number in the table, or -1 if it was added later.</param>
     /// <param name="Table">The saved items.</param>
     /// <param name="RowOf">Computes the row of an item.</param>
-    public sealed record SavedRows(List<int> Numbers, ItemTable Table, Func<RuledItem, IndexRow> RowOf)
+    public sealed record SavedRows(List<int> Numbers, ItemTable Table, Func<GroupItem, IndexRow> RowOf)
     {
-        public RuledItem ItemAt(int at) => Table[Numbers[at]];
+        public GroupItem ItemAt(int at) => Table[Numbers[at]];
     }
 }

@@ -48,7 +48,7 @@ internal sealed class SortedRows
     }
 
     /// <summary>Takes the sorted part of a saved index. <paramref name="rowOf"/> is called only for the rows that are read.</summary>
-    public SortedRows(SavedIndex saved, Func<RuledItem, IndexRow> rowOf)
+    public SortedRows(SavedIndex saved, Func<GroupItem, IndexRow> rowOf)
     {
         var sorted = saved.Sorted.Span;
         for (int at = 0; at < sorted.Length; at += BlockRowsMax / 2)
@@ -60,7 +60,7 @@ internal sealed class SortedRows
     }
 
     /// <summary>Returns the items in their order, for a snapshot.</summary>
-    public IEnumerable<RuledItem> ToItems()
+    public IEnumerable<GroupItem> ToItems()
     {
         foreach (var block in _blocks)
         {

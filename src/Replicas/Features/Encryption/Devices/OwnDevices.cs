@@ -104,7 +104,7 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
     private async Task<ContentHash?> FindUpgradeAsync(ContentHash id)
     {
         var status = await (await host.FollowAsync(id).ConfigureAwait(false)).StatusAsync().ConfigureAwait(false);
-        return status is { TypeId: RuledSpace.Id, Moves: [var only] } ? only.To : null;
+        return status is { TypeId: GroupSpace.Id, Moves: [var only] } ? only.To : null;
     }
 
     private bool IsGroup(ContentHash id) => StoredGroups.IsGroup(host.Journal, id);

@@ -120,7 +120,7 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
 
     private static bool IsEmpty(Literal.Map create)
     {
-        if (create.Text("type") == RuledSpace.Id) return true;
+        if (create.Text("type") == GroupSpace.Id) return true;
         // An app-defined type may keep its initial value in any field of the create payload, so such an object is never assumed to be empty.
         if (TypeRegistry.BuiltIn.Describe(create.Text("type") ?? "") is null) return false;
         return !create.Has("initial") && !create.Has("initialElements");

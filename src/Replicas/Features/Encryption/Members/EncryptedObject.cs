@@ -62,7 +62,7 @@ internal sealed class EncryptedObject(LocalObject local)
     /// <summary>Returns the details of a refusal by <see cref="Write"/>, such as the rule that a transaction breaks, or null.</summary>
     public object? Explain(IObjectCommand command, DagVersion on, SecretKey author)
     {
-        if (Members?.TypeId == RuledSpace.Id) return null;   // It takes no write, whatever its rules say.
+        if (Members?.TypeId == GroupSpace.Id) return null;   // It takes no write, whatever its rules say.
         try
         {
             return ContentsAt(on) is var (contents, at) ? command.Explain(contents, at, author) : null;
@@ -174,7 +174,7 @@ internal sealed class EncryptedObject(LocalObject local)
     {
         if (members.AccessAt(Log.FrontierVersion).End is { } removed) return removed.Refusal;
         if (ContentsAt(on) is not var (contents, at)) return LocalObject.NoReadAccess;
-        if (members.TypeId == RuledSpace.Id) return members.Moves.Count > 0 ? MoveMessages.Upgraded : MoveMessages.NotUpgraded;
+        if (members.TypeId == GroupSpace.Id) return members.Moves.Count > 0 ? MoveMessages.Upgraded : MoveMessages.NotUpgraded;
         if (members.Moves is [var move, ..]) return MoveMessages.Refusal(move.To);
         // Check the write permission at the latest version, not at the edit's own version.
         // If the permission was lost in between, the log would accept the edit, but every member would ignore it.

@@ -4,17 +4,17 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>The indexes of one map of a ruled space.</summary>
+/// <summary>The indexes of one map of a group.</summary>
 /// <remarks>
 /// Only indexed queries use it. It moves between versions by the keys that differ, so a rollback costs as much as a write.
 /// It lives until the next snapshot, and only the code that owns the space uses it.
 /// </remarks>
-internal sealed class RuledItemCache : IItemTexts
+internal sealed class GroupIndexCache : IItemTexts
 {
     private ItemMap _items = ItemMap.Empty;
     private Settlement? _at;   // It holds its state, which the space may have dropped by the next query.
 
-    public RuledItemCache() => Indexes = new(this);
+    public GroupIndexCache() => Indexes = new(this);
 
     public MapIndexes Indexes { get; }
 
@@ -38,7 +38,7 @@ internal sealed class RuledItemCache : IItemTexts
 
     public byte[] TextOf(string key) => _items.Find(key)?.TextToArray() ?? [];
 
-    public void MoveTo(RuledSpace space, string map, DagVersion at)
+    public void MoveTo(GroupSpace space, string map, DagVersion at)
     {
         bool isSameLog = _at?.Space == space.Space;
         if (isSameLog && at.Tips.SequenceEqual(_at!.Version.Tips)) return;

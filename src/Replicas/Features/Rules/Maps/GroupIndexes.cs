@@ -2,16 +2,16 @@ using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>The indexes of all maps of a ruled space. Only the code that owns the space uses them. Source: docs/internals/snapshots.md#indexes.</summary>
-internal sealed class RuledIndexes(RuledSpace space) : IMapIndexSource
+/// <summary>The indexes of all maps of a group. Only the code that owns the space uses them. Source: docs/internals/snapshots.md#indexes.</summary>
+internal sealed class GroupIndexes(GroupSpace space) : IMapIndexSource
 {
-    private readonly Dictionary<string, RuledItemCache> _caches = new(StringComparer.Ordinal);
-    private RuledSpace _space = space;
+    private readonly Dictionary<string, GroupIndexCache> _caches = new(StringComparer.Ordinal);
+    private GroupSpace _space = space;
 
-    public static RuledIndexes Of(RuledSpace space) => (RuledIndexes)(space.Indexes ??= new RuledIndexes(space));
+    public static GroupIndexes Of(GroupSpace space) => (GroupIndexes)(space.Indexes ??= new GroupIndexes(space));
 
     /// <summary>Hands the indexes over to a space that continues this one, as the next log of a group's view does.</summary>
-    public void MoveTo(RuledSpace next)
+    public void MoveTo(GroupSpace next)
     {
         _space.Indexes = null;
         (_space, next.Indexes) = (next, this);
@@ -29,7 +29,7 @@ internal sealed class RuledIndexes(RuledSpace space) : IMapIndexSource
 
     IEnumerable<SortedItems> IMapIndexSource.Take(string map) => _caches.Remove(map, out var cache) ? cache.Orders : [];
 
-    private RuledItemCache CacheAt(string map, DagVersion at)
+    private GroupIndexCache CacheAt(string map, DagVersion at)
     {
         // The cache is put back afterwards, so that one whose move has failed halfway is never used again.
         if (!_caches.Remove(map, out var cache)) cache = new();

@@ -5,12 +5,12 @@ using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Turns the commands of an ordinary map into the operations of a ruled space.</summary>
+/// <summary>Turns the commands of an ordinary map into the operations of a group.</summary>
 /// <remarks>
 /// A new item becomes a <c>put</c>. A change becomes an <c>update</c> of the properties that differ, so that concurrent changes of others stay.
 /// A change of a counter becomes an <c>increment</c>. A null property and a missing one are the same.
 /// </remarks>
-internal static class RuledItemWrites
+internal static class GroupItemWrites
 {
     /// <summary>Returns the operations of a command, or null and the reason why nothing is written.</summary>
     public static IReadOnlyList<Literal.Map>? OperationsOf(IObjectCommand command, ItemMap items, out Reject why)
@@ -23,14 +23,14 @@ internal static class RuledItemWrites
             MapMessages.Put { Items: [var item] } => Write(item, items, operations),
             MapMessages.Remove(var key) => Remove(key, items, operations),
             MapMessages.RemoveIfThere(var key) => Remove(key, items, operations),
-            _ => RuledMapMessages.Unsupported(command),
+            _ => GroupMapMessages.Unsupported(command),
         };
         if (operations.Count == 0) refusal ??= MapMessages.NothingToDo;
         why = refusal ?? default;
         return refusal is null ? operations : null;
     }
 
-    /// <summary>Returns the counters of a command's item. See <see cref="RuledDraft.Add"/>.</summary>
+    /// <summary>Returns the counters of a command's item. See <see cref="TransactionDraft.Add"/>.</summary>
     public static Literal.Map CountersOf(IObjectCommand command) => command switch
     {
         MapMessages.Change change => change.Written.StartValues(),
@@ -52,7 +52,7 @@ internal static class RuledItemWrites
         return [.. changed];
     }
 
-    /// <summary>Returns true if an item is a JSON object, as all items of a ruled space must be.</summary>
+    /// <summary>Returns true if an item is a JSON object, as all items of a group must be.</summary>
     public static bool IsObject(StoredItem item) => item.Itself is Literal.Boolean { Value: true } && !item.Properties.Equals(ItemJson.Null);
 
     /// <summary>The refusal of an item that is a plain value, a list or null.</summary>
@@ -61,8 +61,8 @@ internal static class RuledItemWrites
     private static Reject? Write(StoredItem item, ItemMap items, List<Literal.Map> operations)
     {
         if (!IsObject(item)) return NoObject;
-        if (items[item.Key] is not { } old) operations.Add(RuledPayloads.Put(item.Key, Differences(Literal.Map.Empty, item)));
-        else if (Differences(old, item) is { Count: > 0 } changed) operations.Add(RuledPayloads.Update(item.Key, changed));
+        if (items[item.Key] is not { } old) operations.Add(GroupPayloads.Put(item.Key, Differences(Literal.Map.Empty, item)));
+        else if (Differences(old, item) is { Count: > 0 } changed) operations.Add(GroupPayloads.Update(item.Key, changed));
         if (item.Additions.All(addition => addition.Amount == 0)) return null;
         return Increment(item.Key, [.. item.Additions.Select(addition => (addition.Property, addition.Amount))], items, operations);
     }
@@ -73,13 +73,13 @@ internal static class RuledItemWrites
         if (amounts.Any(each => !decimal.IsInteger(each.Amount) || !ItemNumber.Fits(each.Amount))) return NoWholeAmount;
         KeyValuePair<string, Literal>[] added =
             [.. amounts.Where(each => each.Amount != 0).Select(each => KeyValuePair.Create(each.Property, (Literal)(double)each.Amount))];
-        if (added.Length > 0) operations.Add(RuledPayloads.Increment(key, Literal.Map.FromPairs(added)));
+        if (added.Length > 0) operations.Add(GroupPayloads.Increment(key, Literal.Map.FromPairs(added)));
         return null;
     }
 
     private static Reject? Remove(string key, ItemMap items, List<Literal.Map> operations)
     {
-        if (items[key] is not null) operations.Add(RuledPayloads.Delete(key));
+        if (items[key] is not null) operations.Add(GroupPayloads.Delete(key));
         return null;
     }
 
@@ -98,7 +98,7 @@ internal static class RuledItemWrites
         return written.Properties.Entries.ToArray().All(property => Equals(before[property.Key], now[property.Key]));
     }
 
-    private static Literal.Map Differences(Literal.Map old, StoredItem written) => RuledDraft.Differences(old, written.Properties);
+    private static Literal.Map Differences(Literal.Map old, StoredItem written) => TransactionDraft.Differences(old, written.Properties);
 
     private static readonly Reject NoWholeAmount = new(RejectCode.InvalidOperation, "a map with rules adds only whole numbers of at most 15 digits");
 }

@@ -5,17 +5,17 @@ using Hhs.Model.Settling;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A map of a ruled space. It works as any other map, but each write is a transaction that the rules judge.</summary>
-/// <remarks><see cref="RuledMapMessages"/> translates its messages. The map has no object of its own, so it refuses the calls that need one.</remarks>
+/// <summary>A map of a group. It works as any other map, but each write is a transaction that the rules judge.</summary>
+/// <remarks><see cref="GroupMapMessages"/> translates its messages. The map has no object of its own, so it refuses the calls that need one.</remarks>
 /// <param name="space">The space.</param>
 /// <param name="map">The map's name in the rules.</param>
 /// <param name="format">The serializer of the items.</param>
-internal sealed class RuledMap<T>(CollectionObject space, string map, ItemSerializer<T> format)
-    : ReplicatedMap<T>(space.Through(new RuledMapMessages.View(map)), format), IReplicatedMap<T> where T : notnull
+internal sealed class GroupMap<T>(CollectionObject space, string map, ItemSerializer<T> format)
+    : ReplicatedMap<T>(space.Through(new GroupMapMessages.View(map)), format), IReplicatedMap<T> where T : notnull
 {
     private readonly string _name = map;
 
-    // The plain key comes first, because rules that accept it may refuse a longer one. Pages do the same in ruled.js.
+    // The plain key comes first, because rules that accept it may refuse a longer one. Pages do the same in group.js.
     async Task<string> IReplicatedMap<T>.AddAsync(T item, CancellationToken cancel)
     {
         // The caller may change its object before the second attempt.
@@ -27,10 +27,10 @@ internal sealed class RuledMap<T>(CollectionObject space, string map, ItemSerial
         }
         catch (TransactionRefusedException)
         {
-            string rules = await space.AskAsync<string>(new RuledMessages.GetRules(), cancel).ConfigureAwait(false);
+            string rules = await space.AskAsync<string>(new RuleMessages.GetRules(), cancel).ConfigureAwait(false);
             if (!rules.Contains(OwnKeyRule, StringComparison.Ordinal)) throw;
         }
-        string author = await space.AskAsync<string>(new RuledMessages.GetAuthor(), cancel).ConfigureAwait(false);
+        string author = await space.AskAsync<string>(new RuleMessages.GetAuthor(), cancel).ConfigureAwait(false);
         string key = $"{written.Key}:{author}";
         await PutInOrderAsync(new(key, written.Itself, written.Properties), isNew: true, cancel).ConfigureAwait(false);
         return key;
@@ -80,11 +80,11 @@ internal sealed class RuledMap<T>(CollectionObject space, string map, ItemSerial
     {
         try
         {
-            await group.ApplyAsync(new RuledMapMessages.PutAll(_name, items, []), cancel).ConfigureAwait(false);
+            await group.ApplyAsync(new GroupMapMessages.PutAll(_name, items, []), cancel).ConfigureAwait(false);
         }
         catch (TransactionRefusedException) when (items.Select(Format.Untouched.WithDefaults).OfType<StoredItem>().ToArray() is [_, ..] complete)
         {
-            await group.ApplyAsync(new RuledMapMessages.PutAll(_name, items, complete), cancel).ConfigureAwait(false);
+            await group.ApplyAsync(new GroupMapMessages.PutAll(_name, items, complete), cancel).ConfigureAwait(false);
         }
     }
 

@@ -6,10 +6,10 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Applies the messages of an ordinary map to one map of a ruled space. Each message here wraps one of those with the map's name.</summary>
-internal static class RuledMapMessages
+/// <summary>Applies the messages of an ordinary map to one map of a group. Each message here wraps one of those with the map's name.</summary>
+internal static class GroupMapMessages
 {
-    /// <summary>Makes a handle of a ruled space a handle of one of its maps.</summary>
+    /// <summary>Makes a handle of a group a handle of one of its maps.</summary>
     public sealed record View(string Map) : IObjectView
     {
         public IObjectCommand Wrap(IObjectCommand command) => new Write(Map, command);
@@ -26,8 +26,8 @@ internal static class RuledMapMessages
         public Reject? Plan(ReplicatedObject target, DagVersion now, List<IObjectCommand> operations, List<ContentHash> unseen)
         {
             bool isIncrement = Command is AdditionMessages.Add or MapMessages.Change { Written.Additions.Count: > 0 };
-            if (isIncrement && RuledSpace.Of(target) is { } ruled)
-                operations.AddRange(CounterStarts.Before(ruled.Space.Settle(now), settled => DraftAt(settled, out _)));
+            if (isIncrement && GroupSpace.Of(target) is { } group)
+                operations.AddRange(CounterStarts.Before(group.Space.Settle(now), settled => DraftAt(settled, out _)));
             operations.Add(this);
             return null;
         }
@@ -41,16 +41,16 @@ internal static class RuledMapMessages
 
         private IObjectCommand? TransactionAt(ReplicatedObject target, DagVersion at, out Reject why)
         {
-            why = NotRuled(target);
-            if (RuledSpace.Of(target) is not { } space) return null;
+            why = NoMaps(target);
+            if (GroupSpace.Of(target) is not { } space) return null;
             return DraftAt(space.Space.Settle(at), out why) is { } draft ? new SpaceMessages.Write(draft.ToPayload()) : null;
         }
 
-        private RuledDraft? DraftAt(Settlement now, out Reject why)
+        private TransactionDraft? DraftAt(Settlement now, out Reject why)
         {
-            var draft = new RuledDraft(now, [], isReviewed: true);
-            if (RuledItemWrites.OperationsOf(Command, draft.ItemsOf(Map), out why) is not { } operations) return null;
-            foreach (var operation in operations) draft.Add(Map, operation, RuledItemWrites.CountersOf(Command));
+            var draft = new TransactionDraft(now, [], isReviewed: true);
+            if (GroupItemWrites.OperationsOf(Command, draft.ItemsOf(Map), out why) is not { } operations) return null;
+            foreach (var operation in operations) draft.Add(Map, operation, GroupItemWrites.CountersOf(Command));
             return draft;
         }
     }
@@ -72,7 +72,7 @@ internal static class RuledMapMessages
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at)
         {
-            if (RuledSpace.Of(target) is not { } space) return NotRuled(target);
+            if (GroupSpace.Of(target) is not { } space) return NoMaps(target);
             var items = ItemsAt(space, Map, at);
             return Query switch
             {
@@ -81,7 +81,7 @@ internal static class RuledMapMessages
                 MapMessages.Find find => All(items).Where(item => find.Has(item.Properties)).ToArray(),
                 MapMessages.Get(null) => All(items).ToArray(),
                 MapMessages.Get({ } keys) => keys.Select(key => ItemIn(items, key)).Where(item => item.Itself is not null).ToArray(),
-                MapMessages.New wanted => RuledItemWrites.Changed(wanted, items),
+                MapMessages.New wanted => GroupItemWrites.Changed(wanted, items),
                 QueryMessages.Count count => Search(count.Query).Found.Count,
                 QueryMessages.Find find => FoundItems.Of(Search(find.Query), row => new(row.Key, row.Text)),
                 // Transactions have one order, so their writes never compete for a property.
@@ -90,7 +90,7 @@ internal static class RuledMapMessages
                 _ => Unsupported(Query),
             };
 
-            IndexSearch Search(ItemQuery query) => RuledIndexes.Of(space).Search(Map, at, query);
+            IndexSearch Search(ItemQuery query) => GroupIndexes.Of(space).Search(Map, at, query);
         }
 
         private static IEnumerable<StoredItem> All(ItemMap items) => items.Items.Select(item => new StoredItem(item.Key, true, item.Value));
@@ -104,7 +104,7 @@ internal static class RuledMapMessages
         /// <inheritdoc/>
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after)
         {
-            if (RuledSpace.Of(target) is not { } space) return null;
+            if (GroupSpace.Of(target) is not { } space) return null;
             return Delta switch
             {
                 FormMessages.Batches batches => (batches with { Delta = this with { Delta = batches.Delta } }).Between(target, before, after),
@@ -116,7 +116,7 @@ internal static class RuledMapMessages
         }
 
         // Only the changed items are tested, so a write that the query does not concern costs no search.
-        private bool MayAffect(RuledSpace space, ItemQuery query, DagVersion before, DagVersion after)
+        private bool MayAffect(GroupSpace space, ItemQuery query, DagVersion before, DagVersion after)
         {
             var keys = space.ChangedKeys(Map, before, after);
             // A state from another log may no longer have the old values.
@@ -124,10 +124,10 @@ internal static class RuledMapMessages
             var (old, now, scratch) = (ItemsAt(space, Map, before), ItemsAt(space, Map, after), new SortKey());
             return keys.Any(key => MayMatch(old.Find(key)) || MayMatch(now.Find(key)));
 
-            bool MayMatch(RuledItem? item) => item is not null && ItemCondition.AllHold(query.Where, item.TextToArray(), scratch) != false;
+            bool MayMatch(GroupItem? item) => item is not null && ItemCondition.AllHold(query.Where, item.TextToArray(), scratch) != false;
         }
 
-        private StoredItem[] ChangedItems(RuledSpace space, DagVersion before, DagVersion after)
+        private StoredItem[] ChangedItems(GroupSpace space, DagVersion before, DagVersion after)
         {
             var now = ItemsAt(space, Map, after);
             return [.. space.ChangedKeys(Map, before, after).Select(key => ItemIn(now, key))];
@@ -139,10 +139,10 @@ internal static class RuledMapMessages
         new(RejectCode.InvalidOperation, $"{message.GetType().Name} does not apply to a map with rules");
 
     // A map that no rules have declared yet reads as empty, because its amendment may be on its way.
-    private static ItemMap ItemsAt(RuledSpace space, string map, DagVersion at) => space.MapAt(map, at) ?? ItemMap.Empty;
+    private static ItemMap ItemsAt(GroupSpace space, string map, DagVersion at) => space.MapAt(map, at) ?? ItemMap.Empty;
 
     private static StoredItem ItemIn(ItemMap items, string key) => items[key] is { } item ? new(key, true, item) : new(key, null, Literal.Map.Empty);
 
-    private static Reject NotRuled(ReplicatedObject target) =>
+    private static Reject NoMaps(ReplicatedObject target) =>
         new(RejectCode.InvalidOperation, $"object {target.Id} is {TypeTitles.Of(target)}, which has no maps with rules");
 }

@@ -17,7 +17,7 @@ internal static class ClusterPuts
         {
             string[] keys = [.. transaction.Operations.Where(each => each.Member == map.Id).Select(KeyToRead).OfType<string>()];
             if (keys.Length == 0) continue;
-            var query = new RuledMapMessages.Read(map.Name, new MapMessages.Get(keys));
+            var query = new GroupMapMessages.Read(map.Name, new MapMessages.Get(keys));
             var items = await space.Object.AskAsync<IReadOnlyList<StoredItem>>(query, null, cancel).ConfigureAwait(false);
             foreach (var item in items) stored[(map.Id, item.Key)] = item;
         }
@@ -33,7 +33,7 @@ internal static class ClusterPuts
             var (name, start) = each.Change.Counters().Entries[0];
             if (old.Properties.Has(name)) return;
             fitted.Require(Requirement.On(each.Member, "equals", Literal.Map.Of((ItemLayout.Field(key, name), ItemMap.Null))));
-            fitted.Do(SpaceOperation.Of(each.Member, RuledPayloads.Update(key, Literal.Map.Of((name, start)))));
+            fitted.Do(SpaceOperation.Of(each.Member, GroupPayloads.Update(key, Literal.Map.Of((name, start)))));
             stored[(each.Member, key)] = old.With(old.Properties.With(name, start));
         }
 
@@ -46,7 +46,7 @@ internal static class ClusterPuts
     private static string? KeyToRead(SpaceOperation operation) => operation.Change switch
     {
         SpaceCollections.PutItem put => put.Item.Key,
-        var edit when edit.IsIncrement() && edit.Counters().Count > 0 => RuledPayloads.KeyOf(edit.MakeRuled(ItemMap.Empty)),
+        var edit when edit.IsIncrement() && edit.Counters().Count > 0 => GroupPayloads.KeyOf(edit.MakeForGroup(ItemMap.Empty)),
         _ => null,
     };
 }

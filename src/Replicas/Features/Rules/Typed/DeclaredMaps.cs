@@ -9,20 +9,20 @@ using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>The maps of a space with rules that an app's class declares through its constructor parameters.</summary>
+/// <summary>The maps of a group that an app's class declares through its constructor parameters.</summary>
 /// <remarks>The id of such a map follows from its name. So one instance of the class serves every space, even before the space has arrived.</remarks>
-internal sealed class RuledShape<T> where T : class
+internal sealed class DeclaredMaps<T> where T : class
 {
     private readonly (string Name, DeclaredMap Map)[] _maps;
 
     /// <param name="type">The class, which is <typeparamref name="T"/>. The attribute keeps its constructor in a trimmed app.</param>
     /// <param name="types">The source-generated JSON metadata of the item types; null to use reflection.</param>
     /// <exception cref="ArgumentException">The class declares no maps, or a constructor parameter is not a map.</exception>
-    public RuledShape([DynamicallyAccessedMembers(RuledShape.Constructors)] Type type, JsonSerializerContext? types)
+    public DeclaredMaps([DynamicallyAccessedMembers(DeclaredMaps.Constructors)] Type type, JsonSerializerContext? types)
     {
         var constructor = type.GetConstructors() is [var only] && only.GetParameters().Length > 0 && !type.IsAbstract ? only
             : throw new ArgumentException($"{type.Name} needs one public constructor, whose parameters are the maps that the rules declare");
-        _maps = [.. constructor.GetParameters().Select(parameter => (parameter.Name!, RuledShape.MapOf(parameter, $"{type.Name}.{parameter.Name}", types)))];
+        _maps = [.. constructor.GetParameters().Select(parameter => (parameter.Name!, DeclaredMaps.MapOf(parameter, $"{type.Name}.{parameter.Name}", types)))];
         Maps = (T)constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, [.. _maps.Select(each => each.Map.Member)], null);
     }
 
@@ -36,7 +36,7 @@ internal sealed class RuledShape<T> where T : class
     public string? RequireFit(string? rules)
     {
         if (rules is null) return null;
-        var book = RuledCalls.ReadRules(rules);
+        var book = RuleCalls.ReadRules(rules);
         return FindMisfit(book) is { } misfit ? throw HhsException.Invalid(misfit) : book.Text;
     }
 
@@ -48,14 +48,14 @@ internal sealed class RuledShape<T> where T : class
         : $"{typeof(T).Name}.{name} is no map of the rules, which have {string.Join(", ", rules.Maps.Keys.Select(other => $"'{other}'"))}";
 }
 
-/// <summary>One map of a <see cref="RuledShape{T}"/>.</summary>
+/// <summary>One map of a <see cref="DeclaredMaps{T}"/>.</summary>
 /// <param name="Member">The <see cref="MapMember{T}"/>.</param>
 /// <param name="Item">The JSON metadata of the item type.</param>
 /// <param name="Properties">The stored properties of the item type.</param>
 internal sealed record DeclaredMap(object Member, JsonTypeInfo Item, JsonPropertyInfo[] Properties);
 
 /// <summary>Creates the map of a constructor parameter, whose item type is known only at run time.</summary>
-internal static class RuledShape
+internal static class DeclaredMaps
 {
     public const DynamicallyAccessedMemberTypes Constructors = DynamicallyAccessedMemberTypes.PublicConstructors;
 
@@ -71,7 +71,7 @@ internal static class RuledShape
         var item = type.GenericTypeArguments[0];
         if (item.IsValueType && !RuntimeFeature.IsDynamicCodeSupported) throw new ArgumentException($"{path} needs a class for {item.Name} with NativeAOT");
         var typeInfo = types is null ? null : types.GetTypeInfo(item) ?? throw new ArgumentException($"{path} needs [JsonSerializable] for {item.Name}");
-        var declare = typeof(RuledShape).GetMethod(nameof(Declare), BindingFlags.NonPublic | BindingFlags.Static)!.MakeGenericMethod(item);
+        var declare = typeof(DeclaredMaps).GetMethod(nameof(Declare), BindingFlags.NonPublic | BindingFlags.Static)!.MakeGenericMethod(item);
         return (DeclaredMap)declare.Invoke(null, BindingFlags.DoNotWrapExceptions, null, [parameter.Name, typeInfo], null)!;
     }
 
@@ -79,6 +79,6 @@ internal static class RuledShape
     {
         var format = ItemSerializer<TItem>.Exact((JsonTypeInfo<TItem>?)typeInfo);
         ItemClassFit.RequireSupported(format);
-        return new(new MapMember<TItem>(new RecordMember(RuledPayloads.MapId(name), name), format), format.TypeInfo, [.. format.StoredProperties]);
+        return new(new MapMember<TItem>(new RecordMember(GroupPayloads.MapId(name), name), format), format.TypeInfo, [.. format.StoredProperties]);
     }
 }

@@ -9,7 +9,7 @@ namespace Hhs.Actors.Collections;
 /// <remarks>A value whose JSON cannot be told from its type, such as one with a converter of the app, passes. The rules check it at each write.</remarks>
 internal static class ItemClassFit
 {
-    /// <exception cref="HhsException">The class uses a feature that a space with rules lacks.</exception>
+    /// <exception cref="HhsException">The class uses a feature that a group lacks.</exception>
     public static void RequireSupported<T>(ItemSerializer<T> format) where T : notnull
     {
         if (FieldTypeOf(format.TypeInfo) is { } type and not "map")

@@ -67,9 +67,7 @@ public interface IReplicatedSpace<T> where T : class
     IAsyncEnumerable<IReadOnlyList<LostTransaction<T>>> WatchReviewAsync(CancellationToken cancel = default);
 
     /// <summary>Creates an invitation for another node's <see cref="JoinAsync"/>.</summary>
-    /// <remarks>
-    /// In any other space, anyone who has the invitation can read. Without permissions, that person can also write.
-    /// </remarks>
+    /// <remarks>Anyone who has the invitation can read. Without permissions, that person can also write.</remarks>
     /// <exception cref="HhsException">No guest could reach the space by the invitation.</exception>
     Task<string> InviteAsync(CancellationToken cancel = default);
 

@@ -28,7 +28,7 @@ public sealed class LostTransaction<T> where T : class
     /// <summary>
     /// Whether this node's identity wrote the transaction. Every node lists all rolled-back transactions.
     /// To notify a customer only once, do so only on the node where this is true.
-    /// In a space with rules, it is true on all devices of the person who wrote the transaction.
+    /// In a group, it is true on all devices of the person who wrote the transaction.
     /// </summary>
     public bool IsOwn { get; private init; }
 
@@ -75,7 +75,7 @@ public sealed class LostTransaction<T> where T : class
     }
 
     /// <summary>Retries the transaction at the latest local version. Only its author and the space's creator may do this.</summary>
-    /// <remarks>In a space with rules, only its author may, and the rules judge the retry like a new transaction.</remarks>
+    /// <remarks>In a group, only its author may, and the rules judge the retry like a new transaction.</remarks>
     /// <exception cref="TransactionRefusedException">
     /// A condition still fails, or the transaction is in effect, is already resolved, or belongs to another node.
     /// </exception>

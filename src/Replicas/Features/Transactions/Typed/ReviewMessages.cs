@@ -20,22 +20,22 @@ internal static class ReviewMessages
             var now = target.Settle(at);
             var page = new SpaceReview(now).Page(Skip, Most, includesVoid: false);
             var attempts = new Attempts(now);
-            if (RuledSpace.Of(target) is not { } ruled) return page.Select(entry => LostOf(target, attempts.Explain(entry), entry)).ToArray();
-            return page.Select(entry => LostOf(ruled, attempts.Explain(entry), entry)).ToArray();
+            if (GroupSpace.Of(target) is not { } group) return page.Select(entry => LostOf(target, attempts.Explain(entry), entry)).ToArray();
+            return page.Select(entry => LostOf(group, attempts.Explain(entry), entry)).ToArray();
         }
 
         // A modified client's transaction may never have been in effect. So its operations are applied to the items that its author saw,
         // without the rules, and without those that are impossible.
-        private static Lost LostOf(RuledSpace ruled, Explanation account, int entry)
+        private static Lost LostOf(GroupSpace group, Explanation account, int entry)
         {
             var written = new List<Written>();
             foreach (var map in account.Operations.GroupBy(done => done.Member.Name, done => done.Payload))
             {
-                var seen = ruled.ItemsSeenBy(entry, map.Key);
+                var seen = group.ItemsSeenBy(entry, map.Key);
                 var items = map.Aggregate(seen, (before, operation) => before.Apply(operation, out _) ?? before);
-                var keys = map.Select(RuledPayloads.KeyOf).Distinct().Where(key => items[key] is not null);
+                var keys = map.Select(GroupPayloads.KeyOf).Distinct().Where(key => items[key] is not null);
                 var fields = keys.Select(key => new RecordField(StoredItem.Field(key, ""), [new(default, null, items[key])]));
-                written.Add(new(RuledPayloads.MapId(map.Key), [.. fields]));
+                written.Add(new(GroupPayloads.MapId(map.Key), [.. fields]));
             }
             return new(account, [.. written]);
         }

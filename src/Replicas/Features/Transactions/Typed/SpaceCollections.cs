@@ -102,10 +102,10 @@ public static class SpaceCollections
     }
 
     /// <summary>
-    /// Adds to a whole number of an existing item in a space with rules: <c>Increment(accounts, me, a => a.Minutes, -60)</c>.
+    /// Adds to a whole number of an existing item in a group: <c>Increment(accounts, me, a => a.Minutes, -60)</c>.
     /// Concurrent increments add up. A missing number starts from the property's default.
     /// </summary>
-    /// <exception cref="ArgumentException">The map is not in a space with rules, or the amount has more than 15 digits.</exception>
+    /// <exception cref="ArgumentException">The map is not in a group, or the amount has more than 15 digits.</exception>
     public static Transaction Increment<T>(
         this Transaction transaction,
         MapMember<T> map,
@@ -121,7 +121,7 @@ public static class SpaceCollections
         var selected = ArgumentChecks.NotNull(property).Body;
         while (selected is UnaryExpression { NodeType: ExpressionType.Convert } conversion) selected = conversion.Operand;
         string name = map.Format.StoredProperty(selected).Name;
-        var increment = RuledPayloads.Increment(key, Literal.Map.Of((name, amount)));
+        var increment = GroupPayloads.Increment(key, Literal.Map.Of((name, amount)));
         if (map.Defaults[name] is not Literal.Number { Value: not 0 } start) return transaction.Do(map.Record, increment);
         return transaction.Do(SpaceOperation.Of(map.Record.Id, increment, name, start));
     }
@@ -146,7 +146,7 @@ public static class SpaceCollections
     public static IReadOnlyDictionary<string, T> ItemsOf<T>(this SpaceSnapshot snapshot, MapMember<T> map) where T : notnull
     {
         var items = new Dictionary<string, T>(StringComparer.Ordinal);
-        var stored = snapshot.RuledItemsOf(map.Record)?.Items.Select(item => new StoredItem(item.Key, true, item.Value));
+        var stored = snapshot.GroupItemsOf(map.Record)?.Items.Select(item => new StoredItem(item.Key, true, item.Value));
         foreach (var item in stored ?? ItemsAmong(snapshot.FieldsOf(map.Record), map))
         {
             if (map.Format.TryRead(item, out var value, out _)) items.Add(item.Key, value);
@@ -211,15 +211,15 @@ public static class SpaceCollections
             }
         }
 
-        public override Literal.Map MakeRuled(ItemMap items)
+        public override Literal.Map MakeForGroup(ItemMap items)
         {
             ItemFields.RequireNoAttachment(Item);
             if (!Literal.Boolean.True.Equals(Item.Itself)) throw new ArgumentException("an item of a map with rules is an object with properties");
             var stored = items[Item.Key];
             var item = FitTo is not null && stored is not null ? FitTo(new(Item.Key, true, stored)) : Item;
-            if (IsWhole || stored is null) return RuledPayloads.Put(Item.Key, RuledDraft.Differences(Literal.Map.Empty, item.Properties));
+            if (IsWhole || stored is null) return GroupPayloads.Put(Item.Key, TransactionDraft.Differences(Literal.Map.Empty, item.Properties));
             // An update has only the differences, so that it neither reverts a concurrent edit nor drops a property that the class lacks.
-            return RuledPayloads.Update(Item.Key, RuledDraft.Differences(stored, item.Properties));
+            return GroupPayloads.Update(Item.Key, TransactionDraft.Differences(stored, item.Properties));
         }
     }
 
@@ -236,7 +236,7 @@ public static class SpaceCollections
             return [RecordPayloads.Set([.. written.Entries.ToArray().Select(property => (StoredItem.Field(Key, property.Key), property.Value))])];
         }
 
-        public override Literal.Map MakeRuled(ItemMap items) => RuledPayloads.Update(Key, Literal.Map.Of((Name, Value)));
+        public override Literal.Map MakeForGroup(ItemMap items) => GroupPayloads.Update(Key, Literal.Map.Of((Name, Value)));
     }
 
     private static IEnumerable<StoredItem> ItemsAmong<T>(IReadOnlyList<RecordField> fields, MapMember<T> map) where T : notnull =>

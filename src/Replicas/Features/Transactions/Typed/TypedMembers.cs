@@ -63,7 +63,7 @@ public sealed class MapMember<T> where T : notnull
     /// <exception cref="HhsException">The items have a <see cref="CounterAttribute"/>.</exception>
     internal static ItemSerializer<T> Checked(ItemSerializer<T> format)
     {
-        // A space with rules writes only the changed properties, and has increments of its own.
+        // A group writes only the changed properties, and has increments of its own.
         if (!format.IsExact) format.Counters.RefuseAny("a map of a space cannot have: take CountersMember");
         return format;
     }

@@ -32,7 +32,7 @@ public sealed class ExampleRulesTests
     [InlineData("coop", Approved, SameSubject, OneReceipt, Removable)]
     public void The_same_writes_find_the_holes_of_unsafe_rules(string name, params string[] holes)
     {
-        string text = Assert.Single(ExampleTexts.In($"tests/Model.Tests/Features/RuledSpaces/Examples/Unsafe/{name}.json"));
+        string text = Assert.Single(ExampleTexts.In($"tests/Model.Tests/Features/Rules/Examples/Unsafe/{name}.json"));
         Assert.Empty(holes.Except(BrokenPromisesOf(text).Keys));
     }
 

@@ -40,7 +40,7 @@ internal sealed record ExampleWrite(RuleAuthor Author, params (string Map, Liter
     /// <summary>For an honest vote: whether a space still has the subject that the voter saw.</summary>
     public Func<ExampleSpace, bool>? HasSameSubject { get; init; }
 
-    public IEnumerable<(string Map, string Key)> Touched => Operations.Select(each => (each.Map, RuledPayloads.KeyOf(each.Operation))).Distinct();
+    public IEnumerable<(string Map, string Key)> Touched => Operations.Select(each => (each.Map, GroupPayloads.KeyOf(each.Operation))).Distinct();
 
     public override string ToString() => $"{Author.Person}: {(Amendment is null ? string.Join(", ", Operations) : "amends")}";
 }

@@ -121,7 +121,7 @@ internal sealed class ExampleWriters(Random random, RuleBook[] texts)
     };
 
     private static (string, Literal.Map) Increment(string map, string key, string name, int amount) =>
-        (map, RuledPayloads.Increment(key, Literal.Map.Of((name, amount))));
+        (map, GroupPayloads.Increment(key, Literal.Map.Of((name, amount))));
 
     private string KeyIn(ExampleSpace seen, string map) => seen[map].Count == 0 ? "none" : Pick(seen[map].ToSorted()).Key;
 

@@ -34,7 +34,7 @@ internal sealed class ChangesCheck(Club club, ClubPeer device)
         var driver = device.Peer.Tab.Replicas.FindOpen(club.Id)!;
         foreach (string map in ClubRules.Maps)
         {
-            var request = new ObjectProtocol.Subscribe(new RuledMapMessages.Changes(map, new MapMessages.Changes())) { From = Position.Empty };
+            var request = new ObjectProtocol.Subscribe(new GroupMapMessages.Changes(map, new MapMessages.Changes())) { From = Position.Empty };
             driver.Handle(request, _subscriptions[map] = new(initialQuery: null));
         }
     }
