@@ -1,5 +1,5 @@
-// The types that follow from the rules of a space.
-import { live, open, type Attachment, type ItemOf, type OperationOf, type GroupSpace, type Space } from '../../../src/Tab/wwwroot/hhs.js';
+// The types that follow from the rules of a group.
+import { live, open, type Attachment, type Group, type ItemOf, type OperationOf, type RuledGroup } from '../../../src/Tab/wwwroot/hhs.js';
 import { useAll, useIsFinal, useMembers, useReview } from '../../../src/Tab/wwwroot/react.js';
 import file from './bookings.json';
 
@@ -18,20 +18,18 @@ const rules = {
 type Booking = { by: string; hours: number; note?: string };
 
 const hhs = await open();
-const club = await hhs.space<typeof rules>('club', { rules }), bookings = club.map('Bookings');
+const club = await hhs.group<typeof rules>('club', { rules }), bookings = club.map('Bookings');
 const booking: ItemOf<typeof rules, 'Bookings'> = { by: 'ann', hours: 1 };
 
-typeOf(club).is<GroupSpace<typeof rules>>();
-typeOf(await hhs.space<typeof rules>('club', { invitation: '' })).is<typeof club>();
-typeOf(await hhs.space<typeof rules>('club', { create: false })).is<typeof club>();
-typeOf(await hhs.space<typeof rules>('club')).is<typeof club>();
-typeOf(await hhs.create('space', { rules }) as GroupSpace<typeof rules>).is<typeof club>();
+typeOf(club).is<RuledGroup<typeof rules>>();
+typeOf(await hhs.group<typeof rules>('club', { invitation: '' })).is<typeof club>();
+typeOf(await hhs.group<typeof rules>('club')).is<typeof club>();
 typeOf(await club.whenHere()).is<typeof club>();
 
 typeOf(await bookings.get('a')).is<Booking | null>();
 typeOf(await bookings.find({ where: { hours: { $gt: 1 } }, orderBy: 'by' })).is<Map<string, Booking>>();
-typeOf(await club.items('Bookings', { final: true })).is<Record<string, Booking>>();
-typeOf((await club.values()).Bookings).is<Record<string, Booking>>();
+typeOf((await club.readFinal()).Bookings).is<Record<string, Booking>>();
+typeOf((await club.read()).Bookings).is<Record<string, Booking>>();
 typeOf(live(bookings, { orderBy: 'by', take: 1 }).value).is<Map<string, Booking> | undefined>();
 typeOf(useAll(club.map('Bookings'))).is<Map<string, Booking> | undefined>();
 typeOf(useAll(club.map('Bookings'), { orderBy: 'by', take: 1 })).is<Map<string, Booking> | undefined>();
@@ -54,10 +52,10 @@ const operations: OperationOf<typeof rules>[] = [['Bookings', 'put', 'a', bookin
 club.transact({ require: [['Rooms', 'has', 'a']], do: [...operations, ['Votes', 'put', 'a', {}], ['Rooms', 'delete', 'a']] });
 
 typeOf(await club.map<Booking & { by: 'ann' }>('Bookings').get('a')).is<Booking & { by: 'ann' } | null>();
-const unchecked: Space = club;
+const unchecked: Group = club;
 unchecked.map('AddedLater').add({ anything: 1 });
 
-const imported = await hhs.space<typeof file>('club', { rules: file });
+const imported = await hhs.group<typeof file>('club', { rules: file });
 imported.map('Bookings').add(booking);
 imported.map('Bookings').find({ where: { hours: { $gt: 1 }, by: { $startsWith: 'a' } } });
 imported.transact({ do: [['Bookings', 'increment', 'a', { hours: 1 }]] });
@@ -67,7 +65,7 @@ club.map('Bokings');
 // @ts-expect-error No such map.
 imported.map('Bokings');
 // @ts-expect-error No such map.
-club.items('Bokings');
+club.isFinal('Bokings', 'a');
 // @ts-expect-error No such map.
 club.transact({ do: [['Bokings', 'delete', 'a']] });
 // @ts-expect-error No such map.
@@ -75,15 +73,15 @@ club.transact({ require: [['Bokings', 'has', 'a']], do: operations });
 // @ts-expect-error No such map.
 club.map<Booking>('Bokings');
 // @ts-expect-error No such map.
-typeOf((await club.values()).Bokings);
+typeOf((await club.read()).Bokings);
 // @ts-expect-error One name in a variable does not turn the checks off.
 club.transact({ do: [[String(photo), 'delete', 'a'], ['Bokings', 'delete', 'a']] });
 // @ts-expect-error No such condition.
-club.check({ require: [['Bookings', 'hass', 'a']], do: operations });
+club.whyRefused({ require: [['Bookings', 'hass', 'a']], do: operations });
 // @ts-expect-error No such operation.
 club.transact({ do: [['Votes', 'putt', 'a', {}]] });
 // @ts-expect-error No such operation.
-imported.check({ do: [['Bookings', 'putt', 'a', JSON.parse('')]] });
+imported.whyRefused({ do: [['Bookings', 'putt', 'a', JSON.parse('')]] });
 // @ts-expect-error No such property.
 club.transact({ do: [['Bookings', 'put', 'a', { by: 'ann', hours: 1, bye: 1 }]] });
 // @ts-expect-error No such property.

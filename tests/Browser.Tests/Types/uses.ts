@@ -19,10 +19,10 @@ grow.add(sale, buyer, 1), grow.add(...values), grow.add(...sales);
 list.insert(0, sale, buyer, 'text'), list.insert(0, ...values);
 register.set(sale, { at: (await register.status()).frontier });
 record.set(buyer), record.set({ sale, count: 1, gone: null });
-const town = await hhs.space('town', { rules: { maps: {} } }), townSales = town.map<Sale>('Sales');
+const town = await hhs.group('town', { rules: { maps: {} } }), townSales = town.map<Sale>('Sales');
 townSales.find({ where: { total: { $gt: 5 } }, orderBy: 'buyer.name' });
-town.check({ do: [['Sales', 'put', 'first', sale]] });
-// @ts-expect-error Only a space has rules.
+town.whyRefused({ do: [['Sales', 'put', 'first', sale]] });
+// @ts-expect-error Only a group has rules.
 hhs.map('town', { rules: '{}' });
 space.transact({ require: [['stock', 'atLeast', 1]], do: [['sales', 'append', sale]] });
 loose.add(sale), loose.put('key', sale), loose.update('key', buyer), loose.add({ text: 'bread' }), loose.add(value);
