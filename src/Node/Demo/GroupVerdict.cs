@@ -32,7 +32,7 @@ internal sealed record Booking(string By, IReadOnlyList<bool> Counts);
 /// <summary>The effects of the removal in the group demo. <c>EvesRefusal</c> is null if her next write was accepted.</summary>
 internal sealed record Removal(bool DoesAnnRead, bool DoesEveRead, string? EvesRefusal);
 
-/// <summary>An attempt to break a rule in the rules demo.</summary>
+/// <summary>An attempt to break a rule in the group demo.</summary>
 /// <param name="Deed">The attempt, in words.</param>
 /// <param name="Rule">The reason of the rule that forbids it.</param>
 /// <param name="Refusals">The reason that the unmodified app and each honest device gave, or null where the change was accepted.</param>

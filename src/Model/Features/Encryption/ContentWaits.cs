@@ -6,7 +6,6 @@ namespace Hhs.Model.Types.Sealed;
 internal sealed class ContentWaits
 {
     private readonly HashSet<int> _unread = [];
-    private readonly Dictionary<string, HashSet<int>> _unreadByAuthor = [];
 
     public ContentWaits() => (ForKey, ForContent, ForHistory) = (new(Ready), new(Ready), new(Ready));
 
@@ -27,30 +26,17 @@ internal sealed class ContentWaits
 
     public bool IsUnread(int entry) => _unread.Contains(entry);
 
-    public IReadOnlyCollection<int> UnreadBy(string author) => _unreadByAuthor.GetValueOrDefault(author) ?? [];
+    public void AddUnread(int entry) => _unread.Add(entry);
 
-    public void AddUnread(int entry, string author)
-    {
-        _unread.Add(entry);
-        if (!_unreadByAuthor.TryGetValue(author, out var entries)) _unreadByAuthor.Add(author, entries = []);
-        entries.Add(entry);
-    }
-
-    public void RemoveUnread(int entry, string author)
+    public void RemoveUnread(int entry)
     {
         _unread.Remove(entry);
-        _unreadByAuthor[author].Remove(entry);
         ForContent.Signal(entry);
     }
 
     public void Save(SnapshotWriter writer)
     {
-        writer.WriteInt(_unreadByAuthor.Count);
-        foreach (var (author, entries) in _unreadByAuthor)
-        {
-            writer.WriteString(author);
-            writer.WriteInts([.. entries]);
-        }
+        writer.WriteInts([.. _unread]);
         writer.WriteInts([.. Ready]);
         ForKey.Save(writer);
         ForContent.Save(writer);
@@ -59,11 +45,7 @@ internal sealed class ContentWaits
 
     public void Restore(SnapshotReader reader)
     {
-        for (int authors = reader.ReadInt(); authors > 0; authors--)
-        {
-            string author = reader.ReadString();
-            foreach (int entry in reader.ReadInts()) AddUnread(entry, author);
-        }
+        foreach (int entry in reader.ReadInts()) _unread.Add(entry);
         foreach (int entry in reader.ReadInts()) Ready.Add(entry);
         ForKey.Restore(reader);
         ForContent.Restore(reader);

@@ -108,9 +108,6 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     /// <summary>Returns true if <see cref="AttachmentMentions"/> counts an entry of the decrypted log.</summary>
     public bool MayMentionAttachment(int entry) => _builder.AttachmentMentions.BinarySearch(entry) >= 0;
 
-    /// <summary>Returns the <see cref="WaitingEntries"/> that a key has signed.</summary>
-    public IReadOnlyCollection<int> WaitingEntriesOf(string author) => _builder.Waits.UnreadBy(author);
-
     /// <summary>Decrypts the new entries, and the waiting entries that new keys make readable.</summary>
     public void CatchUp() => CatchUp(int.MaxValue);
 

@@ -122,8 +122,8 @@ internal sealed class DecryptedLogBuilder
     private void Read(int entry, bool isUnread)
     {
         var log = _sealed.Scope.Log;
-        if (isUnread && !TryAppend(entry)) Waits.AddUnread(entry, _sealed.AuthorOf(entry));
-        else if (Waits.IsUnread(entry)) Waits.RemoveUnread(entry, _sealed.AuthorOf(entry));
+        if (isUnread && !TryAppend(entry)) Waits.AddUnread(entry);
+        else if (Waits.IsUnread(entry)) Waits.RemoveUnread(entry);
         if (Waits.IsUnread(0)) return;
         if (!_revocationHeads.Has(entry)) _revocationHeads.Record(entry, isUnread ? null : AppendRevocation(entry));
         if (Waits.IsUnread(entry) || !Heads.HasAll(log.PrevOf(entry))) return;

@@ -11,9 +11,6 @@ internal sealed class KeyRotation(PrivateObject obj, Keyring keys, MemberSecret 
     private KeyHolders? _last;
     private (KeyPolicy Policy, KeyDeliveries Deliveries)? _deliveries;
 
-    /// <summary>This instance relies on no epoch that was created before this entry, not even for short boxes.</summary>
-    public int FirstTrustedEntry { get; init; }
-
     /// <summary>
     /// Returns the epoch (key period) whose key to encrypt with at a version, and the readers that lack that key.
     /// The epoch is null if a new key must be created.
@@ -71,7 +68,7 @@ internal sealed class KeyRotation(PrivateObject obj, Keyring keys, MemberSecret 
         name = epoch ?? Keyring.NameOf(currentSeed, own.Id, salt);
         if (epoch is not null && missing.Count == 0) return null;
         // A reader that has the previous key can get the new key in a compact form (a short box).
-        var before = _last!.AreMissingNew ? null : FirstOf(TrustedEpochsAt(at).Where(other => other != epoch));
+        var before = _last!.AreMissingNew ? null : FirstOf(KnownEpochsAt(at).Where(other => other != epoch));
         var previousHolders = before is { } previous ? DeliveriesAt(at).CertainHoldersOf(previous) : [];
         List<KeyRecipient> shortBoxReaders = [], longBoxReaders = [];
         foreach (var reader in missing)
@@ -115,7 +112,7 @@ internal sealed class KeyRotation(PrivateObject obj, Keyring keys, MemberSecret 
     {
         var uncarried = keys.UncarriedEpochs;
         if (uncarried.Count > UncarriedEpochsMax) return null;
-        if (FirstOf(TrustedEpochsAt(at).Where(epoch => uncarried.Contains(epoch) && IsSafe(epoch, at))) is not { } safe) return null;
+        if (FirstOf(KnownEpochsAt(at).Where(epoch => uncarried.Contains(epoch) && IsSafe(epoch, at))) is not { } safe) return null;
         // Devices can create several keys concurrently. If a reader may lack one of the others, a new key must carry them all.
         return uncarried.Any(other => other != safe && ReadersLacking(other, at).Any()) ? null : safe;
     }
@@ -128,7 +125,7 @@ internal sealed class KeyRotation(PrivateObject obj, Keyring keys, MemberSecret 
         return isSecret && !policy.Removals.HasAnySince(keys.CreationEntryOf(epoch)!.Value);
     }
 
-    private IEnumerable<ContentHash> TrustedEpochsAt(DagVersion at) => DeliveriesAt(at).Epochs.Where(epoch => keys.CreationEntryOf(epoch) >= FirstTrustedEntry);
+    private IEnumerable<ContentHash> KnownEpochsAt(DagVersion at) => DeliveriesAt(at).Epochs.Where(epoch => keys.CreationEntryOf(epoch) >= 0);
 
     private KeyDeliveries DeliveriesAt(DagVersion at)
     {

@@ -79,16 +79,6 @@ internal sealed class PrivateWriter(PrivateObject obj, LazyContents contents, Ke
     public Literal.Map Decide(IReadOnlyList<AccessChange> changes, long time, DagVersion at, ReadOnlySpan<byte> random) =>
         Seal(null, changes, at, random, time).Payload;
 
-    /// <summary>Works like <see cref="Write"/>. But if some entries cannot be decrypted, the operation builds only on the given heads.</summary>
-    /// <remarks>Readers ignore an operation that names too many heads, so a caller that must not be ignored chooses them itself.</remarks>
-    /// <param name="heads">Decrypted entries in the history of <paramref name="at"/>. None is an ancestor of another.</param>
-    /// <param name="isPart">True if the operation must build only on the heads, even if all entries can be decrypted.</param>
-    /// <param name="operation">The operation to encrypt.</param>
-    /// <param name="at">The version that the entry is based on.</param>
-    /// <param name="random">32 cryptographically random bytes.</param>
-    public (Literal.Map Payload, bool IsSaid) WriteOn(Position heads, bool isPart, Literal.Map operation, DagVersion at, ReadOnlySpan<byte> random) =>
-        Seal(Literal.Map.Of(("do", operation)).WithIf("on", isPart || contents.Read().MustNameHeads(at) ? heads.ToLiteral() : null), [], at, random);
-
     /// <summary>
     /// Builds the payload that tells members, in encrypted form, that the object <paramref name="to"/> replaces this object.
     /// As with <see cref="Write"/>, append the payload and call again if <c>IsSaid</c> is false.

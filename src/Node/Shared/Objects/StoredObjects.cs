@@ -32,18 +32,13 @@ internal sealed class StoredObjects : IAsyncDisposable
         var environment = PeerEnvironment.Default with { Identity = identity, IsOffline = true, IsSerial = isSerial, Stamps = settings.Stamps };
         environment = environment with { Attachments = settings.Attachments, IsStoreShared = settings.Journal.IsShared };
         _peer = new(journal, _ => throw new NotSupportedException("there is no network"), types: settings.TypesWithRules, environment: environment);
-        // Commands report the other problems of objects in their own words.
-        _peer.Logged += warning =>
-        {
-            if (warning.EndsWith(FinalityWarning.Advice, StringComparison.Ordinal)) Warnings?.Warn(warning);
-        };
         (Journal, Identity) = (journal, identity);
     }
 
     public IJournal Journal { get; }
 
     /// <summary>
-    /// Gets or sets the output for warnings about quarantined entries and lost final changes. Null if the command reports such damage itself.
+    /// Gets or sets the output for warnings about quarantined entries. Null if the command reports such damage itself.
     /// </summary>
     public Report? Warnings { get; set; }
 

@@ -79,9 +79,6 @@ internal sealed class MemberView
     /// <inheritdoc cref="DecryptedContents.AttachmentMentions"/>
     public int AttachmentMentions => UpdatedContents().AttachmentMentions;
 
-    /// <inheritdoc cref="DecryptedContents.WaitingEntriesOf"/>
-    public IReadOnlyCollection<int> WaitingEntriesOf(string author) => UpdatedContents().WaitingEntriesOf(author);
-
     /// <inheritdoc cref="LazyContents.BacklogFor"/>
     public int BacklogFor(bool readsContents) => WithLatestKeys().BacklogFor(readsContents);
 
@@ -143,30 +140,6 @@ internal sealed class MemberView
             (var payload, isDone) = CurrentWriter().Write(operation, [], on(), Random());
             yield return payload;
         }
-    }
-
-    /// <summary>Yields the payloads of an operation that a certain key must sign. Append each payload before requesting the next.</summary>
-    /// <param name="key">One of the view's keys.</param>
-    /// <param name="operation">The operation to encrypt.</param>
-    /// <param name="heads">See <see cref="PrivateWriter.WriteOn"/>.</param>
-    /// <param name="isPart">True if the operation must leave out the other heads.</param>
-    /// <param name="on">Returns the version that the next entry is based on.</param>
-    public IEnumerable<Literal.Map> EntriesBy(MemberSecret key, Literal.Map operation, Position heads, bool isPart, Func<DagVersion> on)
-    {
-        var writer = (ChooseKey() is var active && active.Key.Id == key.Id ? active : CreateKeyContext(key)).Encryptor;
-        for (bool isDone = false; !isDone;)
-        {
-            WithLatestKeys();
-            (var payload, isDone) = writer.WriteOn(heads, isPart, operation, on(), Random());
-            yield return payload;
-        }
-    }
-
-    /// <summary>Yields the payloads that give all readers a new key, in boxes that need no earlier key. Append each before requesting the next.</summary>
-    public IEnumerable<Literal.Map> RenewKey(Func<DagVersion> on)
-    {
-        var rotation = new KeyRotation(Outer, _keyring, WritingKey) { FirstTrustedEntry = Outer.Scope.Log.Count };
-        return new PrivateWriter(Outer, WithLatestKeys(), rotation, WritingKey).DistributeKeys(on, Random);
     }
 
     /// <summary>Yields the payloads that record that another object replaces this one. Append each payload before requesting the next.</summary>

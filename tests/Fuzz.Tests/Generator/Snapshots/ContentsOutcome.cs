@@ -12,7 +12,7 @@ internal static class ContentsOutcome
         $"earlier items {Outcome.ItemsOf(contents.Object!, contents.At(earlier))}",
         .. CancelledIn(contents).Select(entry => $"{contents.Names(entry)} is cancelled"),
         .. LogOf(contents),
-        .. contents.WaitingEntries.Select(entry => $"{entry} waits, with {contents.WaitingEntriesOf(contents.Outer.AuthorOf(entry)).Count} of its author"),
+        .. contents.WaitingEntries.Select(entry => $"{entry} waits"),
         .. contents.MissingEpochs.Select(epoch => $"epoch {epoch.Short} is missing"),
         $"moves {string.Join(' ', contents.Moves)}",
     ];
