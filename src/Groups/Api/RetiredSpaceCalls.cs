@@ -24,10 +24,12 @@ internal static class RetiredSpaceCalls
         return new(status.Access, Sealer: "", IsSealer: false, IsReady: true, Unsent: 0, Unsealed: 0, [status.Moves.Count > 0 ? Upgraded : NeedsUpgrade]);
     }
 
-    /// <inheritdoc cref="StatusAsync"/>
-    public static async Task<GroupSelf> SelfAsync(ObjectHandle space, CancellationToken cancel) => await IsRetiredAsync(space, cancel).ConfigureAwait(false)
-        ? new(await space.AskAsync<string>(new RuleMessages.GetAuthor(), null, cancel).ConfigureAwait(false), HasNothing: false)
-        : throw new HhsException(GroupMessages.NoGroup);
+    /// <summary>Returns this device's person in a space.</summary>
+    public static async Task<GroupSelf> SelfAsync(ObjectHandle space, CancellationToken cancel)
+    {
+        await StatusAsync(space, cancel).ConfigureAwait(false);   // It refuses any other object.
+        return new(await space.AskAsync<string>(new RuleMessages.GetAuthor(), null, cancel).ConfigureAwait(false), HasNothing: false);
+    }
 
     /// <summary>Changes a member's right as in any private object, whose owners are fixed. <c>Right.None</c> removes her.</summary>
     public static Task<ContentHash> SetRightAsync(ObjectHandle space, KeyId person, Right right, CancellationToken cancel) => right switch

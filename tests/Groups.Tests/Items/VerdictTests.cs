@@ -1,4 +1,5 @@
 using System.Text;
+using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Ruled;

@@ -1,3 +1,4 @@
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Settling;
@@ -67,7 +68,7 @@ public sealed class RuledVerdictTests
             SpacePayloads.Op("Posts", Post("p", Eve).Item2),
             SpacePayloads.Resolve(Eve.Outer.Id, isRetried: true),
             GroupPayloads.Rules("not JSON"),
-            Create("again", Rules),
+            Create("again", RuledTown.Rules),
             Appointment("no key id"),
         ];
         ContentHash[] entries = [.. payloads.Select(payload => Eve.Write(payload))];
@@ -160,7 +161,7 @@ public sealed class RuledVerdictTests
         Assert.Equal("live", Ann.VerdictOf(Ann.Transact(Put("Notes", "n"))));
         Assert.Equal("The rules have no such map.", Ann.VerdictOf(Ann.Transact(Delete("Posts", "p"))));
         Assert.NotNull(Ann.Item("Posts", "p"));
-        Assert.Equal(RuleJudge.NoRule, Olga.VerdictOf(Olga.Write(GroupPayloads.Rules(Rules))));
+        Assert.Equal(RuleJudge.NoRule, Olga.VerdictOf(Olga.Write(GroupPayloads.Rules(RuledTown.Rules))));
     }
 
     [Fact]

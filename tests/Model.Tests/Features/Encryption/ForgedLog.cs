@@ -1,3 +1,4 @@
+using System.Text;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -12,7 +13,7 @@ namespace Hhs.Model.Tests.Types.Sealed;
 internal sealed class ForgedLog
 {
     /// <summary>The owners. The first has made the object's first key. Each other one has also made a key that nobody else gets.</summary>
-    public static readonly MemberSecret[] Owners = [.. Enumerable.Range(0, 3).Select(i => new MemberSecret(SecretKey.FromSeed(SeedOf($"owner {i}"))))];
+    public static readonly MemberSecret[] Owners = [.. Enumerable.Range(0, 3).Select(i => SecretOf($"owner {i}"))];
 
     private readonly MemoryReplica _replica;
     private readonly List<(ContentHash Name, byte[] Seed)> _epochs = [];
@@ -33,8 +34,6 @@ internal sealed class ForgedLog
     public DagLog Log => _replica.Log;
 
     public DecryptedContents Read() => new(Outer, new(Outer, Owners[0]));
-
-    private static byte[] SeedOf(string name) => ContentHash.Of(System.Text.Encoding.UTF8.GetBytes(name)).ToBytes();
 
     public int Merge(params int[] predecessors) => Add(Owners[0], predecessors);
 
@@ -65,4 +64,6 @@ internal sealed class ForgedLog
         Assert.True(judgement is Judgement.Admitted, $"{judgement}");
         return Log.Count - 1;
     }
+
+    private static MemberSecret SecretOf(string name) => new(SecretKey.FromSeed(ContentHash.Of(Encoding.UTF8.GetBytes(name)).ToBytes()));
 }
