@@ -97,7 +97,7 @@ internal static class MapCalls
     private static async Task<Literal> SaveAsync(CallArguments call)
     {
         var items = new PageItems(call);
-        string owner = items.HasRules ? "space" : "hhs";
+        string owner = items.HasRules ? "group" : "hhs";
         if (items.VersionProperty is null)
             throw CallArguments.InvalidArgument("save", $"needs the versions of items: open the map by {owner}.map(name, {{ version: '_rev' }})");
         var form = items.ParseItem(items.ParseKey());
