@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Actors.Spaces;
 
 namespace Hhs.Peer;
 

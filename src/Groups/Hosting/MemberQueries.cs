@@ -1,4 +1,3 @@
-using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Sealed;
 

@@ -1,5 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Spaces;
 
 namespace Hhs.Actors.LocalDevice;
 

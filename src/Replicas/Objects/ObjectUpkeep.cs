@@ -1,4 +1,3 @@
-using Hhs.Actors.Private;
 using Hhs.Actors.Spaces;
 using Hhs.Protocols.Sync;
 

@@ -1,5 +1,4 @@
 using Hhs.Model.Dag;
-using Hhs.Model.Json;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;

@@ -1,6 +1,5 @@
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
-using Hhs.Model.Json;
 using Hhs.Model.States;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Sealed;
