@@ -9,8 +9,7 @@ internal sealed class EntryAuthors(DecryptedContents contents)
 {
     private readonly PrivateObject _outer = contents.Outer;
     private readonly Dictionary<string, RuleAuthor?> _byDevice = new(StringComparer.Ordinal);   // For entries that know all of _cachedJudge's version.
-    private readonly Dictionary<Model.Types.Sealed.DeviceHistory, RuleAuthor?> _byHistory = [];   // For judges with the revocations of _historyJudge.
-    private RightsJudge? _cachedJudge, _historyJudge;
+    private RightsJudge? _cachedJudge;
     private (DagVersion? From, RightsJudge Judge) _latest;   // All entries under one seal are judged from the same version.
 
     public string Founder => _outer.AuthorOf(0);
@@ -47,16 +46,6 @@ internal sealed class EntryAuthors(DecryptedContents contents)
         }
     }
 
-    /// <summary>Returns the author of a device's entry at a version of the encrypted log, or null if the device may not write there.</summary>
-    public RuleAuthor? Find(string device, DagVersion at, RightsJudge judge)
-    {
-        if (IsOwnerKey(device) || _outer.Devices.Within(at, device) is not { } history) return Search(device, at, judge);
-        // Each join brings a new judge, but changes nothing about the other members.
-        if (_historyJudge?.SharesAnswersWith(judge) != true) _byHistory.Clear();
-        _historyJudge = judge;
-        return _byHistory.TryGetValue(history, out var known) ? known : _byHistory[history] = Search(device, at, judge);
-    }
-
     /// <summary>Returns the sorted ids of the invitations by which a person has joined, at a version of the encrypted log.</summary>
     public string[] LinksOf(string person, DagVersion at, RightsJudge judge)
     {
@@ -64,7 +53,8 @@ internal sealed class EntryAuthors(DecryptedContents contents)
         return [.. joins.Select(entry => _outer.Claims.JoinIn(entry)!.Link!).Distinct().Order(StringComparer.Ordinal)];
     }
 
-    private RuleAuthor? Search(string device, DagVersion at, RightsJudge judge)
+    // Returns the author of a device's entry at a version of the encrypted log, or null if the device may not write there.
+    private RuleAuthor? Find(string device, DagVersion at, RightsJudge judge)
     {
         var right = judge.Of(device, at);
         if (right < Right.Write) return null;

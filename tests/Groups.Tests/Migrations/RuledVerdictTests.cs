@@ -145,8 +145,8 @@ public sealed class RuledVerdictTests
         _town.Max.Hear(other, one);
         _town.Sync();
         Assert.Equal(["live", "live", "Post in your own name."], posts.Select(Olga.VerdictOf));
-        one.Hear(Olga);
-        Assert.Equal(MayNotWrite, one.VerdictOf(one.Transact(Post("later", one))));
+        var refused = Assert.Throws<InvalidOperationException>(() => one.Transact(Post("later", one)));
+        Assert.Contains("the author may not write", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -2,7 +2,6 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Model.Tests.Types.Sealed;
@@ -98,7 +97,7 @@ public sealed class QuickPathTests
     }
 
     [Fact]
-    public void Cached_judges_rights_and_authors_agree_with_new_searches_in_random_histories()
+    public void Cached_judges_and_rights_agree_with_new_searches_in_random_histories()
     {
         int cached = 0;
         for (int seed = 0; seed < 12; seed++)
@@ -108,14 +107,13 @@ public sealed class QuickPathTests
             // The key of the phone has cards of two people.
             Member[] all = [ann, new("phone", Bob, create), new("tablet", Bob, create), new("phone", Member.SecretOf("Cleo"), create), new("pc", Ann, create)];
             Assert.Null(ann.Decide(ann.Opening(Link, Right.Write)));
-            var authors = new EntryAuthors(ann.Contents);
             for (int step = 0; step < 80; step++)
             {
                 var writer = all[random.Next(2) * random.Next(all.Length)];
                 writer.Hear(ann);
                 WriteRandomEntry(random, writer, all[random.Next(1, all.Length)]);
                 ann.Hear(writer);
-                for (int i = 0; i < 4; i++) cached += CompareRights(random, ann.Outer, authors, all);
+                for (int i = 0; i < 4; i++) cached += CompareRights(random, ann.Outer, all);
             }
         }
         Assert.True(cached > 4_000, $"{cached} cached answers");
@@ -140,22 +138,15 @@ public sealed class QuickPathTests
     }
 
     // Returns the number of answers for which the shortcut applied.
-    private static int CompareRights(Random random, PrivateObject obj, EntryAuthors authors, Member[] devices)
+    private static int CompareRights(Random random, PrivateObject obj, Member[] devices)
     {
         var log = obj.Scope.Log;
         var (from, at) = (RandomVersion(random, log), RandomVersion(random, log));
         var fresh = new RightsJudge(obj, log.VersionOf([.. log.Cover(from, obj.PlainEntries)]), []);
         Assert.Equal(fresh.From.Tips, obj.JudgeFrom(from).From.Tips);
-        foreach (var device in devices)
-        {
-            Assert.Equal(fresh.SearchRightOf(device.Id, at), obj.JudgeFrom(from).Of(device.Id, at));
-            var expected = new EntryAuthors(devices[0].Contents).Find(device.Id, at, fresh);
-            Assert.Equal(TextOf(expected), TextOf(authors.Find(device.Id, at, obj.JudgeFrom(from))));
-        }
+        foreach (var device in devices) Assert.Equal(fresh.SearchRightOf(device.Id, at), obj.JudgeFrom(from).Of(device.Id, at));
         return devices.Count(device => obj.Devices.Within(at, device.Id) is not null);
     }
-
-    private static string TextOf(RuleAuthor? author) => author is var (person, right, links) ? $"{person} {right} {string.Join(' ', links)}" : "";
 
     private static DagVersion RandomVersion(Random random, DagLog log) =>
         random.Next(2) == 0 ? log.FrontierVersion : log.MinimalVersionOf([random.Next(log.Count), random.Next(log.Count)]);

@@ -37,9 +37,9 @@ internal sealed class ExamplePromises(Action<string> broken)
     public void CheckRemoval(ExampleSpace space)
     {
         var cleaner = space.IsCopy ? ExampleWriters.Copier : ExampleWriters.Owner;
-        space = space.After(new(cleaner, RuledTown.Put("Moderators", cleaner.Person))) ?? space;
+        space = space.After(new(cleaner, ExampleWrite.Put("Moderators", cleaner.Person))) ?? space;
         string[] kept = space.Declares("Polls") ? ["Accounts", "Votes"] : ["Accounts"];
-        var removals = space.Maps.RemoveRange(kept).SelectMany(map => map.Value.Items.Select(item => RuledTown.Delete(map.Key, item.Key)));
+        var removals = space.Maps.RemoveRange(kept).SelectMany(map => map.Value.Items.Select(item => ExampleWrite.Delete(map.Key, item.Key)));
         Require(space.After(new(cleaner, [.. removals])) is not null, Removable);
     }
 

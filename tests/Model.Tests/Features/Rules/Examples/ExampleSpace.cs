@@ -42,5 +42,12 @@ internal sealed record ExampleWrite(RuleAuthor Author, params (string Map, Liter
 
     public IEnumerable<(string Map, string Key)> Touched => Operations.Select(each => (each.Map, GroupPayloads.KeyOf(each.Operation))).Distinct();
 
+    public static (string, Literal.Map) Put(string map, string key, params (string, Literal)[] item) => (map, GroupPayloads.Put(key, Literal.Map.Of(item)));
+
+    public static (string, Literal.Map) Update(string map, string key, params (string, Literal)[] properties) =>
+        (map, GroupPayloads.Update(key, Literal.Map.Of(properties)));
+
+    public static (string, Literal.Map) Delete(string map, string key) => (map, GroupPayloads.Delete(key));
+
     public override string ToString() => $"{Author.Person}: {(Amendment is null ? string.Join(", ", Operations) : "amends")}";
 }

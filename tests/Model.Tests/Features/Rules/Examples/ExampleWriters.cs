@@ -1,6 +1,6 @@
 using Hhs.Model.Json;
 using Hhs.Model.Types.Ruled;
-using static Hhs.Model.Tests.Types.Ruled.RuledTown;
+using static Hhs.Model.Tests.Types.Ruled.ExampleWrite;
 
 namespace Hhs.Model.Tests.Types.Ruled;
 
