@@ -708,8 +708,6 @@ public sealed class ObjectHandle
         throw new HhsException(new(RejectCode.InvalidOperation, $"object {id} {actual} {type.Title}"));
     }
 
-    internal Task<ContentHash> SealAsync(CancellationToken cancel) => ApplyAsync(new SpaceMessages.Write(SpacePayloads.Seal), cancel);
-
     /// <summary>Throws if the caller asked for a private object and the object is not private. A successful check is cached.</summary>
     internal async Task CheckPrivateAsync(CancellationToken cancel)
     {

@@ -49,9 +49,6 @@ internal sealed class RightsJudge
     /// <summary>The decisions about who may get a key at <see cref="From"/>.</summary>
     public KeyPolicy KeyPolicy => field ??= new(_obj, this);
 
-    /// <summary>Returns true only if both judges know the same revocations, and so give the same answers.</summary>
-    public bool SharesAnswersWith(RightsJudge other) => _answers == other._answers;
-
     /// <summary>Returns the right that a device, or an owner's own key, has at a version.</summary>
     public Right Of(string key, DagVersion at)
     {

@@ -276,7 +276,7 @@ public sealed class SpaceHandle : TypedHandle<SpaceDelta>
     /// Writes a seal: an entry that makes the outcome of all locally known transactions final.
     /// Only the key that was named as seal authority at the space's creation may do this.
     /// </summary>
-    public Task<ContentHash> SealAsync(CancellationToken cancel = default) => Object.SealAsync(cancel);
+    public Task<ContentHash> SealAsync(CancellationToken cancel = default) => Object.ApplyAsync(new SpaceMessages.Write(SpacePayloads.Seal), cancel);
 
     /// <summary>Returns the conflicts between concurrent operations that were written to members outside transactions.</summary>
     public Task<IReadOnlyList<MemberConflict>> ConflictsAsync(CancellationToken cancel = default) =>
