@@ -2,7 +2,7 @@
 
 import { Attachments, setFetchMax } from './attachments.js';
 import { isReleaseCached, keepRelease } from './cached-release.js';
-import { checkedOptions, checkedOptions, checkForFamily, checkForServer } from './create-options.js';
+import { checkedOptions, checkForFamily, checkForServer } from './create-options.js';
 import { MapFamily } from './family.js';
 import { Group, groupArguments, knownOptions } from './group.js';
 import { HhsError, OwnLink } from './link.js';
