@@ -4,7 +4,7 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Groups;
 
-/// <summary>The rules of a group, and the items of all its maps. It is immutable. Source: docs/protocol/ruled-spaces.md#verdicts.</summary>
+/// <summary>The rules of a group, and the items of all its maps. It is immutable. Source: docs/protocol/groups.md#verdicts.</summary>
 internal sealed class GroupItems
 {
     private readonly MapNames _names;   // Exactly the maps of the state. States share it, so it never changes.

@@ -4,7 +4,7 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Groups;
 
-/// <summary>Checks and parses the JSON of a group's transactions. Source: docs/protocol/ruled-spaces.md#payloads.</summary>
+/// <summary>Checks and parses the JSON of a group's transactions. Source: docs/protocol/groups.md#the-json-of-a-transaction.</summary>
 internal static class GroupTransactions
 {
     // A transaction is mostly judged right after its check, and parsing rules is costly.

@@ -3,7 +3,7 @@ namespace Hhs.Actors.Tests.Samples;
 /// <summary>Reads the texts of rules that the manual shows, so that the samples run with those.</summary>
 internal static class ManualRules
 {
-    private static readonly string[] Pages = ["docs/peer-to-peer/rules.md", "docs/reference/rules.md", "docs/reference/ruled-spaces.md"];
+    private static readonly string[] Pages = ["docs/peer-to-peer/rules.md", "docs/reference/rules.md"];
 
     /// <summary>Returns the one text that declares a map.</summary>
     public static string With(string map)

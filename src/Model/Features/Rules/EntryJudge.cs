@@ -6,7 +6,7 @@ namespace Hhs.Model.Types.Ruled;
 /// <summary>Decides whether a write takes effect at its place in the order.</summary>
 /// <remarks>
 /// Every verdict starts here. A transaction is live if its author may write, its conditions hold, its operations apply,
-/// and <see cref="RuleJudge"/> accepts each changed item. Source: docs/protocol/ruled-spaces.md#verdicts.
+/// and <see cref="RuleJudge"/> accepts each changed item. Source: docs/protocol/groups.md#verdicts.
 /// </remarks>
 internal static class EntryJudge
 {

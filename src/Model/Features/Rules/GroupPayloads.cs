@@ -4,7 +4,7 @@ using Hhs.Model.Types.Space;
 namespace Hhs.Model.Types.Ruled;
 
 /// <summary>Builds the payloads of a group that <see cref="SpacePayloads"/> lacks.</summary>
-/// <remarks>Source: docs/protocol/ruled-spaces.md#payloads.</remarks>
+/// <remarks>Source: docs/protocol/groups.md#the-json-of-a-transaction.</remarks>
 internal static class GroupPayloads
 {
     /// <summary>Builds an amendment. The present rules see <paramref name="key"/>, which can name the item of a vote.</summary>

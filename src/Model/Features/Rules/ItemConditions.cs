@@ -5,7 +5,7 @@ using Hhs.Model.Types.Record;
 namespace Hhs.Model.Types.Ruled;
 
 /// <summary>A transaction's own conditions on a map. They have the form of a record's conditions, on the fields <c>KEY/</c> and <c>KEY/PROPERTY</c>.</summary>
-/// <remarks>Source: docs/protocol/ruled-spaces.md#operations.</remarks>
+/// <remarks>Source: docs/protocol/groups.md#operations.</remarks>
 internal static class ItemConditions
 {
     /// <summary>Returns null if the kind is unknown or the argument is invalid.</summary>

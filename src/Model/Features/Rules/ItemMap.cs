@@ -8,7 +8,7 @@ namespace Hhs.Model.Types.Ruled;
 /// <remarks>
 /// Unlike a record, it stores whole items and merges nothing, because a merge could give an item that no rule has seen.
 /// The items of the last snapshot are in an <see cref="ItemTable"/>, and a tree holds the changes since then.
-/// Source: docs/protocol/ruled-spaces.md#operations.
+/// Source: docs/protocol/groups.md#operations.
 /// </remarks>
 internal sealed class ItemMap : MemberState
 {

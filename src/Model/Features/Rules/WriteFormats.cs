@@ -6,7 +6,7 @@ using Hhs.Model.Types.Space;
 namespace Hhs.Model.Types.Ruled;
 
 /// <summary>The formats of a group's writes. They have no author or signature, because the encryption around them has both.</summary>
-/// <remarks>Source: docs/protocol/ruled-spaces.md#payloads.</remarks>
+/// <remarks>Source: docs/protocol/groups.md#the-json-of-a-transaction.</remarks>
 internal static class WriteFormats
 {
     public static readonly Func<Literal, bool> MapName = PayloadFormat.Text(1, SpaceFormats.NameUnitsMax);

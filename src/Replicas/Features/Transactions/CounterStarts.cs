@@ -8,7 +8,7 @@ namespace Hhs.Actors.Spaces;
 /// <summary>Gives a missing number of a group its first value, in a transaction of its own before the first increment.</summary>
 /// <remarks>
 /// The format cannot add to a missing number. Of several concurrent starts only the first counts, and then all the increments add up.
-/// Source: docs/protocol/ruled-spaces.md#writing-transactions.
+/// Source: docs/protocol/groups.md#added-conditions.
 /// </remarks>
 internal static class CounterStarts
 {

@@ -8,7 +8,7 @@ namespace Hhs.Actors.Spaces;
 /// <remarks>
 /// If that write is rolled back, the key may have somebody else's item. Items have no identity in the format, so a later write recognizes
 /// its item by values. A claim is an update that stores the person's id. Each entry is read once. Only the code that owns the space uses this class.
-/// Source: docs/protocol/ruled-spaces.md#writing-transactions.
+/// Source: docs/protocol/groups.md#added-conditions.
 /// </remarks>
 internal sealed class OwnUnsealedWrites(GroupSpace space)
 {

@@ -8,7 +8,7 @@ namespace Hhs.Actors.Spaces;
 /// <summary>Builds a transaction of a group that changes only what its user has changed, wherever it ends up in the order.</summary>
 /// <remarks>
 /// The writes of apps, pages and commands all pass through it. It reduces a put to the differences, starts missing numbers,
-/// and adds preconditions. Source: docs/protocol/ruled-spaces.md#writing-transactions.
+/// and adds preconditions. Source: docs/protocol/groups.md#added-conditions.
 /// </remarks>
 /// <param name="now">The version on which the transaction is written.</param>
 /// <param name="require">The user's own conditions.</param>
