@@ -50,7 +50,6 @@ public sealed class RestTests : TabTest
         var (town, text) = (await hidden.App.Groups.OpenAsync<Town>("town", Rules), await hidden.App.TextAsync("text"));
         var (list, log) = (hidden.App.List<int>("list"), hidden.App.Log<int>("log"));
         string key = await list.AddAsync(1);
-        await town.ReadAsync(t => t.Posts);
         await UseAnotherTabAsync();
         Func<Task>[] writes =
         [

@@ -36,9 +36,13 @@ internal sealed class TypedGroup<T> : IGroup<T> where T : class
 
     public IReplicatedMap<TItem> Map<TItem>(Func<T, MapMember<TItem>> map) where TItem : notnull => _items.Map(map);
 
-    public Task<TransactionOutcome> TransactAsync(
-        Action<T, Transaction> build, OnConflict onConflict = OnConflict.Review, CancellationToken cancel = default) =>
-        _items.TransactAsync(build, onConflict, cancel);
+    public async Task<TransactionOutcome> TransactAsync(
+        Action<T, Transaction> build, OnConflict onConflict = OnConflict.Review, CancellationToken cancel = default)
+    {
+        // The items announce a write only once they have read the group, and a hidden tab delays that first read.
+        _group.Object.Host.Scope.AnnounceWrite();
+        return await _items.TransactAsync(build, onConflict, cancel).ConfigureAwait(false);
+    }
 
     public Task<TransactionOutcome> TransactAsync(Action<T, Transaction> build, CancellationToken cancel) => TransactAsync(build, OnConflict.Review, cancel);
 
