@@ -15,7 +15,7 @@ public sealed class FalseUpgradeTests : Towns
     {
         await ExtractNodesAsync();
         var (stolen, bob) = (await NodeAsync("ann"), await NodeAsync("bob"));
-        var space = (await bob.IdOfAsync("town", Cancel))!.Value;
+        var space = (await bob.Objects.IdOfAsync("town", Cancel))!.Value;
 
         // This stands for the entry that the owner's new device would send to Bob.
         var identity = stolen.Device.Host.Identity;
@@ -29,6 +29,6 @@ public sealed class FalseUpgradeTests : Towns
         string invitation = await (await GroupAsync(stolen.Groups)).InviteAsync(MemberRight.Write, cancel: Cancel);
 
         await RefusedAsync("is a space with rules", () => bob.Groups.JoinAsync<Town>("town", invitation, Cancel));
-        Assert.Equal(space, await bob.IdOfAsync("town", Cancel));
+        Assert.Equal(space, await bob.Objects.IdOfAsync("town", Cancel));
     }
 }
