@@ -10,7 +10,7 @@ namespace Hhs.EntityFrameworkCore.Tests.Released;
 public sealed class ReleasedRowsTests
 {
     [Theory(Timeout = Hang.Test)]
-    [InlineData("2a11380e"), InlineData("46bacd00"), InlineData("3a9af6486"), InlineData("07391fb28")]
+    [InlineData("2a11380e"), InlineData("46bacd00"), InlineData("3a9af6486"), InlineData("07391fb28"), InlineData("3fb3bdd93")]
     public async Task The_tables_and_stores_of_a_release_open_whole_and_its_unsaved_writes_are_applied(string release)
     {
         using var stored = new DataFolder();

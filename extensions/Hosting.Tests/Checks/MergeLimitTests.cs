@@ -103,7 +103,7 @@ public sealed class MergeLimitTests
         var eve = new MergingClient("eve", name) { Token = "eve" };
         for (int start = 0; start < 2; start++)
         {
-            using var process = await BoardApp.StartServerAsync(BoardApp.Current, folder.Path, heapBytesMax: 256 << 20);
+            using var process = await BoardApp.StartServerAsync(folder.Path, heapBytesMax: 256 << 20);
             var server = new TeamServer { Address = process.Address };
             if (start == 0) await eve.PrepareAsync(server, device => WriteAsync(device, name), branches: 4_000, groups: 170);
             await eve.UploadUntilRefusedAsync(server);

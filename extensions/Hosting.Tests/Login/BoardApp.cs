@@ -3,23 +3,22 @@ using System.Diagnostics;
 
 namespace Hhs.Hosting.Tests.Login;
 
-/// <summary>A process of tests/Support/BoardApp, which is a server or a device.</summary>
+/// <summary>A process of the server in tests/Support/BoardApp.</summary>
 internal sealed class BoardApp : IDisposable
 {
     private readonly ConcurrentQueue<string?> _log = new();
     private readonly Process _process;
 
-    private BoardApp(string program, string[] arguments, long? heapBytesMax = null)
+    private BoardApp(string folder, long? heapBytesMax)
     {
-        var start = new ProcessStartInfo(program, arguments) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessStartInfo(Program, [folder]) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
         if (heapBytesMax is not null) start.Environment["DOTNET_GCHeapHardLimit"] = $"0x{heapBytesMax:X}";
         _process = Process.Start(start)!;
         _process.ErrorDataReceived += (_, line) => _log.Enqueue(line.Data);
         _process.BeginErrorReadLine();
     }
 
-    /// <summary>The program that was built with today's sources.</summary>
-    public static string Current
+    private static string Program
     {
         get
         {
@@ -33,28 +32,17 @@ internal sealed class BoardApp : IDisposable
 
     public string Log => string.Join('\n', _log);
 
-    public static async Task<BoardApp> StartServerAsync(string program, string folder, long? heapBytesMax = null)
+    public static async Task<BoardApp> StartServerAsync(string folder, long? heapBytesMax = null)
     {
-        var server = new BoardApp(program, ["server", folder], heapBytesMax);
+        var server = new BoardApp(folder, heapBytesMax);
         server.Address = new(await server.ReadLineAsync());
         return server;
     }
-
-    public static BoardApp StartDevice(string program, string folder, BoardApp server, string user) => StartDevice(program, folder, server.Address, user);
-
-    public static BoardApp StartDevice(string program, string folder, Uri server, string token) => new(program, ["device", folder, $"{server}", token]);
 
     public async Task<string> AskAsync(string command)
     {
         await _process.StandardInput.WriteLineAsync(command);
         return await ReadLineAsync();
-    }
-
-    /// <summary>Ends the input, and waits until the program has closed its store.</summary>
-    public Task StopAsync()
-    {
-        _process.StandardInput.Close();
-        return _process.WaitForExitAsync();
     }
 
     /// <summary>Sends SIGKILL, and waits until the process has ended.</summary>

@@ -17,10 +17,10 @@ public sealed class KilledServerTests : IDisposable
     public async Task A_server_that_is_killed_in_a_rush_keeps_each_saved_write_and_can_end_each_right_that_it_gave()
     {
         Platform.NeedsUnix("SIGKILL");
-        using (var killed = await BoardApp.StartServerAsync(BoardApp.Current, At("server"))) await RushAndKillAsync(killed);
+        using (var killed = await BoardApp.StartServerAsync(At("server"))) await RushAndKillAsync(killed);
 
         // No device is running, so none can send a lost write again.
-        using var server = await BoardApp.StartServerAsync(BoardApp.Current, At("server"));
+        using var server = await BoardApp.StartServerAsync(At("server"));
         foreach (var board in _saved.GroupBy(write => write.Board, write => write.Title))
             Assert.Empty(board.Except((await server.AskAsync($"show {board.Key}")).Split(' ')));
 

@@ -27,7 +27,7 @@ public sealed class ReleasedCheckedAppTests : IDisposable
     public void Dispose() => _folders.Dispose();
 
     [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
-    [InlineData("c818b2a0"), InlineData("07391fb28")]
+    [InlineData("c818b2a0"), InlineData("07391fb28"), InlineData("3fb3bdd93")]
     public async Task Server_and_device_stores_of_a_release_open_with_all_data_and_sync(string release)
     {
         await _folders.ExtractAsync(release);

@@ -1,62 +1,52 @@
+using Hhs.Actors.Collections;
 using Hhs.Hosting.Tests.Login;
+using Hhs.Peer;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Released;
 
-/// <summary>A server of the previous release is restored from a backup, and upgraded before its recovery or in the middle of it.</summary>
-[Trait("Category", "Long"), Trait("Category", "Compatibility")]
-public sealed class ReleasedRecoveryTests
+/// <summary>A server of release 2a11380e was restored from a backup, and is updated before its recovery or in the middle of it.</summary>
+/// <remarks>The backup has the cards a1 and b1. Ann has saved a2 afterwards, and Bob b2. In the folders of the begun recovery, Ann has returned hers.</remarks>
+[Trait("Category", "Long")]
+public sealed class ReleasedRecoveryTests : IDisposable
 {
+    private readonly ReleasedFolders _folders = new();
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _folders.Dispose();
+
     [Theory(Timeout = Hang.Test)]
-    [InlineData(false), InlineData(true)]
-    public async Task The_marks_and_receipts_of_a_released_server_bring_its_writes_back_to_a_new_one(bool hasRecoveryBegun)
+    [InlineData("restored", RecoveryStatus.None), InlineData("begun", RecoveryStatus.Running)]
+    public async Task The_marks_and_receipts_of_a_released_server_bring_its_writes_back_to_a_new_one(string stage, RecoveryStatus atStart)
     {
-        string released = ReleasedProgram.BoardApp();
-        using DataFolder store = new(), backup = new(), ann = new(), bob = new();
-        using (var server = await BoardApp.StartServerAsync(released, store.Path))
-        {
-            await SaveAsync(released, ann, server, "ann", "a1");
-            await SaveAsync(released, bob, server, "bob", "b1");
-        }
-        foreach (string file in Directory.GetFiles(store.Path)) File.Copy(file, Path.Join(backup.Path, Path.GetFileName(file)));
-        using (var server = await BoardApp.StartServerAsync(released, store.Path))
-        {
-            await SaveAsync(released, ann, server, "ann", "a2");
-            await SaveAsync(released, bob, server, "bob", "b2");
-        }
-        if (hasRecoveryBegun)
-        {
-            using var server = await BoardApp.StartServerAsync(released, backup.Path);
-            using var device = await ConnectAsync(released, ann, server, "ann");
-            await ShowsAsync(server, "show shared", "a1 a2 b1");
-        }
+        await _folders.ExtractAsync("2a11380e");
+        Directory.Move(_folders.At($"{stage}/server"), _folders.At("server"));
+        await using var app = await _folders.StartServerAsync(AddBoards, (_, _) => Access.Write);
+        var sync = new Uri($"{app.Urls.Single()}/sync");
+        var board = app.Services.GetRequiredService<IReplicatedMaps<Card>>()["shared"];
+        Assert.Equal(atStart, await StatusAsync());
 
-        using var upgraded = await BoardApp.StartServerAsync(BoardApp.Current, backup.Path);
+        await using var ann = _folders.Device("ann", $"{stage}/ann", sync);
+        await ann.Map<Card>(Board).CountAsync();
+        await Eventually.Holds(async () => await KeysAsync() == "a1 a2 b1", "Ann's card is back");
+        Assert.Equal(RecoveryStatus.Running, await StatusAsync());
 
-        Assert.Equal(hasRecoveryBegun ? "Running" : "None", await upgraded.AskAsync("recovery"));
-        using var annAgain = await ConnectAsync(released, ann, upgraded, "ann");
-        await ShowsAsync(upgraded, "show shared", "a1 a2 b1");
-        Assert.Equal("Running", await upgraded.AskAsync("recovery"));
-        var waiting = annAgain.AskAsync("save a3");
-        using var bobUpgraded = await ConnectAsync(BoardApp.Current, bob, upgraded, "bob");
-        await ShowsAsync(upgraded, "recovery", "Completed");
-        Assert.Equal("", await waiting);
-        Assert.Equal("a1 a2 a3 b1 b2", await upgraded.AskAsync("show shared"));
+        await ann.Map<Card>(Board).PutAsync("a3", new("a3"));
+        await using var bob = _folders.Device("bob", "restored/bob", sync);
+        await bob.Map<Card>(Board).CountAsync();
+        await Eventually.Holds(async () => await StatusAsync() == RecoveryStatus.Completed, "the recovery has ended");
+        await ann.SyncStatesAsync(Board, Cancel).FirstAsync(state => state is { Status: SyncStatus.Online, Unsaved: 0 }, Cancel);
+        Assert.Equal("a1 a2 a3 b1 b2", await KeysAsync());
+        await app.StopAsync(Cancel);
+
+        async Task<RecoveryStatus> StatusAsync() => (await app.Services.GetRequiredService<HhsStorage>().RecoveryReportAsync()).Status;
+
+        async Task<string> KeysAsync() => string.Join(' ', (await board.ToDictionaryAsync()).Keys.Order(StringComparer.Ordinal));
     }
 
-    private static async Task SaveAsync(string program, DataFolder folder, BoardApp server, string user, string title)
-    {
-        using var device = BoardApp.StartDevice(program, folder.Path, server, user);
-        Assert.Equal("", await device.AskAsync($"save {title}"));
-        await device.StopAsync();
-    }
+    internal static void AddBoards(HhsBuilder hhs) =>
+        hhs.AddMaps<Card>("boards").Check((Change<Card> change) => change.After?.Title == "bad" ? "This title is bad." : null);
 
-    private static async Task<BoardApp> ConnectAsync(string program, DataFolder folder, BoardApp server, string user)
-    {
-        var device = BoardApp.StartDevice(program, folder.Path, server, user);
-        await device.AskAsync("show");
-        return device;
-    }
-
-    private static Task ShowsAsync(BoardApp server, string command, string expected) =>
-        Eventually.Holds(async () => await server.AskAsync(command) == expected, $"'{command}' shows {expected}");
+    internal const string Board = "boards/shared";
 }

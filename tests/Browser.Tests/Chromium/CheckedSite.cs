@@ -21,19 +21,14 @@ internal sealed class CheckedSite(ChromiumFixture chromium) : IAsyncDisposable
 
     public LoginSite App => _app!;
 
-    /// <summary>False starts the server as it was before its checks: see <see cref="DeployChecksAsync"/>.</summary>
-    public bool HasChecks { get; init; } = true;
-
     /// <summary>The keys that devices keep of the family "tours". Set it before the first login, or the server has no such family.</summary>
     public string[]? Kept { get; set; }
-
-    public Task DeployChecksAsync() => App.RedeployAsync(AddCollections);
 
     /// <summary>Opens a page in a new browser, and logs in. The first call starts the server.</summary>
     public async Task<IPage> LogInAsync(string user)
     {
         var browser = await chromium.StartAsync();
-        _app ??= await LoginSite.StartAsync(chromium.Origin, HasChecks ? AddCollections : hhs => hhs.AddMaps<Job>("jobs"), isDurable: !HasChecks);
+        _app ??= await LoginSite.StartAsync(chromium.Origin, AddCollections);
         App.Rights[("bob", "a")] = Access.Write;
         var page = await OpenTabAsync(browser);
         await RunAsync(page, $"await fetch('/login/{user}');");

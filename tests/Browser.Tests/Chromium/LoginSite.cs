@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Security.Claims;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
-using Hhs.Browser.Tests.Deployed;
 using Hhs.Hosting;
 using Microsoft.AspNetCore.Authentication.BearerToken;
 using Microsoft.AspNetCore.Builder;
@@ -19,7 +18,7 @@ namespace Hhs.Browser.Tests.Chromium;
 internal sealed record Card(string Title, Attachment? File = null);
 
 /// <summary>An app with MapHhs, cookies and bearer tokens. A test can cut it off, let its cookies expire, and make its callback throw.</summary>
-internal sealed class LoginSite(string allowedOrigin, bool keepsData, DirectoryInfo? sharedKeys) : IAsyncDisposable
+internal sealed class LoginSite(string allowedOrigin, DirectoryInfo? sharedKeys) : IAsyncDisposable
 {
     private readonly DirectoryInfo _keys = Directory.CreateTempSubdirectory("hhs-login");
     private readonly CookieClock _clock = new();
@@ -40,10 +39,10 @@ internal sealed class LoginSite(string allowedOrigin, bool keepsData, DirectoryI
     /// <summary>Whether WebSockets arrive as plain requests, as behind a proxy that does not forward them.</summary>
     public bool DropsUpgrade { get; set; }
 
-    /// <summary>Handles each request before the app does, for example to serve the files of another release.</summary>
+    /// <summary>Handles each request before the app does.</summary>
     public Func<HttpContext, RequestDelegate, Task>? Intercept { get; set; }
 
-    public string Address { get; private set; } = $"http://127.0.0.1:{(keepsData ? Deployment.FreePort(above: Random.Shared.Next(7_000, 9_000)) : 0)}";
+    public string Address { get; private set; } = "http://127.0.0.1:0";
 
     /// <summary>The keys that protect the cookies. Another instance of the app needs the same.</summary>
     public DirectoryInfo Keys => sharedKeys ?? _keys;
@@ -53,20 +52,11 @@ internal sealed class LoginSite(string allowedOrigin, bool keepsData, DirectoryI
     public IReplicatedMaps<Card> Boards => Get<IReplicatedMaps<Card>>();
 
     /// <summary>Starts the app. Its CORS policy allows <paramref name="otherOrigin"/>, even with cookies.</summary>
-    public static async Task<LoginSite> StartAsync(
-        string otherOrigin, Action<HhsBuilder>? addCollections = null, bool isDurable = false, DirectoryInfo? keys = null)
+    public static async Task<LoginSite> StartAsync(string otherOrigin, Action<HhsBuilder>? addCollections = null, DirectoryInfo? keys = null)
     {
-        var site = new LoginSite(otherOrigin, isDurable, keys);
+        var site = new LoginSite(otherOrigin, keys);
         await site.StartAppAsync(addCollections);
         return site;
-    }
-
-    /// <summary>Restarts a durable app with other collections, at the same address.</summary>
-    public async Task RedeployAsync(Action<HhsBuilder> addCollections)
-    {
-        await _app.StopAsync();
-        await _app.DisposeAsync();
-        await StartAppAsync(addCollections);
     }
 
     public T Get<T>() where T : notnull => _app.Services.GetRequiredService<T>();
@@ -112,7 +102,6 @@ internal sealed class LoginSite(string allowedOrigin, bool keepsData, DirectoryI
         var builder = WebApplication.CreateSlimBuilder();
         builder.Configuration.Sources.Clear();   // the sample's settings lie beside the tests
         builder.Configuration.AddInMemoryCollection();
-        if (keepsData) builder.Configuration["Hhs:data-directory"] = Path.Combine(_keys.FullName, "data");
         builder.WebHost.UseUrls(Address);
         builder.Logging.ClearProviders();
         var hhs = builder.Services.AllowMemoryStore().AddHhs(builder.Configuration.GetSection("Hhs"))

@@ -12,7 +12,6 @@ namespace Hhs.Browser.Tests.Chromium;
 [Trait("Category", "Long")]
 public sealed class SnapshotTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
-    private volatile string? _folder;
     private bool _hasOpfs = true;
 
     [Theory(Timeout = Hang.Test)]
@@ -28,23 +27,6 @@ public sealed class SnapshotTests(ChromiumFixture chromium) : IClassFixture<Chro
 
         await VisitAsync(page, "same((await notes.all()).size, 200);");
         Assert.Equal(saved, await ReadSnapshotAsync(page, id));
-    }
-
-    [Fact(Timeout = Hang.Test), Trait("Category", "Compatibility")]
-    public async Task A_page_of_the_previous_release_reads_and_writes_a_store_with_a_snapshot()
-    {
-        string? released = Environment.GetEnvironmentVariable("HHS_RELEASED_TAB");
-        Assert.SkipWhen(string.IsNullOrEmpty(released), "HHS_RELEASED_TAB names no page of a released version: see .ci/released");
-        var browser = await chromium.StartAsync();
-        await using var site = await Site.StartAsync(before: ServeAsync);
-        await using var page = await ChromiumFixture.NewPageAsync(browser);
-        await FillAsync(page, $"{site.Address}blank.html");
-
-        // The large items cause a checkpoint, which can overwrite the snapshot.
-        _folder = released;
-        await VisitAsync(page, "same((await notes.all()).size, 200); for (const key of 'abcde') await notes.put(key, { text: 'x'.repeat(60_000) });");
-        _folder = null;
-        await VisitAsync(page, "same([(await notes.all()).size, (await notes.get('e')).text.length], [205, 60_000]);");
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -94,7 +76,7 @@ public sealed class SnapshotTests(ChromiumFixture chromium) : IClassFixture<Chro
 
     private async Task<bool> ServeAsync(HttpContext http)
     {
-        string file = (_folder ?? Site.Folder) + http.Request.Path.Value;
+        string file = Site.Folder + http.Request.Path.Value;
         if (Path.GetExtension(file) is not (".js" or ".wasm") || !File.Exists(file)) return false;
         http.Response.Headers.CacheControl = "no-store";
         http.Response.ContentType = Path.GetExtension(file) == ".wasm" ? "application/wasm" : "text/javascript";

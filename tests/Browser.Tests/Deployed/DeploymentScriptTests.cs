@@ -11,8 +11,6 @@ namespace Hhs.Browser.Tests.Deployed;
 [Trait("Category", "Long")]
 public sealed class DeploymentScriptTests
 {
-    private const string ReleasedScripts = "07391fb28 deploy/group";
-
     private const string OneConnectionForEachAddress = """
         { "Hhs": { "transport": { "inbound-per-address-max": 1, "inbound-per-address-counts-loopback": true }, "mesh": { "handshake-timeout": "10m" } } }
         """;
@@ -78,46 +76,6 @@ public sealed class DeploymentScriptTests
 
         string site = server.Address.Replace("127.0.0.1", $"static.{LongDomain}", StringComparison.Ordinal);
         Assert.Equal("static\n", await server.RunAsync($"""echo static >"$DISK/var/www/app/index.html"; curl --silent --insecure {site}"""));
-    }
-
-    [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Compatibility")]
-    public async Task A_server_that_the_release_has_set_up_keeps_its_key_and_its_space_after_an_update()
-    {
-        string released = ReleasedProgram.Any();
-        await using var server = await GroupServer.CreateAsync();
-        await server.RunAsync($"""git -C "$CLONE" archive {ReleasedScripts} | tar -x -C ~""");
-        server.AddScripts("released", Directory.GetFiles(server.At("deploy/group")));
-        await server.RunAsync("bash released/site.sh deploy root@127.0.0.1");
-
-        // The released relay takes the place of the app, so that the data folder is that of the release.
-        string relay = (await server.RunAsync($$"""
-            data=$DISK/var/lib/hhs-group
-            stop_service hhs-group
-            rm -r "$data"
-            "{{released}}" id --data "$data" | awk '/key id/ {print $3}'
-            start_service hhs-group "{{released}}" relay --data "$data" --listen {{server.RelayAddress}}
-            """)).Trim() + $"@{server.PublicRelayAddress}";
-        await Eventually.Holds(async () => (await server.RunAsync("cat ~/hhs-group.log")).Contains(relay[..8], StringComparison.Ordinal), "it listens");
-        Assert.Contains("earlier template", await server.RunAsync(Command("link"), exitCode: 1), StringComparison.Ordinal);
-        await server.RunAsync($$"""
-            echo '{ "maps": { "Notes": { "fields": {}, "add": {} } } }' >notes.json
-            "{{released}}" create space town --rules notes.json --data ~/ann
-            "{{released}}" tx town --do 'Notes put before {}' --data ~/ann
-            "{{released}}" share town --write --peer {{relay}} --data ~/ann >invitation
-            "{{released}}" sync --peer {{relay}} --data ~/ann
-            """);
-
-        Assert.Contains("/#found=", await server.RunAsync(Command("deploy")), StringComparison.Ordinal);
-
-        Assert.Equal(relay, await server.RelayAsync());
-        await server.RunAsync("""
-            hhs join "$(cat invitation)" --name town --until-synced --data ~/bob
-            hhs show town --data ~/bob | grep before
-            hhs tx town --do 'Notes put after {}' --data ~/bob
-            hhs sync town --data ~/bob
-            """);
-        await server.RunAsync($"'{released}' sync town --peer {relay} --data ~/ann; '{released}' show town --data ~/ann | grep after");
     }
 
     // An app that serves its own files with UseStaticFiles, as those of the released template do, takes the place of the deployed one.

@@ -39,11 +39,6 @@ internal sealed class GroupServer : IAsyncDisposable
     /// <summary>The address at which nginx expects the app.</summary>
     public string AppAddress => $"http://127.0.0.1:{_ports["4100"]}";
 
-    /// <summary>The address at which nginx expects the relay.</summary>
-    public string RelayAddress => $"ws://127.0.0.1:{_ports["4101"]}";
-
-    public string PublicRelayAddress => $"wss://127.0.0.1:{_ports["443"]}/relay";
-
     /// <summary>The answers that nginx has sent, without WebSockets.</summary>
     public (string Status, long Bytes, string Path)[] Answers =>
     [
@@ -146,7 +141,7 @@ internal sealed class GroupServer : IAsyncDisposable
     }
 
     /// <summary>Copies files of deploy/ into a folder of the project, with this server's paths and ports.</summary>
-    public void AddScripts(string folder, IEnumerable<string> files)
+    private void AddScripts(string folder, IEnumerable<string> files)
     {
         Directory.CreateDirectory(At($"project/{folder}"));
         foreach (string file in files) File.WriteAllText(At($"project/{folder}/{Path.GetFileName(file)}"), Relocate(File.ReadAllText(file)));

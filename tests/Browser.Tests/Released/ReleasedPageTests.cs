@@ -17,7 +17,7 @@ public sealed class ReleasedPageTests(ChromiumFixture chromium) : IClassFixture<
     {
         using var zip = await ZipFile.OpenReadAsync(Checkout.At("tests/Browser.Tests/Released/pages.zip"));
         var releases = zip.Entries.GroupBy(file => file.FullName.Split('/')[0]).ToList();
-        Assert.Equal(["6171b5a", "3dc5460f", "b3dc385e", "0bc3fe50", "c818b2a0", "3a9af6486", "07391fb28"], releases.Select(release => release.Key));
+        Assert.Equal(["6171b5a", "3dc5460f", "b3dc385e", "0bc3fe50", "c818b2a0", "3a9af6486", "07391fb28", "3fb3bdd93"], releases.Select(release => release.Key));
         var page = await chromium.OpenAsync(await chromium.StartAsync());
 
         foreach (var release in releases)

@@ -26,7 +26,6 @@ internal static class BoardServer
             Console.WriteLine(line.Split(' ') switch
             {
                 ["show", var board] => string.Join(' ', (await boards[board].ToDictionaryAsync()).Keys.Order(StringComparer.Ordinal)),
-                ["recovery"] => $"{(await app.Services.GetRequiredService<HhsStorage>().RecoveryReportAsync()).Status}",
                 ["remove-and-readmit", var user] => await RemoveAndReadmitAsync(user),
                 _ => $"no such command: {line}",
             });
@@ -58,4 +57,7 @@ internal static class BoardServer
         });
         return app;
     }
+
+    /// <summary>A card's key is its title.</summary>
+    private sealed record Card(string Title);
 }
