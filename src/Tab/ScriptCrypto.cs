@@ -11,8 +11,6 @@ namespace Hhs.Tab;
 [SupportedOSPlatform("browser")]
 internal sealed partial class ScriptCrypto : HostCrypto
 {
-    private bool _lacksOpenAt;
-
     public override unsafe void Hash(ReadOnlySpan<byte> bytes, Span<byte> digest)
     {
         // Pass raw memory addresses to JavaScript, because marshalling a span allocates an object. This call is frequent: each log entry needs three hashes.
@@ -28,20 +26,9 @@ internal sealed partial class ScriptCrypto : HostCrypto
     public override unsafe bool OpenContent(
         byte[] key, byte[] infoStart, ReadOnlySpan<byte> author, ReadOnlySpan<byte> salt, ReadOnlySpan<byte> text, byte[] plain)
     {
-        if (_lacksOpenAt) return false;
-        try
+        fixed (byte* keyAt = key, infoAt = infoStart, authorAt = author, saltAt = salt, textAt = text, plainAt = plain)
         {
-            fixed (byte* keyAt = key, infoAt = infoStart, authorAt = author, saltAt = salt, textAt = text, plainAt = plain)
-            {
-                return OpenAt(
-                    (nint)keyAt, (nint)infoAt, infoStart.Length, (nint)authorAt, (nint)saltAt, (nint)textAt, text.Length, (nint)plainAt, plain.Length);
-            }
-        }
-        catch (JSException)
-        {
-            // An app's service worker can still hold the noble.js of an earlier release.
-            _lacksOpenAt = true;
-            return false;
+            return OpenAt((nint)keyAt, (nint)infoAt, infoStart.Length, (nint)authorAt, (nint)saltAt, (nint)textAt, text.Length, (nint)plainAt, plain.Length);
         }
     }
 

@@ -17,14 +17,7 @@ internal sealed partial class WebBatchCrypto : BatchCrypto
     public override async Task<byte[]?> MultiplyAllAsync(byte[] scalar, byte[] points)
     {
         byte[] products = new byte[points.Length];
-        try
-        {
-            return await TryMultiplyAllAsync(scalar, points, products).ConfigureAwait(false) ? products : null;
-        }
-        catch (JSException)
-        {
-            return null;   // An app's service worker can still hold the noble.js of an earlier release.
-        }
+        return await TryMultiplyAllAsync(scalar, points, products).ConfigureAwait(false) ? products : null;
     }
 
     [JSImport("multiplyAll", ScriptModules.Crypto)]

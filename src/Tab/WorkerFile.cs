@@ -26,17 +26,7 @@ internal sealed partial class WorkerFile(int number) : IStoreFile
 
     public void Truncate(long length) => ThrowIfError(Cut(number, length));
 
-    public bool CanGrowBy(long bytes)
-    {
-        try
-        {
-            return CanGrow(number, bytes);
-        }
-        catch (JSException)
-        {
-            return false;   // A cache may hold the script of an earlier release, which lacks the function.
-        }
-    }
+    public bool CanGrowBy(long bytes) => CanGrow(number, bytes);
 
     public void Dispose() => Close(number);
 

@@ -10,7 +10,7 @@ const RetryMs = 100, OpfsPatienceMs = 1000, GiveUpMs = 15_000;
 
 /**
  * @param {string} store
- * @param {{ hasCommitFailed?: boolean }} options
+ * @param {{ hasCommitFailed: boolean }} options
  * @param {(failure: import('./indexeddb-store.js').CommitFailure) => void} onFailure
  * @returns {Promise<IndexedDbStore | string | null>} The store, or the reason why nothing is kept. Null leaves the store to store.js.
  */
@@ -19,8 +19,6 @@ export async function open(store, { hasCommitFailed }, onFailure) {
     let database;
     try {
       if (!await belongsInIndexedDb(store)) return null;
-      // Pages of earlier releases send no such option. Their signOut would leave the database behind.
-      if (hasCommitFailed === undefined) return 'the scripts of this page are too old for IndexedDB: update hhs-actors';
       database = await StoreDatabase.open(DatabasePrefix + store);
       return await IndexedDbStore.load(database, hasCommitFailed, onFailure);
     } catch (error) {

@@ -63,13 +63,14 @@ export class Login {
   /**
    * Asks for the user's present access to collections. It fails if the server has named the user, but gives no report.
    * @param {string[]} names
-   * @returns {Promise<Record<string, import('./stored-access.js').Report> | undefined>} Undefined without a login, and with an earlier release.
+   * @returns {Promise<Record<string, import('./stored-access.js').Report> | undefined>} Undefined without a login.
    */
   async askAccess(names) {
     if (!this.#asked.user) return undefined;
     if (names.length === 0) return {};
     const answer = await this.#post(JSON.stringify(names)), { user, collections } = parse(await answer.text());
     if (user !== this.user) throw new Error(`${this.#url} answers ${answer.status} to a POST, and does not name this user`);
+    if (!collections) throw new Error(`${this.#url} answers a POST without a report`);
     return collections;
   }
 

@@ -250,13 +250,6 @@ public sealed class IndexedDbTests(ChromiumFixture chromium) : IClassFixture<Chr
             """);
     }
 
-    [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task An_outdated_page_script_gets_no_IndexedDB_store_because_it_could_not_delete_one()
-    {
-        _workerPrefix += "addEventListener('message', ({ data }) => delete data.start?.hasCommitFailed);";
-        await RunAsync(await StartAsync(), "same([await begin().catch(({ message }) => message.includes('too old')), await databases()], [true, []]);");
-    }
-
     private async Task<IPage> StartAsync()
     {
         var browser = await chromium.StartAsync();

@@ -32,35 +32,33 @@ public sealed class ScriptCipherTests(ChromiumFixture chromium) : IClassFixture<
         Assert.Equal(cases.Select(each => each.Expected), results);
     }
 
-    [Theory(Timeout = Hang.Test)]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_page_uses_the_script_and_also_reads_with_the_script_of_an_earlier_release(bool hasOpenAt)
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_page_decrypts_with_the_script()
     {
         var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
-        await using var site = await Site.StartAsync(before: context => ServeScriptAsync(context, hasOpenAt));
+        await using var site = await Site.StartAsync(before: ServeScriptAsync);
         await page.GoToAsync(new Uri(site.Address, "blank.html").AbsoluteUri);
         Assert.Equal("milk", await page.EvaluateFunctionAsync<string>("""
-            async hasOpenAt => {
+            async () => {
               const opened = new Promise(resolve => { new BroadcastChannel('opened').onmessage = event => resolve(event.data); });
               const todos = await (await hhs.open()).map('todos', { private: true });
               await todos.put('first', { title: 'milk' });
               const { title } = await todos.get('first');
-              return hasOpenAt && !await opened ? 'declined' : title;
+              return await opened ? title : 'declined';
             }
-            """, hasOpenAt));
+            """));
     }
 
-    private static async Task<bool> ServeScriptAsync(HttpContext context, bool hasOpenAt)
+    private static async Task<bool> ServeScriptAsync(HttpContext context)
     {
         if (context.Request.Path != "/noble.js" || context.Request.Query.ContainsKey("original")) return false;
         context.Response.ContentType = "text/javascript";
-        await context.Response.WriteAsync($$"""
+        await context.Response.WriteAsync("""
             import { cryptoCalls as original } from './noble.js?original';
             export function cryptoCalls(runtime) {
               const { openAt, ...calls } = original(runtime), channel = new BroadcastChannel('opened');
               const report = result => { channel.postMessage(result); return result; };
-              if ({{JsonSerializer.Serialize(hasOpenAt)}}) calls.openAt = (...addresses) => report(openAt(...addresses));
+              calls.openAt = (...addresses) => report(openAt(...addresses));
               return calls;
             }
             """);
