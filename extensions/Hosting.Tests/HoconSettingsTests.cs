@@ -80,57 +80,28 @@ public sealed class HoconSettingsTests : IDisposable
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("hhs.greeting = hello", "hhs.greeting is not a setting")]
-    [InlineData("hhs.mesh.redial-min = soon", "hhs.mesh.redial-min in the HOCON is ignored")]
-    [InlineData("hhs.relay { enabled = true, alow = [] }", "hhs.relay in the HOCON is ignored")]
-    [InlineData("hhs.journal = 5", "hhs.journal in the HOCON is ignored")]
-    [InlineData("hhs.cluster.listen = \"127.0.0.1:4053\"", "WithHhsCluster")]
-    public async Task A_wrong_setting_in_the_HOCON_is_ignored_with_a_warning_and_the_others_apply(string hocon, string named)
+    [InlineData("hhs.mesh.redial-min = soon", "hhs.mesh.redial-min")]
+    [InlineData("hhs.relay { enabled = true, alow = [] }", "hhs.relay.alow")]
+    [InlineData("hhs.journal = 5", "hhs.journal")]
+    [InlineData("hhs.data-diretory = data", "hhs.data-diretory is not a setting")]
+    [InlineData("hhs.journal.provider = postgress", "hhs.journal.provider")]
+    [InlineData("hhs.introduce = of", "hhs.introduce")]
+    public async Task A_wrong_setting_in_the_HOCON_fails_the_start(string hocon, string named)
+    {
+        var refused = await Assert.ThrowsAsync<OptionsValidationException>(() => AddItemAsync(TestHost.Builder(), hocon));
+        Assert.Contains(named, refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_cluster_address_in_the_HOCON_of_a_single_node_is_named_in_a_warning()
     {
         var log = new HostLog();
         var builder = TestHost.Builder();
         builder.Logging.AddProvider(log);
 
-        Assert.Equal(1, await AddItemAsync(builder, $"{hocon}\nhhs.data-directory = {Quoted(_folder.Path)}"));
-        Assert.Contains(log.Lines, line => line.Text.Contains(named, StringComparison.Ordinal));
+        Assert.Equal(1, await AddItemAsync(builder, $"hhs.cluster.listen = \"127.0.0.1:4053\"\nhhs.data-directory = {Quoted(_folder.Path)}"));
+        Assert.Contains(log.Lines, line => line.Text.Contains("WithHhsCluster", StringComparison.Ordinal));
         Assert.True(File.Exists(Path.Combine(_folder.Path, JournalStore.FileName)));
-    }
-
-    [Theory]
-    [InlineData("hhs.journal { provider = postgresql, typo = 1, postgresql.connection-string = \"Host=127.0.0.1\" }", "hhs.journal.typo")]
-    [InlineData("hhs.relay { bytes-max = 20 GiB, alow = [] }", "hhs.relay")]
-    public void Settings_that_depend_on_each_other_are_kept_or_ignored_together(string hocon, string expected)
-    {
-        List<string> ignored = [];
-        HostConfiguration.Read(Section(), hocon, Assert.Fail, (key, _) => ignored.Add(key));
-        Assert.Equal([expected], ignored);
-    }
-
-    [Theory(Timeout = Hang.Test)]
-    [InlineData("hhs.data-diretory = data", "hhs.data-diretory is not a setting")]
-    [InlineData("hhs.dta-directory = data", "hhs.dta-directory is not a setting")]
-    [InlineData("hhs.jurnal.provider = postgresql", "hhs.jurnal is not a setting")]
-    [InlineData("hhs.journal.provider = postgress", "hhs.journal.provider")]
-    public async Task A_wrong_setting_in_the_HOCON_that_would_leave_the_data_in_memory_fails_the_start(string hocon, string named)
-    {
-        var builder = Host.CreateEmptyApplicationBuilder(new());
-        builder.Services.AddHhs(builder.Configuration);
-        var refused = await Assert.ThrowsAsync<OptionsValidationException>(() => AddItemAsync(builder, hocon));
-        Assert.Contains(named, refused.Message, StringComparison.Ordinal);
-    }
-
-    [Theory(Timeout = Hang.Test)]
-    [InlineData("hhs.relay { allow = [KEY], bytes-mx = 1GiB }", "hhs.relay.bytes-mx")]
-    [InlineData("hhs.relay.alow = [KEY]", "hhs.relay.alow")]
-    [InlineData("hhs.realy.allow = [KEY]", "hhs.realy")]
-    [InlineData("hhs.allow = [KEY]", "hhs.allow")]
-    [InlineData("hhs.stageing = monday", "hhs.stageing")]
-    [InlineData("hhs.RefuseOriginal = true", "hhs.RefuseOriginal")]
-    [InlineData("hhs.introduce = of", "hhs.introduce")]
-    public async Task A_wrong_setting_in_the_HOCON_that_would_drop_a_protection_fails_the_start(string hocon, string named)
-    {
-        hocon = hocon.Replace("KEY", Quoted(Convert.ToBase64String(new byte[32])), StringComparison.Ordinal);
-        var refused = await Assert.ThrowsAsync<OptionsValidationException>(() => AddItemAsync(TestHost.Builder(("relay:enabled", "true")), hocon));
-        Assert.Contains(named, refused.Message, StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test)]

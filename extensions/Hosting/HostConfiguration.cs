@@ -12,9 +12,8 @@ internal static class HostConfiguration
     /// <param name="section">A section with the keys of reference.conf.</param>
     /// <param name="hocon">The configuration of the app's actor system, if the node runs in it.</param>
     /// <param name="onIgnored">Gets each key of the HOCON that is ignored, because it would replace the section's store or identity.</param>
-    /// <param name="onInvalid">Gets each unknown or invalid key of the HOCON, and the reason. If it is null, such a key throws.</param>
     /// <exception cref="ConfigurationException">A key is unknown, or a value is invalid. The message names the key.</exception>
-    public static HhsSettings Read(IConfiguration section, Config hocon, Action<string> onIgnored, Action<string, string>? onInvalid = null)
+    public static HhsSettings Read(IConfiguration section, Config hocon, Action<string> onIgnored)
     {
         var own = SectionConverter.ToConfig(section, HhsSettings.Reference);
         var app = SectionConverter.Except(hocon, section);
@@ -25,12 +24,6 @@ internal static class HostConfiguration
             onIgnored(key);
             own = own.WithFallback($"{key} = \"{standard}\"");
         }
-        if (onInvalid is not null) app = UsableHocon.Filter(app, part => Combine(own, part, hocon), onInvalid);
-        return Combine(own, app, hocon);
-    }
-
-    private static HhsSettings Combine(Config own, Config app, Config hocon)
-    {
         var all = own.WithFallback(app);
         return HhsSettings.FromConfig(all.WithFallback(PluginSection(all, hocon)));
     }

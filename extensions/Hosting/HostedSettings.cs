@@ -1,8 +1,8 @@
-using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
 using Hhs.Actors.Configuration;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Settings;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -19,7 +19,6 @@ namespace Hhs.Hosting;
 internal sealed partial class HostedSettings(IServiceProvider services, ILoggerFactory loggers)
 {
     private readonly ILogger _log = loggers.CreateLogger<HostedNode>();
-    private readonly ConcurrentDictionary<string, string> _reasonsByInvalidKey = new(StringComparer.Ordinal);
     private volatile ActorSystem? _system;
     private volatile bool _isSystemKnown;
 
@@ -31,8 +30,6 @@ internal sealed partial class HostedSettings(IServiceProvider services, ILoggerF
 
     private Config Hocon => _system?.Settings.Config ?? Config.Empty;
 
-    private bool IsStrict => _system?.Settings.Setup.Get<HostsClusterNodeSetup>().HasValue == true;
-
     private IConfigurationSection? Section => services.GetService<HhsSection>()?.Value;
 
     /// <exception cref="OptionsValidationException">A key is unknown, a value is invalid, or a restart would lose the data.</exception>
@@ -43,11 +40,7 @@ internal sealed partial class HostedSettings(IServiceProvider services, ILoggerF
         var options = services.GetRequiredService<IOptions<HhsOptions>>().Value;
         if (options.IsPreliminary) options = services.GetRequiredService<IOptionsFactory<HhsOptions>>().Create(Options.DefaultName);
         Value = options.Settings;
-        foreach (var (key, reason) in _reasonsByInvalidKey)
-        {
-            if (EssentialSettings.IsMissing(key, Value)) throw Refusal(reason);
-        }
-        if (EssentialSettings.WhyNotDurable(Value) is { } why) throw Refusal(why);
+        if (WhyNotDurable(Value) is { } why) throw Refusal(why);
         if (!Value.Singletons.IsShared && !string.IsNullOrEmpty(Hocon.GetString("hhs.cluster.listen"))) LogAlone();
     }
 
@@ -56,7 +49,7 @@ internal sealed partial class HostedSettings(IServiceProvider services, ILoggerF
     {
         try
         {
-            options.Settings = HostConfiguration.Read(section, WithDefaults(Hocon), LogIgnored, IsStrict ? null : OnInvalid);
+            options.Settings = HostConfiguration.Read(section, WithDefaults(Hocon), LogIgnored);
         }
         catch (ConfigurationException wrong)
         {
@@ -84,16 +77,23 @@ internal sealed partial class HostedSettings(IServiceProvider services, ILoggerF
         return Section?.GetSection("cluster").Exists() == true;
     }
 
+    /// <summary>Returns the reason if a restart would lose the node's data or key, and the app has not asked for that. Otherwise returns null.</summary>
+    private static string? WhyNotDurable(HhsSettings settings) => settings switch
+    {
+        { DataDirectory: not null } or { Store: not null } => null,
+        { Journal.Provider: JournalProvider.Sqlite } =>
+            "Hhs:data-directory is not set, so all data would be lost when the app stops. Set it to a folder that survives deployments. "
+            + "For a test or a demo, set Hhs:journal:provider to memory",
+        { Journal.Provider: not JournalProvider.Memory, Identity: null, IdentityPath: null } =>
+            "The server's private key would be lost when the app stops, and its database is of no use without that key. "
+            + "Set Hhs:data-directory or Hhs:identity-file to a place that survives deployments",
+        _ => null,
+    };
+
     private static OptionsValidationException Refusal(string reason) => new(Options.DefaultName, typeof(HhsOptions), [reason]);
 
     private Config WithDefaults(Config hocon) =>
         services.GetService<HhsDefaults>() is { } defaults ? HoconSections.WithoutPlainHhs(hocon).WithFallback(defaults.Value) : hocon;
-
-    private void OnInvalid(string key, string reason)
-    {
-        _reasonsByInvalidKey[key] = reason;
-        LogInvalid(key, reason);
-    }
 
     // The system must be resolved to find out whether it is meant for the node, because Akka.Hosting runs the app's code only then.
     private ActorSystem? FindActorSystem()
@@ -117,9 +117,6 @@ internal sealed partial class HostedSettings(IServiceProvider services, ILoggerF
 
     [LoggerMessage(4, LogLevel.Warning, "{Key} in the HOCON is ignored, because the section Hhs leads to a store without it. To change it, set it there")]
     private partial void LogIgnored(string key);
-
-    [LoggerMessage(63, LogLevel.Warning, "{Key} in the HOCON is ignored: {Reason}")]
-    private partial void LogInvalid(string key, string reason);
 
     [LoggerMessage(64, LogLevel.Warning, "hhs.cluster.listen is in the HOCON, but the node runs by itself. To join the cluster, call WithHhsCluster")]
     private partial void LogAlone();
