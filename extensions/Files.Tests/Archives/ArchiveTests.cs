@@ -133,8 +133,8 @@ public sealed class ArchiveTests : Scratch
             var create = Entry.Make(SetPayloads.Create(new SetOptions { Seed = rules }), Position.Empty, spelling);
             var add = Entry.Make(SetPayloads.Add("one\ntwo"), [create.Hash], spelling);
             string old = Archive(create.Hash.ToString(), create, add), named = old.Replace($"{create.Hash}\"}}\n", $"{create.Hash}\",\"rules\":\"{rules}\"}}\n", StringComparison.Ordinal);
-            Assert.Equal((rules == "d3c0937" ? 1 : 2, rules), await AgainAsync(named));
-            Assert.Equal((1, "d3c0937"), await AgainAsync(old));   // earlier releases knew no others, and read it
+            Assert.Equal((2, rules), await AgainAsync(named));
+            Assert.Equal((2, "d3c0937"), await AgainAsync(old));   // An archive that names no rules has the oldest.
 
             await File.WriteAllBytesAsync(At("later.hhs"), Pack(named.Replace($":\"{rules}\"}}", ":\"0123456\"}", StringComparison.Ordinal)));
             Assert.Contains("newer release", (await Node.ImportArchiveAsync(At("later.hhs"))).Stopped!.Message, StringComparison.Ordinal);

@@ -25,10 +25,7 @@ internal sealed class ArchiveExport(IJournal journal, Stream to, IProgress<long>
         await using (gzip.ConfigureAwait(false))
         {
             var all = WithReferences(objects).Select(id => (Id: id, Rules: ReplicaStorage.RulesOf(id, journal))).ToArray();
-            // Write the old archive format if possible, because earlier releases refuse the newer format.
-            // Those releases know only the oldest set of hashing and validation rules, so the old format fits only if no object needs newer rules.
-            bool fitsOldVersion = all.All(one => one.Rules is null || one.Rules == RuleSet.D3c0937.Name);
-            await WriteAsync(gzip, Literal.Map.Of((Head, fitsOldVersion ? VersionWithoutRules : Version))).ConfigureAwait(false);
+            await WriteAsync(gzip, Literal.Map.Of((Head, Version))).ConfigureAwait(false);
             foreach (var (id, rules) in all) written.Add(await WriteAsync(gzip, id, rules).ConfigureAwait(false));
             // Attachments are written last, so that an archive that is cut off loses attachments before it loses the objects that refer to them.
             if (attachments is not null) files = await attachments().ConfigureAwait(false);
@@ -110,5 +107,4 @@ internal sealed class ArchiveExport(IJournal journal, Stream to, IProgress<long>
     public const string End = "end";
     public const string Rules = "rules";
     public const int Version = 2;
-    private const int VersionWithoutRules = 1;
 }
