@@ -104,30 +104,6 @@ public sealed class CheckTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_device_with_the_first_protocol_version_is_told_to_update_and_syncs_only_unchecked_collections()
-    {
-        await using var server = await With(RefuseBad).StartAsync((_, hhs) => hhs.AddMaps<Todo>("notes"));
-        server.Rights[("ann", "notes/a")] = Access.Write;
-        await using var ann = await UserDevice.LogInAsync(server, "ann");
-        var board = await ann.OpenAsync();
-        await ann.LeaveAsync();
-        await board.AddAsync(new("waiting"));
-
-        ann.Outgoing = message => message is LoginMessage.Hello or LoginMessage.Receipt ? null : message;
-        await ann.ComeBackAsync(server);
-        await ann.WhenAsync(state => state is { Access: Access.Write, Unsaved: 1 } && state.Trouble?.Contains("out of date") == true);
-        await ann.SaveAsync("note", name: "notes/a");
-        Assert.Empty(await server.TitlesAsync());
-        Assert.DoesNotContain(ann.Heard, message => message is LoginMessage.Receipt { Name: "notes/a" });
-
-        await ann.LeaveAsync();
-        ann.Outgoing = message => message;
-        await ann.ComeBackAsync(server);
-        await ann.SavedAsync();
-        Assert.Equal(["waiting"], await server.TitlesAsync());
-    }
-
-    [Fact(Timeout = Hang.Test)]
     public async Task A_server_check_that_is_added_later_keeps_saved_items_and_applies_to_unsaved_writes()
     {
         using var folder = new DataFolder();

@@ -184,17 +184,6 @@ public sealed class WriteOrderTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_device_with_protocol_version_2_gets_a_refusal_without_being_asked_about_its_earlier_writes()
-    {
-        await using var server = await StartAsync();
-        await using var ann = await UserDevice.LogInAsync(
-            server, "ann", configure: device => device.Outgoing = message => message is LoginMessage.Hello ? new LoginMessage.Hello(2) : message);
-        await PutAsync(ann, Visits, "visit", needs: "jobs/job");
-        await ann.WhenAsync(state => state.Refused.Count == 1, Visits);
-        Assert.Empty(ann.Heard.OfType<LoginMessage.Held>());
-    }
-
-    [Fact(Timeout = Hang.Test)]
     public async Task A_device_that_never_answers_the_servers_question_about_its_earlier_writes_does_not_block_other_devices()
     {
         await using var server = await StartAsync();

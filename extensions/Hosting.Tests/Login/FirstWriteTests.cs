@@ -82,21 +82,6 @@ public sealed class FirstWriteTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_device_of_an_earlier_version_gets_its_grant_through_the_log()
-    {
-        await using var server = await new TeamServer().StartAsync();
-        await using var ann = await OpenAsync(server, "ann");
-        await ann.SaveAsync("by ann");
-        await using var eve = await UserDevice.LogInAsync(server, "eve", configure: device =>
-            device.Outgoing = message => message is LoginMessage.Hello ? new LoginMessage.Hello(3) : message);
-
-        await eve.SaveAsync("by eve");
-
-        Assert.DoesNotContain(eve.Heard, message => message is LoginMessage.Opened { Grant: not null });
-        Assert.Equal(["by ann", "by eve"], await eve.TitlesAsync());
-    }
-
-    [Fact(Timeout = Hang.Test)]
     public async Task A_move_to_a_new_generation_adds_only_the_grant_of_a_device_with_unsaved_writes()
     {
         await using var server = await new TeamServer().StartAsync();

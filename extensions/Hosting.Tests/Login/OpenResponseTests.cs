@@ -48,13 +48,12 @@ public sealed class OpenResponseTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task After_history_is_forgotten_an_old_app_and_a_too_new_copy_get_errors_and_a_user_without_access_learns_nothing()
+    public async Task After_history_is_forgotten_a_too_new_copy_gets_an_error_and_a_user_without_access_learns_nothing()
     {
         await using var server = await new TeamServer().StartAsync();
-        await using var old = await ScriptedDevice.ConnectAsync(server, "ann", saysHello: false);
-        await old.OpenAsync<Opened>();
+        await using var ann = await ScriptedDevice.ConnectAsync(server, "ann");
+        await ann.OpenAsync<Opened>();
         await server.Boards.ForgetHistoryAsync("a");
-        Assert.Contains("out of date", (await old.NextAsync<Trouble>()).Why);
 
         await using var eve = await ScriptedDevice.ConnectAsync(server, "eve");
         await eve.OpenAsync<ShowGeneration>(copy: long.MaxValue);

@@ -6,18 +6,14 @@ namespace Hhs.Hosting.Tests.Login;
 public sealed class OpeningRulesTests
 {
     [Theory]
-    // deviceVersion, isChecked, copy, state
-    [InlineData(1, false, null, Original, nameof(OpeningObstacle.None))]
-    [InlineData(1, true, null, Original, nameof(OpeningObstacle.OutdatedDevice))]
-    [InlineData(1, false, null, Forgotten, nameof(OpeningObstacle.OutdatedDevice))]
-    [InlineData(2, true, null, Forgotten, nameof(OpeningObstacle.None))]
-    [InlineData(2, true, 0, Forgotten, nameof(OpeningObstacle.None))]
-    [InlineData(2, true, 0, Deleted, nameof(OpeningObstacle.None))]
-    [InlineData(2, false, 5, Original, nameof(OpeningObstacle.CopyAhead))]
-    [InlineData(2, false, 5, Deleted, nameof(OpeningObstacle.CopyAhead))]
-    public void An_outdated_app_and_a_device_whose_collection_is_newer_than_the_servers_cannot_sync_it(
-        int deviceVersion, bool isChecked, int? copy, string state, string obstacle) =>
-        Assert.Equal(obstacle, $"{OpeningRules.FindObstacle(deviceVersion, isChecked, copy, StateOf(state))}");
+    // copy, state
+    [InlineData(null, Forgotten, false)]
+    [InlineData(0, Forgotten, false)]
+    [InlineData(0, Deleted, false)]
+    [InlineData(5, Original, true)]
+    [InlineData(5, Deleted, true)]
+    public void A_copy_is_ahead_if_its_generation_is_newer_than_the_servers(int? copy, string state, bool isAhead) =>
+        Assert.Equal(isAhead, StateOf(state).FateOf(copy) == CopyFate.Ahead);
 
     [Theory]
     // allowed, wipes, copy, state

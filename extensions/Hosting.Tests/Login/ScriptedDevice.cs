@@ -7,17 +7,12 @@ internal sealed class ScriptedDevice(UserDevice device) : IAsyncDisposable
 {
     private int _read;
 
-    public static async Task<ScriptedDevice> ConnectAsync(TeamServer server, string user, bool saysHello = true)
+    public static async Task<ScriptedDevice> ConnectAsync(TeamServer server, string user)
     {
-        var device = await UserDevice.LogInAsync(server, user, configure: created =>
-        {
-            created.Incoming = message => message as LoginMessage.Welcome;
-            created.Outgoing = message => saysHello ? message : null;
-        });
+        var device = await UserDevice.LogInAsync(server, user, configure: created => created.Incoming = message => message as LoginMessage.Welcome);
         var scripted = new ScriptedDevice(device);
         await scripted.NextAsync<LoginMessage.Welcome>();
         await Eventually.Holds(() => device.Peer.Peers is [{ IsConnected: true }], "connected");
-        device.Outgoing = message => message;
         return scripted;
     }
 

@@ -257,7 +257,7 @@ internal sealed class UserDevice : IAsyncDisposable
         {
             if (message is not LoginMessage.Batch batch) return change(message);
             var kept = batch.Messages.Select(change).OfType<LoginMessage>().ToList();
-            return LoginMessage.Batch.Join(kept, LoginMessage.CurrentVersion).SingleOrDefault();
+            return LoginMessage.Batch.Join(kept).SingleOrDefault();
         }
     }
 }

@@ -1,7 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Hosting.Tests.Login.ManyCollections;
-using Hhs.Protocols.Login;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Login;
@@ -26,19 +25,17 @@ public sealed class WorkCountTests : IAsyncLifetime
         });
     }
 
-    [Theory(Timeout = Hang.Test)]
-    [InlineData(LoginMessage.CurrentVersion, 1)]
-    [InlineData(LoginPacket.MinVersion - 1, 3)]
-    public async Task A_change_costs_one_mark_and_a_fixed_number_of_messages_for_each_reader(int version, int messagesEach)
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_change_costs_one_mark_and_one_message_for_each_reader()
     {
-        UserDevice[] readers = [await OpenAsync("ann", version), await OpenAsync("eve", version), await OpenAsync("vic", version)];
+        UserDevice[] readers = [await OpenAsync("ann"), await OpenAsync("eve"), await OpenAsync("vic")];
         await ShareAsync("loads the board");
         await ShareAsync("is pushed to all");
         using var actors = StartCounting();
 
         for (int i = 0; i < Changes; i++) await ShareAsync($"change {i}");
 
-        Assert.All(readers, reader => AssertCount(Changes * messagesEach, reader.MessageCount));
+        Assert.All(readers, reader => AssertCount(Changes, reader.MessageCount));
         AssertCount(Changes, _store.CountCommits(StoreKeys.Recovery));
         // A delivery has three actor messages, and a fourth if its session is busy. The number of confirmations depends on the time.
         int confirmations = actors["FrameReceived"] + actors["TopicMessage"];
@@ -75,10 +72,9 @@ public sealed class WorkCountTests : IAsyncLifetime
         await _server.DisposeAsync();
     }
 
-    private async Task<UserDevice> OpenAsync(string user, int version = LoginMessage.CurrentVersion)
+    private async Task<UserDevice> OpenAsync(string user)
     {
-        var device = await UserDevice.LogInAsync(_server, user, configure: device =>
-            device.Outgoing = message => message is LoginMessage.Hello hello ? hello with { Version = version } : message);
+        var device = await UserDevice.LogInAsync(_server, user);
         _devices.Add(device);
         await device.OpenAsync();
         return device;

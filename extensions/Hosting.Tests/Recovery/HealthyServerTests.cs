@@ -54,7 +54,7 @@ public sealed class HealthyServerTests
             builder.Services.Configure<HhsOptions>(options => options.Settings = options.Settings with { Store = store.Journal }));
         await using var ann = await UserDevice.LogInAsync(server, "ann");
         var login = server.Users.ListenOn(server.Node);
-        await Eventually.Holds(() => login.Sockets is [{ Link: { Key: not null, Version: LoginMessage.CurrentVersion } }], "connected");
+        await Eventually.Holds(() => login.Sockets is [{ Link: { Key: not null, HasGreeted: true } }], "connected");
         await login.Sockets[0].Recovery.Judged;
         store.Commits.Clear();
         var refused = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -213,23 +213,18 @@ public sealed class RepeatedDecisionTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_new_device_gets_only_the_newest_records_a_full_one_gets_the_servers_lists_and_a_released_one_gets_none()
+    public async Task A_new_device_gets_only_the_newest_records_and_a_full_one_gets_the_servers_lists()
     {
         _running = await new TeamServer().StartAsync();
         for (int i = 0; i < 40; i++) DecisionList.Add(new(Server.Node.Journal), new(DecisionKind.Forgetting, default, i), DateTimeOffset.UtcNow);
         var ann = await AddDeviceAsync("ann");
         Assert.Equal(32, RecordsOf(ann).Length);
 
-        await using var released = await UserDevice.LogInAsync(Server, "eve", configure: device => device.Incoming = message =>
-            message is LoginMessage.Welcome welcome ? welcome with { Version = 4 } : message);
-        await released.OpenAsync();
         await ann.LeaveAsync();
         await Server.Boards.DeleteAsync("a");
         ann.Outgoing = message => message is LoginMessage.DecisionDigest shown ? shown with { Count = LoginMessage.Decisions.CountMax } : message;
         await ann.ComeBackAsync(Server);
         await HasRecordsAsync(ann, 41);
-        await Eventually.Holds(() => released.Heard.OfType<LoginMessage.Gone>().Any(), "the deletion");
-        Assert.Empty(released.HeardOfDecisions);
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -136,15 +136,13 @@ public sealed class RestoreNoticeTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_receipt_of_an_earlier_release_starts_a_recovery_and_its_sync_ends_it()
+    public async Task The_receipt_of_a_device_without_a_mark_starts_a_recovery_and_its_sync_ends_it()
     {
         await using var server = await new RestorableServer(isChecked: true).StartAsync();
         var ann = await server.LogInAsync("ann");
-        ann.Incoming = message => message is LoginMessage.Welcome welcome ? welcome with { Version = 4 } : message;
-        ann.Outgoing = message => message is LoginMessage.Hello ? new LoginMessage.Hello(4) : message;
+        ann.Outgoing = message => message is LoginMessage.StoreMark ? null : message;
         var backup = await server.BackUpAsync();
         await server.SyncAsync(ann);
-        ann.Marks.Clear();
         await ann.SaveAsync("new");
         await server.RestoreAsync(backup);
 
@@ -152,7 +150,6 @@ public sealed class RestoreNoticeTests
 
         Assert.Contains("receipt", (await server.WhenCompletedAsync()).Cause);
         Assert.Equal(["new"], await server.App.TitlesAsync());
-        Assert.Empty(ann.Marks);
     }
 
     [Fact(Timeout = Hang.Test)]

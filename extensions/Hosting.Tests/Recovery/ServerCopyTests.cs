@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Hosting.Tests.Generations;
@@ -12,19 +11,19 @@ namespace Hhs.Hosting.Tests.Recovery;
 public sealed class ServerCopyTests
 {
     [Theory(Timeout = Hang.Test)]
-    [InlineData(false, false), InlineData(false, true), InlineData(true, false)]
+    [InlineData(false), InlineData(true)]
     [Trait("Category", "Long")]
-    public async Task A_write_a_deletion_a_forgetting_and_a_revocation_on_a_copy_change_nothing_on_the_original(bool isReleased, bool isDeclared)
+    public async Task A_write_a_deletion_a_forgetting_and_a_revocation_on_a_copy_change_nothing_on_the_original(bool isDeclared)
     {
         await using var live = await new RestorableServer(isChecked: true).StartAsync();
         await live.App.Boards["customer"].PutAsync("contract", new("contract"));
         await live.Board().PutAsync("old", new("old"));
-        var ann = await live.LogInAsync("ann", device => Use(device, Live, isReleased));
+        var ann = await live.LogInAsync("ann", device => Use(device, Live));
         var backup = live.BackUpRunning();
         await using var copy = await StartCopyAsync(backup, isChecked: true);
         await copy.App.Boards.DeleteAsync("customer");
         await copy.App.Users.RevokeAsync("eve");
-        Use(ann, Copy, isReleased);
+        Use(ann, Copy);
         await copy.SyncAsync(ann);
         await copy.ForgetAsync(ann);
         await ann.SaveAsync("test");
@@ -32,7 +31,7 @@ public sealed class ServerCopyTests
         live.Label = isDeclared ? "today" : null;
         if (isDeclared) await live.RestoreAsync(backup);
 
-        Use(ann, Live, isReleased);
+        Use(ann, Live);
         string why = await RefusedAsync(live, ann);
 
         Assert.All([Live, Copy], host => Assert.Contains($"{host}/sync", why));
@@ -44,7 +43,7 @@ public sealed class ServerCopyTests
         Assert.Equal((isDeclared ? RecoveryStatus.Running : RecoveryStatus.None, 0), (report.Status, report.Findings.Count));
         Assert.Equal(["old", "test"], await ann.TitlesAsync());
 
-        Use(ann, Copy, isReleased);
+        Use(ann, Copy);
         await copy.SyncAsync(ann);
     }
 
@@ -88,23 +87,18 @@ public sealed class ServerCopyTests
         Assert.Equal(RecoveryStatus.None, await live.StatusAsync());
     }
 
-    [Theory(Timeout = Hang.Test)]
-    [InlineData(false), InlineData(true)]
-    [Trait("Category", "Long")]
-    public async Task A_server_that_is_restored_at_a_new_address_gets_the_lost_writes(bool isReleased)
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_server_that_is_restored_at_a_new_address_gets_the_lost_writes()
     {
         await using var server = await new RestorableServer().StartAsync();
-        var ann = await server.LogInAsync("ann", device => Use(device, Live, isReleased));
+        var ann = await server.LogInAsync("ann", device => Use(device, Live));
         var backup = server.BackUpRunning();
         await ann.SaveAsync("new");
         await server.RestoreAsync(backup);
 
-        Use(ann, "new.example", isReleased);
-        long start = Stopwatch.GetTimestamp();
+        Use(ann, "new.example");
         await server.SyncAsync(ann);
 
-        // An earlier release needs that long to store the new address.
-        if (isReleased) Assert.True(Stopwatch.GetElapsedTime(start) > TimeSpan.FromSeconds(2));
         await server.WhenCompletedAsync();
         Assert.Equal(["new"], await server.App.TitlesAsync());
     }
@@ -145,11 +139,11 @@ public sealed class ServerCopyTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Behind_a_proxy_that_rewrites_the_host_a_device_that_was_updated_after_its_last_mark_brings_its_write_back()
+    public async Task Behind_a_proxy_that_rewrites_the_host_a_device_whose_mark_has_that_host_brings_its_write_back()
     {
         await using var server = await new RestorableServer().StartAsync();
         var backup = server.BackUpRunning();
-        var ann = await server.LogInAsync("ann", device => Use(device, "backend.internal", isReleased: true));
+        var ann = await server.LogInAsync("ann", device => Use(device, "backend.internal"));
         await ann.SaveAsync("new");
         await server.RestoreAsync(backup);
 
@@ -236,7 +230,7 @@ public sealed class ServerCopyTests
     }
 
     [Fact]
-    public void An_earlier_release_reads_the_address_in_a_mark_as_a_device_that_has_left()
+    public void A_mark_stores_its_visit_among_its_devices()
     {
         var mark = new StoreMark("line", new(5, TimeSpan.Zero), [new("device")]) { Visit = new("a/@b", new(7, TimeSpan.Zero)) };
 
@@ -245,11 +239,10 @@ public sealed class ServerCopyTests
         Assert.Equal((mark.Visit, mark.Devices[0]), (read.Visit, Assert.Single(read.Devices)));
     }
 
-    // A released device names no address, so the server takes the host of its request.
-    private static void Use(UserDevice device, string name, bool isReleased = false, string? host = null)
+    private static void Use(UserDevice device, string name, string? host = null)
     {
         device.Host = host ?? name;
-        device.Outgoing = message => message is LoginMessage.Hello hello ? hello with { Address = isReleased ? "" : $"{name}/sync" } : message;
+        device.Outgoing = message => message is LoginMessage.Hello hello ? hello with { Address = $"{name}/sync" } : message;
     }
 
     private static async Task<RestorableServer> StartCopyAsync(DataFolder backup, bool isChecked = false)

@@ -4,6 +4,8 @@ using Hhs.Actors.Objects;
 using Hhs.Hosting.Tests.Login;
 using Hhs.Peer;
 using Hhs.Peer.Login;
+using Hhs.Actors.Settings;
+using Hhs.Model.Identity;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting.Tests.Recovery;
@@ -91,12 +93,13 @@ public sealed class WaitingRightsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_device_of_an_earlier_release_gets_its_grant_only_after_the_recovery()
+    public async Task A_later_key_of_a_device_gets_its_grant_only_after_the_recovery()
     {
         var (ann, _) = await SaveReportAfterBackupAsync(reachesAnn: true);
         await _app.RestoreAsync(isDeclared: true);
-        await using var bob = await UserDevice.LogInAsync(Server, "bob", configure: UseEarlierRelease);
-        Assert.Contains("recovering", (await Assert.ThrowsAsync<HhsException>(() => bob.OpenAsync())).Message);
+        await using var bob = await UserDevice.LogInAsync(Server, "bob");
+        var request = LoginMessage.Open.By(Board, SecretKey.Generate(SystemRandom.Instance), bob.Peer.Identity.KeyId);
+        Assert.Contains("recovering", Assert.IsType<LoginMessage.Trouble>(await bob.AskAsync(request)).Why);
 
         await _app.ConnectAsync(ann);
         await Eventually.Holds(async () => await Server.TitlesAsync() is ["report"], "the report is back");
@@ -110,7 +113,8 @@ public sealed class WaitingRightsTests : IAsyncLifetime
         await _app.StartAsync();
         var ann = await _app.LogInAsync("ann");
         await _app.BackUpAsync();
-        await using var eve = await UserDevice.LogInAsync(Server, "eve", configure: UseEarlierRelease);
+        await using var eve = await UserDevice.LogInAsync(Server, "eve");
+        var key = await ReplaceKeyAsync(eve);   // Only a later key gets its grant through the log.
         await eve.SaveAsync("report");
         await eve.LeaveAsync();
         await _app.ConnectAsync(ann);
@@ -118,8 +122,9 @@ public sealed class WaitingRightsTests : IAsyncLifetime
 
         // This copy of the device claims the grant, and never uploads it.
         await _app.RestoreAsync(isDeclared: true);
-        await using var copy = await UserDevice.LogInAsync(Server, "eve", identity: eve.Peer.Identity, configure: UseEarlierRelease);
-        Assert.IsType<LoginMessage.Opened>(await copy.AskAsync(new(Board) { Copy = new(0, HasGrant: true, []) }));
+        await using var copy = await UserDevice.LogInAsync(Server, "eve", identity: eve.Peer.Identity);
+        var request = LoginMessage.Open.By(Board, key, eve.Peer.Identity.KeyId) with { Copy = new(0, HasGrant: true, []) };
+        Assert.IsType<LoginMessage.Opened>(await copy.AskAsync(request));
         _app.Denied.Add("eve");
         await Server.Users.RefreshAsync("eve");
         await _app.Storage.EndRecoveryAsync();
@@ -128,7 +133,7 @@ public sealed class WaitingRightsTests : IAsyncLifetime
         await _app.ConnectAsync(ann);
         await Eventually.Holds(async () => await Server.TitlesAsync() is ["report"], "the report is back");
         var board = await Server.Users.ListenOn(Server.Node).Host.OpenAsync(ann.IdOf(Board));
-        Assert.False(await board.AskAsync<bool>(new WriterMessages.MayWrite(eve.Peer.Identity.KeyId)));
+        Assert.False(await board.AskAsync<bool>(new WriterMessages.MayWrite(key.KeyId)));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -203,8 +208,19 @@ public sealed class WaitingRightsTests : IAsyncLifetime
         Assert.Equal(["report"], await Server.TitlesAsync());
     }
 
-    private static void UseEarlierRelease(UserDevice device) =>
-        device.Outgoing = message => message is LoginMessage.Hello ? new LoginMessage.Hello(3) : message;
+    private async Task<SecretKey> ReplaceKeyAsync(UserDevice eve)
+    {
+        await eve.OpenAsync();
+        _app.Denied.Add("eve");
+        await Server.Users.RefreshAsync("eve");
+        await eve.WhenAsync(state => state.Access == Access.None);
+        _app.Denied.Clear();
+        await Server.Users.RefreshAsync("eve");
+        await eve.WhenAsync(state => state.Access == Access.Write);
+        var key = await eve.Peer.Loop.GetAsync(() => eve.Peer.Login.Find(Board)!.Keys.Current);
+        Assert.NotEqual(eve.Peer.Identity.KeyId, key.KeyId);
+        return key;
+    }
 
     private async Task<(UserDevice Ann, UserDevice Eve)> SaveReportAfterBackupAsync(bool reachesAnn)
     {

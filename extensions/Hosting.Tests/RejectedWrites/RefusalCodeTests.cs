@@ -108,7 +108,7 @@ public sealed class RefusalCodeTests
     }
 
     [Fact]
-    public void The_longest_refusal_with_the_longest_detail_fits_the_message_size_limit_of_earlier_releases()
+    public void The_longest_refusal_with_the_longest_detail_fits_the_message_size_limit()
     {
         var longest = new RefusalDetail(new('a', 32), new('\u4e00', 64), new('\u4e00', 64));
         var refusal = new LoginMessage.Refused(new('\u20ac', 128), Zeros, new('\u0001', 128), new('\u0001', 400), More: false) { Detail = $"{longest}" };

@@ -20,7 +20,7 @@ internal sealed class CheckReporter(DeviceLink link, LoginSession session, OpenC
     {
         CheckOutcome.Refused => SendRefusalsAsync(report.Name, RefusalRound.FromBytes(report.Round)),
         CheckOutcome.RefusedWithMore => SendRefusalsAsync(report.Name, RefusalRound.FromBytes(report.Round) with { HasMore = true }),
-        CheckOutcome.Held => SendHeldAsync(report.Name, ContentHash.FromDigest(report.Round)),
+        CheckOutcome.Held => link.SendAsync(new LoginMessage.Held(report.Name, ContentHash.FromDigest(report.Round))),
         CheckOutcome.Failed => SendFailureAsync(report.Name, CheckFailsFor(report.Round), link.Host.Time.GetUtcNow() + FailureLifetime),
         CheckOutcome.OverQuota => SendOverLimitAsync(ContentHash.FromDigest(report.Round), OverQuota, Midnight),
         CheckOutcome.OverMergeLimit => SendOverLimitAsync(ContentHash.FromDigest(report.Round), OverMergeLimit, link.Host.Time.GetUtcNow() + FailureLifetime),
@@ -31,7 +31,7 @@ internal sealed class CheckReporter(DeviceLink link, LoginSession session, OpenC
     });
 
     /// <summary>Passes the device's answer about a held write to the collection.</summary>
-    public void Recheck(LoginMessage.Recheck answer) => _ = session.EnqueueAsync(answer.Name, () => RecheckAsync(answer.Name, answer));
+    public void Recheck(LoginMessage.Recheck answer) => _ = session.EnqueueAsync(answer.Name, () => RecheckAsync(answer));
 
     /// <summary>Repeats a recent failure, because a device forgets it when the server answers its next request.</summary>
     public Task RepeatFailureAsync(string name)
@@ -61,19 +61,15 @@ internal sealed class CheckReporter(DeviceLink link, LoginSession session, OpenC
     }
 
     // Makes the gate fetch the writes that a recovery has paused. The list is empty, because the device has not said yet which of them may be refused.
-    private Task FetchPausedAsync(string name) => RecheckAsync(name, new(name, []));
+    private Task FetchPausedAsync(string name) => RecheckAsync(new(name, []));
 
-    // A device of an earlier release cannot say when its writes to other collections are judged. So its held entry is checked again at once.
-    private Task SendHeldAsync(string name, ContentHash entry) =>
-        link.Version >= LoginMessage.Held.MinVersion ? link.SendAsync(new LoginMessage.Held(name, entry)) : RecheckAsync(name, answer: null);
-
-    private async Task RecheckAsync(string name, LoginMessage.Recheck? answer)
+    private async Task RecheckAsync(LoginMessage.Recheck answer)
     {
-        if (collections.ByName.GetValueOrDefault(name)?.Response.Objects is not [var id, ..]) return;
+        if (collections.ByName.GetValueOrDefault(answer.Name)?.Response.Objects is not [var id, ..]) return;
         try
         {
             var handle = await link.Host.OpenAsync(id).On(link.Loop);
-            var request = new ObjectProtocol.Recheck(link.Device.Key, answer?.InOrder, answer?.Bounds);
+            var request = new ObjectProtocol.Recheck(link.Device.Key, answer.InOrder, answer.Bounds);
             await handle.SendAsync<ObjectProtocol.Applied>(request, CancellationToken.None).On(link.Loop);
         }
         catch (HhsException)
@@ -129,7 +125,7 @@ internal sealed class CheckReporter(DeviceLink link, LoginSession session, OpenC
     {
         if (!_failures.Remove(name) || collections.ByName.GetValueOrDefault(name) is not { IsWaiting: false } open) return Task.CompletedTask;
         // The device's copy has an older generation, so the name is opened again, which also sends Moved.
-        // With the response alone, a device of an earlier release would take the new generation, and drop its unsaved writes.
+        // With the response alone, the device would take the new generation, and drop its unsaved writes.
         return open.Request.Copy?.Generation < open.Generation.Number ? session.ReopenAsync(name) : link.SendAsync(open.Response);
     }
 

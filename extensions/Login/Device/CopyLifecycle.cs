@@ -89,8 +89,6 @@ internal sealed class CopyLifecycle(
         // and moving by them would replay saved writes. So the device asks again.
         if (mustMove && !collection.IsGone && move!.From != collection.Generation)
         {
-            // A server of an earlier release can repeat Opened without Moved. The move is kept, so that the copy is not replaced without a replay.
-            collection.Answer.OnMoved(move);
             collection.Answer.Outdate();
             link.RequestOpen(collection);
             return null;

@@ -88,7 +88,7 @@ internal sealed class DownloadTracker(CollectionTable collections, ServerLink li
         long received = _finished.Entries + running.Sum(download => download.Received);
         var unsized = running.Where(download => download.Expected is null).ToList();
         int knownCount = _finished.Count + running.Count - unsized.Count;
-        // Only a server of an earlier release sends a long log without its size.
+        // The server sends no size for a short log, which can then grow during its download.
         if (knownCount == 0 || unsized.Exists(download => download.Received >= LoginMessage.Size.EntryCountMin)) return new(received, null);
         long known = _finished.Entries + running.Sum(download => download.Expected ?? 0);
         long estimated = known * (unsized.Count + kept.UnansweredCount) / knownCount;

@@ -440,10 +440,16 @@ internal sealed class LoginClient : ILoginClient
             socket.Close("this store is not for that login");
             return;
         }
-        _link.OnConnected(socket, welcome);
+        if (welcome.Version < LoginMessage.CurrentVersion)
+        {
+            socket.Close(OutdatedServer);
+            ReportFailure(SyncStatus.Offline, OutdatedServer);
+            return;
+        }
+        _link.OnConnected(socket);
         string address = $"{_address?.Endpoint.Authority}{_address?.Endpoint.AbsolutePath}";
         _link.Send(new LoginMessage.Hello(LoginMessage.CurrentVersion) { WantsSchemas = Schemas.AreWanted, Address = address });
-        if (welcome.Version >= LoginMessage.RecoveryVersion && _mark.Newest is { } mark) _link.Send(mark);
+        if (_mark.Newest is { } mark) _link.Send(mark);
         _decisions.OnConnected(isNew: Collections.Count == 0);
         _scrubber.StartAll();
         foreach (var collection in _collections.All) collection.OnConnected();
@@ -518,6 +524,7 @@ internal sealed class LoginClient : ILoginClient
 
     public const string NoAccess = "you have no access to it";
 
+    private const string OutdatedServer = "the server is out of date: its operator has to update it. Your changes stay on this device until then";
     private const string StagingServer = "this is a staging server, and the data on this device belongs to the real one: use another folder";
     private const string StagingStore = "the data on this device belongs to a staging server, and this is another server: use another folder";
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);

@@ -21,7 +21,7 @@ internal sealed class StoredDecisions(OpenObjects objects, ServerLink link)
     {
         _arriving.Clear();
         var (count, digest) = ReadState();
-        if (link.ServerVersion >= LoginMessage.RecoveryVersion) link.Enqueue(new LoginMessage.DecisionDigest(count, digest, isNew));
+        link.Enqueue(new LoginMessage.DecisionDigest(count, digest, isNew));
     }
 
     public void OnRequested()

@@ -23,7 +23,7 @@ internal abstract record LoginMessage
         /// <summary><see cref="User"/> without the suffix that a staging server adds.</summary>
         public string PlainUser => User.Split(StagingSeparator)[0];
 
-        /// <summary>Starts the suffix of a staging server. A store keeps its first user, so devices of all releases tell such a server from others.</summary>
+        /// <summary>Starts the suffix of a staging server. A store keeps its first user, so devices tell such a server from others.</summary>
         public const char StagingSeparator = '~';
 
         public bool Equals(Welcome? other) => other is not null && User == other.User && Server == other.Server;
@@ -31,13 +31,13 @@ internal abstract record LoginMessage
         public override int GetHashCode() => HashCode.Combine(User, Server);
     }
 
-    /// <summary>The device's protocol version, in response to the welcome. A server of the first version closes the socket if it gets this message.</summary>
+    /// <summary>The device's protocol version, in response to the welcome. It precedes all other login messages of the device.</summary>
     public sealed record Hello(int Version) : LoginMessage
     {
         /// <summary>True if the device asks for <see cref="Schema"/> messages, as a page does.</summary>
         public bool WantsSchemas { get; init; }
 
-        /// <summary>The host, port and path that the device has dialled. It is empty for an earlier release, and the server cannot verify it.</summary>
+        /// <summary>The host, port and path that the device has dialled. The server cannot verify it.</summary>
         public string Address { get; init; } = "";
 
         /// <summary>The length to which an address is cut. Two addresses fit into the reason of a <see cref="Trouble"/>.</summary>
@@ -61,7 +61,7 @@ internal abstract record LoginMessage
     /// </summary>
     public sealed record Open(string Name, PublicKey? Writer = null, string Proof = "") : LoginMessage
     {
-        /// <summary>The device's copy, or null if it has none. It must be null for a server of the first version.</summary>
+        /// <summary>The device's copy, or null if it has none.</summary>
         public HeldCopy? Copy { get; init; }
 
         public static Open By(string name, SecretKey writer, KeyId device) =>
@@ -97,9 +97,6 @@ internal abstract record LoginMessage
 
         /// <summary>The grant that the device appends before its first write, or null. It needs write access, and the ids of two objects.</summary>
         public DeferredGrant? Grant { get; init; }
-
-        /// <summary>The first protocol version whose devices take a <see cref="Grant"/>.</summary>
-        public const int GrantMinVersion = 4;
     }
 
     /// <summary>The number of entries in a collection's log, by which a device shows the progress of its download. It follows <see cref="Opened"/>.</summary>
@@ -120,18 +117,14 @@ internal abstract record LoginMessage
     }
 
     /// <summary>The app's check would refuse an entry. The server holds the entry until the device sends <see cref="Recheck"/>.</summary>
-    public sealed record Held(string Name, ContentHash Entry) : LoginMessage
-    {
-        /// <summary>The first protocol version whose devices answer this message.</summary>
-        public const int MinVersion = 3;
-    }
+    public sealed record Held(string Name, ContentHash Entry) : LoginMessage;
 
     /// <summary>The device's response to <see cref="Held"/>: the server runs the check again.</summary>
     /// <param name="Name">The collection.</param>
     /// <param name="InOrder">The entries that may be refused now, because the device's earlier writes to other collections are judged.</param>
     public sealed record Recheck(string Name, Position InOrder) : LoginMessage
     {
-        /// <summary>The extent of the device's backlog, or null. It must be null for a server before <see cref="BacklogBounds.MinVersion"/>.</summary>
+        /// <summary>The extent of the device's backlog, or null.</summary>
         public BacklogBounds? Bounds { get; init; }
 
         /// <summary>The maximum number of entries in one message.</summary>
@@ -146,7 +139,7 @@ internal abstract record LoginMessage
     /// <param name="More">True if further refusals of the same round follow. The device replays its writes after the last one.</param>
     public sealed record Refused(string Name, ContentHash Entry, string Key, string Reason, bool More) : LoginMessage
     {
-        /// <summary>The refusal's code, table and column in one text, or an empty text. Earlier releases neither send nor read it.</summary>
+        /// <summary>The refusal's code, table and column in one text, or an empty text.</summary>
         public string Detail { get; init; } = "";
     }
 
@@ -169,7 +162,7 @@ internal abstract record LoginMessage
     /// </summary>
     public sealed record Trouble(string Name, string Why) : LoginMessage
     {
-        /// <summary>True if the server refuses the device because it has synced with a copy of the server. Earlier releases show only the reason.</summary>
+        /// <summary>True if the server refuses the device because it has synced with a copy of the server.</summary>
         public bool IsOtherServer { get; init; }
     }
 
@@ -201,7 +194,7 @@ internal abstract record LoginMessage
         public string? Record { get; init; }
     }
 
-    /// <summary>Follows <see cref="Moved"/>. It is a message of its own, because earlier releases take all further parts of that one for heads.</summary>
+    /// <summary>Follows <see cref="Moved"/>.</summary>
     /// <param name="Name">The collection.</param>
     /// <param name="Time">The latest time that the device's entries in the forgotten generations claim, in Unix milliseconds.</param>
     public sealed record LastWrite(string Name, long Time) : LoginMessage
@@ -304,12 +297,9 @@ internal abstract record LoginMessage
         /// <summary>True if the parser has left out a message that it does not know.</summary>
         public bool HasUnknown { get; init; }
 
-        /// <summary>Returns the messages to send to a peer of the given version: batches if it reads them.</summary>
-        public static IEnumerable<LoginMessage> Join(IEnumerable<LoginMessage> messages, int version) =>
-            version < MinVersion ? messages : messages.Chunk(CountMax).Select(part => part is [var only] ? only : new Batch(part));
-
-        /// <summary>The first protocol version that reads batches.</summary>
-        public const int MinVersion = 4;
+        /// <summary>Joins messages into as few batches as possible.</summary>
+        public static IEnumerable<LoginMessage> Join(IEnumerable<LoginMessage> messages) =>
+            messages.Chunk(CountMax).Select(part => part is [var only] ? only : new Batch(part));
 
         /// <summary>The maximum number of messages in a batch.</summary>
         public const int CountMax = 128;
@@ -322,14 +312,11 @@ internal abstract record LoginMessage
     /// <summary>The first byte of a WebSocket message, which distinguishes a login message, a frame of the sync session, and a batch.</summary>
     public const byte Mark = 1, FrameMark = 0, BatchMark = 2;
 
-    /// <summary>The protocol version of a peer that names none.</summary>
+    /// <summary>The version of a welcome that names none, as the one in which a store keeps its owner.</summary>
     public const int FirstVersion = 1;
 
-    /// <summary>The protocol version of this release. docs/protocol/login.md says what each version has added.</summary>
+    /// <summary>The protocol version of this release. A server and a device each refuse a peer with a lower one.</summary>
     public const int CurrentVersion = 6;
-
-    /// <summary>The first protocol version with the messages of docs/protocol/recovery.md.</summary>
-    public const int RecoveryVersion = 5;
 
     /// <summary>The maximum length of a reason. With the longest name and key, a message fits its size limit even if every character is escaped.</summary>
     public const int ReasonUnitsMax = 400;

@@ -217,10 +217,7 @@ internal static class LoginMessageCodec
     {
         Welcome(var user, var server) { Version: FirstVersion } => ["welcome", user, $"{server}"],
         Welcome(var user, var server) welcome => ["welcome", user, $"{server}", $"{welcome.Version}", .. welcome.KeptFamilies],
-        Hello(var version) { Address.Length: > 0 } hello =>
-            ["hello", $"{version}", hello.WantsSchemas ? "schemas" : "", string.Concat(hello.Address.Take(Hello.AddressUnitsMax))],
-        Hello(var version) { WantsSchemas: true } => ["hello", $"{version}", "schemas"],
-        Hello(var version) => ["hello", $"{version}"],
+        Hello hello => ["hello", $"{hello.Version}", hello.WantsSchemas ? "schemas" : "", string.Concat(hello.Address.Take(Hello.AddressUnitsMax))],
         StoreMark(var text) { HasNewAddress: true } => ["mark", text, "new-address"],
         StoreMark(var text) => ["mark", text],
         Schema(var name, var schema) { AllowsSharedEntries: true } => ["schema", name, schema, "shared"],

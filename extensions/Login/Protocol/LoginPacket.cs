@@ -9,11 +9,11 @@ namespace Hhs.Protocols.Login;
 /// </remarks>
 internal static class LoginPacket
 {
-    /// <summary>Returns the WebSocket messages that carry encoded login messages, and then a frame, to a device of the given version.</summary>
-    public static List<byte[]> Write(List<byte[]> messages, ReadOnlySpan<byte> frame, int version)
+    /// <summary>Returns the WebSocket messages that carry encoded login messages, and then a frame.</summary>
+    public static List<byte[]> Write(List<byte[]> messages, ReadOnlySpan<byte> frame)
     {
         int size = 1 + messages.Sum(message => LengthBytes + message.Length) + LengthBytes + 1 + frame.Length;
-        if (messages.Count == 0 || version < MinVersion || size > BytesMax) return [.. messages, [LoginMessage.FrameMark, .. frame]];
+        if (messages.Count == 0 || size > BytesMax) return [.. messages, [LoginMessage.FrameMark, .. frame]];
         byte[] packet = new byte[size];
         packet[0] = FirstByte;
         var rest = packet.AsSpan(1);
@@ -45,9 +45,6 @@ internal static class LoginPacket
         }
         return messages;
     }
-
-    /// <summary>The first protocol version that reads packets.</summary>
-    public const int MinVersion = 6;
 
     /// <summary>The maximum size of a packet. Larger messages go singly, because joining them would save little.</summary>
     public const int BytesMax = 52 << 10;

@@ -107,7 +107,7 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
         var original = new OriginalWrite(plan.Source, rules, entry);
         var intents = original.Intents;
         var refusals = plan.RefusalsOf(entry).Where(refusal => refusal.Reason != RefusalRound.RetiredKeyReason).ToList();
-        if (original.ReadSteps() is [_, ..] steps && refusals.RemoveAll(refusal => TransactionReplay.RefusesSteps(refusal.Reason)) == 0) writer.Steps = steps;
+        if (original.ReadSteps() is [_, ..] steps) writer.Steps = steps;
         var replays = ReplaysOf(entry);
         var doneKeys = replays.SelectMany(replay => rules.Read(writer.Target, NewIndexOf(replay))).Select(intent => intent.Key).ToHashSet();
         replays.ForEach(writer.Adopt);

@@ -116,7 +116,7 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
     private (string Reason, RefusalDetail? Detail) RejectTransaction(string reason, RefusalDetail? detail)
     {
         if (TransactionRejection is { } first) return (first, _transactionDetail?.WithoutColumn());
-        return (TransactionRejection = TransactionReplay.Explain(reason), _transactionDetail = detail);
+        return (TransactionRejection = reason, _transactionDetail = detail);
     }
 
     private DagLog Log => local.Replica.Log;

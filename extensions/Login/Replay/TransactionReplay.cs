@@ -40,18 +40,6 @@ internal static class TransactionReplay
             || view.LatestWrites(ItemLayout.Field(key, "")).Select(writer.Target.Scope.PayloadOf).Any(ItemTransaction.IsTransaction);
     }
 
-    /// <summary>Returns the reason to show for a refused transaction. A server of an earlier release takes the mark for a stray field.</summary>
-    public static string Explain(string reason)
-    {
-        if (IsStray(ItemTransaction.Mark, reason) || IsStray(ItemTransaction.RemovalMark, reason)) return $"{MustUpdate} transactions.";
-        return IsStray(TransactionPart.Mark, reason) ? $"{MustUpdate} a transaction of this size." : reason;
-    }
-
-    /// <summary>Returns true if a server of an earlier release has refused only a transaction's steps. It can take a replay without them.</summary>
-    public static bool RefusesSteps(string reason) => IsStray(TransactionSteps.Mark, reason);
-
-    private static bool IsStray(string mark, string reason) => reason == $"The field '{mark}' belongs to no item.";
-
     private static string? AddPut(ItemPut put, ReplicatedRecord record, RecordView view, List<(string, Literal)> written)
     {
         var stored = ItemHistory.FieldsOf(record, view, put.Key);
@@ -67,6 +55,4 @@ internal static class TransactionReplay
         removed.Add(removal.Key);
         return null;
     }
-
-    private const string MustUpdate = "The server must be updated before it can save";
 }

@@ -238,9 +238,9 @@ public static class ObjectProtocol
 
     /// <summary>Has the app check a device's held entry again. The response is <see cref="Applied"/> with the object's id.</summary>
     /// <param name="Device">The key with which the device's connection is authenticated.</param>
-    /// <param name="InOrder">The entries that may be refused now, because the device's earlier writes are judged. Null for all queued entries.</param>
+    /// <param name="InOrder">The entries that may be refused now, because the device's earlier writes are judged.</param>
     /// <param name="Bounds">The device's description of its backlog, or null if it has sent none.</param>
-    internal sealed record Recheck(KeyId Device, Position? InOrder, Protocols.Login.BacklogBounds? Bounds = null);
+    internal sealed record Recheck(KeyId Device, Position InOrder, Protocols.Login.BacklogBounds? Bounds = null);
 
     /// <summary>
     /// Subscribes the sender to this object's new entries.

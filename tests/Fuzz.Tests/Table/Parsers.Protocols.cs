@@ -53,7 +53,7 @@ internal static partial class Parsers
         new("door", ["BlindRelayMessage.TryRead"], () => DoorMessages().Select(message => message.Write()), bytes =>
             BlindRelayMessage.TryRead(bytes, out var message, out var why) ? Reading.Taken(message is null ? null : message.Write, message?.GetType().Name ?? "") : Reading.Refused(why)),
         new("login", ["LoginMessage.TryRead", "LoginMessageCodec.TryRead"], () => LoginMessages().Select(message => message.ToBytes()), ReadLogin) { BytesPerByte = 300, Pace = 10_000 },
-        new("login-packet", ["LoginPacket.Split"], () => LoginPacket.Write([new LoginMessage.StoreMark("AAAA").ToBytes()], [1, 2], LoginPacket.MinVersion),
+        new("login-packet", ["LoginPacket.Split"], () => LoginPacket.Write([new LoginMessage.StoreMark("AAAA").ToBytes()], [1, 2]),
             bytes => LoginPacket.Split(bytes) is { Count: > 1 } parts ? Reading.Taken(null, $"{parts.Count}") : Reading.No),
         new("neighbour", ["Announcement.TryRead"], () => [Announcement.Create(Alice.KeyId, "a nonce!"u8, 24843, isQuery: true).Bytes.ToArray()], bytes =>
             Announcement.TryRead(bytes, out var said, out var why) ? Reading.Taken(() => said.Bytes.ToArray(), $"{said.IsQuery}") : Reading.Refused(why)),

@@ -142,9 +142,9 @@ internal sealed class GatedLog : IObjectCheck, IAdditionsCheck, IWritePreview, I
 
     public void Fail() => EndCheck(answer => answer.SetException(new TimeoutException()));
 
-    /// <summary>Answers as a device whose earlier writes are judged for the given entries. Null stands for a device of version 2.</summary>
-    public void Recheck(SecretKey device, params Entry[]? inOrder) =>
-        Machine.Submit(new ObjectProtocol.Recheck(device.KeyId, inOrder is null ? null : Position.Of([.. inOrder.Select(entry => entry.Hash)])), "socket");
+    /// <summary>Answers as a device whose earlier writes are judged for the given entries.</summary>
+    public void Recheck(SecretKey device, params Entry[] inOrder) =>
+        Machine.Submit(new ObjectProtocol.Recheck(device.KeyId, Position.Of([.. inOrder.Select(entry => entry.Hash)])), "socket");
 
     /// <summary>Answers as a device that describes its backlog, which has no undo.</summary>
     public void RecheckBacklog(SecretKey device, Entry held, Entry lastInOrder, Entry last) =>

@@ -50,17 +50,6 @@ public sealed class HeldEntryTests : IDisposable
     }
 
     [Fact]
-    public void A_device_with_protocol_version_2_gets_all_its_refusals_in_one_batch()
-    {
-        var chain = _log.Chain(Ann, "1", "2", "3");
-        _log.Offer(Ann, chain);
-        _log.Refuse();
-        _log.Recheck(Ann, null);
-        for (int i = 0; i < 3; i++) _log.Refuse();
-        Assert.Equal(chain.Select(entry => entry.Hash), Refused);
-    }
-
-    [Fact]
     public void The_server_sends_no_refusal_from_a_check_that_began_before_the_device_reported_its_earlier_writes()
     {
         var chain = _log.Chain(Ann, "1");

@@ -46,16 +46,6 @@ public sealed class BatchOpeningTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_device_of_version_3_gets_no_batch()
-    {
-        await using var server = await StartAsync(keeps: true);
-        await using var ann = await UserDevice.LogInAsync(
-            server, "ann", configure: device => device.Outgoing = message => message is Hello ? new Hello(3) : message);
-        await Eventually.Holds(() => ann.Heard.OfType<Opened>().Count() >= Names.Length, "all are answered");
-        Assert.Empty(ann.Batches);
-    }
-
-    [Fact(Timeout = Hang.Test)]
     public async Task A_failing_callback_and_the_limit_of_names_refuse_only_their_own_requests()
     {
         await using var server = await StartAsync(namesMax: 2);

@@ -29,8 +29,6 @@ public sealed class LoginMessageTests
                 $"""["granted","boards/a","map","{id}","{id}","{Signature}","{Signature}","{Signature}"]"""),
             (new LoginMessage.Trouble("", "busy"), """["trouble","","busy"]"""),
             (new LoginMessage.Welcome("u", Device.KeyId) { Version = 2 }, $"""["welcome","u","{Device.KeyId}","2"]"""),
-            (new LoginMessage.Hello(2), """["hello","2"]"""),
-            (new LoginMessage.Hello(2) { WantsSchemas = true }, """["hello","2","schemas"]"""),
             (new LoginMessage.Hello(5) { Address = "app.example/sync" }, """["hello","5","","app.example/sync"]"""),
             (new LoginMessage.Hello(5) { WantsSchemas = true, Address = "a:81/" }, """["hello","5","schemas","a:81/"]"""),
             (new LoginMessage.StoreMark("m") { HasNewAddress = true }, """["mark","m","new-address"]"""),

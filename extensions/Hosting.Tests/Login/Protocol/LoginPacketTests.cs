@@ -9,20 +9,18 @@ public class LoginPacketTests
     [Fact]
     public void A_mark_and_its_frame_are_one_message_with_the_documented_bytes()
     {
-        byte[] packet = Assert.Single(LoginPacket.Write([Mark], [7, 8], LoginPacket.MinVersion));
+        byte[] packet = Assert.Single(LoginPacket.Write([Mark], [7, 8]));
 
         Assert.Equal([3, 0, 0, 0, 14, 1, .. "[\"mark\",\"AA\"]"u8, 0, 0, 0, 3, 0, 7, 8], packet);
         Assert.Equal([Mark, [0, 7, 8]], Split(packet));
     }
 
-    [Theory]
-    [InlineData(LoginPacket.MinVersion - 1, 2)]
-    [InlineData(LoginPacket.MinVersion, LoginPacket.BytesMax)]
-    public void An_earlier_device_and_a_large_frame_get_separate_messages(int version, int frameBytes)
+    [Fact]
+    public void A_large_frame_and_its_mark_are_separate_messages()
     {
-        var messages = LoginPacket.Write([Mark], new byte[frameBytes], version);
+        var messages = LoginPacket.Write([Mark], new byte[LoginPacket.BytesMax]);
 
-        Assert.Equal([Mark, new byte[1 + frameBytes]], messages);
+        Assert.Equal([Mark, new byte[1 + LoginPacket.BytesMax]], messages);
         Assert.All(messages, message => Assert.Equal([message], Split(message)));
     }
 

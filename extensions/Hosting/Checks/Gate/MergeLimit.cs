@@ -7,8 +7,8 @@ namespace Hhs.Hosting;
 /// <summary>On an app's server, counts the memory of one object's merges against their users' accounts.</summary>
 /// <remarks>
 /// <para>
-/// A merge has a <see cref="HistoryClock"/> of up to 5.5 bytes for each branch of the log. Each replica must keep it or compute it again,
-/// and devices with an earlier release keep all. The usual merge shares most of its clock with its predecessors, and costs nothing here.
+/// A merge has a <see cref="HistoryClock"/> of up to 5.5 bytes for each branch of the log. Each replica must keep it or compute it again.
+/// The usual merge shares most of its clock with its predecessors, and costs nothing here.
 /// </para>
 /// <para>
 /// The author pays, because after a restore one device brings back the merges of a whole team. The sender pays if the author is unknown or has no room.

@@ -120,7 +120,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         var device = recheck.Device;
         if (_phase == Phase.Closed) return;
         bool wasPaused = _paused.Remove(device);
-        if (!_held.TryResume(device, recheck.InOrder ?? _queue.HashesOf(device), recheck.Bounds) && !wasPaused) return;
+        if (!_held.TryResume(device, recheck.InOrder, recheck.Bounds) && !wasPaused) return;
         if (wasPaused || !_queue.Has(device)) Report(new([], [], []) { ResumedPeer = device });
         RunIfIdle();
     }

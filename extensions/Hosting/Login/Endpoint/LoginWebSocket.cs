@@ -111,12 +111,10 @@ internal sealed class LoginWebSocket : WebSocketConnection, ILoginConnection, IL
     {
         _queuedFrames.TryDequeue(out var carried);
         var (markTaken, receipts) = await _login.PrepareFrameAsync(carried!).ConfigureAwait(false);
-        int version = _login.Link.Version;
         List<byte[]> messages = [];
         if (await markTaken.ConfigureAwait(false) is { } mark) messages.Add(mark.ToBytes());
-        if (version < LoginMessage.Batch.MinVersion) messages.AddRange(receipts.Select(receipt => receipt.ToBytes()));
-        else if (receipts.Count > 0) messages.AddRange(LoginMessageCodec.WriteBatches(receipts));
-        foreach (byte[] message in LoginPacket.Write(messages, frame.Span, version)) await WriteAsync(message, cancel).ConfigureAwait(false);
+        if (receipts.Count > 0) messages.AddRange(LoginMessageCodec.WriteBatches(receipts));
+        foreach (byte[] message in LoginPacket.Write(messages, frame.Span)) await WriteAsync(message, cancel).ConfigureAwait(false);
     }
 
     private async ValueTask WriteAsync(byte[] message, CancellationToken cancel)

@@ -134,13 +134,12 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
         if (opening is not { Type: { } type, Response: null }) return;
         opening.Collection = settled.GetValueOrDefault(opening.Request.Name) ?? await host.FindAsync(opening.Request.Name).On(socket.Loop);
         if (opening is { Allowed: not Access.Write, Collection.Id: { } id }) socket.Receipts.NoticeRestore(id, socket.ShownReceipts.Peek(opening.Request.Name));
-        if (opening.Allowed != Access.None && opening.Collection.Generation.FateOf(opening.Request.Copy?.Generation) == CopyFate.Ahead)
-        {
-            var found = await _return.BeginAsync(opening.Decision, type, opening.Collection).On(socket.Loop);
-            (opening.Collection, opening.IsReturning) = (found ?? opening.Collection, found is null);
-        }
-        if (opening.Allowed != Access.None && WhyCannotSync(opening.Request, type, opening.Collection.Generation) is { } why)
-            opening.Response = new LoginMessage.Trouble(opening.Request.Name, why);
+        if (opening.Allowed == Access.None || !IsCopyAhead(opening.Collection)) return;
+        var found = await _return.BeginAsync(opening.Decision, type, opening.Collection).On(socket.Loop);
+        (opening.Collection, opening.IsReturning) = (found ?? opening.Collection, found is null);
+        if (IsCopyAhead(opening.Collection)) opening.Response = new LoginMessage.Trouble(opening.Request.Name, Ahead);
+
+        bool IsCopyAhead(ServedCollection collection) => collection.Generation.FateOf(opening.Request.Copy?.Generation) == CopyFate.Ahead;
     }
 
     private async Task StoreRightsAsync(List<Opening> openings)
@@ -208,14 +207,6 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
         await _responder.OpenAsync(prepared).On(socket.Loop);
     }
 
-    private string? WhyCannotSync(LoginMessage.Open request, ServedName type, NameGeneration generation) =>
-        OpeningRules.FindObstacle(socket.Link.Version, type.IsChecked, request.Copy?.Generation, generation) switch
-        {
-            OpeningObstacle.OutdatedDevice => OutOfDate,
-            OpeningObstacle.CopyAhead => Ahead,
-            _ => null,
-        };
-
     private Task<ServedCollection> CreateAsync(string name)
     {
         int limit = host.Options.CreatedMax ?? host.Options.NamesMax;
@@ -259,6 +250,5 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
 
     private const int TriesMax = 8;
     private const string CannotFill = "the server cannot fill this collection now. Its log has the cause";
-    private const string OutOfDate = "this app is out of date: reload or update it. Your changes stay on this device until then";
     private const string Ahead = "the server was restored from a backup that is older than this copy: tell its operator. Your data stays on this device";
 }

@@ -29,10 +29,10 @@ internal sealed class DeviceLink(ILoginTransport transport, LoginDevice login, I
 
     public KeyId? Key => PublicKey?.KeyId;
 
-    public LoginDevice Device => login with { Key = Key ?? default, Version = Version };
+    public LoginDevice Device => login with { Key = Key ?? default };
 
-    /// <summary>The protocol version of the device.</summary>
-    public int Version { get; set; } = LoginMessage.FirstVersion;
+    /// <summary>Whether the device has sent a <c>hello</c> with a protocol version that this server accepts.</summary>
+    public bool HasGreeted { get; set; }
 
     /// <summary>Whether the device has asked for the schemas of its maps.</summary>
     public bool WantsSchemas { get; set; }
@@ -57,10 +57,10 @@ internal sealed class DeviceLink(ILoginTransport transport, LoginDevice login, I
         if (!await transport.TrySendAsync(message).On(Loop)) End("the device does not read");
     }
 
-    /// <summary>Sends login messages, in as few WebSocket messages as the device's version allows.</summary>
+    /// <summary>Sends login messages, in as few WebSocket messages as possible.</summary>
     public async Task SendAsync(IReadOnlyList<LoginMessage> messages)
     {
-        foreach (var message in LoginMessage.Batch.Join(messages, Version)) await SendAsync(message).On(Loop);
+        foreach (var message in LoginMessage.Batch.Join(messages)) await SendAsync(message).On(Loop);
     }
 
     /// <summary>Closes the socket. It first withdraws all access, because the device's messages can still arrive for a moment.</summary>

@@ -16,7 +16,7 @@ internal sealed partial class KeptLists(DeviceLink link, LoginSession session, R
     /// <summary>Asks the app for each list, and sends those that have changed.</summary>
     public async Task RefreshAsync()
     {
-        if (link.Version <= LoginMessage.FirstVersion) return;
+        if (!link.HasGreeted) return;
         // The lists travel together, so that the device requests their names together.
         var messages = new List<LoginMessage>();
         foreach (var family in link.Host.KeptFamilies)

@@ -15,6 +15,7 @@ internal sealed class LoginSocket
 {
     private readonly LoginServer _server;
     private readonly AttachmentAccess _attachments;
+    private bool _isOutdated;
 
     public LoginSocket(ILoginTransport transport, LoginDevice login, LoginServer server)
     {
@@ -113,7 +114,9 @@ internal sealed class LoginSocket
     public Task ReceiveAsync(LoginMessage? message) => Loop.CallAsync(() =>
     {
         Progress.OnFrame();
-        if (message is not null) OnMessage(message);
+        if (message is null || _isOutdated) return;
+        if (Link.HasGreeted) OnMessage(message);
+        else OnFirstMessage(message);
     });
 
     /// <summary>Notes a sync message of the device.</summary>
@@ -148,14 +151,33 @@ internal sealed class LoginSocket
         _server.Remove(this);
     });
 
+    // A device of the first protocol version sends no hello.
+    private void OnFirstMessage(LoginMessage message)
+    {
+        if (message is not LoginMessage.Hello { Version: >= LoginMessage.CurrentVersion } hello)
+        {
+            _isOutdated = true;
+            _ = Loop.RunAsync(RefuseOutdatedAsync);
+            return;
+        }
+        (Link.HasGreeted, Link.WantsSchemas, Address.NamedAddress) = (true, hello.WantsSchemas, hello.Address);
+        _ = Session.EnqueueAsync("", Kept.RefreshAsync);
+    }
+
+    // A trouble changes no right, so the device keeps its copies and its unsaved writes.
+    private async Task RefuseOutdatedAsync()
+    {
+        Link.WithdrawAccess();
+        await Link.SendEvenIfClosedAsync(new LoginMessage.Trouble("", OutOfDate)).On(Loop);
+        Link.End("the device is out of date");
+    }
+
     private void OnMessage(LoginMessage message)
     {
         switch (message)
         {
-            case LoginMessage.Hello hello:
-                (Link.Version, Link.WantsSchemas, Address.NamedAddress) = (hello.Version, hello.WantsSchemas, hello.Address);
-                _ = Session.EnqueueAsync("", Kept.RefreshAsync);
-                break;
+            case LoginMessage.Hello:
+                throw new FrameFaultException(RejectCode.UnexpectedMessage, "the device has sent a second hello");
             case LoginMessage.StoreMark mark:
                 if (Recovery.TryJudge(mark)) _ = Session.EnqueueAsync("", Recovery.BeginComparisonAsync);
                 break;
@@ -237,4 +259,6 @@ internal sealed class LoginSocket
         }
         Session.Open(requests);
     }
+
+    private const string OutOfDate = "this app is out of date: reload or update it. Your changes stay on this device until then";
 }

@@ -14,7 +14,7 @@ internal sealed class OpenResponder(LoginSocket socket, ILoginHost host)
     /// <remarks>Call it before the access callback, which may well throw for a collection that the app no longer knows.</remarks>
     public async Task<LoginMessage.Open> ReportDeletionAsync(LoginMessage.Open request, NameGeneration? prefetched)
     {
-        if (socket.Link.Version <= LoginMessage.FirstVersion || request.Copy is null) return request;
+        if (request.Copy is null) return request;
         if (!OpeningRules.IsCopyDeleted(request.Copy.Generation, prefetched ?? _generations.Read(request.Name))) return request;
         await socket.LostWrites.CollectAsync(request, Access.None, isErasing: true).On(socket.Loop);
         await socket.Decisions.SendFarewellAsync(new LoginMessage.Gone(request.Name, Deleted)).On(socket.Loop);
@@ -77,9 +77,8 @@ internal sealed class OpenResponder(LoginSocket socket, ILoginHost host)
         _ => open.Response,
     };
 
-    // Sizes go only to devices that read batches, so that they add no WebSocket message.
-    private IEnumerable<LoginMessage> SizesOf(List<OpenCollection> collections) => collections
-        .Where(open => open.EntryCount >= LoginMessage.Size.EntryCountMin && socket.Link.Version >= LoginMessage.Batch.MinVersion)
+    private static IEnumerable<LoginMessage> SizesOf(List<OpenCollection> collections) => collections
+        .Where(open => open.EntryCount >= LoginMessage.Size.EntryCountMin)
         .Select(open => new LoginMessage.Size(open.Request.Name, open.EntryCount));
 
     private Task SendSchemaAsync(ServedName type)
@@ -104,7 +103,6 @@ internal sealed class OpenResponder(LoginSocket socket, ILoginHost host)
         var heads = copy is null ? Position.Empty : _generations.LastEntriesOf(name, copy.Generation, writers);
         await socket.Link.SendAsync(new LoginMessage.Moved(name, generation.Number, id, heads) { From = copy?.Generation }).On(socket.Loop);
         if (copy is not null && FindLastWrite(name, copy.Generation, writers) is { } last) await socket.Link.SendAsync(last).On(socket.Loop);
-        if (socket.Link.Version < LoginMessage.RecoveryVersion) return;
         var now = host.Time.GetUtcNow();
         var record = ReturningGenerations.RecordOf(host.Journal, name, generation, now, host.Recovery.Policy.MayLackSavedWrites(now));
         await socket.Link.SendAsync(new LoginMessage.GenerationRecord(name, new TokenCipher(host.TokenKey).Encrypt(name, record))).On(socket.Loop);

@@ -1,19 +1,6 @@
 using Hhs.Actors.Collections;
-using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;
-
-/// <summary>The reason why a device cannot sync a collection to which its user has access.</summary>
-internal enum OpeningObstacle
-{
-    None,
-
-    /// <summary>The device's protocol version can neither remove a refused write nor move to another generation.</summary>
-    OutdatedDevice,
-
-    /// <summary>The device's copy has a generation that the restored server lacks, and the device has no record to prove it.</summary>
-    CopyAhead,
-}
 
 /// <summary>The reason why a device must erase its copy.</summary>
 internal enum EraseReason
@@ -26,12 +13,6 @@ internal enum EraseReason
 /// <summary>The pure rules that <see cref="CollectionOpener"/> and <see cref="OpenResponder"/> carry out. Source: docs/protocol/login.md#opening.</summary>
 internal static class OpeningRules
 {
-    public static OpeningObstacle FindObstacle(int deviceVersion, bool isChecked, long? copyGeneration, NameGeneration current)
-    {
-        if (deviceVersion <= LoginMessage.FirstVersion && (isChecked || current.Number > 0)) return OpeningObstacle.OutdatedDevice;
-        return current.FateOf(copyGeneration) == CopyFate.Ahead ? OpeningObstacle.CopyAhead : OpeningObstacle.None;
-    }
-
     /// <remarks>A deletion is also reported without access, because an app usually deletes the rights together with the collection.</remarks>
     public static EraseReason FindEraseReason(Access allowed, bool wipesOnLostAccess, long? copyGeneration, NameGeneration current)
     {

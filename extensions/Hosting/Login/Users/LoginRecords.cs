@@ -15,9 +15,6 @@ internal sealed record LoginDevice(ContentHash User, KeyId Key, ClaimsPrincipal 
 {
     /// <summary>The user's id as the app knows it. It is null in a device that was read from the store.</summary>
     public string? UserId { get; init; }
-
-    /// <summary>The device's protocol version. It is 0 in a device that was read from the store.</summary>
-    public int Version { get; init; }
 }
 
 /// <summary>A device's right in one collection. <c>Writer</c> is the key that has the write permission, or null for a viewer.</summary>

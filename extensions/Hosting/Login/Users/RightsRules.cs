@@ -1,5 +1,4 @@
 using Hhs.Actors.Collections;
-using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;
 
@@ -24,7 +23,7 @@ internal static class RightsRules
 
     /// <summary>Returns true if a key's grant can stay with its device until the first write.</summary>
     /// <remarks>A later key gets its grant through the log, because that shows its device that the earlier key's revocation has arrived too.</remarks>
-    public static bool TakesDeferredGrant(LoginDevice device, KeyId writer) => device.Version >= LoginMessage.Opened.GrantMinVersion && writer == device.Key;
+    public static bool TakesDeferredGrant(LoginDevice device, KeyId writer) => writer == device.Key;
 
     /// <summary>Returns true if the server has not acted on a device's lower access yet.</summary>
     /// <param name="access">The device's access: read-only or none.</param>

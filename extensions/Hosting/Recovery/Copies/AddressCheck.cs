@@ -10,11 +10,11 @@ namespace Hhs.Hosting;
 /// </remarks>
 internal sealed class AddressCheck(DeviceLink link, ServedAddresses addresses, MarkIssuer marks)
 {
-    /// <summary>The address in the device's <c>hello</c>, or an empty text.</summary>
+    /// <summary>The address in the device's <c>hello</c>.</summary>
     public string NamedAddress { get; set; } = "";
 
     /// <summary>The present visit. The first use fixes it.</summary>
-    public DeviceVisit Visit => field ??= new(DeviceVisit.Clean(NamedAddress.Length > 0 ? NamedAddress : Target.Address), link.Host.Time.GetUtcNow());
+    public DeviceVisit Visit => field ??= new(DeviceVisit.Clean(NamedAddress), link.Host.Time.GetUtcNow());
 
     public bool HasRefused { get; private set; }
 
@@ -34,13 +34,8 @@ internal sealed class AddressCheck(DeviceLink link, ServedAddresses addresses, M
         return true;
     }
 
-    private async Task SendAddressAsync(StoreMark? shown)
-    {
-        // The mark keeps its line and its time, because it may be the device's proof of a restore.
-        await link.SendEvenIfClosedAsync(marks.Encrypt(shown ?? StoreMark.Empty, Visit) with { HasNewAddress = true }).On(link.Loop);
-        // An earlier release stores a mark only after two seconds, but a receipt or a record at once. A crash in between would hide this visit.
-        if (NamedAddress.Length == 0 && shown?.Visit is not null) await link.Host.DelayAsync(ReleasedSaveTime).On(link.Loop);
-    }
+    // The mark keeps its line and its time, because it may be the device's proof of a restore.
+    private Task SendAddressAsync(StoreMark? shown) => link.SendEvenIfClosedAsync(marks.Encrypt(shown ?? StoreMark.Empty, Visit) with { HasNewAddress = true });
 
     private void TryStoreAddress()
     {
@@ -64,6 +59,4 @@ internal sealed class AddressCheck(DeviceLink link, ServedAddresses addresses, M
         await link.SendEvenIfClosedAsync(new LoginMessage.Trouble("", why) { IsOtherServer = true }).On(link.Loop);
         link.End("the device has synced with a copy of the server");
     }
-
-    private static readonly TimeSpan ReleasedSaveTime = TimeSpan.FromSeconds(3);
 }

@@ -16,7 +16,7 @@ internal sealed partial class ServedAddresses(ILoginHost host)
     /// <summary>Returns true if a device's last visit was at this server, and not at a copy.</summary>
     public bool IsOwn(DeviceVisit last, DeviceVisit present, RequestTarget target)
     {
-        // A device of an earlier release names no address, so its mark has that of the HTTP request. It may have been updated since.
+        // A mark that a device got before protocol version 6 has the address of its HTTP request.
         if (last.Address == present.Address || last.Address == target.Address) return true;
         if (host.FormerAddresses.Contains(last.Address) || _settings.Get(ServerKeys.Address + last.Address) is not null) return true;
         // A test server gets a new port at each start, so its backup lacks the port of the lost marks.

@@ -15,7 +15,7 @@ internal sealed class GenerationReturn(LoginSocket socket, ILoginHost host)
     public async Task<ServedCollection?> BeginAsync(AccessDecision decision, ServedName type, ServedCollection found)
     {
         var (name, number) = (decision.Request.Name, decision.Request.Copy!.Generation);
-        var record = socket.Link.Version < LoginMessage.RecoveryVersion ? null : await socket.Questions.AskForRecordAsync(name, number).On(socket.Loop);
+        var record = await socket.Questions.AskForRecordAsync(name, number).On(socket.Loop);
         if (record is null)
         {
             host.Recovery.Warn($"a device claims to have a newer generation of '{name}', but has no proof", socket.Link.UserId);

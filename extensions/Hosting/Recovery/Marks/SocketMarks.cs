@@ -100,8 +100,6 @@ internal sealed class SocketMarks(DeviceLink link, SocketRecovery recovery, Devi
         if (recovery.IsReturning) await link.Loop.RunAsync(CheckCatchUpAsync).On(link.Loop);
         if (recovery.IsReturning || !MayGetMark) return (null, true);
         NoteActivity(link.Key!.Value);
-        // A device of an earlier release gets no mark. But other devices' marks now name it as active, so a restored server waits for it too.
-        if (link.Version < LoginMessage.RecoveryVersion) return (null, true);
         long needed = _needed;
         if (!issuer.HasReached(needed))
         {

@@ -83,7 +83,7 @@ internal sealed class WriteOrder(ServerLink link, UnsavedWrites unsaved, EventLo
         var others = unjudged.Concat(held).Where(write => write.Collection != first.Collection);
         long nextTime = others.Select(write => write.Time).DefaultIfEmpty(long.MaxValue).Min();
         ContentHash[] inOrder = [first.Entry, .. unsaved.FindSuccessors(first, nextTime)];
-        var bounds = link.ServerVersion >= BacklogBounds.MinVersion ? unsaved.FindBounds(first, inOrder[^1]) : null;
+        var bounds = unsaved.FindBounds(first, inOrder[^1]);
         Release(first.Collection, [.. inOrder.Take(LoginMessage.Recheck.EntriesMax)], bounds);
     }
 

@@ -17,11 +17,10 @@ internal sealed class LoginFrames(IFrameTransport socket, Func<LoginFrames, Logi
 
     public void Send(LoginMessage message) => Send(message.ToBytes());
 
-    /// <summary>Sends messages in as few WebSocket messages as the peer's version allows.</summary>
-    public void Send(IEnumerable<LoginMessage> messages, int version)
+    /// <summary>Sends messages in as few WebSocket messages as possible.</summary>
+    public void Send(IEnumerable<LoginMessage> messages)
     {
-        var encoded = version < LoginMessage.Batch.MinVersion ? messages.Select(message => message.ToBytes()) : LoginMessageCodec.WriteBatches(messages);
-        foreach (byte[] bytes in encoded) Send(bytes);
+        foreach (byte[] bytes in LoginMessageCodec.WriteBatches(messages)) Send(bytes);
     }
 
     public Task SendAsync(ReadOnlyMemory<byte> frame) => socket.SendAsync((byte[])[LoginMessage.FrameMark, .. frame.Span]);

@@ -14,9 +14,6 @@ internal sealed class ServerLink(OpenObjects objects, Connections connections, R
     /// <summary>Raised after messages were sent, which the server may have to answer.</summary>
     public event Action? Sent;
 
-    /// <summary>The protocol version of the server, according to its last welcome.</summary>
-    public int ServerVersion { get; private set; } = LoginMessage.FirstVersion;
-
     /// <summary>The user and the server to which this store belongs; null before the first login.</summary>
     public LoginMessage.Welcome? Owner { get; private set; } = ReadOwner(objects.Journal);
 
@@ -57,8 +54,7 @@ internal sealed class ServerLink(OpenObjects objects, Connections connections, R
 
     public void OnLoginConfirmed() => Failure = null;
 
-    public void OnConnected(LoginFrames socket, LoginMessage.Welcome welcome) =>
-        (Socket, Failure, ServerVersion, _outbox) = (socket, null, welcome.Version, []);
+    public void OnConnected(LoginFrames socket) => (Socket, Failure, _outbox) = (socket, null, []);
 
     public void OnDisconnected() => Socket = null;
 
@@ -78,10 +74,10 @@ internal sealed class ServerLink(OpenObjects objects, Connections connections, R
         Flush();
     }
 
-    /// <summary>Sends a message of the current protocol version, if a server that understands it is connected.</summary>
+    /// <summary>Sends a message now, if the server is connected.</summary>
     public void Send(LoginMessage message)
     {
-        if (IsServerCurrent) _outbox.Add(message);
+        _outbox.Add(message);
         Flush();
     }
 
@@ -94,9 +90,9 @@ internal sealed class ServerLink(OpenObjects objects, Connections connections, R
         if (collection.Phase == CopyPhase.Requested) collection.Answer.Reset();
         if (Socket is null) return;
         replayers.Of(collection).OnConnected();
-        var copy = IsServerCurrent ? collection.DescribeCopy() : null;
+        var copy = collection.DescribeCopy();
         if (_outbox.Count == 0) objects.Loop.Post(Flush);
-        if (IsServerCurrent) _outbox.AddRange(collection.Receipts.All);
+        _outbox.AddRange(collection.Receipts.All);
         _outbox.Add(LoginMessage.Open.By(collection.Name, collection.Keys.Current, objects.Identity.KeyId) with { Copy = copy });
     }
 
@@ -104,11 +100,9 @@ internal sealed class ServerLink(OpenObjects objects, Connections connections, R
     public void Flush()
     {
         (var messages, _outbox) = (_outbox, []);
-        Socket?.Send(messages, ServerVersion);
+        Socket?.Send(messages);
         Sent?.Invoke();
     }
-
-    private bool IsServerCurrent => ServerVersion > LoginMessage.FirstVersion;
 
     private static LoginMessage.Welcome? ReadOwner(IJournal journal) =>
         journal.TryGetSetting(OwnerKey, out var stored) && LoginMessage.TryRead(stored.Span, out var message) ? message as LoginMessage.Welcome : null;

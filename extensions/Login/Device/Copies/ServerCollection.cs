@@ -311,7 +311,7 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
         return Stored.ToSettings(name).Where(setting => !objects.Settings.Holds(setting.Name, setting.Value)).ToList() switch
         {
             [] => null,
-            [(var key, { } value)] => OpenObjects.TryStore(() => objects.Settings.Put(key, value)),   // Earlier releases can read this form.
+            [(var key, { } value)] => OpenObjects.TryStore(() => objects.Settings.Put(key, value)),
             var changed => OpenObjects.TryStore(() => Journal.Replacing.Replace(LogReplacement.OfSettings(changed))),
         };
     }

@@ -5,7 +5,7 @@ using Hhs.Actors.Journal;
 namespace Hhs.Peer.Login;
 
 /// <summary>The stored part of a <see cref="ServerCollection"/>, which describes the values.</summary>
-/// <remarks>The positional values share a setting that earlier releases read. The others have further settings, which most collections lack.</remarks>
+/// <remarks>The positional values share one setting. The others have further settings, which most collections lack.</remarks>
 internal sealed record StoredCollection(ContentHash Id, string Kind, Access Access, int KeyCount, int DismissedUpTo, Position Saved)
 {
     public int ReplacedKeys { get; init; }

@@ -4,8 +4,4 @@ namespace Hhs.Protocols.Login;
 /// <param name="LastInOrder">The last entry whose earlier writes to other collections are judged.</param>
 /// <param name="FirstUndo">The first entry that takes other writes back. It is the last entry if there is none.</param>
 /// <param name="Last">The last entry.</param>
-internal sealed record BacklogBounds(ContentHash LastInOrder, ContentHash FirstUndo, ContentHash Last)
-{
-    /// <summary>The first protocol version whose servers can read the bounds.</summary>
-    public const int MinVersion = 4;
-}
+internal sealed record BacklogBounds(ContentHash LastInOrder, ContentHash FirstUndo, ContentHash Last);

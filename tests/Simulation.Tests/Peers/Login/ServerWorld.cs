@@ -24,7 +24,7 @@ internal sealed class ServerWorld
         if (plan.Has(RestoreSteps.AbsentDevice)) Options.RecoveryWriteTimeout = RecoveryCheck.WriteTimeout;
         if (HasSeveralDevices) SetUpUsers(plan);
         Visitor = plan.Has(RightsSteps.Visit) ? new(this, "visitor", Devices[0].User) { IsOffline = true } : null;
-        Tester = plan.Has(ServerCopy.Step) ? new(this, "tester", new("tester")) { IsOffline = plan.Seed % 7 == 0, NamesAddress = plan.Seed % 3 > 0 } : null;
+        Tester = plan.Has(ServerCopy.Step) ? new(this, "tester", new("tester")) { IsOffline = plan.Seed % 7 == 0 } : null;
         Copy = new(this, plan);
         Processes = [Server, .. Devices, .. new[] { Forger, Visitor, Tester }.OfType<SimulatedDevice>()];
     }

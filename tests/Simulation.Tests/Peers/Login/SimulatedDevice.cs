@@ -51,9 +51,6 @@ internal class SimulatedDevice : SimulatedProcess
 
     public bool IsOffline { get; set; }
 
-    /// <summary>False if the server gets no address from the device, as from an earlier release.</summary>
-    public bool NamesAddress { get; set; } = true;
-
     /// <summary>True if the device never connects again.</summary>
     public bool IsLost { get; private set; }
 

@@ -113,7 +113,6 @@ internal sealed class SimulatedTransport : ILoginTransport
     private Task OnMessageAsync(LoginFrames frames, LoginMessage? message)
     {
         if (_hasEnded || !_host.IsAlive) return Task.CompletedTask;
-        if (message is LoginMessage.Hello hello && !Device.NamesAddress) message = hello with { Address = "" };
         return message is null ? Socket.EndAsync("the connection has ended") : Socket.ReceiveAsync(message);
     }
 

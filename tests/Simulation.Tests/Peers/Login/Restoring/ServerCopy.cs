@@ -50,7 +50,7 @@ internal sealed class ServerCopy(ServerWorld world, Plan plan)
         byte[] store = random.Next(2) == 0 ? world.Server.Disk.Copy() : world.Backups.StoreOf(random.Next(world.Backups.Count));
         copy.Backups.PutBack(store, (RestoreSign)random.Next(3));
         copy.Tester!.Disk.PutBack(Tester.Disk.Copy());
-        (copy.Tester.IsOffline, copy.Tester.NamesAddress) = (false, Tester.NamesAddress);
+        copy.Tester.IsOffline = false;
         copy.Server.Start();
         copy.RunUntil(1, () => copy.Server.IsServing);
         copy.Tester.Start();
